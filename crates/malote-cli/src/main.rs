@@ -76,7 +76,8 @@ confirmation; scripts use --yes.";
 enum Command {
     Status(status::Args),
     Show(show::Args),
-    Console(console::Args),
+    Console(Box<console::Args>),
+    Token(token::Args),
     Outbox(outbox::Args),
     Parked(parked::Args),
     Dead(dead::Args),
@@ -160,6 +161,7 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Status(args) => args.watch.run(Keep::Top, async || status::run(&args).await).await,
             Command::Show(args) => args.watch.run(Keep::End, async || args.run().await).await,
             Command::Console(args) => args.run().await,
+            Command::Token(args) => args.run(),
             Command::Outbox(args) => args.run().await,
             Command::Parked(args) => args.run().await,
             Command::Dead(args) => dead::run(&args).await,

@@ -19,6 +19,8 @@ pub mod documents;
 pub mod facts;
 pub mod failures;
 pub mod index;
+#[doc(hidden)]
+pub mod notifications;
 pub mod pages;
 pub mod secrets;
 pub mod story;

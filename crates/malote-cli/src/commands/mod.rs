@@ -28,4 +28,5 @@ pub mod show;
 #[cfg(not(files_only))]
 pub mod sidecar;
 pub mod status;
+pub mod token;
 pub mod verify;

@@ -7,7 +7,7 @@ pub const GROUPS: [(&str, &[&str]); 6] = [
     ("Inspect", &["status", "show", "outbox", "parked", "scheduled", "audit", "verify"]),
     ("Repair", &["dead", "retry", "replay", "saga", "resolve", "pause", "resume", "identity"]),
     ("Run", &["sidecar", "relay", "console"]),
-    ("Administer", &["migrate", "doctor", "log", "prune", "erase"]),
+    ("Administer", &["migrate", "doctor", "log", "prune", "erase", "token"]),
     ("Develop", &["map", "contracts", "demo"]),
     ("Help", &["help", "completions", "man"]),
 ];

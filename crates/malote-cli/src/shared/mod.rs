@@ -9,3 +9,5 @@ pub mod listing;
 pub mod outcome;
 pub mod prefixes;
 pub mod process;
+#[cfg(not(files_only))]
+pub mod webhook;

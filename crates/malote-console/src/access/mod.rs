@@ -1,13 +1,15 @@
 //! Who may use the pages, and for what.
 //!
 //! ```text
-//!   a session's cookie, or a proxy's header ─▶ name ─▶ its line in the list ─▶ Visitor: may(Permission)
+//!   a session's cookie, a proxy's header, or a bearer token ─▶ name ─▶ its line in the list ─▶ Visitor: may(Permission)
 //! ```
 //!
 //! As long as nobody is listed, everybody on this machine may look and nobody may act.
 
 pub(crate) mod host;
 mod seal;
+#[doc(hidden)]
+pub mod tokens;
 mod users;
 
 pub use seal::Secret;
@@ -22,7 +24,7 @@ use malote::{
 };
 use seal::Signer;
 use serde::{Deserialize, Serialize};
-use std::net::IpAddr;
+use std::{net::IpAddr, sync::{Arc, Mutex, PoisonError}};
 
 /// How long somebody stays logged in.
 pub(crate) const SESSION: TimeDelta = TimeDelta::hours(12);
@@ -30,10 +32,19 @@ pub(crate) const SESSION: TimeDelta = TimeDelta::hours(12);
 /// Who may use the pages.
 pub struct Access {
     open: bool,
-    users: Vec<User>,
+    users: Mutex<Users>,
     proxies: Option<Proxies>,
     hosts: Vec<String>,
     signer: Signer,
+}
+
+/// Returns the users if they have changed.
+#[doc(hidden)]
+pub type Reload = Box<dyn FnMut() -> Option<Vec<User>> + Send>;
+
+struct Users {
+    list: Arc<[User]>,
+    reload: Option<Reload>,
 }
 
 /// Reverse proxies that authenticate users.
@@ -63,11 +74,12 @@ pub struct Visitor {
 impl Access {
     /// Everybody may look, and nobody may act. The pages answer this machine only.
     pub fn open() -> Self {
-        Self { open: true, users: Vec::new(), proxies: None, hosts: Vec::new(), signer: Signer::new() }
+        Self { open: true, ..Self::listed(Vec::new(), None) }
     }
 
     /// Only those who are listed may do anything.
     pub fn listed(users: Vec<User>, proxies: Option<Proxies>) -> Self {
+        let users = Mutex::new(Users { list: users.into(), reload: None });
         Self { open: false, users, proxies, hosts: Vec::new(), signer: Signer::new() }
     }
 
@@ -75,7 +87,7 @@ impl Access {
     pub fn inviting(name: &str) -> (Self, String) {
         let token = seal::secret();
         let rights = vec![Permission::View, Permission::ViewPayload, Permission::Act];
-        (Self { users: vec![User::new(name, rights, &token)], ..Self::open() }, token)
+        (Self { open: true, ..Self::listed(vec![User::new(name, rights, &token)], None) }, token)
     }
 
     /// Accepts only requests whose `Host` is one of these names, on any port, or a loopback name.
@@ -88,6 +100,30 @@ impl Access {
     #[must_use]
     pub fn with_secret(self, secret: Secret) -> Self {
         Self { signer: Signer::shared(secret), ..self }
+    }
+
+    /// Checks for changed users before each authentication.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_reload(self, reload: Option<Reload>) -> Self {
+        Self { users: Mutex::new(Users { list: self.users(), reload }), ..self }
+    }
+
+    fn users(&self) -> Arc<[User]> {
+        self.users.lock().unwrap_or_else(PoisonError::into_inner).list.clone()
+    }
+
+    fn reload(&self) {
+        let mut users = self.users.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(changed) = users.reload.as_mut().and_then(|reload| reload()) {
+            users.list = changed.into();
+        }
+    }
+
+    /// The owner of a bearer token.
+    pub(crate) fn bearer(&self, token: &str) -> Option<Visitor> {
+        self.reload();
+        self.holder(token).map(|user| Visitor { name: Some(user.name), rights: user.rights })
     }
 
     /// The same text at all replicas that share a secret.
@@ -110,15 +146,16 @@ impl Access {
 
     /// Whether anybody can log in.
     pub(crate) fn has_tokens(&self) -> bool {
-        self.users.iter().any(User::has_token)
+        self.users().iter().any(User::has_token)
     }
 
     /// Who makes a request: by a proxy's word, or by the session that a login began.
     pub(crate) fn visitor(&self, headers: &HeaderMap, from: Option<IpAddr>, session: Option<&str>) -> Visitor {
+        self.reload();
         let proxied = self.proxied(headers, from);
         let name = proxied.or_else(|| session.and_then(|session| self.name_in(session)));
         let user = name.as_deref().and_then(|name| self.user(name));
-        let mut rights = user.map(|user| user.rights.clone()).unwrap_or_default();
+        let mut rights = user.as_ref().map(|user| user.rights.clone()).unwrap_or_default();
         if self.open && !rights.contains(&Permission::View) {
             rights.push(Permission::View);
         }
@@ -126,8 +163,8 @@ impl Access {
     }
 
     /// The line of a name; that of `*` stands for whom a proxy knows and nobody has listed.
-    fn user(&self, name: &str) -> Option<&User> {
-        let of = |name: &str| self.users.iter().find(|user| user.name == name);
+    fn user(&self, name: &str) -> Option<User> {
+        let of = |name: &str| self.users().iter().find(|user| user.name == name).cloned();
         of(name).or_else(|| of(users::ANYBODY))
     }
 
@@ -141,13 +178,17 @@ impl Access {
     }
 
     /// Whose token it is.
-    pub(crate) fn owner(&self, token: &str) -> Option<&str> {
-        self.users.iter().rfind(|user| user.has(token.trim())).map(|user| user.name.as_str())
+    pub(crate) fn owner(&self, token: &str) -> Option<String> {
+ self.holder(token).map(|user| user.name)
+}
+
+fn holder(&self, token: &str) -> Option<User> {
+        self.users().iter().rfind(|user| user.has(token.trim())).cloned()
     }
 
     /// A session for whoever has this token, as a cookie keeps it.
     pub(crate) fn session(&self, token: &str) -> Option<String> {
-        let name = self.owner(token)?.to_owned();
+        let name = self.owner(token)?;
         let until = (SystemClock.now() + SESSION).timestamp();
         let seal = self.signer.sign("session", &self.session_text(until, &name)?);
         serde_urlencoded::to_string(Session { until, seal, name }).ok()
@@ -161,7 +202,7 @@ impl Access {
 
     /// Includes the hash of the user's token, so that replacing or removing the token ends the session.
     fn session_text(&self, until: i64, name: &str) -> Option<String> {
-        let token = self.users.iter().find(|user| user.name == name)?.token.as_ref()?;
+        let token = self.users().iter().find(|user| user.name == name)?.token.clone()?;
         Some(format!("{until} {token} {name}"))
     }
 
@@ -267,8 +308,7 @@ mod tests {
 
     #[test]
     fn whoever_is_not_listed_has_the_line_of_anybody() {
-        let mut access = access();
-        access.users.extend(User::read("* view").unwrap());
+        let access = access().with_reload(Some(Box::new(|| User::read("ana act; * view").ok())));
         let visitor = access.visitor(&named(&["carl"]), "10.1.2.3".parse().ok(), None);
         assert_eq!(visitor.name.as_deref(), Some("carl"));
         assert!(

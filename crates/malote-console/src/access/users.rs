@@ -13,7 +13,7 @@ use malote::inspect::Permission;
 pub(super) const ANYBODY: &str = "*";
 /// A token that is shorter could be guessed.
 const MIN_TOKEN_LENGTH: usize = 16;
-const HASHED: &str = "sha256:";
+pub(super) const HASHED: &str = "sha256:";
 
 /// Somebody who may use the pages.
 #[derive(Clone, PartialEq, Eq)]
@@ -81,7 +81,7 @@ impl User {
 }
 
 /// A `#` within a word is part of it.
-fn without_comment(line: &str) -> &str {
+pub(super) fn without_comment(line: &str) -> &str {
     let begins =
         |at: &usize| line[..*at].chars().next_back().is_none_or(|before| before.is_whitespace() || before == ';');
     let comment = line.match_indices('#').map(|(at, _)| at).find(begins);
@@ -90,6 +90,8 @@ fn without_comment(line: &str) -> &str {
 
 fn right(name: &str) -> Result<Permission, String> {
     let known = Permission::ALL.into_iter().find(|right| right.as_str() == name);
+    // a line without rights has its token in their place
+    let name = if name.len() < MIN_TOKEN_LENGTH { name } else { "…" };
     known.ok_or_else(|| {
         format!("unknown right {name:?}; expected one of {}", Permission::ALL.map(Permission::as_str).join(", "))
     })
@@ -139,6 +141,7 @@ mod tests {
                 "\nana acts 0123456789canary",
                 "line 2: unknown right \"acts\"; expected one of view, payload, act, administer",
             ),
+            ("ana 0123456789canary", "unknown right"),
             ("ana act canary", "16 characters"),
             ("ana act sha256:canary", "64 hexadecimal digits"),
             (&format!("ana act {HASHED}{}", hash("")), "an empty token"),

@@ -30,7 +30,7 @@ pub(super) async fn page(visit: Visit, Query(login): Query<LoginForm>) -> Respon
         return visit.page("", "Log in", "", &form(&visit, login.back.as_deref(), false));
     };
     match visit.console.access.owner(token) {
-        Some(name) => visit.page("", "Log in", "", &invitation(&visit, name, token)),
+        Some(name) => visit.page("", "Log in", "", &invitation(&visit, &name, token)),
         None => invalid_token(&visit, None),
     }
 }

@@ -1,15 +1,15 @@
 //! The HTTP client of a sidecar.
 
-use super::{cloud_event, signature::Signer};
+use super::cloud_event;
+use crate::shared::webhook::{self, Signer};
 use malote::{
     Failure, chain,
     sidecar::{Endpoint, FailedProbe, Request, Response},
 };
 use malote_core::{BoxFuture, internal::text::APPLICATION_ERROR};
 use reqwest::{
-    Certificate, Client, RequestBuilder, StatusCode, Url,
+    Client, RequestBuilder, StatusCode, Url,
     header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER},
-    redirect,
 };
 use std::time::{Duration, SystemTime};
 use tokio::net::TcpStream;
@@ -18,8 +18,6 @@ use tokio::net::TcpStream;
 const MAX_BODY_BYTES: usize = 64 << 10;
 const MAX_REASON_CHARS: usize = 500;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
-/// Below that of common servers, such as Gunicorn's 2 s, or a request could meet a connection that is being closed.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
 const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
 const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
 
@@ -32,22 +30,8 @@ pub struct HttpEndpoint {
 impl HttpEndpoint {
     /// No error quotes the URL, which may hold a password. `timeout` is the shortest of any request.
     pub fn new(url: &str, signer: Option<Signer>, timeout: Duration) -> Result<Self, String> {
-        let url = Url::parse(url.trim()).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
-        let url = url.ok_or("expected a URL such as http://127.0.0.1:8000/events")?;
-        let mut client = Client::builder()
-            .user_agent(concat!("malote/", env!("CARGO_PKG_VERSION")))
-            .redirect(redirect::Policy::none())
-            .no_proxy()
-            .http1_title_case_headers()
-            .pool_idle_timeout(IDLE_TIMEOUT)
-            // before the request's timeout, so that it counts as not sent
-            .connect_timeout((timeout / 2).min(PROBE_TIMEOUT));
-        if url.scheme() == "https" {
-            let roots = rustls_native_certs::load_native_certs().certs;
-            let roots = roots.iter().filter_map(|root| Certificate::from_der(root).ok());
-            client = roots.fold(client, reqwest::ClientBuilder::add_root_certificate);
-        }
-        Ok(Self { client: client.build().map_err(|error| chain(&error))?, url, signer })
+        let (client, url) = webhook::client(url, timeout)?;
+        Ok(Self { client, url, signer })
     }
 
     /// The scheme, host and port.

@@ -1,12 +1,11 @@
 //! `malote sidecar`: runs a service whose handlers are an application's HTTP endpoint; see `malote::sidecar`.
 //!
 //! `settings::sidecar` has the options, and `run.rs` starts the service. `endpoint.rs` sends the requests, whose body is from
-//! `cloud_event.rs` and whose signature is from `signature.rs`.
+//! `cloud_event.rs` and whose signature is from `shared::webhook`.
 
 mod cloud_event;
 mod endpoint;
 mod rename;
 mod run;
-mod signature;
 
 pub use run::Args;

@@ -1,6 +1,6 @@
 //! Starts a sidecar: checks the settings, waits for transport and database, and runs the service until SIGTERM.
 
-use super::{endpoint::HttpEndpoint, rename, signature::Signer};
+use super::{endpoint::HttpEndpoint, rename};
 use crate::{
     connect::{
         database::DatabaseArgs,
@@ -10,7 +10,7 @@ use crate::{
     },
     output::{CommandError, Exit},
     settings::{self, limits::TypeLimits, process::Process, relay::KEEP, sidecar::Settings},
-    shared::process,
+    shared::{process, webhook::Signer},
     topology::delivery::Delivery,
 };
 use malote::{

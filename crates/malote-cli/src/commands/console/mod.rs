@@ -1,5 +1,9 @@
 //! `malote console`: flows, failures, relays and acts in the browser.
 
+#[cfg(not(files_only))]
+mod notify;
+mod reload;
+
 use crate::{
     connect::{
         database::DatabaseArgs,
@@ -8,6 +12,7 @@ use crate::{
     },
     input::{files, when},
     output::{CommandError, Exit, print, say},
+    settings,
     shared::confirm,
 };
 use axum::http::HeaderName;
@@ -30,6 +35,7 @@ use tokio_util::sync::CancellationToken;
 /// Serve the web console: flows, failures, processes and actions
 ///
 /// Without --act or --users it is read-only, and accepts local connections only. Behind a reverse proxy, use --users.
+/// The JSON API under /api/v1 always requires a token (see malote token).
 ///
 /// With a transport it also checks the broker and indexes published events, without payloads, so that flows can be
 /// found after the outboxes are pruned. Processes on one machine can share an index file.
@@ -57,6 +63,9 @@ pub struct Args {
     index: IndexArgs,
     #[command(flatten)]
     access_options: AccessArgs,
+    #[cfg(not(files_only))]
+    #[command(flatten)]
+    notifications: notify::NotifyArgs,
     #[command(flatten)]
     database: DatabaseArgs,
 }
@@ -154,7 +163,9 @@ impl AccessArgs {
             return Err(CommandError::new(source, "no users are listed"));
         }
         let proxies = Proxies { header: self.proxy_header.clone(), from: self.proxy.clone() };
-        Ok((Access::listed(users, Some(proxies)), None))
+        // a pipe can be read only once
+        let reload = self.users.clone().filter(|path| path.is_file()).map(|path| reload::on_change(path, list));
+        Ok((Access::listed(users, Some(proxies)).with_reload(reload), None))
     }
 }
 
@@ -170,6 +181,10 @@ fn file_or_variable(file: Option<&Path>, variable: &str) -> Result<Option<(Strin
 impl Args {
     pub async fn run(self) -> Result<Exit, CommandError> {
         let (access, token) = self.access_options.access()?;
+        #[cfg(not(files_only))]
+        let notifier = self.notifications.notifier()?;
+        #[cfg(files_only)]
+        let notifier = None;
         let base_path = self.base_path.unwrap_or_default();
         let trace_url = self.trace_url.as_deref().filter(|url| !url.is_empty()).map(str::parse::<TraceUrl>);
         let trace_url = trace_url.transpose().map_err(|why| CommandError::new("--trace-url", why))?;
@@ -214,6 +229,8 @@ impl Args {
             .with_command(command)
             .with_transport(transport)
             .with_masks(masks)
+            .with_notifier(notifier)
+            .with_strict_mode(settings::is_strict_mode())
             .with_verification(verification)
             .with_trace_url(trace_url);
         let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));

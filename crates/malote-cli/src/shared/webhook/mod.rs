@@ -1,0 +1,33 @@
+//! The HTTP client and the signatures of a sidecar's deliveries and the console's notifications.
+
+mod signature;
+
+pub use signature::Signer;
+
+use malote::chain;
+use reqwest::{Certificate, Client, Url, redirect};
+use std::time::Duration;
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// Below that of common servers, such as Gunicorn's 2 s, or a request could meet a connection that is being closed.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// No error quotes the URL, which may hold a password. `timeout` is the shortest of any request.
+pub fn client(url: &str, timeout: Duration) -> Result<(Client, Url), String> {
+        let url = Url::parse(url.trim()).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+        let url = url.ok_or("expected a URL such as http://127.0.0.1:8000/events")?;
+        let mut client = Client::builder()
+            .user_agent(concat!("malote/", env!("CARGO_PKG_VERSION")))
+            .redirect(redirect::Policy::none())
+            .no_proxy()
+            .http1_title_case_headers()
+            .pool_idle_timeout(IDLE_TIMEOUT)
+            // before the request's timeout, so that it counts as not sent
+            .connect_timeout((timeout / 2).min(CONNECT_TIMEOUT));
+        if url.scheme() == "https" {
+            let roots = rustls_native_certs::load_native_certs().certs;
+            let roots = roots.iter().filter_map(|root| Certificate::from_der(root).ok());
+            client = roots.fold(client, reqwest::ClientBuilder::add_root_certificate);
+        }
+Ok((client.build().map_err(|error| chain(&error))?, url))
+}
