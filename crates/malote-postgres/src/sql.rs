@@ -218,6 +218,7 @@ statements!(Statements in "":
     list_saga_versions,
     list_sagas,
     list_scheduled,
+    list_scheduled_after,
     list_scheduled_by_id,
     list_scheduled_by_key,
     list_scheduled_due,

@@ -4,6 +4,7 @@
 #[macro_use]
 mod common;
 
+mod api;
 mod console;
 #[cfg(feature = "contracts")]
 mod contracts;

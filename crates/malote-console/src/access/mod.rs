@@ -24,7 +24,10 @@ use malote::{
 };
 use seal::Signer;
 use serde::{Deserialize, Serialize};
-use std::{net::IpAddr, sync::{Arc, Mutex, PoisonError}};
+use std::{
+    net::IpAddr,
+    sync::{Arc, Mutex, PoisonError},
+};
 
 /// How long somebody stays logged in.
 pub(crate) const SESSION: TimeDelta = TimeDelta::hours(12);
@@ -179,10 +182,10 @@ impl Access {
 
     /// Whose token it is.
     pub(crate) fn owner(&self, token: &str) -> Option<String> {
- self.holder(token).map(|user| user.name)
-}
+        self.holder(token).map(|user| user.name)
+    }
 
-fn holder(&self, token: &str) -> Option<User> {
+    fn holder(&self, token: &str) -> Option<User> {
         self.users().iter().rfind(|user| user.has(token.trim())).cloned()
     }
 

@@ -68,7 +68,8 @@ mod tests {
         let count = separators.len();
         for n in 0..count.pow(3) {
             let [a, b, c] = [1, count, count * count].map(|place| separators[n / place % count]);
-            let text = format!("ana act 0123456789abcde#{a}an view 0123456789abcdef{b}* view{c}ben act fedcba9876543210");
+            let text =
+                format!("ana act 0123456789abcde#{a}an view 0123456789abcdef{b}* view{c}ben act fedcba9876543210");
             let (text, token) = create(&text, "bot", &[Permission::Act]).unwrap();
             let users = read(&text).unwrap();
             assert!(users.len() == 5 && users[4].has(&token) && !text.contains(&token), "{text}");

@@ -246,7 +246,7 @@ impl Selection {
         }
     }
 
-    pub(super) fn saga_filter(&self) -> SagaFilter {
+    pub(crate) fn saga_filter(&self) -> SagaFilter {
         let is_default = self.status.is_empty() && self.ids.is_empty();
         SagaFilter {
             definition: self.definition.clone(),
@@ -257,7 +257,7 @@ impl Selection {
         }
     }
 
-    pub(super) fn has_cause(&self, reason: &str) -> bool {
+    pub(crate) fn has_cause(&self, reason: &str) -> bool {
         self.cause.as_deref().is_none_or(|id| cause_id(&cause(reason)).to_string().starts_with(id))
     }
 }

@@ -61,7 +61,10 @@ impl Notifier {
         }
         let dropped = self.delivery().dropped - dropped_before;
         if dropped > 0 {
-            tracing::error!(dropped, "notifications were dropped; the receiver gets the open findings once it recovers");
+            tracing::error!(
+                dropped,
+                "notifications were dropped; the receiver gets the open findings once it recovers"
+            );
         }
     }
 

@@ -22,7 +22,10 @@ impl Message {
     fn new(kind: &str, text: &str, data: &Value, now: DateTime<Utc>) -> Self {
         // chat servers display `text`, and would read a mention or a link between angle brackets
         let text = plain(text).replace('<', "‹").replace('>', "›");
-        Self { id: Uuid::now_v7().to_string(), body: json!({"type": kind, "timestamp": now, "text": text, "data": data}) }
+        Self {
+            id: Uuid::now_v7().to_string(),
+            body: json!({"type": kind, "timestamp": now, "text": text, "data": data}),
+        }
     }
 }
 

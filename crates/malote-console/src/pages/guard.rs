@@ -1,13 +1,13 @@
 //! Who may ask, and what a browser may do with the answer.
 
-use super::{Console, HEALTH, failed, login, proxy, visit::Visit};
+use super::{Console, HEALTH, api, failed, login, proxy, visit::Visit};
 use crate::access::{Access, Visitor, host::bare};
 use axum::{
     body::{Body, to_bytes},
     extract::{ConnectInfo, Request, State},
     http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header},
     middleware::Next,
-    response::Response,
+    response::{IntoResponse as _, Response},
 };
 use malote::inspect::Permission;
 use serde::Deserialize;
@@ -45,6 +45,9 @@ pub(super) async fn check_host(State(console): State<Arc<Console>>, request: Req
     let is_probe = console.base_path.strip(request.uri().path()) == HEALTH;
     let mut response = match is_probe || is_loopback(host) || console.access.answers_to(host) {
         true => next.run(request).await,
+        false if request.uri().path().contains(api::ROOT) => {
+            api::Problem::new(StatusCode::FORBIDDEN, WRONG_HOST).into_response()
+        }
         false => failed(StatusCode::FORBIDDEN, WRONG_HOST),
     };
     let headers = HEADERS.map(|(name, value)| (name, HeaderValue::from_static(value)));

@@ -9,6 +9,7 @@
 //! What comes from outside reaches a page through `sanitize` alone, and maud escapes it.
 
 mod act;
+mod api;
 mod audit;
 mod base_path;
 mod chart;
@@ -26,6 +27,7 @@ mod limit;
 mod live;
 mod login;
 mod map;
+mod monitor;
 mod overview;
 mod payload;
 mod progress;
@@ -47,13 +49,14 @@ pub use serve::{HTTP, listen, serve};
 pub use trace::TraceUrl;
 
 use crate::{
-    access::Access, actions::Runs, facts::Service, index::Index, secrets::redacted, story::plain_command, text::plain,
+    access::Access, actions::Runs, facts::Service, index::Index, notifications::Notifier, secrets::redacted,
+    story::plain_command, text::plain,
 };
 use axum::{
     Router,
     http::{StatusCode, Uri, header},
     response::Response,
-    routing::{MethodRouter, get, post},
+    routing::{MethodRouter, any, get, post},
 };
 use malote::{Transport, inspect::Permission, snapshot::BrokerAccess, topology::Topology};
 use maud::Markup;
@@ -69,6 +72,8 @@ pub struct Console {
     topology: Topology,
     broker: BrokerAccess,
     access: Access,
+    notifier: Option<Notifier>,
+    strict_mode: bool,
     base_path: BasePath,
     command: Command,
     masks: Masks,
@@ -90,6 +95,8 @@ impl Console {
             topology,
             broker,
             access,
+            notifier: None,
+            strict_mode: false,
             base_path: BasePath::default(),
             command,
             masks,
@@ -104,6 +111,20 @@ impl Console {
     #[must_use]
     pub fn with_base_path(self, base_path: BasePath) -> Self {
         Self { base_path, ..self }
+    }
+
+    /// Sets the notifier that [`serve`] runs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_notifier(self, notifier: Option<Notifier>) -> Self {
+        Self { notifier, ..self }
+    }
+
+    /// Diagnoses in strict mode, whatever the services declare.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_strict_mode(self, strict_mode: bool) -> Self {
+        Self { strict_mode, ..self }
     }
 
     /// Sets how suggested commands are written.
@@ -187,9 +208,12 @@ pub fn paths() -> Vec<&'static str> {
     routes().into_iter().map(|(path, ..)| path).collect()
 }
 
-/// The pages.
+/// The pages and the API.
 pub fn router(console: Console) -> Router {
-    let console = Arc::new(console);
+    shared_router(Arc::new(console))
+}
+
+fn shared_router(console: Arc<Console>) -> Router {
     let mut router = Router::new();
     for (path, needs, answers) in routes() {
         let guard = axum::middleware::from_fn_with_state((console.clone(), needs), guard::admit);
@@ -197,6 +221,9 @@ pub fn router(console: Console) -> Router {
         for alias in console.base_path.aliases(path) {
             router = router.route(&alias, answers.clone());
         }
+    }
+    for alias in console.base_path.aliases(&format!("{}/{{*path}}", api::ROOT)) {
+        router = router.route(&alias, any(api::handle));
     }
     let check_host = axum::middleware::from_fn_with_state(console.clone(), guard::check_host);
     let base_path = axum::middleware::map_response_with_state(console.clone(), base_path::apply);

@@ -30,6 +30,7 @@ pub(super) async fn page(visit: Visit) -> Response {
         (run::unfinished(console))
         (findings::section(&findings, &snapshot, &summary, &visit))
         (stale)
+        (super::monitor::notice(console))
         div.columns {
             section.panel {
                 h2 { "Events per minute" }

@@ -67,7 +67,7 @@ impl Masks {
     }
 
     /// A payload for people. What has no fields has no paths, so that it stays hidden.
-    fn masked(&self, payload: &str) -> String {
+    pub(super) fn masked(&self, payload: &str) -> String {
         let Some(mut value) = with_fields(payload) else {
             return format!(
                 "Hidden: {} bytes that are not a JSON object or array. To see them: malote show ID --payload",
@@ -125,7 +125,7 @@ fn printed(text: &str) -> Markup {
 }
 
 /// Dead letters keep what the outbox has forgotten.
-async fn read_letters(visit: &Visit, facts: &mut Facts) {
+pub(super) async fn read_letters(visit: &Visit, facts: &mut Facts) {
     for service in &facts.services {
         let Some(of) = visit.console.services.iter().find(|of| of.name == service.name) else { continue };
         let Ok(store) = of.store().await else { continue };

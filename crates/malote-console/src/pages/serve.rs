@@ -1,13 +1,14 @@
 //! Where the pages are served: to this machine only, unless a login is required.
 
-use super::{Console, router};
+use super::{Console, monitor, shared_router};
 use crate::access::Access;
 use std::{
     io::{Error, ErrorKind, Result},
     net::SocketAddr,
+    sync::Arc,
 };
 use tokio::net::{TcpListener, lookup_host};
-use tokio_util::sync::CancellationToken;
+use tokio_util::{sync::CancellationToken, task::AbortOnDropHandle};
 
 /// Where the pages are unless told otherwise.
 pub const HTTP: &str = "127.0.0.1:8070";
@@ -36,5 +37,7 @@ pub async fn listen(address: Option<&str>, access: &Access) -> Result<TcpListene
 /// # Errors
 /// When it cannot go on listening.
 pub async fn serve(listener: TcpListener, console: Console, stop: CancellationToken) -> Result<()> {
-    malote::edge::serve(listener, router(console), stop).await
+    let console = Arc::new(console);
+    let _monitor = AbortOnDropHandle::new(tokio::spawn(monitor::run(console.clone())));
+    malote::edge::serve(listener, shared_router(console), stop).await
 }

@@ -49,6 +49,7 @@ statements! {
     list_saga_log,
     list_sagas,
     list_scheduled,
+    list_scheduled_after,
     list_scheduled_by_id,
     list_scheduled_by_key,
     list_stuck_flows,

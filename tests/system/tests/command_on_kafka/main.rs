@@ -1,9 +1,10 @@
-//! The `malote` command with Kafka.
+//! The `malote` command with Kafka, and its API with schemathesis.
 #![allow(missing_docs)]
 
 #[path = "../../../../crates/malote-cli/tests/cli/common/mod.rs"]
 mod common;
 
+mod api;
 mod doctor;
 mod own_broker;
 mod relay_run;

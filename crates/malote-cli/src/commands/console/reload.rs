@@ -21,7 +21,8 @@ pub fn on_change(path: PathBuf, initial: String) -> Reload {
             return None;
         }
         last = text.clone();
-        let (file, users) = (path.display(), text.and_then(|text| User::read(&text).map_err(|error| error.to_string())));
+        let (file, users) =
+            (path.display(), text.and_then(|text| User::read(&text).map_err(|error| error.to_string())));
         match &users {
             Ok(users) => tracing::info!(%file, users = users.len(), "reloaded the users file"),
             Err(error) => tracing::error!(%file, %error, "could not reload the users file; the previous users remain"),

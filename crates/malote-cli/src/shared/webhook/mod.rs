@@ -14,20 +14,20 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// No error quotes the URL, which may hold a password. `timeout` is the shortest of any request.
 pub fn client(url: &str, timeout: Duration) -> Result<(Client, Url), String> {
-        let url = Url::parse(url.trim()).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
-        let url = url.ok_or("expected a URL such as http://127.0.0.1:8000/events")?;
-        let mut client = Client::builder()
-            .user_agent(concat!("malote/", env!("CARGO_PKG_VERSION")))
-            .redirect(redirect::Policy::none())
-            .no_proxy()
-            .http1_title_case_headers()
-            .pool_idle_timeout(IDLE_TIMEOUT)
-            // before the request's timeout, so that it counts as not sent
-            .connect_timeout((timeout / 2).min(CONNECT_TIMEOUT));
-        if url.scheme() == "https" {
-            let roots = rustls_native_certs::load_native_certs().certs;
-            let roots = roots.iter().filter_map(|root| Certificate::from_der(root).ok());
-            client = roots.fold(client, reqwest::ClientBuilder::add_root_certificate);
-        }
-Ok((client.build().map_err(|error| chain(&error))?, url))
+    let url = Url::parse(url.trim()).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+    let url = url.ok_or("expected a URL such as http://127.0.0.1:8000/events")?;
+    let mut client = Client::builder()
+        .user_agent(concat!("malote/", env!("CARGO_PKG_VERSION")))
+        .redirect(redirect::Policy::none())
+        .no_proxy()
+        .http1_title_case_headers()
+        .pool_idle_timeout(IDLE_TIMEOUT)
+        // before the request's timeout, so that it counts as not sent
+        .connect_timeout((timeout / 2).min(CONNECT_TIMEOUT));
+    if url.scheme() == "https" {
+        let roots = rustls_native_certs::load_native_certs().certs;
+        let roots = roots.iter().filter_map(|root| Certificate::from_der(root).ok());
+        client = roots.fold(client, reqwest::ClientBuilder::add_root_certificate);
+    }
+    Ok((client.build().map_err(|error| chain(&error))?, url))
 }

@@ -1,6 +1,7 @@
 //! What the command's tests share: the command itself, and a service on each store for it to look at.
 #![allow(dead_code)]
 
+pub mod api;
 mod cli;
 pub mod relay;
 pub mod saga;
