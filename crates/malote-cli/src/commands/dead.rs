@@ -7,9 +7,10 @@ use crate::{
     },
     output::{self, Cell, CommandError, Exit, count, plain, time},
     shared::{
+        bulk::{self, BatchArgs},
         causes,
-        confirm::{ActWords, ActionArgs, ActionScope, Target},
-        filters::{FILTERS, FailureFilters, Filters, all_or_some},
+        confirm::ActionArgs,
+        filters::{Cause, FailureFilters, Filters},
         listing::{Listing, OUTPUT},
         outcome::Wait,
         prefixes,
@@ -18,18 +19,17 @@ use crate::{
 use clap::Subcommand;
 use malote::{
     StoreError, chain,
-    inspect::{AuditInfo, DeadRow, Filter, RecordText, Redrive, Refused, RowKind, Status},
-    store_url::bare,
+    inspect::{DeadRow, Filter, RecordText, RowKind, Status},
 };
-use malote_console::failures::CAUSE_DIGITS;
+use malote_console::actions::{Action, Id, Request, Selection};
 use malote_core::{
     DeadLetter,
+    internal::operator::BATCH,
     saga::{DEFINITION, INSTANCE, OPERATION, OperationId},
     wire,
 };
 use serde::Serialize;
 use serde_json::json;
-use std::collections::BTreeSet;
 
 /// List, inspect, redrive or discard dead letters
 #[derive(clap::Args)]
@@ -70,14 +70,13 @@ enum Command {
     },
     /// Retry dead letters, oldest first
     Redrive {
-        /// Redrive at most N per second [default: unlimited]
-        #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
-        rate: Option<u32>,
         /// Redrive even if a newer message with the same key has been handled
         #[arg(long, alias = "although-newer")]
         force_stale: bool,
         #[command(flatten)]
         which: DeadSelection,
+        #[command(flatten)]
+        batch: BatchArgs,
         #[command(flatten)]
         wait: Wait,
         #[command(flatten)]
@@ -90,6 +89,8 @@ enum Command {
         #[command(flatten)]
         which: DeadSelection,
         #[command(flatten)]
+        batch: BatchArgs,
+        #[command(flatten)]
         action: ActionArgs,
         #[command(flatten)]
         database: DatabaseArgs,
@@ -101,29 +102,15 @@ fn number(text: &str) -> Result<i64, String> {
     digits.parse().map_err(|_| "expected a numeric ID; see `malote dead list`".to_owned())
 }
 
-/// Filters dead letters by cause.
-#[derive(clap::Args)]
-pub struct Cause {
-    /// Cause ID, as shown by `malote dead list --group`
-    #[arg(long, value_name = "CAUSE", value_parser = cause_name, help_heading = FILTERS)]
-    cause: Option<String>,
-}
-
-/// The first digits of a cause's name: fewer than are shown could mean another one, too.
-fn cause_name(text: &str) -> Result<String, String> {
-    let name = bare(text).to_ascii_lowercase();
-    let is_name = name.len() >= CAUSE_DIGITS && name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
-    is_name
-        .then_some(name)
-        .ok_or_else(|| format!("expected {CAUSE_DIGITS} hexadecimal digits; see `malote dead list --group`"))
-}
-
-impl Cause {
-    /// Narrows a filter to the dead letters of this cause.
-    async fn within(&self, store: &Store, filter: Filter) -> Result<Filter, StoreError> {
-        let Some(cause) = &self.cause else { return Ok(filter) };
-        let rows = store.inspect().dead(&filter, u32::MAX).await?;
-        Ok(Filter { ids: Some(causes::of_cause(&rows, cause)), ..filter })
+/// Narrows a filter to the dead letters of a cause.
+async fn within(cause: &Cause, store: &Store, filter: Filter) -> Result<Filter, StoreError> {
+    let Some(cause) = cause.id() else { return Ok(filter) };
+    let (mut ids, mut above) = (Vec::new(), 0);
+    loop {
+        let rows = store.inspect().dead_above(&filter, above, BATCH).await?;
+        let Some(last) = rows.last() else { return Ok(Filter { ids: Some(ids), ..filter }) };
+        above = last.id;
+        ids.extend(causes::of_cause(&rows, &cause));
     }
 }
 
@@ -150,7 +137,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
             let filter = failures.of_dead(selection.filter()?);
             let full_filter = async |store: &Store| {
                 let filter = prefixes::expand(store, RowKind::Dead, &filter).await?;
-                cause.within(store, filter).await
+                within(cause, store, filter).await
             };
             if *group {
                 let all = Status::COUNTED as u32;
@@ -168,63 +155,21 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
             listing.run(fetch).await
         }
         Command::Show { id, payload, database, json } => show(*id, *payload, database, *json).await,
-        Command::Redrive { which, rate, force_stale, wait, action, database } => {
-            let scope = which.scope(database, action).await?;
-            let words = ActWords {
-                verb: "redrive",
-                done: "redriven",
-                what: "dead letter",
-                list: "dead list",
-                wait: Some((*wait, RowKind::Dead)),
-            };
-            let act = async |target: &Target, act: &AuditInfo, dry| {
-                let how = Redrive { dry, per_second: rate.unwrap_or(0), although_newer: *force_stale };
-                target.inspect().redrive(act, &target.filter, how).await
-            };
-            action.execute(words, &scope, act).await
+        Command::Redrive { which, force_stale, batch, wait, action, database } => {
+            let request = Request { force_stale: *force_stale, ..batch.request(Action::Redrive, which.select()?) };
+            bulk::execute(request, wait.patience(), action, database).await
         }
-        Command::Discard { which, action, database } => {
-            let scope = which.scope(database, action).await?;
-            let words =
-                ActWords { verb: "discard", done: "discarded", what: "dead letter", list: "dead list", wait: None };
-            let act =
-                async |target: &Target, act: &AuditInfo, dry| target.inspect().discard(act, &target.filter, dry).await;
-            action.execute(words, &scope, act).await
+        Command::Discard { which, batch, action, database } => {
+            bulk::execute(batch.request(Action::Discard, which.select()?), None, action, database).await
         }
     }
 }
 
 impl DeadSelection {
-    /// The services with what is meant of each, and the numbers that none has.
-    async fn scope<'a>(
-        &self,
-        database: &'a DatabaseArgs,
-        action: &ActionArgs,
-    ) -> Result<ActionScope<'a>, CommandError> {
-        let has_filter = !(self.selection.is_empty() && self.failures.is_empty()) || self.cause.cause.is_some();
-        all_or_some(self.all, has_filter || !self.ids.is_empty())?;
-        let services = database.open().await?;
+    fn select(&self) -> Result<Selection, CommandError> {
         let filter = self.failures.of_dead(self.selection.filter()?);
-        let filter = prefixes::expand_for_act(&services, &[RowKind::Dead], filter, action).await?;
-        if self.ids.is_empty() {
-            let mut targets = Vec::new();
-            for service in services {
-                let filter = self.cause.within(&service.store, filter.clone()).await;
-                let filter = filter.map_err(|error| service.failure(&error))?;
-                targets.push(Target { service, filter });
-            }
-            return Ok(ActionScope { database, targets, missing: Vec::new(), is_named: !self.all });
-        }
-        let ids: Vec<_> = self.ids.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
-        let found = by_number(services, &ids).await?;
-        let is_found = |id: i64| found.iter().any(|(_, rows)| rows.iter().any(|row| row.id == id));
-        let refused = |id| Refused { id, why: "no such dead letter".into(), stale: false };
-        let missing = ids.into_iter().filter(|id| !is_found(*id)).map(refused).collect();
-        let targets = found.into_iter().map(|(service, rows)| {
-            let ids = Some(rows.iter().map(|row| row.id).collect());
-            Target { service, filter: Filter { ids, ..filter.clone() } }
-        });
-        Ok(ActionScope { database, targets: targets.collect(), missing, is_named: true })
+        let ids = self.ids.iter().copied().map(Id::Number).collect();
+        Ok(Selection { all: self.all, ids, cause: self.cause.id(), ..Selection::from(filter) })
     }
 }
 

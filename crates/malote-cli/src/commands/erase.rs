@@ -3,9 +3,9 @@
 use crate::{
     connect::database::DatabaseArgs,
     output::{CommandError, Exit},
-    shared::confirm::{ActWords, ActionArgs, ActionScope, Target},
+    shared::{bulk, confirm::ActionArgs},
 };
-use malote::inspect::{AuditInfo, Filter, RowKind};
+use malote_console::actions::{Action, Request, Selection};
 
 /// Erase personal data from dead letters and parked messages, by ordering key
 ///
@@ -23,15 +23,7 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        let filter = Filter { key: Some(self.key.clone()), ..Filter::default() };
-        let scope =
-            ActionScope::all_services(&self.database, &self.action, &[RowKind::Dead, RowKind::Parked], filter, true)
-                .await?;
-        let words = ActWords { verb: "erase", done: "erased", what: "message", list: "dead list", wait: None };
-        let act = async |target: &Target, act: &AuditInfo, dry| {
-            let key = target.filter.key.as_deref().unwrap_or(&self.key);
-            target.inspect().erase(act, key, dry).await
-        };
-        self.action.execute(words, &scope, act).await
+        let select = Selection { key: Some(self.key.clone()), ..Selection::default() };
+        bulk::execute(Request::new("", Action::Erase, select), None, &self.action, &self.database).await
     }
 }

@@ -1,13 +1,13 @@
 //! `malote prune`: what the janitor does every minute, done by hand.
 
 use crate::{
-    connect::database::DatabaseArgs,
+    connect::database::{DatabaseArgs, Service},
     input::when,
     output::{CommandError, Exit, age, count},
-    shared::confirm::{ActWords, ActionArgs, ActionScope, Target},
+    shared::confirm::{ActWords, ActionArgs},
 };
 use clap::ValueEnum;
-use malote::inspect::{Acted, AuditInfo, Filter};
+use malote::inspect::AuditInfo;
 use malote_core::Prune;
 use std::time::Duration;
 
@@ -76,14 +76,13 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
              that late";
         return Err(CommandError::new("--older-than", why));
     }
-    let scope = ActionScope::all_services(&args.database, &args.action, &[], Filter::default(), false).await?;
-    let words = ActWords { verb: "prune", done: "removed", what: "row", list: "status", wait: None };
+    let words = ActWords { verb: "prune", done: "removed", what: "row" };
     let rows = format!("{} older than {}", what.name(), age(args.older_than.as_secs_f64()));
-    let act = async |target: &Target, act: &AuditInfo, dry: bool| {
-        let store = &target.service.store;
+    let act = async |service: &Service, act: &AuditInfo, dry: bool| {
+        let store = &service.store;
         if dry {
             let done = store.prune(what, u32::MAX, true).await?.rows;
-            return Ok(Acted { done, refused: Vec::new() });
+            return Ok(done);
         }
         // it is many transactions: the first says that it began, whatever becomes of the others
         store.inspect().note(act, "prune", &rows, "begun").await?;
@@ -97,7 +96,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
             tokio::time::sleep(PAUSE).await;
         }
         store.inspect().note(act, "prune", &rows, &format!("{} removed", count(done, "row"))).await?;
-        Ok(Acted { done, refused: Vec::new() })
+        Ok(done)
     };
-    args.action.execute(words, &scope, act).await
+    args.action.for_each_service(words, &args.database, act).await
 }

@@ -4,11 +4,12 @@ use crate::{
     connect::database::DatabaseArgs,
     output::{CommandError, Exit},
     shared::{
-        confirm::{ActWords, ActionArgs, ActionScope, Target},
-        filters::{Filters, all_or_some},
+        bulk::{self, BatchArgs},
+        confirm::ActionArgs,
+        filters::Filters,
     },
 };
-use malote::inspect::{AuditInfo, RowKind};
+use malote_console::actions::{Action, Request, Selection};
 
 /// Republish events that are still in the outbox; consumers skip those already handled
 ///
@@ -25,14 +26,13 @@ pub struct Args {
     /// Only for this consumer; others skip the events
     #[arg(long, value_name = "NAME")]
     consumer: Option<String>,
-    /// Replay at most N rows per service
-    #[arg(long, alias = "most", value_name = "N", default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..))]
-    limit: u32,
     /// Include events older than the deduplication window, which consumers may handle twice
     #[arg(long, alias = "although-forgotten")]
     force_expired: bool,
     #[command(flatten)]
     selection: Filters,
+    #[command(flatten)]
+    batch: BatchArgs,
     #[command(flatten)]
     action: ActionArgs,
     #[command(flatten)]
@@ -41,21 +41,13 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        all_or_some(self.all, !self.selection.is_empty())?;
-        let how = |dry| malote::inspect::Replay {
-            dry,
-            topic: self.to_topic.clone(),
+        let select = Selection { all: self.all, ..Selection::from(self.selection.filter()?) };
+        let request = Request {
+            to_topic: self.to_topic.clone(),
             consumer: self.consumer.clone(),
-            most: self.limit,
-            although_forgotten: self.force_expired,
+            force_expired: self.force_expired,
+            ..self.batch.request(Action::Replay, select)
         };
-        how(true).check("replay").map_err(|error| CommandError(error.to_string()))?;
-        let filter = self.selection.filter()?;
-        let scope =
-            ActionScope::all_services(&self.database, &self.action, &[RowKind::Outbox], filter, !self.all).await?;
-        let words = ActWords { verb: "replay", done: "replayed", what: "row", list: "outbox", wait: None };
-        let act =
-            async |target: &Target, act: &AuditInfo, dry| target.inspect().replay(act, &target.filter, how(dry)).await;
-        self.action.execute(words, &scope, act).await
+        bulk::execute(request, None, &self.action, &self.database).await
     }
 }

@@ -2,12 +2,15 @@
 
 use crate::{
     connect::database::DatabaseArgs,
+    input::when::{self, Moment},
     output::{CommandError, Exit},
-    shared::confirm::{ActWords, ActionArgs, ActionScope, Target},
+    shared::{
+        bulk::{self, BatchArgs},
+        confirm::ActionArgs,
+        filters::{FILTERS, span},
+    },
 };
-use malote::inspect::{AuditInfo, Filter, Refused};
-use malote_console::acts::control;
-use std::collections::BTreeSet;
+use malote_console::actions::{Action, Id, Selection};
 
 /// Resolve incidents, once `malote verify` reports nothing missing
 ///
@@ -16,8 +19,25 @@ use std::collections::BTreeSet;
 #[derive(clap::Args)]
 pub struct Args {
     /// Incident IDs, from `malote status`
-    #[arg(value_name = "ID", required = true)]
+    #[arg(value_name = "ID")]
     ids: Vec<i64>,
+    /// All open incidents
+    #[arg(long)]
+    all: bool,
+    /// Kind of incident, such as records-lost
+    #[arg(long = "type", value_name = "KIND", help_heading = FILTERS)]
+    kind: Option<String>,
+    /// Topic
+    #[arg(long, help_heading = FILTERS)]
+    topic: Option<String>,
+    /// Raised since this time or age
+    #[arg(long, value_name = "TIME", value_parser = when::since, help_heading = FILTERS)]
+    since: Option<Moment>,
+    /// Before this time; a date includes the whole day
+    #[arg(long, value_name = "TIME", value_parser = when::until, help_heading = FILTERS)]
+    until: Option<Moment>,
+    #[command(flatten)]
+    batch: BatchArgs,
     #[command(flatten)]
     action: ActionArgs,
     #[command(flatten)]
@@ -26,27 +46,10 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        let words = ActWords { verb: "resolve", done: "resolved", what: "incident", list: "status", wait: None };
-        let resolve = async |target: &Target, audit: &AuditInfo, dry| {
-            control::resolve(target.inspect(), audit, target.filter.ids.as_deref().unwrap_or_default(), dry).await
-        };
-        self.action.execute(words, &self.scope().await?, resolve).await
-    }
-
-    /// Finds the service of each ID. Each service numbers its own incidents.
-    async fn scope(&self) -> Result<ActionScope<'_>, CommandError> {
-        let (mut targets, mut found) = (Vec::new(), BTreeSet::new());
-        for service in self.database.open().await? {
-            let open = control::open_incidents(service.store.inspect(), &self.ids).await;
-            let ids: Vec<_> = open.map_err(|error| service.failure(&error))?.iter().map(|row| row.id).collect();
-            if let Some(id) = ids.iter().find(|id| !found.insert(**id)) {
-                let why = "several services have an incident with this ID; add --service";
-                return Err(CommandError::new(format!("incident {id}"), why));
-            }
-            targets.push(Target { service, filter: Filter { ids: Some(ids), ..Filter::default() } });
-        }
-        let missing = self.ids.iter().filter(|id| found.insert(**id));
-        let missing = missing.map(|&id| Refused { id, why: "no open incident has this ID".into(), stale: false });
-        Ok(ActionScope { database: &self.database, targets, missing: missing.collect(), is_named: true })
+        let (since, until) = span(self.since, self.until)?;
+        let (ids, kind, topic) =
+            (self.ids.iter().copied().map(Id::Number).collect(), self.kind.clone(), self.topic.clone());
+        let select = Selection { all: self.all, ids, kind, topic, since, until, ..Selection::default() };
+        bulk::execute(self.batch.request(Action::Resolve, select), None, &self.action, &self.database).await
     }
 }

@@ -4,16 +4,21 @@ use crate::{
     connect::database::DatabaseArgs,
     output::{CommandError, Exit},
     shared::{
-        confirm::{ActWords, ActionArgs, ActionScope, Target},
-        filters::{FailureFilters, Filters, all_or_some},
+        bulk::{self, BatchArgs},
+        confirm::ActionArgs,
+        filters::{Cause, FailureFilters, Filters},
         outcome::Wait,
     },
 };
-use malote::inspect::{AuditInfo, RowKind};
+use malote_console::actions::{Action, Id, Selection};
+use uuid::Uuid;
 
 /// Retry parked messages now, without waiting for their backoff
 #[derive(clap::Args)]
 pub struct Args {
+    /// Event IDs of failed messages, from `malote parked --json` or the console
+    #[arg(value_name = "ID")]
+    ids: Vec<Uuid>,
     /// All parked messages
     #[arg(long)]
     all: bool,
@@ -21,6 +26,10 @@ pub struct Args {
     selection: Filters,
     #[command(flatten)]
     failures: FailureFilters,
+    #[command(flatten)]
+    cause: Cause,
+    #[command(flatten)]
+    batch: BatchArgs,
     #[command(flatten)]
     wait: Wait,
     #[command(flatten)]
@@ -31,19 +40,10 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        all_or_some(self.all, !(self.selection.is_empty() && self.failures.is_empty()))?;
         let filter = self.failures.of_parked(self.selection.filter()?)?;
-        let scope =
-            ActionScope::all_services(&self.database, &self.action, &[RowKind::Parked], filter, !self.all).await?;
-        let words = ActWords {
-            verb: "retry",
-            done: "scheduled for immediate retry",
-            what: "parked key",
-            list: "parked",
-            wait: Some((self.wait, RowKind::Parked)),
-        };
-        let act =
-            async |target: &Target, act: &AuditInfo, dry| target.inspect().retry_now(act, &target.filter, dry).await;
-        self.action.execute(words, &scope, act).await
+        let ids = self.ids.iter().copied().map(Id::Uuid).collect();
+        let select = Selection { all: self.all, ids, cause: self.cause.id(), ..Selection::from(filter) };
+        bulk::execute(self.batch.request(Action::Retry, select), self.wait.patience(), &self.action, &self.database)
+            .await
     }
 }

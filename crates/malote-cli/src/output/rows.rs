@@ -1,7 +1,7 @@
 //! How each kind of row is shown to people. Scripts get all of it.
 
 use crate::output::{Cell, Color, Rank, TableRow, age, ago, count, joined, optional, plain, text, time, until};
-use malote::inspect::{AuditRow, DeadRow, Finding, Refused, RelayStatus, ScheduledRow, Severity, TableRelay};
+use malote::inspect::{AuditRow, DeadRow, Finding, RelayStatus, ScheduledRow, Severity, TableRelay};
 use malote::saga::{SagaRow, Status};
 use malote_console::documents::{OutboxEntry, ParkedEntry, first_failure};
 use malote_core::inspect::{LeaderProcess, without_key};
@@ -243,14 +243,6 @@ impl TableRow for Finding {
         };
         // cut, it would be of no help
         vec![grade, text(&self.what), Cell::new(plain(&self.says))]
-    }
-}
-
-impl TableRow for Refused {
-    const HEAD: &'static [&'static str] = &["id", "refused because"];
-    const NONE: &'static str = "nothing was refused";
-    fn cells(&self) -> Vec<Cell> {
-        vec![Cell::new(self.id), Cell::new(plain(&self.why))]
     }
 }
 

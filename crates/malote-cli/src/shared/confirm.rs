@@ -1,29 +1,12 @@
-//! What all subcommands that change something share: the dry run, the confirmation and the report.
-//!
-//! ```text
-//!   which ones ─▶ dry run: how many, what is refused ─▶ asked on a terminal, or --yes ─▶ done, and in `audit`
-//! ```
-//!
-//! The act and its row in `audit` are one transaction, in the service's own database.
+//! What all subcommands that change something share: the reason, the dry run and the confirmation.
 
 use crate::{
     connect::database::{DatabaseArgs, Service},
-    output::{self, CommandError, Exit, ServiceRow, count, plain, say},
-    shared::{
-        outcome::{self, Wait},
-        prefixes,
-    },
+    output::{self, CommandError, Exit, count, plain, quoted, say},
 };
-use malote::{
-    StoreError, chain,
-    inspect::{Acted, AuditInfo, Filter, Inspect, Refused, RowKind},
-};
-use malote_console::acts;
-use serde::Serialize;
+use malote::{StoreError, chain, inspect::AuditInfo};
+use serde_json::json;
 use std::io::{self, BufRead, IsTerminal as _, Write};
-
-/// Refused rows that people are shown.
-const MAX_REFUSALS_SHOWN: usize = 10;
 
 /// Options shared by all commands that change something.
 #[derive(clap::Args)]
@@ -54,7 +37,7 @@ pub fn not_blank(text: &str) -> Result<String, String> {
     }
 }
 
-/// What an act is called in messages, and what `--wait` follows.
+/// What an act is called in messages.
 #[derive(Clone, Copy)]
 pub struct ActWords {
     pub verb: &'static str,
@@ -62,135 +45,67 @@ pub struct ActWords {
     pub done: &'static str,
     /// What it is done to, in the singular.
     pub what: &'static str,
-    /// The command that lists what it can be done to.
-    pub list: &'static str,
-    /// How long to wait for the outcome, and in which rows.
-    pub wait: Option<(Wait, RowKind)>,
-}
-
-/// A service, and which of its rows an act applies to.
-pub struct Target {
-    pub service: Service,
-    pub filter: Filter,
-}
-
-impl Target {
-    pub fn inspect(&self) -> &dyn Inspect {
-        self.service.store.inspect()
-    }
-}
-
-/// The services and rows that an action applies to.
-pub struct ActionScope<'a> {
-    /// The options that selected the services.
-    pub database: &'a DatabaseArgs,
-    pub targets: Vec<Target>,
-    /// Numbers that no service has.
-    pub missing: Vec<Refused>,
-    /// Whether specific rows were asked for; matching none is then an error.
-    pub is_named: bool,
-}
-
-impl<'a> ActionScope<'a> {
-    /// Applies one filter to every selected service.
-    pub async fn all_services(
-        database: &'a DatabaseArgs,
-        action: &ActionArgs,
-        rows: &[RowKind],
-        filter: Filter,
-        is_named: bool,
-    ) -> Result<Self, CommandError> {
-        let services = database.open().await?;
-        let filter = prefixes::expand_for_act(&services, rows, filter, action).await?;
-        let targets = services.into_iter().map(|service| Target { service, filter: filter.clone() }).collect();
-        Ok(Self { database, targets, missing: Vec::new(), is_named })
-    }
-}
-
-/// The result of an act, and its JSON.
-#[derive(Serialize)]
-struct Outcome {
-    act: &'static str,
-    dry_run: bool,
-    done: u64,
-    refused: Vec<ServiceRow<Refused>>,
-    /// With `--wait`: the outcome of each message.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    outcomes: Option<Vec<ServiceRow<acts::Outcome>>>,
-    #[serde(skip)]
-    per_service: Vec<(String, u64)>,
 }
 
 impl ActionArgs {
-    /// Carries an act out on each target in turn. What is missing counts as refused.
-    pub async fn execute(
+    /// Runs an action that selects no rows on each service. `act` gets whether it is a dry run, and returns a count.
+    pub async fn for_each_service(
         &self,
         words: ActWords,
-        scope: &ActionScope<'_>,
-        act: impl AsyncFn(&Target, &AuditInfo, bool) -> Result<Acted, StoreError>,
+        database: &DatabaseArgs,
+        act: impl AsyncFn(&Service, &AuditInfo, bool) -> Result<u64, StoreError>,
     ) -> Result<Exit, CommandError> {
-        let who = self.act()?;
+        let (services, audit) = (database.open().await?, self.act()?);
         let apply = async |dry: bool| {
-            let refused =
-                scope.missing.iter().map(|row| ServiceRow { service: "-".into(), row: row.clone() }).collect();
-            let mut outcome =
-                Outcome { act: words.verb, dry_run: dry, done: 0, refused, outcomes: None, per_service: Vec::new() };
-            for target in &scope.targets {
-                let name = &target.service.name;
-                match act(target, &who, dry).await {
-                    Ok(acted) => outcome.add(name, acted),
-                    Err(error) => return Err((outcome, action_failed(scope.database, name, &error))),
+            let mut counts: Vec<_> = services.iter().map(|service| (service.name.clone(), 0)).collect();
+            let mut result = Ok(Exit::Fine);
+            for (service, (name, done)) in services.iter().zip(&mut counts) {
+                match act(service, &audit, dry).await {
+                    Ok(count) => *done = count,
+                    Err(error) => {
+                        result = Err(action_failed(database, name, &error));
+                        break;
+                    }
                 }
             }
-            Ok(outcome)
+            let total: u64 = counts.iter().map(|(_, done)| done).sum();
+            (total, changed(&counts, words.what, words.done, dry), result)
         };
         if !self.dry_run && self.needs_confirmation() {
-            if !can_ask() {
-                return Ok(no_terminal());
+            if let Some(exit) = self.require_terminal() {
+                return Ok(exit);
             }
-            let planned = apply(true).await.map_err(|(_, why)| why)?;
-            if !planned.confirmed(words, scope)? {
-                return Ok(not_confirmed());
+            let (total, text, result) = apply(true).await;
+            result?;
+            if total > 0
+                && let Some(exit) =
+                    self.confirm(text.trim_end(), &format!("{} {}", words.verb, count(total, words.what)))?
+            {
+                return Ok(exit);
             }
         }
-        // --wait compares with the state before the action
-        let awaited = match words.wait.filter(|_| !self.dry_run) {
-            Some((wait, rows)) => wait.begin(rows, &scope.targets).await?,
-            None => None,
-        };
-        let mut outcome = match apply(self.dry_run).await {
-            Ok(outcome) => outcome,
-            Err((before, why)) => {
-                // report what succeeded before the failure
-                if !self.dry_run && before.done > 0 {
-                    before.print(words, scope, self.json)?;
-                }
-                return Err(why);
-            }
-        };
-        let is_done = outcome.refused.is_empty() && !outcome.found_nothing(scope);
-        let end = if is_done { Exit::Fine } else { Exit::Refused };
-        let Some(awaited) = awaited else {
-            outcome.print(words, scope, self.json)?;
-            return Ok(end);
-        };
-        if !self.json {
-            outcome.print(words, scope, false)?;
+        let (total, text, result) = apply(self.dry_run).await;
+        // report what succeeded before a failure
+        if result.is_ok() || (total > 0 && !self.dry_run) {
+            let document = json!({"act": words.verb, "dry_run": self.dry_run, "done": total, "refused": []});
+            if self.json { output::json(&document) } else { output::tell(&text) }?;
         }
-        let outcomes = awaited.outcomes(&outcome.refused).await;
-        if self.json && outcomes.is_err() {
-            // the act has been done, although waiting for it failed
-            output::json(&outcome)?;
-        }
-        let outcomes = outcomes?;
-        let end = outcomes.first().and_then(|worst| outcome::end(worst.row.state)).unwrap_or(end);
-        if self.json {
-            outcome.outcomes = Some(outcomes);
-            output::json(&outcome)?;
-        } else {
-            output::tell(&outcome::text(&outcomes, scope.targets.len() > 1))?;
-        }
-        Ok(end)
+        result
+    }
+
+    /// Returns the exit code if a confirmation is needed, and there is no terminal to ask on.
+    pub fn require_terminal(&self) -> Option<Exit> {
+        (self.needs_confirmation() && !can_ask()).then(no_terminal)
+    }
+
+    /// These options, for the command that continues the action.
+    pub fn repeated(&self) -> String {
+        let values = [("reason", &self.reason), ("actor", &self.actor)];
+        let values = values.into_iter().filter_map(|(name, value)| {
+            let separator = if value.as_ref()?.starts_with('-') { '=' } else { ' ' };
+            Some(format!(" --{name}{separator}{}", quoted(value.as_ref()?)))
+        });
+        values.chain(self.yes.then(|| " --yes".to_owned())).collect()
     }
 
     /// Whether somebody has to be asked first.
@@ -247,56 +162,15 @@ pub fn actor(given: Option<&str>) -> Result<String, CommandError> {
     }
 }
 
-impl Outcome {
-    fn add(&mut self, service: &str, Acted { done, refused }: Acted) {
-        self.done += done;
-        self.per_service.push((service.to_owned(), done));
-        self.refused.extend(ServiceRow::all(service.to_owned(), refused));
-    }
-
-    /// Whether specific rows were asked for and none matched. `--all` on no rows is a success.
-    fn found_nothing(&self, scope: &ActionScope<'_>) -> bool {
-        scope.is_named && self.done == 0 && self.refused.is_empty()
-    }
-
-    /// Asks on the terminal, after saying how many. Nothing to do needs no asking.
-    fn confirmed(&self, words: ActWords, scope: &ActionScope<'_>) -> Result<bool, CommandError> {
-        if self.done == 0 {
-            return Ok(true);
-        }
-        say(self.text(words, scope).trim_end());
-        ask(&format!("{} {}", words.verb, count(self.done, words.what)))
-    }
-
-    fn print(&self, words: ActWords, scope: &ActionScope<'_>, as_json: bool) -> Result<(), CommandError> {
-        if as_json { output::json(self) } else { output::tell(&self.text(words, scope)) }
-    }
-
-    fn text(&self, words: ActWords, scope: &ActionScope<'_>) -> String {
-        let several = scope.targets.len() > 1;
-        let is = if self.dry_run { "would be " } else { "" };
-        let mut lines = String::new();
-        for (service, done) in self.per_service.iter().filter(|(_, done)| *done > 0) {
-            let of = if several { format!("{}: ", plain(service)) } else { String::new() };
-            lines += &format!("{of}{} {is}{}\n", count(*done, words.what), words.done);
-        }
-        if self.done == 0 {
-            lines += &format!("no {}s {is}{}\n", words.what, words.done);
-        }
-        if self.found_nothing(scope) {
-            lines += &format!("nothing matches; see `{}`\n", scope.database.command(words.list, None));
-        }
-        if !self.refused.is_empty() {
-            lines += &output::table_of(&self.refused[..self.refused.len().min(MAX_REFUSALS_SHOWN)], several);
-        }
-        if self.refused.len() > MAX_REFUSALS_SHOWN {
-            lines += &format!("{} refused in total; --json lists them all\n", self.refused.len());
-        }
-        if self.refused.iter().any(|of| of.row.stale) {
-            lines += "to redrive anyway, add --force-stale\n";
-        }
-        lines
-    }
+/// A line for each service in which rows changed, or one that says that none did.
+pub fn changed(counts: &[(String, u64)], noun: &str, participle: &str, dry: bool) -> String {
+    let would = if dry { "would be " } else { "" };
+    let lines = counts.iter().filter(|(_, done)| *done > 0).map(|(service, done)| {
+        let service = if counts.len() > 1 { format!("{}: ", plain(service)) } else { String::new() };
+        format!("{service}{} {would}{participle}\n", count(*done, noun))
+    });
+    let text: String = lines.collect();
+    if text.is_empty() { format!("no {noun}s {would}{participle}\n") } else { text }
 }
 
 /// Asks a question at the terminal.

@@ -6,6 +6,7 @@ use crate::{
 };
 use chrono::{DateTime, Utc};
 use malote::{Class, inspect::Filter, store_url::bare};
+use malote_console::{actions::Action, failures::CAUSE_DIGITS};
 use malote_core::{GivenUpBy, inspect::AuditFilter};
 
 /// Over the filters, in the help of a command.
@@ -64,11 +65,6 @@ impl Filters {
         let Self { kind, topic, key, event, .. } = self.clone();
         Ok(Filter { kind, topic, key, event, since, until, ..Filter::default() })
     }
-
-    pub fn is_empty(&self) -> bool {
-        let texts = [&self.kind, &self.topic, &self.key, &self.event];
-        texts.iter().all(|text| text.is_none()) && self.since.is_none() && self.until.is_none()
-    }
 }
 
 impl FailureFilters {
@@ -92,9 +88,28 @@ impl FailureFilters {
     fn class(&self) -> Option<String> {
         self.class.map(|class| class.as_str().to_owned())
     }
+}
 
-    pub fn is_empty(&self) -> bool {
-        self.by.is_none() && self.class.is_none()
+/// Filters failures by cause.
+#[derive(clap::Args)]
+pub struct Cause {
+    /// Cause ID, as shown by a listing with --group, or by the console
+    #[arg(long, value_name = "CAUSE", value_parser = cause_name, help_heading = FILTERS)]
+    cause: Option<String>,
+}
+
+/// The first digits of a cause's name: fewer than are shown could mean another one, too.
+fn cause_name(text: &str) -> Result<String, String> {
+    let name = bare(text).to_ascii_lowercase();
+    let is_name = name.len() >= CAUSE_DIGITS && name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
+    is_name
+        .then_some(name)
+        .ok_or_else(|| format!("expected {CAUSE_DIGITS} hexadecimal digits; see `malote dead list --group`"))
+}
+
+impl Cause {
+    pub fn id(&self) -> Option<String> {
+        self.cause.clone()
     }
 }
 
@@ -146,10 +161,15 @@ pub fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, Comman
 }
 
 /// An act needs either `--all` or filters.
-pub fn all_or_some(all: bool, some: bool) -> Result<(), CommandError> {
+pub fn all_or_some(action: Action, all: bool, some: bool) -> Result<(), CommandError> {
     match (all, some) {
         (false, false) => {
-            Err(CommandError("nothing selected; pass --all or a filter such as --key (see --help)".into()))
+            let choices = match action {
+                Action::Resolve => "an ID, --all or a filter such as --type",
+                _ if action.is_saga() => "an ID, --stuck or a filter such as --definition",
+                _ => "--all or a filter such as --key",
+            };
+            Err(CommandError(format!("nothing selected; pass {choices} (see --help)")))
         }
         (true, true) => Err(CommandError::new("--all", "cannot be combined with filters or IDs")),
         _ => Ok(()),

@@ -1,5 +1,6 @@
 //! What several subcommands share: listings and their filters, confirmed actions, and long-running processes.
 
+pub mod bulk;
 pub mod causes;
 pub mod confirm;
 pub mod consumers;

@@ -1,21 +1,18 @@
-//! `--wait`: whether messages that are tried again are handled, or fail again.
+//! `--wait` and `--follow`: whether the messages and sagas of an action succeed, or fail again.
 
 use crate::{
+    connect::database::Service,
     input::when,
-    output::{Cell, Color, CommandError, Exit, ServiceRow, TableRow, count, optional, say, table_of},
-    shared::confirm::Target,
+    output::{self, Cell, Color, CommandError, Exit, ServiceRow, count, optional, say},
+    shared::bulk::progress_bar,
 };
 use futures::future::try_join_all;
-use malote::{
-    StoreError,
-    inspect::{Filter, Inspect, Refused, RowKind, Status},
-};
+use malote::StoreError;
 use malote_console::acts::{Outcome, State, Watched};
 use std::time::Duration;
 use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
 
-/// How many messages of a service are followed at most.
-const MAX_WATCHED: u32 = Status::COUNTED as u32;
 /// How many are shown to people at most, the worst first.
 const MAX_SHOWN: usize = 100;
 
@@ -32,90 +29,119 @@ pub struct Wait {
 }
 
 impl Wait {
-    /// Records the state of the messages before the act; none without `--wait`.
-    pub async fn begin(self, rows: RowKind, targets: &[Target]) -> Result<Option<Awaited<'_>>, CommandError> {
-        let Some(seconds) = self.wait else { return Ok(None) };
-        let mut per_target = Vec::new();
-        for target in targets {
-            let watched = watched(target.inspect(), rows, &target.filter).await;
-            per_target.push((target, watched.map_err(|error| target.service.failure(&error))?));
-        }
-        Ok(Some(Awaited { timeout: Duration::from_secs(seconds), per_target }))
+    pub fn patience(self) -> Option<Patience> {
+        self.wait.map(Duration::from_secs).map(Patience::Messages)
     }
 }
 
-async fn watched(store: &dyn Inspect, rows: RowKind, filter: &Filter) -> Result<Watched, StoreError> {
-    match rows {
-        RowKind::Dead => Watched::letters(store, store.dead(filter, MAX_WATCHED).await?).await,
-        _ => Watched::parked(store, store.parked(filter, MAX_WATCHED).await?).await,
-    }
+/// What to wait for, and for how long.
+#[derive(Clone, Copy)]
+pub enum Patience {
+    Messages(Duration),
+    Sagas { wait: Duration, follow: Option<Duration> },
 }
 
-/// Messages of which an outcome will come, for each of the targets.
-pub struct Awaited<'t> {
-    timeout: Duration,
-    per_target: Vec<(&'t Target, Watched)>,
-}
-
-impl Awaited<'_> {
-    /// Waits until all but the `refused` have an outcome, or the time is up. The worst comes first.
-    pub async fn outcomes(mut self, refused: &[ServiceRow<Refused>]) -> Result<Vec<ServiceRow<Outcome>>, CommandError> {
-        let mut all = 0;
-        for (Target { service, .. }, watched) in &mut self.per_target {
-            watched.leave_out(refused.iter().filter(|of| of.service == service.name).map(|of| of.row.id));
-            all += watched.outcomes().len();
-        }
+impl Patience {
+    /// Waits until all rows have an outcome, the time is up, or `stop`. The worst outcome comes first.
+    pub async fn outcomes(
+        self,
+        mut services: Vec<(&Service, Watched)>,
+        stop: &CancellationToken,
+    ) -> Result<Vec<ServiceRow<Outcome>>, CommandError> {
+        services.retain(|(_, watched)| !watched.outcomes().is_empty());
+        let all: usize = services.iter().map(|(_, watched)| watched.outcomes().len()).sum();
         if all > 0 {
-            say(&format!("malote: waiting for the outcome of {}", count(all as u64, "message")));
+            let noun = if matches!(self, Self::Messages(_)) { "message" } else { "saga action" };
+            say(&format!("malote: waiting for the outcome of {}", count(all as u64, noun)));
         }
-        let end = Instant::now() + self.timeout;
-        let settled = self.per_target.into_iter().map(async |(Target { service, .. }, mut watched)| {
-            let settled = watched.settle(service.store.inspect(), end).await;
-            settled.map_err(|error| service.failure(&error))?;
-            Ok(ServiceRow::all(service.name.clone(), watched.into_outcomes()))
+        let settled = services.into_iter().map(async |(service, mut watched)| {
+            let settled = stop.run_until_cancelled(self.settle(service, &mut watched)).await;
+            settled.transpose().map_err(|error| service.failure(&error))?;
+            let outcomes = match self {
+                Self::Sagas { follow: None, .. } => executions(&watched),
+                _ => watched.into_outcomes(),
+            };
+            Ok::<_, CommandError>(ServiceRow::all(service.name.clone(), outcomes))
         });
         let mut outcomes: Vec<_> = try_join_all(settled).await?.into_iter().flatten().collect();
         outcomes.sort_by_key(|of| of.row.state);
         Ok(outcomes)
     }
+
+    async fn settle(self, service: &Service, watched: &mut Watched) -> Result<(), StoreError> {
+        let store = service.store.inspect();
+        let timeout = match self {
+            Self::Messages(timeout) => timeout,
+            Self::Sagas { wait, follow } => {
+                let bar = progress_bar(&format!("{}: executing", service.name));
+                bar.set_length(watched.saga_actions().count() as u64);
+                watched.await_saga_actions(store, wait, |executed| bar.set_position(executed as u64)).await?;
+                let Some(follow) = follow else { return Ok(()) };
+                let is_executing = watched.saga_actions().any(|(.., result)| result.is_some());
+                if is_executing { follow } else { Duration::ZERO }
+            }
+        };
+        watched.settle(store, Instant::now() + timeout).await
+    }
+
+    fn word(self, state: State) -> &'static str {
+        match (state, self) {
+            (State::GivenUp, Self::Messages(_)) => "dead-lettered again",
+            (State::GivenUp, _) => "stuck again",
+            (State::Denied, _) => "denied",
+            (State::Failed, _) => "failed again",
+            (State::Waiting, Self::Sagas { follow: None, .. }) => "recorded, but not executed yet",
+            (State::Waiting, _) => "still pending",
+            (State::Done, Self::Messages(_)) => "handled",
+            (State::Done, Self::Sagas { follow: None, .. }) => "executed",
+            (State::Done, _) => "finished",
+        }
+    }
 }
 
-impl TableRow for Outcome {
-    const HEAD: &'static [&'static str] = &["type", "key", "outcome"];
-    const NONE: &'static str = "no messages to wait for";
-    fn cells(&self) -> Vec<Cell> {
-        let outcome = match self.state {
-            State::GivenUp => Cell::new("dead-lettered again").fg(Color::Red),
-            State::Denied => Cell::new("denied").fg(Color::Red),
-            State::Failed => Cell::new("failed again, will be retried").fg(Color::Yellow),
-            State::Waiting => Cell::new("still pending"),
-            State::Done => Cell::new("handled").fg(Color::Green),
-        };
-        vec![optional(self.kind.as_deref()), optional(self.key.as_deref()), outcome]
-    }
-    fn details(&self) -> Vec<String> {
-        self.reason.iter().cloned().collect()
-    }
-}
-
-/// For people, with how many there are of each.
-pub fn text(outcomes: &[ServiceRow<Outcome>], several: bool) -> String {
-    if outcomes.is_empty() {
-        return String::new();
-    }
-    let counts = State::ALL.map(|state| (outcomes.iter().filter(|of| of.row.state == state).count(), state));
-    let counts = counts.iter().filter(|(n, _)| *n > 0).map(|(n, state)| {
-        let says = match state {
-            State::GivenUp => "dead-lettered again",
-            State::Denied => "denied",
-            State::Failed => "failed again",
-            State::Waiting => "still pending",
-            State::Done => "handled",
-        };
-        format!("{n} {says}")
+/// Whether a coordinator has executed each saga's action.
+fn executions(watched: &Watched) -> Vec<Outcome> {
+    let outcomes = watched.saga_actions().map(|(saga, _, result)| {
+        let state = result.map_or(State::Waiting, |result| if result.denied { State::Denied } else { State::Done });
+        Outcome {
+            what: saga.to_string(),
+            kind: None,
+            key: None,
+            state,
+            reason: result.map(|result| result.says.clone()),
+        }
     });
-    let table = table_of(&outcomes[..outcomes.len().min(MAX_SHOWN)], several);
-    format!("{table}{}\n", counts.collect::<Vec<_>>().join(", "))
+    outcomes.collect()
+}
+
+/// A table of the first outcomes, and the number of each kind. Of many outcomes, only failures are listed.
+pub fn text(patience: Patience, outcomes: &[ServiceRow<Outcome>], not_awaited: Option<u64>, several: bool) -> String {
+    let (are_messages, first) = (matches!(patience, Patience::Messages(_)), usize::from(!several));
+    let shown =
+        outcomes.iter().take(MAX_SHOWN).filter(|of| outcomes.len() <= MAX_SHOWN || of.row.state < State::Waiting);
+    let rows = shown.map(|ServiceRow { service, row }| {
+        let word = patience.word(row.state);
+        let outcome = match row.state {
+            State::GivenUp | State::Denied => Cell::new(word).fg(Color::Red),
+            State::Failed => Cell::new(row.state.as_str()).fg(Color::Yellow),
+            State::Waiting => Cell::new(word),
+            State::Done => Cell::new(word).fg(Color::Green),
+        };
+        let mut cells = match are_messages {
+            true => vec![output::text(service), optional(row.kind.as_deref()), optional(row.key.as_deref()), outcome],
+            false => vec![output::text(service), output::text(&row.what), outcome],
+        };
+        (cells.split_off(first), row.reason.as_deref().map(output::short_detail))
+    });
+    let rows: Vec<_> = rows.collect();
+    let head: &[&str] =
+        if are_messages { &["service", "type", "key", "outcome"] } else { &["service", "saga", "outcome"] };
+    let table =
+        if rows.is_empty() { String::new() } else { output::table_with_details(&head[first..], rows.into_iter()) };
+    let counts = State::ALL.map(|state| (outcomes.iter().filter(|of| of.row.state == state).count(), state));
+    let counts = counts.into_iter().filter(|(n, _)| *n > 0).map(|(n, state)| format!("{n} {}", patience.word(state)));
+    let counts: Vec<_> = counts.chain(not_awaited.map(|n| format!("{n} not awaited"))).collect();
+    if counts.is_empty() { table } else { format!("{table}{}\n", counts.join(", ")) }
 }
 
 /// The exit code for the worst outcome; none if all were handled.

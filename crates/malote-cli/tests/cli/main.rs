@@ -4,6 +4,7 @@
 #[macro_use]
 mod common;
 
+mod actions;
 mod api;
 mod console;
 #[cfg(feature = "contracts")]

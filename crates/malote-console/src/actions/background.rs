@@ -18,6 +18,7 @@ use uuid::Uuid;
 
 const MAX_RUNNING: usize = 4;
 const MAX_RETAINED: usize = 32;
+const MAX_WATCHED: usize = 1_000;
 
 /// The running and the most recent actions of a console. Dropping it stops them.
 #[derive(Default)]
@@ -69,7 +70,7 @@ impl Runs {
         {
             entries.remove(oldest);
         }
-        let (id, options) = (Uuid::now_v7(), Options { watch: true, ..Options::default() });
+        let (id, options) = (Uuid::now_v7(), Options { max_watched: MAX_WATCHED, ..Options::default() });
         let (sender, status) = watch::channel(RunStatus {
             id,
             request: Request { reply: None, ..request.clone() },

@@ -48,6 +48,14 @@ impl Report {
             error: None,
         }
     }
+
+    /// Reconciles the initial count with the rows that the run has found.
+    pub(super) fn close(&mut self, remaining: u64) {
+        let found = self.done + self.refused_total + remaining;
+        self.total = self.total.max(found);
+        (self.remaining, self.skipped) = (remaining, self.total - found);
+        self.continuation.take_if(|_| remaining == 0);
+    }
 }
 
 /// The state of a run.

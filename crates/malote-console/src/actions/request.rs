@@ -1,14 +1,13 @@
 //! An action, its options, and the rows that it selects.
 
-use super::Continuation;
+use super::{Action, Continuation};
 use crate::{
-    acts::Verb,
     failures::{CAUSE_DIGITS, cause, cause_id},
     text::quoted,
 };
 use chrono::{DateTime, SecondsFormat, Utc};
 use malote::{
-    inspect::{Filter, Permission, Replay},
+    inspect::{Filter, Replay},
     saga::{SagaAction, SagaFilter, Status},
 };
 use serde::{Deserialize, Serialize};
@@ -19,117 +18,6 @@ use std::{
     time::Duration,
 };
 use uuid::Uuid;
-
-/// A repair action.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Action {
-    /// Returns dead letters to their consumer or relay.
-    Redrive,
-    /// Deletes dead letters.
-    Discard,
-    /// Makes parked keys due now.
-    Retry,
-    /// Republishes outbox rows.
-    Replay,
-    /// Closes incidents.
-    Resolve,
-    /// Erases the failed messages of a key.
-    Erase,
-    /// Resends the commands of waiting or failed steps.
-    SagaRetry,
-    /// Marks a step as done.
-    SagaSkip,
-    /// Compensates the completed steps.
-    SagaCompensate,
-    /// Ends sagas without compensation.
-    SagaAbandon,
-}
-
-impl Action {
-    /// The permission that it requires.
-    pub fn needs(self) -> Permission {
-        if self == Self::Erase { Permission::Administer } else { Permission::Act }
-    }
-
-    /// Whether it applies to sagas.
-    pub fn is_saga(self) -> bool {
-        matches!(self, Self::SagaRetry | Self::SagaSkip | Self::SagaCompensate | Self::SagaAbandon)
-    }
-
-    /// Its subcommand.
-    pub fn command(self) -> &'static str {
-        self.words()[0]
-    }
-
-    /// Its name in the audit log and in reports.
-    pub fn name(self) -> &'static str {
-        self.command().trim_start_matches("dead ")
-    }
-
-    /// Its verb.
-    pub fn verb(self) -> &'static str {
-        self.name().trim_start_matches("saga ")
-    }
-
-    /// What it applies to, in the singular.
-    pub fn noun(self) -> &'static str {
-        self.words()[1]
-    }
-
-    /// Its past participle.
-    pub fn done(self) -> &'static str {
-        self.words()[2]
-    }
-
-    fn words(self) -> [&'static str; 3] {
-        match self {
-            Self::Redrive => ["dead redrive", "dead letter", "redriven"],
-            Self::Discard => ["dead discard", "dead letter", "discarded"],
-            Self::Retry => ["retry", "parked key", "scheduled for immediate retry"],
-            Self::Replay => ["replay", "row", "replayed"],
-            Self::Resolve => ["resolve", "incident", "resolved"],
-            Self::Erase => ["erase", "message", "erased"],
-            Self::SagaRetry => ["saga retry", "saga", "queued for retry"],
-            Self::SagaSkip => ["saga skip", "saga", "queued to skip the step"],
-            Self::SagaCompensate => ["saga compensate", "saga", "queued for compensation"],
-            Self::SagaAbandon => ["saga abandon", "saga", "queued to be abandoned"],
-        }
-    }
-
-    /// Whether it takes a filter or option, by its name on the command line.
-    fn accepts(self, option: &str) -> bool {
-        let failures = matches!(self, Self::Redrive | Self::Discard | Self::Retry);
-        match option {
-            "key" => failures || matches!(self, Self::Replay | Self::Erase),
-            "type" | "topic" | "since" | "until" => failures || matches!(self, Self::Replay | Self::Resolve),
-            "event" => failures || self == Self::Replay,
-            "by" | "class" => failures,
-            "cause" => failures || self.is_saga(),
-            "definition" | "version" | "status" | "older-than" | "at-step" => self.is_saga(),
-            "force-stale" => self == Self::Redrive,
-            "force-expired" | "to-topic" | "consumer" => self == Self::Replay,
-            "step" => matches!(self, Self::SagaRetry | Self::SagaSkip),
-            "reply" => self == Self::SagaSkip,
-            _ => self != Self::Erase,
-        }
-    }
-}
-
-impl From<Verb> for Action {
-    fn from(verb: Verb) -> Self {
-        match verb {
-            Verb::Retry => Self::Retry,
-            Verb::Redrive => Self::Redrive,
-            Verb::Discard => Self::Discard,
-            Verb::Erase => Self::Erase,
-            Verb::SagaRetry => Self::SagaRetry,
-            Verb::SagaSkip => Self::SagaSkip,
-            Verb::SagaCompensate => Self::SagaCompensate,
-            Verb::SagaAbandon => Self::SagaAbandon,
-        }
-    }
-}
 
 /// Identifies a row within its service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -246,6 +134,16 @@ impl Selection {
         }
     }
 
+    /// Parked messages name their consumer without a prefix.
+    pub(super) fn parked_filter(&self) -> Filter {
+        let by = self.by.as_deref().map(|by| by.strip_prefix("consumer ").unwrap_or(by).to_owned());
+        Filter { by, ..self.filter() }
+    }
+
+    pub(super) fn has_id(&self, id: Option<Id>) -> bool {
+        self.ids.is_empty() || id.is_some_and(|id| self.ids.contains(&id))
+    }
+
     pub(crate) fn saga_filter(&self) -> SagaFilter {
         let is_default = self.status.is_empty() && self.ids.is_empty();
         SagaFilter {
@@ -333,14 +231,13 @@ impl Request {
         };
         let is_cause =
             |id: &str| id.len() >= CAUSE_DIGITS && id.chars().all(|c| matches!(c, '0'..='9' | 'a'..='f' | '-'));
-        let is_json = |text: &str| serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
         let mistakes = [
             (select.all && select.is_restricted(), "all cannot be combined with filters or IDs"),
             (!select.all && !select.is_restricted(), "nothing is selected; pass all, IDs or a filter"),
             (!select.ids.iter().all(is_valid_id), "this action does not take IDs of this kind"),
             (!select.cause.as_deref().is_none_or(is_cause), "cause must have at least 8 hexadecimal digits"),
+            (!select.ids.is_empty() && select.older_than_seconds.is_some(), "older-than cannot be combined with IDs"),
             (*action == Action::SagaSkip && self.step.is_none(), "saga skip requires a step"),
-            (!self.reply.as_deref().is_none_or(is_json), "reply is not JSON"),
             (
                 self.continuation.as_ref().is_some_and(|from| !from.fits(*action)),
                 "the continuation belongs to another action",
@@ -357,8 +254,9 @@ impl Request {
         let mut words = vec![self.action.command().to_owned()];
         words.extend(self.select.ids.iter().map(Id::to_string));
         words.extend(self.options().into_iter().map(|(name, value)| match value {
+            None if self.action.is_saga() => "--stuck".to_owned(),
             None => format!("--{name}"),
-            Some(key) if self.action == Action::Erase => quoted(&key).to_string(),
+            Some(key) if self.action == Action::Erase => quoted(&key),
             Some(value) if value.starts_with('-') => format!("--{name}={}", quoted(&value)),
             Some(value) => format!("--{name} {}", quoted(&value)),
         }));

@@ -1,10 +1,10 @@
-//! Actions on a whole service, shared by the command and the pages: pause, resume, and resolving incidents.
+//! Actions on a whole service, shared by the command and the pages: pause and resume.
 
 use malote::{
     Class, StoreError,
-    inspect::{Acted, AuditInfo, Inspect, Refused},
+    inspect::{AuditInfo, Inspect},
 };
-use malote_core::internal::{IncidentRow, InternalStore};
+use malote_core::internal::InternalStore;
 use std::collections::BTreeSet;
 
 /// Pauses or resumes a consumer.
@@ -84,30 +84,6 @@ pub async fn consumers(service: &str, store: &dyn Inspect) -> Result<BTreeSet<St
     }
     consumers.extend(internal(store)?.pauses().await?.into_iter().map(|pause| pause.consumer));
     Ok(consumers)
-}
-
-/// Returns those of these incidents that are open.
-///
-/// # Errors
-/// When the store fails, or does not support incidents.
-pub async fn open_incidents(store: &dyn Inspect, ids: &[i64]) -> Result<Vec<IncidentRow>, StoreError> {
-    let mut open = internal(store)?.incidents(u32::MAX).await?;
-    open.retain(|row| ids.contains(&row.id));
-    Ok(open)
-}
-
-/// Resolves incidents. Refuses that of a stopped relay, which may be the only record that events are not published.
-///
-/// # Errors
-/// When the store fails, or does not support incidents.
-pub async fn resolve(store: &dyn Inspect, audit: &AuditInfo, ids: &[i64], dry: bool) -> Result<Acted, StoreError> {
-    let (stopped, others): (Vec<_>, Vec<_>) =
-        open_incidents(store, ids).await?.into_iter().partition(|row| row.incident.needs_reset());
-    let why = "the relay is stopped; `malote relay reset` restarts it and resolves this incident";
-    let refused = stopped.iter().map(|row| Refused { id: row.id, why: why.into(), stale: false }).collect();
-    let ids: Vec<_> = others.iter().map(|row| row.id).collect();
-    let done = if ids.is_empty() { 0 } else { internal(store)?.resolve_incidents(audit, &ids, dry).await? };
-    Ok(Acted { done, refused })
 }
 
 /// The store's incidents and pauses.

@@ -9,9 +9,12 @@ use chrono::{DateTime, TimeDelta, Utc};
 use malote::{
     StoreError,
     inspect::{DeadRow, FailedAttemptsRow, Filter, Inspect, ParkedRow, Status},
-    saga,
+    saga::{self, ActionOutcome},
 };
-use malote_core::{FailureRecord, History};
+use malote_core::{
+    FailureRecord, History,
+    internal::operator::{BATCH, Operator},
+};
 use serde::Serialize;
 use std::{
     collections::{HashMap, HashSet},
@@ -55,6 +58,8 @@ struct Message {
 struct Saga {
     id: Uuid,
     number: i64,
+    /// The coordinator's result.
+    executed: Option<ActionOutcome>,
     outcome: Outcome,
 }
 
@@ -139,8 +144,66 @@ impl Watched {
     }
 
     /// Adds a saga, with the number of the act on it.
-    pub(super) fn add_saga(&mut self, id: Uuid, number: i64) {
-        self.sagas.push(Saga { id, number, outcome: Outcome::awaited(id.to_string(), None, None) });
+    pub(crate) fn add_saga(&mut self, id: Uuid, number: i64) {
+        self.sagas.push(Saga { id, number, executed: None, outcome: Outcome::awaited(id.to_string(), None, None) });
+    }
+
+    /// Adds the messages of a later batch, up to `max` in total.
+    pub(crate) fn append(&mut self, batch: Self, max: usize) {
+        if self.messages.is_empty() {
+            self.since = batch.since;
+        }
+        self.messages.extend(batch.messages);
+        self.messages.truncate(max);
+    }
+
+    /// Each saga with the number of its action, and the result if a coordinator has executed it.
+    #[doc(hidden)]
+    pub fn saga_actions(&self) -> impl Iterator<Item = (Uuid, i64, Option<&ActionOutcome>)> {
+        self.sagas.iter().map(|saga| (saga.id, saga.number, saga.executed.as_ref()))
+    }
+
+    /// Polls until all saga actions are executed, or none has been for `patience`. `progress` gets the number executed.
+    ///
+    /// # Errors
+    /// When the store fails.
+    #[doc(hidden)]
+    pub async fn await_saga_actions(
+        &mut self,
+        store: &dyn Inspect,
+        patience: Duration,
+        progress: impl Fn(usize),
+    ) -> Result<(), StoreError> {
+        let (mut before, mut advanced) = (0, Instant::now());
+        loop {
+            self.poll_saga_actions(store).await?;
+            let executed = self.sagas.iter().filter(|saga| saga.executed.is_some()).count();
+            progress(executed);
+            if executed > before {
+                (before, advanced) = (executed, Instant::now());
+            }
+            if executed == self.sagas.len() || advanced.elapsed() >= patience {
+                return Ok(());
+            }
+            sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    async fn poll_saga_actions(&mut self, store: &dyn Inspect) -> Result<(), StoreError> {
+        let mut open: Vec<&mut Saga> = self.sagas.iter_mut().filter(|saga| saga.executed.is_none()).collect();
+        let Some(operator) = Operator::of(store) else {
+            for saga in open {
+                saga.executed = store.deed_outcome(saga.number).await?;
+            }
+            return Ok(());
+        };
+        for batch in open.chunks_mut(BATCH as usize) {
+            let numbers: Vec<i64> = batch.iter().map(|saga| saga.number).collect();
+            let finished = operator.action_outcomes(&numbers).await?;
+            let mut finished: HashMap<_, _> = finished.into_iter().map(|action| (action.id, action.outcome)).collect();
+            batch.iter_mut().for_each(|saga| saga.executed = finished.remove(&saga.number));
+        }
+        Ok(())
     }
 
     /// Leaves out dead letters that were not redriven.
@@ -169,8 +232,9 @@ impl Watched {
     pub async fn settle(&mut self, store: &dyn Inspect, end: Instant) -> Result<(), StoreError> {
         loop {
             self.poll_messages(store).await?;
+            self.poll_saga_actions(store).await?;
             for saga in self.sagas.iter_mut().filter(|saga| saga.outcome.is_awaited()) {
-                (saga.outcome.state, saga.outcome.reason) = of_saga(store, saga.id, saga.number).await?;
+                (saga.outcome.state, saga.outcome.reason) = of_saga(store, saga.id, saga.executed.clone()).await?;
             }
             if !self.is_open() || Instant::now() >= end {
                 return Ok(());
@@ -191,9 +255,8 @@ impl Watched {
             false => Vec::new(),
         };
         let parked = store.failed_attempts(&names).await?;
-        // the first ones, since what is watched was done first
-        let dead = store.dead(&Filter { since: self.since, ..Filter::default() }, MAX_ROWS).await?;
-        let has_more = dead.len() >= MAX_ROWS as usize;
+        let dead = dead_letters(store, self.since, &names).await?;
+        let has_more = unsent.len() >= MAX_ROWS as usize;
         let unsent: HashSet<_> = unsent.iter().map(|row| &*row.id).collect();
         let (parked, dead) = (histories(&parked), dead.iter().map(|row| ((&*row.by, &*row.what), row)));
         let dead: HashMap<_, _> = dead.collect();
@@ -205,7 +268,7 @@ impl Watched {
                 if let Some(last) = last_attempt(history).filter(|last| message.failed.as_ref() != Some(last)) {
                     message.is(State::Failed, Some(&last.why), true);
                 }
-            } else if !has_more && !unsent.contains(what) {
+            } else if !consumer.is_empty() || !(has_more || unsent.contains(what)) {
                 message.is(State::Done, None, false);
             }
         }
@@ -274,6 +337,23 @@ impl From<saga::Status> for State {
     }
 }
 
+/// The recent dead letters of these messages.
+async fn dead_letters(
+    store: &dyn Inspect,
+    since: Option<DateTime<Utc>>,
+    names: &[String],
+) -> Result<Vec<DeadRow>, StoreError> {
+    let names: HashSet<&String> = names.iter().collect();
+    let (filter, mut found, mut above) = (Filter { since, ..Filter::default() }, Vec::new(), 0);
+    loop {
+        let rows = store.dead_above(&filter, above, BATCH).await?;
+        let next = rows.get(BATCH as usize - 1).map(|row| row.id);
+        found.extend(rows.into_iter().filter(|row| names.contains(&row.what)));
+        let Some(next) = next else { return Ok(found) };
+        above = next;
+    }
+}
+
 /// How the attempts at parked messages went, by consumer and message.
 fn histories(rows: &[FailedAttemptsRow]) -> HashMap<(&str, &str), &History> {
     rows.iter().map(|row| ((&*row.consumer, &*row.what), &row.history)).collect()
@@ -283,8 +363,12 @@ fn last_attempt(history: &History) -> Option<&FailureRecord> {
     history.entries().iter().rev().find(|entry| entry.attempt.is_some())
 }
 
-async fn of_saga(store: &dyn Inspect, id: Uuid, number: i64) -> Result<(State, Option<String>), StoreError> {
-    let Some(done) = store.deed_outcome(number).await? else {
+async fn of_saga(
+    store: &dyn Inspect,
+    id: Uuid,
+    executed: Option<ActionOutcome>,
+) -> Result<(State, Option<String>), StoreError> {
+    let Some(done) = executed else {
         return Ok((State::Waiting, Some("waiting for a process that runs this saga".into())));
     };
     if done.denied {

@@ -1,18 +1,15 @@
-//! Does an act, or says what it would do.
+//! Adapts [`ActRequest`] to the mechanism in `actions`.
 
 use super::{ActRequest, Verb, Watched};
-use crate::failures::{cause, cause_id};
+use crate::actions::{self, Action, Continuation, Id, Options, Request, Selection};
 use malote::{
     StoreError,
-    inspect::{Acted, AuditInfo, DeadRow, Filter, Inspect, Redrive},
-    saga::{Outline, SagaAction, SagaFilter, Status, Stored},
+    inspect::{AuditInfo, Inspect},
+    saga::{Outline, SagaAction, Stored},
 };
-use uuid::Uuid;
 
-/// How many messages or sagas a dry run checks and an act watches; the others are only counted.
-const MAX_CHECKED: usize = 10_000;
-/// Dead letters that are read at once.
-const PAGE_SIZE: u32 = 1_000;
+/// The number of messages or sagas whose outcome can be awaited.
+const MAX_WATCHED: usize = 10_000;
 
 /// What an act did, or would do.
 #[derive(Clone, Debug, Default)]
@@ -53,138 +50,75 @@ pub async fn run(
     answer: Option<&str>,
     dry: bool,
 ) -> Result<Done, StoreError> {
-    match task.act {
-        Verb::Retry => retry(store, task, act, dry).await,
-        Verb::Redrive | Verb::Discard => letters(store, task, act, dry).await,
-        Verb::Erase => match &task.key {
-            Some(key) => Ok(done(store.erase(act, key, dry).await?, Watched::default())),
-            None => Ok(Done::default()),
-        },
-        Verb::SagaRetry | Verb::SagaSkip | Verb::SagaCompensate | Verb::SagaAbandon => {
-            sagas(store, task, act, answer, dry).await
-        }
-    }
-}
-
-fn done(Acted { done, refused }: Acted, watched: Watched) -> Done {
-    let refused = refused.into_iter().map(|refused| Refusal {
-        what: format!("dead letter {}", refused.id),
-        why: refused.why,
-        is_stale: refused.stale,
-    });
-    Done { count: done, refused: refused.collect(), watched, ..Done::default() }
-}
-
-/// All at once: the store does it in steps, and keeps those of a key together.
-async fn letters(store: &dyn Inspect, task: &ActRequest, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
-    let (mut ids, first) = select_letters(store, task).await?;
-    let seen = ids.last().copied();
-    let untried = if dry { leave_untried(&mut ids) } else { 0 };
-    let filter = Filter { ids: Some(ids), ..Filter::default() };
-    let (acted, watched) = if task.act == Verb::Discard {
-        (store.discard(act, &filter, dry).await?, Watched::default())
-    } else {
-        let how = Redrive { dry, per_second: 0, although_newer: task.newer };
-        let mut watched = Watched::letters(store, first).await?;
-        let acted = store.redrive(act, &filter, how).await?;
-        watched.leave_out(acted.refused.iter().map(|refused| refused.id));
-        (acted, watched)
-    };
-    let done = done(acted, watched);
-    Ok(Done { seen, untried, count: done.count + untried, ..done })
-}
-
-/// Takes out what a dry run does not try, and says how many that is.
-fn leave_untried<T>(ids: &mut Vec<T>) -> u64 {
-    ids.split_off(ids.len().min(MAX_CHECKED)).len() as u64
-}
-
-/// The numbers of the dead letters that are meant, and the first of them: one, or those of a type that have one cause.
-async fn select_letters(store: &dyn Inspect, task: &ActRequest) -> Result<(Vec<i64>, Vec<DeadRow>), StoreError> {
-    let filter = Filter { ids: task.letter.map(|id| vec![id]), by: task.by.clone(), ..Filter::default() };
-    let is_of_group = |row: &DeadRow| {
-        task.of.as_deref() == Some(row.kind.as_deref().unwrap_or(&row.topic)) && has_cause(task, &row.reason)
-    };
-    let (mut ids, mut first, mut above) = (Vec::new(), Vec::new(), 0);
-    loop {
-        let mut rows = store.dead_above(&filter, above, PAGE_SIZE).await?;
-        let Some(last) = rows.last().map(|row| row.id) else { return Ok((ids, first)) };
-        above = last;
-        rows.retain(|row| task.letter.is_some() || is_of_group(row));
-        rows.retain(|row| task.seen.is_none_or(|seen| row.id <= seen));
-        ids.extend(rows.iter().map(|row| row.id));
-        first.extend(rows.into_iter().take(MAX_CHECKED - first.len()));
-    }
-}
-
-fn has_cause(task: &ActRequest, reason: &str) -> bool {
-    task.cause == Some(cause_id(&cause(reason)))
-}
-
-async fn retry(store: &dyn Inspect, task: &ActRequest, act: &AuditInfo, dry: bool) -> Result<Done, StoreError> {
-    if task.event.is_none() && task.key.is_none() && task.of.is_none() && task.topic.is_none() {
+    let mut request = task.to_request(store).await?;
+    if !request.select.is_restricted() {
         return Ok(Done::default());
     }
-    let event = task.event.map(|event| event.to_string());
-    let (by, key, kind, topic) = (task.by.clone(), task.key.clone(), task.of.clone(), task.topic.clone());
-    let filter = Filter { by, event, key, kind, topic, ..Filter::default() };
-    let watched = Watched::parked(store, store.parked(&filter, MAX_CHECKED as u32).await?).await?;
-    Ok(done(store.retry_now(act, &filter, dry).await?, watched))
+    let action = request.action;
+    request.reply = answer.or(dry.then_some("null")).filter(|_| action == Action::SagaSkip).map(str::to_owned);
+    let start = std::sync::OnceLock::new();
+    let progress = |report: &actions::Report| {
+        start.get_or_init(|| report.continuation.as_ref().map(|from| from.upto));
+    };
+    let options = Options { dry, max_refusals: usize::MAX, max_watched: MAX_WATCHED, ..Options::default() };
+    let actions::Finished { report, sample, watched, error } =
+        actions::run(store, &request, act, &options, &progress).await;
+    error.map_or(Ok(()), Err)?;
+    let refused = report.refused.into_iter().filter(|refusal| refusal.why != action.not_found()).map(|refusal| {
+        Refusal { what: format!("{} {}", action.noun(), refusal.id), why: refusal.why, is_stale: refusal.stale }
+    });
+    let seen = start.into_inner().flatten().filter(|_| matches!(action, Action::Redrive | Action::Discard));
+    Ok(Done { count: report.done, untried: 0, refused: refused.collect(), watched, answer: sample.reply_type, seen })
 }
 
-async fn sagas(
-    store: &dyn Inspect,
-    task: &ActRequest,
-    act: &AuditInfo,
-    answer: Option<&str>,
-    dry: bool,
-) -> Result<Done, StoreError> {
-    let (mut ids, outlines) = (saga_ids(store, task).await?, store.saga_definitions().await?);
-    // what a skipped step would have answered is asked for after the dry run
-    let (deed, mut done) = (deed(task, answer.or(dry.then_some("null"))), Done::default());
-    if dry {
-        done.untried = leave_untried(&mut ids);
-        done.count = done.untried;
-    }
-    for id in ids {
-        let Some(saga) = store.saga(id).await? else { continue };
-        let outline = outlines.iter().find(|of| of.saga == saga.definition && of.version == saga.version);
-        if !dry {
-            let number = store.ask_deed(act, id, &deed).await?;
-            if done.count < MAX_CHECKED as u64 {
-                done.watched.add_saga(id, number);
+impl ActRequest {
+    /// The equivalent request. Without a target, it selects nothing.
+    ///
+    /// # Errors
+    /// When the store fails.
+    #[doc(hidden)]
+    pub async fn to_request(&self, store: &dyn Inspect) -> Result<Request, StoreError> {
+        let Self { by, of, topic, key, step, .. } = self.clone();
+        let (cause, none) = (self.cause.map(|cause| cause.to_string()), Selection::default());
+        let is_group = of.is_some() && cause.is_some();
+        let mut request = Request::new(&self.service, self.act.into(), Selection::default());
+        request.select = match self.act {
+            Verb::Erase => Selection { key, ..none },
+            Verb::Retry => {
+                let select =
+                    Selection { event: self.event.map(|event| event.to_string()), key, kind: of, topic, ..none };
+                Selection { by: by.filter(|_| select.is_restricted()), ..select }
             }
-        } else if !outline.is_none_or(|outline| is_possible(outline, &saga, &deed)) {
-            let why = format!("this action is not possible now: the saga is {}", saga.status.as_str());
-            done.refused.push(Refusal { what: format!("saga {id}"), why, is_stale: false });
-            continue;
-        }
-        if let (SagaAction::Skip { step, .. }, Some(outline)) = (&deed, outline) {
-            done.answer = outline.answer_of(&saga, step).map(str::to_owned);
-        }
-        done.count += 1;
-    }
-    Ok(done)
-}
-
-async fn saga_ids(store: &dyn Inspect, task: &ActRequest) -> Result<Vec<Uuid>, StoreError> {
-    if let Some(id) = task.saga {
-        return Ok(vec![id]);
-    }
-    let Some(definition) = task.of.clone() else { return Ok(Vec::new()) };
-    let filter = SagaFilter { definition: Some(definition), statuses: vec![Status::Stuck], ..SagaFilter::default() };
-    let rows = store.sagas(&filter, u32::MAX).await?;
-    let rows = rows.into_iter().filter(|row| has_cause(task, row.reason.as_deref().unwrap_or_default()));
-    Ok(rows.map(|row| row.id).collect())
-}
-
-fn deed(task: &ActRequest, answer: Option<&str>) -> SagaAction {
-    let step = task.step.clone();
-    match task.act {
-        Verb::SagaSkip => SagaAction::Skip { step: step.unwrap_or_default(), answer: answer.map(str::to_owned) },
-        Verb::SagaCompensate => SagaAction::Compensate,
-        Verb::SagaAbandon => SagaAction::Abandon,
-        _ => SagaAction::Retry { step },
+            Verb::Redrive | Verb::Discard => {
+                request.force_stale = self.newer && self.act == Verb::Redrive;
+                request.continuation = self.seen.map(Continuation::start);
+                match self.letter {
+                    Some(id) => Selection { ids: vec![Id::Number(id)], by, ..none },
+                    None if is_group => {
+                        // a group of unreadable records is named after its topic
+                        let group = Selection { by, cause, ..none };
+                        request.select = Selection { kind: of.clone(), ..group.clone() };
+                        match actions::selects_any(store, &request).await? {
+                            true => Selection { kind: of, ..group },
+                            false => Selection { topic: of, untyped: true, ..group },
+                        }
+                    }
+                    None => none,
+                }
+            }
+            Verb::SagaRetry | Verb::SagaSkip | Verb::SagaCompensate | Verb::SagaAbandon => {
+                request.step = match self.act {
+                    Verb::SagaSkip => Some(step.unwrap_or_default()),
+                    act => step.filter(|_| act == Verb::SagaRetry),
+                };
+                match self.saga {
+                    Some(id) => Selection { ids: vec![Id::Uuid(id)], ..none },
+                    None if is_group => Selection { definition: of, cause, ..none },
+                    None => none,
+                }
+            }
+        };
+        Ok(request)
     }
 }
 

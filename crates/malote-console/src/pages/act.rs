@@ -122,14 +122,7 @@ pub(super) fn effect(action: Action) -> (&'static str, bool) {
 /// The type, definition, topic or key that all selected rows share, in parentheses. `rows` are all of them, or none.
 pub(super) fn subject(Request { select, .. }: &Request, rows: &[Item]) -> String {
     let shared = rows.first().map(|first| &first.kind).filter(|kind| rows.iter().all(|row| row.kind == **kind));
-    let names = [
-        select.kind.as_ref(),
-        select.group.as_ref(),
-        select.definition.as_ref(),
-        shared,
-        select.topic.as_ref(),
-        select.key.as_ref(),
-    ];
+    let names = [select.kind.as_ref(), select.definition.as_ref(), shared, select.topic.as_ref(), select.key.as_ref()];
     names.into_iter().flatten().next().map(|name| format!(" ({})", sanitize(name))).unwrap_or_default()
 }
 
@@ -167,7 +160,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         @if preview.count > 0 {
             (confirmation(visit, request, preview, &title, form))
             // the command has no options for these
-            @if !request.select.untyped && request.select.group.is_none() {
+            @if !request.select.untyped {
                 section { ul.acts { li { p { "The same on the command line" } (layout::command(&command)) } } }
             }
         } @else { p.choice { (back("/failures", "Back to failures")) } }

@@ -19,11 +19,10 @@ pub(super) enum Target {
 struct Fields {
     service: String,
     act: Action,
-    /// A whole request as JSON, which omits the next two fields.
+    /// A whole request as JSON, which omits `untyped`.
     request: Option<String>,
     #[serde(default)]
     untyped: bool,
-    of: Option<String>,
     /// The group from which the `id` fields select.
     scope: Option<String>,
     group: Option<String>,
@@ -34,20 +33,17 @@ pub(super) fn link(request: &Request) -> String {
     // a reply is a payload, and addresses are logged
     let json = serde_json::to_string(&Request { reply: None, ..request.clone() }).unwrap_or_default();
     let Request { service, action, select, .. } = request;
-    layout::url(
-        "/act",
-        &(("service", service), ("act", action), ("untyped", select.untyped), ("of", &select.group), ("request", json)),
-    )
+    layout::url("/act", &(("service", service), ("act", action), ("untyped", select.untyped), ("request", json)))
 }
 
 impl Target {
     /// Returns `None` if a field is missing or invalid.
     pub fn parse(query: &str) -> Option<Self> {
-        let Fields { service, act, request, untyped, of, scope, group } = serde_urlencoded::from_str(query).ok()?;
+        let Fields { service, act, request, untyped, scope, group } = serde_urlencoded::from_str(query).ok()?;
         let selection = |query: &str| serde_urlencoded::from_str(query).ok().map(|group: GroupId| group.selection());
         let request = if let Some(json) = request {
             let mut request: Request = serde_json::from_str(&json).ok()?;
-            (request.select.untyped, request.select.group) = (untyped, of);
+            request.select.untyped = untyped;
             request
         } else if let Some(scope) = scope {
             let fields: Vec<(String, String)> = serde_urlencoded::from_str(query).ok()?;

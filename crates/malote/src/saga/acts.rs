@@ -152,11 +152,21 @@ impl<S: ServiceStore> ActionWorker<S> {
             heartbeat.working();
             let more = acts.len() == MAX_BATCH as usize;
             last_id = if more { acts[acts.len() - 1] } else { 0 };
+            let mut has_executed = false;
             for id in acts {
-                if let Err(error) = coordinator.process(id, *limit).await {
-                    tracing::error!(service = %coordinator.service, act = id, "{}", malote_core::chain(&error));
+                match coordinator.process(id, *limit).await {
+                    Ok(outcome) => has_executed |= outcome.is_some(),
+                    Err(error) => {
+                        tracing::error!(service = %coordinator.service, act = id, "{}", malote_core::chain(&error));
+                    }
                 }
                 heartbeat.advanced();
+                if heartbeat.stop().is_cancelled() {
+                    return Ok(());
+                }
+            }
+            if more && has_executed {
+                continue;
             }
             let wait = async {
                 tokio::time::sleep(*poll).await;

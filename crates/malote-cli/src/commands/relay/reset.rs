@@ -1,15 +1,12 @@
 //! `malote relay reset`: lets a relay continue after the outbox's positions have gone back.
 
 use crate::{
-    connect::database::DatabaseArgs,
+    connect::database::{DatabaseArgs, Service},
     input::when::{self, Moment},
     output::{CommandError, Exit, say},
-    shared::confirm::{ActWords, ActionArgs, ActionScope, Target},
+    shared::confirm::{ActWords, ActionArgs},
 };
-use malote::{
-    Class, StoreError,
-    inspect::{Acted, AuditInfo, Filter},
-};
+use malote::{Class, StoreError, inspect::AuditInfo};
 use malote_core::internal::ResetRefusal;
 
 /// Restart a relay that has stopped because the outbox's positions went back
@@ -30,23 +27,22 @@ pub struct Args {
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        let scope = ActionScope::all_services(&self.database, &self.action, &[], Filter::default(), false).await?;
-        let words = ActWords { verb: "reset", done: "reset", what: "relay", list: "relay", wait: None };
+        let words = ActWords { verb: "reset", done: "reset", what: "relay" };
         let since = self.since.as_ref().map(|since| since.at);
-        let reset = async |target: &Target, audit: &AuditInfo, dry| {
-            let Some(store) = target.inspect().internal() else { return Ok(Acted::default()) };
+        let reset = async |service: &Service, audit: &AuditInfo, dry| {
+            let Some(store) = service.store.inspect().internal() else { return Ok(0) };
             match store.reset_outbox(audit, since, dry).await? {
                 Ok(moved) => {
                     let are = if dry { "would be moved" } else { "moved" };
-                    say(&format!("{}: {} {are}", target.service.name, crate::output::count(moved, "event")));
-                    Ok(Acted { done: 1, refused: Vec::new() })
+                    say(&format!("{}: {} {are}", service.name, crate::output::count(moved, "event")));
+                    Ok(1)
                 }
-                Err(ResetRefusal::NotNeeded) => Ok(Acted::default()),
+                Err(ResetRefusal::NotNeeded) => Ok(0),
                 Err(refusal) => {
                     Err(StoreError { doing: "resetting the relay".into(), class: Class::Final, source: refusal.into() })
                 }
             }
         };
-        self.action.execute(words, &scope, reset).await
+        self.action.for_each_service(words, &self.database, reset).await
     }
 }

@@ -1,13 +1,14 @@
 //! Acts on a saga: recorded in the store, and carried out by a process that has its definition.
 
-use super::find::{FoundSaga, IdPrefix};
+use super::{find::FoundSaga, select::SagaSelection};
 use crate::{
     connect::database::DatabaseArgs,
     input::{files, when},
     output::{self, CommandError, Exit, plain},
     shared::{
+        bulk::{self, BatchArgs, sample_text},
         confirm::{ActionArgs, action_failed},
-        outcome,
+        outcome::{self, Patience},
     },
 };
 use malote::{
@@ -15,6 +16,7 @@ use malote::{
     saga::{ActionOutcome, SagaAction, Status},
 };
 use malote_console::{
+    actions::{self, Action, Id, Options, Request, Selection},
     acts::{State, is_possible},
     story::saga_reason,
 };
@@ -28,12 +30,16 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Options shared by all saga actions.
 #[derive(clap::Args)]
 pub struct SagaActionArgs {
-    /// How long to wait for a process to execute the action, in seconds or as a duration; the action stays recorded either way
+    /// How long to wait for a process to execute the next action, in seconds or as a duration; actions stay recorded either way
     #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = when::seconds)]
     wait: u64,
-    /// Then follow the saga until it finishes or is stuck again, for up to TIME [default: 5m]
+    /// Then follow each saga until it finishes or is stuck again, for up to TIME [default: 5m]
     #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, default_missing_value = "5m", value_parser = when::seconds)]
     follow: Option<u64>,
+    #[command(flatten)]
+    selection: SagaSelection,
+    #[command(flatten)]
+    batch: BatchArgs,
     #[command(flatten)]
     action: ActionArgs,
     #[command(flatten)]
@@ -97,7 +103,13 @@ pub fn reply(text: &str) -> Result<String, CommandError> {
 }
 
 impl SagaActionArgs {
-    pub async fn run(&self, id: &IdPrefix, request: SagaAction) -> Result<Exit, CommandError> {
+    pub async fn run(&self, request: SagaAction) -> Result<Exit, CommandError> {
+        let Some(id) = self.selection.single() else {
+            let patience =
+                Patience::Sagas { wait: Duration::from_secs(self.wait), follow: self.follow.map(Duration::from_secs) };
+            let request = self.request(&request, self.selection.resolve(&self.database).await?);
+            return bulk::execute(request, Some(patience), &self.action, &self.database).await;
+        };
         let Some(found) = id.find(&self.database).await? else {
             output::say(&format!("malote: {}", id.missing(&self.database)));
             return Ok(Exit::Refused);
@@ -107,6 +119,17 @@ impl SagaActionArgs {
         end
     }
 
+    fn request(&self, request: &SagaAction, select: Selection) -> Request {
+        let (action, reply) = match request {
+            SagaAction::Retry { .. } => (Action::SagaRetry, None),
+            SagaAction::Skip { answer, .. } => (Action::SagaSkip, answer.clone()),
+            SagaAction::Compensate | SagaAction::TurnBack => (Action::SagaCompensate, None),
+            SagaAction::Abandon => (Action::SagaAbandon, None),
+        };
+        Request { step: request.step().map(str::to_owned), reply, ..self.batch.request(action, select) }
+    }
+
+    /// One saga has a report of its own, with the coordinator's result.
     async fn execute(&self, found: &FoundSaga, request: &SagaAction) -> Result<Exit, CommandError> {
         let FoundSaga { service, saga, .. } = found;
         let step = request.step().map(|step| format!(", step {step}")).unwrap_or_default();
@@ -118,22 +141,38 @@ impl SagaActionArgs {
             let (service, act, step, dry_run) = (&service.name, request.as_str(), request.step(), self.action.is_dry());
             output::json(&Outcome { service, saga: saga.id, act, step, dry_run, number, outcome, says, followed })
         };
+        let failed = |error: StoreError| action_failed(&self.database, &service.name, &error);
+        let store = service.store.inspect();
+        let one = self.request(request, Selection { ids: vec![Id::Uuid(saga.id)], ..Selection::default() });
+        let mut sample = String::new();
+        if !self.action.is_unreviewed() {
+            let preview = actions::preview(store, &one).await.map_err(failed)?;
+            sample = sample_text(&preview.sample, &preview.commands, preview.count);
+        }
         if self.action.is_dry() {
             let (is_allowed, says) = predict(found, request);
             let says = self.database.complete_commands(&says, None);
             let (would_be, outcome, end) =
                 if is_allowed { ("requested", "open", Exit::Fine) } else { ("denied", "denied", Exit::Refused) };
             report(format!("would be {would_be}: {says}"), None, outcome, says, None)?;
+            if is_allowed && !self.action.is_json() {
+                output::say(sample.trim_end());
+            }
             return Ok(end);
         }
         let act = self.action.act()?;
-        let status_line = format!("{} version {} is {}", saga.definition, saga.version, saga.status.as_str());
-        if let Some(end) = self.action.confirm(&status_line, &what)? {
+        let status_line = format!("{} version {} is {}\n{sample}", saga.definition, saga.version, saga.status.as_str());
+        if let Some(end) = self.action.confirm(status_line.trim_end(), &what)? {
             return Ok(end);
         }
-        let failed = |error: StoreError| action_failed(&self.database, &service.name, &error);
-        let number = service.store.inspect().ask_deed(&act, saga.id, request).await.map_err(failed)?;
-        match self.outcome(found, number).await.map_err(failed)? {
+        let mut finished =
+            actions::run(store, &one, &act, &Options { max_watched: 1, ..Options::default() }, &|_| {}).await;
+        finished.error.map_or(Ok(()), Err).map_err(failed)?;
+        finished.watched.await_saga_actions(store, Duration::from_secs(self.wait), |_| {}).await.map_err(failed)?;
+        let Some((_, number, result)) = finished.watched.saga_actions().next() else {
+            return Err(CommandError::new(saga.id, one.action.not_found()));
+        };
+        match result.cloned() {
             Some(ActionOutcome { denied: false, says }) => {
                 let followed = self.followed(found).await.map_err(failed)?;
                 let then = followed.as_ref().map(|followed| format!(", then {}", followed.text())).unwrap_or_default();
@@ -155,18 +194,6 @@ impl SagaActionArgs {
                 report(says.clone(), Some(number), "open", says, None)?;
                 Ok(Exit::Open)
             }
-        }
-    }
-
-    /// Waits until a process has carried the act out, for `--wait` at most.
-    async fn outcome(&self, found: &FoundSaga, number: i64) -> Result<Option<ActionOutcome>, StoreError> {
-        let end = Instant::now() + Duration::from_secs(self.wait);
-        loop {
-            let outcome = found.service.store.inspect().deed_outcome(number).await?;
-            if outcome.is_some() || Instant::now() >= end {
-                return Ok(outcome);
-            }
-            sleep(POLL_INTERVAL).await;
         }
     }
 

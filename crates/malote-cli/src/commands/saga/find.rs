@@ -66,6 +66,16 @@ impl IdPrefix {
         Ok(Some(FoundSaga { service, saga, outline }))
     }
 
+    /// The full ID.
+    pub async fn expand(&self, database: &DatabaseArgs) -> Result<Uuid, CommandError> {
+        if self.first == self.last {
+            return Ok(self.first);
+        }
+        let found = self.find(database).await?.ok_or_else(|| self.missing(database))?;
+        found.service.store.close().await;
+        Ok(found.saga.id)
+    }
+
     /// The error for an id that no saga has.
     pub fn missing(&self, database: &DatabaseArgs) -> CommandError {
         let list = database.command("saga list", None);

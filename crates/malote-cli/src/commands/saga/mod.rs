@@ -7,6 +7,7 @@
 mod act;
 mod describe;
 mod find;
+mod select;
 mod show;
 mod steps;
 
@@ -18,7 +19,6 @@ use crate::{
 };
 use act::SagaActionArgs;
 use clap::Subcommand;
-use find::IdPrefix;
 use malote::{
     saga::{SagaAction, SagaFilter, Status},
     store_url::bare,
@@ -39,8 +39,6 @@ enum Command {
     Describe(describe::Args),
     /// Resend the command of one step, or of all waiting and failed steps
     Retry {
-        #[command(flatten)]
-        id: Id,
         /// Only this step
         #[arg(long, value_name = "STEP")]
         step: Option<String>,
@@ -49,8 +47,6 @@ enum Command {
     },
     /// Mark a step as done (or as undone, if it is being compensated)
     Skip {
-        #[command(flatten)]
-        id: Id,
         /// Step name
         #[arg(long, value_name = "STEP")]
         step: String,
@@ -66,25 +62,13 @@ enum Command {
     /// Compensate the completed steps; after the pivot, only as far as the definition allows
     Compensate {
         #[command(flatten)]
-        id: Id,
-        #[command(flatten)]
         options: SagaActionArgs,
     },
     /// End the saga without compensating
     Abandon {
         #[command(flatten)]
-        id: Id,
-        #[command(flatten)]
         options: SagaActionArgs,
     },
-}
-
-/// Selects a saga.
-#[derive(clap::Args)]
-struct Id {
-    /// Saga ID, or a unique prefix
-    #[arg(value_name = "ID", value_parser = find::parse_prefix)]
-    id: IdPrefix,
 }
 
 /// List sagas: stuck ones first, then active ones by idle time, then recently finished ones
@@ -156,12 +140,12 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         Command::List(list) => list.run().await,
         Command::Show(args) => args.run().await,
         Command::Describe(args) => args.run().await,
-        Command::Retry { id, step, options } => options.run(&id.id, SagaAction::Retry { step: step.clone() }).await,
-        Command::Skip { id, step, reply, options } => {
+        Command::Retry { step, options } => options.run(SagaAction::Retry { step: step.clone() }).await,
+        Command::Skip { step, reply, options } => {
             let answer = reply.as_deref().map(act::reply).transpose()?;
-            options.run(&id.id, SagaAction::Skip { step: step.clone(), answer }).await
+            options.run(SagaAction::Skip { step: step.clone(), answer }).await
         }
-        Command::Compensate { id, options } => options.run(&id.id, SagaAction::Compensate).await,
-        Command::Abandon { id, options } => options.run(&id.id, SagaAction::Abandon).await,
+        Command::Compensate { options } => options.run(SagaAction::Compensate).await,
+        Command::Abandon { options } => options.run(SagaAction::Abandon).await,
     }
 }

@@ -1,0 +1,163 @@
+//! Applies an action to one batch, in one audited transaction.
+
+use super::{Action, Id, Item, run::Run, saga_commands, select::Rows};
+use crate::acts::{Watched, is_possible};
+use malote::{
+    StoreError,
+    inspect::{Acted, DeadRow, Filter, ParkedRow, Redrive, Refused},
+    saga::{SagaAction, Stored},
+};
+use malote_core::internal::{
+    IncidentRow,
+    operator::{LaneId, Operator},
+};
+use std::collections::BTreeSet;
+
+impl Run<'_> {
+    pub(super) async fn apply(&mut self, rows: Rows) -> Result<(), StoreError> {
+        let (request, dry, mut items) = (self.source.request, self.options.dry, rows.items());
+        if items.is_empty() {
+            return Ok(());
+        }
+        let acted = match rows {
+            Rows::Letters(rows) => self.letters(rows).await?,
+            Rows::Keys(rows) => self.keys(rows).await?,
+            Rows::Outbox(rows) => {
+                let (operator, filter, how) = (self.source.operator()?, request.select.filter(), request.replay(dry));
+                operator.replay_batch(self.audit, &filter, &how, &rows, &mut self.replayed).await?
+            }
+            Rows::Incidents(rows) => self.incidents(rows).await?,
+            Rows::Sagas(rows) => return self.sagas(rows).await,
+        };
+        let refused: BTreeSet<_> = acted.refused.iter().map(|refused| Some(Id::Number(refused.id))).collect();
+        items.retain(|item| !refused.contains(&item.id));
+        items.into_iter().take(acted.done as usize).for_each(|item| self.sample.add(item));
+        self.record(acted);
+        Ok(())
+    }
+
+    fn record(&mut self, acted: Acted) {
+        self.report.done += acted.done;
+        for Refused { id, why, stale } in acted.refused {
+            self.refuse(Id::Number(id), why, stale);
+        }
+    }
+
+    fn is_watching(&self) -> bool {
+        self.report.done < self.options.max_watched as u64
+    }
+
+    async fn letters(&mut self, rows: Vec<DeadRow>) -> Result<Acted, StoreError> {
+        let (store, request, dry) = (self.source.store, self.source.request, self.options.dry);
+        let ids: Vec<i64> = rows.iter().map(|row| row.id).collect();
+        let filter = Filter { ids: Some(ids.clone()), ..Filter::default() };
+        if request.action == Action::Discard {
+            return match Operator::of(store) {
+                Some(operator) => operator.discard_batch(self.audit, &ids, dry).await,
+                None => store.discard(self.audit, &filter, dry).await,
+            };
+        }
+        let mut watched = if self.is_watching() { Watched::letters(store, rows).await? } else { Watched::default() };
+        let how = Redrive { dry, per_second: 0, although_newer: request.force_stale };
+        let acted = match Operator::of(store) {
+            Some(operator) => operator.redrive_batch(self.audit, &ids, how).await?,
+            None => store.redrive(self.audit, &filter, how).await?,
+        };
+        watched.leave_out(acted.refused.iter().map(|refused| refused.id));
+        self.watched.append(watched, self.options.max_watched);
+        Ok(acted)
+    }
+
+    async fn keys(&mut self, rows: Vec<ParkedRow>) -> Result<Acted, StoreError> {
+        let store = self.source.store;
+        let lanes: Vec<LaneId> = rows.iter().map(LaneId::of).collect();
+        let watched = if self.is_watching() { Watched::parked(store, rows).await? } else { Watched::default() };
+        let mut acted = Acted::default();
+        match Operator::of(store) {
+            _ if self.options.dry => acted.done = lanes.len() as u64,
+            Some(operator) => {
+                acted = operator.retry_batch(self.audit, &self.source.request.select.parked_filter(), &lanes).await?;
+            }
+            None => {
+                for LaneId { consumer, topic, key } in lanes {
+                    let filter = Filter { by: Some(consumer), topic: Some(topic), key: Some(key), ..Filter::default() };
+                    acted.done += store.retry_now(self.audit, &filter, false).await?.done;
+                }
+            }
+        }
+        self.watched.append(watched, self.options.max_watched);
+        Ok(acted)
+    }
+
+    /// Refuses the incident of a stopped relay, which may be the only record that events are not published.
+    async fn incidents(&mut self, rows: Vec<IncidentRow>) -> Result<Acted, StoreError> {
+        let (stopped, others): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| row.incident.needs_reset());
+        let why = "the relay is stopped; `malote relay reset` restarts it and resolves this incident";
+        let refused = stopped.iter().map(|row| Refused { id: row.id, why: why.into(), stale: false }).collect();
+        let ids: Vec<i64> = others.iter().map(|row| row.id).collect();
+        Ok(Acted { done: self.source.operator()?.resolve_batch(self.audit, &ids, self.options.dry).await?, refused })
+    }
+
+    async fn sagas(&mut self, sagas: Vec<Stored>) -> Result<(), StoreError> {
+        let (store, request, dry) = (self.source.store, self.source.request, self.options.dry);
+        let (action, outlines) = (request.saga_action(), store.saga_definitions().await?);
+        // a saga that is named by its ID goes to the coordinator, which explains and audits a denial
+        let is_checked = dry || request.select.ids.is_empty();
+        let (mut requests, mut refused) = (Vec::new(), Vec::new());
+        for saga in sagas {
+            let mut item = Item::from(&saga);
+            if let Some(outline) = outlines.iter().find(|of| of.saga == saga.definition && of.version == saga.version) {
+                let reply_type = match &action {
+                    SagaAction::Skip { step, .. } => outline.answer_of(&saga, step),
+                    _ => None,
+                };
+                if is_checked && !is_possible(outline, &saga, &action) {
+                    let why = match reply_type.filter(|_| request.reply.is_none()) {
+                        Some(kind) => format!("later steps need the reply; provide it as JSON of {kind}"),
+                        None => format!("this action is not possible now: the saga is {}", saga.status.as_str()),
+                    };
+                    refused.push((saga.id, why));
+                    continue;
+                }
+                self.sample.reply_type = reply_type.map(str::to_owned).or(self.sample.reply_type.take());
+                item.commands = saga_commands::predict(outline, &saga, &action);
+            }
+            self.sample.add(item);
+            requests.push((saga.id, action.clone()));
+        }
+        let mut recorded = Vec::new();
+        match Operator::of(store) {
+            _ if dry => self.report.done += requests.len() as u64,
+            Some(operator) => {
+                let batch = operator.request_batch(self.audit, &requests).await?;
+                recorded.extend(batch.into_iter().map(|request| (request.saga, request.id)));
+            }
+            None => {
+                for (saga, action) in requests {
+                    recorded.push((saga, store.ask_deed(self.audit, saga, &action).await?));
+                }
+            }
+        }
+        for (saga, number) in recorded {
+            if self.is_watching() {
+                self.watched.add_saga(saga, number);
+            }
+            self.report.done += 1;
+        }
+        refused.into_iter().for_each(|(saga, why)| self.refuse(Id::Uuid(saga), why, false));
+        Ok(())
+    }
+
+    /// One transaction erases a key, so that none of its messages runs without its predecessors.
+    pub(super) async fn erase(&mut self) -> Result<(), StoreError> {
+        let (store, filter) = (self.source.store, self.source.request.select.filter());
+        if self.options.dry {
+            let size = super::Sample::SIZE as u32;
+            store.dead(&filter, size).await?.iter().for_each(|row| self.sample.add(row.into()));
+            store.parked(&filter, size).await?.iter().for_each(|row| self.sample.add(row.into()));
+        }
+        let acted = store.erase(self.audit, filter.key.as_deref().unwrap_or_default(), self.options.dry).await?;
+        self.record(acted);
+        Ok(())
+    }
+}

@@ -1,0 +1,72 @@
+//! Predicts the commands that follow a saga action. The outline has no code, so conditions are marked, not evaluated.
+
+use malote::saga::{Direction, Leg, Outline, SagaAction, StepKind, StepOutline, StepState, Stored};
+
+/// The commands from the action to the saga's end, in order, if each of them succeeds.
+pub(super) fn predict(outline: &Outline, saga: &Stored, action: &SagaAction) -> Vec<String> {
+    let rest = || match saga.heading {
+        Direction::Do => later_steps(outline, saga),
+        Direction::Undo => compensations(outline, saga, saga.on_request),
+    };
+    match action {
+        SagaAction::Abandon => Vec::new(),
+        SagaAction::Skip { .. } => rest(),
+        SagaAction::Compensate | SagaAction::TurnBack => compensations(outline, saga, is_past_pivot(outline, saga)),
+        SagaAction::Retry { step } => {
+            let chosen =
+                saga.waiting().into_iter().filter(|id| step.as_ref().is_none_or(|step| *step == id.to_string()));
+            let resent = chosen.filter_map(|id| {
+                let leg = saga.leg(&id)?;
+                match (&leg.asking(leg.direction())?.sent, leg.direction()) {
+                    (Some(sent), _) => Some(sent.kind.clone()),
+                    (None, Direction::Do) => Some(step_of(outline, leg)?.asks.command.name.clone()),
+                    (None, Direction::Undo) => compensation(step_of(outline, leg)?, saga.on_request),
+                }
+            });
+            resent.chain(rest()).collect()
+        }
+    }
+}
+
+fn step_of<'o>(outline: &'o Outline, leg: &Leg) -> Option<&'o StepOutline> {
+    outline.steps.iter().find(|step| step.name == leg.id.step)
+}
+
+fn is_past_pivot(outline: &Outline, saga: &Stored) -> bool {
+    saga.legs.iter().any(|leg| match step_of(outline, leg).map(|step| step.kind) {
+        Some(StepKind::Pivot) => !matches!(leg.state, StepState::Refused { .. }),
+        kind => kind == Some(StepKind::Retriable),
+    })
+}
+
+fn later_steps(outline: &Outline, saga: &Stored) -> Vec<String> {
+    let steps = outline.steps.iter().filter(|step| saga.legs.iter().all(|leg| leg.id.step != step.name));
+    steps.map(|step| marked(&step.asks.command.name, step.conditional || step.per_part)).collect()
+}
+
+fn compensations(outline: &Outline, saga: &Stored, on_request: bool) -> Vec<String> {
+    let needs_undo =
+        |leg: &&Leg| !leg.state.is_undo() && !matches!(leg.state, StepState::Refused { .. } | StepState::LeftOut);
+    saga.legs
+        .iter()
+        .rev()
+        .filter(needs_undo)
+        .filter_map(|leg| compensation(step_of(outline, leg)?, on_request))
+        .collect()
+}
+
+/// A step runs the first of its compensations whose condition holds.
+fn compensation(step: &StepOutline, on_request: bool) -> Option<String> {
+    let mut names = Vec::new();
+    for undo in step.undone_by.iter().filter(|undo| on_request || !undo.on_request) {
+        names.push(undo.asks.command.name.as_str());
+        if !undo.conditional {
+            return Some(names.join(" or "));
+        }
+    }
+    (!names.is_empty()).then(|| marked(&names.join(" or "), true))
+}
+
+fn marked(command: &str, is_conditional: bool) -> String {
+    if is_conditional { format!("{command} (if applicable)") } else { command.to_owned() }
+}
