@@ -1,8 +1,8 @@
--- Rows of the outbox by position, above $12, at most $10. Numbers ($1) are positions; who gave up ($2) and the class of a
--- failure ($6) are nothing that a row has, so asking for them finds nothing.
+-- Outbox rows after position $12 and up to $13; with $11, only pending ones. $1 to $10: see `Operator::filtered`.
+-- A row has neither an owner ($2) nor a failure class ($6), so these filters match nothing.
 SELECT o.seq, o.id::text AS id, o.type, coalesce(o.topic, o.type) AS topic,
        coalesce(nullif(o.key, ''), nullif(o.aggregate_id, ''), o.id::text) AS key, o.created_at, octet_length(o.payload)::int8 AS payload_bytes,
-       status.published
+       status.published, o.refused
   FROM malote.outbox o
  CROSS JOIN LATERAL (SELECT NOT o.refused AND EXISTS (SELECT FROM malote.relay r WHERE o.seq <= r.high AND NOT r.gaps @> o.seq) AS published)
        AS status
@@ -15,5 +15,6 @@ SELECT o.seq, o.id::text AS id, o.type, coalesce(o.topic, o.type) AS topic,
    AND ($7::text IS NULL OR o.id::text = $7 OR o.headers ->> 'correlationid' = $7)
    AND ($8::timestamptz IS NULL OR o.created_at >= $8) AND ($9::timestamptz IS NULL OR o.created_at < $9)
    AND (NOT $11 OR NOT (status.published OR o.refused))
- ORDER BY o.seq
+   AND coalesce(o.seq <= $13, false)
+ ORDER BY o.seq ASC
  LIMIT $10

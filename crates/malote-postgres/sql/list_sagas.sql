@@ -24,6 +24,6 @@ SELECT s.id, s.definition, s.version, s.status, s.steps, s.started_at, s.changed
           AND f.changed_at <= (SELECT malote.clock()) - $4::float8 * interval '1 microsecond'
           AND ($5::text IS NULL OR EXISTS (SELECT FROM json_array_elements_text(f.steps::json) AS step
                 WHERE step = $5 OR starts_with(step, $5 || '#')))
-        ORDER BY f.changed_at LIMIT $6) AS s
+        ORDER BY f.changed_at ASC LIMIT $6) AS s
  WHERE ($1::text IS NULL OR k.definition = $1) AND ($2::int8 IS NULL OR k.version = $2)
- ORDER BY s.changed_at, s.id LIMIT $6
+ ORDER BY s.changed_at ASC, s.id LIMIT $6

@@ -1,3 +1,2 @@
--- Locks the dead letters $1 of a lane in a fixed order. Every action locks its dead letters first and then the lane, so
--- that two do not deadlock.
+-- Locks the dead letters $1 in a fixed order. Actions and the janitor lock them before inbox rows and lanes.
 SELECT FROM malote.dead WHERE id = ANY ($1) ORDER BY id FOR UPDATE

@@ -1,4 +1,4 @@
-//! Stores, reads and discards dead letters.
+//! Stores dead letters.
 
 use crate::{
     Tx,
@@ -6,11 +6,7 @@ use crate::{
     record::{self, text},
     store::Inner,
 };
-use malote_core::{
-    DeadLetter, StoreError,
-    inbox::{DEAD, DISCARDED},
-    inspect::Letter,
-};
+use malote_core::{DeadLetter, StoreError, inbox::DEAD};
 use sqlx::{PgConnection, Row};
 
 impl Inner {
@@ -84,31 +80,5 @@ impl Inner {
         let keep =
             self.sql.save_letter_place.query().bind(text(&dead.by.to_string())).bind(text(&dead.what)).bind(place);
         keep.execute(&mut **tx).await.map(drop)
-    }
-
-    /// Reads and locks a dead letter, if it exists.
-    pub(crate) async fn letter(&self, connection: &mut PgConnection, id: i64) -> Result<Option<Letter>, sqlx::Error> {
-        let locking = self.sql.load_dead_letter.with(&[("WHERE id = $1", "WHERE id = $1 FOR UPDATE")]);
-        let row = locking.query().bind(id).fetch_optional(connection).await?;
-        row.map(|row| record::read(&row)).transpose()
-    }
-
-    pub(crate) async fn remove_dead(&self, connection: &mut PgConnection, id: i64) -> Result<(), sqlx::Error> {
-        self.sql.remove_dead.query().bind(id).execute(connection).await.map(drop)
-    }
-
-    /// Discards a dead letter, and unblocks its lane.
-    pub(crate) async fn discard_dead(&self, connection: &mut PgConnection, letter: &Letter) -> Result<(), sqlx::Error> {
-        if let Some(consumer) = letter.dead.by.consumer() {
-            self.mark_inbox(connection, consumer, letter.admission().as_slice(), DISCARDED).await?;
-            if let Some(key) = &letter.dead.key {
-                let topic = &letter.dead.topic;
-                self.sql.lock_lane.query().bind(consumer).bind(topic).bind(key).execute(&mut *connection).await?;
-                let lane = self.sql.discard_lane.query().bind(consumer).bind(topic).bind(key).bind(letter.holds_key);
-                lane.execute(&mut *connection).await?;
-                self.sql.end_lane.query().bind(consumer).bind(topic).bind(key).execute(&mut *connection).await?;
-            }
-        }
-        self.remove_dead(connection, letter.id).await
     }
 }

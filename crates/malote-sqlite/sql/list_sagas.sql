@@ -26,5 +26,5 @@ SELECT s.id, s.definition, s.version, s.status, s.steps, s.started_at, s.changed
           AND f.changed_at <= (SELECT now FROM malote_clock) - coalesce($4, 0)
           AND ($5 IS NULL OR EXISTS (SELECT 1 FROM json_each(f.steps) AS step
                 WHERE step.value = $5 OR substr(step.value, 1, length($5) + 1) = $5 || '#'))
-        ORDER BY f.changed_at LIMIT +$6)
- ORDER BY s.changed_at, s.id LIMIT +$6
+        ORDER BY f.changed_at ASC LIMIT +$6)
+ ORDER BY s.changed_at ASC, s.id LIMIT +$6

@@ -1,9 +1,9 @@
 //! Which rows of the outbox a replay sends again.
 
 use super::{Acted, ONLY_FOR, OutboxRow, Refused, Replay};
-use crate::{Envelope, Identity, Read, relay::Window};
+use crate::{Envelope, Read, internal::operator::Replayed, relay::Window};
 use chrono::{DateTime, Utc};
-use std::collections::{BTreeSet, HashSet};
+use std::{collections::BTreeSet, mem};
 
 /// A replay on its way through the outbox, a few rows at a time:
 ///
@@ -19,7 +19,7 @@ pub struct Replaying {
     since: Option<DateTime<Utc>>,
     above: i64,
     last: i64,
-    sent: HashSet<Identity>,
+    sent: Replayed,
     forgotten: BTreeSet<i64>,
     acted: Acted,
 }
@@ -73,7 +73,7 @@ impl Replaying {
                 Ok(event) if self.since.is_some_and(|since| event.time < since) => {
                     self.forgotten.insert(row.seq);
                 }
-                Ok(event) if !self.sent.insert(Identity::of(&event)) => {}
+                Ok(event) if !self.sent.insert(&event) => {}
                 Ok(event) => match self.addressed(event) {
                     Ok(event) => {
                         self.acted.done += 1;
@@ -98,6 +98,18 @@ impl Replaying {
         event.topic = self.how.topic.clone().unwrap_or(event.topic);
         event.check().map_err(|invalid| invalid.to_string())?;
         Ok(event)
+    }
+
+    /// Exchanges the sent events with those of the earlier batches.
+    pub(crate) fn swap_sent(&mut self, sent: &mut Replayed) {
+        mem::swap(&mut self.sent, sent);
+    }
+
+    /// Refuses each row that is too old separately.
+    pub(crate) fn itemize_forgotten(&mut self) {
+        for row in mem::take(&mut self.forgotten) {
+            self.acted.refused.extend(self.since.and_then(|since| Refused::forgotten(&[row], since)));
+        }
     }
 
     /// The audit outcome of one step.

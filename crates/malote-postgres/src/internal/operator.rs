@@ -16,7 +16,7 @@ use malote_core::{
     },
     relay::Window,
 };
-use sqlx::{Executor as _, postgres::PgRow};
+use sqlx::{AssertSqlSafe, Executor as _, postgres::PgRow};
 
 impl Executor for Postgres {
     fn run_query<'a>(&'a self, doing: &'a str, query: Query, rows: &'a mut dyn RowSink) -> InspectFuture<'a, ()> {
@@ -84,12 +84,12 @@ impl Transaction for ActionTx {
 }
 
 impl Inner {
-    fn bind_query(&self, Query { name, params, descending }: Query) -> Result<sql::Query, sqlx::Error> {
-        let unknown = || sqlx::Error::InvalidArgument(format!("unknown statement {name}"));
-        let statement = self.sql.named(name).ok_or_else(unknown)?;
-        let query = if descending { statement.with(&[(" ASC", " DESC")]).query() } else { statement.query() };
+    fn bind_query(&self, query: Query) -> Result<sql::Query, sqlx::Error> {
+        let unknown = || sqlx::Error::InvalidArgument(format!("unknown statement {}", query.name));
+        let statement = self.sql.named(query.name).ok_or_else(unknown)?;
+        let statement: sql::Query = sqlx::query(AssertSqlSafe(query.sql(&statement.text().0)));
         let encoding = &self.defaults.encoding;
-        Ok(params.into_iter().fold(query, |query, param| match param {
+        Ok(query.params.into_iter().fold(statement, |query, param| match param {
             Param::Text(text) => query.bind(text.map(|text| encoding.text(&text))),
             Param::Int(number) => query.bind(number),
             Param::Float(number) => query.bind(number),

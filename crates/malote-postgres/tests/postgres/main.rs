@@ -4,6 +4,7 @@
 
 mod common;
 
+mod action_locks;
 mod adopted;
 mod application_grants;
 mod backup;

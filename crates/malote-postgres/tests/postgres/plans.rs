@@ -19,6 +19,8 @@ const ID: &str = "md5('999')::uuid";
 const DAYS: &str = "ARRAY[current_date, current_date]";
 const REQUEST: &str = "'999'::bytea";
 const REQUESTS: &str = "'{999,1000}'::bytea[]";
+const LETTERS: &str = "json_build_array(json_build_object('id', 999, 'consumer', 'c', 'topic', 't', 'key', '999',
+    'event_id', md5('999'), 'day', current_date, 'letters', 1, 'releases', true, 'saga', md5('999'), 'deed', ''))::text";
 // Arguments of which only the type matters.
 const TEXT: &str = "'t'::text";
 const TEXTS: &str = "'{t,t}'::text[]";
@@ -26,6 +28,9 @@ const ONES: &str = "'{1,1}'::int8[]";
 const FLAGS: &str = "'{t,t}'::bool[]";
 const WAITS: &str = "'{1,1}'::float8[]";
 const WAIT: &str = "1::float8";
+const NO_IDS: &str = "NULL::int8[]";
+const NO_TEXT: &str = "NULL::text";
+const NO_TIME: &str = "NULL::timestamptz";
 const LIMIT: &str = "2::int8";
 
 /// The file of a statement, its connection, and its arguments. Plain inserts read nothing, and are left out.
@@ -71,10 +76,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("lock_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("postpone_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS, WAIT]),
     ("end_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
-    ("lock_lane", Pool, &[CONSUMER, TEXT, "'999'"]),
     ("expire_claim", Pool, &[CONSUMER, TEXT, "'999'", "1::int8"]),
     ("hold_lane", Pool, &[CONSUMER, TEXT, "'999'"]),
-    ("end_lane", Pool, &[CONSUMER, TEXT, "'999'"]),
     ("insert_dead_letter", Pool, &["'consumer c'", "'999'", ID, TEXT, TEXT, "0", "0", TEXT, "1", REQUEST, TEXTS, "'{}'",
         REQUEST, CONSUMER, "'999'", "NULL", TEXT, TEXT, TEXT, TEXT, "false", "NULL"]),
     ("save_letter_place", Pool, &["'consumer c'", "'999'", LIMIT]),
@@ -94,6 +97,25 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("read_outbox", Relay, &["999::int8", NUMBERS, NUMBERS, LIMIT, LIMIT, "NULL::timestamptz", "999::int8", ID]),
     ("save_cursor", Relay, &[TEXT, ID, "0::int8", "999::int8", ONES, ONES, WAIT, "NULL::timestamptz", "999::int8", ID, "0::int8"]),
     ("load_outbox_state", Relay, &["999::int8", ID]),
+    ("measure_dead_letters", Inspection, &[NUMBERS]),
+    ("lock_dead_letters", Inspection, &[NUMBERS]),
+    ("load_dead_letters", Inspection, &[NUMBERS]),
+    ("save_letter_histories", Inspection, &[NUMBERS]),
+    ("remove_dead_letters", Inspection, &[NUMBERS]),
+    ("lock_letter_inbox", Inspection, &[LETTERS]),
+    ("check_letter_lanes", Inspection, &[LETTERS]),
+    ("update_letter_lanes", Inspection, &[LETTERS]),
+    ("end_letter_lanes", Inspection, &[LETTERS]),
+    ("retry_now", Inspection, &[LETTERS]),
+    ("find_action_requests", Inspection, &[LETTERS]),
+    ("request_actions", Inspection, &[LETTERS, TEXT, TEXT]),
+    ("page_dead", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+        "999::int8", "5000::int8"]),
+    ("list_parked", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+        CONSUMER, TEXT, "'3'::text", LIMIT]),
+    ("list_retryable", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+        CONSUMER, TEXT, "'3'::text"]),
+    ("page_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", WAIT, NO_TEXT, LIMIT, ID, NO_TIME]),
     ("status_outbox", Inspection, &[LIMIT]),
     ("status_consumers", Inspection, &[LIMIT]),
     ("status_counts", Inspection, &[LIMIT]),

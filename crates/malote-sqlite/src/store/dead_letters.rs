@@ -1,4 +1,4 @@
-//! Stores, reads and discards dead letters.
+//! Stores and prunes dead letters.
 
 use super::{
     failed, inbox,
@@ -80,14 +80,14 @@ pub(super) async fn keep_place(tx: &mut SqliteConnection, dead: &DeadLetter, pla
 }
 
 /// Reads a letter; none when there is none of that number.
-pub(super) async fn letter(connection: &mut SqliteConnection, id: i64) -> Result<Option<Letter>, StoreError> {
+async fn letter(connection: &mut SqliteConnection, id: i64) -> Result<Option<Letter>, StoreError> {
     let doing = || format!("reading dead letter {id}");
     let row = query(include_str!("../../sql/load_dead_letter.sql")).bind(id).fetch_optional(connection).await;
     row.map_err(failed(doing()))?.map(|row| record::read(&row)).transpose().map_err(failed(doing()))
 }
 
-/// Deletes a dead letter and updates its lane. A lane that it held becomes due in `wait` milliseconds.
-pub(super) async fn remove(tx: &mut SqliteConnection, letter: &Letter, wait: i64) -> Result<(), StoreError> {
+/// Deletes a dead letter and updates its lane.
+async fn remove(tx: &mut SqliteConnection, letter: &Letter) -> Result<(), StoreError> {
     query(include_str!("../../sql/remove_dead.sql"))
         .bind(letter.id)
         .execute(&mut *tx)
@@ -96,22 +96,12 @@ pub(super) async fn remove(tx: &mut SqliteConnection, letter: &Letter, wait: i64
     let (Some(consumer), Some(key)) = (letter.dead.by.consumer().map(text), &letter.dead.key) else { return Ok(()) };
     let topic = &letter.dead.topic;
     on_lane(tx, include_str!("../../sql/decrement_lane_dead.sql"), &consumer, topic, key).await?;
-    if letter.holds_key {
-        query(include_str!("../../sql/release_lane.sql"))
-            .bind(&consumer)
-            .bind(topic)
-            .bind(key)
-            .bind(wait)
-            .execute(&mut *tx)
-            .await
-            .map_err(failed(format!("releasing a lane of {consumer:?}")))?;
-    }
     settle::end_lanes(tx, &consumer, &json!([[topic, key]])).await
 }
 
-/// Discards a dead letter, and unblocks its lane.
-pub(super) async fn discard(tx: &mut SqliteConnection, letter: &Letter) -> Result<(), StoreError> {
-    remove(tx, letter, 0).await?;
+/// Discards a dead letter that does not hold its key.
+async fn discard(tx: &mut SqliteConnection, letter: &Letter) -> Result<(), StoreError> {
+    remove(tx, letter).await?;
     let Some(consumer) = letter.dead.by.consumer() else { return Ok(()) };
     inbox::mark(tx, consumer, letter.admission().as_slice(), inbox::DISCARDED).await
 }

@@ -27,6 +27,7 @@ pub(super) async fn settle(
     let admissions: Vec<Admission> = done.iter().filter_map(|message| message.admission).collect();
     inbox::mark(tx, consumer, &admissions, inbox::DONE).await?;
     keep_failed_attempts(tx, consumer, done.iter().map(|message| message.failed_attempts())).await?;
+    record_redriven(tx, consumer, &done).await?;
     parking::pass(tx, consumer, done.iter().map(|message| &message.lane)).await?;
     for (_, message, letter, hold) in dead {
         let letter = message.letter(letter);
@@ -90,6 +91,20 @@ async fn change(tx: &mut SqliteConnection, messages: &[&Parked], statement: &'st
         .await
         .map_err(failed(format!("settling {} parked messages", messages.len())))?;
     Ok(changed.rows_affected() == messages.len() as u64)
+}
+
+/// Records which of the messages that `parking::pass` is about to count were redriven.
+async fn record_redriven(tx: &mut SqliteConnection, consumer: &str, done: &[&Parked]) -> Result<(), StoreError> {
+    let rows: Vec<Value> = done
+        .iter()
+        .filter_map(|message| message.redriven().map(|n| json!([message.lane.topic, message.lane.key, n])))
+        .collect();
+    if rows.is_empty() {
+        return Ok(());
+    }
+    let update = query(include_str!("../../sql/record_redriven.sql")).bind(record::text(consumer));
+    let updated = update.bind(Value::from(rows).to_string()).execute(tx).await;
+    updated.map(drop).map_err(failed(format!("counting redriven messages of {consumer:?}")))
 }
 
 /// Records the failures of heads. Returns `false` if one no longer exists.

@@ -21,3 +21,4 @@ async fn fresh_store() -> Option<Sqlite> {
 malote_testkit::store_conformance!(fresh_store);
 malote_testkit::store_conformance!(@each fresh_store: internal_operations_are_supported);
 malote_testkit::inspect_conformance!(fresh_store);
+malote_testkit::batch_conformance!(fresh_store);

@@ -20,6 +20,7 @@ use std::{
 use tokio::sync::Notify;
 
 on_postgres!(
+    only_later_messages_of_a_transaction_make_a_dead_letter_stale,
     lanes_that_two_make_at_once,
     lanes_that_are_given_up_and_parked_in,
     lanes_that_are_given_up_and_passed,
@@ -27,6 +28,20 @@ on_postgres!(
     a_claim_of_which_nobody_heard_does_not_last,
     a_call_that_failed_while_its_lane_ended_is_made_again,
 );
+
+async fn only_later_messages_of_a_transaction_make_a_dead_letter_stale() {
+    async fn reject_even(ping: Ping, _: &mut Tx) -> Outcome {
+        if ping.n % 2 == 0 { Err(Failure::reject("even")) } else { Ok(()) }
+    }
+    let Some(store) = Postgres::fresh("worker").await else { return };
+    let log = log_with_partitions(1).await;
+    deliver(&log, [0, 1, 2, 3, 4].map(|n| ping("a", n))).await;
+    let running = serve(Service::new("worker", store.clone(), log).on(reject_even)).await;
+    store.until_count("SELECT count(*) FROM malote.dead", 3).await;
+    running.stop().await;
+    let letters = Inspect::dead(&store, &Filter::default(), 9).await.unwrap();
+    assert_eq!(Vec::from_iter(letters.iter().map(|letter| letter.newer)), [2, 1, 0]);
+}
 
 /// Another process makes lanes that the batch makes, too.
 async fn lanes_that_two_make_at_once() {

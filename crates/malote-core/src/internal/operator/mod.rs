@@ -1,12 +1,33 @@
 //! Operator queries and actions, written once for all stores. A store supplies an [`Executor`] and the SQL.
+//!
+//! An action counts its rows, reads them in keyset pages, and applies each page with a fixed number of statements. It
+//! locks dead letters, then inbox rows, then lanes. A dry run only reads.
 
 mod action;
+mod batch;
+mod discard;
+mod erase;
 mod executor;
+mod incidents;
+mod inspect;
+mod letter_lanes;
+mod letters;
+mod lists;
+mod parked;
 mod query;
+mod redrive;
+mod replay;
+mod sagas;
 
 pub use action::Action;
+pub use batch::{BATCH, Extent, Span};
 pub use executor::{Executor, RowSink, Transaction};
+pub use inspect::prelude;
+pub use letters::PagedLetter;
+pub use parked::{LaneId, PagedMessage, ParkedCursor};
 pub use query::{Param, Query};
+pub use replay::Replayed;
+pub use sagas::{FinishedRequest, PagedSaga, SagaRequest, SagaSpan};
 
 use crate::{
     StoreError,

@@ -11,14 +11,14 @@ pub struct Query {
     pub name: &'static str,
     /// `$1`, `$2` and so on.
     pub params: Vec<Param>,
-    /// Whether to replace the statement's `ASC` by `DESC`.
-    pub descending: bool,
+    descending: bool,
+    aggregate: Option<&'static str>,
 }
 
 impl Query {
     /// Names a statement.
     pub fn new(name: &'static str) -> Self {
-        Self { name, params: Vec::new(), descending: false }
+        Self { name, params: Vec::new(), descending: false, aggregate: None }
     }
 
     /// Adds the next parameter.
@@ -27,9 +27,23 @@ impl Query {
         self
     }
 
-    /// Reverses the order of the rows.
+    /// Replaces the statement's `ASC` by `DESC`.
     pub fn descending(self) -> Self {
         Self { descending: true, ..self }
+    }
+
+    /// Selects these aggregates of the statement's rows. The SQL must be valid in every store.
+    pub fn aggregate(self, columns: &'static str) -> Self {
+        Self { aggregate: Some(columns), ..self }
+    }
+
+    /// Returns the SQL to run, given the store's statement.
+    pub fn sql(&self, statement: &str) -> String {
+        let sql = if self.descending { statement.replace(" ASC", " DESC") } else { statement.to_owned() };
+        match self.aggregate {
+            Some(columns) => format!("SELECT {columns} FROM ({sql}) AS selected"),
+            None => sql,
+        }
     }
 }
 

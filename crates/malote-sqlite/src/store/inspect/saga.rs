@@ -1,72 +1,12 @@
-//! Saga queries for operators. Actions are only requested here; a coordinator of the service applies them.
+//! Counts of sagas.
 
-use super::super::{Sqlite, WriterKind, failed, record, relay::millis};
+use super::super::{Sqlite, failed, record};
 use malote_core::{
-    Class, StoreError, cut_reason,
-    inspect::AuditInfo,
-    saga::{SagaAction, SagaCount, SagaFilter, SagaRow, SagaVersion, Status},
+    StoreError,
+    saga::{SagaCount, SagaVersion, Status},
 };
 use serde_json::json;
-use sqlx::{AssertSqlSafe, SqlSafeStr, SqlStr, SqliteConnection, query, query_scalar};
-use uuid::Uuid;
-
-const LIST_SAGAS: &str = include_str!("../../../sql/list_sagas.sql");
-
-pub(super) async fn sagas(store: &Sqlite, filter: &SagaFilter, most: u32) -> Result<Vec<SagaRow>, StoreError> {
-    sagas_by(store, LIST_SAGAS.into_sql_str(), filter, most).await
-}
-
-/// The sagas that changed last, the latest first.
-pub(super) async fn latest_sagas(store: &Sqlite, filter: &SagaFilter, most: u32) -> Result<Vec<SagaRow>, StoreError> {
-    let backwards = LIST_SAGAS
-        .replace("BY f.changed_at", "BY f.changed_at DESC")
-        .replace("BY s.changed_at", "BY s.changed_at DESC");
-    sagas_by(store, AssertSqlSafe(backwards).into_sql_str(), filter, most).await
-}
-
-async fn sagas_by(
-    store: &Sqlite,
-    statement: SqlStr,
-    filter: &SagaFilter,
-    most: u32,
-) -> Result<Vec<SagaRow>, StoreError> {
-    let statuses: Vec<&str> = filter.wanted().into_iter().map(Status::as_str).collect();
-    let rows = query(statement)
-        .bind(&filter.definition)
-        .bind(filter.version)
-        .bind(json!(statuses).to_string())
-        .bind(filter.older_than.map(millis))
-        .bind(&filter.step)
-        .bind(most);
-    store.find("listing sagas", rows).await
-}
-
-pub(super) async fn ids(store: &Sqlite, first: Uuid, last: Uuid, most: u32) -> Result<Vec<Uuid>, StoreError> {
-    let ids = query_scalar(include_str!("../../../sql/find_sagas.sql")).bind(first.to_string()).bind(last.to_string());
-    let ids: Vec<String> = ids.bind(most).fetch_all(&store.0.readers).await.map_err(failed("finding sagas"))?;
-    Ok(ids.iter().filter_map(|id| id.parse().ok()).collect())
-}
-
-pub(super) async fn ask(store: &Sqlite, act: &AuditInfo, saga: Uuid, deed: &SagaAction) -> Result<i64, StoreError> {
-    let doing = || format!("requesting {} of saga {saga}", deed.as_str());
-    act.check(&doing())?;
-    let text = serde_json::to_string(deed).map_err(|error| sqlx::Error::Encode(error.into()));
-    let mut tx = store.lock(WriterKind::Request).await?;
-    let asked: Option<i64> = query_scalar(include_str!("../../../sql/request_action.sql"))
-        .bind(saga.to_string())
-        .bind(text.map_err(failed(doing()))?)
-        .bind(&act.actor)
-        .bind(cut_reason(&act.reason))
-        .fetch_optional(&mut *tx)
-        .await
-        .map_err(failed(doing()))?;
-    let Some(number) = asked else {
-        let source = "no such saga (finished sagas are eventually pruned)".into();
-        return Err(StoreError { doing: doing(), class: Class::Final, source });
-    };
-    tx.commit(&doing(), || ()).await?;
-    Ok(number)
-}
+use sqlx::{SqliteConnection, query};
 
 /// Counts instances by definition, version and status.
 pub(super) async fn counts(reader: &mut SqliteConnection) -> Result<Vec<SagaCount>, sqlx::Error> {

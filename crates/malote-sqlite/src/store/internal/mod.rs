@@ -4,7 +4,6 @@ mod calls;
 mod deliveries;
 mod evidence;
 mod identities;
-mod incidents;
 mod lanes;
 mod offsets;
 mod open_flows;

@@ -97,14 +97,14 @@ fn bind(query: Query) -> Result<Option<record::Query<'static>>, sqlx::Error> {
     })))
 }
 
-/// Sets the order, and makes the selective filters that are set unconditional: SQLite uses no index for an optional one.
+/// Makes the selective filters that are set unconditional: SQLite uses no index for an optional one.
 fn specialize(text: &str, query: &Query) -> String {
-    let text = if query.descending { text.replace(" ASC", " DESC") } else { text.to_owned() };
+    let text = query.sql(text);
     match (query.name, query.params.as_slice()) {
-        ("list_dead" | "count_dead" | "page_dead", [Param::Ints(Some(_)), ..]) => text.replace("$1 IS NULL OR ", ""),
-        ("list_dead" | "count_dead", [_, _, _, _, Param::Text(Some(_)), ..]) => text.replace("$5 IS NULL OR ", ""),
+        ("list_dead" | "page_dead", [Param::Ints(Some(_)), ..]) => text.replace("$1 IS NULL OR ", ""),
+        ("list_dead", [_, _, _, _, Param::Text(Some(_)), ..]) => text.replace("$5 IS NULL OR ", ""),
         ("list_audit", [_, _, _, Param::Time(Some(_)), ..]) => {
-            text.replace("$4 IS NULL OR ", "").replace("BY id", "BY +id")
+            text.replace("$4 IS NULL OR ", "").replace("BY id", "BY +id").replace("AND id <", "AND +id <")
         }
         _ => text,
     }

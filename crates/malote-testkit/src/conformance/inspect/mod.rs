@@ -4,6 +4,9 @@
 //! adapter runs them all as tests of their own by [`inspect_conformance!`](crate::inspect_conformance).
 
 mod acts;
+#[doc(hidden)]
+pub mod batches;
+mod counting;
 mod flow;
 mod redrive;
 mod stuck;
@@ -76,6 +79,31 @@ macro_rules! inspect_conformance {
         async fn $name() {
             if let Some(store) = $open().await {
                 $crate::conformance::inspect::$name(store).await;
+            }
+        })+
+    };
+}
+
+/// Like [`inspect_conformance!`](crate::inspect_conformance), for the batches of malote's own stores.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! batch_conformance {
+    ($open:path) => {
+        $crate::batch_conformance! { @each $open:
+            batches_take_a_fixed_number_of_statements
+            an_interrupted_redrive_loses_and_repeats_nothing
+            staleness_is_judged_by_position
+            a_redrive_into_a_claimed_run_is_refused
+            large_records_are_split_over_transactions
+            pages_continue_after_their_cursors
+            a_pending_saga_request_is_not_repeated
+        }
+    };
+    (@each $open:path: $($name:ident)+) => {
+        $(#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+        async fn $name() {
+            if let Some(store) = $open().await {
+                Box::pin($crate::conformance::inspect::batches::$name(store)).await;
             }
         })+
     };

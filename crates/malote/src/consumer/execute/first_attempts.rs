@@ -18,8 +18,8 @@ struct Writes {
     park: Vec<ToPark>,
     /// Those among them that are commands without a call, with their names.
     uncalled: Vec<(RecordOffset, String)>,
-    /// Each with whether it holds its key.
-    dead: Vec<(DeadLetter, bool)>,
+    /// Each with whether it holds its key, and how many of `passing` precede it.
+    dead: Vec<(DeadLetter, bool, usize)>,
     /// Lanes with a dead letter in which something newer was handled.
     passing: Vec<Lane>,
 }
@@ -60,7 +60,7 @@ impl<S: ServiceStore> Consumer<S> {
                     writes.park.push(parked);
                 }
                 Some(AttemptOutcome::Dead { dead, hold }) => {
-                    writes.dead.push((*dead, hold));
+                    writes.dead.push((*dead, hold, writes.passing.len()));
                     dead_lanes.insert(&message.lane);
                 }
                 None => writes.park.push(message.park(admitted, None)),
@@ -125,12 +125,19 @@ impl<S: ServiceStore> Consumer<S> {
                 .await
                 .map_err(ExecutionError::after_handler)?;
         }
-        for (dead, hold) in &writes.dead {
+        let mut counted = 0;
+        for (dead, hold, preceding) in &writes.dead {
+            // counted after the dead letter, an older message of its key would make it stale
+            let older = &writes.passing[counted..*preceding];
+            if older.iter().any(|lane| dead.key.as_ref() == Some(&lane.key)) {
+                store.pass(tx, name, older).await.map_err(ExecutionError::after_handler)?;
+                counted = *preceding;
+            }
             let written = if *hold { store.hold(tx, dead).await } else { store.set_aside(tx, dead).await };
             written.map_err(ExecutionError::after_handler)?;
         }
-        if !writes.passing.is_empty() {
-            store.pass(tx, name, &writes.passing).await.map_err(ExecutionError::after_handler)?;
+        if counted < writes.passing.len() {
+            store.pass(tx, name, &writes.passing[counted..]).await.map_err(ExecutionError::after_handler)?;
         }
         Ok(())
     }
@@ -143,7 +150,8 @@ impl<S: ServiceStore> Consumer<S> {
         Writes { park, dead, passing, .. }: &Writes,
     ) -> Result<(), ExecutionError> {
         let parked = park.iter().filter(|message| message.setback.is_some()).map(|message| message.lane.clone());
-        let dead = dead.iter().filter_map(|(dead, _)| Some(Lane { topic: dead.topic.clone(), key: dead.key.clone()? }));
+        let dead =
+            dead.iter().filter_map(|(dead, ..)| Some(Lane { topic: dead.topic.clone(), key: dead.key.clone()? }));
         let lanes: BTreeSet<Lane> = parked.chain(dead).chain(passing.iter().cloned()).collect();
         if lanes.len() < 2 {
             return Ok(());

@@ -1,0 +1,180 @@
+//! Selects dead letters, and divides them into the transactions of a redrive or discard.
+
+use super::{BATCH, Extent, Operator, Query, Span, batch::Conflicts, discard, redrive};
+use crate::{
+    DeadLetter, StoreError,
+    inspect::{Acted, AuditInfo, DeadRow, Filter, Letter, Redrive},
+    rows::{Columns, FromRow, Unreadable},
+};
+
+/// The maximum size of the records in one transaction, unless it has only one.
+const BATCH_BYTES: u64 = 8 << 20;
+
+/// A dead letter in a page.
+#[derive(Clone, Debug)]
+pub struct PagedLetter {
+    /// Its first id, which it keeps if it fails again after a redrive. Positions are in the order of each key.
+    pub position: i64,
+    /// The dead letter.
+    pub row: DeadRow,
+}
+
+impl FromRow for PagedLetter {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { position: row.get("position")?, row: DeadRow::from_row(row)? })
+    }
+}
+
+struct Size {
+    id: i64,
+    bytes: u64,
+}
+
+impl FromRow for Size {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { id: row.get("id")?, bytes: row.get("bytes")? })
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Repair {
+    Redrive(Redrive),
+    Discard { dry: bool },
+}
+
+impl Repair {
+    fn doing(self) -> &'static str {
+        match self {
+            Self::Redrive(_) => "redriving dead letters",
+            Self::Discard { .. } => "discarding dead letters",
+        }
+    }
+}
+
+/// The result of one or more transactions.
+#[derive(Default)]
+pub(super) struct Repaired {
+    pub(super) acted: Acted,
+    /// The number of lanes that got a new head, by which [`Redrive::wait`] staggers the next ones.
+    pub(super) lanes: usize,
+}
+
+impl Operator<'_> {
+    /// Counts dead letters.
+    pub async fn count_dead(self, filter: &Filter, span: Span) -> Result<Extent, StoreError> {
+        let query = self.filtered("page_dead", filter, u32::MAX).bind(span.after).bind(span.upto);
+        self.extent("counting dead letters", query.aggregate(Extent::BY_ID)).await
+    }
+
+    /// Returns dead letters by position.
+    pub async fn page_dead(self, filter: &Filter, span: Span, limit: u32) -> Result<Vec<PagedLetter>, StoreError> {
+        self.fetch("listing dead letters", self.filtered("page_dead", filter, limit).bind(span.after).bind(span.upto))
+            .await
+    }
+
+    /// Returns a dead letter with its record.
+    pub async fn dead_letter(self, id: i64) -> Result<Option<(DeadRow, DeadLetter)>, StoreError> {
+        let filter = Filter { ids: Some(vec![id]), ..Filter::default() };
+        let Some(found) = self.page_dead(&filter, Span::ALL, 1).await?.pop() else { return Ok(None) };
+        let letter =
+            self.fetch::<Letter>("reading a dead letter", Query::new("load_dead_letters").bind(vec![id])).await?.pop();
+        Ok(letter.map(|letter| (found.row, letter.dead)))
+    }
+
+    /// Redrives those of these dead letters that still exist.
+    pub async fn redrive_batch(self, audit: &AuditInfo, ids: &[i64], how: Redrive) -> Result<Acted, StoreError> {
+        Ok(self.repair(audit, ids, Repair::Redrive(how), Repaired::default()).await?.acted)
+    }
+
+    /// Discards those of these dead letters that still exist.
+    pub async fn discard_batch(self, audit: &AuditInfo, ids: &[i64], dry: bool) -> Result<Acted, StoreError> {
+        Ok(self.repair(audit, ids, Repair::Discard { dry }, Repaired::default()).await?.acted)
+    }
+
+    /// Redrives all matching dead letters.
+    pub async fn redrive(self, audit: &AuditInfo, filter: &Filter, how: Redrive) -> Result<Acted, StoreError> {
+        self.repair_all(audit, filter, Repair::Redrive(how)).await
+    }
+
+    /// Discards all matching dead letters.
+    pub async fn discard(self, audit: &AuditInfo, filter: &Filter, dry: bool) -> Result<Acted, StoreError> {
+        self.repair_all(audit, filter, Repair::Discard { dry }).await
+    }
+
+    async fn repair_all(self, audit: &AuditInfo, filter: &Filter, repair: Repair) -> Result<Acted, StoreError> {
+        audit.check(repair.doing())?;
+        let mut span = Span { after: 0, upto: self.count_dead(filter, Span::ALL).await?.last };
+        // sending a long list of ids with each page would take quadratic time
+        let limit = if filter.ids.is_some() { u32::MAX } else { BATCH };
+        let mut total = Repaired::default();
+        loop {
+            let page = self.page_dead(filter, span, limit).await?;
+            let Some(last) = page.last() else { return Ok(total.acted) };
+            span.after = last.position;
+            let ids: Vec<i64> = page.into_iter().map(|letter| letter.row.id).collect();
+            total = self.repair(audit, &ids, repair, total).await?;
+        }
+    }
+
+    async fn repair(
+        self,
+        audit: &AuditInfo,
+        ids: &[i64],
+        repair: Repair,
+        mut total: Repaired,
+    ) -> Result<Repaired, StoreError> {
+        let (doing, (Repair::Redrive(Redrive { dry, .. }) | Repair::Discard { dry })) = (repair.doing(), repair);
+        audit.check(doing)?;
+        let sizes: Vec<Size> = self.fetch(doing, Query::new("measure_dead_letters").bind(ids)).await?;
+        for ids in split(&sizes) {
+            let mut conflicts = Conflicts(3);
+            let repaired = loop {
+                let batch = self.batch(audit, doing, dry).await?;
+                let result = match repair {
+                    Repair::Redrive(how) => Box::pin(redrive::run(batch, audit, &ids, how, total.lanes)).await,
+                    Repair::Discard { .. } => Box::pin(discard::run(batch, &ids)).await,
+                };
+                if let Some(repaired) = conflicts.tolerate(result)? {
+                    break repaired;
+                }
+            };
+            total.acted.done += repaired.acted.done;
+            total.acted.refused.extend(repaired.acted.refused);
+            total.lanes += repaired.lanes;
+        }
+        Ok(total)
+    }
+}
+
+/// Divides dead letters into transactions, in their order.
+fn split(sizes: &[Size]) -> Vec<Vec<i64>> {
+    let (mut batches, mut bytes) = (Vec::<Vec<i64>>::new(), 0);
+    for size in sizes {
+        bytes += size.bytes;
+        match batches.last_mut() {
+            Some(batch) if batch.len() < BATCH as usize && bytes <= BATCH_BYTES => batch.push(size.id),
+            _ => {
+                batches.push(vec![size.id]);
+                bytes = size.bytes;
+            }
+        }
+    }
+    batches
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn batches_are_bounded_by_rows_and_bytes() {
+        let lengths = |sizes: &[u64]| {
+            let sizes: Vec<Size> = (0..).zip(sizes).map(|(id, &bytes)| Size { id, bytes }).collect();
+            let batches = split(&sizes);
+            assert!(batches.concat().into_iter().eq(sizes.iter().map(|size| size.id)));
+            batches.iter().map(Vec::len).collect::<Vec<_>>()
+        };
+        assert_eq!(lengths(&[1; 2_001]), [1_000, 1_000, 1]);
+        assert_eq!(lengths(&[BATCH_BYTES - 1, 1, 1, 2 * BATCH_BYTES, 0, 1]), [2, 1, 1, 2]);
+    }
+}

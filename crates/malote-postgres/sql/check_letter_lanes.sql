@@ -1,0 +1,21 @@
+-- For each of the dead letters $1: how many messages its lane has handled, less the redriven ones that precede it; whether
+-- a newer message is being handled; whether it would be the head; and whether it is parked already.
+-- A sidecar's application commits a retry before the sidecar settles it. LATERAL with LIMIT forces an index lookup.
+SELECT d.id,
+       coalesce(l.passed, 0) - CASE WHEN l.redriven_n < d.place
+           THEN greatest(0, l.redriven_to - greatest(l.redriven_from, d.passed_before)) ELSE 0 END AS passed,
+       coalesce(newer.begun > 0 AND l.due_at > (SELECT malote.clock()) OR newer.state = 'done', false) AS under_way,
+       coalesce((SELECT p.n > d.place FROM malote.parked p
+                  WHERE p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key ORDER BY p.n LIMIT 1), true) AS next,
+       -- as a range with ORDER BY, only the index that has `what` can serve it
+       coalesce((SELECT p.what = d.what FROM malote.parked p
+                  WHERE p.consumer = a.consumer AND p.what BETWEEN d.what AND d.what ORDER BY p.what LIMIT 1), false) AS is_parked
+  FROM json_to_recordset($1::json) AS a (id int8, consumer text, topic text, key text)
+ CROSS JOIN LATERAL (SELECT d.id, d.what, d.passed_before, coalesce(d.n, d.id - 4611686018427387904) AS place
+                       FROM malote.dead d WHERE d.id = a.id LIMIT 1) AS d
+  LEFT JOIN LATERAL (SELECT * FROM malote.lane l WHERE l.consumer = a.consumer AND l.topic = a.topic AND l.key = a.key LIMIT 1) AS l ON true
+  LEFT JOIN LATERAL (SELECT p.begun, (SELECT i.state FROM malote.inbox i
+                                       WHERE i.consumer = p.consumer AND i.event_id = p.event_id AND i.day = p.day)
+                       FROM malote.parked p
+                      WHERE p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key AND p.n > d.place
+                      ORDER BY p.n LIMIT 1) AS newer ON true

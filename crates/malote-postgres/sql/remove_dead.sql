@@ -1,2 +1,0 @@
--- Removes a dead letter that was redriven or discarded.
-DELETE FROM malote.dead WHERE id = $1

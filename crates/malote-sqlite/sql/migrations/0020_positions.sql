@@ -1,0 +1,9 @@
+-- A dead letter's position is its first id. It keeps it, as `n`, if it fails again after a redrive.
+CREATE INDEX malote_dead_position ON malote_dead ((coalesce(n + 4611686018427387904, id)));
+
+-- A redriven message is not newer than the dead letters behind it. `passed` still counts it, because earlier releases rely on
+-- that. The latest unbroken run of redriven messages took `passed` from `redriven_from` to `redriven_to`, and `redriven_n` is
+-- the highest `n` of any redriven message that was counted.
+ALTER TABLE malote_lane ADD COLUMN redriven_from INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE malote_lane ADD COLUMN redriven_to INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE malote_lane ADD COLUMN redriven_n INTEGER;
