@@ -1,4 +1,5 @@
--- The record sizes of the dead letters $1, by position. Reads no payload.
+-- The record sizes of the dead letters $1, lane by lane and by position. Reads no payload.
 SELECT d.id, coalesce(octet_length(d.record_payload), 0)::int8 + coalesce(octet_length(d.record_key), 0)
-             + (SELECT coalesce(sum(octet_length(value)), 0) FROM unnest(d.header_values) AS value) AS bytes
-  FROM malote.dead d WHERE d.id = ANY ($1) ORDER BY coalesce(d.n, d.id - 4611686018427387904)
+             + (SELECT coalesce(sum(octet_length(value)), 0) FROM unnest(d.header_values) AS value) AS bytes,
+       min(coalesce(d.n, d.id - 4611686018427387904)) OVER (PARTITION BY d.by, d.topic, d.key) AS lane
+  FROM malote.dead d WHERE d.id = ANY ($1) ORDER BY lane, coalesce(d.n, d.id - 4611686018427387904)

@@ -203,6 +203,7 @@ statements!(Statements in "":
     list_incidents,
     list_known_types,
     list_offsets,
+    list_letter_followers,
     list_open_acts,
     list_open_flows,
     list_open_runs,

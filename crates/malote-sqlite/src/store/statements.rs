@@ -41,6 +41,7 @@ statements! {
     list_failed_attempts,
     list_handled,
     list_known_types,
+    list_letter_followers,
     list_open_acts,
     list_outbox,
     list_parked,

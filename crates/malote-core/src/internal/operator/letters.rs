@@ -6,9 +6,12 @@ use crate::{
     inspect::{Acted, AuditInfo, DeadRow, Filter, Letter, Redrive},
     rows::{Columns, FromRow, Unreadable},
 };
+use std::collections::HashSet;
 
 /// The maximum size of the records in one transaction, unless it has only one.
 const BATCH_BYTES: u64 = 8 << 20;
+/// Bounds the memory of [`Operator::followers`].
+const MAX_FOLLOWERS: u32 = 10 * BATCH;
 
 /// A dead letter in a page.
 #[derive(Clone, Debug)]
@@ -28,11 +31,13 @@ impl FromRow for PagedLetter {
 struct Size {
     id: i64,
     bytes: u64,
+    /// Equal for the dead letters of one lane.
+    lane: i64,
 }
 
 impl FromRow for Size {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        Ok(Self { id: row.get("id")?, bytes: row.get("bytes")? })
+        Ok(Self { id: row.get("id")?, bytes: row.get("bytes")?, lane: row.get("lane")? })
     }
 }
 
@@ -70,6 +75,22 @@ impl Operator<'_> {
     pub async fn page_dead(self, filter: &Filter, span: Span, limit: u32) -> Result<Vec<PagedLetter>, StoreError> {
         self.fetch("listing dead letters", self.filtered("page_dead", filter, limit).bind(span.after).bind(span.upto))
             .await
+    }
+
+    /// Returns the matching dead letters in `rest` that must be redriven together with the page `ids`. Their keys have a
+    /// newer parked message, which would otherwise be handled directly after the page, and make them stale.
+    pub async fn followers(self, filter: &Filter, rest: Span, ids: &[i64]) -> Result<Vec<DeadRow>, StoreError> {
+        let query = Query::new("list_letter_followers").bind(ids).bind(BATCH).bind(MAX_FOLLOWERS);
+        let mut found: Vec<i64> = self.column("listing dead letters", "id", query).await?;
+        if found.is_empty() {
+            return Ok(Vec::new());
+        }
+        if let Some(selected) = &filter.ids {
+            let selected: HashSet<&i64> = selected.iter().collect();
+            found.retain(|id| selected.contains(id));
+        }
+        let page = self.page_dead(&Filter { ids: Some(found), ..filter.clone() }, rest, MAX_FOLLOWERS).await?;
+        Ok(page.into_iter().map(|letter| letter.row).collect())
     }
 
     /// Returns a dead letter with its record.
@@ -111,8 +132,15 @@ impl Operator<'_> {
             let page = self.page_dead(filter, span, limit).await?;
             let Some(last) = page.last() else { return Ok(total.acted) };
             span.after = last.position;
-            let ids: Vec<i64> = page.into_iter().map(|letter| letter.row.id).collect();
+            let mut ids: Vec<i64> = page.into_iter().map(|letter| letter.row.id).collect();
+            let mut followers = HashSet::<i64>::new();
+            if matches!(repair, Repair::Redrive(Redrive { dry: false, .. })) {
+                followers.extend(self.followers(filter, span, &ids).await?.into_iter().map(|row| row.id));
+            }
+            ids.extend(&followers);
             total = self.repair(audit, &ids, repair, total).await?;
+            // a later page has them again
+            total.acted.refused.retain(|refused| !followers.contains(&refused.id));
         }
     }
 
@@ -146,17 +174,21 @@ impl Operator<'_> {
     }
 }
 
-/// Divides dead letters into transactions, in their order.
+/// Divides dead letters into transactions, in their order. Those of a lane stay together if they fit.
 fn split(sizes: &[Size]) -> Vec<Vec<i64>> {
     let (mut batches, mut bytes) = (Vec::<Vec<i64>>::new(), 0);
-    for size in sizes {
-        bytes += size.bytes;
-        match batches.last_mut() {
-            Some(batch) if batch.len() < BATCH as usize && bytes <= BATCH_BYTES => batch.push(size.id),
-            _ => {
-                batches.push(vec![size.id]);
-                bytes = size.bytes;
+    for lane in sizes.chunk_by(|a, b| a.lane == b.lane) {
+        for (index, size) in lane.iter().enumerate() {
+            let needed = if index == 0 { lane } else { std::slice::from_ref(size) };
+            let fits = bytes + needed.iter().map(|size| size.bytes).sum::<u64>() <= BATCH_BYTES;
+            match batches.last_mut() {
+                Some(batch) if fits && batch.len() + needed.len() <= BATCH as usize => batch.push(size.id),
+                _ => {
+                    batches.push(vec![size.id]);
+                    bytes = 0;
+                }
             }
+            bytes += size.bytes;
         }
     }
     batches
@@ -169,12 +201,18 @@ mod tests {
     #[test]
     fn batches_are_bounded_by_rows_and_bytes() {
         let lengths = |sizes: &[u64]| {
-            let sizes: Vec<Size> = (0..).zip(sizes).map(|(id, &bytes)| Size { id, bytes }).collect();
+            let sizes: Vec<Size> = (0..).zip(sizes).map(|(id, &bytes)| Size { id, bytes, lane: id }).collect();
             let batches = split(&sizes);
             assert!(batches.concat().into_iter().eq(sizes.iter().map(|size| size.id)));
             batches.iter().map(Vec::len).collect::<Vec<_>>()
         };
         assert_eq!(lengths(&[1; 2_001]), [1_000, 1_000, 1]);
         assert_eq!(lengths(&[BATCH_BYTES - 1, 1, 1, 2 * BATCH_BYTES, 0, 1]), [2, 1, 1, 2]);
+    }
+
+    #[test]
+    fn only_a_lane_that_exceeds_a_batch_is_split() {
+        let sizes: Vec<Size> = (0..2_500).map(|id| Size { id, bytes: 1, lane: (id / 400).min(3) }).collect();
+        assert_eq!(split(&sizes).iter().map(Vec::len).collect::<Vec<_>>(), [800, 400, 1_000, 300]);
     }
 }

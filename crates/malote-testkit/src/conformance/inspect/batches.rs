@@ -11,7 +11,7 @@ use crate::conformance::{
 };
 use malote_core::{
     AttemptOutcome, Attempted, Envelope, ServiceStore, StoreError, Transaction,
-    inspect::{AuditFilter, Redrive, Replay},
+    inspect::{AuditFilter, Filter, Redrive, Replay},
     internal::{
         Incident,
         operator::{BATCH, LaneId, Operator, Replayed, SagaSpan, Span},
@@ -122,6 +122,18 @@ pub async fn staleness_is_judged_by_position<S: ServiceStore>(store: S) {
             }
             assert_eq!(handled(&store).await.len(), 1);
         }
+    }
+}
+
+/// Only the key with a parked message has followers, and only within the selection.
+pub async fn dead_letters_ahead_of_a_parked_message_stay_together<S: ServiceStore>(store: S) {
+    let operator = Operator::of(&store).unwrap();
+    let (ids, _) = dead_letters(&store, &["k", "l", "k", "l", "k", "k"]).await;
+    waits(&store, &envelope("k"), LONG).await;
+    let (rest, some) = (Span { after: ids[1], upto: ids[4] }, Filter { ids: Some(ids[..4].to_vec()), ..all() });
+    for (filter, expected) in [(all(), vec![ids[2], ids[4]]), (some, vec![ids[2]])] {
+        let followers = operator.followers(&filter, rest, &ids[..2]).await.unwrap();
+        assert_eq!(Vec::from_iter(followers.iter().map(|row| row.id)), expected);
     }
 }
 

@@ -92,6 +92,7 @@ macro_rules! batch_conformance {
         $crate::batch_conformance! { @each $open:
             batches_take_a_fixed_number_of_statements
             an_interrupted_redrive_loses_and_repeats_nothing
+            dead_letters_ahead_of_a_parked_message_stay_together
             staleness_is_judged_by_position
             a_redrive_into_a_claimed_run_is_refused
             large_records_are_split_over_transactions
