@@ -5,6 +5,7 @@
 //! service.
 
 mod db;
+pub mod journal;
 pub mod orders;
 pub mod payments;
 pub mod topics;

@@ -18,6 +18,7 @@ mod recovery;
 #[allow(dead_code)]
 #[path = "../../../../crates/malote/tests/runtime/releases/rollout.rs"]
 mod rollout;
+mod runbooks;
 #[path = "../../../../crates/malote/tests/runtime/identities/takeover.rs"]
 mod takeover;
 
