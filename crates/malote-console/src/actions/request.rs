@@ -135,7 +135,7 @@ impl Selection {
     }
 
     /// Parked messages name their consumer without a prefix.
-    pub(super) fn parked_filter(&self) -> Filter {
+    pub(crate) fn parked_filter(&self) -> Filter {
         let by = self.by.as_deref().map(|by| by.strip_prefix("consumer ").unwrap_or(by).to_owned());
         Filter { by, ..self.filter() }
     }

@@ -116,9 +116,8 @@ async fn read(
     Ok(match list {
         List::Dead => keyed(&store.dead_above(&filter, span()?.after, limit).await?, |row| row.id),
         List::Parked => {
-            let by = filter.by.as_deref().map(|by| by.strip_prefix("consumer ").unwrap_or(by).to_owned());
             let after: Option<ParkedCursor> = sort_key(after)?;
-            let page = operator.page_parked(&Filter { by, ..filter }, after.as_ref(), limit).await?;
+            let page = operator.page_parked(&selection(query).parked_filter(), after.as_ref(), limit).await?;
             let (keys, rows): (Vec<_>, Vec<_>) = page.into_iter().map(|one| (json!(one.cursor), (one.row, 0))).unzip();
             let limits = RetryLimits::of(store.settings(RetryLimits::PREFIX).await?);
             let entries = ParkedEntry::read(store, rows, &limits).await?;
