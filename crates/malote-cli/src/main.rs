@@ -101,6 +101,7 @@ enum Command {
     Pause(pause::Args),
     /// Resume a paused consumer or type
     Resume(pause::Args),
+    Consumer(consumer::Args),
     Identity(identity::Args),
     Erase(erase::Args),
     Prune(prune::Args),
@@ -177,6 +178,7 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Resolve(args) => args.run().await,
             Command::Pause(args) => args.run(Switch::Pause).await,
             Command::Resume(args) => args.run(Switch::Resume).await,
+            Command::Consumer(args) => args.run().await,
             Command::Identity(args) => args.run().await,
             Command::Erase(args) => args.run().await,
             Command::Prune(args) => prune::run(&args).await,

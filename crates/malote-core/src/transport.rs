@@ -105,6 +105,12 @@ pub trait Transport: Send + Sync + 'static {
         None
     }
 
+    /// The administration of consumer groups, if the transport supports it.
+    #[doc(hidden)]
+    fn groups(&self) -> Option<&dyn crate::internal::positions::GroupAdmin> {
+        None
+    }
+
     /// Joins `group` and starts delivering `topics`. A group without a position starts at the
     /// oldest record.
     fn subscribe<'a>(

@@ -33,6 +33,7 @@
 
 mod claims;
 mod config;
+mod group_admin;
 mod lag;
 mod log;
 mod owners;
@@ -45,7 +46,7 @@ pub use config::{Builder, ConfigError, OAuthToken};
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Tracked, identity::ClaimRegistry},
+    internal::{PartitionOwner, Tracked, identity::ClaimRegistry, positions::GroupAdmin},
 };
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
@@ -155,6 +156,10 @@ impl Transport for Kafka {
         let shared = self.shared.clone();
         shared.claims.forget_cluster();
         Box::pin(async move { Ok(Box::new(publisher::KafkaPublisher::start(shared).await?) as Box<dyn Publisher>) })
+    }
+
+    fn groups(&self) -> Option<&dyn GroupAdmin> {
+        Some(&*self.shared)
     }
 
     fn claims(&self) -> Option<&dyn ClaimRegistry> {

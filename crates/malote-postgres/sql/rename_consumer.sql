@@ -10,6 +10,8 @@ WITH inbox AS (UPDATE malote.inbox SET consumer = $2 WHERE consumer = $1),
      run AS (UPDATE malote.run SET consumer = $2 WHERE consumer = $1),
      custody AS (UPDATE malote.custody SET consumer = $2 WHERE consumer = $1),
      release AS (UPDATE malote.release SET consumer = $2 WHERE consumer = $1),
+     starts AS (UPDATE malote.consumer_start SET consumer = $2 WHERE consumer = $1),
+     seeks AS (UPDATE malote.consumer_seek SET consumer = $2 WHERE consumer = $1),
      -- copied, or a paused process with the old name would resume
      pause AS (INSERT INTO malote.pause SELECT $2, at, actor, reason FROM malote.pause WHERE consumer = $1 ON CONFLICT DO NOTHING),
      limits AS (UPDATE malote.type_limit SET consumer = $2

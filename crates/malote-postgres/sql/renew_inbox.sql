@@ -9,5 +9,9 @@ WITH free AS (
      WHERE i.state <> 'parked'
        FOR NO KEY UPDATE OF i SKIP LOCKED
 )
-UPDATE malote.inbox i SET at = malote.clock()
+UPDATE malote.inbox i SET at = coalesce(
+       -- an unfinished rebuild must still recognise the row as older than itself
+       (SELECT min(s.at) FROM malote.consumer_seek s JOIN malote.consumer_offset o USING (consumer, topic, "partition")
+         WHERE s.consumer = i.consumer AND s.projection IS NOT NULL AND o.next_offset < s.until AND s.at >= i.at),
+       malote.clock())
   FROM free WHERE i.consumer = free.consumer AND i.event_id = free.event_id AND i.day = free.day

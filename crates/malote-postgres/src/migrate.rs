@@ -48,6 +48,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (24, "type_limits", include_str!("../sql/migrations/0024_type_limits.sql")),
     (25, "findings", include_str!("../sql/migrations/0025_findings.sql")),
     (26, "positions", include_str!("../sql/migrations/0026_positions.sql")),
+    (27, "seeks", include_str!("../sql/migrations/0027_seeks.sql")),
 ];
 
 /// The version of the tables that this library knows.

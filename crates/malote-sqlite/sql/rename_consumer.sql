@@ -9,6 +9,8 @@ UPDATE malote_recovered SET consumer = $2 WHERE consumer = $1;
 UPDATE malote_run SET consumer = $2 WHERE consumer = $1;
 UPDATE malote_custody SET consumer = $2 WHERE consumer = $1;
 UPDATE malote_release SET consumer = $2 WHERE consumer = $1;
+UPDATE malote_consumer_start SET consumer = $2 WHERE consumer = $1;
+UPDATE malote_consumer_seek SET consumer = $2 WHERE consumer = $1;
 UPDATE malote_dead SET by = 'consumer ' || $2 WHERE by = 'consumer ' || $1;
 -- copied, or a paused process with the old name would resume
 INSERT OR IGNORE INTO malote_pause SELECT $2, at, actor, reason FROM malote_pause WHERE consumer = $1;

@@ -223,6 +223,8 @@ mod work_poll;
 
 pub use clock::SystemClock;
 pub use health::{Health, State};
+#[doc(inline)]
+pub use malote_core::internal::positions::StartPosition;
 #[doc(hidden)]
 pub use malote_core::planted;
 pub use malote_core::{

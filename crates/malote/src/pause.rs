@@ -35,6 +35,8 @@ impl<S: ServiceStore> PauseGate<S> {
 
     /// Runs the task that `start` creates whenever the consumer is not paused.
     pub(crate) async fn run(self: Arc<Self>, heartbeat: Heartbeat, start: StartTask) -> Ended {
+        let stored = heartbeat.stop().run_until_cancelled(Box::pin(self.service.store_starts())).await;
+        stored.unwrap_or(Ok(()))?;
         if self.service.routes.is_empty() {
             return start(heartbeat).await;
         }

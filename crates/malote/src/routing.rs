@@ -45,6 +45,14 @@ impl TrafficMeter {
                 Some(Novelty::NewType) if activity == Activity::Skipped => {
                     tracing::info!(service, topic, r#type = kind, "skipping a type that no subscription matches");
                 }
+                Some(Novelty::NewType) if activity == Activity::Excluded => {
+                    tracing::info!(
+                        service,
+                        topic,
+                        r#type = kind,
+                        "skipping events because of a start position or a seek"
+                    );
+                }
                 Some(Novelty::Overflow) => {
                     let activity = activity.as_str();
                     tracing::warn!(service, topic, "some {activity} types are not tracked: too many, or too long");
@@ -88,6 +96,8 @@ impl<'s> RoutingWriter<'s> {
             strict_mode: service.settings.strict_mode,
             warnings: service.warnings.clone(),
             undelivered: service.undelivered.clone(),
+            projections: service.projections(),
+            is_retired: false,
         });
         let mut writer = Self { store, meter: &service.traffic, declaration, is_failing: false };
         if let Some(declaration) = &writer.declaration {

@@ -2,6 +2,7 @@
 
 mod convert;
 mod limits;
+mod positions;
 mod sagas;
 mod settings;
 
@@ -35,7 +36,7 @@ use std::{
 
 /// A service: its database, its transport, and the handlers of its messages.
 ///
-/// Its name is also its consumer group and the `source` of its events, so a change needs `malote identity`. Run it with a
+/// Its name is also its consumer group and the `source` of its events, so a change needs `malote consumer rename`. Run it with a
 /// [`Runtime`](crate::Runtime); any number of processes may run the same service.
 pub struct Service<S: Store> {
     pub(crate) name: Arc<str>,
@@ -45,6 +46,7 @@ pub struct Service<S: Store> {
     pub(crate) transport: Arc<dyn Transport>,
     pub(crate) routes: HashMap<String, Registration<S>>,
     pub(crate) limits: BTreeMap<String, HandlerLimits>,
+    pub(crate) positions: positions::PositionSettings,
     pub(crate) guard: Option<GuardFn>,
     pub(crate) settings: Settings,
     pub(crate) faults: Vec<String>,
@@ -104,6 +106,7 @@ impl<S: Store> Service<S> {
             transport,
             routes: HashMap::new(),
             limits: BTreeMap::new(),
+            positions: Default::default(),
             guard: None,
             settings: Settings::default(),
             faults: Vec::new(),
@@ -354,6 +357,7 @@ impl<S: Store> Service<S> {
             .chain(unnoticed)
             .chain(self.unused_conversions())
             .chain(self.unused_limits())
+            .chain(self.position_mistakes())
             .collect()
     }
 

@@ -6,16 +6,14 @@ use crate::{
     shared::confirm::{ActionArgs, action_failed, not_blank},
 };
 use malote::StoreError;
-use malote_core::internal::{
-    diagnosis::Kind,
-    identity::{Identities, IdentityAction},
-};
+use malote_core::internal::identity::{Identities, IdentityAction};
 use serde_json::json;
 
 /// Resolve a conflict between two databases, or confirm a new service name
 ///
 /// A service is held back while another database uses its identity, or when its name is new and a stopped consumer of its
 /// database has handled the same types. `malote status` shows which. Running processes follow the decision within seconds.
+/// To continue the stopped consumer under the new name, use `malote consumer rename`.
 #[derive(clap::Args)]
 pub struct Args {
     #[command(subcommand)]
@@ -33,19 +31,6 @@ enum Command {
     /// It can then run beside the original under another service name. It also publishes the pending and scheduled events
     /// that were copied.
     Detach(Options),
-    /// Continue a stopped consumer under a new name, without repeating anything
-    ///
-    /// Moves its offsets, inbox, parked messages and dead letters in one transaction.
-    Continue {
-        /// The new service name
-        #[arg(value_parser = not_blank)]
-        name: String,
-        /// The earlier consumer
-        #[arg(long, value_name = "NAME", value_parser = not_blank)]
-        from: String,
-        #[command(flatten)]
-        options: Options,
-    },
     /// Start a name as a new consumer, which handles all events on its topics
     New {
         /// The new service name
@@ -69,7 +54,6 @@ impl Args {
         let (action, name, options) = match &self.command {
             Command::Takeover(options) => (IdentityAction::Takeover, None, options),
             Command::Detach(options) => (IdentityAction::Detach, None, options),
-            Command::Continue { name, from, options } => (IdentityAction::Continue(from.clone()), Some(name), options),
             Command::New { name, options } => (IdentityAction::New, Some(name), options),
         };
         let service = options.open(name).await?;
@@ -119,19 +103,14 @@ impl Options {
 }
 
 async fn refusal(store: &dyn Identities, name: &str, action: &IdentityAction) -> Result<Option<String>, StoreError> {
-    let problems = store.registrations().await?.into_iter().filter(|it| it.name == name).filter_map(|it| it.problem);
-    let stopped = problems.filter(|problem| problem.is(Kind::ConsumerChoice)).find_map(|problem| problem.earlier);
-    Ok(action.refusal(name, &store.consumer_histories(name).await?, stopped.as_deref()))
+    Ok(action.refusal(name, &store.consumer_histories(name).await?, None))
 }
 
 fn effect(action: &IdentityAction, name: &str, database: &str) -> String {
     match action {
         IdentityAction::Takeover => format!("{database} takes over; any other database with its identity is held back"),
         IdentityAction::Detach => format!("{database} gets its own store ID, and is independent of its original"),
-        IdentityAction::Continue(earlier) => format!(
-            "{name} continues {earlier}, with its offsets, inbox, parked messages and dead letters. On the PostgreSQL log, \
-             remove the old group with `malote log forget` once {name} is running"
-        ),
+        IdentityAction::Continue(_) => action.outcome(),
         IdentityAction::New => format!("{name} starts as a new consumer, and handles all events on its topics"),
     }
 }

@@ -54,7 +54,7 @@ enum Command {
     },
     /// Delete a retired consumer group, so that it no longer blocks retention
     ///
-    /// Refuses a group that has live members.
+    /// Refuses a group that has live members. For a service's group, prefer `malote consumer retire`, which also updates its database.
     Forget {
         /// The group; a service's group has the service's name
         group: String,

@@ -3,6 +3,7 @@
 pub mod audit;
 pub mod completions;
 pub mod console;
+pub mod consumer;
 #[cfg_attr(not(feature = "contracts"), path = "contracts/absent.rs")]
 pub mod contracts;
 pub mod dead;

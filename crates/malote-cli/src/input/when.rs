@@ -4,7 +4,7 @@
 
 use crate::input::clock::now;
 use chrono::{DateTime, NaiveDate, NaiveDateTime, SecondsFormat, Utc};
-use malote::store_url::bare;
+use malote::{StartPosition, store_url::bare};
 use std::time::Duration;
 
 /// The longest age that means anything.
@@ -50,6 +50,17 @@ pub fn since(text: &str) -> Result<Moment, String> {
 /// A time, or the end of a day.
 pub fn until(text: &str) -> Result<Moment, String> {
     span(text, now()).map(|(_, end)| end)
+}
+
+/// `earliest`, `now`, or a time.
+pub fn position(text: &str) -> Result<StartPosition, String> {
+    match bare(text).to_ascii_lowercase().as_str() {
+        "earliest" => Ok(StartPosition::Earliest),
+        "now" | "latest" => Ok(StartPosition::Now),
+        _ => since(text)
+            .map(|moment| StartPosition::At(moment.at))
+            .map_err(|why| format!("{why}; or use now or earliest")),
+    }
 }
 
 /// As precisely as it was typed.

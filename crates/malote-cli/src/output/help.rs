@@ -5,7 +5,7 @@ use clap::Command;
 /// The groups of subcommands, in the order of the help and the reference.
 pub const GROUPS: [(&str, &[&str]); 6] = [
     ("Inspect", &["status", "show", "outbox", "parked", "scheduled", "audit", "verify"]),
-    ("Repair", &["dead", "retry", "replay", "saga", "resolve", "pause", "resume", "identity"]),
+    ("Repair", &["dead", "retry", "replay", "saga", "resolve", "pause", "resume", "consumer", "identity"]),
     ("Run", &["sidecar", "relay", "console"]),
     ("Administer", &["migrate", "doctor", "log", "prune", "erase", "token"]),
     ("Develop", &["map", "contracts", "demo"]),

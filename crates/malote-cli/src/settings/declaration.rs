@@ -35,6 +35,12 @@ pub struct Consumed {
     /// Whether the handler needs no failure event.
     #[serde(default)]
     pub cannot_fail: bool,
+    /// Where a type starts that is new to the service: "earliest", "now", or a time in quotes [default: earliest]
+    #[serde(default, deserialize_with = "super::values::position")]
+    #[cfg_attr(test, schemars(with = "Option<String>"))]
+    pub start: Option<malote::StartPosition>,
+    /// The projection that its handler maintains, which `malote consumer rebuild` may rebuild.
+    pub projection: Option<String>,
 }
 
 #[derive(Clone, Deserialize)]

@@ -20,6 +20,13 @@ pub fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration
     when::age(&text).map(Some).map_err(|why| D::Error::custom(why.replace(&format!(", found {text:?}"), "")))
 }
 
+/// A start position.
+pub fn position<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<malote::StartPosition>, D::Error> {
+    let position = String::deserialize(deserializer).ok().and_then(|text| when::position(&text).ok());
+    let expected = r#"expected "earliest", "now", or a time in quotes, such as "2026-11-30T08:00:00Z""#;
+    position.map(Some).ok_or_else(|| D::Error::custom(expected))
+}
+
 /// One of an option's values, by name.
 pub fn choice<'de, D: Deserializer<'de>, T: ValueEnum>(deserializer: D) -> Result<Option<T>, D::Error> {
     let (value, names) =

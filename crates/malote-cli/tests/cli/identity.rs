@@ -21,16 +21,17 @@ fn status_prints_the_choice_and_every_action_is_audited() {
         r#"INSERT INTO malote_release (consumer, id, types, since, seen_at) VALUES ('mail', '1', '["a"]', 1, 1)"#,
     );
     register(&cli, "mailer", "problem, summary, earlier", "'consumer_choice', 'mailer is held back', 'mail'");
-    let rename = "identity continue mailer --from mail";
+    let rename = "consumer rename mail mailer";
     assert!(cli.both(1, "status --check").contains(rename));
 
-    cli.complains(3, &format!("identity continue mailer --from typo {CONFIRMED}"), &["no consumer \"typo\""]);
+    cli.complains(3, &format!("consumer rename typo mailer {CONFIRMED}"), &["no consumer \"typo\""]);
     cli.prints(0, &format!("{rename} --dry-run"), &["dry run: mailer continues mail"]);
     for action in [rename, "identity new search", "identity takeover", "identity detach"] {
         assert_eq!(cli.json(&format!("{action} {CONFIRMED}"))["done"], 1);
     }
-    cli.complains(3, &format!("{rename} {CONFIRMED}"), &["already a consumer"]);
-    let audited = ["identity detach", "identity takeover", "identity new", "identity continue", "migrate"];
+    cli.prints(0, &format!("{rename} {CONFIRMED}"), &["old group remains"]);
+    cli.complains(3, &format!("consumer rename mailer mailer {CONFIRMED}"), &["already a consumer"]);
+    let audited = ["identity detach", "identity takeover", "identity new", "consumer rename", "migrate"];
     assert_eq!(column(&cli.json("audit"), "act"), audited);
 }
 

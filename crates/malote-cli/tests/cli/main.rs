@@ -7,6 +7,7 @@ mod common;
 mod actions;
 mod api;
 mod console;
+mod consumer;
 #[cfg(feature = "contracts")]
 mod contracts;
 mod databases;

@@ -10,6 +10,8 @@ use malote::inspect::Inspect;
 use malote_core::{
     internal::{
         Extent, InternalStore, ReleaseRow,
+        operator::Operator,
+        positions::TypeStart,
         routing::{Routing, deployed_topology},
     },
     topology::Topology,
@@ -30,6 +32,7 @@ struct OpenStore<'v> {
     internal: &'v dyn InternalStore,
     extent: Extent,
     releases: Vec<ReleaseRow>,
+    starts: Vec<TypeStart>,
     routing: Routing,
     relays: Vec<String>,
     has_adopted_tables: bool,
@@ -92,6 +95,7 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
         internal,
         extent: verifier.query(internal.extent()).await?,
         releases: verifier.query(internal.all_releases()).await?,
+        starts: verifier.query(Box::pin(Operator::new(internal).type_starts())).await?,
         routing: verifier.query(internal.routing()).await?,
         relays: verifier.query(inspect.relays()).await?.into_iter().map(|relay| relay.name).collect(),
         has_adopted_tables: !verifier.query(inspect.table_relays()).await?.is_empty(),
@@ -99,13 +103,24 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
 }
 
 fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer> {
-    let stores = stores.iter().enumerate().map(|(index, OpenStore { service, extent, releases, .. })| ConsumerStore {
+    let known = stores.iter().enumerate().map(|(index, OpenStore { service, extent, releases, .. })| ConsumerStore {
         index,
         service,
         extent,
         releases,
     });
-    consumers(topology, &stores.collect::<Vec<_>>())
+    let mut found = consumers(topology, &known.collect::<Vec<_>>());
+    for consumer in &mut found {
+        if let Some(index) = consumer.store {
+            consumer.add_starts(&stores[index].starts);
+        }
+    }
+    // without any consumer, the outcome would be unknown
+    if found.is_empty() {
+        let retired = stores.iter().flat_map(|store| store.routing.latest()).filter(|latest| latest.is_retired);
+        found.extend(retired.map(|latest| Consumer::retired(latest.service())));
+    }
+    found
 }
 
 impl OpenStore<'_> {

@@ -27,6 +27,7 @@ mod outbox;
 pub mod pattern;
 mod pauses;
 mod polls;
+pub mod positions;
 mod receipts;
 mod requests;
 pub mod routing;

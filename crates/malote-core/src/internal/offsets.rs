@@ -46,7 +46,7 @@ pub struct StoredOffset {
 }
 
 impl StoredOffset {
-    /// The owner of an offset that a renamed consumer has inherited, and its new group has not committed.
+    /// The owner of an offset that a rename, a seek or a retirement has left. It overrides the group's offset.
     pub const INHERITED: i64 = 0;
 
     /// Whether the database still has everything that `owner` committed, whose last save was `saved`. After a change of

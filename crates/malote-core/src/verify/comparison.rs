@@ -58,7 +58,7 @@ impl Lookup {
 
     /// The inbox rows to read.
     pub fn rows(&self) -> Vec<Admission> {
-        self.events.iter().flat_map(|event| &event.rows).copied().collect()
+        self.events.iter().flat_map(|event| event.rows.iter().chain([&event.skip_marker])).copied().collect()
     }
 }
 
@@ -154,6 +154,10 @@ impl<'a> Comparison<'a> {
                     // a misrouted event is in no backlog
                     let progress = if event.expected_on.is_some() { CatchUp::Done } else { catch_up(&event.topic) };
                     let mut verdict = event.explain_absence(&self.consumers[lookup.consumer], progress);
+                    // after a seek back or a replay, it is pending again
+                    if verdict != Verdict::Pending && inbox.contains_key(&event.skip_marker) {
+                        verdict = Verdict::Skipped;
+                    }
                     if verdict == Verdict::Missing && event.may_have_former_source(&inbox) {
                         self.renamed.insert(event.outbox);
                         verdict = Verdict::Unknown;

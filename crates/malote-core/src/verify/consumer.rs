@@ -8,6 +8,7 @@ use crate::{
     inspect::Replay,
     internal::{
         Extent, ReleaseRow, pattern,
+        positions::TypeStart,
         routing::similarity::{almost_matches, is_version},
     },
     topology::{ServiceTopology, Topology},
@@ -43,6 +44,7 @@ pub struct Consumer {
     /// Its inbox may have forgotten events from before this time.
     pub(super) horizon: DateTime<Utc>,
     handlers: BTreeMap<String, Handler>,
+    starts: Vec<TypeStart>,
 }
 
 #[derive(Clone, Debug)]
@@ -164,7 +166,30 @@ impl Consumer {
             store: store.map(|store| store.index),
             horizon: store.map_or(DateTime::<Utc>::MIN_UTC, ConsumerStore::horizon),
             handlers,
+            starts: Vec::new(),
         }
+    }
+
+    /// A consumer that receives nothing.
+    pub fn retired(name: &str) -> Self {
+        Self::new(name, None, None)
+    }
+
+    /// Adds its own start times among those of its store. A handler is then expected to have all events from that time on.
+    pub fn add_starts(&mut self, starts: &[TypeStart]) {
+        for start in starts.iter().filter(|start| start.consumer == self.name) {
+            if let Some(handler) = self.handlers.get_mut(&start.subscription) {
+                handler.since = Some(start.at);
+                self.starts.push(start.clone());
+            }
+        }
+    }
+
+    /// Whether a start time skips an event. As in the consumer, an exact subscription decides, or else the longest pattern.
+    pub(super) fn starts_after(&self, kind: &str, topic: &str, time: DateTime<Utc>) -> bool {
+        let keys = self.handlers.keys().filter(|key| pattern::covers(key, Some(topic), kind));
+        let key = keys.max_by_key(|key| (*key == kind, key.len()));
+        self.starts.iter().any(|start| Some(&start.subscription) == key && start.excludes(time))
     }
 
     fn handlers_of(&self, kind: &str, topic: &str) -> impl Iterator<Item = &Handler> {

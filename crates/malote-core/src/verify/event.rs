@@ -5,7 +5,7 @@ use crate::{
     Admission, Envelope, Identity,
     inbox::{self, Arrival},
     inspect::ONLY_FOR,
-    internal::InboxEntry,
+    internal::{InboxEntry, positions::skip_marker},
 };
 use chrono::{DateTime, Utc};
 use std::collections::HashMap;
@@ -22,6 +22,8 @@ pub enum Verdict {
     TooOld,
     /// It was written before the consumer had a handler for its type.
     BeforeHandler,
+    /// A start position or a seek has skipped it.
+    Skipped,
     /// It was published, the consumer has passed it, and the inbox has no row for it.
     Missing,
     /// The inbox or the consumer's progress could not be read, or the event's source may have changed.
@@ -65,6 +67,8 @@ pub(super) struct Event {
     pub expected_on: Option<String>,
     /// The inbox rows that may record it.
     pub rows: Vec<Admission>,
+    /// The inbox row that a seek writes instead.
+    pub skip_marker: Admission,
     stage: Stage,
     has_default_source: bool,
 }
@@ -83,6 +87,7 @@ impl Event {
         if let [_, dated, own] = &mut rows[..] {
             std::mem::swap(dated, own);
         }
+        let skip_marker = skip_marker(&envelope);
         let Envelope { kind, topic, key, time, headers, .. } = envelope;
         let key = key[..key.floor_char_boundary(MAX_KEY_BYTES)].to_owned();
         let only_for = headers.into_iter().find(|(name, _)| name == ONLY_FOR).map(|(_, consumer)| consumer);
@@ -98,6 +103,7 @@ impl Event {
             only_for,
             expected_on: None,
             rows,
+            skip_marker,
             stage,
             has_default_source,
         }
@@ -134,6 +140,9 @@ impl Event {
     pub fn explain_absence(&self, consumer: &Consumer, catch_up: CatchUp) -> Verdict {
         match (self.stage, catch_up) {
             (Stage::Refused, _) => Verdict::Refused,
+            _ if self.only_for.is_none() && consumer.starts_after(&self.kind, &self.topic, self.time) => {
+                Verdict::Skipped
+            }
             (Stage::Unpublished, _) | (_, CatchUp::Behind) => Verdict::Pending,
             (_, CatchUp::Unknown) => Verdict::Unknown,
             _ if self.time < consumer.horizon => Verdict::TooOld,

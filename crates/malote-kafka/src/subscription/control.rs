@@ -1,6 +1,6 @@
 //! Lets a consumer decide where its partitions start.
 
-use super::{inspect::Inspector, shared::SharedState};
+use super::{inspect_partitions, shared::SharedState};
 use crate::config::Credentials;
 use malote_core::{
     BoxFuture, TransportError,
@@ -9,15 +9,14 @@ use malote_core::{
 use rdkafka::ClientConfig;
 use std::{
     sync::Arc,
-    thread::{self, Thread},
-    time::Duration,
+    thread::Thread,
+    time::{Duration, SystemTime},
 };
-use tokio::sync::oneshot;
 
 pub(super) struct Control {
     pub(super) shared_state: Arc<SharedState>,
     pub(super) member: Thread,
-    /// The configuration of an [`Inspector`].
+    /// The configuration for [`inspect_partitions`].
     pub(super) inspector: ClientConfig,
     pub(super) credentials: Arc<Credentials>,
 }
@@ -36,25 +35,8 @@ impl PartitionControl for Control {
         partitions: &'a [AssignedPartition],
         recent: Duration,
     ) -> BoxFuture<'a, Result<Vec<PartitionState>, TransportError>> {
-        Box::pin(async move {
-            let doing = "reading the offsets of assigned partitions";
-            let (config, partitions, (reply, answer)) =
-                (self.inspector.clone(), partitions.to_vec(), oneshot::channel());
-            let credentials = self.credentials.clone();
-            // not a blocking task, for which a runtime that shuts down would wait
-            let inspecting = thread::Builder::new().name("malote-kafka-at".into()).spawn(move || {
-                // the caller may be gone
-                let _ = match Inspector::new(&config, &credentials) {
-                    Ok(inspector) => reply.send(inspector.inspect(&partitions, recent)),
-                    Err(error) => reply.send(Err(error)),
-                };
-            });
-            inspecting.map_err(|e| TransportError::transient(doing, e))?;
-            answer
-                .await
-                .map_err(|e| TransportError::transient(doing, e))?
-                .map_err(|e| TransportError::transient(doing, e))
-        })
+        let since = SystemTime::now().checked_sub(recent).unwrap_or(SystemTime::UNIX_EPOCH);
+        Box::pin(inspect_partitions(self.inspector.clone(), self.credentials.clone(), partitions.to_vec(), since))
     }
 
     fn start<'a>(&'a self, starts: &'a [(PartitionState, i64)]) -> BoxFuture<'a, Result<(), TransportError>> {

@@ -5,7 +5,10 @@
 
 use super::{events::Events, topic_id};
 use crate::{config::Credentials, lock, log::LogLimiter};
-use malote_core::internal::{AssignedPartition, PartitionState};
+use malote_core::{
+    TransportError,
+    internal::{AssignedPartition, PartitionState},
+};
 use rdkafka::{
     ClientConfig, ClientContext, Offset, TopicPartitionList,
     config::RDKafkaLogLevel,
@@ -15,11 +18,33 @@ use rdkafka::{
 use std::{
     collections::{BTreeSet, HashMap},
     sync::{Arc, Mutex},
+    thread,
     time::{Duration, SystemTime},
 };
+use tokio::sync::oneshot;
 
 /// How long the broker may take for each answer.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Reads the state of partitions. Records count as recent from `since` on.
+pub(crate) async fn inspect_partitions(
+    config: ClientConfig,
+    credentials: Arc<Credentials>,
+    partitions: Vec<AssignedPartition>,
+    since: SystemTime,
+) -> Result<Vec<PartitionState>, TransportError> {
+    let (doing, (reply, answer)) = ("reading the offsets of partitions", oneshot::channel());
+    // not a blocking task, for which a runtime that shuts down would wait
+    let inspecting = thread::Builder::new().name("malote-kafka-at".into()).spawn(move || {
+        // the caller may be gone
+        let _ = match Inspector::new(&config, &credentials) {
+            Ok(inspector) => reply.send(inspector.inspect(&partitions, since)),
+            Err(error) => reply.send(Err(error)),
+        };
+    });
+    inspecting.map_err(|e| TransportError::transient(doing, e))?;
+    answer.await.map_err(|e| TransportError::transient(doing, e))?.map_err(|e| TransportError::transient(doing, e))
+}
 
 struct InspectContext {
     limiter: LogLimiter,
@@ -41,21 +66,17 @@ impl ClientContext for InspectContext {
 }
 
 /// A client outside the group. Its calls block, and so does dropping it.
-pub(super) struct Inspector(Arc<BaseConsumer<InspectContext>>);
+struct Inspector(Arc<BaseConsumer<InspectContext>>);
 
 impl Inspector {
-    pub(super) fn new(config: &ClientConfig, credentials: &Credentials) -> KafkaResult<Self> {
+    fn new(config: &ClientConfig, credentials: &Credentials) -> KafkaResult<Self> {
         let (limiter, topic_ids) = Default::default();
         let context = InspectContext { limiter, events: Events::new(false), topic_ids };
         Ok(Self(credentials.attach(config.create_with_context(context)?)))
     }
 
     /// Leaves out partitions that have no leader.
-    pub(super) fn inspect(
-        &self,
-        partitions: &[AssignedPartition],
-        recent: Duration,
-    ) -> KafkaResult<Vec<PartitionState>> {
+    fn inspect(&self, partitions: &[AssignedPartition], since: SystemTime) -> KafkaResult<Vec<PartitionState>> {
         // the client logs the ids of those topics only of which it holds a partition
         let _held: Vec<_> = partitions.iter().map(|at| self.0.split_partition_queue(&at.topic, at.partition)).collect();
         let partitions = self.with_leader(partitions)?;
@@ -73,7 +94,7 @@ impl Inspector {
             Ok::<_, KafkaError>(list)
         };
         let committed = self.0.committed_offsets(all(Offset::Invalid)?, QUERY_TIMEOUT)?;
-        let since = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().saturating_sub(recent);
+        let since = since.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         let since = Offset::Offset(i64::try_from(since.as_millis()).unwrap_or(i64::MAX));
         let at_time = |time| self.0.offsets_for_times(all(time)?, QUERY_TIMEOUT);
         let (first, recent, end) = (at_time(Offset::Beginning)?, at_time(since)?, at_time(Offset::End)?);

@@ -15,6 +15,7 @@ mod shared;
 mod topic_id;
 mod unassigned;
 
+pub(crate) use inspect::inspect_partitions;
 pub(crate) use member::delivery;
 pub(crate) use read_ahead::ReadAhead;
 

@@ -74,6 +74,12 @@ impl Topics {
         }))
     }
 
+    /// The topics that are compacted, or whose settings may not be read.
+    pub(crate) async fn possibly_compacted(&self, topics: &[String]) -> Result<Vec<String>, TransportError> {
+        let settings = self.settings(topics).await?;
+        Ok(topics.iter().filter(|topic| settings.get(*topic).is_none_or(|of| of.is_compacted)).cloned().collect())
+    }
+
     /// Leaves out topics that are missing or whose settings may not be read: the client reports no error for either.
     pub(super) async fn settings(&self, topics: &[String]) -> Result<BTreeMap<String, Settings>, TransportError> {
         let asked: Vec<_> = topics.iter().map(|topic| ResourceSpecifier::Topic(topic)).collect();

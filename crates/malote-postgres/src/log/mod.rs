@@ -13,6 +13,7 @@ mod builder;
 mod call;
 mod claims;
 mod database;
+mod group_admin;
 mod groups;
 mod member;
 mod migrate;
@@ -31,7 +32,10 @@ use database::Database;
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Producer, ReceiptIssuer, Tracked, diagnosis::LogState, identity::ClaimRegistry},
+    internal::{
+        PartitionOwner, Producer, ReceiptIssuer, Tracked, diagnosis::LogState, identity::ClaimRegistry,
+        positions::GroupAdmin,
+    },
 };
 use std::{
     sync::{Arc, Once},
@@ -161,6 +165,10 @@ impl Transport for Log {
 
     fn receipts(&self) -> Option<&dyn ReceiptIssuer> {
         Some(&*self.0)
+    }
+
+    fn groups(&self) -> Option<&dyn GroupAdmin> {
+        Some(self)
     }
 
     fn claims(&self) -> Option<&dyn ClaimRegistry> {

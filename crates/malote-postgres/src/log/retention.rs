@@ -82,7 +82,7 @@ async fn round(log: &LogInner) -> Result<RetentionState, TransportError> {
 pub(super) fn blocked_by(groups: &[(String, String)]) -> String {
     let names = groups.iter().map(|(group, topic)| format!("{group:?} in {topic}")).collect::<Vec<_>>().join(", ");
     format!(
-        "retention is blocked by the backlog of {names}. Start the consumer; if it is retired, run `malote log forget GROUP`, and \
+        "retention is blocked by the backlog of {names}. Start the consumer; if it is retired, run `malote consumer retire GROUP`, and \
          if it no longer reads the topic, add `--topic TOPIC`. `--force` confirms the loss of that backlog"
     )
 }

@@ -9,7 +9,7 @@ use malote_core::{
     },
 };
 use rusqlite::OptionalExtension;
-use std::{sync::Arc, time::Duration};
+use std::{ops::Range, sync::Arc, time::Duration};
 
 pub(super) struct Control {
     pub(super) inner: Arc<LogInner>,
@@ -91,35 +91,47 @@ fn inspect(
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/inspect_partition.sql"))?;
     let row = statement.query_row([who.group, partition], |row| {
         let origin = if row.get(2)? { GroupOffset::Tracked } else { GroupOffset::External };
-        Ok((row.get(0)?, row.get::<_, Option<i64>>(1)?.map(origin), row.get(3)?))
+        Ok((row.get(0)?, row.get::<_, Option<i64>>(1)?.map(origin), row.get(3)?, row.get::<_, i64>(4)?))
     });
-    let Some((topic_id, group, end)) = row.optional()? else { return Ok(None) };
-    let first = find_record(log, partition, hole.unwrap_or(0), end)?.map_or(end, |(offset, _)| offset);
-    // a binary search, because the log has no index by time
-    let (mut low, mut high) = (first, end);
-    while low < high {
-        let middle = low + (high - low) / 2;
-        match find_record(log, partition, middle, high)? {
-            Some((offset, age)) if age > recent => low = offset + 1,
-            _ => high = middle,
-        }
-    }
+    let Some((topic_id, group, end, now)) = row.optional()? else { return Ok(None) };
+    let since = now.saturating_sub(i64::try_from(recent.as_millis()).unwrap_or(i64::MAX));
+    let (first, recent) = search(log, partition, hole.unwrap_or(0)..end, since)?;
     Ok(Some(PartitionState {
         assigned: assigned.clone(),
         topic_id,
         group,
         group_follows_log: false,
         first,
-        recent: low,
+        recent,
         end,
     }))
 }
 
-/// The offset and the age of the first record in `from..until`.
-fn find_record(log: &LogTx<'_>, partition: i64, from: i64, until: i64) -> rusqlite::Result<Option<(i64, Duration)>> {
+/// The first record in `offsets`, and the first one written at or after `millis`; the end stands for a missing one.
+pub(super) fn search(
+    log: &LogTx<'_>,
+    partition: i64,
+    offsets: Range<i64>,
+    millis: i64,
+) -> rusqlite::Result<(i64, i64)> {
+    let first = find_record(log, partition, offsets.start, offsets.end)?.map_or(offsets.end, |(offset, _)| offset);
+    // a binary search, because the log has no index by time
+    let (mut low, mut high) = (first, offsets.end);
+    while low < high {
+        let middle = low + (high - low) / 2;
+        match find_record(log, partition, middle, high)? {
+            Some((offset, written)) if written < millis => low = offset + 1,
+            _ => high = middle,
+        }
+    }
+    Ok((first, low))
+}
+
+/// The offset and the time of the first record in `from..until`.
+fn find_record(log: &LogTx<'_>, partition: i64, from: i64, until: i64) -> rusqlite::Result<Option<(i64, i64)>> {
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/find_record.sql"))?;
     let found = statement.query_row([log::at(partition, from), log::at(partition, until)], |row| {
-        Ok((log::offset(row.get(0)?), Duration::from_millis(row.get::<_, i64>(1)?.max(0).cast_unsigned())))
+        Ok((log::offset(row.get(0)?), row.get(1)?))
     });
     found.optional()
 }

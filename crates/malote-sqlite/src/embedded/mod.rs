@@ -19,6 +19,7 @@
 mod append;
 mod claims;
 mod control;
+mod group_admin;
 mod groups;
 mod heartbeat;
 mod log;
@@ -36,6 +37,7 @@ use malote_core::{
     internal::{
         PartitionOwner, Tracked,
         identity::{ClaimRegistry, TransportIdentity},
+        positions::GroupAdmin,
     },
     wire,
 };
@@ -213,6 +215,10 @@ impl Transport for Embedded {
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
         let publisher: Box<dyn Publisher> = Box::new(LogPublisher { log: self.clone() });
         Box::pin(async move { Ok(publisher) })
+    }
+
+    fn groups(&self) -> Option<&dyn GroupAdmin> {
+        Some(&*self.0)
     }
 
     fn claims(&self) -> Option<&dyn ClaimRegistry> {

@@ -29,6 +29,7 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
     (18, "type_limits", include_str!("../../sql/migrations/0018_type_limits.sql")),
     (19, "findings", include_str!("../../sql/migrations/0019_findings.sql")),
     (20, "positions", include_str!("../../sql/migrations/0020_positions.sql")),
+    (21, "seeks", include_str!("../../sql/migrations/0021_seeks.sql")),
 ];
 
 /// The version of the tables that this library knows.

@@ -10,8 +10,15 @@ use rusqlite::{Connection, StatementStatus};
 use std::path::Path;
 
 /// Files with several statements, which seldom run.
-const SCRIPTS: &[&str] =
-    &["schema.sql", "add_tracking.sql", "add_claims.sql", "migrations.sql", "rename_consumer.sql", "detach_store.sql"];
+const SCRIPTS: &[&str] = &[
+    "schema.sql",
+    "add_tracking.sql",
+    "add_claims.sql",
+    "migrations.sql",
+    "rename_consumer.sql",
+    "retire_consumer.sql",
+    "detach_store.sql",
+];
 
 /// The statements of a folder that are compiled again when their values change.
 fn compiled_again(folder: &str, database: &Path) -> Vec<String> {

@@ -41,7 +41,10 @@ pub(crate) use source::MAX_FETCHES;
 use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};
 use execute::{CallChecks, Measurements};
-use malote_core::{Causation, ServiceStore, Store, StoreError, internal::delivery::Origin};
+use malote_core::{
+    Causation, ServiceStore, Store, StoreError,
+    internal::{delivery::Origin, positions::Positions},
+};
 use releases::Releases;
 use retired::FormerTypes;
 use schedule::TaskPermits;
@@ -65,6 +68,7 @@ pub(crate) struct Consumer<S: Store> {
     measurements: Mutex<Measurements>,
     releases: Releases,
     former_types: FormerTypes,
+    positions: Mutex<Positions>,
     /// The offsets of the current subscription, if store and transport can track them.
     tracker: Mutex<Option<Arc<Tracker>>>,
 }
@@ -82,6 +86,7 @@ impl<S: ServiceStore> Consumer<S> {
             measurements: Mutex::default(),
             releases: Releases::default(),
             former_types: FormerTypes::default(),
+            positions: Mutex::default(),
             tracker: Mutex::default(),
             engine,
         }

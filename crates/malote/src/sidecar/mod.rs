@@ -18,7 +18,7 @@ mod postgres;
 
 pub(crate) use availability::Availability;
 #[cfg(feature = "postgres")]
-pub use postgres::{Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher};
+pub use postgres::{Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_position};
 
 use crate::any_handler::CallResult;
 use malote_core::{

@@ -115,6 +115,17 @@ pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Serv
     service
 }
 
+/// Sets the start position and the projection of the subscription with this key.
+pub fn set_position(
+    service: &mut Service<Postgres>,
+    key: &str,
+    start: Option<crate::StartPosition>,
+    projection: Option<String>,
+) {
+    service.positions.starts.extend(start.map(|start| (key.to_owned(), start)));
+    service.positions.projections.extend(projection.map(|name| (key.to_owned(), name)));
+}
+
 struct PostgresApplication {
     service: Arc<str>,
     original_name: Arc<OnceLock<String>>,

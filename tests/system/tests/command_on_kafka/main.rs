@@ -5,6 +5,7 @@
 mod common;
 
 mod api;
+mod consumer;
 mod doctor;
 mod own_broker;
 mod relay_run;

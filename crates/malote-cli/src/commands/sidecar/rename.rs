@@ -29,7 +29,7 @@ pub async fn check(
     };
     let why = format!(
         "{name:?} would repeat the events of {earlier:?}, which uses this database and is not in {FILE}. To rename it, stop it and run \
-         `malote identity continue {name} --from {earlier}`; for a second service, run `malote identity new {name}`"
+         `malote consumer rename {earlier} {name}`; for a second service, run `malote identity new {name}`"
     );
     settings::warn_or_refuse("--service", &why).map(|()| Some(why))
 }

@@ -91,7 +91,8 @@ impl Args {
                     sidecar::mount_publisher(service)
                 }
             };
-            let service = sidecar::declare(service, declaration);
+            let mut service = sidecar::declare(service, declaration);
+            set_positions(&mut service, file);
             let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
             let running = async {
                 health.set(&retry::database(&name), State::Working);
@@ -193,6 +194,25 @@ fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> Typ
         own.rate.into_iter().fold(HandlerLimits::default(), |limits, (count, period)| limits.rate(count, period));
     let limits = own.concurrency.into_iter().fold(limits, |limits, max| limits.concurrency(max.get().into()));
     TypeSettings { timeout, policy, limits }
+}
+
+/// Gives each subscription the `start` and the `projection` of the closest entry in `consumes`.
+fn set_positions(service: &mut Service<Postgres>, file: &settings::Settings) {
+    let (listed, own) = (file.topology(), service.topology().clone());
+    let Some(declared) = listed.declared.iter().find(|declared| declared.name == own.name) else { return };
+    let is_command =
+        |name: &String| declared.answers.iter().any(|answer| answer.r#type.iter().any(|kind| kind == name));
+    for event in own.routes.iter().map(|route| &route.consumes).filter(|event| !is_command(&event.name)) {
+        let entries =
+            declared.consumes.iter().filter(|entry| entry.topic.as_ref().is_none_or(|topic| *topic == event.topic));
+        let closest = entries
+            .flat_map(|entry| entry.r#type.iter().map(move |kind| (kind, entry)))
+            .filter(|(kind, _)| pattern::matches(kind, &event.name))
+            .max_by_key(|(kind, _)| (**kind == event.name, kind.len()));
+        if let Some((_, entry)) = closest {
+            sidecar::set_position(service, &pattern::key(event), entry.start, entry.projection.clone());
+        }
+    }
 }
 
 fn configure(mut service: Service<Postgres>, settings: &Settings) -> Service<Postgres> {

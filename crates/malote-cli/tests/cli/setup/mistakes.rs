@@ -140,9 +140,9 @@ async fn a_renamed_service_is_reported() {
     system.until_received(3).await;
     wait_until("the inbox has them", async || system.cli.output("verify").status.success(), |is_done| *is_done).await;
     system.cli.write("malote.toml", super::SETTINGS.replace("services.stock", "services.warehouse"));
-    assert_refused(&system, "warehouse", "identity continue warehouse --from stock");
+    assert_refused(&system, "warehouse", "consumer rename stock warehouse");
     stock.stop();
     let _renamed = system.spawn("warehouse");
-    system.until_reported("identity continue").await;
+    system.until_reported("consumer rename").await;
     assert_eq!(system.until_received(3).await.len(), 3);
 }

@@ -1,6 +1,7 @@
 //! Two services behind sidecars, set up correctly or with a mistake.
 
 mod mistakes;
+mod positions;
 mod subscriptions;
 
 use crate::common::{Cli, relay::Relay};

@@ -52,11 +52,11 @@ impl Problem {
         match (kind, &self.earlier) {
             (Kind::ConsumerChoice, Some(earlier)) => finding
                 .advice("Choose one: continue that consumer without repeating anything, or handle all events again as a new one.")
-                .command(&["identity", "continue", service, "--from", earlier, "--reason", "TEXT"])
+                .command(&["consumer", "rename", earlier, service, "--reason", "TEXT"])
                 .command(&["identity", "new", service, "--reason", "TEXT"]),
-            (Kind::ConsumerChoice, None) => finding.advice("Use the new name, or stop it and rename it back with `malote identity continue`."),
+            (Kind::ConsumerChoice, None) => finding.advice("Use the new name, or stop it and rename it back with `malote consumer rename`."),
             (Kind::IdentityPending, Some(_)) => {
-                finding.advice("It starts if that consumer is running. Otherwise choose with `malote identity`.")
+                finding.advice("It starts if that consumer is running. Otherwise run `malote consumer rename` or `malote identity new`.")
             }
             (Kind::IdentityPending, None) => finding.advice(
                 "It starts when the other database's claim ends, as after a restore. For a copy, see `malote identity --help`.",

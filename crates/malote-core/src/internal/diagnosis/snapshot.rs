@@ -238,7 +238,7 @@ impl ServiceSnapshot {
 
     /// Whether it is known that no process of the service runs.
     pub fn is_down(&self) -> bool {
-        self.processes.runs == Some(false)
+        self.processes.runs == Some(false) && !(self.routing.is_retired() && self.status.outbox.pending == 0)
     }
 
     /// Whether this consumer is paused.

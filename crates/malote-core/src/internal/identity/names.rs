@@ -126,7 +126,7 @@ pub fn renamed(name: &str, successor: &str) -> Problem {
 }
 
 /// Whether two [subscriptions](pattern::key) have an application's type in common.
-fn overlap(a: &str, b: &str) -> bool {
+pub fn overlap(a: &str, b: &str) -> bool {
     fn parts(key: &str) -> Option<(&str, &str, &str)> {
         let (pattern, topic) = key.rsplit_once('=')?;
         Some((pattern.split_once('*')?.0, pattern.rsplit_once('*')?.1, topic))

@@ -149,7 +149,7 @@ impl IdentityAction {
         match self {
             Self::Takeover => "identity takeover",
             Self::Detach => "identity detach",
-            Self::Continue(_) => "identity continue",
+            Self::Continue(_) => "consumer rename",
             Self::New => "identity new",
         }
     }

@@ -38,7 +38,7 @@ use executor::ColumnSink;
 
 /// An operator's handle on a store.
 #[derive(Clone, Copy)]
-pub struct Operator<'s>(&'s dyn Executor);
+pub struct Operator<'s>(pub(super) &'s dyn Executor);
 
 impl<'s> Operator<'s> {
     /// Wraps a store.

@@ -9,7 +9,7 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use serde_json::json;
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 use uuid::Uuid;
 
 /// The declaration of a process.
@@ -26,6 +26,10 @@ pub struct Declaration {
     pub warnings: Vec<String>,
     /// Types that a sidecar's settings declare as consumed, but leave out of those to deliver.
     pub undelivered: Vec<EventType>,
+    /// The projection of each subscription that has one, by [key](pattern::key).
+    pub projections: BTreeMap<String, String>,
+    /// Set by `malote consumer retire`, which removes the routes.
+    pub is_retired: bool,
 }
 
 /// A row of the table `declaration`.
@@ -86,6 +90,11 @@ impl Routing {
         stored().find(|stored| stored.id == id).is_none_or(|own| own.age >= interval)
     }
 
+    /// Whether the database has only retired consumers.
+    pub fn is_retired(&self) -> bool {
+        !self.declarations.is_empty() && self.latest().all(|latest| latest.is_retired)
+    }
+
     /// Whether some service has several declarations, as in a rolling deploy.
     pub fn is_changing(&self) -> bool {
         self.by_service().any(|all| all.len() > 1)
@@ -104,7 +113,7 @@ pub fn deployed_topology<'a>(documents: &Topology, stores: impl IntoIterator<Ite
             services.len() - 1
         });
         let service = &mut services[index];
-        if stored().any(|stored| !stored.routes.is_empty()) {
+        if all[0].declaration.is_retired || stored().any(|stored| !stored.routes.is_empty()) {
             service.routes.clear();
         }
         for stored in stored() {

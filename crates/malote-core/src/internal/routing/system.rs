@@ -200,6 +200,7 @@ impl<'a> Subscriber<'a> {
     fn received(&self, subscription: &EventType) -> impl Iterator<Item = &'a Traffic> {
         let key = pattern::key(subscription);
         self.traffic(Activity::Received)
+            .chain(self.traffic(Activity::Excluded))
             .filter(move |row| pattern::covers(&key, Some(&row.event.topic), &row.event.name))
     }
 

@@ -26,11 +26,13 @@ pub enum Activity {
     Received,
     /// No release handles it.
     Skipped,
+    /// It matched a subscription, and a start position or a seek has skipped it.
+    Excluded,
 }
 
 impl Activity {
     /// All activities.
-    pub const ALL: [Self; 4] = [Self::Published, Self::Replayed, Self::Received, Self::Skipped];
+    pub const ALL: [Self; 5] = [Self::Published, Self::Replayed, Self::Received, Self::Skipped, Self::Excluded];
 
     /// Its name in the table and in JSON.
     pub fn as_str(self) -> &'static str {
@@ -39,6 +41,7 @@ impl Activity {
             Self::Replayed => "replayed",
             Self::Received => "received",
             Self::Skipped => "skipped",
+            Self::Excluded => "excluded",
         }
     }
 }

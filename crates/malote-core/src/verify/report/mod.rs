@@ -64,6 +64,7 @@ pub struct Counts {
     pub refused: u64,
     pub before_handler: u64,
     pub too_old: u64,
+    pub skipped: u64,
 }
 
 impl Counts {
@@ -79,6 +80,7 @@ impl Counts {
             Verdict::Refused => &mut self.refused,
             Verdict::BeforeHandler => &mut self.before_handler,
             Verdict::TooOld => &mut self.too_old,
+            Verdict::Skipped => &mut self.skipped,
         } += 1;
     }
 
@@ -89,7 +91,7 @@ impl Counts {
 
     /// Those without a column of their own in tables. [`Report::notes`] and [`Report::unknown`] explain them.
     pub fn other(&self) -> u64 {
-        self.discarded + self.unknown + self.refused + self.before_handler + self.too_old
+        self.discarded + self.unknown + self.refused + self.before_handler + self.too_old + self.skipped
     }
 }
 

@@ -8,7 +8,7 @@ impl Report {
     /// The result in one sentence.
     pub fn headline(&self) -> String {
         let are = |n| if n == 1 { "1 event is".to_owned() } else { format!("{n} events are") };
-        let unhandled = self.undeclared + self.total.before_handler;
+        let unhandled = self.undeclared + self.total.before_handler + self.total.skipped;
         match (self.outcome, self.total.arrived()) {
             (Outcome::Missing, _) => format!("{} missing.", are(self.total.missing)),
             _ if self.unmatched > 0 => {
@@ -83,6 +83,7 @@ fn of_route(Route { service, consumer, since, counts }: &Route) -> Vec<String> {
     let since = since.map(time).unwrap_or_default();
     note(counts.too_old, &format!("from before {since} not checked; the inbox may no longer have their rows."));
     note(counts.before_handler, "from before the handler's first start, and not handled. A replay would deliver them.");
+    note(counts.skipped, "skipped on purpose, by a start position or a seek.");
     note(counts.refused, "dead-lettered by the relay, and never published.");
     note(counts.discarded, "discarded or erased by an operator.");
     notes

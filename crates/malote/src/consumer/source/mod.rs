@@ -2,7 +2,7 @@
 //!
 //! | source | files |
 //! |---|---|
-//! | the transport | `receive.rs` is the loop. `route.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
+//! | the transport | `receive.rs` is the loop. `route.rs`, `positions.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
 //! | due lanes | `parked.rs` is the loop. `suspended.rs` and `limited.rs` resume what circuit breakers and limits have parked, and `claims.rs` keeps the claims |
 
 mod claims;
@@ -10,6 +10,7 @@ mod crash_tracking;
 mod limited;
 mod offsets;
 mod parked;
+mod positions;
 mod progress;
 mod receive;
 mod route;

@@ -33,6 +33,10 @@ impl<S: ServiceStore> Consumer<S> {
         if self.announce_release().await.is_break() {
             return Ok(());
         }
+        // a transport without stored offsets never starts a partition
+        if !self.service.start_positions().is_empty() && self.load_starts().await.is_break() {
+            return Ok(());
+        }
         let topics = self.service.topology().topics();
         loop {
             let Some(subscribed) = self.stop.run_until_cancelled(self.subscribe(&topics)).await else { return Ok(()) };

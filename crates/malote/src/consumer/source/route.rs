@@ -44,6 +44,7 @@ impl<S: ServiceStore> Consumer<S> {
             ignored.extend(others.iter().filter_map(|message| message.offset().cloned()));
             messages = ours;
         }
+        Box::pin(self.apply_positions(&mut messages, &mut ignored)).await?;
         let received = messages.iter().filter_map(|of| Some((Activity::Received, &*of.lane.topic, &*of.route?.kind)));
         self.service.traffic.count(received);
         messages.iter_mut().for_each(|message| message.check_encoding(&self.service));

@@ -43,7 +43,7 @@ async fn a_renamed_consumer_continues_with_its_parked_messages_and_keys<S: TestS
     mail.stop().await;
 
     let mailer = spawn(service("mailer"));
-    mailer.until_failing("mailer identity", "malote identity continue mailer --from mail").await;
+    mailer.until_failing("mailer identity", "malote consumer rename mail mailer").await;
     change(&store, "mailer", IdentityAction::Continue("mail".into())).await;
     store.execute(&format!("UPDATE malote.lane SET due_at = {} WHERE key = 'b'", S::NOW)).await;
     deliver_envelopes(&log, [handled, sealed(&ping("a", 4))]).await;

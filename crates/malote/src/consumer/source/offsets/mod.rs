@@ -12,6 +12,8 @@
 mod save;
 mod start;
 
+pub(super) use start::Decided;
+
 use crate::consumer::{Consumer, execute::ExecutionError};
 use chrono::{DateTime, Utc};
 use malote_core::{RecordOffset, ServiceStore, StoreError, inspect::InspectFuture, internal::PartitionControl};
@@ -137,7 +139,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Runs a statement until the store is available. Breaks on shutdown.
-    async fn retry_statement<'a, T: 'a>(
+    pub(super) async fn retry_statement<'a, T: 'a>(
         &'a self,
         statement: impl Fn() -> InspectFuture<'a, T> + Send + Sync,
     ) -> ControlFlow<(), T> {

@@ -76,6 +76,8 @@ impl<S: ServiceStore> Consumer<S> {
         let name = &self.service.name;
         // before the log's end is read, or a former owner could save an offset beyond that
         let rows = self.retry_statement(|| store.offsets(name)).await?;
+        // after the offsets: a later seek changes those, and the claim fails
+        self.load_positions().await?;
         let states = match tracker.control.inspect(waiting, self.service.settings.retention.remembered()).await {
             Ok(states) => states,
             Err(error) => return ControlFlow::Continue(Err(error)),
@@ -87,7 +89,9 @@ impl<S: ServiceStore> Consumer<S> {
             let row = rows.iter().find(|row| row.topic == at.topic && row.partition == at.partition);
             (Start::decide(row, &state), row, state)
         });
-        let starts: Vec<_> = starts.collect();
+        let mut starts: Vec<_> = starts.collect();
+        Box::pin(self.skip_history(&mut starts)).await;
+        self.retry_statement(|| Box::pin(self.remove_obsolete_seeks(store, &starts))).await?;
         // before the claim, which removes the evidence
         self.report_jumps(store, &starts).await?;
         let claimed = self.claim_offsets(tracker, store, starts).await?;
@@ -150,4 +154,4 @@ impl<S: ServiceStore> Consumer<S> {
 }
 
 /// A partition's start, with what it was decided from.
-type Decided<'r> = (Start, Option<&'r StoredOffset>, PartitionState);
+pub(in crate::consumer) type Decided<'r> = (Start, Option<&'r StoredOffset>, PartitionState);

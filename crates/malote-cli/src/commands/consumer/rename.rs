@@ -1,0 +1,72 @@
+//! `malote consumer rename`.
+
+use super::{
+    state::Consumer,
+    steps::{Abort, Effect, Options},
+};
+use crate::{
+    output::{CommandError, Exit},
+    shared::confirm::not_blank,
+};
+use malote_core::internal::{diagnosis::Kind, identity::IdentityAction};
+use serde_json::json;
+
+/// Continue a stopped consumer under a new name, without repeating anything
+///
+/// Moves its offsets, inbox, parked messages and dead letters in one transaction, then removes its old group.
+#[derive(clap::Args)]
+pub struct Args {
+    /// The current name
+    #[arg(value_parser = not_blank)]
+    consumer: String,
+    /// The new name
+    #[arg(value_parser = not_blank)]
+    new_name: String,
+    #[command(flatten)]
+    options: Options,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let names = [self.consumer.as_str(), self.new_name.as_str()];
+        self.options.run("consumer rename", &names, async |consumer: &Consumer<'_>| self.rename(consumer).await).await
+    }
+
+    async fn rename(&self, consumer: &Consumer<'_>) -> Result<Effect, Abort> {
+        let (old, new, groups) = (consumer.name, self.new_name.as_str(), consumer.groups().ok());
+        let action = IdentityAction::Continue(old.to_owned());
+        self.check(consumer, &action).await?;
+        let mut text = format!("{new} continues {old}, with its offsets, inbox, parked messages and dead letters.");
+        if groups.is_none() {
+            text += "\nThe old group remains, and blocks a log's retention. To remove it, repeat the command with --transport.";
+        }
+        let effect = Effect { text, details: json!({"new_name": new, "group_removed": groups.is_some()}) };
+        if self.options.confirm(&effect, &format!("rename {old} to {new}"))? {
+            if self.check(consumer, &action).await? {
+                consumer.store.change_identity(&self.options.action.act()?, new, &action).await?;
+            }
+            if let Some(groups) = groups {
+                groups.remove(old, Some(new)).await?;
+            }
+        }
+        Ok(effect)
+    }
+
+    /// Returns `false` if an earlier run has moved the rows already.
+    async fn check(&self, consumer: &Consumer<'_>, action: &IdentityAction) -> Result<bool, Abort> {
+        let (old, new) = (consumer.name, self.new_name.as_str());
+        if let Ok(groups) = consumer.groups()
+            && groups.has_members(old).await?
+        {
+            return Err(Abort::Refused(format!("{old:?} is still running; stop it and try again")));
+        }
+        if consumer.successor().await?.as_deref() == Some(new) {
+            return Ok(false);
+        }
+        let registrations = consumer.store.registrations().await?;
+        let problems = registrations.into_iter().filter(|it| it.name == new).filter_map(|it| it.problem);
+        let stopped = problems.filter(|problem| problem.is(Kind::ConsumerChoice)).find_map(|problem| problem.earlier);
+        let refusal = action.refusal(new, &consumer.store.consumer_histories(new).await?, stopped.as_deref());
+        refusal.map_or(Ok(true), |why| Err(Abort::Refused(why)))
+    }
+}

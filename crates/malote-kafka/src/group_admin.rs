@@ -1,0 +1,80 @@
+//! See [`GroupAdmin`].
+
+use crate::{KafkaShared, owners, subscription};
+use malote_core::{
+    BoxFuture, TransportError,
+    internal::{
+        AssignedPartition, PartitionState,
+        positions::{GroupAdmin, PartitionBounds},
+    },
+};
+use rdkafka::{admin::AdminOptions, error::RDKafkaErrorCode};
+use std::time::{Duration, SystemTime};
+
+const DELETE_TIMEOUT: Duration = Duration::from_secs(10);
+
+impl GroupAdmin for KafkaShared {
+    fn bounds<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+        time: SystemTime,
+    ) -> BoxFuture<'a, Result<Vec<PartitionBounds>, TransportError>> {
+        Box::pin(async move {
+            let mut partitions = Vec::new();
+            for (topic, count) in self.topics.partitions(topics).await? {
+                let numbered =
+                    |partition| AssignedPartition { topic: topic.clone(), partition, assignment: 0, rejected: false };
+                partitions.extend((0..count.cast_signed()).map(numbered));
+            }
+            let (config, credentials) = (self.config.inspector(group), self.config.credentials.clone());
+            let states = subscription::inspect_partitions(config, credentials, partitions.clone(), time).await?;
+            if states.len() < partitions.len() {
+                return Err(TransportError::transient("reading the offsets of topics", "a partition is unavailable"));
+            }
+            Ok(states.into_iter().map(bounds).collect())
+        })
+    }
+
+    fn compacted<'a>(&'a self, topics: &'a [String]) -> BoxFuture<'a, Result<Vec<String>, TransportError>> {
+        Box::pin(self.topics.possibly_compacted(topics))
+    }
+
+    fn has_members<'a>(&'a self, group: &'a str) -> BoxFuture<'a, Result<bool, TransportError>> {
+        Box::pin(async move {
+            let doing = format!("listing the members of the group {group:?}");
+            let (admin, group) = (self.topics.admin().await?, group.to_owned());
+            let found = tokio::task::spawn_blocking(move || owners::describe(&admin, &group, &[])).await;
+            let found = found.map_err(|error| TransportError::transient(&doing, error))?;
+            Ok(found.map_err(|error| TransportError::transient(&doing, error))?.is_active)
+        })
+    }
+
+    /// Kafka's retention does not depend on groups.
+    fn remove<'a>(&'a self, group: &'a str, _successor: Option<&'a str>) -> BoxFuture<'a, Result<(), TransportError>> {
+        Box::pin(async move {
+            let (doing, admin) = (format!("deleting the group {group:?}"), self.topics.admin().await?);
+            let options = AdminOptions::new().request_timeout(Some(DELETE_TIMEOUT));
+            let results = admin.delete_groups(&[group], &options).await;
+            match results.map_err(|error| TransportError::transient(&doing, error))?.pop() {
+                // without the Delete permission, the broker expires the group's offsets
+                Some(Err((_, RDKafkaErrorCode::GroupIdNotFound | RDKafkaErrorCode::GroupAuthorizationFailed))) => {
+                    Ok(())
+                }
+                Some(Err((_, code))) => Err(TransportError::transient(doing, code)),
+                _ => Ok(()),
+            }
+        })
+    }
+}
+
+fn bounds(PartitionState { assigned, topic_id, first, recent, end, .. }: PartitionState) -> PartitionBounds {
+    PartitionBounds {
+        topic: assigned.topic,
+        partition: assigned.partition,
+        topic_id,
+        first,
+        at_time: recent.min(end),
+        end,
+    }
+}

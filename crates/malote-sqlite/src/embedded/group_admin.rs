@@ -1,0 +1,51 @@
+//! See [`GroupAdmin`].
+
+use super::{LogInner, control, groups, writer::LogTx};
+use chrono::{DateTime, Utc};
+use futures::TryFutureExt;
+use malote_core::{
+    BoxFuture, TransportError,
+    internal::positions::{GroupAdmin, PartitionBounds},
+};
+use std::time::SystemTime;
+
+impl GroupAdmin for LogInner {
+    fn bounds<'a>(
+        &'a self,
+        _group: &'a str,
+        topics: &'a [String],
+        time: SystemTime,
+    ) -> BoxFuture<'a, Result<Vec<PartitionBounds>, TransportError>> {
+        let (topics, millis) = (serde_json::json!(topics).to_string(), DateTime::<Utc>::from(time).timestamp_millis());
+        let read = self.writer.ask(false, move |log| bounds(log, &topics, millis));
+        Box::pin(read.map_err(|error| TransportError::transient("reading the offsets of topics", error)))
+    }
+
+    fn has_members<'a>(&'a self, group: &'a str) -> BoxFuture<'a, Result<bool, TransportError>> {
+        let (group, sql) = (group.to_owned(), include_str!("../../sql/embedded/has_members.sql"));
+        let read =
+            self.writer.ask(false, move |log| log.connection.query_row(sql, [&group], |row| row.get::<_, bool>(0)));
+        Box::pin(read.map_err(|error| TransportError::transient("listing the members of a group", error)))
+    }
+
+    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<(), TransportError>> {
+        let (group, successor) = (group.to_owned(), successor.map(str::to_owned));
+        let removed = self.writer.ask(true, move |log| {
+            if let Some(successor) = &successor {
+                log.run(include_str!("../../sql/embedded/rename_group.sql"), [&group, successor])?;
+            }
+            groups::forget(log, &group).map(drop)
+        });
+        Box::pin(removed.map_err(|error| TransportError::transient("deleting a group", error)))
+    }
+}
+
+fn bounds(log: &LogTx<'_>, topics: &str, millis: i64) -> rusqlite::Result<Vec<PartitionBounds>> {
+    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_bounds.sql"))?;
+    let partitions = statement.query_map([topics], |row| {
+        let (id, topic, partition, topic_id, end) = row.try_into()?;
+        let (first, at_time) = control::search(log, id, 0..end, millis)?;
+        Ok(PartitionBounds { topic, partition, topic_id, first, at_time, end })
+    })?;
+    partitions.collect()
+}
