@@ -129,7 +129,7 @@ impl<'s> Scene<'s> {
                 *word = (*value).to_owned();
             }
         }
-        words.extend(words.contains(&"--reason".into()).then(|| "--yes".into()));
+        words.extend(words.contains(&"--reason".into()).then(|| "--yes".to_owned()));
         self.malote(&Vec::from_iter(words.iter().map(String::as_str)), code).await
     }
 
