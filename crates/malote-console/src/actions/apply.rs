@@ -1,6 +1,6 @@
 //! Applies an action to one batch, in one audited transaction.
 
-use super::{Action, Id, Item, run::Run, saga_commands, select::Rows};
+use super::{Action, Continuation, Id, Item, run::Run, saga_commands, select::Rows};
 use crate::acts::{Watched, is_possible};
 use malote::{
     StoreError,
@@ -14,13 +14,14 @@ use malote_core::internal::{
 use std::collections::BTreeSet;
 
 impl Run<'_> {
-    pub(super) async fn apply(&mut self, rows: Rows) -> Result<(), StoreError> {
+    pub(super) async fn apply(&mut self, rows: Rows, rest: Option<&Continuation>) -> Result<(), StoreError> {
         let (request, dry, mut items) = (self.source.request, self.options.dry, rows.items());
         if items.is_empty() {
             return Ok(());
         }
         let acted = match rows {
-            Rows::Letters(rows) => self.letters(rows).await?,
+            Rows::Letters(rows) if request.action == Action::Discard => self.discard(rows).await?,
+            Rows::Letters(rows) => self.redrive(rows, rest).await?,
             Rows::Keys(rows) => self.keys(rows).await?,
             Rows::Outbox(rows) => {
                 let (operator, filter, how) = (self.source.operator()?, request.select.filter(), request.replay(dry));
@@ -47,23 +48,34 @@ impl Run<'_> {
         self.report.done < self.options.max_watched as u64
     }
 
-    async fn letters(&mut self, rows: Vec<DeadRow>) -> Result<Acted, StoreError> {
-        let (store, request, dry) = (self.source.store, self.source.request, self.options.dry);
+    async fn discard(&mut self, rows: Vec<DeadRow>) -> Result<Acted, StoreError> {
+        let (store, dry) = (self.source.store, self.options.dry);
         let ids: Vec<i64> = rows.iter().map(|row| row.id).collect();
-        let filter = Filter { ids: Some(ids.clone()), ..Filter::default() };
-        if request.action == Action::Discard {
-            return match Operator::of(store) {
-                Some(operator) => operator.discard_batch(self.audit, &ids, dry).await,
-                None => store.discard(self.audit, &filter, dry).await,
-            };
+        match Operator::of(store) {
+            Some(operator) => operator.discard_batch(self.audit, &ids, dry).await,
+            None => store.discard(self.audit, &Filter { ids: Some(ids), ..Filter::default() }, dry).await,
         }
+    }
+
+    async fn redrive(&mut self, mut rows: Vec<DeadRow>, rest: Option<&Continuation>) -> Result<Acted, StoreError> {
+        let (store, request, dry) = (self.source.store, self.source.request, self.options.dry);
+        let page: BTreeSet<i64> = rows.iter().map(|row| row.id).collect();
+        if let Some(rest) = rest.filter(|_| !dry) {
+            let followers = self.source.followers(&rows, rest).await?;
+            rows.extend(followers);
+            let allowed = request.limit.and_then(|limit| usize::try_from(limit.get() - self.report.done).ok());
+            rows.truncate(allowed.unwrap_or(usize::MAX));
+        }
+        let ids: Vec<i64> = rows.iter().map(|row| row.id).collect();
         let mut watched = if self.is_watching() { Watched::letters(store, rows).await? } else { Watched::default() };
         let how = Redrive { dry, per_second: 0, although_newer: request.force_stale };
-        let acted = match Operator::of(store) {
+        let mut acted = match Operator::of(store) {
             Some(operator) => operator.redrive_batch(self.audit, &ids, how).await?,
-            None => store.redrive(self.audit, &filter, how).await?,
+            None => store.redrive(self.audit, &Filter { ids: Some(ids), ..Filter::default() }, how).await?,
         };
         watched.leave_out(acted.refused.iter().map(|refused| refused.id));
+        // a refused follower is counted with its own page
+        acted.refused.retain(|refused| page.contains(&refused.id));
         self.watched.append(watched, self.options.max_watched);
         Ok(acted)
     }

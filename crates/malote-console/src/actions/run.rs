@@ -1,7 +1,7 @@
 //! The batch loop, with its rate, limit and progress.
 
 use super::{
-    Action, Id, Refusal, Report, Request, RunState, Sample,
+    Action, Continuation, Id, Refusal, Report, Request, RunState, Sample,
     continuation::Position,
     existing,
     select::{Page, Source},
@@ -147,9 +147,10 @@ impl Run<'_> {
             }
             let started = Instant::now();
             let Page { rows, next } = source.page(&from, batch_size(source.request.action, rate, limit - done)).await?;
-            self.apply(rows).await?;
-            let Some(next) = next else { return Ok(RunState::Finished) };
-            from.after = next;
+            let rest = next.map(|after| Continuation { after, upto: from.upto });
+            self.apply(rows, rest.as_ref()).await?;
+            let Some(rest) = rest else { return Ok(RunState::Finished) };
+            from = rest;
             // measured from this batch, so that no burst follows a slow one
             due = rate.map(|rate| started + Duration::from_secs(self.report.done - done) / rate);
         }

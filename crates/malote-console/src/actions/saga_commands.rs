@@ -70,3 +70,55 @@ fn compensation(step: &StepOutline, on_request: bool) -> Option<String> {
 fn marked(command: &str, is_conditional: bool) -> String {
     if is_conditional { format!("{command} (if applicable)") } else { command.to_owned() }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, from_value, json};
+
+    fn outline() -> Outline {
+        let asks =
+            |name: &str| json!({"command": {"type": name, "topic": "t"}, "done": {"type": "done", "topic": "t"}});
+        let undo = |name: &str, conditional: bool, on_request: bool| json!({"asks": asks(name), "conditional": conditional, "on_request": on_request, "local": false});
+        let step = |stage: usize, name: &str, kind: &str, undone_by: &[Value]| {
+            json!({"stage": stage, "name": name, "kind": kind, "per_part": false, "conditional": name == "mail",
+                   "asks": asks(name), "attempts": 1, "undone_by": undone_by})
+        };
+        let steps = [
+            step(0, "reserve", "compensatable", &[undo("restock", true, true), undo("release", false, false)]),
+            step(1, "charge", "pivot", &[undo("refund", false, true)]),
+            step(2, "ship", "retriable", &[]),
+            step(3, "mail", "retriable", &[]),
+        ];
+        from_value(json!({"saga": "order", "version": 1, "steps": steps})).unwrap()
+    }
+
+    fn saga(heading: &str, states: &[&str]) -> Stored {
+        let request = json!({"attempt": 1, "asks": 1, "failures": 0, "waited_ms": 0});
+        let legs = outline().steps.into_iter().zip(states).map(|(step, state)| {
+            json!({"id": step.name, "state": {"is": state, "reason": ""}, "doing": request, "undoing": request})
+        });
+        let saga = json!({"id": uuid::Uuid::nil(), "definition": "order", "version": 1, "state": "", "status": "stuck",
+                          "heading": heading, "legs": Vec::from_iter(legs), "entries": 0, "revision": 0});
+        from_value(saga).unwrap()
+    }
+
+    #[test]
+    fn commands_depend_on_the_action_and_the_pivot() {
+        let retry = || SagaAction::Retry { step: None };
+        let skip = |step: &str| SagaAction::Skip { step: step.into(), answer: None };
+        let (unshipped, unreleased) =
+            (saga("do", &["done", "done", "refused"]), saga("undo", &["undo_failed", "refused"]));
+        for (saga, action, expected) in [
+            (&unshipped, retry(), "ship, mail (if applicable)"),
+            (&unshipped, skip("ship"), "mail (if applicable)"),
+            (&unshipped, SagaAction::Compensate, "refund, restock or release"),
+            (&unshipped, SagaAction::Abandon, ""),
+            (&saga("do", &["asked"]), SagaAction::Compensate, "release"),
+            (&unreleased, retry(), "release"),
+            (&unreleased, skip("reserve"), ""),
+        ] {
+            assert_eq!(predict(&outline(), saga, &action).join(", "), expected, "{action:?}");
+        }
+    }
+}

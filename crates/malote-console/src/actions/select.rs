@@ -164,16 +164,23 @@ impl<'a> Source<'a> {
 
     async fn letters(self, from: &Continuation, limit: u32) -> Result<Vec<Candidate<DeadRow>>, StoreError> {
         let (select, span) = (&self.request.select, from.span());
-        let candidate = |position: i64, row: DeadRow| {
-            let matches = select.has_cause(&row.reason) && (!select.untyped || row.kind.is_none());
-            (Position::Number(position), matches.then_some(row))
-        };
+        let candidate =
+            |position: i64, row: DeadRow| (Position::Number(position), matches_letter(select, &row).then_some(row));
         let Some(operator) = Operator::of(self.store) else {
             let rows = self.store.dead_above(&select.filter(), span.after, limit).await?;
             return Ok(rows.into_iter().filter(|row| row.id <= span.upto).map(|row| candidate(row.id, row)).collect());
         };
         let letters = operator.page_dead(&select.filter(), span, limit).await?;
         Ok(letters.into_iter().map(|letter| candidate(letter.position, letter.row)).collect())
+    }
+
+    /// The selected letters in `rest` that a newer parked message would overtake if only `batch` were redriven.
+    pub async fn followers(self, batch: &[DeadRow], rest: &Continuation) -> Result<Vec<DeadRow>, StoreError> {
+        let Some(operator) = Operator::of(self.store) else { return Ok(Vec::new()) };
+        let ids: Vec<i64> = batch.iter().map(|row| row.id).collect();
+        let mut rows = operator.followers(&self.request.select.filter(), rest.span(), &ids).await?;
+        rows.retain(|row| matches_letter(&self.request.select, row));
+        Ok(rows)
     }
 
     fn key_filter(self, from: &Continuation) -> Filter {
@@ -259,6 +266,10 @@ impl<'a> Source<'a> {
         }
         Ok(candidates)
     }
+}
+
+fn matches_letter(select: &Selection, row: &DeadRow) -> bool {
+    select.has_cause(&row.reason) && (!select.untyped || row.kind.is_none())
 }
 
 fn matches_saga(select: &Selection, saga: &Stored) -> bool {

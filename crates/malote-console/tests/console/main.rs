@@ -13,5 +13,6 @@ mod markup;
 mod pages;
 mod proxy;
 mod released;
+mod requests;
 mod shop;
 mod verify;

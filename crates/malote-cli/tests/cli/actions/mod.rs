@@ -12,7 +12,6 @@ use crate::{
 use malote::{
     Event as _, Failure,
     inspect::{Filter, Inspect},
-    retry::Policy,
 };
 use malote_testkit::wait::wait_until;
 use rustix::process::Signal;
@@ -22,6 +21,7 @@ use uuid::Uuid;
 on_each_store!(
     an_interrupted_redrive_loses_and_repeats_nothing,
     a_redrive_leaves_out_letters_that_fail_again,
+    a_parked_message_does_not_overtake_a_throttled_redrive,
     a_replay_sends_each_event_once_however_many_there_are,
     one_command_retries_a_thousand_stuck_sagas,
 );
@@ -38,7 +38,7 @@ async fn dead_count(store: &dyn Inspect) -> usize {
 }
 
 async fn dead_letters<S: TestStore>(ledger: &Ledger<S>, moves: &[Moved]) -> Running {
-    let running = ledger.start(Policy::default()).await;
+    let running = ledger.start(attempts(9)).await;
     ledger.books.fail(|_| true, || Failure::reject("no such account"));
     ledger.publish(moves).await;
     wait_until("all are dead letters", async || dead_count(&ledger.store).await, |dead| *dead == moves.len()).await;
@@ -85,6 +85,18 @@ async fn a_redrive_leaves_out_letters_that_fail_again<S: TestStore>(cli: Cli, le
     let (out, _) = cli.ends(5, &format!("dead redrive --all --limit 1 --wait {WHY}"));
     let rest = cli.json(continuation(&out));
     assert_eq!([&rest["total"], &rest["done"], &rest["remaining"]], [2, 2, 0], "{rest:#}");
+    running.stop().await;
+}
+
+async fn a_parked_message_does_not_overtake_a_throttled_redrive<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let moves = [1, 2, 3, 4].map(|n| moved("k", n));
+    let running = dead_letters(&ledger, &moves[..3]).await;
+    ledger.books.fail(|_| true, bank_is_away);
+    ledger.publish(&moves[3..]).await;
+    cli.until_rows("parked", 1).await;
+    ledger.books.mend();
+    assert_eq!(cli.text(&format!("dead redrive --all --rate 3 {WHY}")), "3 dead letters redriven\n");
+    ledger.until_handled(&moves).await;
     running.stop().await;
 }
 
