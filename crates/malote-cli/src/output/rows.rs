@@ -52,8 +52,10 @@ impl TableRow for ParkedEntry {
         let row = &self.row;
         let next = match (row.held, row.due_at) {
             (true, _) => Cell::new("held").fg(Color::Red),
-            // its circuit breaker resumes it, whatever its due time
-            (false, Some(_)) if row.class.as_deref() == Some("suspended") => Cell::new("suspended"),
+            // its circuit breaker or its type's limit decides, whatever its due time
+            (false, Some(_)) if matches!(row.class.as_deref(), Some("suspended" | "limited")) => {
+                optional(row.class.as_ref())
+            }
             (false, Some(due)) => Cell::new(format!("in {}", until(due))),
             (false, None) => Cell::new("queued"),
         };
