@@ -1,8 +1,7 @@
 //! `malote saga show`: the whole story of one, in one look.
 
 use super::{
-    Id,
-    find::FoundSaga,
+    find::{FoundSaga, IdPrefix, parse_prefix},
     steps::{self, StepView},
 };
 use crate::{
@@ -25,8 +24,9 @@ use std::collections::BTreeMap;
 /// Show a saga with its steps, history and available actions
 #[derive(clap::Args)]
 pub struct Args {
-    #[command(flatten)]
-    id: Id,
+    /// Saga ID, or a unique prefix
+    #[arg(value_name = "ID", value_parser = parse_prefix)]
+    id: IdPrefix,
     /// Print JSON
     #[arg(long, conflicts_with = "mermaid")]
     json: bool,
@@ -95,7 +95,7 @@ impl Args {
     }
 
     async fn print_once(&self) -> Result<Exit, CommandError> {
-        let found = self.id.id.find(&self.database).await?.ok_or_else(|| self.id.id.missing(&self.database))?;
+        let found = self.id.find(&self.database).await?.ok_or_else(|| self.id.missing(&self.database))?;
         if self.mermaid {
             found.service.store.close().await;
             let outline = found.outline.as_ref().ok_or_else(|| {
