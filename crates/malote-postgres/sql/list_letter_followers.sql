@@ -1,12 +1,12 @@
--- At most $3 dead letters, by position, that share a lane with the dead letters $1. Only lanes in which a newer message is
--- parked, and which have at most $2 dead letters.
+-- At most $3 dead letters, by position, that share a lane with the dead letters $1. Only lanes with at most $2 dead
+-- letters and, unless $4, a newer parked message.
 -- The lookup by key: as in list_lane_letters.sql.
 SELECT d.id
   FROM (SELECT DISTINCT by, topic, key FROM malote.dead WHERE id = ANY ($1) AND left(by, 9) = 'consumer ') AS a
  CROSS JOIN LATERAL (SELECT l.key FROM malote.lane l
                       WHERE l.consumer = substr(a.by, 10) AND l.topic = a.topic AND l.key = a.key AND l.dead BETWEEN 2 AND $2
-                        AND (SELECT p.n FROM malote.parked p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key
-                              ORDER BY p.n DESC LIMIT 1) > 0
+                        AND ($4 OR (SELECT p.n FROM malote.parked p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key
+                              ORDER BY p.n DESC LIMIT 1) > 0)
                       LIMIT 1) AS l
  CROSS JOIN LATERAL (SELECT d.id, d.n FROM malote.dead d
                       WHERE left(d.key, 200) = left(l.key, 200) AND (d.by, d.topic, d.key) IS NOT DISTINCT FROM (a.by, a.topic, a.key)

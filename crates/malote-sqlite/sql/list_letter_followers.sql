@@ -1,9 +1,9 @@
--- At most $3 dead letters, by position, that share a lane with the dead letters $1. Only lanes in which a newer message is
--- parked, and which have at most $2 dead letters.
+-- At most $3 dead letters, by position, that share a lane with the dead letters $1. Only lanes with at most $2 dead
+-- letters and, unless $4, a newer parked message.
 SELECT d.id
   FROM (SELECT DISTINCT by, topic, key FROM malote_dead WHERE id IN (SELECT value FROM json_each($1)) AND +by LIKE 'consumer %') AS a
  CROSS JOIN malote_lane AS l ON l.consumer = substr(a.by, 10) AND l.topic = a.topic AND l.key = a.key
  CROSS JOIN malote_dead AS d ON d.key = l.key AND +d.by = a.by AND d.topic = l.topic
  WHERE l.dead BETWEEN 2 AND +$2
-   AND (SELECT max(p.n) FROM malote_parked AS p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key) > 0
+   AND ($4 OR (SELECT max(p.n) FROM malote_parked AS p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key) > 0)
  ORDER BY coalesce(d.n, d.id - 4611686018427387904) LIMIT +$3

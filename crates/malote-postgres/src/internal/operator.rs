@@ -87,7 +87,12 @@ impl Inner {
     fn bind_query(&self, query: Query) -> Result<sql::Query, sqlx::Error> {
         let unknown = || sqlx::Error::InvalidArgument(format!("unknown statement {}", query.name));
         let statement = self.sql.named(query.name).ok_or_else(unknown)?;
-        let statement: sql::Query = sqlx::query(AssertSqlSafe(query.sql(&statement.text().0)));
+        let mut text = query.sql(&statement.text().0);
+        if let [Param::Ints(Some(_)), ..] = query.params.as_slice() {
+            // a generic plan uses no index for an optional filter
+            text = text.replace("$1::int8[] IS NULL OR ", "");
+        }
+        let statement: sql::Query = sqlx::query(AssertSqlSafe(text));
         let encoding = &self.defaults.encoding;
         Ok(query.params.into_iter().fold(statement, |query, param| match param {
             Param::Text(text) => query.bind(text.map(|text| encoding.text(&text))),

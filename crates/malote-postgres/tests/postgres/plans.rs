@@ -108,7 +108,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("end_letter_lanes", Inspection, &[LETTERS]),
     ("retry_now", Inspection, &[LETTERS]),
     ("find_action_requests", Inspection, &[LETTERS]),
-    ("list_letter_followers", Inspection, &[NUMBERS, LIMIT, LIMIT]),
+    ("list_letter_followers", Inspection, &[NUMBERS, LIMIT, LIMIT, "false"]),
     ("request_actions", Inspection, &[LETTERS, TEXT, TEXT]),
     ("page_dead", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
         "999::int8", "5000::int8"]),

@@ -77,10 +77,11 @@ impl Operator<'_> {
             .await
     }
 
-    /// Returns the matching dead letters in `rest` that must be redriven together with the page `ids`. Their keys have a
-    /// newer parked message, which would otherwise be handled directly after the page, and make them stale.
+    /// Returns the matching dead letters in `rest` that share a key with the page `ids`, to be redriven with it before a
+    /// newer message makes them stale. A short page keeps a rate, so it takes only keys with a newer parked message.
     pub async fn followers(self, filter: &Filter, rest: Span, ids: &[i64]) -> Result<Vec<DeadRow>, StoreError> {
         let query = Query::new("list_letter_followers").bind(ids).bind(BATCH).bind(MAX_FOLLOWERS);
+        let query = query.bind(ids.len() >= BATCH as usize);
         let mut found: Vec<i64> = self.column("listing dead letters", "id", query).await?;
         if found.is_empty() {
             return Ok(Vec::new());
@@ -90,7 +91,12 @@ impl Operator<'_> {
             found.retain(|id| selected.contains(id));
         }
         let page = self.page_dead(&Filter { ids: Some(found), ..filter.clone() }, rest, MAX_FOLLOWERS).await?;
-        Ok(page.into_iter().map(|letter| letter.row).collect())
+        // a key that is stale already would be refused and audited with each page
+        let mut rows: Vec<DeadRow> = page.into_iter().map(|letter| letter.row).collect();
+        let lane = |row: &DeadRow| (row.by.clone(), row.topic.clone(), row.key.clone());
+        let stale: HashSet<_> = rows.iter().filter(|row| row.newer > 0).map(lane).collect();
+        rows.retain(|row| !stale.contains(&lane(row)));
+        Ok(rows)
     }
 
     /// Returns a dead letter with its record.

@@ -125,7 +125,7 @@ pub async fn staleness_is_judged_by_position<S: ServiceStore>(store: S) {
     }
 }
 
-/// Only the key with a parked message has followers, and only within the selection.
+/// For a short page, only the key with a parked message has followers, and only within the selection.
 pub async fn dead_letters_ahead_of_a_parked_message_stay_together<S: ServiceStore>(store: S) {
     let operator = Operator::of(&store).unwrap();
     let (ids, _) = dead_letters(&store, &["k", "l", "k", "l", "k", "k"]).await;
@@ -135,6 +135,10 @@ pub async fn dead_letters_ahead_of_a_parked_message_stay_together<S: ServiceStor
         let followers = operator.followers(&filter, rest, &ids[..2]).await.unwrap();
         assert_eq!(Vec::from_iter(followers.iter().map(|row| row.id)), expected);
     }
+    let full_page = ids[..2].repeat(BATCH as usize / 2);
+    assert_eq!(operator.followers(&all(), rest, &full_page).await.unwrap().len(), 3);
+    deliver(&store, &envelope("l")).await;
+    assert_eq!(operator.followers(&all(), rest, &full_page).await.unwrap().len(), 2, "a stale key has none");
 }
 
 /// A claim may cover a redriven message and a newer one. A dead letter between them would be handled after both.
