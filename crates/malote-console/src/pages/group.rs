@@ -78,7 +78,7 @@ impl GroupId {
         let Self { group, by, of, topic, class, cause, .. } = self.clone();
         let select = Selection { cause: Some(cause.to_string()), ..Selection::default() };
         match group {
-            FailureKind::Stuck => Selection { definition: of, ..select },
+            FailureKind::Stuck => Selection { definition: of, status: vec![Status::Stuck], ..select },
             _ => Selection { untyped: of.is_none(), kind: of, by, topic, class, ..select },
         }
     }

@@ -46,7 +46,8 @@ pub(super) type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 /// Reads the state of all services and of the broker.
 pub(super) async fn snapshot(console: &Console) -> Snapshot {
     let services = each(console, |name, store| Box::pin(read_service(name, store)));
-    gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await
+    let snapshot = gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await;
+    Snapshot { strict_mode: console.strict_mode, ..snapshot }
 }
 
 /// Asks all services for what stands still, `limit` of each kind.
