@@ -3,7 +3,7 @@
 use super::Action;
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use chrono::{DateTime, Utc};
-use malote_core::internal::operator::{LaneId, Span};
+use malote_core::internal::operator::{LaneId, SagaSpan, Span};
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use uuid::Uuid;
@@ -56,6 +56,11 @@ impl Continuation {
 
     pub(super) fn saga(&self) -> Option<Uuid> {
         if let Position::Saga(id) = self.after { Some(id) } else { None }
+    }
+
+    /// Excludes sagas that have changed since the start: nobody has reviewed their new state.
+    pub(super) fn saga_span(&self) -> SagaSpan {
+        SagaSpan { after: self.saga(), changed_by: self.time() }
     }
 
     fn parse(text: &str) -> Option<Self> {

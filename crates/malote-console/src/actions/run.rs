@@ -98,13 +98,12 @@ impl Run<'_> {
             Action::Erase => self.erase().await.map(|()| RunState::Finished)?,
             _ => self.batches(progress).await?,
         };
-        let remaining = match &self.report.continuation {
-            // a new count would include earlier copies of the events that were just replayed
-            _ if state != RunState::Finished && (self.options.dry || request.action == Action::Replay) => {
-                self.report.remaining
-            }
-            Some(from) if state != RunState::Finished => self.source.count(from).await?,
-            _ => 0,
+        // for a replay, a new count would include earlier copies of the events that were just sent
+        let needs_count = self.report.remaining == 0 || !(self.options.dry || request.action == Action::Replay);
+        let remaining = match self.report.continuation.as_ref().filter(|_| state != RunState::Finished) {
+            Some(from) if needs_count => self.source.count(from).await?,
+            Some(_) => self.report.remaining,
+            None => 0,
         };
         self.report.close(remaining);
         if self.options.dry && request.action.is_saga() {

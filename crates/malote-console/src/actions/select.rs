@@ -8,11 +8,11 @@ use chrono::TimeDelta;
 use malote::{
     Class, StoreError,
     inspect::{DeadRow, Filter, Inspect, OutboxRow, ParkedRow},
-    saga::{Status, Stored},
+    saga::Stored,
 };
 use malote_core::internal::{
     IncidentRow,
-    operator::{BATCH, LaneId, Operator, SagaSpan, Span},
+    operator::{BATCH, LaneId, Operator, Span},
 };
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -130,8 +130,8 @@ impl<'a> Source<'a> {
                 Ok(operator.count_replayable(&select.filter(), from.span()).await?.count)
             }
             (Action::Retry, Some(operator)) => operator.count_retryable(&self.key_filter(from), from.key()).await,
-            (_, Some(operator)) if action.is_saga() && self.only_stuck() => {
-                operator.count_sagas(&select.saga_filter(), self.saga_span(from)).await
+            (_, Some(operator)) if action.is_saga() => {
+                operator.count_sagas(&select.saga_filter(), from.saga_span()).await
             }
             _ => {
                 let mut count = 0;
@@ -229,24 +229,14 @@ impl<'a> Source<'a> {
         Ok(rows.into_iter().map(candidate).collect())
     }
 
-    fn only_stuck(self) -> bool {
-        self.request.select.saga_filter().statuses == [Status::Stuck]
-    }
-
-    /// Excludes sagas that became stuck after the bound. Active sagas keep changing, so their start time counts instead.
-    fn saga_span(self, from: &Continuation) -> SagaSpan {
-        SagaSpan { after: from.saga(), changed_by: from.time().filter(|_| self.only_stuck()) }
-    }
-
     async fn sagas(self, from: &Continuation, limit: u32) -> Result<Vec<Candidate<Stored>>, StoreError> {
         let select = &self.request.select;
         let Some(operator) = Operator::of(self.store).filter(|_| select.ids.is_empty()) else {
             return self.sagas_by_id(from, limit).await;
         };
-        let sagas = operator.page_sagas(&select.saga_filter(), self.saga_span(from), limit).await?;
+        let sagas = operator.page_sagas(&select.saga_filter(), from.saga_span(), limit).await?;
         let candidates = sagas.into_iter().map(|saga| {
-            let matches = select.has_cause(saga.row.reason.as_deref().unwrap_or_default())
-                && from.time().is_none_or(|bound| saga.row.started_at <= bound);
+            let matches = select.has_cause(saga.row.reason.as_deref().unwrap_or_default());
             (Position::Saga(saga.row.id), matches.then_some(saga.instance))
         });
         Ok(candidates.collect())

@@ -170,3 +170,15 @@ fn a_failed_run_reports_its_committed_batches() {
     cli.sql("a.db", "DROP TRIGGER fail");
     assert_eq!(cli.text(continuation(&out)), "2 dead letters discarded\n");
 }
+
+#[test]
+fn a_continuation_leaves_out_sagas_that_have_changed() {
+    for status in ["stuck", "running"] {
+        let cli = Cli::on_file();
+        cli.sql("a.db", &include_str!("rows.sql").replace("KEY_NUMBER", "n").replace("stuck", status));
+        let (out, _) = cli.ends(4, &format!("saga abandon --status {status} --limit 1 --wait 0 {WHY}"));
+        cli.sql("a.db", &sqlite_clock_at(1 << 42));
+        cli.sql("a.db", "UPDATE malote_saga SET changed_at = (SELECT now FROM malote_clock) WHERE version = 2");
+        assert_eq!(cli.json_of(4, &format!("{} --wait 0", continuation(&out)))["done"], 2);
+    }
+}
