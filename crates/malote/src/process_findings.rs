@@ -66,7 +66,7 @@ async fn update(
         let problem = known.entry((kind, subject.clone())).or_default();
         problem.polls = problem.polls.saturating_add(1);
         if problem.polls >= POLLS && problem.saved_at.is_none_or(|at| at.elapsed() >= StoredFinding::RENEWAL) {
-            store.save_finding(kind, &subject, &summary).await?;
+            store.save_finding(kind, &subject, &summary, None).await?;
             problem.saved_at = Some(Instant::now());
         }
     }

@@ -10,6 +10,7 @@ use uuid::Uuid;
 
 on_each_store!(
     the_printed_command_repairs_a_loss,
+    a_loss_that_expires_unrepaired_becomes_an_incident,
     events_that_wait_or_failed_are_not_missing,
     events_that_the_inbox_has_forgotten_are_not_missing,
     commands_and_replies_of_sagas_are_checked,
@@ -66,6 +67,26 @@ async fn the_printed_command_repairs_a_loss<S: TestStore>(cli: Cli, ledger: Ledg
     assert_eq!(counts(&cli.json("verify")), json!({"handled": 4}));
     cli.ends(0, "status --check --max-age 1h");
     running.stop().await;
+}
+
+async fn a_loss_that_expires_unrepaired_becomes_an_incident<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let cli = with_log(&cli);
+    let running = ledger.start(attempts(1)).await;
+    ledger.publish(&[moved("a", 1)]).await;
+    ledger.until_handled(&[moved("a", 1)]).await;
+    running.stop().await;
+    ledger.publish(&[moved("b", 1)]).await;
+    sql(&cli, &ledger.store, SKIP).await;
+    cli.ends(1, "verify");
+    let day = if cli.store().starts_with("postgres") { "interval '1 day'" } else { "86400000" };
+    sql(&cli, &ledger.store, &format!("UPDATE malote.finding SET since = since - {day}; DELETE FROM malote.outbox"))
+        .await;
+    let running = ledger.start(attempts(1)).await;
+    ledger.publish(&[moved("c", 1)]).await;
+    ledger.until_handled(&[moved("a", 1), moved("c", 1)]).await;
+    running.stop().await;
+    cli.ends(0, "verify");
+    cli.complains(1, "status --check", &["missing-expired", "did not reach ledger"]);
 }
 
 async fn events_that_wait_or_failed_are_not_missing<S: TestStore>(cli: Cli, ledger: Ledger<S>) {

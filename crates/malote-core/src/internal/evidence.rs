@@ -3,9 +3,10 @@
 use super::diagnosis::Kind;
 use crate::{
     Class, StoreError,
-    inspect::InspectFuture,
+    inspect::{InspectFuture, Status},
     rows::{Columns, FromRow, Unreadable},
 };
+use chrono::{DateTime, Utc};
 use std::{collections::BTreeMap, time::Duration};
 
 /// Stored findings, and checks that are too costly for every poll.
@@ -13,7 +14,13 @@ pub trait Evidence {
     /// Returns the stored findings that have not expired.
     fn stored_findings(&self) -> InspectFuture<'_, Vec<StoredFinding>>;
     /// Stores a finding, or replaces the one of this kind and subject. It expires after [`Kind::lifetime`].
-    fn save_finding<'a>(&'a self, kind: Kind, subject: &'a str, summary: &'a str) -> InspectFuture<'a, ()>;
+    fn save_finding<'a>(
+        &'a self,
+        kind: Kind,
+        subject: &'a str,
+        summary: &'a str,
+        since: Option<DateTime<Utc>>,
+    ) -> InspectFuture<'a, ()>;
     /// Deletes a finding, and all that have expired.
     fn remove_finding<'a>(&'a self, kind: Kind, subject: &'a str) -> InspectFuture<'a, ()>;
     /// Groups up to `limit` parked keys by what their first message waits for.
@@ -31,6 +38,8 @@ pub struct StoredFinding {
     pub subject: String,
     /// What was found.
     pub summary: String,
+    /// When the oldest event that it concerns was written.
+    pub since: Option<DateTime<Utc>>,
     /// How long ago that was.
     pub age: Duration,
 }
@@ -46,6 +55,7 @@ impl FromRow for StoredFinding {
             kind: row.get("kind")?,
             subject: row.get("subject")?,
             summary: row.get("summary")?,
+            since: row.get("since")?,
             age: row.get("age")?,
         })
     }
@@ -63,7 +73,7 @@ pub async fn store_result(
     has_passed: &(dyn Fn(&str) -> bool + Sync),
 ) -> Result<(), StoreError> {
     for (subject, summary) in found {
-        store.save_finding(kind, subject, summary).await?;
+        store.save_finding(kind, subject, summary, None).await?;
     }
     for stored in store.stored_findings().await? {
         if stored.kind == kind.as_str() && !found.contains_key(&stored.subject) && has_passed(&stored.subject) {
@@ -93,6 +103,14 @@ pub struct ParkedWait {
 }
 
 impl ParkedWait {
+    /// How many keys are read.
+    pub const MAX_KEYS: u32 = Status::COUNTED as u32 + 1;
+
+    /// Whether these are all parked keys.
+    pub fn are_complete(waits: &[Self]) -> bool {
+        waits.iter().map(|wait| wait.keys).sum::<u64>() < u64::from(Self::MAX_KEYS)
+    }
+
     /// Whether their last failure has this class.
     pub fn is(&self, class: Class) -> bool {
         self.class.as_deref() == Some(class.as_str())

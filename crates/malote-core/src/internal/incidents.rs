@@ -51,6 +51,8 @@ impl Incident {
     pub const IDS_REUSED: &str = "ids-reused";
     /// A sidecar's application committed an admission, and answered with a failure. The event's effect may be missing.
     pub const FAILURE_COMMITTED: &str = "failure-committed";
+    /// Events that a verification found missing have expired before another one confirmed their repair.
+    pub const MISSING_EXPIRED: &str = "missing-expired";
 
     /// Whether only `malote relay reset` may resolve it.
     pub fn needs_reset(&self) -> bool {

@@ -7,13 +7,15 @@ CREATE TABLE malote.finding (
     found_at   timestamptz NOT NULL,
     -- NULL: when its check passes
     expires_at timestamptz,
+    -- when the oldest event that it concerns was written
+    since      timestamptz,
     PRIMARY KEY (kind, subject)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- Read-only roles are granted their tables by name. A summary may quote an error, so it is shown to the roles that can read
 -- the errors of dead letters.
 CREATE VIEW malote.visible_finding WITH (security_barrier) AS
-SELECT kind, subject, summary, found_at, expires_at FROM malote.finding WHERE has_table_privilege('malote.dead', 'SELECT');
+SELECT kind, subject, summary, found_at, expires_at, since FROM malote.finding WHERE has_table_privilege('malote.dead', 'SELECT');
 
 DO $$
 DECLARE

@@ -89,7 +89,7 @@ impl Adopted {
         let Some(warning) = &status.warning else { return };
         let store = Postgres { inner: self.inner.clone() };
         // the relay also logs the warning, and its role need not have this table
-        if let Err(error) = store.save_finding(Kind::RelayWarning, &self.name, warning).await {
+        if let Err(error) = store.save_finding(Kind::RelayWarning, &self.name, warning, None).await {
             tracing::debug!("{}", chain(&error));
         }
     }

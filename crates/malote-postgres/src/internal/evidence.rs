@@ -1,6 +1,7 @@
 //! The table `finding`, and the diagnosis's costlier checks.
 
 use crate::Postgres;
+use chrono::{DateTime, Utc};
 use malote_core::{
     cut_reason,
     inspect::InspectFuture,
@@ -12,11 +13,17 @@ impl Evidence for Postgres {
         self.list("listing stored findings", self.inner.sql.list_findings.query())
     }
 
-    fn save_finding<'a>(&'a self, kind: Kind, subject: &'a str, summary: &'a str) -> InspectFuture<'a, ()> {
+    fn save_finding<'a>(
+        &'a self,
+        kind: Kind,
+        subject: &'a str,
+        summary: &'a str,
+        since: Option<DateTime<Utc>>,
+    ) -> InspectFuture<'a, ()> {
         let (inner, summary) = (&self.inner, cut_reason(summary));
         let save = inner.sql.save_finding.query().bind(kind.as_str()).bind(subject);
         let seconds = kind.lifetime().map(|time| time.as_secs().cast_signed());
-        let save = save.bind(inner.defaults.encoding.text(&summary)).bind(seconds);
+        let save = save.bind(inner.defaults.encoding.text(&summary)).bind(seconds).bind(since);
         self.with_context("storing a finding", async move { inner.execute(save).await.map(drop) })
     }
 

@@ -7,5 +7,7 @@ CREATE TABLE malote_finding (
     found_at   INTEGER NOT NULL,
     -- NULL: when its check passes
     expires_at INTEGER,
+    -- when the oldest event that it concerns was written
+    since      INTEGER,
     PRIMARY KEY (kind, subject)
 ) WITHOUT ROWID;

@@ -2,7 +2,7 @@
 
 use malote_core::{
     Class,
-    inspect::{Inspect, Status},
+    inspect::Inspect,
     internal::{ParkedWait, diagnosis::ServiceSnapshot},
 };
 use std::time::{Duration, Instant};
@@ -21,7 +21,8 @@ impl ParkedAge {
         let is_needed = !service.type_limits.is_empty() && service.sum(|consumer| consumer.parked_messages) > 0;
         let Some(store) = store.internal().filter(|_| is_needed) else { return };
         if self.last_read.as_ref().is_none_or(|(at, _)| at.elapsed() > READ_INTERVAL) {
-            self.last_read = Some((Instant::now(), store.parked_waits(Status::COUNTED as u32).await.ok()));
+            let waits = store.parked_waits(ParkedWait::MAX_KEYS).await.ok();
+            self.last_read = Some((Instant::now(), waits.filter(|waits| ParkedWait::are_complete(waits))));
         }
         let Some((_, Some(waits))) = &self.last_read else { return };
         for consumer in &mut service.status.consumers {

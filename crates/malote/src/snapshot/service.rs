@@ -10,7 +10,7 @@ use malote_core::{
     StoreError, chain,
     inspect::{ConsumerProcess, Inspect, Status},
     internal::{
-        Overview,
+        Overview, ParkedWait,
         diagnosis::{Part, ServiceSnapshot, Unknown},
         processes_ignoring_limits,
     },
@@ -48,11 +48,7 @@ async fn add_waits(store: &dyn Inspect, service: &mut ServiceSnapshot) {
         unknown.insert(Part::Waits, Unknown::Unavailable("not supported by its store"));
         return;
     };
-    service.waits =
-        known(unknown, Part::Waits, store.parked_waits(Status::COUNTED as u32 + 1).await).unwrap_or_default();
-    if service.waits.iter().map(|wait| wait.keys).sum::<u64>() > Status::COUNTED {
-        unknown.insert(Part::Waits, Unknown::Unavailable("only the first 100,000 keys are examined"));
-    }
+    service.waits = known(unknown, Part::Waits, store.parked_waits(ParkedWait::MAX_KEYS).await).unwrap_or_default();
 }
 
 /// Like [`read_service`], without adopted tables, and in one query if possible. Otherwise calls `heartbeat` on the way.

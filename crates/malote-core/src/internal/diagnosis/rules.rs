@@ -92,7 +92,7 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let summary = format!("incident {id} ({kind}{}) at {}: {detail}", topic.unwrap_or_default(), time(*at));
     let finding = Finding::new(Kind::Incident, summary);
     let finding = match kind.as_str() {
-        Incident::FAILURE_COMMITTED => finding
+        Incident::FAILURE_COMMITTED | Incident::MISSING_EXPIRED => finding
             .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
         Incident::OUTBOX_REWOUND => finding
             .advice(

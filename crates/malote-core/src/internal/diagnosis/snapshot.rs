@@ -231,9 +231,9 @@ impl ServiceSnapshot {
         !self.unknown.contains_key(&part)
     }
 
-    /// Whether a sidecar has reported that its application is overloaded.
-    pub fn is_overloaded(&self) -> bool {
-        self.stored_findings.iter().any(|stored| stored.kind == Kind::Overloaded.as_str())
+    /// Whether a finding of this kind is stored.
+    pub fn has_stored(&self, kind: Kind) -> bool {
+        self.stored_findings.iter().any(|stored| stored.kind == kind.as_str())
     }
 
     /// Whether it is known that no process of the service runs.

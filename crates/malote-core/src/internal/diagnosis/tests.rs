@@ -156,7 +156,7 @@ fn fails(changes: &[Change]) -> bool {
 
 fn store(snapshot: &mut Snapshot, kind: Kind) {
     let (kind, subject, summary) = (kind.as_str().into(), "ledger".into(), "found".into());
-    snapshot.services[0].stored_findings.push(StoredFinding { kind, subject, summary, age: OLD });
+    snapshot.services[0].stored_findings.push(StoredFinding { kind, subject, summary, since: None, age: OLD });
 }
 
 #[test]
@@ -239,9 +239,10 @@ fn a_pause_exempts_only_its_type_and_a_throttle_only_its_topic() {
     };
     let paused: Change = |s| s.services[0].type_limits[0].limits.paused = true;
     let limited: Change = |s| s.services[0].waits[0].class = Some(crate::Class::Limited.as_str().into());
-    let table: [(&[Change], bool); 9] = [
+    let table: [(&[Change], bool); 10] = [
         (&[OLD_BACKLOG], false),
         (&[OLD_BACKLOG, UNOWNED], true),
+        (&[OLD_BACKLOG, |s| store(s, TaskFailing)], true),
         (&[OLD_BACKLOG, paused], true),
         (&[OLD_BACKLOG, |s| s.services[0].partition_ages.push(("other".into(), 61.0))], true),
         (&[RETRYING], true),
@@ -253,4 +254,15 @@ fn a_pause_exempts_only_its_type_and_a_throttle_only_its_topic() {
     for (n, (changes, expected)) in table.into_iter().enumerate() {
         assert_eq!(fails(&[&[EXPLICIT, throttled], changes].concat()), expected, "row {n}");
     }
+}
+
+#[test]
+fn parked_keys_that_were_not_examined_do_not_pass() {
+    let too_many: Change = |s| {
+        let service = &mut s.services[0];
+        (service.waits[0].keys, service.waits[0].is_deferred) = (Status::COUNTED + 1, true);
+        service.status.consumers[0].oldest_parked_seconds = Some(61.0);
+    };
+    assert_eq!(findings(&[RETRYING, too_many])[0].severity, Severity::Warning);
+    assert_eq!(findings(&[RETRYING, too_many, EXPLICIT])[0].severity, Severity::Unknown);
 }

@@ -16,6 +16,7 @@ pub(super) fn findings(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fi
     // the last report only ages while the broker is away
     let mut findings = if matches!(snapshot.broker, Broker::Unreachable(_)) { Vec::new() } else { waits.backlogs() };
     findings.extend(waits.parked());
+    findings.extend(waits.unexamined());
     findings.extend(waits.circuit_breakers(&snapshot.limits));
     findings.extend(waits.no_handler());
     findings
@@ -44,13 +45,15 @@ impl Waits<'_> {
         self.service.is_paused(consumer) || self.service.type_limits.iter().any(pauses_type)
     }
 
-    /// A throttle explains a wait only while the consumer runs.
+    /// A throttle explains a wait only while the consumer works.
     fn is_consuming(&self) -> bool {
         let is_unowned = |all: &Vec<PartitionOwner>| all.iter().all(|partition| partition.member.is_none());
-        !self.service.is_down() && !self.service.partitions.as_ref().is_some_and(is_unowned)
+        !self.service.is_down()
+            && !self.service.has_stored(Kind::TaskFailing)
+            && !self.service.partitions.as_ref().is_some_and(is_unowned)
     }
 
-    /// The age of a backlog in the topics that have no throttled type.
+    /// The age of a backlog in the topics that have an unthrottled type. There, throttled messages are parked.
     fn unthrottled_age(&self, backlog: &Backlog) -> f64 {
         let service = self.service;
         let throttles = service.type_limits.iter().filter(|of| of.consumer == backlog.consumer && !of.limits.paused);
@@ -60,7 +63,9 @@ impl Waits<'_> {
         }
         let subscriptions = || service.routing.declared().flat_map(|declaration| declaration.subscriptions());
         let is_throttled = |topic: &str| {
-            types.contains(&topic) || subscriptions().any(|of| of.topic == topic && types.contains(&&*of.name))
+            let mut names = subscriptions().filter(|of| of.topic == topic).map(|of| of.name.as_str());
+            // without a declaration, a topic is named after its type
+            types.contains(&names.next().unwrap_or(topic)) && names.all(|name| types.contains(&name))
         };
         service.partition_ages.iter().filter(|(topic, _)| !is_throttled(topic)).map(|(_, age)| *age).fold(0.0, f64::max)
     }
@@ -70,7 +75,7 @@ impl Waits<'_> {
         let advice = match () {
             () if service.is_down() => "The service is not running.",
             () if super::identity::awaits_choice(service) => "The consumer is held back.",
-            () if service.is_overloaded() => "Its application is overloaded.",
+            () if service.has_stored(Kind::Overloaded) => "Its application is overloaded.",
             () => {
                 "The consumer is slow or cannot commit, for example because its database is full, locked or read-only, or a \
                  sidecar's application is down. The service's /ready and its log name the error. If there is none, \
@@ -104,6 +109,17 @@ impl Waits<'_> {
         })
     }
 
+    /// Deliberate waits must not hide an old message among the keys that were not read.
+    fn unexamined(&self) -> Option<Finding> {
+        let ServiceSnapshot { status, waits, .. } = self.service;
+        let active = status.consumers.iter().filter(|of| !self.service.is_paused(&of.name));
+        let has_old = active.filter_map(|of| of.oldest_parked_seconds).any(|seconds| self.is_too_old(seconds));
+        (has_old && !ParkedWait::are_complete(waits) && !waits.iter().any(|wait| self.is_overdue(wait))).then(|| {
+            Finding::new(Kind::Unreadable, "too many keys are parked to tell whether all old ones wait deliberately")
+                .command(&["parked", "--group"])
+        })
+    }
+
     fn is_overdue(&self, wait: &ParkedWait) -> bool {
         let waited = match () {
             // these have their own findings
@@ -112,7 +128,7 @@ impl Waits<'_> {
             () if wait.is(Class::Limited) && self.is_consuming() => return false,
             () if wait.is(Class::Limited) => wait.age,
             // a deliberate wait counts from its end; an overload is not deliberate
-            () if wait.is_deferred && !self.service.is_overloaded() => wait.overdue,
+            () if wait.is_deferred && !self.service.has_stored(Kind::Overloaded) => wait.overdue,
             () => wait.age,
         };
         self.is_too_old(waited.as_secs_f64())

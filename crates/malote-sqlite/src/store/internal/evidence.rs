@@ -1,6 +1,7 @@
 //! The table `malote_finding`, and the diagnosis's costlier checks.
 
 use crate::store::{Sqlite, WriterKind, failed, record::Query};
+use chrono::{DateTime, Utc};
 use malote_core::{
     StoreError, cut_reason,
     inspect::{InspectFuture, Severity},
@@ -14,10 +15,17 @@ impl Evidence for Sqlite {
         Box::pin(self.cached_if_empty(&self.0.poll_cache.findings, String::new(), list))
     }
 
-    fn save_finding<'a>(&'a self, kind: Kind, subject: &'a str, summary: &'a str) -> InspectFuture<'a, ()> {
+    fn save_finding<'a>(
+        &'a self,
+        kind: Kind,
+        subject: &'a str,
+        summary: &'a str,
+        since: Option<DateTime<Utc>>,
+    ) -> InspectFuture<'a, ()> {
         let save = query(include_str!("../../../sql/save_finding.sql")).bind(kind.as_str()).bind(subject);
+        let since = since.map(|at| at.timestamp_millis());
         let seconds = kind.lifetime().map(|time| time.as_secs().cast_signed());
-        Box::pin(write(self, "storing a finding", save.bind(cut_reason(summary)).bind(seconds)))
+        Box::pin(write(self, "storing a finding", save.bind(cut_reason(summary)).bind(seconds).bind(since)))
     }
 
     fn remove_finding<'a>(&'a self, kind: Kind, subject: &'a str) -> InspectFuture<'a, ()> {
