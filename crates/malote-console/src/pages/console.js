@@ -58,8 +58,12 @@ addEventListener("submit", ({ target, submitter }) => {
   if (target.method === "post") setTimeout(() => (submitter.disabled = true));
 });
 
-// one request at a time, however slow the answer
-const keepFresh = () => setTimeout(() => refresh().finally(keepFresh), document.querySelector(RUNNING) ? 1000 : 5000);
+// one request at a time, and fewer if they are slow: counting a large incident loads the databases
+const keepFresh = (lastMillis = 0) => {
+  const delay = document.querySelector(RUNNING) ? 1000 : Math.min(Math.max(5000, 5 * lastMillis), 20000);
+  const due = performance.now() + delay;
+  setTimeout(() => refresh().finally(() => keepFresh(performance.now() - due)), delay);
+};
 
 addCopyButtons();
 keepFresh();

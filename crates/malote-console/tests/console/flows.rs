@@ -274,7 +274,7 @@ async fn flows_are_filtered_by_time_and_outcome() {
 #[tokio::test]
 async fn a_busy_key_hides_no_other_flow() {
     let shop = Shop::new().await;
-    shop.publish(["quiet"].into_iter().chain(["busy"; 1_100]).map(envelope)).await;
+    shop.publish(["quiet"].into_iter().chain(std::iter::repeat_n("busy", 1_100)).map(envelope)).await;
     let listed = shop.browser(Topology::default()).get("/flows").await.links("/flow?");
     assert_eq!(listed, ["/flow?id=busy", "/flow?id=quiet"]);
 }

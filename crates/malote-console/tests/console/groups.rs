@@ -33,8 +33,9 @@ fn series(count: u32) -> String {
 /// Adds dead letters. `key` and `reason` are SQL expressions of `i`.
 fn add_dead(shop: &Shop, count: u32, key: &str, reason: &str) {
     let sql = format!(
-        "INSERT INTO malote_dead (by, what, type, topic, key, reason, attempts, record_headers, first_at, last_at)
-         {} SELECT 'consumer shop', hex(randomblob(8)), 'paid', 'things', {key}, {reason}, 1, '[]', now, now FROM n, malote_clock",
+        "INSERT INTO malote_dead (by, what, type, topic, key, reason, attempts, record_headers, record_payload, first_at, last_at)
+         {} SELECT 'consumer shop', hex(randomblob(8)), 'paid', 'things', {key}, {reason}, 1, '[]', x'00', now, now
+              FROM n, malote_clock",
         series(count)
     );
     shop.file().execute_batch(&sql).unwrap();

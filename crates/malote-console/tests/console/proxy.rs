@@ -52,7 +52,8 @@ impl Crawler {
         }
         for url in urls {
             assert!(url.starts_with(&format!("{BASE}/")) && url.matches(BASE).count() == 1, "{url} in {}", page.text);
-            if self.found.insert(url.clone()) && !url.ends_with("/logout") {
+            // these forms need their fields
+            if self.found.insert(url.clone()) && !url.ends_with("/logout") && !url.ends_with("/act") {
                 self.unvisited.push(url);
             }
         }
