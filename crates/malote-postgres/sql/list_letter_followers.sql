@@ -1,8 +1,9 @@
 -- At most $3 dead letters, by position, that share a lane with the dead letters $1. Only lanes with at most $2 dead
 -- letters and, unless $4, a newer parked message.
--- The lookup by key: as in list_lane_letters.sql.
+-- The lookup by key: as in list_lane_letters.sql. ORDER BY id: as in measure_dead_letters.sql.
 SELECT d.id
-  FROM (SELECT DISTINCT by, topic, key FROM malote.dead WHERE id = ANY ($1) AND left(by, 9) = 'consumer ') AS a
+  FROM (SELECT DISTINCT by, topic, key FROM (SELECT * FROM malote.dead WHERE id = ANY ($1) ORDER BY id) AS page
+         WHERE left(by, 9) = 'consumer ') AS a
  CROSS JOIN LATERAL (SELECT l.key FROM malote.lane l
                       WHERE l.consumer = substr(a.by, 10) AND l.topic = a.topic AND l.key = a.key AND l.dead BETWEEN 2 AND $2
                         AND ($4 OR (SELECT p.n FROM malote.parked p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key

@@ -157,7 +157,8 @@ impl Operator<'_> {
         repair: Repair,
         mut total: Repaired,
     ) -> Result<Repaired, StoreError> {
-        let (doing, (Repair::Redrive(Redrive { dry, .. }) | Repair::Discard { dry })) = (repair.doing(), repair);
+        let (Repair::Redrive(Redrive { dry, .. }) | Repair::Discard { dry }) = repair;
+        let doing = repair.doing();
         audit.check(doing)?;
         let sizes: Vec<Size> = self.fetch(doing, Query::new("measure_dead_letters").bind(ids)).await?;
         for ids in split(&sizes) {

@@ -7,7 +7,7 @@ mod act;
 mod instance;
 mod operation;
 
-pub(super) use instance::{insert_row, leave_tombstones, load};
+pub(super) use instance::{insert_row, leave_tombstones};
 
 use super::{Sqlite, Tx, inspect};
 use malote_core::{
