@@ -24,6 +24,8 @@ use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// Each saga costs a query, so every poll but the last ends after this many unfinished ones.
+const MAX_UNFINISHED: usize = 10;
 /// Rows among which messages are looked for.
 const MAX_ROWS: u32 = Status::COUNTED as u32;
 /// The longest time between the writing of a dead letter and its commit.
@@ -231,12 +233,17 @@ impl Watched {
     /// When the store fails.
     pub async fn settle(&mut self, store: &dyn Inspect, end: Instant) -> Result<(), StoreError> {
         loop {
+            let (is_last, mut unfinished) = (Instant::now() >= end, 0);
             self.poll_messages(store).await?;
             self.poll_saga_actions(store).await?;
             for saga in self.sagas.iter_mut().filter(|saga| saga.outcome.is_awaited()) {
                 (saga.outcome.state, saga.outcome.reason) = of_saga(store, saga.id, saga.executed.clone()).await?;
+                unfinished += usize::from(saga.executed.is_some() && saga.outcome.is_awaited());
+                if unfinished == MAX_UNFINISHED && !is_last {
+                    break;
+                }
             }
-            if !self.is_open() || Instant::now() >= end {
+            if !self.is_open() || is_last {
                 return Ok(());
             }
             sleep(POLL_INTERVAL).await;

@@ -87,7 +87,7 @@ const CASES: &[Case] = &[
         .then("SELECT 1 FROM malote_outbox WHERE headers ->> 'maloteonlyfor' = 'b'"),
     case("--wait", "for up to TIME", "LAST --wait 0", "4").ends(Some(4), "1 still pending"),
     case("--wait", "stay recorded", "LAST", "4").ends(Some(4), "1 recorded, but not executed"),
-    case("--follow", "for up to TIME", "LAST --follow=0", "4").ends(Some(4), "1 still pending"),
+    case("--follow[=<TIME>]", "for up to TIME", "LAST --follow=0", "4").ends(Some(4), "1 still pending"),
     case("--reason", "audit log", "LAST", "4").then(REASON),
     case("--actor", "audit log", "LAST --actor ana", "4").then(ACTOR),
     case("--dry-run", "without changing anything", "LAST --dry-run", "").ends(Some(0), "selected:\n  other "),
