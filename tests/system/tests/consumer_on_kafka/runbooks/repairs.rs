@@ -72,7 +72,7 @@ pub async fn stuck_sagas(setup: &Setup) {
     for (n, action) in (0..).zip(["saga skip", "saga compensate", "saga abandon"]) {
         let id = saga_id(n).to_string();
         assert!(listed.contains(&id), "{listed}");
-        scene.run_with(action, &[("ID", &id)], 0).await;
+        scene.run_with(action, &[("ID", &id), ("JSON", "0")], 0).await;
     }
     scene.write(FIXED, "");
     scene.run("saga retry").await;
