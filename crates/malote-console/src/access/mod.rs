@@ -41,13 +41,14 @@ pub struct Access {
     signer: Signer,
 }
 
-/// Returns the users if they have changed.
+/// Returns the users if their source has changed, or why it cannot be read.
 #[doc(hidden)]
-pub type Reload = Box<dyn FnMut() -> Option<Vec<User>> + Send>;
+pub type Reload = Box<dyn FnMut() -> Option<Result<Vec<User>, String>> + Send>;
 
 struct Users {
     list: Arc<[User]>,
     reload: Option<Reload>,
+    is_outdated: bool,
 }
 
 /// Reverse proxies that authenticate users.
@@ -82,7 +83,7 @@ impl Access {
 
     /// Only those who are listed may do anything.
     pub fn listed(users: Vec<User>, proxies: Option<Proxies>) -> Self {
-        let users = Mutex::new(Users { list: users.into(), reload: None });
+        let users = Mutex::new(Users { list: users.into(), reload: None, is_outdated: false });
         Self { open: false, users, proxies, hosts: Vec::new(), signer: Signer::new() }
     }
 
@@ -109,7 +110,7 @@ impl Access {
     #[doc(hidden)]
     #[must_use]
     pub fn with_reload(self, reload: Option<Reload>) -> Self {
-        Self { users: Mutex::new(Users { list: self.users(), reload }), ..self }
+        Self { users: Mutex::new(Users { list: self.users(), reload, is_outdated: false }), ..self }
     }
 
     fn users(&self) -> Arc<[User]> {
@@ -119,8 +120,14 @@ impl Access {
     fn reload(&self) {
         let mut users = self.users.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(changed) = users.reload.as_mut().and_then(|reload| reload()) {
-            users.list = changed.into();
+            users.is_outdated = changed.is_err();
+            if let Ok(list) = changed { users.list = list.into(); }
         }
+    }
+
+    /// Whether the last reload failed, so that a removed user may still be listed.
+    pub(crate) fn is_outdated(&self) -> bool {
+        self.users.lock().unwrap_or_else(PoisonError::into_inner).is_outdated
     }
 
     /// The owner of a bearer token.
@@ -311,7 +318,7 @@ mod tests {
 
     #[test]
     fn whoever_is_not_listed_has_the_line_of_anybody() {
-        let access = access().with_reload(Some(Box::new(|| User::read("ana act; * view").ok())));
+        let access = access().with_reload(Some(Box::new(|| User::read("ana act; * view").ok().map(Ok))));
         let visitor = access.visitor(&named(&["carl"]), "10.1.2.3".parse().ok(), None);
         assert_eq!(visitor.name.as_deref(), Some("carl"));
         assert!(

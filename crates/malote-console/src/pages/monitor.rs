@@ -41,10 +41,16 @@ pub(super) async fn run(console: Arc<Console>) {
     }
 }
 
-/// A notice while notifications fail.
+/// Notices about failures of the console itself.
 pub(super) fn notice(console: &Console) -> Markup {
     let delivery = console.notifier.as_ref().map(|notifier| notifier.delivery()).unwrap_or_default();
     html! {
+        @if console.access.is_outdated() {
+            p.notice role="alert" {
+                strong { "The users file is missing or invalid. " }
+                "The previous users can still log in, and the API is unavailable. See the console's log."
+            }
+        }
         @if let Some(error) = &delivery.error {
             p.notice role="alert" {
                 strong { "Notifications are failing: " } (sanitize(error)) ". "

@@ -25,8 +25,8 @@ pub fn on_change(path: PathBuf, initial: String) -> Reload {
             (path.display(), text.and_then(|text| User::read(&text).map_err(|error| error.to_string())));
         match &users {
             Ok(users) => tracing::info!(%file, users = users.len(), "reloaded the users file"),
-            Err(error) => tracing::error!(%file, %error, "could not reload the users file; the previous users remain"),
+            Err(error) => tracing::error!(%file, %error, "could not reload the users file; the API is unavailable"),
         }
-        users.ok()
+        Some(users)
     })
 }

@@ -46,13 +46,17 @@ async fn no_route_answers_without_a_token_and_a_viewer_changes_nothing() {
 }
 
 #[tokio::test]
-async fn an_invalid_users_file_changes_nothing_and_an_empty_one_admits_nobody() {
+async fn a_missing_invalid_or_empty_users_file_closes_the_api() {
     let cli = Cli::on_file();
     let api = Api::start(&cli, "--users users").await;
-    cli.write("users", "ana 0123456789canary");
+    fs::rename(cli.path("users"), cli.path("moved")).unwrap();
+    api.get(503, "/actions").await;
+    fs::rename(cli.path("moved"), cli.path("users")).unwrap();
     api.get(200, "/actions").await;
+    cli.write("users", "ana 0123456789canary");
+    api.get(503, "/actions").await;
     let log = async || fs::read_to_string(cli.path("console.log")).unwrap();
-    assert!(!wait_until("it is logged", log, |log| log.contains("the previous users remain")).await.contains("canary"));
+    assert!(!wait_until("it is logged", log, |log| log.contains("line 1")).await.contains("canary"));
     cli.rejects("token revoke bot --users users", "line 1");
     cli.write("users", "");
     api.get(401, "/actions").await;

@@ -83,6 +83,9 @@ pub(super) async fn handle(
         request.headers().get(header::AUTHORIZATION).and_then(|value| value.to_str().ok()?.split_once(' '));
     let bearer = credentials.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
     let caller = bearer.and_then(|(_, token)| console.access.bearer(token)).ok_or_else(Problem::unauthorized)?;
+    if console.access.is_outdated() {
+        return Err(Problem::unavailable("the users file is missing or invalid; see the console's log"));
+    }
     let path = path.map(|Path(path)| format!("/{path}")).unwrap_or_default();
     let response = tokio::time::timeout(TIMEOUT, dispatch(console, caller, &path, request)).await;
     response.map_err(|_| Problem::unavailable(format!("no result within {TIMEOUT:?}")))?

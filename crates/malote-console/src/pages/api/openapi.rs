@@ -49,7 +49,7 @@ fn describe(operation: &Operation) -> Value {
         "responses": {
             operation.status.as_str(): {"description": "Success", "content": content("application/json", operation.response)},
             "4XX": error("The request was refused, and changed nothing"),
-            "503": error("A database or the event index is unavailable"),
+            "503": error("A database, the event index or the users file is unavailable"),
         },
     });
     if let Some(schema) = operation.request {
