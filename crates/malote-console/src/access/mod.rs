@@ -121,7 +121,9 @@ impl Access {
         let mut users = self.users.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(changed) = users.reload.as_mut().and_then(|reload| reload()) {
             users.is_outdated = changed.is_err();
-            if let Ok(list) = changed { users.list = list.into(); }
+            if let Ok(list) = changed {
+                users.list = list.into();
+            }
         }
     }
 
