@@ -1,5 +1,5 @@
 -- For each of the dead letters $1: how many messages its lane has handled, less the redriven ones that precede it; whether
--- a newer message is being handled; whether it would be the head; and whether it is parked already.
+-- a newer message is being handled; whether it would be the head; whether it is parked already; and whether its topic is in a rebuild.
 -- A sidecar's application commits a retry before the sidecar settles it. LATERAL with LIMIT forces an index lookup.
 SELECT d.id,
        coalesce(l.passed, 0) - CASE WHEN l.redriven_n < d.place
@@ -9,7 +9,10 @@ SELECT d.id,
                   WHERE p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key ORDER BY p.n LIMIT 1), true) AS next,
        -- as a range with ORDER BY, only the index that has `what` can serve it
        coalesce((SELECT p.what = d.what FROM malote.parked p
-                  WHERE p.consumer = a.consumer AND p.what BETWEEN d.what AND d.what ORDER BY p.what LIMIT 1), false) AS is_parked
+                  WHERE p.consumer = a.consumer AND p.what BETWEEN d.what AND d.what ORDER BY p.what LIMIT 1), false) AS is_parked,
+       (a.consumer, a.topic) IN (SELECT consumer, topic FROM malote.consumer_seek s
+                                   JOIN malote.consumer_offset o USING (consumer, topic, "partition")
+                                  WHERE s.projection IS NOT NULL AND o.next_offset < s.until) AS is_rebuilding
   FROM json_to_recordset($1::json) AS a (id int8, consumer text, topic text, key text)
  CROSS JOIN LATERAL (SELECT d.id, d.what, d.passed_before, coalesce(d.n, d.id - 4611686018427387904) AS place
                        FROM malote.dead d WHERE d.id = a.id LIMIT 1) AS d

@@ -103,6 +103,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("save_letter_histories", Inspection, &[NUMBERS]),
     ("remove_dead_letters", Inspection, &[NUMBERS]),
     ("lock_letter_inbox", Inspection, &[LETTERS]),
+    ("reopen_inbox", Inspection, &[CONSUMER, "json_build_array(json_build_array(md5('999'), current_date, 's', 't', 0))::text"]),
     ("check_letter_lanes", Inspection, &[LETTERS]),
     ("update_letter_lanes", Inspection, &[LETTERS]),
     ("end_letter_lanes", Inspection, &[LETTERS]),
@@ -148,6 +149,7 @@ const FILL: &str = "SET LOCAL session_replication_role = replica;
     INSERT INTO malote.operation (consumer, id) SELECT 'c', key FROM numbers;
     INSERT INTO malote.relay (name, incarnation, high, saved_high, saved_at)
     SELECT 't', id, n, n, now() + interval '1 hour' FROM numbers WHERE n = 999;
+    INSERT INTO malote.consumer_seek VALUES ('c', 't', 0, '[]', 'p', 1, 0, 1, now()) ON CONFLICT DO NOTHING;
     INSERT INTO malote.consumer_offset (consumer, topic, \"partition\", next_offset, owner, server_started)
     SELECT 'c', 't', 0, 0, 1, now() FROM numbers WHERE n = 999;
     DROP TABLE numbers";

@@ -95,7 +95,7 @@ impl Args {
         names.extend(declared.map(|of| of.service().to_owned()));
         let mut rows = Vec::new();
         for name in names.iter().filter(|name| self.consumer.as_ref().is_none_or(|wanted| wanted == *name)) {
-            let consumer = Consumer { name, store, transport };
+            let consumer = Consumer { name, inspect: service.store.inspect(), store, transport };
             let mut row = Row::stored(&service.name, &consumer).await.map_err(failed)?;
             if let Ok(groups) = consumer.groups() {
                 row.add_group(groups).await.map_err(|error| CommandError(chain(&error)))?;

@@ -11,11 +11,12 @@ use crate::{
 };
 use chrono::TimeDelta;
 use indicatif::ProgressBar;
-use malote::{EventType, StartPosition};
+use malote::{EventType, StartPosition, inspect::ConsumerProcess};
 use malote_console::text::quoted;
 use malote_core::internal::{
     pattern,
     positions::{PartitionBounds, Plan, Request},
+    processes_ignoring_limits,
     routing::Declaration,
 };
 use serde_json::json;
@@ -160,7 +161,7 @@ impl Target {
         let bounds = groups.bounds(consumer.name, &topics, time.into()).await?;
         let before = consumer.store.offsets(consumer.name).await?;
         let plan = plan(consumer, request, &topics, &bounds, is_dry).await?;
-        let effect = effect(consumer.name, &plan, dead_letters(consumer, request).await?, is_dry);
+        let effect = effect(consumer.name, &plan, dead_letters(consumer, &plan).await?, is_dry);
         if self
             .options
             .confirm(&effect, &format!("{} {}", plan.name().trim_start_matches("consumer "), consumer.name))?
@@ -169,6 +170,7 @@ impl Target {
             if consumer.store.offsets(consumer.name).await? != before {
                 return Err(Abort::Refused("its position has changed since the preview; run the command again".into()));
             }
+            dead_letters(consumer, &plan).await?;
             let keys = Vec::from_iter(moved.iter().map(pattern::key));
             consumer.operator().seek(&self.options.action.act()?, consumer.name, &plan, &keys).await?;
         }
@@ -178,8 +180,16 @@ impl Target {
     /// Requires a pause, and waits until it has taken effect in all processes.
     async fn until_idle(&self, consumer: &Consumer<'_>) -> Result<(), Abort> {
         let name = consumer.name;
-        if !consumer.is_paused().await? {
+        let Some(pause) = consumer.store.pauses().await?.into_iter().find(|pause| pause.consumer == name) else {
             return Err(Abort::Refused(format!("it is not paused; run `malote pause {}` first", quoted(name))));
+        };
+        // the same releases ignore seeks, and a paused process does not report
+        let processes = consumer.inspect.settings(ConsumerProcess::PREFIX).await?;
+        if let Some(ConsumerProcess { host, pid, .. }) = processes_ignoring_limits(&processes, pause.at).first() {
+            return Err(Abort::Refused(format!(
+                "process {pid} on {host} ran an earlier release at the pause, which could repeat effects; upgrade it, resume the \
+                 consumer, and pause it again after two minutes"
+            )));
         }
         let (began, spinner) = (Instant::now(), ProgressBar::new_spinner().with_message("Waiting for the pause"));
         while consumer.groups()?.has_members(name).await? {
@@ -208,7 +218,8 @@ async fn plan(
     if request.projection.is_some() {
         let compacted = groups.compacted(topics).await?;
         partitions.iter_mut().for_each(|at| at.is_compacted = compacted.contains(&at.bounds.topic));
-    } else if request.to != StartPosition::Now {
+    }
+    if request.to != StartPosition::Now {
         let extent = consumer.store.extent().await?;
         // pruning continues while the records are read again
         let horizon = extent.inbox_pruned.map_or(extent.now - ASSUMED_INBOX, |pruned| pruned + TimeDelta::days(1));
@@ -222,18 +233,20 @@ async fn plan(
     request.plan(partitions).map_err(Abort::Refused)
 }
 
-/// Counts the dead letters of a projection. Refuses if messages would be handled before the history of their keys.
-async fn dead_letters(consumer: &Consumer<'_>, request: &Request) -> Result<u64, Abort> {
+/// Counts the dead letters on the topics of a rebuild. Refuses if messages would be handled before the history of their keys.
+async fn dead_letters(consumer: &Consumer<'_>, Plan { request, partitions, .. }: &Plan) -> Result<u64, Abort> {
     if request.projection.is_none() {
         return Ok(0);
     }
     let mut rows = consumer.operator().unfinished_messages(consumer.name).await?;
+    rows.retain(|row| partitions.iter().any(|(_, seek)| seek.topic == row.topic));
+    let dead = rows.iter().map(|row| row.dead).sum();
     rows.retain(|row| request.types.iter().any(|key| pattern::covers(key, Some(&row.topic), &row.kind)));
     match rows.iter().map(|row| row.parked + row.held).sum::<u64>() {
-        0 => Ok(rows.iter().map(|row| row.dead).sum()),
+        0 => Ok(dead),
         waiting => Err(Abort::Refused(format!(
-            "{} of the projection would overtake the history; resume the consumer, and run `malote retry` or `malote dead \
-             redrive` first",
+            "{} of the projection would overtake the history; resume the consumer, and clear them with `malote retry`, \
+             `malote dead redrive` or `malote resume --type` first",
             count(waiting, "parked or held message")
         ))),
     }
@@ -244,7 +257,18 @@ fn effect(name: &str, plan: &Plan, dead: u64, is_dry: bool) -> Effect {
     let which = if plan.request.types.is_empty() { "Events" } else { "Events of these types" };
     if is_rebuild {
         lines.push(format!("Handled again: {}.", plan.request.types.join(", ")));
-        lines.extend((dead > 0).then(|| format!("Left out until redriven: {}.", count(dead, "dead letter"))));
+        if dead > 0 {
+            lines.push(format!(
+                "Left out: {}. A redrive after the rebuild may need --force-stale.",
+                count(dead, "dead letter")
+            ));
+        }
+        if plan.partitions.iter().any(|(at, seek)| seek.target < at.remembered) {
+            lines.push(
+                "The history is older than the inbox: events that were discarded or erased then are handled too."
+                    .into(),
+            );
+        }
     } else {
         lines.extend((plan.forward() > 0).then(|| format!("{which} before the new position are skipped.")));
         lines.extend(

@@ -2,7 +2,7 @@
 
 use super::steps::Abort;
 use crate::{connect::database::Service, output::CommandError};
-use malote::{StoreError, Transport};
+use malote::{StoreError, Transport, inspect::Inspect};
 use malote_core::internal::{
     InternalStore,
     identity::ConsumerHistory,
@@ -13,6 +13,7 @@ use malote_core::internal::{
 
 pub struct Consumer<'a> {
     pub name: &'a str,
+    pub inspect: &'a dyn Inspect,
     pub store: &'a dyn InternalStore,
     pub transport: Option<&'a dyn Transport>,
 }

@@ -71,7 +71,12 @@ impl Options {
         let services = self.database.open_these(services).await?;
         let mut found = Vec::new();
         for service in &services {
-            let consumer = Consumer { name, store: internal(service)?, transport: transport.as_deref() };
+            let consumer = Consumer {
+                name,
+                inspect: service.store.inspect(),
+                store: internal(service)?,
+                transport: transport.as_deref(),
+            };
             if consumer.exists().await.map_err(|error| service.failure(&error))? {
                 found.push((service.name.as_str(), consumer));
             }

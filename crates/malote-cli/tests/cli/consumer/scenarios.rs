@@ -14,6 +14,7 @@ macro_rules! scenarios {
     ($module:ident, $store:ident, $connect:ident) => {
         scenarios!($module, $store, $connect:
             a_start_position_skips_only_the_past_of_new_types,
+            a_new_consumer_does_not_read_what_is_long_before_its_start,
             a_seek_skips_events_and_a_seek_back_delivers_them_once,
             a_rebuild_repeats_only_its_projection_once,
             a_renamed_or_retired_consumer_leaves_no_group_and_no_finding
@@ -54,8 +55,12 @@ impl<const IS_PAID: bool> Event for Order<IS_PAID> {
 }
 
 const FAILING: i64 = 99;
+const REJECTED: i64 = 98;
 
 async fn record<S: TestStore, const IS_PAID: bool>(order: Order<IS_PAID>, tx: &mut S::Tx) -> Outcome {
+    if order.0 == REJECTED {
+        return Err(Failure::reject("invalid"));
+    }
     if order.0 == FAILING {
         return Err(Failure::retry("unavailable"));
     }
@@ -145,6 +150,11 @@ impl<S: TestStore> Scene<S> {
         self.store.run(&statement.replace("malote.", if is_sqlite { "malote_" } else { "malote." })).await;
     }
 
+    async fn set_to_now(&self, setting: &str, per_second: i64) {
+        let now = SystemClock.now().timestamp() * per_second;
+        self.sql(&format!("INSERT INTO malote.setting (name, value) VALUES ('{setting}', {now})")).await;
+    }
+
     /// A missing group has a backlog of all records.
     async fn backlog(&self, group: &str) -> u64 {
         let lag = self.transport.unread(group, &[Placed::topic().to_owned()]).await.unwrap().unwrap();
@@ -181,6 +191,15 @@ pub async fn a_start_position_skips_only_the_past_of_new_types<S: TestStore>(sce
     running.stop().await;
 }
 
+pub async fn a_new_consumer_does_not_read_what_is_long_before_its_start<S: TestStore>(scene: Scene<S>) {
+    scene.publish(0..3).await;
+    let running = run(scene.both().start_from(StartPosition::At(SystemClock.now() + HOUR))).await;
+    scene.expect(0..0, 0..0).await;
+    running.stop().await;
+    assert_eq!(scene.cli.json("status --service mail")[0]["traffic"], json!([]));
+    assert_eq!(scene.verified(), json!({"skipped": 6}));
+}
+
 pub async fn a_seek_skips_events_and_a_seek_back_delivers_them_once<S: TestStore>(scene: Scene<S>) {
     let running = run(scene.both()).await;
     scene.publish(0..3).await;
@@ -215,8 +234,10 @@ pub async fn a_seek_skips_events_and_a_seek_back_delivers_them_once<S: TestStore
     scene.cli.ends(0, "status --check");
     running.stop().await;
 
-    let now = SystemClock.now().timestamp_millis();
-    scene.sql(&format!("INSERT INTO malote.setting (name, value) VALUES ('inbox-pruned', {now})")).await;
+    scene.act("pause NAME");
+    scene.set_to_now("consumer:7@old;", 1).await;
+    scene.refuses("consumer seek NAME --to now", "process 7 on old");
+    scene.set_to_now("inbox-pruned", 1000).await;
     scene.refuses("consumer seek NAME --to earliest --dry-run", "take effect twice");
     scene.sql("UPDATE malote.consumer_offset SET topic_id = 'another'").await;
     scene.refuses("consumer seek NAME --to now --dry-run", "do not match");
@@ -229,7 +250,11 @@ pub async fn a_rebuild_repeats_only_its_projection_once<S: TestStore>(scene: Sce
     scene.expect(0..6, 0..6).await;
     scene.refuses("consumer rebuild NAME --projection typo", "totals");
     scene.act("pause NAME");
-    assert_eq!(scene.act("consumer rebuild NAME"), scene.act("consumer rebuild NAME"));
+    for _ in 0..2 {
+        assert_eq!(scene.act("consumer rebuild NAME")["back"], 12);
+    }
+    // as after a kill between the claim of a partition and the group's commit
+    scene.sql("UPDATE malote.consumer_offset SET owner = 1").await;
     scene.refuses("consumer seek NAME --to now", "rebuild of totals");
     scene.sql("DELETE FROM handled WHERE type = 'paid'").await;
     scene.publish(6..9).await;
@@ -242,17 +267,25 @@ pub async fn a_rebuild_repeats_only_its_projection_once<S: TestStore>(scene: Sce
     // as after a kill before the offsets were saved
     scene.sql("UPDATE malote.consumer_offset SET next_offset = 0, owner = 0").await;
     let running = run(service()).await;
+    scene.publish(REJECTED..REJECTED + 1).await;
     scene.expect(0..9, 0..9).await;
 
     // the other handler does not depend on its inbox rows, which may be pruned
     scene.act("pause NAME");
-    scene.act("consumer rebuild NAME");
-    scene.sql("DELETE FROM malote.inbox; DELETE FROM handled WHERE type = 'paid'").await;
+    scene.set_to_now("inbox-pruned", 1000).await;
+    scene.cli.prints(
+        0,
+        &scene.line("consumer rebuild NAME"),
+        &["2 dead letters", "--force-stale", "older than the inbox"],
+    );
+    assert!(scene.cli.both(3, &scene.line("dead redrive --key 98")).contains("overtake"));
+    scene.sql("DELETE FROM malote.inbox WHERE state = 'done'; DELETE FROM handled WHERE type = 'paid'").await;
     scene.act("resume NAME");
     scene.publish(FAILING..FAILING + 1).await;
     scene.expect(0..9, 0..9).await;
     running.stop().await;
     scene.refuses("consumer rebuild NAME --dry-run", "would overtake the history");
+    scene.act("dead redrive --key 98 --force-stale");
 }
 
 pub async fn a_renamed_or_retired_consumer_leaves_no_group_and_no_finding<S: TestStore>(mut scene: Scene<S>) {

@@ -22,6 +22,14 @@ async fn a_sidecar_starts_a_type_from_now_and_rebuilds_a_projection() {
     assert_eq!(system.until_received(5).await[3..], [paid, paid]);
     assert_eq!(system.cli.json("verify")["total"]["skipped"], 1);
 
+    crate::common::relay::connect(
+        &system.shop,
+        "UPDATE malote_log.partition p SET first = e.next FROM malote_log.partition_end e WHERE e.id = p.id",
+    )
+    .await;
+    system.cli.complains(3, "consumer rebuild stock --dry-run", &["history is incomplete", "--force"]);
+    system.cli.prints(0, "consumer rebuild stock --dry-run --force", &["forced"]);
+
     // malote.toml still declares the retired consumer
     stock.stop();
     system.publish(&both, 2).await.unwrap();

@@ -26,17 +26,26 @@ struct Check {
     id: i64,
     lane: LaneProgress,
     is_parked: bool,
+    is_rebuilding: bool,
 }
 
 impl FromRow for Check {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        Ok(Self { id: row.get("id")?, lane: LaneProgress::from_row(row)?, is_parked: row.get("is_parked")? })
+        Ok(Self {
+            id: row.get("id")?,
+            lane: LaneProgress::from_row(row)?,
+            is_parked: row.get("is_parked")?,
+            is_rebuilding: row.get("is_rebuilding")?,
+        })
     }
 }
 
 impl Check {
     fn decide(&self, letter: &Letter, how: Redrive) -> Redriven {
         match letter.erased().or_else(|| letter.overtaken(&self.lane, how)) {
+            _ if self.is_rebuilding => {
+                letter.refuse("it would overtake the history in a rebuild; wait until that has finished")
+            }
             Some(refusal) => refusal,
             None if self.is_parked => letter.parked_already(),
             None => Redriven::Parked { next: self.lane.next },

@@ -142,6 +142,12 @@ impl Positions {
         })
     }
 
+    /// Whether a seek back explains why the group is ahead: its offset is lowered only after the partition is claimed.
+    pub fn explains(&self, state: &PartitionState, jump: Jump) -> bool {
+        let seek = self.seeks.iter().find(|seek| seek.is_in(&state.assigned.topic, state.assigned.partition));
+        seek.is_some_and(|seek| matches!(jump, Jump::Rewound(group) if group <= seek.origin))
+    }
+
     /// The earliest start time of these subscriptions, if each has one.
     pub fn common_start(&self, keys: impl Iterator<Item = String>) -> Option<DateTime<Utc>> {
         keys.map(|key| self.starts.iter().find(|start| start.subscription == key).map(|start| start.at)).min().flatten()

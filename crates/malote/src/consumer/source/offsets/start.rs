@@ -1,6 +1,7 @@
 //! Follows the member's status: starts its partitions, and reports whether it is in its group.
 
 use super::{Claimed, Consumer, Exclusive, Tracker};
+use crate::consumer::lock;
 use malote_core::{
     ServiceStore, TransportError, chain,
     internal::{AssignedPartition, InternalStore, Membership, OffsetClaim, PartitionState, Start, StoredOffset},
@@ -87,7 +88,9 @@ impl<S: ServiceStore> Consumer<S> {
         let starts = states.into_iter().filter(|state| is_owned(&state.assigned)).map(|state| {
             let at = &state.assigned;
             let row = rows.iter().find(|row| row.topic == at.topic && row.partition == at.partition);
-            (Start::decide(row, &state), row, state)
+            let mut start = Start::decide(row, &state);
+            start.jumps.retain(|jump| !lock(&self.positions).explains(&state, *jump));
+            (start, row, state)
         });
         let mut starts: Vec<_> = starts.collect();
         Box::pin(self.skip_history(&mut starts)).await;
