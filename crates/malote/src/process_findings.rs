@@ -7,11 +7,14 @@ use malote_core::{
     ServiceStore, StoreError, chain,
     internal::{InternalStore, StoredFinding, diagnosis::Kind},
 };
-use std::{collections::BTreeMap, convert::Infallible};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    convert::Infallible,
+};
 use tokio::time::{Instant, sleep};
 
-/// The parts whose failures the diagnosis cannot derive from the database.
-const TASKS: [&str; 8] = ["relay", "consumer", "retries", "application", "endpoint", "timers", "sagas", "janitor"];
+/// The parts whose failures the diagnosis cannot derive from the database; causes first.
+const TASKS: [&str; 8] = ["application", "endpoint", "relay", "consumer", "retries", "timers", "sagas", "janitor"];
 /// A problem is stored once so many polls in a row have seen it.
 const POLLS: u32 = 3;
 
@@ -38,10 +41,13 @@ pub(crate) async fn run<S: ServiceStore>(service: &Service<S>, health: &Health) 
 
 fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<Key, String> {
     let (name, parts, mut found) = (&service.name, health.parts(), BTreeMap::new());
+    let mut reasons = BTreeSet::new();
     for task in TASKS {
         let part = format!("{name} {task}");
-        if let Some(State::Failing(why)) = parts.get(&part) {
-            let summary = format!("`{part}` is failing on {}: {why}", this_process().host);
+        if let Some(State::Failing(why)) = parts.get(&part)
+            && reasons.insert(why)
+        {
+            let summary = format!("the {task} task of {name} is failing on {}: {why}", this_process().host);
             found.insert((Kind::TaskFailing, part), summary);
         }
     }

@@ -80,8 +80,8 @@ async fn an_event_on_the_wrong_topic_is_reported_until_it_is_replayed<S: TestSto
 
     run(&cli, &finding["commands"][0]);
     ledger.until_handled(&[moved("a", 1)]).await;
-    until_findings(&cli, &["undeclared_event"]).await;
     cli.prints(0, "verify", &["Nothing is missing"]);
+    until_findings(&cli, &["undeclared_event"]).await;
     assert_eq!(rows(&cli.json("status")[0]["declarations"]), 1, "a standalone relay stores none");
     relay.stop().await;
     running.stop().await;

@@ -75,7 +75,7 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
         viewer.ends(0, look);
     }
     viewer.prints(0, "status", &["a slot is lost"]);
-    viewer.complains(2, "retry --all --reason x --yes", &["permission denied"]);
+    viewer.complains(2, "dead discard --all --reason x --yes", &["permission denied"]);
 
     let rights: Vec<_> = statements.iter().flat_map(|statement| rights(statement)).collect();
     assert_eq!(rights.len(), 23, "{rights:?}");

@@ -143,7 +143,7 @@ async fn status_reports_an_application_that_is_overloaded_or_down() {
     scene.stop_listening().await;
     scene.until_rows(FINDINGS, 2).await;
     let status = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
-    assert!(status.contains("answered 429") && status.contains("application` is failing"), "{status}");
+    assert!(status.contains("answered 429") && status.contains("the application task of"), "{status}");
     scene.listen().await;
     scene.ping_keys(1..2).await;
     scene.handle(200).await;

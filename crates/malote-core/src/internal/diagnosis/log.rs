@@ -51,8 +51,8 @@ fn blocked_by(rows: &[(String, String)]) -> Finding {
     let (group, topics) = (&rows[0].0, Vec::from_iter(rows.iter().map(|(_, topic)| topic.as_str())).join(", "));
     Finding::new(Kind::RetentionBlocked, format!("the backlog of {group} blocks the log's retention: {topics}"))
         .advice(
-            "The log grows until the consumer catches up. If it no longer reads a topic, run `malote log forget GROUP \
-             --topic TOPIC`. If it is no longer needed, retire it.",
+            "The log grows until the consumer catches up. If it no longer reads a topic, or its database is gone, run \
+             `malote log forget GROUP [--topic TOPIC]`. If it is no longer needed, retire it.",
         )
         .global_command(&["consumer", "retire", group, "--dry-run"])
 }

@@ -53,7 +53,7 @@ impl Waits<'_> {
             && !self.service.partitions.as_ref().is_some_and(is_unowned)
     }
 
-    /// The age of a backlog in the topics that have an unthrottled type. There, throttled messages are parked.
+    /// The age of a backlog in the topics without a throttled type. One such message holds back its partition's offset.
     fn unthrottled_age(&self, backlog: &Backlog) -> f64 {
         let service = self.service;
         let throttles = service.type_limits.iter().filter(|of| of.consumer == backlog.consumer && !of.limits.paused);
@@ -63,9 +63,7 @@ impl Waits<'_> {
         }
         let subscriptions = || service.routing.declared().flat_map(|declaration| declaration.subscriptions());
         let is_throttled = |topic: &str| {
-            let mut names = subscriptions().filter(|of| of.topic == topic).map(|of| of.name.as_str());
-            // without a declaration, a topic is named after its type
-            types.contains(&names.next().unwrap_or(topic)) && names.all(|name| types.contains(&name))
+            types.contains(&topic) || subscriptions().any(|of| of.topic == topic && types.contains(&&*of.name))
         };
         service.partition_ages.iter().filter(|(topic, _)| !is_throttled(topic)).map(|(_, age)| *age).fold(0.0, f64::max)
     }
@@ -98,6 +96,11 @@ impl Waits<'_> {
         let oldest = service.status.consumers.iter().filter_map(|of| of.oldest_parked_seconds).fold(0.0, f64::max);
         let messages = at_least(parked, "message");
         let summary = format!("{messages} parked for a later attempt, the oldest for {}", age(oldest));
+        let is_explained = |wait: &ParkedWait| wait.is(Class::Limited) && !self.is_overdue(wait);
+        let knows_all = !service.waits.is_empty() && ParkedWait::are_complete(&service.waits);
+        if knows_all && !service.type_limits.is_empty() && service.waits.iter().all(is_explained) {
+            return None;
+        }
         let finding = Finding::new(Kind::Parked, summary);
         (parked > 0).then(|| match service.waits.iter().any(|wait| self.is_overdue(wait)) {
             false => finding.command(&["parked"]),
