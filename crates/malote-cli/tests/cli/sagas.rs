@@ -7,6 +7,7 @@ use crate::common::{
 use malote::{Envelope, Event, Message, Outbox, Transaction as _, saga::Status};
 use malote_core::{
     EventType,
+    internal::operator::{Operator, Query},
     saga::{Address, Direction, LegId, OperationId, VERSION},
 };
 use serde_json::json;
@@ -21,6 +22,7 @@ on_each_store!(
     the_beginning_of_an_id_has_to_mean_one,
     what_nobody_has_code_for_is_told,
     a_definition_is_described,
+    the_console_counts_stuck_sagas_by_their_listed_reason,
     bad_input_is_told_what_is_expected,
     what_is_private_is_shown_when_it_is_asked_for,
     a_dead_letter_of_a_saga_names_it,
@@ -300,5 +302,17 @@ async fn what_is_private_is_shown_when_it_is_asked_for<S: TestStore>(cli: Cli, o
     }
     assert!(cli.text("saga show 7b3e --payload").contains("card-canary"));
     assert_eq!(cli.json("saga show 7b3e --payload")["state"]["card"], "card-canary");
+    orders.running.stop().await;
+}
+
+/// Otherwise the action of a failure group would select nothing.
+async fn the_console_counts_stuck_sagas_by_their_listed_reason<S: TestStore>(cli: Cli, orders: Orders<S>) {
+    orders.stuck(STUCK).await;
+    orders.stuck(OTHER).await;
+    let (operator, query) =
+        (Operator::of(&orders.store).unwrap(), Query::new("summarize_failures").bind(9_u32).bind(9_u32));
+    let reasons = operator.column::<String>("counting", "reason", query.clone()).await.unwrap();
+    assert_eq!(json!(reasons), json!([cli.json("saga list --stuck")[0]["reason"]]));
+    assert_eq!(operator.column::<u64>("counting", "total", query).await.unwrap(), [2]);
     orders.running.stop().await;
 }

@@ -141,7 +141,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         @if let Some(error) = error { p.notice role="alert" { (sanitize(error)) } }
         @if report.remaining > 0 { p.facts { (count(report.remaining, action.noun())) " counted but not checked by this dry run." } }
         @if preview.count == 0 && report.refused_total == 0 { p.empty { (NOTHING) } }
-        @if !preview.commands.is_empty() {
+        @if preview.count > 1 && !preview.commands.is_empty() {
             section.panel {
                 h2 { "Commands to be sent" }
                 ul.plain { @for (command, times) in &preview.commands {
@@ -174,7 +174,7 @@ fn item(item: &Item) -> Markup {
             strong { (sanitize(&item.kind)) }
             @match (item.id, &item.event) {
                 (Some(Id::Number(number)), _) => { " #" (number) }
-                (Some(Id::Uuid(saga)), None) => { " " (flow_link(&saga.to_string())) }
+                (Some(Id::Uuid(saga)), None) if item.key != Some(saga.to_string()) => { " " (flow_link(&saga.to_string())) }
                 _ => {}
             }
             @if let Some(key) = &item.key { ", key " (flow_link(flow_of_lane(key))) }

@@ -145,8 +145,8 @@ fn filters(console: &Console, search: &FlowQuery) -> Markup {
             label { "Outcome" (select("outcome", &search.outcome, OUTCOMES.map(|name| (name, name)).into())) }
             label { "Publisher" (select("service", &search.service, services.collect())) }
             label { "Event type" (select("type", &search.kind, kinds.map(|of| (&*of.name, &*of.name)).collect())) }
-            label { "From (age or UTC)" input name="since" value=(sanitize(&search.since)) placeholder="15m" autocomplete="off"; }
-            label { "To (age or UTC)" input name="until" value=(sanitize(&search.until)) placeholder="2026-01-31 14:00" autocomplete="off"; }
+            label { "From (age or UTC)" input name="since" value=(sanitize(&search.since)) placeholder="e.g. 15m" autocomplete="off"; }
+            label { "To (age or UTC)" input name="until" value=(sanitize(&search.until)) placeholder="now" autocomplete="off"; }
             button { "Filter" }
         }
     }

@@ -68,7 +68,7 @@ pub(super) fn draw(services: &[&str], edges: &[Edge]) -> Markup {
         let own = edges.iter().filter(|edge| edge.span().signum() == side);
         HEIGHT / 2 + GAP + own.map(|edge| edge.rise(edges) + edge.label_height() / 2).max().unwrap_or(0)
     };
-    let (width, above, below) = (services.len() as i64 * PITCH, room(1), room(-1));
+    let (width, above, below) = ((services.len() as i64 - 1) * PITCH + WIDTH, room(1), room(-1));
     html! {
         svg.graph width=(width) viewBox=(format!("0 -{above} {width} {}", above + below)) aria-hidden="true" {
             @for edge in edges { (arc(edge, edge.rise(edges))) }
@@ -86,7 +86,7 @@ pub(super) fn draw(services: &[&str], edges: &[Edge]) -> Markup {
 }
 
 fn middle(place: usize) -> i64 {
-    place as i64 * PITCH + PITCH / 2
+    place as i64 * PITCH + WIDTH / 2
 }
 
 fn arc(edge: &Edge, rise: i64) -> Markup {

@@ -148,12 +148,14 @@ pub(super) fn commands(acts: &[Act]) -> Markup {
     html! { ul.acts { @for act in acts { li { p { (act.meaning) } (command(&act.command)) } } } }
 }
 
-/// A command line. Browsers would break a line after any hyphen, so words with one are kept together.
+/// A command line. Browsers would break a line after any hyphen, so such words, and options with their values, are kept together.
 pub(super) fn command(line: &str) -> Markup {
     let line = sanitize(line);
+    let words = Vec::from_iter(line.split(' '));
+    let parts = words.chunk_by(|a, b| a.starts_with("--") && !b.starts_with('-')).map(|part| part.join(" "));
     html! {
         pre tabindex="0" { code {
-            @for (n, word) in line.split(' ').enumerate() {
+            @for (n, word) in parts.enumerate() {
                 @if n > 0 { " " }
                 @if word.contains('-') { span { (word) } } @else { (word) }
             }

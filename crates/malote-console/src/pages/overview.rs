@@ -63,11 +63,12 @@ fn figures(
 ) -> Markup {
     let retried = summary.total(FailureKind::Retried, None, None);
     let failed = services.iter().flat_map(|service| [service.dead_letters(), service.stuck_sagas()]);
-    let undecided = failed.chain([critical]).map(Figure::capped).sum::<Figure>();
+    let mut undecided = failed.chain([critical]).map(Figure::capped).sum::<Figure>();
+    undecided.is_exact &= !services.iter().any(|service| service.has_more_incidents);
     let (to, causes) = match critical {
         0 => ("/failures", "dead letters, stuck sagas".to_owned()),
         _ if critical == undecided.count => ("#findings", "critical findings".to_owned()),
-        _ => ("#findings", format!("failures and {}", count(critical, "critical finding"))),
+        _ => ("#findings", format!("including {}", count(critical, "critical finding"))),
     };
     let backlogs = || services.iter().flat_map(|service| &service.backlogs);
     let unhandled = backlogs().map(|backlog| Figure::capped(backlog.messages)).sum::<Figure>();

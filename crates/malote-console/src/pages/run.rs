@@ -8,7 +8,7 @@ use super::{
     visit::Visit,
 };
 use crate::{
-    actions::{Request, RunState, RunStatus},
+    actions::{Action, Request, RunState, RunStatus},
     acts::{Outcome, State},
     text::{age, count},
 };
@@ -154,6 +154,7 @@ fn controls(run: &RunStatus, visit: &Visit) -> Markup {
     match run.report.state {
         RunState::Running => stop_form(&link(run.id), visit),
         RunState::Finished => Markup::default(),
+        _ if run.request.action == Action::Replay => html! { p.facts.note { "Continue this replay through the API." } },
         RunState::Limited | RunState::Stopped | RunState::Failed => {
             let rest = Request { continuation: run.report.continuation.clone(), ..run.request.clone() };
             html! { p.choice { a.button href=(target::link(&rest)) { "Continue" } } }

@@ -81,3 +81,26 @@ impl Target {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Checks every text of up to three pieces.
+    #[test]
+    fn a_request_survives_its_link_without_its_reply() {
+        let pieces = ["", "a", "&id=1", "&scope=", "%", "+", " ", "\"", "\\", "#", "é", "\n"];
+        let mut texts = vec![String::new()];
+        for _ in 0..3 {
+            texts = texts.iter().flat_map(|text| pieces.map(|piece| format!("{text}{piece}"))).collect();
+        }
+        for text in texts {
+            let select = Selection { topic: Some(text.clone()), untyped: text.contains('a'), ..Selection::default() };
+            let request = Request::new(&text, Action::Discard, select);
+            let link = link(&Request { reply: Some("{}".into()), ..request.clone() });
+            let parsed = link.strip_prefix("/act?").and_then(Target::parse);
+            assert!(matches!(parsed, Some(Target::Request(parsed)) if *parsed == request), "{link}");
+            assert!(Target::parse(&text).is_none(), "{text}");
+        }
+    }
+}

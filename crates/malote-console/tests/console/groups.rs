@@ -201,7 +201,10 @@ async fn incidents_need_an_operator_and_are_resolved_together() {
     }
     let (ana, _) = browsers(&shop).await;
     let overview = ana.get("/").await;
-    assert_shows(&overview, &["Need an operator<strong>3<", "<code>malote verify</code>", "<span>--reason</span>"]);
+    assert_shows(
+        &overview,
+        &["Need an operator<strong>3<", "<code>malote verify</code>", "<span>--reason TEXT</span>"],
+    );
     assert!(!overview.text.contains('`'), "{}", overview.text);
     let preview = ana.get(&overview.links("/act?")[0]).await;
     assert_shows(&preview, &["Resolve 2 incidents", "Refused: 1"]);

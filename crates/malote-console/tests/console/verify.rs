@@ -34,7 +34,11 @@ async fn the_page_shows_a_loss_with_its_repair_and_then_that_it_is_repaired() {
     shows("1 event is missing.").await;
     let page = browser.get("/verify").await;
     assert_eq!(page.links("/flow?"), ["/flow?id=order-17"]);
-    assert!(page.text.contains("malote replay --consumer shop") && page.text.contains(" ago, at "), "{}", page.text);
+    assert!(
+        page.text.contains("malote replay <span>--consumer shop") && page.text.contains(" ago, at "),
+        "{}",
+        page.text
+    );
     assert!(page.elements().iter().all(|(name, _)| name != "b"));
 
     let overview = browser.get("/").await.text;
