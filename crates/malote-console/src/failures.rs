@@ -292,7 +292,8 @@ pub fn stuck<'l>(service: &'l str, rows: &'l [SagaRow]) -> impl Iterator<Item = 
 
 /// A reason without its words with digits, which differ between messages. The name of an application's error stays.
 pub fn cause(reason: &str) -> String {
-    let name = reason.starts_with(APPLICATION_ERROR).then(|| APPLICATION_ERROR.split_whitespace().count());
+    let name =
+        reason.find(APPLICATION_ERROR).map(|at| reason[..at + APPLICATION_ERROR.len()].split_whitespace().count());
     let varies = |index, word: &str| Some(index) != name && word.contains(|c: char| c.is_ascii_digit());
     let words = reason.split_whitespace().enumerate().map(|(index, word)| if varies(index, word) { "…" } else { word });
     words.collect::<Vec<_>>().join(" ")

@@ -156,10 +156,8 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
             Response::Overloaded(delay, format!("{why} with Retry-After"))
         }
         (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
-        // the handler has run, so neither a proxy nor the configuration is at fault
-        _ if error.is_some() => Response::Failure(Failure::retry(why)),
         // a 503 is the application's own, since it has passed the probe
-        _ if matches!(status.as_u16(), 502 | 504) => Response::Lost(why),
+        _ if matches!(status.as_u16(), 502 | 504) && error.is_none() => Response::Lost(why),
         _ if status.is_redirection() => Response::Refused(why + &redirect_advice(headers)),
         _ => match refusal_advice(status) {
             Some(advice) => Response::Refused(format!("{why}; if this happens to all events, {advice}")),
@@ -271,13 +269,17 @@ mod tests {
             &named(error.as_bytes()),
             SystemTime::UNIX_EPOCH,
         ) {
-            Response::Failure(Failure::Retry(reason)) => malote_console::failures::cause(&reason),
+            // a stuck saga's reason begins with its step
+            Response::Failure(Failure::Retry(reason)) | Response::Refused(reason) => {
+                malote_console::failures::cause(&format!("step: {reason}"))
+            }
             _ => panic!("{status} is not a failed attempt"),
         };
         for status in 200..600 {
-            assert_eq!(cause(status, "E1001: no account 7"), cause(500, "E1001: no account 8"));
+            assert_eq!(cause(status, "E1001: no account 7"), cause(status, "E1001: no account 8"));
+            assert_ne!(cause(status, "E1001"), cause(status, "E1002"));
         }
-        for [one, other] in [["E1001", "E1002"], ["S3Error", "OAuth2Error"], ["no account", "no money"], ["a", " "]] {
+        for [one, other] in [["S3Error", "OAuth2Error"], ["no account", "no money"], ["a", " "]] {
             assert_ne!(cause(500, one), cause(500, other));
         }
     }
