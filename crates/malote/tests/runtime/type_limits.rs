@@ -2,7 +2,7 @@
 
 use crate::{common::*, effects::fixture::*};
 use malote::{
-    Message, Timing,
+    Message, Service, Timing,
     inspect::{AuditInfo, ConsumerProcess},
     retry::Policy,
 };
@@ -61,16 +61,15 @@ async fn a_paused_type_holds_up_only_its_own_keys<S: TestStore>(scene: Scene<S>)
 }
 
 async fn a_paused_handler_resumes_in_order<S: TestStore>(scene: Scene<S>) {
-    change(&scene, "tick.v1", PAUSE).await;
-    let running = scene.start(scene.caller(&Provider::default())).await;
-    publish(&scene.asker, pings(5, 50).iter().map(|ping| tick_of(&ping.key, ping.n))).await;
+    change(&scene, "ping.v1", PAUSE).await;
+    let running = scene.start(Service::new("caller", scene.caller.clone(), scene.log.clone()).on(reply::<S::Tx>)).await;
+    ask(&scene.asker, pings(5, 50)).await;
     scene.caller.until_count(PARKED, 50).await;
-    change(&scene, "tick.v1", TypeChange::Resume).await;
-    scene.caller.until_count(PARKED, 0).await;
+    change(&scene, "ping.v1", TypeChange::Resume).await;
+    let heard = scene.heard.until(|all| all.len() >= 50).await;
     running.stop().await;
-    // a transaction that is rolled back has still noted its ticks
-    let mut seen = std::collections::HashSet::new();
-    assert_once_and_in_order(scene.done.all().into_iter().filter(|n| seen.insert(*n)).collect(), 5, 50);
+    assert_once_and_in_order(numbers(&heard), 5, 50);
+    assert_eq!(scene.caller.count("SELECT count(*) FROM malote.outbox").await, 50);
 }
 
 async fn a_pause_uses_neither_attempts_nor_the_time_limit<S: TestStore>(scene: Scene<S>) {
@@ -108,14 +107,14 @@ async fn a_pause_takes_over_the_messages_of_an_open_circuit_breaker<S: TestStore
 }
 
 async fn a_backlog_follows_each_change_of_its_limits<S: TestStore>(scene: Scene<S>) {
-    let (provider, none) = (Provider::holding(0..80), Limits::default());
+    let (provider, none) = (Provider::default(), Limits::default());
     let hourly = Limits { rate: Some(RateLimit { messages: 1, period_ms: 3_600_000 }), ..none };
     change(&scene, "ping.v1", TypeChange::Set(hourly)).await;
-    provider.release(0);
     let timing = Timing { spill_after: std::time::Duration::ZERO, ..Timing::QUICK };
     let running = start_with(timing, scene.runtime(scene.caller(&provider).batch(20))).await;
     scene.mark(["k"], pings(40, 80).iter().map(|ping| Message::of(ping).unwrap())).await;
     assert!(provider.begun.all().len() <= 1);
+    provider.hold(0..80);
     change(&scene, "ping.v1", TypeChange::Set(Limits { concurrency: Some(2), ..none })).await;
     wait_until("two calls run", async || provider.peak(), |peak| *peak >= 2).await;
     assert_eq!(provider.peak(), 2);

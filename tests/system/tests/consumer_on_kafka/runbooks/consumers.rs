@@ -105,17 +105,17 @@ pub async fn pause_and_throttle(setup: &Setup) {
     scene.run("pause").await;
     scene.until_logged("the type is paused").await;
     // every second event of a mixed key has the paused type
-    let blocked = format!("handled WHERE n >= {} AND n % {KEYS} < {MIXED_KEYS}", scene.sent().await + KEYS);
+    let (mixed, blocked) = (format!("handled WHERE n % {KEYS} < {MIXED_KEYS}"), scene.sent().await + KEYS);
     until_at_least(&scene.consumer, "malote.parked", 5 * MIXED_KEYS).await;
     scene.until_flowing().await;
     assert!(scene.run("status").await.contains("order.placed.v1"));
     scene.run("consumer limit").await;
-    assert_eq!(scene.consumer.number(&format!("SELECT count(*) FROM {blocked}")).await, 0);
+    assert_eq!(scene.consumer.number(&format!("SELECT count(*) FROM {mixed} AND n >= {blocked}")).await, 0);
     assert_eq!(scene.consumer.number("SELECT count(*) FROM malote.parked WHERE attempts > 0").await, 0);
 
     scene.run("resume").await;
     scene.until_logged("the type is limited").await;
-    until_at_least(&scene.consumer, &blocked, MIXED_KEYS).await;
+    scene.until_reached(&mixed, blocked + KEYS).await;
     scene.run("consumer limit").await;
     scene.finish(|_| Once).await;
     scene.assert_audited(&["pause", "limit", "resume"]).await;

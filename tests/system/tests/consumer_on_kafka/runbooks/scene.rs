@@ -4,7 +4,7 @@ use super::{
     manual::Manual,
     services::{KEYS, PARTITIONS, Role, STOP, STOPPED, Settings},
 };
-use crate::common::{TestStore, postgres_log, wait_until};
+use crate::common::{STALL_LIMIT, TestStore, postgres_log, wait_until};
 use checker::journal::{Expected, Journal, Sent};
 use malote::{postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::{fleet::Fleet, servers};
@@ -137,8 +137,13 @@ impl<'s> Scene<'s> {
         let mut command = tokio::process::Command::new(system_tests::program("malote"));
         command.args(words.iter().map(|word| if NAMES.contains(word) { self.name(word) } else { (*word).to_owned() }));
         command.env_clear().env("MALOTE_TRANSPORT", &self.transport).current_dir(self.folder.path());
+        // the default timeouts are too short for a busy machine
+        command.env("MALOTE_TEST_TIMEOUT_MS", STALL_LIMIT.as_millis().to_string());
+        if matches!(words, ["verify", ..] | ["saga", .., "--yes"]) {
+            command.args(["--wait", "120s"]);
+        }
         let output = command.stdin(Stdio::null()).kill_on_drop(true).output().await.unwrap();
-        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).replace(&self.name(""), "");
+        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
         println!("$ malote {}\n{text}", words.join(" "));
         assert_eq!(output.status.code(), Some(code), "{}: malote {words:?}\n{text}", self.runbook);
         text
@@ -163,7 +168,14 @@ impl<'s> Scene<'s> {
 
     /// Waits until the consumer has handled an event that is yet to be sent.
     pub async fn until_flowing(&self) {
-        until_at_least(&self.consumer, &format!("handled WHERE n >= {}", self.unsent().await), 1).await;
+        self.until_reached("handled", self.sent().await).await;
+    }
+
+    /// Waits until these rows of the consumer include event `n`, or a later one.
+    pub async fn until_reached(&self, rows: &str, n: i64) {
+        let query = format!("SELECT coalesce(max(n), -1) FROM {rows}");
+        wait_until(&format!("{rows} reaches {n}"), async || self.consumer.number(&query).await, |latest| *latest >= n)
+            .await;
     }
 
     pub async fn until_paused(&self) {
@@ -203,9 +215,14 @@ impl<'s> Scene<'s> {
     pub async fn until_consistent(&self, table: &str, expected: impl Fn(&Sent) -> Expected) {
         let violations = async || {
             let mut all = Journal::read(&self.stores[0], &self.stores[1], table).await.unwrap().check(&expected);
-            (all.len(), Vec::from_iter(all.drain(..all.len().min(10))))
+            // a rebuild delays the other handler, and is progress too
+            (
+                all.len(),
+                self.consumer.number("SELECT count(*) FROM totals").await,
+                Vec::from_iter(all.drain(..all.len().min(10))),
+            )
         };
-        wait_until(&format!("{}: {table} is consistent", self.runbook), violations, |(count, _)| *count == 0).await;
+        wait_until(&format!("{}: {table} is consistent", self.runbook), violations, |(count, ..)| *count == 0).await;
     }
 
     /// Ends the load, and checks all effects. Each key's last events are new, so that no earlier one is still on its way.

@@ -15,7 +15,7 @@ use std::{
     path::{Path, PathBuf},
     process::Command,
     sync::{Arc, OnceLock},
-    time::Duration,
+    time::{Duration, Instant},
 };
 use uuid::Uuid;
 
@@ -152,28 +152,27 @@ fn timing() -> Timing {
 }
 
 async fn load<S: TestStore>(outbox: &Outbox<S>, write: impl AsyncFn(&mut S::Tx, i64)) {
-    let mut pace = tokio::time::interval(BURST_INTERVAL);
-    pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     for burst in (0..MAX_BURSTS).take_while(|_| !Path::new(STOP).exists()) {
-        pace.tick().await;
+        let begun = Instant::now();
         let mut tx = outbox.begin().await.unwrap();
         write(&mut tx, burst).await;
         tx.commit().await.unwrap();
+        // the load follows the machine's speed, so that the consumer can catch up
+        tokio::time::sleep(BURST_INTERVAL.max(begun.elapsed() * 3)).await;
     }
     std::fs::write(STOPPED, "").unwrap();
 }
 
 /// The types alternate within a mixed key.
 async fn publish<T: RawSql>(tx: &mut T, burst: i64) {
-    let (mut events, mut rows) = (Vec::new(), Vec::new());
+    let mut events = Vec::new();
     for n in burst * 10..(burst + 1) * 10 {
         let is_placed = n % KEYS < MIXED_KEYS && n / KEYS % 2 == 0;
         let message = if is_placed { Message::of(&Placed(n)) } else { Message::of(&Paid(n)) };
         let event = tx.sealer().seal(message.unwrap()).unwrap();
-        rows.push(format!("({n}, '{}', '{}')", key(n), event.kind));
+        tx.run(format!("INSERT INTO sent VALUES ({n}, '{}', '{}')", key(n), event.kind)).await.unwrap();
         events.push(event);
     }
-    tx.run(format!("INSERT INTO sent VALUES {}", rows.join(", "))).await.unwrap();
     tx.append(events).await.unwrap();
 }
 
