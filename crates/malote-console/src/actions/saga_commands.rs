@@ -4,7 +4,9 @@ use malote::saga::{Direction, Leg, Outline, SagaAction, StepKind, StepOutline, S
 
 /// The commands from the action to the saga's end, in order, if each of them succeeds.
 pub(super) fn predict(outline: &Outline, saga: &Stored, action: &SagaAction) -> Vec<String> {
+    let stays_stuck = action.step().is_some_and(|step| saga.open().any(|leg| leg.id.to_string() != step));
     let rest = || match saga.heading {
+        Direction::Do if stays_stuck => Vec::new(),
         Direction::Do => later_steps(outline, saga),
         Direction::Undo => compensations(outline, saga, saga.on_request),
     };
@@ -115,6 +117,7 @@ mod tests {
             (&unshipped, SagaAction::Compensate, "refund, restock or release"),
             (&unshipped, SagaAction::Abandon, ""),
             (&saga("do", &["asked"]), SagaAction::Compensate, "release"),
+            (&saga("do", &["done", "unknown", "refused"]), skip("ship"), ""),
             (&unreleased, retry(), "release"),
             (&unreleased, skip("reserve"), ""),
         ] {

@@ -23,7 +23,7 @@ on_each_store!(
     a_redrive_leaves_out_letters_that_fail_again,
     a_parked_message_does_not_overtake_a_throttled_redrive,
     a_replay_sends_each_event_once_however_many_there_are,
-    one_command_retries_a_thousand_stuck_sagas,
+    one_command_retries_all_stuck_sagas,
 );
 
 const WHY: &str = "--reason fixed --yes";
@@ -114,31 +114,32 @@ async fn a_replay_sends_each_event_once_however_many_there_are<S: TestStore>(cli
     running.stop().await;
 }
 
-async fn one_command_retries_a_thousand_stuck_sagas<S: TestStore>(cli: Cli, orders: Orders<S>) {
+async fn one_command_retries_all_stuck_sagas<S: TestStore>(cli: Cli, orders: Orders<S>) {
     let id = Uuid::from_u128(0x7b3e << 112);
     orders.stuck(id).await;
-    let (table, copy) = match cli.store().starts_with("postgres") {
-        true => ("malote.saga", "('00000000-0000-7000-8000-00000000' || n)::uuid"),
-        false => ("malote_saga", "'00000000-0000-7000-8000-00000000' || n"),
+    // 300 exceed the coordinator's batch, which suffices for the second store
+    let (count, table, copy) = match cli.store().starts_with("postgres") {
+        true => (1_000, "malote.saga", "('00000000-0000-7000-8000-00000000' || n)::uuid"),
+        false => (300, "malote_saga", "'00000000-0000-7000-8000-00000000' || n"),
     };
     let columns =
         "definition, version, status, heading, on_request, reason, entries, revision, steps, started_at, changed_at";
     let own = |column: &str| format!("replace({column}, '{id}', CAST({copy} AS text))");
     let (state, legs) = (own("state"), own("legs"));
     let copies = format!(
-        "WITH RECURSIVE number (n) AS (SELECT 1001 UNION ALL SELECT n + 1 FROM number WHERE n < 1999)
+        "WITH RECURSIVE number (n) AS (SELECT 1001 UNION ALL SELECT n + 1 FROM number WHERE n < 999 + {count})
          INSERT INTO {table} (id, state, legs, {columns}) SELECT {copy}, {state}, {legs}, {columns} FROM {table}, number"
     );
     orders.store.run(&copies).await;
     orders.refusals.accept(Release::TYPE, id);
 
     cli.complains(0, "saga retry 7b3e --dry-run", &[&format!("key {id}"), "commands to be sent: stock.release.v1"]);
-    cli.complains(0, "saga retry --stuck --dry-run", &["and 990 more", "1000 × stock.release.v1"]);
-    cli.prints(3, &format!("saga compensate --stuck {WHY}"), &["1000 refused in total"]);
+    cli.complains(0, "saga retry --stuck --dry-run", &[&format!("{count} × stock.release.v1")]);
+    cli.prints(3, &format!("saga compensate --stuck {WHY}"), &[&format!("{count} refused in total")]);
     let retry = format!("saga retry --stuck --wait 60 --follow {WHY}");
-    assert_eq!(cli.text(&retry), "1000 sagas queued for retry\n1000 finished\n");
-    assert_eq!(rows(&cli.json("saga list --status compensated --limit 2000")), 1_000);
-    assert_eq!(rows(&cli.json("audit --action 'saga retry' --limit 2000")), 1_000);
+    assert_eq!(cli.text(&retry), format!("{count} sagas queued for retry\n{count} finished\n"));
+    assert_eq!(rows(&cli.json("saga list --status compensated --limit 2000")), count);
+    assert_eq!(rows(&cli.json("audit --action 'saga retry' --limit 2000")), count);
     orders.running.stop().await;
 }
 
@@ -181,4 +182,13 @@ fn a_continuation_leaves_out_sagas_that_have_changed() {
         cli.sql("a.db", "UPDATE malote_saga SET changed_at = (SELECT now FROM malote_clock) WHERE version = 2");
         assert_eq!(cli.json_of(4, &format!("{} --wait 0", continuation(&out)))["done"], 2);
     }
+}
+
+#[test]
+fn refused_copies_do_not_hide_the_rest_of_a_replay() {
+    let cli = Cli::on_file();
+    cli.sql("a.db", &include_str!("rows.sql").replace("KEY_NUMBER", "n"));
+    cli.sql("a.db", "UPDATE malote_outbox SET created_at = 0, id = (SELECT min(id) FROM seed) WHERE seq <= 2");
+    let report = cli.json_of(3, &format!("replay --all --limit 1 {WHY}"));
+    assert_eq!([&report["refused_total"], &report["done"], &report["remaining"]], [2, 1, 1], "{report:#}");
 }
