@@ -11,7 +11,12 @@ pub fn now() -> DateTime<Utc> {
 
 /// A time limit for a database, a transport or a relay to answer.
 pub fn timeout(default: Duration) -> Duration {
-    overridden("MALOTE_TEST_TIMEOUT_MS").map_or(default, Duration::from_millis)
+    test_timeout().unwrap_or(default)
+}
+
+/// The time limit that a test has set.
+pub fn test_timeout() -> Option<Duration> {
+    overridden("MALOTE_TEST_TIMEOUT_MS").map(Duration::from_millis)
 }
 
 fn overridden<T: std::str::FromStr>(variable: &str) -> Option<T> {

@@ -14,7 +14,7 @@ pub(super) fn limits(max_age: Option<Duration>) -> Limits {
 }
 
 pub(super) async fn check(console: &Console, limits: Limits) -> (Snapshot, Vec<Finding>) {
-    let snapshot = Snapshot { limits, strict_mode: console.strict_mode, ..Box::pin(live::snapshot(console)).await };
+    let snapshot = Snapshot { limits, ..Box::pin(live::snapshot(console)).await };
     let findings = diagnose(&snapshot);
     (snapshot, findings)
 }

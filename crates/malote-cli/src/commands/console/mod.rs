@@ -10,7 +10,7 @@ use crate::{
         sources::{self, IndexArgs, Services},
         transport,
     },
-    input::{files, when},
+    input::{clock, files, when},
     output::{CommandError, Exit, print, say},
     settings,
     shared::confirm,
@@ -224,7 +224,7 @@ impl Args {
             _ => database.command(arguments, service),
         });
         let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
-        let console = Console::new(list, index, topology, access)
+        let mut console = Console::new(list, index, topology, access)
             .with_base_path(base_path)
             .with_command(command)
             .with_transport(transport)
@@ -233,6 +233,9 @@ impl Args {
             .with_strict_mode(settings::is_strict_mode())
             .with_verification(verification)
             .with_trace_url(trace_url);
+        if let Some(timeout) = clock::test_timeout() {
+            console = console.with_timeout(timeout);
+        }
         let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));
         shutdown_signal().await;
         stop.cancel();

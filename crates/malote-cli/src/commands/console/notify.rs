@@ -2,7 +2,7 @@
 
 use super::file_or_variable;
 use crate::{
-    input::when,
+    input::{clock, when},
     output::CommandError,
     shared::webhook::{self, Signer},
 };
@@ -65,7 +65,7 @@ impl Receiver for Webhook {
         let request = self
             .client
             .post(self.url.clone())
-            .timeout(TIMEOUT)
+            .timeout(clock::timeout(TIMEOUT))
             .header(CONTENT_TYPE, "application/json")
             .header("webhook-id", id)
             .header("webhook-timestamp", now)
