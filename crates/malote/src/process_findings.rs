@@ -18,7 +18,7 @@ const TASKS: [&str; 8] = ["application", "endpoint", "relay", "consumer", "retri
 /// A problem is stored once so many polls in a row have seen it.
 const POLLS: u32 = 3;
 
-/// A finding's kind and subject. The replicas of a service share it.
+/// A finding's kind and subject. The subject names the host, so that one replica does not clear another's finding.
 type Key = (Kind, String);
 
 #[derive(Default)]
@@ -41,18 +41,21 @@ pub(crate) async fn run<S: ServiceStore>(service: &Service<S>, health: &Health) 
 
 fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<Key, String> {
     let (name, parts, mut found) = (&service.name, health.parts(), BTreeMap::new());
-    let mut reasons = BTreeSet::new();
+    let (host, mut reasons) = (this_process().host, BTreeSet::new());
     for task in TASKS {
         let part = format!("{name} {task}");
         if let Some(State::Failing(why)) = parts.get(&part)
             && reasons.insert(why)
         {
-            let summary = format!("the {task} task of {name} is failing on {}: {why}", this_process().host);
-            found.insert((Kind::TaskFailing, part), summary);
+            let summary = format!("the {task} task of {name} is failing on {host}: {why}");
+            found.insert((Kind::TaskFailing, format!("{part} on {host}")), summary);
         }
     }
     if let Some(why) = service.application.as_ref().and_then(|application| application.availability().overload()) {
-        found.insert((Kind::Overloaded, name.to_string()), format!("deliveries to {name} are slowed or paused: {why}"));
+        found.insert(
+            (Kind::Overloaded, format!("{name} on {host}")),
+            format!("deliveries to {name} on {host} are slowed or paused: {why}"),
+        );
     }
     found
 }
