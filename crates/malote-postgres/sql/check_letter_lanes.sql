@@ -6,7 +6,7 @@ SELECT d.id,
            THEN greatest(0, l.redriven_to - greatest(l.redriven_from, d.passed_before)) ELSE 0 END AS passed,
        coalesce(newer.begun > 0 AND l.due_at > (SELECT malote.clock()) OR newer.state = 'done', false) AS under_way,
        coalesce((SELECT p.n > d.place FROM malote.parked p
-                  WHERE p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key ORDER BY p.n LIMIT 1), true) AS next,
+                  WHERE l.busy AND p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key ORDER BY p.n LIMIT 1), true) AS next,
        -- as a range with ORDER BY, only the index that has `what` can serve it
        coalesce((SELECT p.what = d.what FROM malote.parked p
                   WHERE p.consumer = a.consumer AND p.what BETWEEN d.what AND d.what ORDER BY p.what LIMIT 1), false) AS is_parked,
@@ -16,9 +16,10 @@ SELECT d.id,
   FROM json_to_recordset($1::json) AS a (id int8, consumer text, topic text, key text)
  CROSS JOIN LATERAL (SELECT d.id, d.what, d.passed_before, coalesce(d.n, d.id - 4611686018427387904) AS place
                        FROM malote.dead d WHERE d.id = a.id LIMIT 1) AS d
-  LEFT JOIN LATERAL (SELECT * FROM malote.lane l WHERE l.consumer = a.consumer AND l.topic = a.topic AND l.key = a.key LIMIT 1) AS l ON true
+  LEFT JOIN LATERAL (SELECT *, l.due_at IS NOT NULL OR l.held AS busy FROM malote.lane l
+                      WHERE l.consumer = a.consumer AND l.topic = a.topic AND l.key = a.key LIMIT 1) AS l ON true
   LEFT JOIN LATERAL (SELECT p.begun, (SELECT i.state FROM malote.inbox i
                                        WHERE i.consumer = p.consumer AND i.event_id = p.event_id AND i.day = p.day)
                        FROM malote.parked p
-                      WHERE p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key AND p.n > d.place
+                      WHERE l.busy AND p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key AND p.n > d.place
                       ORDER BY p.n LIMIT 1) AS newer ON true
