@@ -103,7 +103,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("save_letter_histories", Inspection, &[NUMBERS]),
     ("remove_dead_letters", Inspection, &[NUMBERS]),
     ("lock_letter_inbox", Inspection, &[LETTERS]),
-    ("reopen_inbox", Inspection, &[CONSUMER, "json_build_array(json_build_array(md5('999'), current_date, 's', 't', 0))::text"]),
+    // like the other statements on the inbox, it scans if all partitions were analysed while empty
+    ("reopen_inbox", Pool, &[CONSUMER, "json_build_array(json_build_array(md5('999'), current_date, 's', 't', 0))::text"]),
     ("check_letter_lanes", Inspection, &[LETTERS]),
     ("update_letter_lanes", Inspection, &[LETTERS]),
     ("end_letter_lanes", Inspection, &[LETTERS]),

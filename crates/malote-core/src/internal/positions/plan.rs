@@ -2,6 +2,7 @@
 
 use super::{PartitionBounds, Seek, StartPosition};
 use crate::internal::text::count;
+use chrono::SecondsFormat;
 
 /// A seek or a rebuild, as an operator has requested it.
 #[derive(Clone, Debug, Default)]
@@ -132,7 +133,7 @@ impl Plan {
             _ if self.request.projection.is_some() => String::new(),
             StartPosition::Earliest => " to the earliest record".into(),
             StartPosition::Now => " to the end".into(),
-            StartPosition::At(time) => format!(" to {time}"),
+            StartPosition::At(time) => format!(" to {}", time.to_rfc3339_opts(SecondsFormat::Secs, true)),
         };
         let distance = match (self.forward(), self.back()) {
             (0, back) => format!("{} back", count(back, "record")),
