@@ -171,7 +171,9 @@ pub(super) fn unfinished(console: &Console) -> Markup {
     let runs = console.runs.list();
     let is_open = |(n, run): &(usize, &RunStatus)| {
         let continues = |RunStatus { request, .. }: &RunStatus| {
-            request.service == run.request.service && request.select == run.request.select
+            request.service == run.request.service
+                && request.action == run.request.action
+                && request.select == run.request.select
         };
         let state = run.report.state;
         state == RunState::Running || (state != RunState::Finished && !runs[..*n].iter().any(continues))
