@@ -1,4 +1,4 @@
-//! The consumer's rebalance and commit callbacks.
+//! The consumer's rebalance and log callbacks.
 
 use super::{
     events::Events,
@@ -10,7 +10,7 @@ use rdkafka::{
     ClientContext, Offset, TopicPartitionList,
     config::RDKafkaLogLevel,
     consumer::{BaseConsumer, CommitMode, Consumer, ConsumerContext, base_consumer::PartitionQueue},
-    error::{KafkaError, KafkaResult, RDKafkaErrorCode},
+    error::{KafkaError, RDKafkaErrorCode},
     types::RDKafkaRespErr,
 };
 use std::{
@@ -130,22 +130,16 @@ impl ConsumerContext for GroupContext {
             self.shared_state.fail(format!("rebalancing: {error}"));
         }
     }
-
-    fn commit_callback(&self, result: KafkaResult<()>, list: &TopicPartitionList) {
-        self.events.count();
-        let elements = list.elements();
-        let failed = elements.iter().filter(|element| result.is_err() || element.error().is_err());
-        let failed: Vec<_> = failed.map(|element| (element.topic().to_owned(), element.partition())).collect();
-        if !failed.is_empty() {
-            let why = result.err().map_or_else(String::new, |error| error.to_string());
-            self.limiter.warn("commit", format_args!("{why}; it is tried again"));
-            self.shared_state.undo(failed.into_iter());
-        }
-    }
 }
 
 impl ClientContext for GroupContext {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
+        // The only report of a failed asynchronous commit: rust-rdkafka registers no commit callback with librdkafka. Its list
+        // of partitions may be truncated, so all are committed again.
+        if facility == "COMMITFAIL" {
+            let assigned = Vec::from_iter(self.queues().keys().cloned());
+            self.shared_state.undo(assigned.into_iter());
+        }
         let announced = self.events.on_log(&self.limiter, level, facility, text);
         if let Some((topic, id)) = announced.filter(|_| self.shared_state.tracked) {
             self.shared_state.observe_topic_id(topic, &id);

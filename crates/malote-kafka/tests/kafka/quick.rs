@@ -123,6 +123,22 @@ async fn a_passing_error_is_not_seen() {
     store(&mut publisher, envelopes("t", 0..100, 100)).await;
 }
 
+/// No later acknowledgement replaces the last commit before a topic falls idle.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_offset_commit_is_retried() {
+    let mock = MockCluster::new(1).unwrap();
+    mock.create_topic("t", 3, 1).unwrap();
+    let kafka = builder(&mock.bootstrap_servers()).connect().unwrap();
+    store(&mut kafka.publisher().await.unwrap(), envelopes("t", 0..10, 10)).await;
+    let mut member = subscribe(&kafka, "g", "t").await;
+    let records = read(&mut member, 10).await;
+    mock.request_errors(RDKafkaApiKey::OffsetCommit, &[RDKafkaRespErr::RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS; 5]);
+    member.acknowledge(&places(&records)).await.unwrap();
+    let behind = async || kafka.unread("g", &["t".into()]).await.ok().flatten().map(|partitions| partitions.len());
+    malote_testkit::wait::wait_until("the group has no lag", behind, |behind| *behind == Some(0)).await;
+    member.close().await;
+}
+
 /// Who may write to a topic is changed by people. Until they have, its records wait as for a broker that is away: none of
 /// them is at fault.
 #[tokio::test(flavor = "multi_thread")]
