@@ -25,13 +25,13 @@ impl GroupAdmin for Log {
         Box::pin(self.0.database.query_one("listing the members of a group", query, |row| row.try_get::<bool, _>(0)))
     }
 
-    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<(), TransportError>> {
+    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<bool, TransportError>> {
         Box::pin(async move {
             if let Some(successor) = successor {
                 let query = self.0.database.sql.rename_group.query().bind(group).bind(successor);
                 self.0.database.query("renaming a group", query, |_| Ok(())).await?;
             }
-            self.forget_group(group).await.map(drop)
+            self.forget_group(group).await.map(|_| true)
         })
     }
 }

@@ -28,13 +28,13 @@ impl GroupAdmin for LogInner {
         Box::pin(read.map_err(|error| TransportError::transient("listing the members of a group", error)))
     }
 
-    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<(), TransportError>> {
+    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<bool, TransportError>> {
         let (group, successor) = (group.to_owned(), successor.map(str::to_owned));
         let removed = self.writer.ask(true, move |log| {
             if let Some(successor) = &successor {
                 log.run(include_str!("../../sql/embedded/rename_group.sql"), [&group, successor])?;
             }
-            groups::forget(log, &group).map(drop)
+            groups::forget(log, &group).map(|_| true)
         });
         Box::pin(removed.map_err(|error| TransportError::transient("deleting a group", error)))
     }

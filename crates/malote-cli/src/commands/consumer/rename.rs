@@ -40,13 +40,13 @@ impl Args {
         if groups.is_none() {
             text += "\nThe old group remains, and blocks a log's retention. To remove it, repeat the command with --transport.";
         }
-        let effect = Effect { text, details: json!({"new_name": new, "group_removed": groups.is_some()}) };
+        let mut effect = Effect { text, details: json!({"new_name": new, "group_removed": groups.is_some()}) };
         if self.options.confirm(&effect, &format!("rename {old} to {new}"))? {
             if self.check(consumer, &action).await? {
                 consumer.store.change_identity(&self.options.action.act()?, new, &action).await?;
             }
             if let Some(groups) = groups {
-                groups.remove(old, Some(new)).await?;
+                effect.note_group(groups.remove(old, Some(new)).await?);
             }
         }
         Ok(effect)

@@ -57,8 +57,8 @@ impl Args {
     async fn retire(&self, consumer: &Consumer<'_>) -> Result<Effect, Abort> {
         let (name, mut last) = (consumer.name, consumer.declaration().await?.unwrap_or_default());
         let abandoned = self.check(consumer, &last).await?.unwrap_or_default();
-        let text = format!("{name} is {}. Its group is deleted.", abandoned.outcome());
-        let effect = Effect { text, details: json!(abandoned) };
+        let text = format!("{name} is {}. No records are retained for it.", abandoned.outcome());
+        let mut effect = Effect { text, details: json!(abandoned) };
         if self.options.confirm(&effect, &format!("retire {name}"))? {
             if let Some(abandoned) = self.check(consumer, &last).await? {
                 // a service that was deployed without handlers is still expected to run
@@ -68,7 +68,7 @@ impl Args {
                 (last.topology.routes, last.warnings, last.undelivered, last.projections) = Default::default();
                 consumer.operator().retire_consumer(&self.options.action.act()?, &last, &abandoned.outcome()).await?;
             }
-            consumer.groups()?.remove(name, None).await?;
+            effect.note_group(consumer.groups()?.remove(name, None).await?);
         }
         Ok(effect)
     }

@@ -54,6 +54,16 @@ pub struct Effect {
     pub details: Value,
 }
 
+impl Effect {
+    /// Adds the result of deleting the consumer's group.
+    pub fn note_group(&mut self, is_removed: bool) {
+        self.details["group_removed"] = is_removed.into();
+        if !is_removed {
+            self.text += "\nThe group remains until its offsets expire: deleting it needs Kafka's Delete permission.";
+        }
+    }
+}
+
 impl Options {
     /// Runs an action on the consumer `names[0]`. Its service may be configured under any of the names.
     pub async fn run(

@@ -22,7 +22,8 @@ pub trait GroupAdmin: Send + Sync {
     fn has_members<'a>(&'a self, group: &'a str) -> BoxFuture<'a, Result<bool, TransportError>>;
 
     /// Deletes a group, if it exists. Records that the transport retains for it are retained for the `successor` instead.
-    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<(), TransportError>>;
+    /// Returns `false` if the group remains for lack of a permission, and will expire.
+    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<bool, TransportError>>;
 }
 
 /// The offsets of a partition.
