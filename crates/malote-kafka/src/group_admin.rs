@@ -51,15 +51,21 @@ impl GroupAdmin for KafkaShared {
     }
 
     /// Kafka's retention does not depend on groups.
-    fn remove<'a>(&'a self, group: &'a str, _successor: Option<&'a str>) -> BoxFuture<'a, Result<bool, TransportError>> {
+    fn remove<'a>(
+        &'a self,
+        group: &'a str,
+        _successor: Option<&'a str>,
+    ) -> BoxFuture<'a, Result<bool, TransportError>> {
         Box::pin(async move {
             let (doing, admin) = (format!("deleting the group {group:?}"), self.topics.admin().await?);
             let options = AdminOptions::new().request_timeout(Some(DELETE_TIMEOUT));
             let results = admin.delete_groups(&[group], &options).await;
             match results.map_err(|error| TransportError::transient(&doing, error))?.pop() {
-Some(Err((_, RDKafkaErrorCode::GroupAuthorizationFailed))) => Ok(false),
-Some(Err((_, code))) if code != RDKafkaErrorCode::GroupIdNotFound => Err(TransportError::transient(doing, code)),
-_ => Ok(true),
+                Some(Err((_, RDKafkaErrorCode::GroupAuthorizationFailed))) => Ok(false),
+                Some(Err((_, code))) if code != RDKafkaErrorCode::GroupIdNotFound => {
+                    Err(TransportError::transient(doing, code))
+                }
+                _ => Ok(true),
             }
         })
     }
