@@ -1,5 +1,9 @@
 -- Deletes the state of consumer $1, except for declaration $2 and what keeps a restart from repeating events.
-WITH inbox AS (UPDATE malote.inbox SET state = 'discarded' WHERE consumer = $1 AND state IN ('parked', 'dead')),
+-- Unfinished messages lose all their inbox rows, so that a seek or a replay can deliver them.
+WITH inbox AS (DELETE FROM malote.inbox WHERE consumer = $1 AND event_id || ' from ' || coalesce(source, '') IN (
+         SELECT event_id || ' from ' || coalesce(source, '') FROM malote.inbox WHERE consumer = $1 AND state IN ('parked', 'dead')
+         UNION ALL SELECT what FROM malote.parked WHERE consumer = $1
+         UNION ALL SELECT what FROM malote.dead WHERE by = 'consumer ' || $1)),
      parked AS (DELETE FROM malote.parked WHERE consumer = $1),
      lane AS (DELETE FROM malote.lane WHERE consumer = $1),
      flow AS (DELETE FROM malote.flow WHERE consumer = $1),

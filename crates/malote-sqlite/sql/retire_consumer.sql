@@ -1,5 +1,9 @@
 -- Deletes the state of consumer $1, except for declaration $2 and what keeps a restart from repeating events.
-UPDATE malote_inbox SET state = 'discarded' WHERE consumer = $1 AND state IN ('parked', 'dead');
+-- Unfinished messages lose all their inbox rows, so that a seek or a replay can deliver them.
+DELETE FROM malote_inbox WHERE consumer = $1 AND event_id || ' from ' || coalesce(source, '') IN (
+    SELECT event_id || ' from ' || coalesce(source, '') FROM malote_inbox WHERE consumer = $1 AND state IN ('parked', 'dead')
+    UNION ALL SELECT what FROM malote_parked WHERE consumer = $1
+    UNION ALL SELECT what FROM malote_dead WHERE by = 'consumer ' || $1);
 DELETE FROM malote_parked WHERE consumer = $1;
 DELETE FROM malote_lane WHERE consumer = $1;
 DELETE FROM malote_flow WHERE consumer = $1;

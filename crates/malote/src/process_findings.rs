@@ -2,7 +2,7 @@
 //!
 //! A healthy process runs no statement here. The findings of one that has ended expire.
 
-use crate::{Health, Service, State, relay::this_process};
+use crate::{Health, Service, State, consumer::lock, relay::this_process};
 use malote_core::{
     ServiceStore, StoreError, chain,
     internal::{InternalStore, StoredFinding, diagnosis::Kind},
@@ -57,6 +57,10 @@ fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<K
             format!("deliveries to {name} on {host} are slowed or paused: {why}"),
         );
     }
+    for (kind, _) in lock(&service.reached_limits).iter().filter(|(_, at)| at.elapsed() < StoredFinding::RENEWAL) {
+        let subject = format!("{}{host}", StoredFinding::throttle_prefix(name, kind));
+        found.insert((Kind::TypeThrottled, subject), format!("{kind} is waiting for its limits"));
+    }
     found
 }
 
@@ -74,7 +78,8 @@ async fn update(
     for ((kind, subject), summary) in current {
         let problem = known.entry((kind, subject.clone())).or_default();
         problem.polls = problem.polls.saturating_add(1);
-        if problem.polls >= POLLS && problem.saved_at.is_none_or(|at| at.elapsed() >= StoredFinding::RENEWAL) {
+        let is_confirmed = problem.polls >= POLLS || kind == Kind::TypeThrottled;
+        if is_confirmed && problem.saved_at.is_none_or(|at| at.elapsed() >= StoredFinding::RENEWAL) {
             store.save_finding(kind, &subject, &summary, None).await?;
             problem.saved_at = Some(Instant::now());
         }

@@ -3,6 +3,7 @@
 use super::{
     Context, Event, Facts, SagaFacts, Service, ServiceFacts,
     names::{LATEST_ROWS, Resolved, names, resolve},
+    skipped,
     source::Source,
 };
 use crate::index::{Index, IndexError};
@@ -270,7 +271,7 @@ fn of_event(event: &str) -> Filter {
 /// Replaces what is known of the services.
 async fn read_services(sources: &[Source<'_>], facts: &mut Facts, context: &mut Context) {
     let about = FlowIds::of(&facts.name, &facts.events);
-    let read = join_all(sources.iter().map(|source| service_facts(source, &about))).await;
+    let read = join_all(sources.iter().map(|source| service_facts(source, &about, &facts.events))).await;
     context.open_flows = read.iter().flat_map(|(_, own)| own.open_flows.clone()).collect();
     context.open_flows.sort_by_key(|flow| flow.due_at);
     context.open_flows_unknown = read.iter().flat_map(|(_, own)| own.open_flows_unknown.clone()).collect();
@@ -279,7 +280,7 @@ async fn read_services(sources: &[Source<'_>], facts: &mut Facts, context: &mut 
     facts.services = read.into_iter().map(|(facts, _)| facts).collect();
 }
 
-async fn service_facts(source: &Source<'_>, about: &FlowIds) -> (ServiceFacts, Context) {
+async fn service_facts(source: &Source<'_>, about: &FlowIds, events: &[Event]) -> (ServiceFacts, Context) {
     let mut facts = ServiceFacts { name: source.name.to_owned(), ..ServiceFacts::default() };
     let mut context = Context::default();
     if let Some(store) = source.store() {
@@ -287,6 +288,9 @@ async fn service_facts(source: &Source<'_>, about: &FlowIds) -> (ServiceFacts, C
     }
     if let Some(store) = source.store() {
         source.or_default(read_facts(store, about, &mut facts).await);
+    }
+    if let Some(store) = source.store().filter(|_| facts.has_inbox) {
+        source.or_default(skipped::add(store, events, &mut facts.handled).await);
     }
     facts.silent = source.error();
     (facts, context)

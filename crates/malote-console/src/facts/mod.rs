@@ -3,6 +3,7 @@
 mod gather;
 mod names;
 mod processes;
+mod skipped;
 mod source;
 
 pub(crate) use gather::MAX_ROWS;

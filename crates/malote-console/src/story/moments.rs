@@ -186,10 +186,14 @@ fn step(row: &LogRow) -> String {
 }
 
 fn handled(facts: &Facts, service: &ServiceFacts) -> Vec<Moment> {
-    let done = service.handled.iter().filter(|row| matches!(row.state.as_str(), "done" | "discarded"));
+    let done = service.handled.iter().filter(|row| matches!(row.state.as_str(), "done" | "discarded" | "skipped"));
     let moment = |row: &malote::inspect::HandledRow| {
         let event = facts.events.iter().find(|event| event.id == row.event)?;
-        let what = if row.state == "done" { "handled" } else { "discarded" };
+        let what = match row.state.as_str() {
+            "done" => "handled",
+            "skipped" => "skipped",
+            _ => "discarded",
+        };
         let at = received_at(facts, service, event, row.at);
         let mut moment = Moment::new(at, &service.name, what, event.kind.clone()).of(event.id);
         if row.state == "done" {

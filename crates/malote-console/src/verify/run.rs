@@ -15,7 +15,7 @@ use malote_core::{
         routing::{Routing, deployed_topology},
     },
     topology::Topology,
-    verify::{Comparison, Consumer, ConsumerStore, Coverage, Lookup, RoutingCheck, Unknown, consumers},
+    verify::{CatchUp, Comparison, Consumer, ConsumerStore, Coverage, Lookup, RoutingCheck, Unknown, consumers},
 };
 use std::collections::{BTreeMap, BTreeSet};
 use tokio::time::{Instant, sleep, timeout};
@@ -34,6 +34,8 @@ struct OpenStore<'v> {
     releases: Vec<ReleaseRow>,
     starts: Vec<TypeStart>,
     routing: Routing,
+    /// New names that wait for a decision whether they continue another consumer.
+    held_back: Vec<String>,
     relays: Vec<String>,
     has_adopted_tables: bool,
 }
@@ -89,6 +91,9 @@ fn coverage<'a>(
 async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore<'v>, String> {
     let inspect = timeout(verifier.timeout, service.store()).await.map_err(|_| verifier.no_answer())??;
     let internal = inspect.internal().ok_or("this kind of store cannot be verified")?;
+    let mut registrations = verifier.query(internal.registrations()).await?;
+    registrations.retain(|it| it.problem.as_ref().is_some_and(|problem| problem.earlier.is_some()));
+    let held_back = Vec::from_iter(registrations.into_iter().map(|it| it.name));
     Ok(OpenStore {
         service: &service.name,
         inspect,
@@ -97,6 +102,7 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
         releases: verifier.query(internal.all_releases()).await?,
         starts: verifier.query(Box::pin(Operator::new(internal).type_starts())).await?,
         routing: verifier.query(internal.routing()).await?,
+        held_back,
         relays: verifier.query(inspect.relays()).await?.into_iter().map(|relay| relay.name).collect(),
         has_adopted_tables: !verifier.query(inspect.table_relays()).await?.is_empty(),
     })
@@ -193,6 +199,10 @@ impl<'r> Run<'r> {
             }
             let rows = lookup.rows();
             match self.verifier.query(store.internal.inbox_entries(&name, &rows)).await {
+                // its group's offsets say nothing until it has an inbox
+                Ok(inbox) if store.held_back.contains(&name) => {
+                    return self.comparison.record(lookup, inbox, |_| CatchUp::Behind);
+                }
                 Ok(inbox) => return self.comparison.record(lookup, inbox, |topic| self.progress.get(&name, topic)),
                 Err(error) => _ = self.errors.entry(name).or_insert(error),
             }

@@ -141,6 +141,13 @@ pub struct InboxEntry {
     pub state: String,
 }
 
+impl InboxEntry {
+    /// Whether it applies to an event of this source.
+    pub fn is_from(&self, source: &str) -> bool {
+        self.source.as_ref().is_none_or(|own| own == source)
+    }
+}
+
 impl FromRow for InboxEntry {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         let key = Admission { event_id: row.get("event_id")?, day: row.get("day")? };

@@ -47,6 +47,11 @@ pub struct StoredFinding {
 impl StoredFinding {
     /// How often a process stores a finding again while it applies.
     pub const RENEWAL: Duration = Duration::from_secs(30);
+
+    /// The subject, without its host, under which a process reports that a type has reached an operator's limits.
+    pub fn throttle_prefix(consumer: &str, kind: &str) -> String {
+        format!("{consumer} {kind} on ")
+    }
 }
 
 impl FromRow for StoredFinding {

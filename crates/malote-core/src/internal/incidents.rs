@@ -53,6 +53,8 @@ impl Incident {
     pub const FAILURE_COMMITTED: &str = "failure-committed";
     /// Events that a verification found missing have expired before another one confirmed their repair.
     pub const MISSING_EXPIRED: &str = "missing-expired";
+    /// An earlier release has claimed a partition with an unfinished seek or rebuild. A trigger records it.
+    pub const SEEK_IGNORED: &str = "seek-ignored";
 
     /// Whether only `malote relay reset` may resolve it.
     pub fn needs_reset(&self) -> bool {

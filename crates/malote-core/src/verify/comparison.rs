@@ -155,7 +155,9 @@ impl<'a> Comparison<'a> {
                     let progress = if event.expected_on.is_some() { CatchUp::Done } else { catch_up(&event.topic) };
                     let mut verdict = event.explain_absence(&self.consumers[lookup.consumer], progress);
                     // after a seek back or a replay, it is pending again
-                    if verdict != Verdict::Pending && inbox.contains_key(&event.skip_marker) {
+                    if verdict != Verdict::Pending
+                        && inbox.get(&event.skip_marker).is_some_and(|row| row.is_from(&event.identity.source))
+                    {
                         verdict = Verdict::Skipped;
                     }
                     if verdict == Verdict::Missing && event.may_have_former_source(&inbox) {

@@ -120,7 +120,7 @@ impl Event {
 
     /// Its state in an inbox, if it has a row there.
     pub fn find(&self, inbox: &HashMap<Admission, InboxEntry>) -> Option<Verdict> {
-        let is_own = |entry: &&InboxEntry| entry.source.as_ref().is_none_or(|source| *source == self.identity.source);
+        let is_own = |entry: &&InboxEntry| entry.is_from(&self.identity.source);
         let entry = self.rows.iter().filter_map(|row| inbox.get(row)).find(is_own)?;
         Some(match entry.state.as_str() {
             inbox::PARKED => Verdict::Parked,

@@ -37,3 +37,27 @@ END $$;
 
 -- Read-only roles are granted their tables by name. A reader still needs USAGE on the schema.
 GRANT SELECT ON malote.consumer_start, malote.consumer_seek, malote.consumer_offset TO PUBLIC;
+
+-- A record below this offset may have a skip marker in the inbox.
+ALTER TABLE malote.consumer_offset ADD COLUMN skipped_below bigint NOT NULL DEFAULT 0;
+-- The last owner that applies seeks. An earlier release changes only `owner`.
+ALTER TABLE malote.consumer_offset ADD COLUMN seek_owner bigint;
+
+CREATE FUNCTION malote.report_ignored_seek() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    INSERT INTO malote.incident (kind, service, topic, detail)
+    SELECT 'seek-ignored', consumer, topic,
+           'A process of an earlier release ignores the unfinished ' || coalesce('rebuild of ' || projection, 'seek') || '.'
+      FROM malote.consumer_seek s
+     WHERE consumer = NEW.consumer AND topic = NEW.topic AND "partition" = NEW."partition" AND until > OLD.next_offset
+       AND NOT EXISTS (SELECT 1 FROM malote.incident i WHERE kind = 'seek-ignored' AND service = s.consumer AND i.topic = s.topic);
+    RETURN NULL;
+END $$;
+
+DO $$ BEGIN
+    EXECUTE format('ALTER FUNCTION malote.report_ignored_seek() OWNER TO %s',
+        (SELECT relowner::regrole FROM pg_class WHERE oid = 'malote.dead'::regclass));
+END $$;
+
+CREATE TRIGGER report_ignored_seek AFTER UPDATE OF owner ON malote.consumer_offset FOR EACH ROW
+  WHEN (NEW.owner <> 0 AND NEW.owner IS DISTINCT FROM NEW.seek_owner) EXECUTE FUNCTION malote.report_ignored_seek();

@@ -24,3 +24,19 @@ CREATE TABLE malote_consumer_seek (
     at          INTEGER NOT NULL,
     PRIMARY KEY (consumer, topic, "partition")
 ) WITHOUT ROWID;
+
+-- A record below this offset may have a skip marker in the inbox.
+ALTER TABLE malote_consumer_offset ADD COLUMN skipped_below INTEGER NOT NULL DEFAULT 0;
+-- The last owner that applies seeks. An earlier release changes only `owner`.
+ALTER TABLE malote_consumer_offset ADD COLUMN seek_owner INTEGER;
+
+CREATE TRIGGER malote_report_ignored_seek AFTER UPDATE OF owner ON malote_consumer_offset
+  WHEN NEW.owner <> 0 AND NEW.owner IS NOT NEW.seek_owner
+BEGIN
+    INSERT INTO malote_incident (at, kind, service, topic, detail)
+    SELECT (SELECT now FROM malote_clock), 'seek-ignored', consumer, topic,
+           'A process of an earlier release ignores the unfinished ' || coalesce('rebuild of ' || projection, 'seek') || '.'
+      FROM malote_consumer_seek s
+     WHERE consumer = NEW.consumer AND topic = NEW.topic AND "partition" = NEW."partition" AND until > OLD.next_offset
+       AND NOT EXISTS (SELECT 1 FROM malote_incident i WHERE kind = 'seek-ignored' AND service = s.consumer AND i.topic = s.topic);
+END;

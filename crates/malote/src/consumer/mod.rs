@@ -144,6 +144,6 @@ impl<S: ServiceStore> Consumer<S> {
 }
 
 /// No code that holds one of these locks leaves its value inconsistent by a panic.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -7,8 +7,11 @@ use malote_core::{
     internal::{InternalStore, identity::overlap, operator::Operator, pattern, positions::StartPosition},
     topology::Reaction,
 };
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 use tokio::sync::OnceCell;
+
+/// A start time may come from another clock.
+const MAX_CLOCK_SKEW: Duration = Duration::from_secs(5);
 
 /// The maps have the keys of subscriptions.
 #[derive(Default)]
@@ -25,7 +28,7 @@ impl<S: Store> Service<S> {
     ///
     /// The time is stored when a type is first consumed, and events with an earlier `time` are skipped. It does not apply to
     /// types that the service has consumed before, or to the messages of sagas. On a topic that the service already reads, a
-    /// past time also needs `malote consumer seek`.
+    /// past time also needs `malote consumer seek`. The runtime rejects a time in the future.
     ///
     /// ```no_run
     /// # use malote::{Service, StartPosition, Store};
@@ -77,6 +80,16 @@ impl<S: Store> Service<S> {
             };
             let what = if projections.contains_key(key) { "a projection" } else { "a start position" };
             mistakes.push(format!("service {} declares {what} for {key}, but {why}", self.name));
+        }
+        for (key, position) in self.start_positions() {
+            if let StartPosition::At(at) = position
+                && at > self.outbox().clock().now() + MAX_CLOCK_SKEW
+            {
+                mistakes.push(format!(
+                    "service {} starts {key} at {at}, which is in the future and would skip new events; start from now or earlier",
+                    self.name
+                ));
+            }
         }
         mistakes
     }

@@ -116,9 +116,16 @@ async fn read_group(transport: &dyn Transport, service: &mut ServiceSnapshot, to
 fn set_backlog(service: &mut ServiceSnapshot, group: &str, lag: &[PartitionBacklog]) {
     let reported = service.backlogs.extract_if(.., |backlog| backlog.consumer == group).next();
     let oldest = lag.iter().filter_map(|partition| partition.age).max().map(|age| age.as_secs_f64());
-    service.backlogs.extend((!lag.is_empty()).then(|| Backlog {
+    // after a seek back, the group's offsets are lowered only on resume
+    let seeks = service.pending_seeks.iter().filter(|of| of.consumer == group);
+    let rewound = seeks.map(|of| {
+        let unread = lag.iter().map(|at| &at.unread).find(|at| of.seek.is_in(&at.topic, at.partition));
+        (unread.map_or(of.seek.origin, |at| at.offset) - of.position).max(0).unsigned_abs()
+    });
+    let rewound: u64 = rewound.sum();
+    service.backlogs.extend((!lag.is_empty() || rewound > 0).then(|| Backlog {
         consumer: group.to_owned(),
-        messages: lag.iter().map(|partition| partition.unread.records).sum(),
+        messages: lag.iter().map(|partition| partition.unread.records).sum::<u64>() + rewound,
         oldest_seconds: oldest.or(reported.map(|backlog| backlog.oldest_seconds)).unwrap_or_default(),
     }));
     service.partition_ages =

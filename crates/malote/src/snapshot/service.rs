@@ -12,6 +12,7 @@ use malote_core::{
     internal::{
         Overview, ParkedWait,
         diagnosis::{Part, ServiceSnapshot, Unknown},
+        operator::Operator,
         processes_ignoring_limits,
     },
 };
@@ -32,6 +33,10 @@ pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnap
     service.status.outbox.pending = service.status.outbox.pending.min(Status::COUNTED + 1);
     if service.sum(|consumer| consumer.parked_messages) > 0 {
         add_waits(store, &mut service).await;
+    }
+    if let Some(store) = store.internal().filter(|_| !service.pauses.is_empty()) {
+        let seeks = Operator::new(store).pending_seeks().await;
+        service.pending_seeks = known(&mut service.unknown, Part::Pauses, seeks).unwrap_or_default();
     }
     if !service.type_limits.is_empty() {
         let settings = store.settings(ConsumerProcess::PREFIX).await;

@@ -114,6 +114,9 @@ async fn a_backlog_follows_each_change_of_its_limits<S: TestStore>(scene: Scene<
     let running = start_with(timing, scene.runtime(scene.caller(&provider).batch(20))).await;
     scene.mark(["k"], pings(40, 80).iter().map(|ping| Message::of(ping).unwrap())).await;
     assert!(provider.begun.all().len() <= 1);
+    let reached =
+        "SELECT count(*) FROM malote.finding WHERE kind = 'type_throttled' AND subject LIKE 'caller ping.v1 on %'";
+    scene.caller.until_count(reached, 1).await;
     provider.hold(0..80);
     change(&scene, "ping.v1", TypeChange::Set(Limits { concurrency: Some(2), ..none })).await;
     wait_until("two calls run", async || provider.peak(), |peak| *peak >= 2).await;

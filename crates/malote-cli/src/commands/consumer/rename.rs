@@ -58,7 +58,9 @@ impl Args {
         if let Ok(groups) = consumer.groups()
             && groups.has_members(old).await?
         {
-            return Err(Abort::Refused(format!("{old:?} is still running; stop it and try again")));
+            return Err(Abort::Refused(format!(
+                "{old:?} is running, or has crashed and its session has not expired yet; stop it and try again"
+            )));
         }
         if consumer.successor().await?.as_deref() == Some(new) {
             return Ok(false);
@@ -66,7 +68,21 @@ impl Args {
         let registrations = consumer.store.registrations().await?;
         let problems = registrations.into_iter().filter(|it| it.name == new).filter_map(|it| it.problem);
         let stopped = problems.filter(|problem| problem.is(Kind::ConsumerChoice)).find_map(|problem| problem.earlier);
-        let refusal = action.refusal(new, &consumer.store.consumer_histories(new).await?, stopped.as_deref());
-        refusal.map_or(Ok(true), |why| Err(Abort::Refused(why)))
+        let mut histories = consumer.store.consumer_histories(new).await?;
+        if consumer.groups().is_ok() {
+            // the group has no members, so a crash has left these partitions behind
+            histories.iter_mut().for_each(|history| history.has_partitions &= history.is_legacy);
+        }
+        if let Some(why) = action.refusal(new, &histories, stopped.as_deref()) {
+            return Err(Abort::Refused(why));
+        }
+        let has_members = match consumer.groups() {
+            Ok(groups) => groups.has_members(new).await?,
+            Err(_) => false,
+        };
+        if has_members || self.options.has_consumer(new).await? {
+            return Err(Abort::Refused(format!("{new:?} is a consumer of another database; choose another name")));
+        }
+        Ok(true)
     }
 }

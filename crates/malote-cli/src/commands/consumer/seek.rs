@@ -161,7 +161,8 @@ impl Target {
         let bounds = groups.bounds(consumer.name, &topics, time.into()).await?;
         let before = consumer.store.offsets(consumer.name).await?;
         let plan = plan(consumer, request, &topics, &bounds, is_dry).await?;
-        let effect = effect(consumer.name, &plan, dead_letters(consumer, &plan).await?, is_dry);
+        let (dead, parked) = (dead_letters(consumer, &plan).await?, parked(consumer, moved).await?);
+        let effect = effect(consumer.name, &plan, dead, parked, is_dry);
         if self
             .options
             .confirm(&effect, &format!("{} {}", plan.name().trim_start_matches("consumer "), consumer.name))?
@@ -252,7 +253,14 @@ async fn dead_letters(consumer: &Consumer<'_>, Plan { request, partitions, .. }:
     }
 }
 
-fn effect(name: &str, plan: &Plan, dead: u64, is_dry: bool) -> Effect {
+/// Counts the parked messages of these subscriptions.
+async fn parked(consumer: &Consumer<'_>, moved: &[EventType]) -> Result<u64, Abort> {
+    let mut rows = consumer.operator().unfinished_messages(consumer.name).await?;
+    rows.retain(|row| moved.iter().any(|of| pattern::covers(&pattern::key(of), Some(&row.topic), &row.kind)));
+    Ok(rows.iter().map(|row| row.parked).sum())
+}
+
+fn effect(name: &str, plan: &Plan, dead: u64, parked: u64, is_dry: bool) -> Effect {
     let (is_rebuild, mut lines) = (plan.request.projection.is_some(), vec![format!("{name}: {}.", plan.summary())]);
     let which = if plan.request.types.is_empty() { "Events" } else { "Events of these types" };
     if is_rebuild {
@@ -275,6 +283,10 @@ fn effect(name: &str, plan: &Plan, dead: u64, is_dry: bool) -> Effect {
             (plan.back() > 0)
                 .then(|| format!("{which} after the new position are delivered, unless the inbox has them.")),
         );
+        if parked > 0 && plan.request.to != StartPosition::Earliest {
+            let messages = count(parked, "parked message");
+            lines.push(format!("Not skipped: {messages}, which will still be delivered; see `malote parked`."));
+        }
     }
     let first = if is_rebuild { "empty the projection's tables, then " } else { "" };
     lines.extend((!is_dry).then(|| format!("Afterwards, {first}run `malote resume {}`.", quoted(name))));
@@ -283,7 +295,7 @@ fn effect(name: &str, plan: &Plan, dead: u64, is_dry: bool) -> Effect {
     ));
     let details = json!({
         "forward": plan.forward(), "back": plan.back(), "types": plan.request.types, "projection": plan.request.projection,
-        "forced": plan.forced, "partitions": partitions,
+        "forced": plan.forced, "parked": parked, "partitions": partitions,
     });
     Effect { text: lines.join("\n"), details }
 }

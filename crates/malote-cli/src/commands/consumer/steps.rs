@@ -102,6 +102,16 @@ impl Options {
         self.report(act, service, name, result)
     }
 
+    /// Whether the service that is configured under this name has consumed under it.
+    pub async fn has_consumer(&self, name: &str) -> Result<bool, Abort> {
+        let mut services = self.database.all_services().await?;
+        services.retain(|(service, _)| service == name);
+        let Some(service) = self.database.open_these(services).await?.pop() else { return Ok(false) };
+        let releases = internal(&service)?.all_releases().await.map_err(|error| service.failure(&error))?;
+        service.store.close().await;
+        Ok(releases.iter().any(|release| release.consumer == name))
+    }
+
     /// Shows the effect and asks. Returns `false` for a dry run.
     pub fn confirm(&self, effect: &Effect, question: &str) -> Result<bool, Abort> {
         if self.action.is_dry() {

@@ -198,7 +198,7 @@ impl DatabaseArgs {
         Ok((name.to_owned(), url))
     }
 
-    async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {
+    pub async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {
         if let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) {
             return self.named(store);
         }

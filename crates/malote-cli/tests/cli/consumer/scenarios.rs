@@ -17,6 +17,7 @@ macro_rules! scenarios {
             a_new_consumer_does_not_read_what_is_long_before_its_start,
             a_seek_skips_events_and_a_seek_back_delivers_them_once,
             a_rebuild_repeats_only_its_projection_once,
+            a_new_name_is_not_confused_with_another_consumer,
             a_renamed_or_retired_consumer_leaves_no_group_and_no_finding
         );
     };
@@ -150,6 +151,15 @@ impl<S: TestStore> Scene<S> {
         self.store.run(&statement.replace("malote.", if is_sqlite { "malote_" } else { "malote." })).await;
     }
 
+    fn far_future(&self) -> &'static str {
+        if self.cli.path("ledger.db").exists() { "4102444800000" } else { "'2100-01-01'" }
+    }
+
+    /// How many events of an order `show` lists as skipped.
+    fn shown_as_skipped(&self, order: i64) -> usize {
+        self.cli.json(&format!("show {order}")).to_string().matches(r#""skipped""#).count()
+    }
+
     async fn set_to_now(&self, setting: &str, per_second: i64) {
         let now = SystemClock.now().timestamp() * per_second;
         self.sql(&format!("INSERT INTO malote.setting (name, value) VALUES ('{setting}', {now})")).await;
@@ -193,11 +203,20 @@ pub async fn a_start_position_skips_only_the_past_of_new_types<S: TestStore>(sce
 
 pub async fn a_new_consumer_does_not_read_what_is_long_before_its_start<S: TestStore>(scene: Scene<S>) {
     scene.publish(0..3).await;
-    let running = run(scene.both().start_from(StartPosition::At(SystemClock.now() + HOUR))).await;
+    let future = scene.both().start_from(StartPosition::At(SystemClock.now() + HOUR));
+    let refusal = Runtime::new().with(future).run_until(async {}).await.unwrap_err();
+    assert!(refusal.to_string().contains("in the future"), "{refusal}");
+    // as if the records were old
+    let (name, at) = (&scene.name, scene.far_future());
+    scene
+        .sql(&format!("INSERT INTO malote.consumer_start VALUES ('{name}', 'placed', {at}), ('{name}', 'paid', {at})"))
+        .await;
+    let running = run(scene.both().start_from(StartPosition::Now)).await;
     scene.expect(0..0, 0..0).await;
     running.stop().await;
     assert_eq!(scene.cli.json("status --service mail")[0]["traffic"], json!([]));
     assert_eq!(scene.verified(), json!({"skipped": 6}));
+    assert_eq!(scene.shown_as_skipped(1), 2);
 }
 
 pub async fn a_seek_skips_events_and_a_seek_back_delivers_them_once<S: TestStore>(scene: Scene<S>) {
@@ -225,12 +244,21 @@ pub async fn a_seek_skips_events_and_a_seek_back_delivers_them_once<S: TestStore
     let running = run(scene.both().start_from(StartPosition::Now)).await;
     scene.expect(0..9, (0..3).chain(6..9)).await;
     assert_eq!(scene.verified(), json!({"handled": 15, "skipped": 3}));
+    assert_eq!(scene.shown_as_skipped(4), 1);
+    running.stop().await;
+
+    // reading the topic again, as after a restore, does not undo the seek
+    scene.sql("DELETE FROM malote.consumer_seek; UPDATE malote.consumer_offset SET next_offset = 0, owner = 0").await;
+    let running = run(scene.both()).await;
+    scene.expect(0..9, (0..3).chain(6..9)).await;
+    scene.sql("DELETE FROM malote.incident").await;
 
     scene.act("pause NAME");
     assert_eq!(scene.act("consumer seek NAME --to earliest")["back"], 18);
     scene.act("resume NAME");
     scene.expect(0..9, 0..9).await;
     assert_eq!((scene.verified(), scene.audited("consumer seek")), (json!({"handled": 18}), 3));
+    assert_eq!(scene.shown_as_skipped(4), 0);
     scene.cli.ends(0, "status --check");
     running.stop().await;
 
@@ -253,8 +281,13 @@ pub async fn a_rebuild_repeats_only_its_projection_once<S: TestStore>(scene: Sce
     for _ in 0..2 {
         assert_eq!(scene.act("consumer rebuild NAME")["back"], 12);
     }
+    scene.cli.prints(0, "status --json", &["A rebuild of totals is pending", "Its backlog is 12 messages"]);
+    // an earlier release claims the partitions
+    scene.sql("UPDATE malote.consumer_offset SET owner = 2").await;
+    scene.cli.prints(1, "status --check --json", &["seek-ignored", "ignores the unfinished rebuild of totals"]);
+    scene.act("resolve --all --service mail");
     // as after a kill between the claim of a partition and the group's commit
-    scene.sql("UPDATE malote.consumer_offset SET owner = 1").await;
+    scene.sql("UPDATE malote.consumer_offset SET owner = 1, seek_owner = 1").await;
     scene.refuses("consumer seek NAME --to now", "rebuild of totals");
     scene.sql("DELETE FROM handled WHERE type = 'paid'").await;
     scene.publish(6..9).await;
@@ -308,6 +341,11 @@ pub async fn a_renamed_or_retired_consumer_leaves_no_group_and_no_finding<S: Tes
     running.stop().await;
 
     scene.publish(6..9).await;
+    scene.cli.prints(
+        0,
+        &scene.line("consumer seek NAME --to now --type paid --dry-run"),
+        &["Not skipped: 1 parked message"],
+    );
     scene.refuses("consumer retire NAME", "6 unread records, 2 parked messages");
     scene.act("consumer retire NAME --force");
     scene.act("consumer retire NAME");
@@ -318,7 +356,39 @@ pub async fn a_renamed_or_retired_consumer_leaves_no_group_and_no_finding<S: Tes
 
     let running = run(scene.both()).await;
     scene.expect(0..9, 0..9).await;
-    assert_eq!(scene.verified(), json!({"handled": 18, "discarded": 2}));
     scene.cli.ends(0, "status --check");
+    // what was given up can be recovered
+    assert_eq!(scene.cli.json_of(1, "verify")["total"]["missing"], 2);
+    scene.act("replay --key 99 --consumer NAME --service shop");
+    scene.cli.until_rows("parked --service mail", 2).await;
     running.stop().await;
+}
+
+pub async fn a_new_name_is_not_confused_with_another_consumer<S: TestStore>(scene: Scene<S>) {
+    let running = run(scene.both()).await;
+    scene.publish(0..3).await;
+    scene.expect(0..3, 0..3).await;
+    running.stop().await;
+    let (name, taken, store) = (&scene.name, format!("{}-2", scene.name), sqlite(scene.cli.path("other.db")).await);
+    store.run("CREATE TABLE handled (type text, n bigint)").await;
+    let running = run(Service::new(&taken, store, scene.transport.clone()).on(record::<Sqlite, false>)).await;
+    wait_until("the offsets are committed", async || scene.backlog(&taken).await, |backlog| *backlog == 0).await;
+    scene.refuses("consumer rename NAME NAME-2", "another database");
+    running.stop().await;
+    let settings = std::fs::read_to_string(scene.cli.path("malote.toml")).unwrap();
+    scene.cli.write("malote.toml", format!("{settings}\n[services.'{taken}']\nstore = 'other.db'"));
+    scene.refuses("consumer rename NAME NAME-2 --service mail", "another database");
+
+    // as after a restore to before a rename: the group is ahead, and the name is held back
+    scene.cli.sql(
+        "other.db",
+        "DELETE FROM malote_inbox; UPDATE malote_registration
+            SET withdrawn = false, seen_at = 1 << 60, problem = 'consumer_choice', summary = 'held back', earlier = 'old'",
+    );
+    assert_eq!(scene.cli.json_of(4, "verify --wait 1s")["total"]["missing"], 0);
+
+    // a crash long ago has left a partition behind
+    let process = "00000000-0000-0000-0000-000000000001";
+    scene.sql(&format!("INSERT INTO malote.custody VALUES ('{name}', 'former', 0, '{process}')")).await;
+    scene.act("consumer rename NAME NAME-3");
 }

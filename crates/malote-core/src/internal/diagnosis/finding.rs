@@ -189,7 +189,9 @@ impl Kind {
     /// How long a stored finding of this kind lasts; `None` if it lasts until its check passes.
     pub fn lifetime(self) -> Option<Duration> {
         match self {
-            Self::TaskFailing | Self::Overloaded | Self::RelayWarning => Some(StoredFinding::RENEWAL * 3),
+            Self::TaskFailing | Self::Overloaded | Self::RelayWarning | Self::TypeThrottled => {
+                Some(StoredFinding::RENEWAL * 3)
+            }
             // the checked release may never be deployed
             Self::ContractViolation => Some(Duration::from_secs(86_400)),
             _ => None,

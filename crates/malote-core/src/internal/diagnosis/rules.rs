@@ -94,6 +94,10 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let finding = match kind.as_str() {
         Incident::FAILURE_COMMITTED | Incident::MISSING_EXPIRED => finding
             .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
+        Incident::SEEK_IGNORED => finding.advice(
+            "A projection may be incomplete, or events were handled that should not be. Upgrade all processes, repeat the \
+             operation, then resolve the incident.",
+        ),
         Incident::OUTBOX_REWOUND => finding
             .advice(
                 "Consumers may have handled events whose transactions this database has lost. Reconcile its data with \
@@ -235,8 +239,23 @@ fn paused(service: &ServiceSnapshot, Pause { consumer, at, actor, reason }: &Pau
         true => "The service runs without this consumer, so the pause has no effect.".to_owned(),
         false => format!("Its messages, retries and deadlines are on hold.{}", backlog.unwrap_or_default()),
     };
+    let advice = advice + &pending_seeks(service, consumer);
     let finding = Finding::new(Kind::Paused, summary).advice(advice).command(&["resume", consumer, "--reason", "TEXT"]);
     Finding { subject: Some(Subject::Consumer(consumer.clone())), ..finding }
+}
+
+/// What a resume sets off.
+fn pending_seeks(service: &ServiceSnapshot, consumer: &str) -> String {
+    let seeks = service.pending_seeks.iter().filter(|of| of.consumer == consumer).map(|of| &of.seek);
+    let sentences = seeks.map(|seek| match seek.projection {
+        None => format!(" A {} is pending.", seek.describe()),
+        Some(_) => format!(
+            " A {} is pending. Resume only if its tables were emptied; if in doubt, repeat `malote consumer rebuild`, then \
+             empty them.",
+            seek.describe()
+        ),
+    });
+    BTreeSet::from_iter(sentences).into_iter().collect()
 }
 
 fn type_limit(

@@ -6,6 +6,7 @@ use crate::{
     internal::{
         IncidentRow, ParkedWait, PartitionOwner, Pause, StoredFinding, SuspendedType, TypeLimit,
         identity::{Registration, TransportIdentity},
+        positions::PendingSeek,
         routing::Routing,
     },
     saga,
@@ -113,6 +114,8 @@ pub struct ServiceSnapshot {
     pub has_more_incidents: bool,
     /// Its paused consumers.
     pub pauses: Vec<Pause>,
+    /// Unfinished seeks and rebuilds; read only during a pause.
+    pub pending_seeks: Vec<PendingSeek>,
     /// Its paused and throttled types.
     pub type_limits: Vec<TypeLimit>,
     /// The processes of earlier releases, which ignore those.

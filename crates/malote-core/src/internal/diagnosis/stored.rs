@@ -10,7 +10,9 @@ pub(super) fn findings(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fi
             .advice("Nothing can be published or handled until there is room.")
             .critical_if(limits_all_waits)
     });
-    full.into_iter().chain(service.stored_findings.iter().map(|stored| finding(stored, limits_all_waits))).collect()
+    // a throttle already has a finding
+    let stored = service.stored_findings.iter().filter(|stored| stored.kind != Kind::TypeThrottled.as_str());
+    full.into_iter().chain(stored.map(|stored| finding(stored, limits_all_waits))).collect()
 }
 
 fn finding(stored: &StoredFinding, limits_all_waits: bool) -> Finding {

@@ -236,11 +236,14 @@ fn a_pause_exempts_only_its_type_and_a_throttle_only_its_topic() {
         let (limits, at) = (Default::default(), DateTime::UNIX_EPOCH);
         s.services[0].type_limits.push(TypeLimit { consumer, kind, limits, at, actor, reason });
         s.services[0].partition_ages.push(("paid".into(), 61.0));
+        store(s, Kind::TypeThrottled);
+        s.services[0].stored_findings[0].subject = StoredFinding::throttle_prefix("ledger", "paid");
     };
     let paused: Change = |s| s.services[0].type_limits[0].limits.paused = true;
     let limited: Change = |s| s.services[0].waits[0].class = Some(crate::Class::Limited.as_str().into());
-    let table: [(&[Change], bool); 10] = [
+    let table: [(&[Change], bool); 11] = [
         (&[OLD_BACKLOG], false),
+        (&[OLD_BACKLOG, |s| s.services[0].stored_findings.clear()], true),
         (&[OLD_BACKLOG, UNOWNED], true),
         (&[OLD_BACKLOG, |s| store(s, TaskFailing)], true),
         (&[OLD_BACKLOG, paused], true),

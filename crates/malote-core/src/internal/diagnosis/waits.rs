@@ -5,7 +5,7 @@ use crate::{
     Class,
     inspect::Backlog,
     internal::{
-        ParkedWait, PartitionOwner, TypeLimit,
+        ParkedWait, PartitionOwner, StoredFinding, TypeLimit,
         text::{age, count},
     },
 };
@@ -53,11 +53,18 @@ impl Waits<'_> {
             && !self.service.partitions.as_ref().is_some_and(is_unowned)
     }
 
+    /// Whether a process reports that messages wait for this limit.
+    fn is_reached(&self, limit: &TypeLimit) -> bool {
+        let prefix = StoredFinding::throttle_prefix(&limit.consumer, &limit.kind);
+        let mut stored = self.service.stored_findings.iter();
+        stored.any(|of| of.kind == Kind::TypeThrottled.as_str() && of.subject.starts_with(&prefix))
+    }
+
     /// The age of a backlog in the topics without a throttled type. One such message holds back its partition's offset.
     fn unthrottled_age(&self, backlog: &Backlog) -> f64 {
         let service = self.service;
         let throttles = service.type_limits.iter().filter(|of| of.consumer == backlog.consumer && !of.limits.paused);
-        let types = Vec::from_iter(throttles.map(|of| of.kind.as_str()));
+        let types = Vec::from_iter(throttles.filter(|of| self.is_reached(of)).map(|of| of.kind.as_str()));
         if types.is_empty() || !self.is_consuming() {
             return backlog.oldest_seconds;
         }

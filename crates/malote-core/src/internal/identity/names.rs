@@ -157,7 +157,8 @@ impl IdentityAction {
         match started(earlier) {
             None => Some(format!("this database has no consumer {earlier:?}")),
             Some(it) if stopped != Some(earlier) && it.may_run() => Some(format!(
-                "{earlier:?} may still be running; stop it and try again, which can take 150 s after a crash"
+                "{earlier:?} may still be running; stop it and try again. After a crash, wait 150 s, or start {name:?}, \
+                 which is held back and confirms the stop in about 15 s"
             )),
             Some(it) if it.has_open_sagas => {
                 Some(format!("{earlier:?} has unfinished sagas, whose timers carry its name; let them finish first"))

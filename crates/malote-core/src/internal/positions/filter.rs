@@ -1,7 +1,7 @@
 //! Decides which records a consumer delivers.
 
 use crate::{
-    Admission, Envelope, Identity, RecordOffset,
+    Admission, Envelope, RecordOffset,
     inbox::Arrival,
     inspect::ONLY_FOR,
     internal::{GroupOffset, Jump, PartitionState, Start, pattern},
@@ -17,6 +17,19 @@ pub struct Positions {
     pub starts: Vec<TypeStart>,
     /// At most one for each partition.
     pub seeks: Vec<Seek>,
+    /// At most one for each partition.
+    pub skips: Vec<SkippedRange>,
+}
+
+/// The part of a partition in which seeks have skipped records.
+#[derive(Clone, Debug)]
+pub struct SkippedRange {
+    /// The topic.
+    pub topic: String,
+    /// The partition.
+    pub partition: i32,
+    /// The offset after the last skipped record.
+    pub below: i64,
 }
 
 /// The time from which a subscription receives events.
@@ -94,6 +107,11 @@ pub struct Record<'a> {
 }
 
 impl Record<'_> {
+    /// Whether it is a replay for one consumer.
+    fn is_addressed(&self) -> bool {
+        self.event.is_some_and(|event| event.headers.iter().any(|(name, _)| name == ONLY_FOR))
+    }
+
     fn matches(&self, key: &str) -> bool {
         let covers = |event: &Envelope| pattern::covers(key, Some(&self.place.topic), &event.kind);
         self.subscription.map_or_else(|| self.event.is_some_and(covers), |own| own == key)
@@ -105,6 +123,8 @@ impl Record<'_> {
 pub enum Decision {
     /// Deliver it, unless the inbox has it.
     Deliver,
+    /// Like `Deliver`, unless it has a [`skip_marker`]: it may be read again without a seek, as after a restore.
+    DeliverUnlessSkipped,
     /// Delete an inbox row from before the rebuild, then deliver it.
     Rebuild,
     /// Ignore it: it was consumed before, and the partition is read again for other types.
@@ -124,12 +144,15 @@ impl Positions {
             !record.is_of_saga && (seek.types.is_empty() || seek.types.iter().any(|key| record.matches(key)))
         });
         let was_read = seek.is_some_and(|seek| *offset < seek.origin);
+        let includes =
+            |range: &SkippedRange| *offset < range.below && range.partition == *partition && range.topic == *topic;
         match moved {
             // no inbox row keeps an invalid record from becoming a dead letter again
             _ if was_read && (moved.is_none() || record.event.is_none()) => Decision::Consumed,
             Some(seek) if *offset < seek.target => Decision::Skip,
             _ if self.precedes_start(record) => Decision::BeforeStart,
             Some(seek) if seek.projection.is_some() => Decision::Rebuild,
+            None if self.skips.iter().any(includes) && !record.is_addressed() => Decision::DeliverUnlessSkipped,
             _ => Decision::Deliver,
         }
     }
@@ -138,7 +161,7 @@ impl Positions {
     fn precedes_start(&self, record: &Record<'_>) -> bool {
         record.event.is_some_and(|event| {
             self.starts.iter().any(|start| start.excludes(event.time) && record.matches(&start.subscription))
-                && !event.headers.iter().any(|(name, _)| name == ONLY_FOR)
+                && !record.is_addressed()
         })
     }
 
@@ -157,9 +180,13 @@ impl Positions {
 /// The inbox row that records a skipped event for `malote verify`. It is not the event's own row, so a replay or another seek
 /// can still deliver the event.
 pub fn skip_marker(event: &Envelope) -> Admission {
-    let Identity { source, id } = Identity::of(event);
-    // a stored source has no NUL
-    Admission { event_id: Uuid::new_v5(&id, format!("{source}\0skipped").as_bytes()), ..Arrival::of(event).places()[0] }
+    Admission { event_id: skip_marker_id(event.id), ..Arrival::of(event).places()[0] }
+}
+
+/// The ID of an event's [`skip_marker`].
+pub fn skip_marker_id(event: Uuid) -> Uuid {
+    // other rows derive their IDs from sources, which have no NUL
+    Uuid::new_v5(&event, b"\0skipped")
 }
 
 #[cfg(test)]
@@ -191,7 +218,8 @@ mod tests {
 
     #[test]
     fn messages_of_sagas_are_never_skipped() {
-        let positions = Positions { starts: Vec::new(), seeks: vec![Seek { target: 5, until: 5, ..Seek::default() }] };
+        let positions =
+            Positions { seeks: vec![Seek { target: 5, until: 5, ..Seek::default() }], ..Positions::default() };
         let place = &RecordOffset { topic: String::new(), partition: 0, offset: 4, assignment: 0 };
         let decide = |is_of_saga| positions.decide(&Record { place, event: None, subscription: Some("a"), is_of_saga });
         assert_eq!([true, false].map(decide), [Decision::Deliver, Decision::Skip]);

@@ -11,9 +11,9 @@ mod plan;
 mod store;
 
 pub use admin::{GroupAdmin, PartitionBounds};
-pub use filter::{Decision, Positions, Record, Seek, TypeStart, skip_marker};
+pub use filter::{Decision, Positions, Record, Seek, SkippedRange, TypeStart, skip_marker, skip_marker_id};
 pub use plan::{Partition, Plan, Request};
-pub use store::Unfinished;
+pub use store::{PendingSeek, Unfinished};
 
 use chrono::{DateTime, Utc};
 

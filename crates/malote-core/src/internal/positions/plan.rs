@@ -136,6 +136,7 @@ impl Plan {
             StartPosition::At(time) => format!(" to {}", time.to_rfc3339_opts(SecondsFormat::Secs, true)),
         };
         let distance = match (self.forward(), self.back()) {
+            (0, 0) => "position unchanged".to_owned(),
             (0, back) => format!("{} back", count(back, "record")),
             (forward, 0) => format!("{} forward", count(forward, "record")),
             (forward, back) => format!("{} forward and {back} back", count(forward, "record")),

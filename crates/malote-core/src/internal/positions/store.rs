@@ -1,6 +1,6 @@
 //! The tables `consumer_start` and `consumer_seek`, and the retirement of a consumer.
 
-use super::{Plan, Positions, Seek, StartPosition, TypeStart, skip_marker};
+use super::{Plan, Positions, Seek, SkippedRange, StartPosition, TypeStart, skip_marker};
 use crate::{
     Envelope, Identity, RecordOffset, StoreError,
     inbox::Arrival,
@@ -29,6 +29,17 @@ pub struct Unfinished {
     pub held: u64,
 }
 
+/// An unfinished seek or rebuild in a partition.
+#[derive(Clone, Debug)]
+pub struct PendingSeek {
+    /// The consumer.
+    pub consumer: String,
+    /// The operation.
+    pub seek: Seek,
+    /// The stored offset.
+    pub position: i64,
+}
+
 impl Operator<'_> {
     /// Returns the start times of all consumers.
     pub async fn type_starts(self) -> Result<Vec<TypeStart>, StoreError> {
@@ -39,7 +50,14 @@ impl Operator<'_> {
     pub async fn positions(self, consumer: &str) -> Result<Positions, StoreError> {
         let mut starts = self.type_starts().await?;
         starts.retain(|start| start.consumer == consumer);
-        Ok(Positions { starts, seeks: self.fetch("reading seeks", Query::new("list_seeks").bind(consumer)).await? })
+        let seeks = self.fetch("reading seeks", Query::new("list_seeks").bind(consumer)).await?;
+        let skips = self.fetch("reading skipped ranges", Query::new("list_skips").bind(consumer)).await?;
+        Ok(Positions { starts, seeks, skips })
+    }
+
+    /// Returns the unfinished seeks and rebuilds of all consumers.
+    pub async fn pending_seeks(self) -> Result<Vec<PendingSeek>, StoreError> {
+        self.fetch("reading unfinished seeks", Query::new("list_pending_seeks")).await
     }
 
     /// Stores a start time, unless the subscription has one.
@@ -56,8 +74,8 @@ impl Operator<'_> {
 
     /// Writes the [`skip_marker`] of each event.
     pub async fn insert_skip_markers(self, consumer: &str, events: &[&Envelope]) -> Result<(), StoreError> {
-        let rows: Value =
-            events.iter().map(|event| skip_marker(event)).map(|row| json!([row.event_id, row.day])).collect();
+        let markers = events.iter().map(|event| (skip_marker(event), Identity::of(event).source));
+        let rows: Value = markers.map(|(row, source)| json!([row.event_id, row.day, source])).collect();
         self.write_unaudited("recording skipped events", Query::new("insert_skip_markers").bind(consumer).bind(rows))
             .await
     }
@@ -86,7 +104,8 @@ impl Operator<'_> {
         for (partition, seek) in &plan.partitions {
             let query = |name: &'static str| Query::new(name).bind(consumer).bind(&seek.topic).bind(seek.partition);
             let offset = query("set_offset").bind(partition.bounds.topic_id.clone());
-            action.execute(offset.bind(partition.position.min(seek.target))).await?;
+            let skipped_below = if seek.target > partition.position { seek.target } else { 0 };
+            action.execute(offset.bind(partition.position.min(seek.target)).bind(skipped_below)).await?;
             let save = query("save_seek").bind(json!(seek.types)).bind(seek.projection.clone());
             action.execute(save.bind(seek.origin).bind(seek.target).bind(seek.until)).await?;
         }
@@ -132,6 +151,18 @@ impl FromRow for Seek {
             target: row.get("target")?,
             until: row.get("until")?,
         })
+    }
+}
+
+impl FromRow for PendingSeek {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { consumer: row.get("consumer")?, seek: Seek::from_row(row)?, position: row.get("next_offset")? })
+    }
+}
+
+impl FromRow for SkippedRange {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { topic: row.get("topic")?, partition: row.get("partition")?, below: row.get("skipped_below")? })
     }
 }
 

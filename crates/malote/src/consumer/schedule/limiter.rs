@@ -54,6 +54,11 @@ impl Limiter {
         state.interval().is_some() || state.concurrency().is_some()
     }
 
+    /// Whether a step is waiting for the limits. Only such a step subscribes to their changes.
+    pub fn is_reached(&self) -> bool {
+        self.state.receiver_count() > 0
+    }
+
     /// How many messages the rate limit allows within `time`; at least one.
     pub(super) fn messages_within(&self, time: Duration) -> usize {
         self.state.borrow().interval().map_or(usize::MAX, |interval| time.div_duration_f64(interval) as usize).max(1)
@@ -108,9 +113,10 @@ mod tests {
         let first = limiter.enter(&heartbeat).await;
         limiter.set(Limits { concurrency: Some(1), ..Limits::default() });
         let mut waiting = Box::pin(limiter.enter(&heartbeat));
-        assert!((&mut waiting).now_or_never().is_none());
+        assert!((&mut waiting).now_or_never().is_none() && limiter.is_reached());
         limiter.set(Limits { concurrency: Some(9), ..Limits::default() });
         let _second = waiting.now_or_never().expect("the change wakes it");
+        assert!(!limiter.is_reached());
         assert!(limiter.enter(&heartbeat).now_or_never().is_none());
         drop(first);
         assert!(limiter.enter(&heartbeat).now_or_never().is_some());

@@ -3,7 +3,7 @@
 //! Their lanes are not due. They are claimed by type, and only as fast as they can run, so a backlog of any size delays no
 //! retry of another type, and follows a new limit at once.
 
-use crate::consumer::{Consumer, Engine, execute::ExecutionError, message::RoutedMessage, routes::Route};
+use crate::consumer::{Consumer, Engine, execute::ExecutionError, lock, message::RoutedMessage, routes::Route};
 use malote_core::{
     ClaimDue, Due, ServiceStore,
     internal::{Limits, Restrictions},
@@ -11,6 +11,7 @@ use malote_core::{
 use std::{
     ops::ControlFlow,
     sync::{Arc, atomic::Ordering::Relaxed},
+    time::Instant,
 };
 
 impl<S: ServiceStore> Engine<S> {
@@ -21,6 +22,9 @@ impl<S: ServiceStore> Engine<S> {
             // the versions of a type share a gate
             let own = limits.iter().filter(|(route, _)| Arc::ptr_eq(&route.gate, gate));
             gate.restrict(own.fold(Limits::default(), |all, (_, limits)| all.and(*limits)));
+        }
+        for (route, _) in limits.iter().filter(|(route, _)| route.gate.limiter.is_reached()) {
+            lock(&self.service.reached_limits).insert(route.kind.clone(), Instant::now());
         }
         for route in restrictions.waiting.iter().filter_map(|kind| self.own_route(kind)) {
             route.has_limited.store(true, Relaxed);

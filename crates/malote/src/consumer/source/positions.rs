@@ -3,17 +3,18 @@
 use super::offsets::Decided;
 use crate::consumer::{Consumer, lock, message::RoutedMessage};
 use malote_core::{
-    RecordOffset, ServiceStore, StoreError, chain,
+    Identity, RecordOffset, ServiceStore, StoreError, chain,
     internal::{
         Incident, InternalStore,
         operator::Operator,
         pattern,
-        positions::{Decision, Positions, Record},
+        positions::{Decision, Positions, Record, skip_marker},
         routing::Activity,
     },
     saga::Address,
 };
 use std::{
+    collections::HashMap,
     ops::ControlFlow,
     time::{Duration, SystemTime},
 };
@@ -105,13 +106,14 @@ impl<S: ServiceStore> Consumer<S> {
         if messages.iter().any(|message| message.unhandled().is_some()) {
             self.load_starts().await?;
         }
-        let decisions = {
+        let mut decisions = {
             let positions = lock(&self.positions);
-            if positions.starts.is_empty() && positions.seeks.is_empty() {
+            if positions.starts.is_empty() && positions.seeks.is_empty() && positions.skips.is_empty() {
                 return ControlFlow::Continue(());
             }
             Vec::from_iter(messages.iter().map(|message| self.decide_position(&positions, message)))
         };
+        Box::pin(self.check_skip_markers(store, messages, &mut decisions)).await?;
         let (mut skipped, mut rebuilt, mut excluded) = (Vec::new(), Vec::new(), Vec::new());
         for (message, decision) in messages.iter().zip(&decisions) {
             let Some((place, event)) = message.offset().zip(message.envelope()) else { continue };
@@ -131,8 +133,36 @@ impl<S: ServiceStore> Consumer<S> {
         self.service.traffic.count(excluded.into_iter());
         for (message, decision) in std::mem::take(messages).into_iter().zip(decisions) {
             match decision {
-                Decision::Deliver | Decision::Rebuild => messages.push(message),
+                Decision::Deliver | Decision::DeliverUnlessSkipped | Decision::Rebuild => messages.push(message),
                 _ => ignored.extend(message.offset().cloned()),
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Ignores the events that an earlier seek has skipped.
+    async fn check_skip_markers(
+        &self,
+        store: &dyn InternalStore,
+        messages: &[RoutedMessage<'_, S>],
+        decisions: &mut [Decision],
+    ) -> ControlFlow<()> {
+        let (mut markers, mut candidates) = (Vec::new(), Vec::new());
+        for (message, decision) in messages.iter().zip(decisions) {
+            if *decision == Decision::DeliverUnlessSkipped
+                && let Some(event) = message.envelope()
+            {
+                markers.push(skip_marker(event));
+                candidates.push((Identity::of(event).source, decision));
+            }
+        }
+        if !markers.is_empty() {
+            let rows = self.retry_statement(|| store.inbox_entries(&self.service.name, &markers)).await?;
+            let rows: HashMap<_, _> = rows.into_iter().map(|entry| (entry.row, entry)).collect();
+            for (marker, (source, decision)) in markers.iter().zip(candidates) {
+                if rows.get(marker).is_some_and(|entry| entry.is_from(&source)) {
+                    *decision = Decision::Consumed;
+                }
             }
         }
         ControlFlow::Continue(())
