@@ -101,7 +101,7 @@ pub struct ParkedWait {
     pub is_deferred: bool,
     /// The number of keys.
     pub keys: u64,
-    /// How long the oldest has been parked.
+    /// How long the oldest message of these keys has been parked.
     pub age: Duration,
     /// How long the earliest next attempt is overdue.
     pub overdue: Duration,

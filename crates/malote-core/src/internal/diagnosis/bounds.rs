@@ -8,6 +8,11 @@ pub fn at_least(n: u64, what: &str) -> String {
     format!("{}{}", if n >= Status::COUNTED { "at least " } else { "" }, count(n, what))
 }
 
+/// Whether a count is known not to exceed a limit. One that may have been capped is not.
+pub(super) fn is_within(n: u64, limit: u64) -> bool {
+    n <= limit && n < Status::COUNTED
+}
+
 impl ServiceSnapshot {
     /// The JSON pointers of the figures and lists in the status document that may be too small.
     pub fn lower_bounds(&self) -> Vec<String> {

@@ -1,7 +1,7 @@
 //! One function for each kind of finding. A symptom with a known cause points to that cause, or is left out.
 
 use super::{
-    Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown, at_least, stored,
+    Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown, at_least, bounds::is_within, stored,
     waits,
 };
 use crate::internal::{
@@ -207,14 +207,14 @@ fn dead_letters(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
         1..MANY => finding.command(&["dead", "list"]),
         _ => finding.command(&["dead", "list", "--group"]).command(&["dead", "redrive", "--all", "--dry-run"]),
     };
-    Some(finding.warning_if(dead <= limits.dead))
+    Some(finding.warning_if(is_within(dead, limits.dead)))
 }
 
 fn stuck_sagas(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let stuck = service.stuck_sagas();
     let finding = Finding::new(Kind::StuckSagas, undecided(stuck, "stuck saga")).command(&["saga", "list", "--stuck"]);
     let finding = if stuck < MANY { finding } else { finding.command(&["saga", "retry", "--stuck", "--dry-run"]) };
-    (stuck > 0).then(|| finding.warning_if(stuck <= limits.stuck))
+    (stuck > 0).then(|| finding.warning_if(is_within(stuck, limits.stuck)))
 }
 
 fn stuck_flows(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
@@ -224,7 +224,7 @@ fn stuck_flows(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let kinds = overdue().map(|of| of.kind.as_str()).collect::<Vec<_>>().join(", ");
     let summary =
         format!("{} that began with {kinds}; the oldest began {} ago", at_least(stuck, "overdue flow"), age(oldest));
-    let finding = Finding::new(Kind::StuckFlows, summary).warning_if(stuck + service.stuck_sagas() <= limits.stuck);
+    let finding = Finding::new(Kind::StuckFlows, summary).warning_if(is_within(stuck + service.stuck_sagas(), limits.stuck));
     // the cause is often in another service
     let named = service.stuck_flows.iter().take(NAMED_FLOWS);
     (stuck > 0).then(|| named.fold(finding, |finding, flow| finding.global_command(&["show", &flow.key])))

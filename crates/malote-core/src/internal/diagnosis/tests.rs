@@ -109,6 +109,19 @@ fn limits_turn_findings_into_warnings_but_never_an_incident() {
 }
 
 #[test]
+fn a_capped_count_is_within_no_limit() {
+    let tolerant: Change = |s| s.limits = Limits { dead: u64::MAX, stuck: u64::MAX, ..s.limits };
+    let table: [[Change; 3]; 3] = [
+        [tolerant, DEAD, |s| s.services[0].status.consumers[0].dead = Status::COUNTED + 1],
+        [tolerant, DEAD, |s| s.services[0].status.relay_dead = Status::COUNTED + 1],
+        [tolerant, OVERDUE, |s| s.services[0].flows[0].stuck = Status::COUNTED + 1],
+    ];
+    for changes in table {
+        assert_eq!(findings(&changes)[0].severity, Severity::Critical);
+    }
+}
+
+#[test]
 fn advice_names_a_standalone_relay_only_if_there_was_one() {
     let advice = |changes| findings(changes).remove(0).advice.unwrap_or_default();
     assert!(advice(&[NO_LEASE]).starts_with("The service runs, but no relay holds the lease"));

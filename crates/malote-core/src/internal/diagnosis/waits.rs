@@ -144,9 +144,17 @@ impl Waits<'_> {
         self.is_too_old(waited.as_secs_f64())
     }
 
+    /// Raises the age of a type's first message to that of the oldest behind it, which differs after a redrive.
+    fn oldest(&self, class: Class, consumer: &str, kind: &str, seconds: f64) -> f64 {
+        let waits = self.service.waits.iter();
+        let waits = waits.filter(|of| of.is(class) && of.consumer == consumer && of.kind.as_deref() == Some(kind));
+        waits.map(|of| of.age.as_secs_f64()).fold(seconds, f64::max)
+    }
+
     fn circuit_breakers(&self, limits: &Limits) -> impl Iterator<Item = Finding> {
         self.service.suspended.iter().map(move |of| {
-            let (keys, oldest) = (at_least(of.keys, "key"), age(of.oldest_seconds));
+            let seconds = self.oldest(Class::Suspended, &of.consumer, &of.kind, of.oldest_seconds);
+            let (keys, oldest) = (at_least(of.keys, "key"), age(seconds));
             let summary = format!(
                 "the circuit breaker of {} has suspended {keys}, the oldest for {oldest}: {}",
                 of.kind, of.cause
@@ -155,18 +163,19 @@ impl Waits<'_> {
             Finding::new(Kind::CircuitBreaker, summary)
                 .advice("Fix the cause. The messages use no attempts, and resume in order once a probe succeeds.")
                 .command(&["parked", "--class", "suspended"])
-                .warning_if(is_exempt || of.oldest_seconds <= limits.age.as_secs_f64())
+                .warning_if(is_exempt || seconds <= limits.age.as_secs_f64())
         })
     }
 
     fn no_handler(&self) -> impl Iterator<Item = Finding> {
         self.service.unhandled.iter().map(move |of| {
-            let (keys, oldest) = (at_least(of.keys, "key"), age(of.oldest_seconds));
+            let seconds = self.oldest(Class::Unhandled, &of.consumer, &of.kind, of.oldest_seconds);
+            let (keys, oldest) = (at_least(of.keys, "key"), age(seconds));
             let summary = format!("no process handles {}: {keys} parked, the oldest for {oldest}", of.kind);
             Finding::new(Kind::NoHandler, summary)
                 .advice("Start a release that has the handler.")
                 .command(&["parked", "--class", "unhandled"])
-                .critical_if(self.is_too_old(of.oldest_seconds) && !self.is_exempt(&of.consumer, Some(&of.kind)))
+                .critical_if(self.is_too_old(seconds) && !self.is_exempt(&of.consumer, Some(&of.kind)))
         })
     }
 }
