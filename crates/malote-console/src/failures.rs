@@ -39,7 +39,9 @@ pub struct Failure<'l> {
 }
 
 /// The failures with one error text: a row of `summarize_failures.sql`.
-pub(crate) struct FailureCount {
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct FailureCount {
     pub kind: FailureKind,
     pub by: Option<String>,
     pub what: String,
@@ -207,7 +209,9 @@ impl Group {
             FailureKind::GivenUp => {
                 (format!("dead redrive {these} --cause {}", self.cause_name), "redrive them after fixing the cause")
             }
-            FailureKind::Retried => (format!("retry {these}"), "retry them now, after fixing the cause"),
+            FailureKind::Retried => {
+                (format!("retry {these} --cause {}", self.cause_name), "retry them now, after fixing the cause")
+            }
             FailureKind::Stuck => {
                 let these = format!("--definition {} --cause {}", quoted(&self.what), self.cause_name);
                 (format!("saga retry --stuck {these}"), "retry them after fixing the cause")
@@ -346,13 +350,14 @@ mod tests {
         ]);
         let found: Vec<_> = groups.iter().map(|group| (group.stands, group.count, group.since.timestamp())).collect();
         assert_eq!(found, [(FailureKind::GivenUp, 1, 5), (FailureKind::Retried, 3, 1), (FailureKind::Retried, 1, 4)]);
+        let away = &groups[1].cause_name;
         let commands = groups.iter().map(|group| group.acts(|arguments, _| arguments.to_owned()).remove(1).command);
         assert_eq!(
             commands.collect::<Vec<_>>(),
             [
                 "dead redrive --type moved.v1 --class final --by ledger --cause 7157c791 --reason TEXT",
-                "retry --type moved.v1 --class transient --by ledger --reason TEXT",
-                "retry --type moved.v1 --class unknown --by ledger --reason TEXT",
+                format!("retry --type moved.v1 --class transient --by ledger --cause {away} --reason TEXT").as_str(),
+                format!("retry --type moved.v1 --class unknown --by ledger --cause {away} --reason TEXT").as_str(),
             ]
         );
     }

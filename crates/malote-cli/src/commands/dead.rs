@@ -19,9 +19,12 @@ use crate::{
 use clap::Subcommand;
 use malote::{
     StoreError, chain,
-    inspect::{DeadRow, Filter, RecordText, RowKind, Status},
+    inspect::{DeadRow, Filter, RecordText, RowKind},
 };
-use malote_console::actions::{Action, Id, Request, Selection};
+use malote_console::{
+    actions::{Action, Id, Request, Selection},
+    failures::FailureKind,
+};
 use malote_core::{
     DeadLetter,
     internal::operator::BATCH,
@@ -70,7 +73,7 @@ enum Command {
     },
     /// Retry dead letters, oldest first
     Redrive {
-        /// Redrive even if a newer message with the same key has been handled
+        /// Redrive even if a newer message with the same key has been handled, or an older one has failed again
         #[arg(long, alias = "although-newer")]
         force_stale: bool,
         #[command(flatten)]
@@ -140,9 +143,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
                 within(cause, store, filter).await
             };
             if *group {
-                let all = Status::COUNTED as u32;
-                let fetch = async |store: &Store| store.inspect().latest_dead(&full_filter(store).await?, all).await;
-                return listing.by_cause(async |store| fetch(store).await.map(causes::Failures::Dead)).await;
+                return listing.by_cause(FailureKind::GivenUp, full_filter).await;
             }
             let fetch = async |store: &Store, limit| {
                 let filter = full_filter(store).await?;

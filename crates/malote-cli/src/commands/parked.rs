@@ -4,7 +4,6 @@ use crate::{
     connect::store::{Store, details},
     output::{CommandError, Exit},
     shared::{
-        causes,
         filters::{FailureFilters, Filters},
         listing::{Listing, OUTPUT},
         prefixes,
@@ -14,7 +13,7 @@ use malote::{
     StoreError,
     inspect::{ParkedRow, RowKind, Status},
 };
-use malote_console::documents::ParkedEntry;
+use malote_console::{documents::ParkedEntry, failures::FailureKind};
 use malote_core::inspect::RetryLimits;
 
 /// List failed messages awaiting a retry, oldest first, with the number queued behind each
@@ -41,7 +40,8 @@ impl Args {
             store.inspect().parked(&filter, limit).await
         };
         if self.group {
-            return self.listing.by_cause(async |store| fetch(store, all).await.map(causes::Failures::Parked)).await;
+            let full_filter = async |store: &Store| prefixes::expand(store, RowKind::Parked, &filter).await;
+            return self.listing.by_cause(FailureKind::Retried, full_filter).await;
         }
         let fetch = async |store: &Store, limit| match self.listing.is_json() {
             true => with_attempts(store, fetch(store, limit).await?.into_iter().map(|row| (row, 0)).collect()).await,

@@ -5,15 +5,31 @@ use crate::{
     output::{self, Cell, CommandError, Exit, ServiceRow, ago, plain, say, text},
 };
 use malote::{
-    StoreError,
-    inspect::{DeadRow, ParkedRow},
+    Class, StoreError,
+    inspect::{DeadRow, Filter, Status},
 };
-use malote_console::failures::{self, Group, cause, cause_id};
+use malote_console::{
+    failures::{FailureCount, FailureKind, Group, cause, cause_id},
+    pages::summary::{Figure, Summary, count_matching},
+};
+use malote_core::internal::operator::Operator;
+use serde::Serialize;
 
-/// What failed, of one service.
-pub enum Failures {
-    Parked(Vec<ParkedRow>),
-    Dead(Vec<DeadRow>),
+#[derive(Serialize)]
+struct Entry<'s> {
+    #[serde(flatten)]
+    group: &'s Group,
+    /// False if the count is a lower bound.
+    exact: bool,
+}
+
+async fn count(store: &Store, kind: FailureKind, filter: Filter) -> Result<Vec<FailureCount>, StoreError> {
+    let operator = Operator::of(store.inspect()).ok_or_else(|| StoreError {
+        doing: "counting failures".into(),
+        class: Class::Final,
+        source: "this store does not support it".into(),
+    })?;
+    count_matching(operator, Some(kind), &filter, Status::COUNTED as u32).await
 }
 
 /// Asks every service, and prints the largest groups of all.
@@ -21,16 +37,17 @@ pub async fn print(
     database: &DatabaseArgs,
     limit: u32,
     as_json: bool,
-    fetch: &impl AsyncFn(&Store) -> Result<Failures, StoreError>,
+    kind: FailureKind,
+    filter: &impl AsyncFn(&Store) -> Result<Filter, StoreError>,
 ) -> Result<Exit, CommandError> {
-    let results = database.query(fetch).await?;
-    let mut groups = failures::groups(results.answers.iter().flat_map(|ServiceRow { service, row }| {
-        let (parked, dead): (&[_], &[_]) = match row {
-            Failures::Parked(rows) => (rows, &[]),
-            Failures::Dead(rows) => (&[], rows),
-        };
-        failures::parked(service, parked).chain(failures::dead(service, dead))
-    }));
+    let mut results = database.query(async |store: &Store| count(store, kind, filter(store).await?).await).await?;
+    let counted = results.answers.iter_mut().map(|ServiceRow { service, row }| (service.clone(), std::mem::take(row)));
+    let summary = Summary::of(&counted.collect());
+    let mut groups: Vec<_> =
+        summary.groups.iter().map(|group| Entry { group, exact: summary.size(group).is_exact }).collect();
+    if summary.is_partial() {
+        say("malote: too many failures to count, so causes may be missing; add a filter such as --until");
+    }
     if groups.len() > limit as usize {
         groups.truncate(limit as usize);
         say(&format!("malote: showing the first {limit} causes; use --limit N for more"));
@@ -45,12 +62,12 @@ pub async fn print(
     Ok(results.end())
 }
 
-fn table(database: &DatabaseArgs, groups: &[Group], several: bool) -> String {
+fn table(database: &DatabaseArgs, groups: &[Entry<'_>], several: bool) -> String {
     let head: Vec<_> = several.then_some("service").into_iter().chain(["count", "type", "class", "oldest"]).collect();
-    let rows = groups.iter().map(|group| {
+    let rows = groups.iter().map(|Entry { group, exact }| {
         let service = several.then(|| text(&group.service));
         let cells = [
-            Cell::new(group.count),
+            Cell::new(Figure { count: group.count, is_exact: *exact }),
             text(&group.what),
             output::optional(group.class.as_deref()),
             Cell::new(format!("{} ago", ago(group.since))),

@@ -8,7 +8,8 @@ use crate::{
     },
     shared::causes,
 };
-use malote::StoreError;
+use malote::{StoreError, inspect::Filter};
+use malote_console::failures::FailureKind;
 
 /// The heading of the output options in `--help`.
 pub const OUTPUT: &str = "Output";
@@ -73,9 +74,12 @@ impl Listing {
     /// Prints failures by their cause; repeatedly with `--watch`.
     pub async fn by_cause(
         &self,
-        fetch: impl AsyncFn(&Store) -> Result<causes::Failures, StoreError>,
+        kind: FailureKind,
+        filter: impl AsyncFn(&Store) -> Result<Filter, StoreError>,
     ) -> Result<Exit, CommandError> {
-        self.watch.run(Keep::Top, async || causes::print(&self.database, self.limit, self.json, &fetch).await).await
+        self.watch
+            .run(Keep::Top, async || causes::print(&self.database, self.limit, self.json, kind, &filter).await)
+            .await
     }
 }
 

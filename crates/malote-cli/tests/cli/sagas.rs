@@ -7,7 +7,7 @@ use crate::common::{
 use malote::{Envelope, Event, Message, Outbox, Transaction as _, saga::Status};
 use malote_core::{
     EventType,
-    internal::operator::{Operator, Query},
+    internal::operator::Operator,
     saga::{Address, Direction, LegId, OperationId, VERSION},
 };
 use serde_json::json;
@@ -309,8 +309,9 @@ async fn what_is_private_is_shown_when_it_is_asked_for<S: TestStore>(cli: Cli, o
 async fn the_console_counts_stuck_sagas_by_their_listed_reason<S: TestStore>(cli: Cli, orders: Orders<S>) {
     orders.stuck(STUCK).await;
     orders.stuck(OTHER).await;
-    let (operator, query) =
-        (Operator::of(&orders.store).unwrap(), Query::new("summarize_failures").bind(9_u32).bind(9_u32));
+    let operator = Operator::of(&orders.store).unwrap();
+    let query =
+        operator.filtered("summarize_failures", &malote::inspect::Filter::default(), 9).bind(9_u32).bind("stuck");
     let reasons = operator.column::<String>("counting", "reason", query.clone()).await.unwrap();
     assert_eq!(json!(reasons), json!([cli.json("saga list --stuck")[0]["reason"]]));
     assert_eq!(operator.column::<u64>("counting", "total", query).await.unwrap(), [2]);

@@ -70,9 +70,10 @@ impl Run<'_> {
         let mut watched = if self.is_watching() { Watched::letters(store, rows).await? } else { Watched::default() };
         let how = Redrive { dry, per_second: 0, although_newer: request.force_stale };
         let mut acted = match Operator::of(store) {
-            Some(operator) => operator.redrive_batch(self.audit, &ids, how).await?,
+            Some(operator) => operator.redrive_batch(self.audit, &ids, how, &mut self.order).await?,
             None => store.redrive(self.audit, &Filter { ids: Some(ids), ..Filter::default() }, how).await?,
         };
+        self.report.overtaking = self.order.overtaking;
         watched.leave_out(acted.refused.iter().map(|refused| refused.id));
         // a refused follower is counted with its own page
         acted.refused.retain(|refused| page.contains(&refused.id));

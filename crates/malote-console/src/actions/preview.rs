@@ -19,6 +19,8 @@ pub struct Preview {
     pub report: Report,
     /// The number of rows that a run would change, if it refuses none of the unchecked ones.
     pub count: u64,
+    /// The number of rows that were only counted.
+    pub unchecked: u64,
     /// The first of them.
     pub sample: Vec<Item>,
     /// The commands that the checked sagas will send, with the number of each.
@@ -48,5 +50,16 @@ pub async fn preview(store: &dyn Inspect, request: &Request) -> Result<Preview, 
     report.continuation = start.into_inner().flatten();
     let unchecked = if report.state == RunState::Stopped { report.remaining } else { 0 };
     let count = (report.done + unchecked).min(request.limit.map_or(u64::MAX, |limit| limit.get()));
-    Ok(Preview { report, count, sample: sample.items, commands: sample.commands, reply_type: sample.reply_type })
+    if report.state == RunState::Stopped {
+        // only the check was stopped: report how the run would end
+        report.state = if count < report.done + unchecked { RunState::Limited } else { RunState::Finished };
+    }
+    Ok(Preview {
+        report,
+        count,
+        unchecked,
+        sample: sample.items,
+        commands: sample.commands,
+        reply_type: sample.reply_type,
+    })
 }

@@ -1,6 +1,7 @@
 //! The progress and the result of an action.
 
 use super::{Continuation, Id, Request};
+use crate::text::count;
 use serde::Serialize;
 use std::fmt;
 
@@ -17,6 +18,8 @@ pub struct Report {
     pub total: u64,
     /// The number of rows changed, or that a dry run would change.
     pub done: u64,
+    /// How many of them are redriven ahead of an older dead letter with their key.
+    pub overtaking: u64,
     /// The first refused rows.
     pub refused: Vec<Refusal>,
     /// The number of refused rows.
@@ -40,6 +43,7 @@ impl Report {
             state: RunState::Running,
             total: 0,
             done: 0,
+            overtaking: 0,
             refused: Vec::new(),
             refused_total: 0,
             skipped: 0,
@@ -47,6 +51,12 @@ impl Report {
             continuation: request.continuation.clone(),
             error: None,
         }
+    }
+
+    /// The warning about dead letters that overtake older ones, if there are any.
+    pub fn overtaking_warning(overtaking: u64, dry_run: bool) -> Option<String> {
+        let (letters, verb) = (count(overtaking, "dead letter"), if dry_run { "would overtake" } else { "overtook" });
+        (overtaking > 0).then(|| format!("{letters} {verb} an older one with the same key, making it stale"))
     }
 
     /// Reconciles the initial count with the rows that the run has found.

@@ -13,7 +13,7 @@ use malote::{
 };
 use malote_core::{
     BoxFuture,
-    internal::operator::{BATCH, Replayed},
+    internal::operator::{BATCH, KeyOrder, Replayed},
 };
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
@@ -66,8 +66,8 @@ pub fn run<'a>(
 ) -> BoxFuture<'a, Finished> {
     Box::pin(async move {
         let (source, report) = (Source { store, request }, Report::new(request, options.dry));
-        let (sample, watched, replayed) = Default::default();
-        let mut run = Run { source, audit, options, report, sample, watched, replayed };
+        let (sample, watched, replayed, order) = Default::default();
+        let mut run = Run { source, audit, options, report, sample, watched, replayed, order };
         let result = run.execute(progress).await;
         let Run { mut report, sample, watched, .. } = run;
         report.state = *result.as_ref().unwrap_or(&RunState::Failed);
@@ -85,6 +85,7 @@ pub(super) struct Run<'a> {
     pub sample: Sample,
     pub watched: Watched,
     pub replayed: Replayed,
+    pub order: KeyOrder,
 }
 
 impl Run<'_> {
@@ -123,6 +124,7 @@ impl Run<'_> {
     async fn batches(&mut self, progress: &(dyn Fn(&Report) + Sync)) -> Result<RunState, StoreError> {
         let (source, options) = (self.source, self.options);
         let mut from = source.start().await?;
+        self.order = KeyOrder::new(from.upto);
         if from.after == Position::Start {
             self.refuse_missing().await?;
         }

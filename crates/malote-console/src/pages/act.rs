@@ -137,7 +137,8 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         p.headline { (effect(action).0) }
         p.facts { "This is a dry run: nothing has changed yet." }
         @if let Some(step) = &request.step { p { "Step: " strong { (sanitize(step)) } } }
-        @if request.force_stale { p.notice { "Includes dead letters whose key has had a newer message handled." } }
+        @if request.force_stale { p.notice { "Includes dead letters whose key has had a newer message handled, or an older one fail again." } }
+        (overtaking(report))
         @if let Some(error) = error { p.notice role="alert" { (sanitize(error)) } }
         @if report.remaining > 0 { p.facts { (count(report.remaining, action.noun())) " counted but not checked by this dry run." } }
         @if preview.count == 0 && report.refused_total == 0 { p.empty { (NOTHING) } }
@@ -208,6 +209,11 @@ fn confirmation(visit: &Visit, request: &Request, preview: &Preview, title: &str
     }
 }
 
+pub(super) fn overtaking(report: &Report) -> Markup {
+    let warning = Report::overtaking_warning(report.overtaking, report.dry_run);
+    html! { @if let Some(warning) = warning { p.notice { (warning) "." } } }
+}
+
 pub(super) fn refusals(request: &Request, report: &Report, visit: &Visit) -> Markup {
     let listed = &report.refused[..report.refused.len().min(MAX_LISTED)];
     let unlisted = report.refused_total.saturating_sub(listed.len() as u64);
@@ -219,7 +225,7 @@ pub(super) fn refusals(request: &Request, report: &Report, visit: &Visit) -> Mar
                 @if unlisted > 0 { p.facts { "And " (unlisted) " more." } }
                 @if visit.may(request.action.needs()) && report.refused.iter().any(|one| one.stale) {
                     @let forced = Request { force_stale: true, ..request.clone() };
-                    p { a.button href=(target::link(&forced)) { "Include those with newer messages" } }
+                    p { a.button href=(target::link(&forced)) { "Redrive them out of order" } }
                 }
             }
         }

@@ -97,7 +97,7 @@ fn target(task: &ActRequest, story: &Story, facts: &Facts) -> String {
     format!("{}{number} in {}", pending.map_or("message", |one| &one.what), task.service)
 }
 
-/// Only a flow that has succeeded gets a green tick.
+/// Only a flow that has completed gets a green tick.
 fn state(story: &Story, facts: &Facts) -> Markup {
     let failure = match facts.services.iter().flat_map(|service| &service.sagas).next_back() {
         Some(of) => (of.saga.status != Status::Completed).then(|| of.saga.status.as_str()),

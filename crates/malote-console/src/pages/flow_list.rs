@@ -22,7 +22,7 @@ use std::{
 /// The states to filter by, with their labels.
 pub(crate) const STATES: [(&str, &str); 3] =
     [("needs_person", "needs an operator"), ("retrying", "retrying"), ("overdue", "overdue")];
-pub(crate) const OUTCOMES: [&str; 4] = ["succeeded", "failed", "unfinished", "unknown"];
+pub(crate) const OUTCOMES: [&str; 4] = ["completed", "failed", "unfinished", "unknown"];
 
 /// The index does not store outcomes, so one request checks a bounded number of flows against the databases.
 const OUTCOME_BATCH: usize = 200;
@@ -84,7 +84,7 @@ impl FlowQuery {
         let state = |text: &str| STATES.iter().find(|(state, _)| *state == text);
         let outcome = |text: &str| OUTCOMES.iter().find(|outcome| **outcome == text);
         field("state", &self.state, "needs_person, retrying or overdue", state)?;
-        field("outcome", &self.outcome, "succeeded, failed, unfinished or unknown", outcome)?;
+        field("outcome", &self.outcome, "completed, failed, unfinished or unknown", outcome)?;
         Ok(FlowFilter {
             among: None,
             kind: self.kind.clone(),

@@ -36,7 +36,8 @@ mod relays;
 mod run;
 mod sagas;
 mod serve;
-mod summary;
+#[doc(hidden)]
+pub mod summary;
 mod target;
 mod timeline;
 mod trace;

@@ -60,7 +60,7 @@ impl State {
     /// One of [`OUTCOMES`](super::flow_list::OUTCOMES).
     pub fn outcome(&self) -> &'static str {
         match self {
-            Self::Flow(FlowState::Ended) | Self::Saga(Status::Completed) => "succeeded",
+            Self::Flow(FlowState::Ended) | Self::Saga(Status::Completed) => "completed",
             Self::Saga(_) | Self::Failed(_) => "failed",
             Self::Flow(FlowState::Unknown) | Self::Handled => "unknown",
             Self::Flow(_) | Self::Overdue | Self::WaitsFor(_) => "unfinished",

@@ -2,7 +2,7 @@
 
 use super::{
     Console,
-    act::{MAX_LISTED, NOTHING, refusals, subject},
+    act::{MAX_LISTED, NOTHING, overtaking, refusals, subject},
     layout::{self, back, flow_link, time},
     live, sanitize, target,
     visit::Visit,
@@ -90,6 +90,7 @@ pub(super) async fn page(visit: Visit, Query(params): Query<Params>) -> Response
         p.facts { (time(run.started_at)) ", by " (sanitize(&run.actor)) ": " (sanitize(&run.reason)) }
         @if report.state == RunState::Finished && report.total == 0 { p.empty { (NOTHING) } } @else { (progress(&run)) }
         @if visit.may(request.action.needs()) { (controls(&run, &visit)) }
+        (overtaking(report))
         @match &settled {
             Ok(settled) => (outcomes(settled, report.done)),
             Err(why) => p.notice role="alert" { "The outcome cannot be read: " (sanitize(why)) },

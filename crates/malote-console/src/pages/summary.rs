@@ -11,9 +11,9 @@ use crate::{
 use futures::future::join;
 use malote::{
     StoreError,
-    inspect::{Inspect, Status},
+    inspect::{Filter, Inspect, Status},
 };
-use malote_core::internal::operator::{Operator, Query};
+use malote_core::internal::operator::Operator;
 use std::{collections::HashMap, fmt, iter::Sum};
 
 /// The distinct error texts that are read from one service.
@@ -21,8 +21,8 @@ const MAX_REASONS: u32 = 5_000;
 const KINDS: [FailureKind; 3] = [FailureKind::GivenUp, FailureKind::Stuck, FailureKind::Retried];
 
 /// A count, which displays as `12+` if it is a lower bound.
-#[derive(Clone, Copy)]
-pub(super) struct Figure {
+#[derive(Clone, Copy, Debug)]
+pub struct Figure {
     pub count: u64,
     pub is_exact: bool,
 }
@@ -62,8 +62,8 @@ fn bucket(group: &Group) -> Bucket {
     (group.service.clone(), group.stands, group.by.clone(), group.what.clone(), group.has_type, group.class.clone())
 }
 
-#[derive(Default)]
-pub(super) struct Summary {
+#[derive(Debug, Default)]
+pub struct Summary {
     pub groups: Vec<Group>,
     /// The failures in each bucket whose error text was not read.
     ungrouped: HashMap<Bucket, u64>,
@@ -81,11 +81,34 @@ pub(super) async fn read(console: &Console) -> (Summary, Vec<Rows>, Unreachable)
 
 async fn count_failures(name: &str, store: &dyn Inspect) -> Result<Option<(String, Vec<FailureCount>)>, StoreError> {
     let Some(operator) = Operator::of(store) else { return Ok(None) };
-    let query = Query::new("summarize_failures").bind(Status::COUNTED as i64 + 1).bind(MAX_REASONS);
-    Ok(Some((name.to_owned(), operator.fetch("counting failures", query).await?)))
+    Ok(Some((name.to_owned(), count_matching(operator, None, &Filter::default(), MAX_REASONS).await?)))
+}
+
+/// Counts failures by error text; optionally only those of one kind.
+///
+/// # Errors
+/// When the store fails.
+pub async fn count_matching(
+    operator: Operator<'_>,
+    kind: Option<FailureKind>,
+    filter: &Filter,
+    max_reasons: u32,
+) -> Result<Vec<FailureCount>, StoreError> {
+    let kind = kind.map(|kind| match kind {
+        FailureKind::GivenUp => "dead",
+        FailureKind::Stuck => "stuck",
+        FailureKind::Retried => "parked",
+    });
+    let query = operator.filtered("summarize_failures", filter, Status::COUNTED as u32 + 1);
+    operator.fetch("counting failures", query.bind(max_reasons).bind(kind)).await
 }
 
 impl Summary {
+    /// Groups the counts of each service.
+    pub fn of(counted: &HashMap<String, Vec<FailureCount>>) -> Self {
+        Self::new(counted, &[])
+    }
+
     fn new(counted: &HashMap<String, Vec<FailureCount>>, samples: &[Rows]) -> Self {
         let (mut summary, mut all) = (Self::default(), Vec::<Failure<'_>>::new());
         for (service, rows) in counted {

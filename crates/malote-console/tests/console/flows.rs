@@ -255,7 +255,7 @@ async fn flows_are_filtered_by_time_and_outcome() {
         ("since=1970-01-01+00:02&until=1970-01-01+00:04", "c b"),
         ("since=1970-01-01+00:03&type=payment.failed", "d c"),
         ("since=1h", ""),
-        ("outcome=succeeded&until=1970-01-01+00:30", "b"),
+        ("outcome=completed&until=1970-01-01+00:30", "b"),
         ("outcome=failed", "d c a"),
     ] {
         let (mut next, mut found) = (Some(format!("/flows?{filters}")), Vec::new());

@@ -24,6 +24,7 @@ pub struct Summary<'p> {
     state: RunState,
     total: u64,
     pub done: u64,
+    overtaking: u64,
     refused: Vec<Refusal>,
     refused_total: u64,
     skipped: u64,
@@ -58,6 +59,7 @@ impl<'p> Summary<'p> {
             state: RunState::Finished,
             total: plan.missing.len() as u64,
             done: 0,
+            overtaking: 0,
             refused: plan.missing.iter().map(missing).collect(),
             refused_total: plan.missing.len() as u64,
             skipped: 0,
@@ -74,6 +76,7 @@ impl<'p> Summary<'p> {
         self.state = self.state.max(state);
         self.total += report.total;
         self.done += done;
+        self.overtaking += report.overtaking;
         self.refused.extend(report.refused);
         self.refused_total += report.refused_total;
         self.skipped += report.skipped;
@@ -116,6 +119,7 @@ impl<'p> Summary<'p> {
         if self.skipped > 0 {
             text += &format!("{} changed in the meantime, and needed no action\n", count(self.skipped, action.noun()));
         }
+        text += &overtaking_text(self.overtaking, self.dry_run);
         text += &refusals_text(&self.refused, self.refused_total, several);
         if self.state != RunState::Finished {
             let why = if self.state == RunState::Limited { "--limit reached" } else { "stopped" };
@@ -136,6 +140,10 @@ fn listing(action: Action) -> &'static str {
         _ if action.is_saga() => "saga list",
         _ => "dead list",
     }
+}
+
+fn overtaking_text(overtaking: u64, dry_run: bool) -> String {
+    Report::overtaking_warning(overtaking, dry_run).map(|warning| format!("warning: {warning}\n")).unwrap_or_default()
 }
 
 fn refusals_text(refused: &[Refusal], total: u64, several: bool) -> String {
@@ -167,7 +175,8 @@ pub fn preview_text(request: &Request, preview: &Preview, several: bool) -> Stri
         text += &format!("{service}{} would be {}{of}\n", count(preview.count, action.noun()), action.done());
         text += &sample_text(&preview.sample, &preview.commands, preview.count);
     }
-    if report.state == RunState::Stopped {
+    text += &overtaking_text(report.overtaking, true);
+    if preview.unchecked > 0 {
         text += &format!("the first {} were checked; later ones may be refused\n", report.total - report.remaining);
     }
     text + &refusals_text(&report.refused, report.refused_total, several)

@@ -1,6 +1,8 @@
 //! Actions on many rows: batches, interruptions and continuations.
 
+mod groups;
 mod options;
+mod order;
 
 use crate::{
     common::{

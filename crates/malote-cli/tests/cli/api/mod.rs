@@ -118,6 +118,23 @@ fn discard_all() -> Value {
 }
 
 #[tokio::test]
+async fn a_large_preview_reports_how_the_run_would_end() {
+    let cli = Cli::on_file();
+    cli.sql(
+        "a.db",
+        "WITH RECURSIVE s (n) AS (VALUES (1) UNION ALL SELECT n + 1 FROM s WHERE n < 10002)
+         INSERT INTO malote_dead (by, what, topic, reason, attempts, record_headers, first_at, last_at)
+         SELECT 'consumer a', n, 't', 'why', 1, '[]', 0, 0 FROM s",
+    );
+    let (api, mut request) = (Api::start(&cli, "--users users").await, discard_all());
+    for (limit, state) in [(10_002, "finished"), (10_001, "limited")] {
+        request["limit"] = json!(limit);
+        let preview = api.post(200, "/actions/preview", &request).await;
+        assert_eq!(json!([preview["state"], preview["count"], preview["unchecked"]]), json!([state, limit, 2]));
+    }
+}
+
+#[tokio::test]
 async fn a_stopped_run_continues_within_the_bound_of_its_preview() {
     let cli = Cli::on_file();
     cli.sql(

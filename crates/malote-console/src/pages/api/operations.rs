@@ -103,7 +103,7 @@ const LIMITS: &[Parameter] = &[
 ];
 const FLOWS: &[Parameter] = &[
     ("state", OneOf(|| vec!["needs_person", "retrying", "overdue"]), "The state"),
-    ("outcome", OneOf(|| vec!["succeeded", "failed", "unfinished", "unknown"]), "The outcome"),
+    ("outcome", OneOf(|| vec!["completed", "failed", "unfinished", "unknown"]), "The outcome"),
     ("service", Text, "The publisher of one of the flow's events"),
     ("type", Text, "The type of one of the flow's events"),
 ];

@@ -1,8 +1,8 @@
 //! One function for each kind of finding. A symptom with a known cause points to that cause, or is left out.
 
 use super::{
-    Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown, at_least, bounds::is_within, stored,
-    waits,
+    Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown, at_least,
+    bounds::is_within, stored, waits,
 };
 use crate::internal::{
     Incident, IncidentRow, Pause, TypeLimit,
@@ -224,7 +224,8 @@ fn stuck_flows(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let kinds = overdue().map(|of| of.kind.as_str()).collect::<Vec<_>>().join(", ");
     let summary =
         format!("{} that began with {kinds}; the oldest began {} ago", at_least(stuck, "overdue flow"), age(oldest));
-    let finding = Finding::new(Kind::StuckFlows, summary).warning_if(is_within(stuck + service.stuck_sagas(), limits.stuck));
+    let finding =
+        Finding::new(Kind::StuckFlows, summary).warning_if(is_within(stuck + service.stuck_sagas(), limits.stuck));
     // the cause is often in another service
     let named = service.stuck_flows.iter().take(NAMED_FLOWS);
     (stuck > 0).then(|| named.fold(finding, |finding, flow| finding.global_command(&["show", &flow.key])))

@@ -1,6 +1,6 @@
 //! Selects dead letters, and divides them into the transactions of a redrive or discard.
 
-use super::{BATCH, Extent, Operator, Query, Span, batch::Conflicts, discard, redrive};
+use super::{BATCH, Extent, KeyOrder, Operator, Query, Span, batch::Conflicts, discard, redrive};
 use crate::{
     DeadLetter, StoreError,
     inspect::{Acted, AuditInfo, DeadRow, Filter, Letter, Redrive},
@@ -81,7 +81,7 @@ impl Operator<'_> {
     /// newer message makes them stale. A short page keeps a rate, so it takes only keys with a newer parked message.
     pub async fn followers(self, filter: &Filter, rest: Span, ids: &[i64]) -> Result<Vec<DeadRow>, StoreError> {
         let query = Query::new("list_letter_followers").bind(ids).bind(BATCH).bind(MAX_FOLLOWERS);
-        let query = query.bind(ids.len() >= BATCH as usize);
+        let query = query.bind(ids.len() >= BATCH as usize).bind(rest.upto);
         let mut found: Vec<i64> = self.column("listing dead letters", "id", query).await?;
         if found.is_empty() {
             return Ok(Vec::new());
@@ -109,13 +109,19 @@ impl Operator<'_> {
     }
 
     /// Redrives those of these dead letters that still exist.
-    pub async fn redrive_batch(self, audit: &AuditInfo, ids: &[i64], how: Redrive) -> Result<Acted, StoreError> {
-        Ok(self.repair(audit, ids, Repair::Redrive(how), Repaired::default()).await?.acted)
+    pub async fn redrive_batch(
+        self,
+        audit: &AuditInfo,
+        ids: &[i64],
+        how: Redrive,
+        order: &mut KeyOrder,
+    ) -> Result<Acted, StoreError> {
+        Ok(self.repair(audit, ids, Repair::Redrive(how), Repaired::default(), order).await?.acted)
     }
 
     /// Discards those of these dead letters that still exist.
     pub async fn discard_batch(self, audit: &AuditInfo, ids: &[i64], dry: bool) -> Result<Acted, StoreError> {
-        Ok(self.repair(audit, ids, Repair::Discard { dry }, Repaired::default()).await?.acted)
+        Ok(self.repair(audit, ids, Repair::Discard { dry }, Repaired::default(), &mut KeyOrder::default()).await?.acted)
     }
 
     /// Redrives all matching dead letters.
@@ -133,7 +139,7 @@ impl Operator<'_> {
         let mut span = Span { after: 0, upto: self.count_dead(filter, Span::ALL).await?.last };
         // sending a long list of ids with each page would take quadratic time
         let limit = if filter.ids.is_some() { u32::MAX } else { BATCH };
-        let mut total = Repaired::default();
+        let (mut total, mut order) = (Repaired::default(), KeyOrder::new(span.upto));
         loop {
             let page = self.page_dead(filter, span, limit).await?;
             let Some(last) = page.last() else { return Ok(total.acted) };
@@ -144,7 +150,7 @@ impl Operator<'_> {
                 followers.extend(self.followers(filter, span, &ids).await?.into_iter().map(|row| row.id));
             }
             ids.extend(&followers);
-            total = self.repair(audit, &ids, repair, total).await?;
+            total = self.repair(audit, &ids, repair, total, &mut order).await?;
             // a later page has them again
             total.acted.refused.retain(|refused| !followers.contains(&refused.id));
         }
@@ -156,6 +162,7 @@ impl Operator<'_> {
         ids: &[i64],
         repair: Repair,
         mut total: Repaired,
+        order: &mut KeyOrder,
     ) -> Result<Repaired, StoreError> {
         let (Repair::Redrive(Redrive { dry, .. }) | Repair::Discard { dry }) = repair;
         let doing = repair.doing();
@@ -166,7 +173,7 @@ impl Operator<'_> {
             let repaired = loop {
                 let batch = self.batch(audit, doing, dry).await?;
                 let result = match repair {
-                    Repair::Redrive(how) => Box::pin(redrive::run(batch, audit, &ids, how, total.lanes)).await,
+                    Repair::Redrive(how) => Box::pin(redrive::run(batch, audit, &ids, how, total.lanes, order)).await,
                     Repair::Discard { .. } => Box::pin(discard::run(batch, &ids)).await,
                 };
                 if let Some(repaired) = conflicts.tolerate(result)? {

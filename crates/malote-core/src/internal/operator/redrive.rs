@@ -6,13 +6,14 @@
 use super::{
     Query,
     batch::Batch,
+    key_order::{KeyOrder, Link},
     letter_lanes::{LaneChange, changes, rows},
     letters::Repaired,
 };
 use crate::{
     StoreError,
     inbox::PARKED,
-    inspect::{Acted, AuditInfo, LaneProgress, Letter, Redrive, Redriven},
+    inspect::{Acted, AuditInfo, LaneProgress, Letter, Redrive, Redriven, Refused},
     rows::{Columns, FromRow, Unreadable},
 };
 use serde_json::Value;
@@ -27,6 +28,9 @@ struct Check {
     lane: LaneProgress,
     is_parked: bool,
     is_rebuilding: bool,
+    previous: Option<i64>,
+    /// An older dead letter that has failed again since the redrive started.
+    failed_again: Option<i64>,
 }
 
 impl FromRow for Check {
@@ -36,13 +40,23 @@ impl FromRow for Check {
             lane: LaneProgress::from_row(row)?,
             is_parked: row.get("is_parked")?,
             is_rebuilding: row.get("is_rebuilding")?,
+            previous: row.get("previous")?,
+            failed_again: row.get("failed_again")?,
         })
     }
 }
 
 impl Check {
+    fn blocked(&self, how: Redrive) -> Option<Redriven> {
+        let older = self.failed_again.filter(|_| !how.although_newer)?;
+        let why = format!(
+            "the older dead letter {older} with this key has failed again; start a new redrive that includes it"
+        );
+        Some(Redriven::Refused(Refused { id: self.id, why, stale: true }))
+    }
+
     fn decide(&self, letter: &Letter, how: Redrive) -> Redriven {
-        match letter.erased().or_else(|| letter.overtaken(&self.lane, how)) {
+        match letter.erased().or_else(|| letter.overtaken(&self.lane, how)).or_else(|| self.blocked(how)) {
             _ if self.is_rebuilding => {
                 letter.refuse("it would overtake the history in a rebuild; wait until that has finished")
             }
@@ -59,9 +73,10 @@ pub(super) async fn run(
     ids: &[i64],
     how: Redrive,
     earlier_lanes: usize,
+    order: &mut KeyOrder,
 ) -> Result<Repaired, StoreError> {
     let letters = batch.load_letters(ids).await?;
-    let (mut outcomes, lanes) = park(&mut batch, audit, &letters, how, earlier_lanes).await?;
+    let (mut outcomes, links, lanes) = park(&mut batch, audit, &letters, how, earlier_lanes, order.upto).await?;
     outcomes.extend(republish(&mut batch, &letters).await?);
     let (mut acted, mut redriven) = (Acted::default(), Vec::<i64>::new());
     for letter in &letters {
@@ -74,34 +89,38 @@ pub(super) async fn run(
     }
     batch.execute(Query::new("remove_dead_letters").bind(redriven)).await?;
     batch.commit().await?;
+    order.record(&links, how.dry);
     Ok(Repaired { acted, lanes })
 }
 
-/// Parks the dead letters of consumers. Also returns the number of lanes with a new head.
+/// Parks the dead letters of consumers. Also returns the parked ones, and the number of lanes with a new head.
 async fn park(
     batch: &mut Batch<'_>,
     audit: &AuditInfo,
     letters: &[Letter],
     how: Redrive,
     earlier_lanes: usize,
-) -> Result<(Outcomes, usize), StoreError> {
+    upto: Option<i64>,
+) -> Result<(Outcomes, Vec<Link>, usize), StoreError> {
     let (in_lanes, mut outcomes) = (batch.in_lanes(letters), Outcomes::new());
     if in_lanes.is_empty() {
-        return Ok((outcomes, 0));
+        return Ok((outcomes, Vec::new(), 0));
     }
     let all = rows(&in_lanes);
     batch.lock_lanes(&all).await?;
     // a statement of its own, so that it sees the commits that the locks have waited for
-    let checks: Vec<Check> = batch.fetch(Query::new("check_letter_lanes").bind(all)).await?;
+    let checks: Vec<Check> = batch.fetch(Query::new("check_letter_lanes").bind(all).bind(upto)).await?;
     let checks: HashMap<i64, Check> = checks.into_iter().map(|check| (check.id, check)).collect();
-    let (mut accepted, mut refused) = (Vec::new(), Vec::new());
+    let (mut accepted, mut refused, mut links) = (Vec::new(), Vec::new(), Vec::new());
     for mut row in in_lanes {
         let Some(check) = checks.get(&row.letter.id) else { continue };
         let outcome = check.decide(row.letter, how);
         row.is_head = check.lane.next && !check.lane.under_way;
-        match outcome {
-            Redriven::Refused(_) => refused.push(row),
-            _ => accepted.push(row),
+        if matches!(outcome, Redriven::Refused(_)) {
+            refused.push(row);
+        } else {
+            links.push(Link { id: check.id, previous: check.previous });
+            accepted.push(row);
         }
         outcomes.insert(check.id, outcome);
     }
@@ -114,7 +133,7 @@ async fn park(
     if !refused.is_empty() {
         batch.execute(Query::new("end_letter_lanes").bind(rows(&refused))).await?;
     }
-    Ok((outcomes, new_heads))
+    Ok((outcomes, links, new_heads))
 }
 
 /// Spreads the due times of lanes, and returns the number of those with a new head.

@@ -14,7 +14,7 @@ use malote_core::{
     inspect::{AuditFilter, Filter, Redrive, Replay},
     internal::{
         Incident,
-        operator::{BATCH, LaneId, Operator, Replayed, SagaSpan, Span},
+        operator::{BATCH, KeyOrder, LaneId, Operator, Replayed, SagaSpan, Span},
     },
     saga::{ActionOutcome, SagaAction, SagaFilter, Status},
 };
@@ -52,7 +52,14 @@ pub async fn batches_take_a_fixed_number_of_statements<S: ServiceStore>(store: S
         counting.take();
         for (dry, statements) in [(true, [3, 2, 3, 1, 1, 1]), (false, [13, 13, 7, 4, 5, 13])] {
             let mut costs = Vec::new();
-            assert_eq!(operator.redrive_batch(&act(), &redriven, Redrive { dry, ..AT_ONCE }).await.unwrap().done, rows);
+            assert_eq!(
+                operator
+                    .redrive_batch(&act(), &redriven, Redrive { dry, ..AT_ONCE }, &mut KeyOrder::default())
+                    .await
+                    .unwrap()
+                    .done,
+                rows
+            );
             costs.push(counting.take());
             assert_eq!(operator.discard_batch(&act(), &discarded, dry).await.unwrap().done, rows);
             costs.push(counting.take());
@@ -80,7 +87,7 @@ async fn redrive_in_pages<S: ServiceStore>(
     while let page @ [.., last] = &operator.page_dead(&all(), span, 2).await?[..] {
         span.after = last.position;
         let ids = Vec::from_iter(page.iter().map(|letter| letter.row.id));
-        let acted = operator.redrive_batch(&act(), &ids, AT_ONCE).await?;
+        let acted = operator.redrive_batch(&act(), &ids, AT_ONCE, &mut KeyOrder::default()).await?;
         assert!(acted.refused.is_empty(), "{acted:?}");
         seen.extend(handled(store).await);
     }
@@ -90,7 +97,7 @@ async fn redrive_in_pages<S: ServiceStore>(
 /// A redrive may stop at any statement. The key's order holds although its first dead letter has the highest id.
 pub async fn an_interrupted_redrive_loses_and_repeats_nothing<S: ServiceStore>(store: S) {
     let (ids, events) = dead_letters(&store, &["k"; 9]).await;
-    Operator::of(&store).unwrap().redrive_batch(&act(), &ids[..1], AT_ONCE).await.unwrap();
+    Operator::of(&store).unwrap().redrive_batch(&act(), &ids[..1], AT_ONCE, &mut KeyOrder::default()).await.unwrap();
     gives_up(&store, &head(&store).await, "the same bug", false).await;
     let (mut seen, mut limit) = (Vec::new(), 0);
     while let Err(error) = redrive_in_pages(&store, Operator::new(&Counting::new(&store, limit)), &mut seen).await {
@@ -115,10 +122,14 @@ pub async fn staleness_is_judged_by_position<S: ServiceStore>(store: S) {
             let is_stale = order[..at].iter().any(|earlier| *earlier > step);
             let listed = dead(&store, &all()).await.into_iter().find(|row| row.id == id).unwrap();
             let paged = store.dead_letter(id).await.unwrap().unwrap().0;
-            let refused = operator.redrive_batch(&act(), &[id], AT_ONCE).await.unwrap().done == 0;
+            let refused =
+                operator.redrive_batch(&act(), &[id], AT_ONCE, &mut KeyOrder::default()).await.unwrap().done == 0;
             assert_eq!([listed.newer > 0, paged.newer > 0, refused], [is_stale; 3], "{step} of {order:?}");
             if refused {
-                operator.redrive_batch(&act(), &[id], Redrive { although_newer: true, ..AT_ONCE }).await.unwrap();
+                operator
+                    .redrive_batch(&act(), &[id], Redrive { although_newer: true, ..AT_ONCE }, &mut KeyOrder::default())
+                    .await
+                    .unwrap();
             }
             assert_eq!(handled(&store).await.len(), 1);
         }
@@ -145,12 +156,12 @@ pub async fn dead_letters_ahead_of_a_parked_message_stay_together<S: ServiceStor
 pub async fn a_redrive_into_a_claimed_run_is_refused<S: ServiceStore>(store: S) {
     let operator = Operator::of(&store).unwrap();
     let (ids, _) = dead_letters(&store, &["k"; 3]).await;
-    operator.redrive_batch(&act(), &ids[..2], AT_ONCE).await.unwrap();
+    operator.redrive_batch(&act(), &ids[..2], AT_ONCE, &mut KeyOrder::default()).await.unwrap();
     deliver(&store, &envelope("k")).await;
     let (claimed, endings) = ([head(&store).await], [AttemptOutcome::Done]);
     let run = settle_all(&store, &[Attempted { claimed: &claimed, endings: &endings, most: 2 }]).await.unwrap();
     assert_eq!(run[0].len(), 2);
-    let acted = operator.redrive_batch(&act(), &ids[2..], AT_ONCE).await.unwrap();
+    let acted = operator.redrive_batch(&act(), &ids[2..], AT_ONCE, &mut KeyOrder::default()).await.unwrap();
     assert!(acted.done == 0 && acted.refused[0].why.contains("is being handled"), "{acted:?}");
 }
 
