@@ -49,6 +49,8 @@ const TABLES: &[&str] = &[
     "store_identity",
     "registration",
     "consumer_name",
+    "consumer_start",
+    "consumer_seek",
     "pause",
     "type_limit",
     "token_key",
