@@ -358,7 +358,7 @@ pub async fn a_renamed_or_retired_consumer_leaves_no_group_and_no_finding<S: Tes
     scene.expect(0..9, 0..9).await;
     scene.cli.ends(0, "status --check");
     // what was given up can be recovered
-    assert_eq!(scene.cli.json_of(1, "verify")["total"]["missing"], 2);
+    assert_eq!(scene.verified(), json!({"handled": 18, "before_handler": 2}));
     scene.act("replay --key 99 --consumer NAME --service shop");
     scene.cli.until_rows("parked --service mail", 2).await;
     running.stop().await;
