@@ -76,7 +76,8 @@ confirmation; scripts use --yes.";
 enum Command {
     Status(status::Args),
     Show(show::Args),
-    Console(console::Args),
+    Console(Box<console::Args>),
+    Token(token::Args),
     Outbox(outbox::Args),
     Parked(parked::Args),
     Dead(dead::Args),
@@ -90,13 +91,17 @@ enum Command {
     Verify(verify::Args),
     Replay(replay::Args),
     Resolve(resolve::Args),
-    /// Pause a consumer in all its processes, for example during a repair
+    /// Pause a consumer, or one of its types, in all its processes
     ///
     /// Within a few seconds it stops fetching and retrying, and its deadlines are deferred. The service keeps publishing and
     /// stays ready. The pause survives restarts and lasts until `malote resume`.
+    ///
+    /// With --type, messages of that type are parked without using attempts, and later messages with their keys wait behind
+    /// them. Other messages and deadlines continue.
     Pause(pause::Args),
-    /// Resume a paused consumer
+    /// Resume a paused consumer or type
     Resume(pause::Args),
+    Consumer(consumer::Args),
     Identity(identity::Args),
     Erase(erase::Args),
     Prune(prune::Args),
@@ -157,6 +162,7 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Status(args) => args.watch.run(Keep::Top, async || status::run(&args).await).await,
             Command::Show(args) => args.watch.run(Keep::End, async || args.run().await).await,
             Command::Console(args) => args.run().await,
+            Command::Token(args) => args.run(),
             Command::Outbox(args) => args.run().await,
             Command::Parked(args) => args.run().await,
             Command::Dead(args) => dead::run(&args).await,
@@ -172,6 +178,7 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Resolve(args) => args.run().await,
             Command::Pause(args) => args.run(Switch::Pause).await,
             Command::Resume(args) => args.run(Switch::Resume).await,
+            Command::Consumer(args) => args.run().await,
             Command::Identity(args) => args.run().await,
             Command::Erase(args) => args.run().await,
             Command::Prune(args) => prune::run(&args).await,

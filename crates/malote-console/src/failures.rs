@@ -11,7 +11,11 @@ use malote::{
     inspect::{DeadRow, ParkedRow},
     saga::SagaRow,
 };
-use serde::Serialize;
+use malote_core::{
+    internal::text::APPLICATION_ERROR,
+    rows::{Columns, FromRow, Unreadable},
+};
+use serde::{Deserialize, Serialize};
 use std::{cmp::Reverse, collections::HashMap};
 use uuid::Uuid;
 
@@ -30,6 +34,66 @@ pub struct Failure<'l> {
     reason: &'l str,
     since: DateTime<Utc>,
     name: String,
+    /// How many failures it stands for.
+    count: u64,
+}
+
+/// The failures with one error text: a row of `summarize_failures.sql`.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct FailureCount {
+    pub kind: FailureKind,
+    pub by: Option<String>,
+    pub what: String,
+    pub has_type: bool,
+    pub class: Option<String>,
+    pub count: u64,
+    /// The count over all error texts that share the fields above, and whether this row is the first of them.
+    pub total: u64,
+    pub is_first: bool,
+    reason: Option<String>,
+    since: DateTime<Utc>,
+    keys: [String; 2],
+}
+
+impl FromRow for FailureCount {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            kind: match row.get::<String>("kind")?.as_str() {
+                "dead" => FailureKind::GivenUp,
+                "stuck" => FailureKind::Stuck,
+                _ => FailureKind::Retried,
+            },
+            by: row.get("by")?,
+            what: row.get("what")?,
+            has_type: row.get("has_type")?,
+            class: row.get("class")?,
+            count: row.get("count")?,
+            total: row.get("total")?,
+            is_first: row.get::<u64>("place")? == 1,
+            reason: row.get("reason")?,
+            since: row.get("since")?,
+            keys: [row.get("first_key")?, row.get("last_key")?],
+        })
+    }
+}
+
+impl FailureCount {
+    /// One failure for each sample key. The first carries the count.
+    pub fn failures<'l>(&'l self, service: &'l str) -> impl Iterator<Item = Failure<'l>> {
+        self.keys.iter().zip([self.count, 0]).map(move |(key, count)| Failure {
+            stands: self.kind,
+            service,
+            by: self.by.as_deref(),
+            what: &self.what,
+            has_type: self.has_type,
+            class: self.class.as_deref(),
+            reason: self.reason.as_deref().unwrap_or_default(),
+            since: self.since,
+            name: flow_of_lane(key).to_owned(),
+            count,
+        })
+    }
 }
 
 /// Failures of one cause.
@@ -45,7 +109,7 @@ pub struct Group {
     #[serde(rename = "type")]
     pub what: String,
     #[serde(skip)]
-    has_type: bool,
+    pub(crate) has_type: bool,
     /// The class of the last failure; none for sagas.
     pub class: Option<String>,
     /// The reason of one of them.
@@ -63,7 +127,7 @@ pub struct Group {
 }
 
 /// The kind of a failure; those that need a person sort first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FailureKind {
     /// Dead letters.
@@ -98,7 +162,7 @@ impl Group {
     }
 
     fn add(&mut self, failure: Failure<'_>) {
-        self.count += 1;
+        self.count += failure.count;
         self.since = self.since.min(failure.since);
         if self.samples.len() < SAMPLES && !self.samples.contains(&failure.name) {
             self.samples.push(failure.name);
@@ -145,9 +209,12 @@ impl Group {
             FailureKind::GivenUp => {
                 (format!("dead redrive {these} --cause {}", self.cause_name), "redrive them after fixing the cause")
             }
-            FailureKind::Retried => (format!("retry {these}"), "retry them now, after fixing the cause"),
+            FailureKind::Retried => {
+                (format!("retry {these} --cause {}", self.cause_name), "retry them now, after fixing the cause")
+            }
             FailureKind::Stuck => {
-                return vec![act("saga list --stuck", "", "list all stuck sagas")];
+                let these = format!("--definition {} --cause {}", quoted(&self.what), self.cause_name);
+                (format!("saga retry --stuck {these}"), "retry them after fixing the cause")
             }
         };
         vec![act(&arguments, " --dry-run", "preview the action"), act(&arguments, " --reason TEXT", meaning)]
@@ -191,6 +258,7 @@ pub fn dead<'l>(service: &'l str, rows: &'l [DeadRow]) -> impl Iterator<Item = F
         reason: &row.reason,
         since: row.last_at,
         name: flow_of_lane(row.key.as_deref().unwrap_or(&row.what)).to_owned(),
+        count: 1,
     })
 }
 
@@ -206,6 +274,7 @@ pub fn parked<'l>(service: &'l str, rows: &'l [ParkedRow]) -> impl Iterator<Item
         reason: row.error.as_deref().unwrap_or_default(),
         since: row.parked_at,
         name: flow_of_lane(&row.lane.key).to_owned(),
+        count: 1,
     })
 }
 
@@ -221,13 +290,17 @@ pub fn stuck<'l>(service: &'l str, rows: &'l [SagaRow]) -> impl Iterator<Item = 
         reason: row.reason.as_deref().unwrap_or_default(),
         since: row.changed_at,
         name: row.id.to_string(),
+        count: 1,
     })
 }
 
-/// A reason without what differs from one message to the next: words with digits in them.
+/// A reason without its words with digits, which differ between messages. The name of an application's error stays.
 pub fn cause(reason: &str) -> String {
-    let word = |word| if str::contains(word, |c: char| c.is_ascii_digit()) { "…" } else { word };
-    reason.split_whitespace().map(word).collect::<Vec<_>>().join(" ")
+    let name =
+        reason.find(APPLICATION_ERROR).map(|at| reason[..at + APPLICATION_ERROR.len()].split_whitespace().count());
+    let varies = |index, word: &str| Some(index) != name && word.contains(|c: char| c.is_ascii_digit());
+    let words = reason.split_whitespace().enumerate().map(|(index, word)| if varies(index, word) { "…" } else { word });
+    words.collect::<Vec<_>>().join(" ")
 }
 
 /// How many digits of a cause's name are typed.
@@ -266,6 +339,7 @@ mod tests {
             reason,
             since: DateTime::UNIX_EPOCH + chrono::TimeDelta::seconds(n),
             name: format!("payment-{n}"),
+            count: 1,
         };
         let groups = groups([
             failure(FailureKind::Retried, "transient", "bank 7 is away", 1),
@@ -276,13 +350,14 @@ mod tests {
         ]);
         let found: Vec<_> = groups.iter().map(|group| (group.stands, group.count, group.since.timestamp())).collect();
         assert_eq!(found, [(FailureKind::GivenUp, 1, 5), (FailureKind::Retried, 3, 1), (FailureKind::Retried, 1, 4)]);
+        let away = &groups[1].cause_name;
         let commands = groups.iter().map(|group| group.acts(|arguments, _| arguments.to_owned()).remove(1).command);
         assert_eq!(
             commands.collect::<Vec<_>>(),
             [
                 "dead redrive --type moved.v1 --class final --by ledger --cause 7157c791 --reason TEXT",
-                "retry --type moved.v1 --class transient --by ledger --reason TEXT",
-                "retry --type moved.v1 --class unknown --by ledger --reason TEXT",
+                format!("retry --type moved.v1 --class transient --by ledger --cause {away} --reason TEXT").as_str(),
+                format!("retry --type moved.v1 --class unknown --by ledger --cause {away} --reason TEXT").as_str(),
             ]
         );
     }

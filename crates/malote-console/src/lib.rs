@@ -11,10 +11,16 @@
 //! they [may](access).
 
 pub mod access;
+#[doc(hidden)]
+pub mod actions;
 pub mod acts;
+#[doc(hidden)]
+pub mod documents;
 pub mod facts;
 pub mod failures;
 pub mod index;
+#[doc(hidden)]
+pub mod notifications;
 pub mod pages;
 pub mod secrets;
 pub mod story;

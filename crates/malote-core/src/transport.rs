@@ -71,6 +71,12 @@ pub trait Transport: Send + Sync + 'static {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
 
+    /// Returns the state of the PostgreSQL log; `None` for other transports.
+    #[doc(hidden)]
+    fn log_state(&self) -> BoxFuture<'_, Result<Option<crate::internal::diagnosis::LogState>, TransportError>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
+
     /// Creates a publisher. The relay replaces its publisher after any unknown delivery outcome.
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>>;
 
@@ -96,6 +102,12 @@ pub trait Transport: Send + Sync + 'static {
     /// Where processes claim their stores' identities, if the transport supports that.
     #[doc(hidden)]
     fn claims(&self) -> Option<&dyn crate::internal::identity::ClaimRegistry> {
+        None
+    }
+
+    /// The administration of consumer groups, if the transport supports it.
+    #[doc(hidden)]
+    fn groups(&self) -> Option<&dyn crate::internal::positions::GroupAdmin> {
         None
     }
 

@@ -200,6 +200,7 @@ mod no_connection;
 mod observer;
 mod outbox;
 mod pause;
+mod process_findings;
 mod relay;
 mod retention;
 mod routing;
@@ -222,6 +223,8 @@ mod work_poll;
 
 pub use clock::SystemClock;
 pub use health::{Health, State};
+#[doc(inline)]
+pub use malote_core::internal::positions::StartPosition;
 #[doc(hidden)]
 pub use malote_core::planted;
 pub use malote_core::{

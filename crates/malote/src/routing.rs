@@ -13,7 +13,10 @@ use malote_core::{
     topology::ServiceTopology,
 };
 use std::{
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicI64, Ordering::Relaxed},
+    },
     time::Instant,
 };
 use tokio::sync::watch;
@@ -22,11 +25,12 @@ use tokio::sync::watch;
 pub(crate) struct TrafficMeter {
     service: Arc<str>,
     counter: Mutex<TrafficCounter>,
+    resent_until: AtomicI64,
 }
 
 impl TrafficMeter {
     pub(crate) fn new(service: &str) -> Arc<Self> {
-        Arc::new(Self { service: service.into(), counter: Mutex::default() })
+        Arc::new(Self { service: service.into(), counter: Mutex::default(), resent_until: AtomicI64::new(0) })
     }
 
     fn counter(&self) -> MutexGuard<'_, TrafficCounter> {
@@ -41,6 +45,14 @@ impl TrafficMeter {
                 Some(Novelty::NewType) if activity == Activity::Skipped => {
                     tracing::info!(service, topic, r#type = kind, "skipping a type that no subscription matches");
                 }
+                Some(Novelty::NewType) if activity == Activity::Excluded => {
+                    tracing::info!(
+                        service,
+                        topic,
+                        r#type = kind,
+                        "skipping events because of a start position or a seek"
+                    );
+                }
                 Some(Novelty::Overflow) => {
                     let activity = activity.as_str();
                     tracing::warn!(service, topic, "some {activity} types are not tracked: too many, or too long");
@@ -50,8 +62,15 @@ impl TrafficMeter {
         }
     }
 
-    pub(crate) fn count_published(&self, batch: &[Envelope]) {
-        self.count(batch.iter().map(|event| {
+    /// The rows up to this position were counted before. Counting them again would revive a repaired routing mistake.
+    pub(crate) fn set_resent_until(&self, position: i64) {
+        self.resent_until.store(position, Relaxed);
+    }
+
+    /// Counts rows of the outbox, each with its position.
+    pub(crate) fn count_published<'e>(&self, rows: impl Iterator<Item = (i64, &'e Envelope)>) {
+        let resent_until = self.resent_until.load(Relaxed);
+        self.count(rows.filter(|(position, _)| *position > resent_until).map(|(_, event)| {
             let is_replay = event.headers.iter().any(|(name, _)| name == ONLY_FOR);
             (if is_replay { Activity::Replayed } else { Activity::Published }, &*event.topic, &*event.kind)
         }));
@@ -77,6 +96,8 @@ impl<'s> RoutingWriter<'s> {
             strict_mode: service.settings.strict_mode,
             warnings: service.warnings.clone(),
             undelivered: service.undelivered.clone(),
+            projections: service.projections(),
+            is_retired: false,
         });
         let mut writer = Self { store, meter: &service.traffic, declaration, is_failing: false };
         if let Some(declaration) = &writer.declaration {

@@ -3,6 +3,7 @@
 pub mod audit;
 pub mod completions;
 pub mod console;
+pub mod consumer;
 #[cfg_attr(not(feature = "contracts"), path = "contracts/absent.rs")]
 pub mod contracts;
 pub mod dead;
@@ -28,4 +29,5 @@ pub mod show;
 #[cfg(not(files_only))]
 pub mod sidecar;
 pub mod status;
+pub mod token;
 pub mod verify;

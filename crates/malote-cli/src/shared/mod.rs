@@ -1,9 +1,14 @@
 //! What several subcommands share: listings and their filters, confirmed actions, and long-running processes.
 
+pub mod bulk;
 pub mod causes;
 pub mod confirm;
+pub mod consumers;
 pub mod filters;
+pub mod findings;
 pub mod listing;
 pub mod outcome;
 pub mod prefixes;
 pub mod process;
+#[cfg(not(files_only))]
+pub mod webhook;

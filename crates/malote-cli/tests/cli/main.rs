@@ -4,7 +4,10 @@
 #[macro_use]
 mod common;
 
+mod actions;
+mod api;
 mod console;
+mod consumer;
 #[cfg(feature = "contracts")]
 mod contracts;
 mod databases;
@@ -30,6 +33,7 @@ mod settings;
 mod setup;
 mod show;
 mod terminal;
+mod type_limits;
 mod verify;
 mod versions;
 mod viewer;

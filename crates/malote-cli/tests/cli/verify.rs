@@ -10,6 +10,7 @@ use uuid::Uuid;
 
 on_each_store!(
     the_printed_command_repairs_a_loss,
+    a_loss_that_expires_unrepaired_becomes_an_incident,
     events_that_wait_or_failed_are_not_missing,
     events_that_the_inbox_has_forgotten_are_not_missing,
     commands_and_replies_of_sagas_are_checked,
@@ -52,6 +53,9 @@ async fn the_printed_command_repairs_a_loss<S: TestStore>(cli: Cli, ledger: Ledg
     assert_eq!(counts(&report), json!({"handled": 1, "missing": 3}));
     assert_eq!(column(&report["missing"], "key"), ["b", "b"]);
     assert_eq!(counts(&cli.json("verify --since 'in 1h'")), json!({}));
+    // a verification of another period does not clear the finding
+    cli.prints(0, "status --check", &["3 events did not reach ledger"]);
+    cli.complains(1, "status --check --max-age 1h", &["3 events did not reach ledger"]);
     let (text, _) = cli.ends(1, "verify --limit 1");
     assert!(text.contains("and 2 more") && text.contains("3 events are missing."), "{text}");
 
@@ -61,7 +65,28 @@ async fn the_printed_command_repairs_a_loss<S: TestStore>(cli: Cli, ledger: Ledg
     let running = ledger.start(attempts(1)).await;
     ledger.until_handled(&all).await;
     assert_eq!(counts(&cli.json("verify")), json!({"handled": 4}));
+    cli.ends(0, "status --check --max-age 1h");
     running.stop().await;
+}
+
+async fn a_loss_that_expires_unrepaired_becomes_an_incident<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let cli = with_log(&cli);
+    let running = ledger.start(attempts(1)).await;
+    ledger.publish(&[moved("a", 1)]).await;
+    ledger.until_handled(&[moved("a", 1)]).await;
+    running.stop().await;
+    ledger.publish(&[moved("b", 1)]).await;
+    sql(&cli, &ledger.store, SKIP).await;
+    cli.ends(1, "verify");
+    let day = if cli.store().starts_with("postgres") { "interval '1 day'" } else { "86400000" };
+    sql(&cli, &ledger.store, &format!("UPDATE malote.finding SET since = since - {day}; DELETE FROM malote.outbox"))
+        .await;
+    let running = ledger.start(attempts(1)).await;
+    ledger.publish(&[moved("c", 1)]).await;
+    ledger.until_handled(&[moved("a", 1), moved("c", 1)]).await;
+    running.stop().await;
+    cli.ends(0, "verify");
+    cli.complains(1, "status --check", &["missing-expired", "did not reach ledger"]);
 }
 
 async fn events_that_wait_or_failed_are_not_missing<S: TestStore>(cli: Cli, ledger: Ledger<S>) {

@@ -3,8 +3,10 @@
 mod gather;
 mod names;
 mod processes;
+mod skipped;
 mod source;
 
+pub(crate) use gather::MAX_ROWS;
 #[doc(hidden)]
 pub use gather::look_up;
 pub use gather::{FlowLookup, find, gather, read_payloads, read_reasons};
@@ -194,5 +196,10 @@ impl Service {
     /// Why it cannot be opened, for people.
     pub async fn store(&self) -> Result<&dyn Inspect, String> {
         self.store.get_or_try_init(|| (self.open)()).await.map(|store| &**store)
+    }
+
+    /// Its database, for a background task.
+    pub(crate) async fn shared_store(&self) -> Result<Arc<dyn Inspect>, String> {
+        self.store.get_or_try_init(|| (self.open)()).await.cloned()
     }
 }

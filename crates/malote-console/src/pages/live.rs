@@ -12,7 +12,10 @@ use malote::{
     saga::{SagaFilter, SagaRow, Status as SagaStatus},
     snapshot::{gather, read_service},
 };
-use malote_core::{BoxFuture, internal::diagnosis::Snapshot};
+use malote_core::{
+    BoxFuture,
+    internal::{diagnosis::Snapshot, operator::Operator},
+};
 use maud::{Markup, html};
 use std::time::Duration;
 use uuid::Uuid;
@@ -43,7 +46,8 @@ pub(super) type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 /// Reads the state of all services and of the broker.
 pub(super) async fn snapshot(console: &Console) -> Snapshot {
     let services = each(console, |name, store| Box::pin(read_service(name, store)));
-    gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await
+    let snapshot = gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await;
+    Snapshot { strict_mode: console.strict_mode, ..snapshot }
 }
 
 /// Asks all services for what stands still, `limit` of each kind.
@@ -55,7 +59,7 @@ pub(super) async fn rows(console: &Console, limit: u32) -> (Vec<Rows>, Unreachab
 async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Rows, StoreError> {
     let (all, stuck) = (Filter::default(), SagaFilter { statuses: vec![SagaStatus::Stuck], ..SagaFilter::default() });
     let answered = try_join4(
-        store.parked(&all, limit),
+        parked_heads(store, &all, limit),
         store.latest_dead(&all, limit),
         store.latest_sagas(&stuck, limit),
         last_published(store, SystemClock.now()),
@@ -65,14 +69,29 @@ async fn list(name: &str, store: &dyn Inspect, limit: u32) -> Result<Rows, Store
     Ok(Rows { name: name.to_owned(), parked, dead, stuck, late: late.map_err(|error| chain(&error)), last_published })
 }
 
-/// A notice if the index lacks the latest events of a service; otherwise nothing.
-pub(super) async fn stale_index(console: &Console, live: &[Rows]) -> Markup {
-    let Some(index) = &console.index else { return Markup::default() };
-    let notice = staleness(index, live).await.unwrap_or_else(|error| Some(error.to_string()));
-    html! { @if let Some(notice) = notice { p.notice role="alert" { strong { "Flows and rates are incomplete: " } (sanitize(&notice)) "." } } }
+/// One message for each key, so that a busy key hides no others.
+async fn parked_heads(store: &dyn Inspect, filter: &Filter, limit: u32) -> Result<Vec<ParkedRow>, StoreError> {
+    match Operator::of(store) {
+        Some(operator) => operator.page_retryable(filter, None, limit).await,
+        None => store.parked(filter, limit).await,
+    }
 }
 
-async fn staleness(index: &Index, live: &[Rows]) -> Result<Option<String>, IndexError> {
+/// A notice if the index lacks the latest events of a service; otherwise nothing.
+pub(super) async fn stale_index(console: &Console, live: &[Rows]) -> Markup {
+    stale_notice(staleness(console, live).await.as_deref())
+}
+
+pub(super) fn stale_notice(notice: Option<&str>) -> Markup {
+    html! { @if let Some(notice) = notice { p.notice role="alert" { strong { "Flows and rates are incomplete: " } (sanitize(notice)) "." } } }
+}
+
+/// Why the index is incomplete, if it is.
+pub(super) async fn staleness(console: &Console, live: &[Rows]) -> Option<String> {
+    missing_events(console.index.as_ref()?, live).await.unwrap_or_else(|error| Some(error.to_string()))
+}
+
+async fn missing_events(index: &Index, live: &[Rows]) -> Result<Option<String>, IndexError> {
     let mut services = Vec::new();
     for (service, event) in live.iter().filter_map(|rows| Some((&*rows.name, rows.last_published?))) {
         if !index.contains(event).await? {
@@ -84,6 +103,20 @@ async fn staleness(index: &Index, live: &[Rows]) -> Result<Option<String>, Index
     }
     let age = index_age(index.newest().await?, SystemClock.now());
     Ok(Some(format!("{age}, and lacks the latest events of {}", services.join(", "))))
+}
+
+pub(super) fn service<'c>(console: &'c Console, name: &str) -> Result<&'c Service, String> {
+    console.services.iter().find(|service| service.name == name).ok_or_else(|| format!("Unknown service {name:?}."))
+}
+
+/// Asks one service.
+pub(super) async fn one<T>(
+    console: &Console,
+    name: &str,
+    question: impl for<'a> Fn(&'a str, &'a dyn Inspect) -> Answer<'a, T>,
+) -> Result<T, String> {
+    let service = service(console, name)?;
+    answer(service, console.timeout.unwrap_or(TIMEOUT), &question).await
 }
 
 /// Asks all services the same. The question gets a service's name, too.

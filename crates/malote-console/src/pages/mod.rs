@@ -9,6 +9,7 @@
 //! What comes from outside reaches a page through `sanitize` alone, and maud escapes it.
 
 mod act;
+mod api;
 mod audit;
 mod base_path;
 mod chart;
@@ -16,21 +17,28 @@ mod control;
 mod failures;
 mod findings;
 mod flow;
+pub(crate) mod flow_list;
 mod flows;
 mod graph;
+mod group;
 mod guard;
 mod layout;
 mod limit;
 mod live;
 mod login;
 mod map;
+mod monitor;
 mod overview;
 mod payload;
 mod progress;
 mod proxy;
 mod relays;
+mod run;
 mod sagas;
 mod serve;
+#[doc(hidden)]
+pub mod summary;
+mod target;
 mod timeline;
 mod trace;
 mod verify;
@@ -41,12 +49,15 @@ pub use payload::Masks;
 pub use serve::{HTTP, listen, serve};
 pub use trace::TraceUrl;
 
-use crate::{access::Access, facts::Service, index::Index, secrets::redacted, story::plain_command, text::plain};
+use crate::{
+    access::Access, actions::Runs, facts::Service, index::Index, notifications::Notifier, secrets::redacted,
+    story::plain_command, text::plain,
+};
 use axum::{
     Router,
     http::{StatusCode, Uri, header},
     response::Response,
-    routing::{MethodRouter, get, post},
+    routing::{MethodRouter, any, get, post},
 };
 use malote::{Transport, inspect::Permission, snapshot::BrokerAccess, topology::Topology};
 use maud::Markup;
@@ -62,11 +73,13 @@ pub struct Console {
     topology: Topology,
     broker: BrokerAccess,
     access: Access,
+    notifier: Option<Notifier>,
+    strict_mode: bool,
     base_path: BasePath,
     command: Command,
     masks: Masks,
     trace_url: Option<TraceUrl>,
-    latest: act::RecentActs,
+    runs: Runs,
     verification: Option<crate::verify::Latest>,
     /// Replaces the time for which a page waits for a service or an act.
     timeout: Option<Duration>,
@@ -75,7 +88,7 @@ pub struct Console {
 impl Console {
     /// A console for these services, with their index of events and their topology.
     pub fn new(services: Vec<Service>, index: Option<Index>, topology: Topology, access: Access) -> Self {
-        let (command, masks, latest) = (Box::new(plain_command), Masks::default(), act::RecentActs::default());
+        let (command, masks, runs) = (Box::new(plain_command), Masks::default(), Runs::default());
         let broker = BrokerAccess::None;
         Self {
             services,
@@ -83,11 +96,13 @@ impl Console {
             topology,
             broker,
             access,
+            notifier: None,
+            strict_mode: false,
             base_path: BasePath::default(),
             command,
             masks,
             trace_url: None,
-            latest,
+            runs,
             verification: None,
             timeout: None,
         }
@@ -97,6 +112,20 @@ impl Console {
     #[must_use]
     pub fn with_base_path(self, base_path: BasePath) -> Self {
         Self { base_path, ..self }
+    }
+
+    /// Sets the notifier that [`serve`] runs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_notifier(self, notifier: Option<Notifier>) -> Self {
+        Self { notifier, ..self }
+    }
+
+    /// Diagnoses in strict mode, whatever the services declare.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_strict_mode(self, strict_mode: bool) -> Self {
+        Self { strict_mode, ..self }
     }
 
     /// Sets how suggested commands are written.
@@ -139,6 +168,8 @@ impl Console {
     }
 }
 
+const INVALID_PARAMETER: &str = "A URL parameter is missing or invalid.";
+
 /// The liveness endpoint.
 const HEALTH: &str = "/health";
 
@@ -162,7 +193,8 @@ fn routes() -> Vec<Route> {
         // some acts need more, see `Verb::needs`
         ("/act", Some(Permission::Act), get(act::plan).post(act::submit)),
         ("/control", Some(Permission::Act), get(control::plan).post(control::submit)),
-        ("/done", Some(Permission::View), get(act::done)),
+        // stopping a run needs the right of its action
+        ("/done", Some(Permission::View), get(run::page).post(run::stop)),
         ("/login", None, get(login::page).post(login::log_in)),
         ("/logout", None, post(login::log_out)),
         (HEALTH, None, asset("application/json", r#"{"status":"alive"}"#)),
@@ -177,9 +209,12 @@ pub fn paths() -> Vec<&'static str> {
     routes().into_iter().map(|(path, ..)| path).collect()
 }
 
-/// The pages.
+/// The pages and the API.
 pub fn router(console: Console) -> Router {
-    let console = Arc::new(console);
+    shared_router(Arc::new(console))
+}
+
+fn shared_router(console: Arc<Console>) -> Router {
     let mut router = Router::new();
     for (path, needs, answers) in routes() {
         let guard = axum::middleware::from_fn_with_state((console.clone(), needs), guard::admit);
@@ -187,6 +222,9 @@ pub fn router(console: Console) -> Router {
         for alias in console.base_path.aliases(path) {
             router = router.route(&alias, answers.clone());
         }
+    }
+    for alias in console.base_path.aliases(&format!("{}/{{*path}}", api::ROOT)) {
+        router = router.route(&alias, any(api::handle));
     }
     let check_host = axum::middleware::from_fn_with_state(console.clone(), guard::check_host);
     let base_path = axum::middleware::map_response_with_state(console.clone(), base_path::apply);
@@ -202,9 +240,7 @@ async fn not_found(uri: Uri) -> Response {
 /// A page in place of the bare text with which axum rejects a parameter.
 async fn explained(response: Response) -> Response {
     match response.status() {
-        StatusCode::BAD_REQUEST if !is_html(&response) => {
-            failed(StatusCode::BAD_REQUEST, "A URL parameter is missing or invalid.")
-        }
+        StatusCode::BAD_REQUEST if !is_html(&response) => failed(StatusCode::BAD_REQUEST, INVALID_PARAMETER),
         _ => response,
     }
 }

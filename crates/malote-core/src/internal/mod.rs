@@ -12,18 +12,22 @@ mod deliveries;
 pub mod delivery;
 pub mod diagnosis;
 mod encoding;
+mod evidence;
 mod failover;
 mod group;
 pub mod identity;
 mod incidents;
 mod lanes;
+mod limits;
 pub mod log;
 mod offsets;
 mod open_flows;
+pub mod operator;
 mod outbox;
 pub mod pattern;
 mod pauses;
 mod polls;
+pub mod positions;
 mod receipts;
 mod requests;
 pub mod routing;
@@ -38,10 +42,12 @@ pub use calls::*;
 pub use checkpoint::*;
 pub use deliveries::*;
 pub use encoding::*;
+pub use evidence::*;
 pub use failover::*;
 pub use group::*;
 pub use incidents::*;
 pub use lanes::*;
+pub use limits::*;
 pub use offsets::*;
 pub use open_flows::*;
 pub use outbox::*;
@@ -56,6 +62,7 @@ pub use stored::*;
 pub trait InternalStore:
     AnchoredOutbox
     + Calls
+    + Evidence
     + Failovers
     + Deliveries
     + HasPolls
@@ -64,6 +71,7 @@ pub trait InternalStore:
     + Lanes
     + OpenFlows
     + Offsets
+    + operator::Executor
     + Pauses
     + Requests
     + routing::RoutingStore
@@ -76,6 +84,7 @@ pub trait InternalStore:
 impl<S> InternalStore for S where
     S: AnchoredOutbox
         + Calls
+        + Evidence
         + Failovers
         + Deliveries
         + HasPolls
@@ -84,6 +93,7 @@ impl<S> InternalStore for S where
         + Lanes
         + OpenFlows
         + Offsets
+        + operator::Executor
         + Pauses
         + Requests
         + routing::RoutingStore

@@ -13,6 +13,7 @@ mod builder;
 mod call;
 mod claims;
 mod database;
+mod group_admin;
 mod groups;
 mod member;
 mod migrate;
@@ -20,6 +21,7 @@ mod producer;
 mod publisher;
 mod receipts;
 mod retention;
+mod state;
 mod topics;
 
 pub use admin::{GroupStatus, LogStatus, TopicStatus};
@@ -30,7 +32,10 @@ use database::Database;
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Producer, ReceiptIssuer, Tracked, identity::ClaimRegistry},
+    internal::{
+        PartitionOwner, Producer, ReceiptIssuer, Tracked, diagnosis::LogState, identity::ClaimRegistry,
+        positions::GroupAdmin,
+    },
 };
 use std::{
     sync::{Arc, Once},
@@ -140,6 +145,10 @@ impl Transport for Log {
         Box::pin(async move { Ok(self.status().await?.findings) })
     }
 
+    fn log_state(&self) -> BoxFuture<'_, Result<Option<LogState>, TransportError>> {
+        Box::pin(async move { self.0.state().await.map(Some) })
+    }
+
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
         self.start_retention();
         Box::pin(async move { Ok(publisher::start(self.0.clone(), None)) })
@@ -156,6 +165,10 @@ impl Transport for Log {
 
     fn receipts(&self) -> Option<&dyn ReceiptIssuer> {
         Some(&*self.0)
+    }
+
+    fn groups(&self) -> Option<&dyn GroupAdmin> {
+        Some(self)
     }
 
     fn claims(&self) -> Option<&dyn ClaimRegistry> {

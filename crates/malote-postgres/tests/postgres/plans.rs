@@ -19,6 +19,8 @@ const ID: &str = "md5('999')::uuid";
 const DAYS: &str = "ARRAY[current_date, current_date]";
 const REQUEST: &str = "'999'::bytea";
 const REQUESTS: &str = "'{999,1000}'::bytea[]";
+const LETTERS: &str = "json_build_array(json_build_object('id', 999, 'consumer', 'c', 'topic', 't', 'key', '999',
+    'event_id', md5('999'), 'day', current_date, 'letters', 1, 'releases', true, 'saga', md5('999'), 'deed', ''))::text";
 // Arguments of which only the type matters.
 const TEXT: &str = "'t'::text";
 const TEXTS: &str = "'{t,t}'::text[]";
@@ -26,6 +28,9 @@ const ONES: &str = "'{1,1}'::int8[]";
 const FLAGS: &str = "'{t,t}'::bool[]";
 const WAITS: &str = "'{1,1}'::float8[]";
 const WAIT: &str = "1::float8";
+const NO_IDS: &str = "NULL::int8[]";
+const NO_TEXT: &str = "NULL::text";
+const NO_TIME: &str = "NULL::timestamptz";
 const LIMIT: &str = "2::int8";
 
 /// The file of a statement, its connection, and its arguments. Plain inserts read nothing, and are left out.
@@ -56,6 +61,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("claim_due_lanes", Pool, &[CONSUMER, LIMIT, "true", LIMIT, "true"]),
     ("claim_unhandled_lanes", Pool, &[CONSUMER, "'{t}'::text[]", LIMIT]),
     ("claim_suspended_lanes", Pool, &[CONSUMER, TEXT, LIMIT, "0.5::float8"]),
+    ("claim_limited_lanes", Pool, &[CONSUMER, TEXT, LIMIT]),
+    ("list_restrictions", Pool, &[CONSUMER]),
     ("list_suspended", Pool, &[LIMIT]),
     ("mark_uncalled", Pool, &[CONSUMER, "1::int8", TEXTS, "'{0,0}'::int4[]", KEYS]),
     ("check_skip", Pool, &["999::int8"]),
@@ -69,10 +76,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("lock_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("postpone_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS, WAIT]),
     ("end_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
-    ("lock_lane", Pool, &[CONSUMER, TEXT, "'999'"]),
     ("expire_claim", Pool, &[CONSUMER, TEXT, "'999'", "1::int8"]),
     ("hold_lane", Pool, &[CONSUMER, TEXT, "'999'"]),
-    ("end_lane", Pool, &[CONSUMER, TEXT, "'999'"]),
     ("insert_dead_letter", Pool, &["'consumer c'", "'999'", ID, TEXT, TEXT, "0", "0", TEXT, "1", REQUEST, TEXTS, "'{}'",
         REQUEST, CONSUMER, "'999'", "NULL", TEXT, TEXT, TEXT, TEXT, "false", "NULL"]),
     ("save_letter_place", Pool, &["'consumer c'", "'999'", LIMIT]),
@@ -92,6 +97,28 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("read_outbox", Relay, &["999::int8", NUMBERS, NUMBERS, LIMIT, LIMIT, "NULL::timestamptz", "999::int8", ID]),
     ("save_cursor", Relay, &[TEXT, ID, "0::int8", "999::int8", ONES, ONES, WAIT, "NULL::timestamptz", "999::int8", ID, "0::int8"]),
     ("load_outbox_state", Relay, &["999::int8", ID]),
+    ("measure_dead_letters", Inspection, &[NUMBERS]),
+    ("lock_dead_letters", Inspection, &[NUMBERS]),
+    ("load_dead_letters", Inspection, &[NUMBERS]),
+    ("save_letter_histories", Inspection, &[NUMBERS]),
+    ("remove_dead_letters", Inspection, &[NUMBERS]),
+    ("lock_letter_inbox", Inspection, &[LETTERS]),
+    // like the other statements on the inbox, it scans if all partitions were analysed while empty
+    ("reopen_inbox", Pool, &[CONSUMER, "json_build_array(json_build_array(md5('999'), current_date, 's', 't', 0))::text"]),
+    ("check_letter_lanes", Inspection, &[LETTERS, LIMIT]),
+    ("update_letter_lanes", Inspection, &[LETTERS]),
+    ("end_letter_lanes", Inspection, &[LETTERS]),
+    ("retry_now", Inspection, &[LETTERS]),
+    ("find_action_requests", Inspection, &[LETTERS]),
+    ("list_letter_followers", Inspection, &[NUMBERS, LIMIT, LIMIT, "false", LIMIT]),
+    ("request_actions", Inspection, &[LETTERS, TEXT, TEXT]),
+    ("page_dead", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+        "999::int8", "5000::int8"]),
+    ("list_parked", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+        CONSUMER, TEXT, "'3'::text", LIMIT]),
+    ("list_retryable", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+        CONSUMER, TEXT, "'3'::text"]),
+    ("page_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", WAIT, NO_TEXT, LIMIT, ID, NO_TIME]),
     ("status_outbox", Inspection, &[LIMIT]),
     ("status_consumers", Inspection, &[LIMIT]),
     ("status_counts", Inspection, &[LIMIT]),
@@ -123,6 +150,7 @@ const FILL: &str = "SET LOCAL session_replication_role = replica;
     INSERT INTO malote.operation (consumer, id) SELECT 'c', key FROM numbers;
     INSERT INTO malote.relay (name, incarnation, high, saved_high, saved_at)
     SELECT 't', id, n, n, now() + interval '1 hour' FROM numbers WHERE n = 999;
+    INSERT INTO malote.consumer_seek VALUES ('c', 't', 0, '[]', 'p', 1, 0, 1, now()) ON CONFLICT DO NOTHING;
     INSERT INTO malote.consumer_offset (consumer, topic, \"partition\", next_offset, owner, server_started)
     SELECT 'c', 't', 0, 0, 1, now() FROM numbers WHERE n = 999;
     DROP TABLE numbers";

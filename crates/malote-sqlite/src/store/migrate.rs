@@ -26,6 +26,10 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
     (15, "suspended", include_str!("../../sql/migrations/0015_suspended.sql")),
     (16, "declarations", include_str!("../../sql/migrations/0016_declarations.sql")),
     (17, "identities", include_str!("../../sql/migrations/0017_identities.sql")),
+    (18, "type_limits", include_str!("../../sql/migrations/0018_type_limits.sql")),
+    (19, "findings", include_str!("../../sql/migrations/0019_findings.sql")),
+    (20, "positions", include_str!("../../sql/migrations/0020_positions.sql")),
+    (21, "seeks", include_str!("../../sql/migrations/0021_seeks.sql")),
 ];
 
 /// The version of the tables that this library knows.

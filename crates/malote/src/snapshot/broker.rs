@@ -6,7 +6,7 @@ use malote_core::{
     inspect::Backlog,
     internal::{
         PartitionOwner,
-        diagnosis::{Broker, Part, ServiceSnapshot, Unknown},
+        diagnosis::{Broker, LogState, Part, ServiceSnapshot, Unknown},
         identity::TransportIdentity,
         routing::deployed_topology,
     },
@@ -43,6 +43,11 @@ impl BrokerAccess {
         request(&**transport, transport.claims()?.identity(), timeout).await.ok()?
     }
 
+    pub(super) async fn log(&self, broker: &Broker, timeout: Duration) -> Option<Result<LogState, String>> {
+        let (Self::Transport(transport), Broker::Reachable) = (self, broker) else { return None };
+        read_log(&**transport, timeout).await
+    }
+
     /// Adds each service's backlog and partition owners, if the broker is reachable.
     pub(super) async fn read_groups(
         &self,
@@ -60,6 +65,20 @@ impl BrokerAccess {
 pub(crate) async fn read_reachability(transport: &dyn Transport, timeout: Duration) -> Broker {
     // without topics, this is only a round trip
     request(transport, transport.ensure(&[]), timeout).await.map_or_else(Broker::Unreachable, |()| Broker::Reachable)
+}
+
+pub(crate) async fn read_log(transport: &dyn Transport, timeout: Duration) -> Option<Result<LogState, String>> {
+    request(transport, transport.log_state(), timeout).await.transpose()
+}
+
+/// The log knows the backlog of a stopped service even if nothing names its topics.
+pub(super) fn add_stopped_group(service: &mut ServiceSnapshot, log: &LogState) {
+    if let Some(backlog) = log.stopped.iter().find(|of| of.consumer == service.name && !service.is_backlog_live) {
+        service.backlogs.retain(|reported| reported.consumer != backlog.consumer);
+        service.backlogs.push(backlog.clone());
+        service.is_backlog_live = true;
+        service.unknown.remove(&Part::Lag);
+    }
 }
 
 /// The partition owners of a consumer group, or why they are unknown.
@@ -97,11 +116,20 @@ async fn read_group(transport: &dyn Transport, service: &mut ServiceSnapshot, to
 fn set_backlog(service: &mut ServiceSnapshot, group: &str, lag: &[PartitionBacklog]) {
     let reported = service.backlogs.extract_if(.., |backlog| backlog.consumer == group).next();
     let oldest = lag.iter().filter_map(|partition| partition.age).max().map(|age| age.as_secs_f64());
-    service.backlogs.extend((!lag.is_empty()).then(|| Backlog {
+    // after a seek back, the group's offsets are lowered only on resume
+    let seeks = service.pending_seeks.iter().filter(|of| of.consumer == group);
+    let rewound = seeks.map(|of| {
+        let unread = lag.iter().map(|at| &at.unread).find(|at| of.seek.is_in(&at.topic, at.partition));
+        (unread.map_or(of.seek.origin, |at| at.offset) - of.position).max(0).unsigned_abs()
+    });
+    let rewound: u64 = rewound.sum();
+    service.backlogs.extend((!lag.is_empty() || rewound > 0).then(|| Backlog {
         consumer: group.to_owned(),
-        messages: lag.iter().map(|partition| partition.unread.records).sum(),
+        messages: lag.iter().map(|partition| partition.unread.records).sum::<u64>() + rewound,
         oldest_seconds: oldest.or(reported.map(|backlog| backlog.oldest_seconds)).unwrap_or_default(),
     }));
+    service.partition_ages =
+        lag.iter().filter_map(|of| Some((of.unread.topic.clone(), of.age?.as_secs_f64()))).collect();
     service.is_backlog_live = true;
 }
 

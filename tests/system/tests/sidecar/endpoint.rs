@@ -75,6 +75,20 @@ async fn an_endpoint_that_refuses_every_event_is_not_ready() {
     scene.until_rows(DEAD, 0).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn dead_letters_are_grouped_by_the_error_that_the_application_names() {
+    let Some(mut scene) = Scene::start(&["--attempts", "1"]).await else { return };
+    scene.ping_keys(0..3).await;
+    for error in ["E1: no account 7", "E2: no account 7", "E1: no account 8"] {
+        scene.next().await.answer(500, &[("malote-error", error)]);
+    }
+    scene.until_rows(DEAD, 3).await;
+    let groups = scene.malote(&["dead", "list", "--group", "--json"]).stdout;
+    let groups: Vec<serde_json::Value> = serde_json::from_slice(&groups).unwrap();
+    let counts = groups.iter().map(|group| (group["reason"].to_string().contains("E1"), group["count"].as_u64()));
+    assert_eq!(BTreeSet::from_iter(counts), [(true, Some(2)), (false, Some(1))].into());
+}
+
 /// With two slots, a 429 leaves one. Another status defers only its own event.
 #[tokio::test(flavor = "multi_thread")]
 async fn retry_after_slows_the_endpoint_only_with_429_or_503() {
@@ -117,4 +131,21 @@ async fn the_grace_period_ends_a_request_without_counting_it() {
     scene.until_rows("SELECT what FROM malote.parked", 0).await;
     scene.fleet.restart(0);
     assert_eq!(scene.handle(200).await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn status_reports_an_application_that_is_overloaded_or_down() {
+    const FINDINGS: &str = "SELECT kind FROM malote.finding";
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.ping([0]).await;
+    scene.next().await.answer(429, &[("retry-after", "3600")]);
+    scene.until_rows("SELECT what FROM malote.parked", 1).await;
+    scene.stop_listening().await;
+    scene.until_rows(FINDINGS, 2).await;
+    let status = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
+    assert!(status.contains("answered 429") && status.contains("the application task of"), "{status}");
+    scene.listen().await;
+    scene.ping_keys(1..2).await;
+    scene.handle(200).await;
+    scene.until_rows(FINDINGS, 0).await;
 }

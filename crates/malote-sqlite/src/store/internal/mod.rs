@@ -2,13 +2,13 @@
 
 mod calls;
 mod deliveries;
+mod evidence;
 mod identities;
-mod incidents;
 mod lanes;
 mod offsets;
 mod open_flows;
+mod operator;
 mod outbox;
-mod pauses;
 mod requests;
 mod routing;
 mod stored;

@@ -1,0 +1,75 @@
+//! Operator queries and actions, written once for all stores. A store supplies an [`Executor`] and the SQL.
+//!
+//! An action counts its rows, reads them in keyset pages, and applies each page with a fixed number of statements. It
+//! locks dead letters, then inbox rows, then lanes. A dry run only reads.
+
+mod action;
+mod batch;
+mod discard;
+mod erase;
+mod executor;
+mod incidents;
+mod inspect;
+mod key_order;
+mod letter_lanes;
+mod letters;
+mod lists;
+mod parked;
+mod query;
+mod redrive;
+mod replay;
+mod sagas;
+
+pub use action::Action;
+pub use batch::{BATCH, Extent, Span};
+pub use executor::{Executor, RowSink, Transaction};
+pub use inspect::prelude;
+pub use key_order::KeyOrder;
+pub use letters::PagedLetter;
+pub use parked::{LaneId, PagedMessage, ParkedCursor};
+pub use query::{Param, Query};
+pub use replay::Replayed;
+pub use sagas::{FinishedRequest, PagedSaga, SagaRequest, SagaSpan};
+
+use crate::{
+    StoreError,
+    inspect::Inspect,
+    rows::{Field, FromRow},
+};
+use executor::ColumnSink;
+
+/// An operator's handle on a store.
+#[derive(Clone, Copy)]
+pub struct Operator<'s>(pub(super) &'s dyn Executor);
+
+impl<'s> Operator<'s> {
+    /// Wraps a store.
+    pub fn new(store: &'s dyn Executor) -> Self {
+        Self(store)
+    }
+
+    /// Returns `None` for a store that is not part of malote.
+    pub fn of(store: &'s dyn Inspect) -> Option<Self> {
+        let store = store.internal()?;
+        Some(Self(store))
+    }
+
+    /// Runs a read-only query, and decodes its rows.
+    pub async fn fetch<T: FromRow + Send>(self, doing: &str, query: Query) -> Result<Vec<T>, StoreError> {
+        let mut rows: Vec<T> = Vec::new();
+        self.0.run_query(doing, query, &mut rows).await?;
+        Ok(rows)
+    }
+
+    /// Runs a read-only query, and returns one of its columns.
+    pub async fn column<T: Field + Send>(
+        self,
+        doing: &str,
+        name: &'static str,
+        query: Query,
+    ) -> Result<Vec<T>, StoreError> {
+        let mut column = ColumnSink::<T> { name, values: Vec::new() };
+        self.0.run_query(doing, query, &mut column).await?;
+        Ok(column.values)
+    }
+}
