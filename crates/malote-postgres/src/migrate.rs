@@ -49,6 +49,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (25, "findings", include_str!("../sql/migrations/0025_findings.sql")),
     (26, "positions", include_str!("../sql/migrations/0026_positions.sql")),
     (27, "seeks", include_str!("../sql/migrations/0027_seeks.sql")),
+    (28, "publish_cost", include_str!("../sql/migrations/0028_publish.sql")),
 ];
 
 /// The version of the tables that this library knows.

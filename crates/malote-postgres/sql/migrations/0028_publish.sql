@@ -1,0 +1,1 @@
+-- Lowers the cost of `publish` and `admit`. Their results, errors and warnings are unchanged.
