@@ -2,6 +2,8 @@
 # Starts and stops a contestant, on the four ports after those of the servers; sourced by `measure`.
 
 SERVICES=(payment fraud ledger notification)
+# Otherwise a plan that was made for an empty table keeps its sequential scan while the table grows.
+INDEX_SCANS='enable_seqscan=off&jit=off'
 
 # address N: the contestant's Nth address, from 0. Payments are posted to the first.
 address() { echo "127.0.0.1:$((FIRST_PORT + 4 + $1))"; }
@@ -31,12 +33,12 @@ wait_for_services() {
 
 start_malote() {
   local n batches=true store_options kafka_options transport
-  [ "$(name_of "$1")" != malote-ordinary ] || batches=false
+  [[ $(name_of "$1") != *-ordinary* ]] || batches=false
   store_options=$(variable_of "$1" STORE_OPTIONS)
   kafka_options=$(variable_of "$1" KAFKA_OPTIONS)
   [[ $kafka_options = *partitions=* ]] || kafka_options="partitions=6${kafka_options:+&$kafka_options}"
   transport="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options"
-  [ "$(name_of "$1")" != malote-postgres ] || transport=${STORE/'{service}'/log}
+  [[ $(name_of "$1") != *-postgres ]] || transport=${STORE/'{service}'/log}
   for n in 0 1 2 3; do
     launch "$1" "${SERVICES[n]}" MALOTE_HTTP="$(address $n)" MALOTE_STORE="$STORE${store_options:+&$store_options}" \
       MALOTE_TRANSPORT="$transport" MALOTE_DATA="$NOTICES" \
@@ -45,9 +47,10 @@ start_malote() {
   wait_for_services
 }
 
-start_polling() {
+# start_outbox CONTESTANT [VARIABLE=VALUE…]
+start_outbox() {
   local n
-  for n in 0 1 2 3; do launch "$1" "${SERVICES[n]}" HTTP="$(address $n)" -- "$(program_of "$1")" "${SERVICES[n]}"; done
+  for n in 0 1 2 3; do launch "$1" "${SERVICES[n]}" HTTP="$(address $n)" "${@:2}" -- "$(program_of "$1")" "${SERVICES[n]}"; done
   wait_for_services
 }
 
@@ -68,7 +71,9 @@ start_one_process() {
 start_contestant() {
   mkdir -p "$NOTICES"
   case $(name_of "$1") in
-    polling) start_polling "$1" ;;
+    polling) start_outbox "$1" ;;
+    polling-wake) start_outbox "$1" WAKE=true STORE="$STORE&$INDEX_SCANS" ;;
+    batched) start_outbox "$1" STORE="$STORE&$INDEX_SCANS" ;;
     restate) start_restate "$1" ;;
     dbos | floor) start_one_process "$1" ;;
     *) start_malote "$1" ;;
@@ -96,7 +101,7 @@ pids() {
 processes_of() {
   case $(name_of "$1") in
     restate) echo "postgres=$(pids postgres) services=$(pids workflow) broker=$(pids restate)" ;;
-    malote-postgres) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}")" ;;
+    *-postgres) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}")" ;;
     dbos | floor) echo "postgres=$(pids postgres) services=$(pids workflow)" ;;
     *) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}") broker=$(pids kafka) redis=$(pids redis)" ;;
   esac

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The benchmark's variables, as in ../README.md, and its folders. Sourced from the repository's root, after scripts/lib.sh.
 
-: "${CONTESTANTS:=malote malote-postgres malote-ordinary polling restate dbos floor}"
+: "${CONTESTANTS:=malote-ordinary-postgres malote-ordinary polling polling-wake restate dbos floor malote-postgres malote batched}"
 : "${CASES:=1 16 64 256 1024 hot64 large64}"
 : "${ROUNDS:=3}" "${LENGTH:=15}" "${WARM_UP:=5}" "${BROKER_WARM_UP:=60}" "${LARGE_ROWS:=5000000}" "${FIRST_PORT:=26000}"
 
@@ -19,8 +19,8 @@ label_of() { echo "$(name_of "$1")${1#"${1%%,*}"}"; }
 
 role_of() {
   case ${1%%,*} in
-    malote | malote-postgres | malote-ordinary | ?*=?*) echo malote ;;
-    polling | restate | dbos) echo peer ;;
+    malote | malote-postgres | malote-ordinary | malote-ordinary-postgres | ?*=?*) echo malote ;;
+    polling | polling-wake | batched | restate | dbos) echo peer ;;
     floor) echo floor ;;
     *) return 1 ;;
   esac
@@ -30,7 +30,8 @@ program_of() {
   local head=${1%%,*}
   case $head in
     *=*) absolute "${head#*=}" ;;
-    malote | malote-postgres | malote-ordinary) absolute "${PAYMENTS:-$(target_dir)/release/payments}" ;;
+    malote | malote-postgres | malote-ordinary | malote-ordinary-postgres) absolute "${PAYMENTS:-$(target_dir)/release/payments}" ;;
+    polling-wake) echo "$PROGRAMS/polling" ;;
     *) echo "$PROGRAMS/$head" ;;
   esac
 }
@@ -38,7 +39,7 @@ program_of() {
 check_settings() {
   local word labels=' '
   for word in $CONTESTANTS; do
-    role_of "$word" >/dev/null || die "unknown contestant $word: use malote, malote-postgres, malote-ordinary, polling, restate, dbos, floor or NAME=PATH"
+    role_of "$word" >/dev/null || die "unknown contestant $word: see bench/README.md"
     [[ $word =~ ^[^,]+(,[A-Za-z_][A-Za-z0-9_]*=[^,]*)*$ ]] || die "$word: each comma must be followed by VARIABLE=VALUE"
     [[ ${word%%,*} != *=* ]] || ! role_of "$(name_of "$word")" >/dev/null || die "$word: that name is taken"
     [[ $labels != *" $(label_of "$word") "* ]] || die "$word is named twice"

@@ -10,6 +10,7 @@ import (
 
 	"malote.dev/bench/payments/business"
 	"malote.dev/bench/payments/must"
+	"malote.dev/bench/payments/outbox"
 )
 
 // consume handles the partitions of a fetch concurrently. The client commits offsets after the next poll.
@@ -23,12 +24,15 @@ func consume(name string, db *pgxpool.Pool, consumer *kgo.Client) {
 					must.Do(json.Unmarshal(record.Value, &p))
 					must.Do(pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 						admitted, err := tx.Exec(ctx, `INSERT INTO processed_events (event_id, consumer) VALUES ($1, $2) ON CONFLICT DO NOTHING`,
-							string(record.Headers[0].Value), name)
+							outbox.EventID(record), name)
 						if err != nil || admitted.RowsAffected() == 0 {
 							return err
 						}
 						return services[name].handle(tx, p)
 					}))
+					if services[name].publishes {
+						relay.Wake()
+					}
 				}
 			})
 		})

@@ -1,5 +1,5 @@
 // A hand-written polling outbox, one service per process: SETNX in Redis for idempotency keys, an outbox table that is
-// polled, and one transaction per message.
+// polled, and one transaction per message. With WAKE=true, each commit wakes the relay of its own process.
 package main
 
 import (
@@ -7,80 +7,75 @@ import (
 	"os"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/redis/go-redis/v9"
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"malote.dev/bench/payments/business"
 	"malote.dev/bench/payments/must"
+	"malote.dev/bench/payments/outbox"
 )
 
-const (
-	received, approved, rejected = "payment.received.v1", "payment.approved.v1", "payment.rejected.v1"
-	settled, failed              = "payment.settled.v1", "payment.failed.v1"
-
-	partitions = 6 // as for malote
-	schema     = `
-CREATE TABLE outbox (id UUID PRIMARY KEY, aggregate_type TEXT NOT NULL, aggregate_id UUID NOT NULL, event_type TEXT NOT NULL,
-	payload JSONB NOT NULL, created_at TIMESTAMPTZ NOT NULL DEFAULT now(), published_at TIMESTAMPTZ);
-CREATE INDEX idx_outbox_unpublished ON outbox (created_at) WHERE published_at IS NULL;
-CREATE TABLE processed_events (event_id UUID, consumer TEXT, PRIMARY KEY (event_id, consumer))`
+var (
+	ctx   = context.Background()
+	relay = outbox.PollingRelay()
 )
-
-var ctx = context.Background()
 
 type service struct {
-	topics []string
-	handle func(pgx.Tx, business.Payment) error
+	publishes bool
+	handle    func(pgx.Tx, business.Payment) error
 }
 
 var services = map[string]service{
-	"payment":      {[]string{settled, rejected, failed}, func(tx pgx.Tx, p business.Payment) error { return business.End(ctx, tx, p) }},
-	"notification": {[]string{settled, rejected, failed}, func(tx pgx.Tx, p business.Payment) error { return business.Notify(ctx, tx, p) }},
-	"fraud": {[]string{received}, func(tx pgx.Tx, p business.Payment) error {
+	"payment":      {handle: func(tx pgx.Tx, p business.Payment) error { return business.End(ctx, tx, p) }},
+	"notification": {handle: func(tx pgx.Tx, p business.Payment) error { return business.Notify(ctx, tx, p) }},
+	"fraud": {publishes: true, handle: func(tx pgx.Tx, p business.Payment) error {
 		if err := business.Assess(ctx, tx, p); err != nil {
 			return err
 		}
-		return emit(tx, approved, p)
+		return emit(tx, outbox.Approved, p)
 	}},
-	"ledger": {[]string{approved}, func(tx pgx.Tx, p business.Payment) (err error) {
+	"ledger": {publishes: true, handle: func(tx pgx.Tx, p business.Payment) (err error) {
 		if p.Reason, err = business.Settle(ctx, tx, p); err != nil {
 			return err
 		} else if p.Reason != "" {
-			return emit(tx, failed, p)
+			return emit(tx, outbox.Failed, p)
 		}
-		return emit(tx, settled, p)
+		return emit(tx, outbox.Settled, p)
 	}},
+}
+
+func emit(tx pgx.Tx, event string, p business.Payment) error {
+	_, err := tx.Exec(ctx, `INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload) VALUES ($1, 'payment', $2, $3, $4)`,
+		outbox.NewID(), p.ID, event, p)
+	return err
 }
 
 func main() {
 	name := os.Args[1]
+	if os.Getenv("WAKE") == "true" {
+		relay = outbox.WakingRelay()
+	}
 	db := business.Open(name)
-	must.Get(db.Exec(ctx, schema))
-	broker := kgo.SeedBrokers(os.Getenv("KAFKA"))
-	producer := must.Get(kgo.NewClient(broker, kgo.ProducerLinger(0)))
-	must.Get(kadm.NewClient(producer).CreateTopics(ctx, partitions, 1, nil, received, approved, rejected, settled, failed))
-	group := name + uuid.NewString() // a member of an earlier turn would be waited for
-	go consume(name, db, must.Get(kgo.NewClient(broker, kgo.ConsumerGroup(group), kgo.ConsumeTopics(services[name].topics...),
-		kgo.MetadataMinAge(100*time.Millisecond), kgo.FetchMaxWait(500*time.Millisecond))))
+	must.Get(db.Exec(ctx, outbox.Schema))
+	producer, consumer := outbox.Connect(name)
+	go consume(name, db, consumer)
 	if name != "notification" {
-		go relay(db, producer)
+		go relay.Run(db, producer)
 	}
 	keys := redis.NewClient(&redis.Options{Addr: os.Getenv("REDIS")})
 	business.Serve(func(ctx context.Context, key string, p business.Payment) (string, error) {
-		p.ID = must.Get(uuid.NewV7()).String()
+		p.ID = outbox.NewID()
 		if isNew, err := keys.SetNX(ctx, key, p.ID, 24*time.Hour).Result(); err != nil {
 			return "", err
 		} else if !isNew {
 			return keys.Get(ctx, key).Result()
 		}
+		defer relay.Wake()
 		return p.ID, pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 			if err := business.Record(ctx, tx, p); err != nil {
 				return err
 			}
-			return emit(tx, received, p)
+			return emit(tx, outbox.Received, p)
 		})
 	})
 }
