@@ -6,6 +6,7 @@
 
 use crate::{error::sqlstate, sql::Statement, store::Inner};
 use sqlx::{AssertSqlSafe, Executor, postgres::PgRow};
+use std::fmt::{Display, Write};
 
 /// For a statement that may wait for a row while it holds others. It gives up long before `deadlock_timeout`, so that the
 /// application's transaction is not chosen as a deadlock's victim.
@@ -38,8 +39,26 @@ pub(crate) fn literal(text: &str) -> String {
     format!("E'{}'", text.replace('\\', "\\\\").replace('\'', "''"))
 }
 
+/// An array literal, whose elements are all quoted.
+pub(crate) fn array_literal(elements: impl Iterator<Item = Option<impl Display>>) -> String {
+    let (mut array, mut text) = (String::from("{"), String::new());
+    for element in elements {
+        let Some(element) = element else {
+            array.push_str("NULL,");
+            continue;
+        };
+        text.clear();
+        let _ = write!(text, "{element}");
+        if text.contains(['\\', '"']) {
+            text = text.replace('\\', "\\\\").replace('"', "\\\"");
+        }
+        array.extend(["\"", &text, "\","]);
+    }
+    literal(&format!("{}}}", array.trim_end_matches(',')))
+}
+
 /// One pass, so that a `$1` within an argument stays as it is.
-fn substitute(text: &str, arguments: &[String]) -> String {
+pub(crate) fn substitute(text: &str, arguments: &[String]) -> String {
     let mut parts = text.split('$');
     let mut whole = parts.next().unwrap_or_default().to_owned();
     for part in parts {

@@ -28,8 +28,19 @@ impl Inner {
         arrivals: &Arrivals,
     ) -> Result<Vec<Admitted>, sqlx::Error> {
         let new = self.write(tx, consumer, &arrivals.rows()).await?;
-        let sources = self.sources(tx, consumer, &arrivals.existing_rows(&new)).await?;
-        let mut admitted = arrivals.classify(&new, &sources);
+        self.finish_admission(tx, consumer, arrivals, &new).await
+    }
+
+    /// Classifies the events, given which of their rows were new. Runs no statement if all were.
+    pub(crate) async fn finish_admission(
+        &self,
+        tx: &mut PgConnection,
+        consumer: &str,
+        arrivals: &Arrivals,
+        new: &[bool],
+    ) -> Result<Vec<Admitted>, sqlx::Error> {
+        let sources = self.sources(tx, consumer, &arrivals.existing_rows(new)).await?;
+        let mut admitted = arrivals.classify(new, &sources);
         let others = arrivals.others(&admitted);
         if !others.is_empty() {
             let own: Vec<inbox::InboxRow<'_>> = others.iter().map(|other| other.own).collect();
@@ -99,20 +110,12 @@ impl Inner {
         if rows.is_empty() {
             return Ok(Vec::new());
         }
-        let mut once = rows.to_vec();
-        // in one order for all: two transactions that admit the same events wait for each other in one direction only
-        once.sort_by_key(|(row, _)| *row);
-        once.dedup_by_key(|(row, _)| *row);
+        let once = in_lock_order(rows);
         let (ids, days) = columns(once.iter().map(|(row, _)| *row));
         let sources: Vec<Option<&str>> = once.iter().map(|(_, source)| *source).collect();
         let query = self.sql.admit_events.query().bind(consumer).bind(ids).bind(days).bind(sources);
         let written = query.fetch_all(connection).await?;
-        if written.len() == rows.len() {
-            return Ok(vec![true; rows.len()]);
-        }
-        let mut written = written.iter().map(admission).collect::<Result<HashSet<_>, _>>()?;
-        // of one that comes twice in a batch, the first is new
-        Ok(rows.iter().map(|(row, _)| written.remove(row)).collect())
+        which_are_new(rows, &written, admission)
     }
 
     /// Returns the sources of those rows that exist.
@@ -159,6 +162,28 @@ impl Inner {
             .map_err(|error| self.failed(format!("checking {} events of {consumer} for locks", events.len()), error))?;
         Ok(locked)
     }
+}
+
+pub(crate) fn in_lock_order<'a>(rows: &[inbox::InboxRow<'a>]) -> Vec<inbox::InboxRow<'a>> {
+    let mut once = rows.to_vec();
+    // in one order for all: two transactions that admit the same events wait for each other in one direction only
+    once.sort_by_key(|(row, _)| *row);
+    once.dedup_by_key(|(row, _)| *row);
+    once
+}
+
+/// Returns for each row whether an insert has returned it.
+pub(crate) fn which_are_new(
+    rows: &[inbox::InboxRow<'_>],
+    written: &[PgRow],
+    decode: fn(&PgRow) -> Result<Admission, sqlx::Error>,
+) -> Result<Vec<bool>, sqlx::Error> {
+    if written.len() == rows.len() {
+        return Ok(vec![true; rows.len()]);
+    }
+    let mut written = written.iter().map(decode).collect::<Result<HashSet<_>, _>>()?;
+    // of one that comes twice in a batch, the first is new
+    Ok(rows.iter().map(|(row, _)| written.remove(row)).collect())
 }
 
 pub(crate) fn columns(rows: impl Iterator<Item = Admission>) -> (Vec<Uuid>, Vec<NaiveDate>) {

@@ -50,6 +50,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (26, "positions", include_str!("../sql/migrations/0026_positions.sql")),
     (27, "seeks", include_str!("../sql/migrations/0027_seeks.sql")),
     (28, "publish_cost", include_str!("../sql/migrations/0028_publish.sql")),
+    (29, "admission", include_str!("../sql/migrations/0029_admission.sql")),
 ];
 
 /// The version of the tables that this library knows.

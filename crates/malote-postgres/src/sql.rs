@@ -112,6 +112,7 @@ impl AnchoredStatements {
 
 statements!(Statements in "":
     accept_consumer,
+    admit_batch,
     admit_events,
     advance_sequence,
     append_outbox,

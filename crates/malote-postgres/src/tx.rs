@@ -15,12 +15,16 @@
 
 use crate::{
     Problem,
+    atomic::is_lock_timeout,
     error::class_of_commit,
     pool::Session,
     store::{Inner, TxTimeouts},
 };
 use malote_core::{Class, Envelope, Event, Message, Sealer, StoreError, Transaction, When};
-use sqlx::{Connection, Executor, PgConnection, postgres::PgQueryResult};
+use sqlx::{
+    Connection, Executor, PgConnection,
+    postgres::{PgQueryResult, PgRow},
+};
 use std::{
     fmt,
     ops::{Deref, DerefMut},
@@ -78,10 +82,31 @@ impl Tx {
         sealer: Sealer,
         limits: TxTimeouts,
     ) -> Result<Self, StoreError> {
-        let failed = |error| inner.failed("beginning a transaction", error);
-        let permit = inner.permit(&permits).await.map_err(failed)?;
-        Ok(Self {
-            session: Self::begin_session(&inner, limits).await.map_err(failed)?,
+        let begun = Self::open(permits, inner.clone(), sealer, limits, None).await;
+        Ok(begun.map_err(|error| inner.failed("beginning a transaction", error))?.0)
+    }
+
+    /// For handlers. Also runs `first`, statements without parameters, and returns their rows.
+    pub(crate) async fn begin_and_run(
+        inner: Arc<Inner>,
+        sealer: Sealer,
+        limits: TxTimeouts,
+        first: &str,
+    ) -> Result<(Self, Vec<PgRow>), sqlx::Error> {
+        Self::open(inner.handler_permits.clone(), inner, sealer, limits, Some(first)).await
+    }
+
+    async fn open(
+        permits: Arc<Semaphore>,
+        inner: Arc<Inner>,
+        sealer: Sealer,
+        limits: TxTimeouts,
+        first: Option<&str>,
+    ) -> Result<(Self, Vec<PgRow>), sqlx::Error> {
+        let permit = inner.permit(&permits).await?;
+        let (session, rows) = Self::begin_session(&inner, limits, first).await?;
+        let tx = Self {
+            session,
             sealer,
             inner,
             appended: false,
@@ -92,16 +117,21 @@ impl Tx {
             only_by: None,
             bounded: limits.statement.is_some(),
             permit,
-        })
+        };
+        Ok((tx, rows))
     }
 
     /// On a connection of the pool, which does not test them before use. Nothing has been done yet, so when this one turns
     /// out to be dead the next, which is a fresh one, may do it.
-    async fn begin_session(inner: &Inner, limits: TxTimeouts) -> Result<Session, sqlx::Error> {
-        match inner.begin_work(limits).await {
-            Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) => {
+    async fn begin_session(
+        inner: &Inner,
+        limits: TxTimeouts,
+        first: Option<&str>,
+    ) -> Result<(Session, Vec<PgRow>), sqlx::Error> {
+        match inner.begin_work(limits, first).await {
+            Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) if !is_lock_timeout(&error) => {
                 inner.cutoff.learn(&error);
-                inner.begin_work(limits).await
+                inner.begin_work(limits, first).await
             }
             result => result,
         }

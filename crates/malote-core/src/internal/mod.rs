@@ -5,6 +5,7 @@
 
 #[cfg(feature = "schemars")]
 mod adjacent_tags;
+mod admissions;
 mod adopted;
 mod calls;
 mod checkpoint;
@@ -37,6 +38,7 @@ mod stored;
 pub mod text;
 
 pub use crate::derived_id::id_seed;
+pub use admissions::*;
 pub use adopted::*;
 pub use calls::*;
 pub use checkpoint::*;
@@ -60,7 +62,8 @@ pub use stored::*;
 
 /// All internal store traits.
 pub trait InternalStore:
-    AnchoredOutbox
+    Admissions
+    + AnchoredOutbox
     + Calls
     + Evidence
     + Failovers
@@ -82,7 +85,8 @@ pub trait InternalStore:
 {
 }
 impl<S> InternalStore for S where
-    S: AnchoredOutbox
+    S: Admissions
+        + AnchoredOutbox
         + Calls
         + Evidence
         + Failovers

@@ -1,5 +1,6 @@
 //! The traits of [`malote_core::internal`].
 
+mod admissions;
 mod calls;
 mod deliveries;
 mod evidence;

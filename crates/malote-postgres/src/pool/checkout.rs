@@ -33,6 +33,8 @@ pub(super) struct Checkout {
     pub(super) since: Instant,
     /// Whether its last session ended without an error. The driver may still count that session's transaction.
     pub(super) is_clean: bool,
+    /// When a handler or a request last used it.
+    pub(super) last_work: Option<Instant>,
     pub(super) runtime: Handle,
     count: Arc<AtomicU32>,
 }
@@ -40,7 +42,14 @@ pub(super) struct Checkout {
 impl Checkout {
     pub(super) fn new(connection: PoolConnection<Db>, since: Instant, count: &Arc<AtomicU32>) -> Self {
         count.fetch_add(1, Ordering::Relaxed);
-        Self { connection: Some(connection), since, is_clean: false, runtime: Handle::current(), count: count.clone() }
+        Self {
+            connection: Some(connection),
+            since,
+            is_clean: false,
+            last_work: None,
+            runtime: Handle::current(),
+            count: count.clone(),
+        }
     }
 }
 

@@ -10,6 +10,7 @@ use sqlx_core::transaction::TransactionManager;
 use std::{
     ops::{Deref, DerefMut},
     sync::Arc,
+    time::Instant,
 };
 
 /// A connection for single statements, or for one transaction. Dropped, it rolls back.
@@ -34,6 +35,23 @@ impl Session {
             true => self.execute(statement).await.map(drop),
             false => PgTransactionManager::begin(self, Some(statement)).await,
         }
+    }
+
+    /// Begins a transaction with `begin`, and returns the rows of `first`, which has no parameters.
+    pub(crate) async fn begin_and_run(&mut self, begin: String, first: &str) -> Result<Vec<PgRow>, sqlx::Error> {
+        if self.is_in_transaction() {
+            self.has_transaction = true;
+            return self.fetch_all(AssertSqlSafe(format!("{begin}; {first}"))).await;
+        }
+        // the driver must count the transaction, and its own BEGIN discards rows
+        self.begin_transaction(begin).await?;
+        self.fetch_all(AssertSqlSafe(first.to_owned())).await
+    }
+
+    /// Marks the connection as used by a handler or a request.
+    pub(crate) fn for_work(mut self) -> Self {
+        self.checkout.last_work = Some(Instant::now());
+        self
     }
 
     /// Runs a last query, and ends the session.

@@ -10,6 +10,8 @@ use tokio::task::JoinHandle;
 
 /// A spare that is unused for this long returns to the pool.
 const MAX_IDLE: Duration = Duration::from_millis(100);
+/// The same after a handler or a request, since another is likely to follow.
+const MAX_IDLE_AFTER_WORK: Duration = Duration::from_secs(2);
 /// How often to check whether the pool has run out of connections.
 const CHECK_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a connection stays out of the pool at most; only the pool enforces a connection's lifetime.
@@ -68,7 +70,8 @@ async fn return_unused(spares: Weak<Spares>) {
         tokio::time::sleep(CHECK_INTERVAL).await;
         let Some(spares) = spares.upgrade() else { return };
         let (has_room, mut state) = (spares.pool_has_room(), spares.lock());
-        state.stack.retain(|(_, used)| has_room && used.elapsed() < MAX_IDLE);
+        let has_worked = |spare: &Checkout| spare.last_work.is_some_and(|at| at.elapsed() < MAX_IDLE_AFTER_WORK);
+        state.stack.retain(|(spare, used)| has_room && (used.elapsed() < MAX_IDLE || has_worked(spare)));
         if state.stack.is_empty() {
             state.returning = None;
             return;

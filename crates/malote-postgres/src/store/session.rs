@@ -35,25 +35,37 @@ impl Inner {
 
     /// A transaction of malote's own, which the server ends when it is over its limits.
     pub(crate) async fn begin_within(&self, limits: TxTimeouts) -> Result<Session, sqlx::Error> {
-        self.begin_on(self.sessions.acquire_for_background().await?, self.begin_statement(limits)).await
+        Ok(self.begin_on(self.sessions.acquire_for_background().await?, self.begin_statement(limits), None).await?.0)
     }
 
-    /// The transaction of a handler or a request.
-    pub(crate) async fn begin_work(&self, limits: TxTimeouts) -> Result<Session, sqlx::Error> {
+    /// The transaction of a handler or a request, and the rows of its `first` statements.
+    pub(crate) async fn begin_work(
+        &self,
+        limits: TxTimeouts,
+        first: Option<&str>,
+    ) -> Result<(Session, Vec<PgRow>), sqlx::Error> {
         let mut begin = self.begin_statement(limits);
         if !self.behind_pooler && self.is_replanning_due() {
             begin.push_str("; DISCARD PLANS");
         }
-        self.begin_on(self.sessions.acquire().await?, begin).await
+        self.begin_on(self.sessions.acquire().await?.for_work(), begin, first).await
     }
 
-    async fn begin_on(&self, mut session: Session, begin: String) -> Result<Session, sqlx::Error> {
-        session.begin_transaction(begin).await?;
+    async fn begin_on(
+        &self,
+        mut session: Session,
+        begin: String,
+        first: Option<&str>,
+    ) -> Result<(Session, Vec<PgRow>), sqlx::Error> {
+        let rows = match first {
+            Some(first) => session.begin_and_run(begin, first).await?,
+            None => session.begin_transaction(begin).await.map(|()| Vec::new())?,
+        };
         if self.is_shared && self.behind_pooler {
             // they were deallocated with the BEGIN
             session.clear_cached_statements().await?;
         }
-        Ok(session)
+        Ok((session, rows))
     }
 
     fn is_replanning_due(&self) -> bool {

@@ -5,6 +5,7 @@
 mod common;
 
 mod action_locks;
+mod admission;
 mod adopted;
 mod application_grants;
 mod backup;

@@ -194,6 +194,29 @@ async fn plans_made_on_empty_analysed_tables_read_few_rows_of_large_ones() {
     check(Some(0), &[Relay, Inspection]).await;
 }
 
+/// PostgreSQL keeps a plan from the sixth call on, unless plans for the actual arguments look cheaper.
+#[tokio::test]
+async fn statements_that_run_for_each_message_are_not_planned_at_each_call() {
+    const HOT: &str = "admit_events find_in_inbox check_calls pin_lanes load_lanes end_flows claim_request find_requests \
+        insert_responses store_response cancel_scheduled load_saga save_saga load_operations";
+    let Some((_server, store)) = open_alone().await else { return };
+    let fill = FILL.replace("{first}", "1").replace("{last}", &ROWS.to_string());
+    for setup in ["SELECT".into(), format!("{fill}; ANALYZE")] {
+        execute(&store, &setup).await;
+        let mut session = store.pool().acquire().await.unwrap().detach();
+        for hot in HOT.split(' ') {
+            let (name, _, arguments) = STATEMENTS.iter().find(|(name, ..)| *name == hot).unwrap();
+            let call = prepare(&mut session, name, arguments).await;
+            session
+                .execute(AssertSqlSafe(format!("BEGIN DEFERRABLE; {call}; ROLLBACK;").repeat(8)))
+                .await
+                .expect(&call);
+        }
+        let replanned = "SELECT name FROM pg_prepared_statements WHERE from_sql AND generic_plans = 0";
+        assert_eq!(run(&mut session, replanned).await, "");
+    }
+}
+
 /// Plans on tables that were analysed with so many rows, or never, and runs the plans on full ones.
 async fn check(analysed: Option<i64>, planners: &[Planner]) {
     // autovacuum, or many schema changes by other tests, would discard the plans

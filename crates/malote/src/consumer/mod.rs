@@ -122,7 +122,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Begins a transaction whose statements time out after `limit`, or after the longest handler deadline.
     async fn begin_within(&self, limit: Duration) -> Result<S::Tx, StoreError> {
-        let limit = self.service.longest().max(self.timing().min_statement_timeout).min(limit);
+        let limit = self.statement_timeout(limit);
         let mut is_first = true;
         loop {
             self.check_offsets_if_due().await?;
@@ -136,6 +136,10 @@ impl<S: ServiceStore> Consumer<S> {
                 return Ok(tx);
             }
         }
+    }
+
+    fn statement_timeout(&self, limit: Duration) -> Duration {
+        self.service.longest().max(self.timing().min_statement_timeout).min(limit)
     }
 
     fn now(&self) -> DateTime<Utc> {

@@ -10,7 +10,7 @@ use chrono::{DateTime, Utc};
 use malote_core::{
     BoxFuture, Lease, Read, SaveOutcome, Store, StoreError,
     inspect::{AuditInfo, InspectFuture},
-    internal::{Anchor, AnchoredOutbox, Failovers, HasPolls, OutboxState, Polls, ResetRefusal},
+    internal::{Admissions, Anchor, AnchoredOutbox, Failovers, HasPolls, OutboxState, Polls, ResetRefusal},
     relay::{Cursor, Window},
 };
 use sqlx::{SqliteConnection, query, query_as};
@@ -57,6 +57,8 @@ impl AnchoredOutbox for Sqlite {
         Box::pin(reset(self, audit, since, dry))
     }
 }
+
+impl Admissions for Sqlite {}
 
 impl HasPolls for Sqlite {
     fn polls(&self) -> Option<&dyn Polls> {

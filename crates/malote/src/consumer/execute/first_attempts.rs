@@ -2,15 +2,15 @@
 
 use super::{
     Consumer, ExecutionError, RoutedMessage,
+    admission::{self, Admission},
     report::Report,
     reused_ids,
     transaction::{Emitted, Member, Plan},
 };
 use malote_core::{
-    AttemptOutcome, DeadLetter, Envelope, Lane, LaneState, RecordOffset, ServiceStore, ToPark,
-    internal::delivery::Inbox,
+    AttemptOutcome, DeadLetter, Lane, LaneState, RecordOffset, ServiceStore, ToPark, internal::delivery::Inbox,
 };
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 
 /// The changes to lanes and dead letters.
 #[derive(Default)]
@@ -29,15 +29,22 @@ impl<S: ServiceStore> Consumer<S> {
         &self,
         tx: &mut S::Tx,
         messages: &[RoutedMessage<'_, S>],
+        admission: Option<Admission>,
         plan: Plan,
         report: &mut Report,
     ) -> Result<(), ExecutionError> {
-        let mut members = self.admit(tx, messages).await?;
+        let Admission { rows, may_have_lanes } = match admission {
+            Some(admission) => admission,
+            None => self.admit(tx, messages).await?,
+        };
+        let mut members = admission::members(messages, rows);
         report.reused_ids = reused_ids::suspects(&members);
         members.retain(|member| member.inbox != Inbox::Duplicate);
         report.duplicates = (messages.len() - members.len()) as u64;
         // also for a known failure: a message that is parked in a lane which is just ending would never be retried
-        self.read_lanes(tx, &mut members).await?;
+        if may_have_lanes {
+            self.read_lanes(tx, &mut members).await?;
+        }
         let outcomes = self.run_targets(tx, &members, plan, None, report).await?;
         let (mut writes, mut emitted, mut dead_lanes) = (Writes::default(), Emitted::default(), HashSet::new());
         for (member, outcome) in members.iter().zip(outcomes) {
@@ -69,45 +76,6 @@ impl<S: ServiceStore> Consumer<S> {
         self.write(tx, &writes).await?;
         self.publish(tx, emitted).await?;
         self.record_run_ends(tx, messages).await
-    }
-
-    /// Admits messages to the inbox.
-    async fn admit<'m, 'e>(
-        &self,
-        tx: &mut S::Tx,
-        messages: &'m [RoutedMessage<'e, S>],
-    ) -> Result<Vec<Member<'m, 'e, S>>, ExecutionError> {
-        let events: Vec<&Envelope> = messages.iter().filter_map(RoutedMessage::envelope).collect();
-        let mut admitted = match events.is_empty() {
-            true => Vec::new(),
-            false => self.service.store.admit_events(tx, &self.service.name, &events).await?,
-        }
-        .into_iter();
-        let members = messages.iter().map(|message| {
-            let admitted = message.envelope().and_then(|_| admitted.next());
-            let inbox = match admitted.is_none_or(|row| row.new) {
-                true => Inbox::New,
-                false if message.traits().commits_itself && message.state().has_begun() => Inbox::Committed,
-                false => Inbox::Duplicate,
-            };
-            Member { message, inbox, admitted, lane: LaneState::Free }
-        });
-        Ok(members.collect())
-    }
-
-    async fn read_lanes(&self, tx: &mut S::Tx, members: &mut [Member<'_, '_, S>]) -> Result<(), ExecutionError> {
-        let messages = members.iter().map(|member| member.message).filter(|message| message.envelope().is_some());
-        let lanes: BTreeSet<&Lane> = messages.map(|message| &message.lane).collect();
-        if lanes.is_empty() {
-            return Ok(());
-        }
-        let lanes: Vec<Lane> = lanes.into_iter().cloned().collect();
-        let states = self.service.store.lanes(tx, &self.service.name, &lanes).await?;
-        let states: HashMap<_, _> = lanes.iter().zip(states).filter(|(_, state)| *state != LaneState::Free).collect();
-        for member in members {
-            member.lane = states.get(&member.message.lane).copied().unwrap_or(LaneState::Free);
-        }
-        Ok(())
     }
 
     /// Writes all of it, with a statement for each kind.

@@ -12,12 +12,14 @@
 //! |---|---|
 //! | `call.rs`, `results.rs` | the call of an effect or a push, and the transaction that several results share |
 //! | `transaction.rs` | the only BEGIN … COMMIT around user code |
+//! | `admission.rs` | the inbox and the lanes, together with BEGIN where possible |
 //! | `handlers.rs`, `invoke.rs` | runs the targets in order, with savepoints, deadlines and traces |
 //! | `settlement.rs` | turns the verdicts of [`settle`](malote_core::internal::delivery::settle) into rows |
 //! | `first_attempts.rs`, `retries.rs` | the statements for records from the transport, and for parked messages |
 //! | `report.rs` | what follows a commit: metrics and circuit breakers |
 //! | `operations.rs` | merges, skips and closes the commands of sagas |
 
+mod admission;
 mod call;
 mod error;
 mod first_attempts;

@@ -56,12 +56,14 @@ impl<S: ServiceStore> Consumer<S> {
         // The server needs the timeout too: a dropped transaction keeps its connection until its statement ends, and the process
         // may freeze. A timeout of first attempts is rare, and must not look like the failure of a message.
         let margin = Duration::from_secs((self.origin == Origin::Transport).into());
-        let mut tx = self.begin_within(timeout.saturating_add(margin)).await?;
+        let (mut tx, admission) = Box::pin(self.begin_for(messages, timeout.saturating_add(margin))).await?;
         // timed from after BEGIN, or waiting for the write lock would shrink the transactions of a busy store
         let (begun, mut report) = (self.tx_time(), Report::default());
         let work = async {
             match self.origin {
-                Origin::Transport => Box::pin(self.run_first_attempts(&mut tx, messages, plan, &mut report)).await,
+                Origin::Transport => {
+                    Box::pin(self.run_first_attempts(&mut tx, messages, admission, plan, &mut report)).await
+                }
                 Origin::Parked => Box::pin(self.run_retries(&mut tx, messages, plan, &mut report)).await,
             }
         };

@@ -9,6 +9,7 @@
 //! All repairs happen where a partition starts ([`malote_core::internal::Start`]). Whatever is noticed later only ends the
 //! subscription.
 
+mod check;
 mod save;
 mod start;
 
@@ -167,11 +168,15 @@ impl<S: ServiceStore> Consumer<S> {
         }
     }
 
+    fn is_fresh(&self, tracker: &Tracker) -> bool {
+        tracker.state().checked.is_some_and(|checked| checked.elapsed() <= self.timing().offset_check)
+    }
+
     /// Called before a transaction, so that after a failover no record overtakes those whose commits were lost. Does not
     /// return if the database has gone back.
     pub(in crate::consumer) async fn check_offsets_if_due(&self) -> Result<(), StoreError> {
         let Some((tracker, store)) = self.tracker().zip(self.service.store.internal()) else { return Ok(()) };
-        let is_fresh = tracker.state().checked.is_some_and(|checked| checked.elapsed() <= self.timing().offset_check);
+        let is_fresh = self.is_fresh(&tracker);
         if !is_fresh && store.can_fail_over() {
             Box::pin(self.check_offsets(&tracker, store)).await?;
         }

@@ -1,0 +1,40 @@
+//! Begins a consumer's transaction and admits its events in one round trip.
+
+use super::StoredOffset;
+use crate::{Admitted, Envelope, Sealer, inspect::InspectFuture};
+use std::{any::Any, time::Duration};
+
+/// The combined start of a transaction.
+pub trait Admissions {
+    /// Returns `None`, with nothing changed, if the caller has to use separate statements: in an embedded database, or
+    /// because of a lock wait, which the caller bounds. The transaction is the store's [`Store::Tx`](crate::Store::Tx).
+    fn begin_admitting<'a>(&'a self, _: AdmissionRequest<'a>) -> InspectFuture<'a, Option<AdmittedBatch>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
+}
+
+/// The arguments of [`Admissions::begin_admitting`].
+pub struct AdmissionRequest<'a> {
+    /// The consumer.
+    pub consumer: &'a str,
+    /// The events, in order.
+    pub events: &'a [&'a Envelope],
+    /// Seals the events that the transaction publishes.
+    pub sealer: Sealer,
+    /// The timeout of each statement.
+    pub timeout: Duration,
+    /// Whether to read the stored offsets too.
+    pub reads_offsets: bool,
+}
+
+/// An open transaction, and the results of its first statements.
+pub struct AdmittedBatch {
+    /// The transaction.
+    pub tx: Box<dyn Any + Send>,
+    /// The inbox row of each event.
+    pub rows: Vec<Admitted>,
+    /// False if the consumer had no lane after the admission, so that all keys are free.
+    pub may_have_lanes: bool,
+    /// The stored offsets, if requested.
+    pub offsets: Vec<StoredOffset>,
+}

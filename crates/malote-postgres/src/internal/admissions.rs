@@ -1,0 +1,66 @@
+//! BEGIN, inbox, lanes and offsets in one message (docs/decisions/0067-admission-travels-with-begin.md).
+
+use crate::{
+    Postgres, Tx,
+    atomic::{array_literal, is_lock_timeout, literal, substitute},
+    inbox::{in_lock_order, which_are_new},
+    record,
+    store::TxTimeouts,
+};
+use chrono::NaiveDate;
+use malote_core::{
+    Admission,
+    inbox::{Arrivals, InboxRow},
+    inspect::InspectFuture,
+    internal::{AdmissionRequest, Admissions, AdmittedBatch},
+};
+use sqlx::{Row, ValueRef, postgres::PgRow};
+
+/// The columns of `admit_batch.sql`, by which its rows differ from those of `list_offsets.sql`.
+const INBOX_COLUMNS: usize = 2;
+
+impl Admissions for Postgres {
+    fn begin_admitting<'a>(&'a self, request: AdmissionRequest<'a>) -> InspectFuture<'a, Option<AdmittedBatch>> {
+        let AdmissionRequest { consumer, events, sealer, timeout, reads_offsets } = request;
+        self.with_context("beginning a transaction and admitting its events", async move {
+            let arrivals = Arrivals::of(events);
+            let asked = arrivals.rows();
+            let statements = self.admission_statements(consumer, &asked, reads_offsets);
+            let begun = Tx::begin_and_run(self.inner.clone(), sealer, TxTimeouts::of_work(timeout), &statements).await;
+            let (mut tx, mut written) = match begun {
+                Err(error) if is_lock_timeout(&error) => return Ok(None),
+                begun => begun?,
+            };
+            let offsets = written.split_off(written.partition_point(|row| row.len() == INBOX_COLUMNS));
+            let has_lanes = written.pop_if(|row| row.try_get_raw(0).is_ok_and(|id| id.is_null())).is_some();
+            let new = which_are_new(&asked, &written, admission)?;
+            let rows = self.inner.finish_admission(&mut tx, consumer, &arrivals, &new).await?;
+            // such a row was written after the lanes were read
+            let has_shared_id = rows.iter().zip(events).any(|(admitted, event)| admitted.row.event_id != event.id);
+            let offsets = record::read_all(&offsets)?;
+            Ok(Some(AdmittedBatch { tx: Box::new(tx), rows, may_have_lanes: has_lanes || has_shared_id, offsets }))
+        })
+    }
+}
+
+impl Postgres {
+    fn admission_statements(&self, consumer: &str, rows: &[InboxRow<'_>], reads_offsets: bool) -> String {
+        let (sql, rows) = (&self.inner.sql, in_lock_order(rows));
+        let arguments = [
+            literal(consumer),
+            array_literal(rows.iter().map(|(row, _)| Some(row.event_id))),
+            array_literal(rows.iter().map(|(row, _)| Some(row.day.to_epoch_days()))),
+            array_literal(rows.iter().map(|(_, source)| *source)),
+        ];
+        let mut statements = substitute(&sql.admit_batch.text().0, &arguments);
+        if reads_offsets {
+            statements.extend(["; ", &substitute(&sql.list_offsets.text().0, &arguments)]);
+        }
+        statements
+    }
+}
+
+fn admission(row: &PgRow) -> Result<Admission, sqlx::Error> {
+    let day = NaiveDate::from_epoch_days(row.try_get("day")?).unwrap_or_default();
+    Ok(Admission { event_id: row.try_get("event_id")?, day })
+}
