@@ -1,4 +1,4 @@
--- Writes envelopes to the outbox, in one round trip whatever their number. No RETURNING: nobody needs the positions here.
+-- Writes envelopes to the outbox, in one round trip whatever their number.
 -- unnest in the select list walks the arrays side by side, so positions are handed out in their order. In FROM, each array
 -- would be copied to a tuple store first.
 -- WHERE: only in a transaction that malote began, which has this mark; nothing is written once its user has ended it.

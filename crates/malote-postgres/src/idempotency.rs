@@ -40,7 +40,7 @@ impl IdempotencyStore for Postgres {
         let headers = serde_json::to_string(&answer.headers).map_err(|e| self.inner.failed(doing, unwritable(e)))?;
         let query = self.inner.sql.store_response.query().bind(name(request)).bind(owner);
         let query = query.bind(answer.status.cast_signed()).bind(headers).bind(answer.body.as_ref());
-        let done = query.execute(&mut **tx).await.map_err(|error| self.inner.failed(doing, error))?;
+        let done = query.execute(tx.own_connection()).await.map_err(|error| self.inner.failed(doing, error))?;
         if done.rows_affected() == 0 {
             tx.check_still_open(doing).await?;
         }

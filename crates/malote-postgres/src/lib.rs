@@ -27,6 +27,7 @@
 //! ```
 
 mod adopted;
+mod append;
 mod atomic;
 mod caller_tx;
 mod claim;
@@ -42,6 +43,7 @@ mod error;
 mod executor;
 mod failover;
 mod flow;
+mod handover;
 mod hosts;
 mod idempotency;
 mod identifier;

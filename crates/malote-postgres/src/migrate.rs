@@ -51,6 +51,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (27, "seeks", include_str!("../sql/migrations/0027_seeks.sql")),
     (28, "publish_cost", include_str!("../sql/migrations/0028_publish.sql")),
     (29, "admission", include_str!("../sql/migrations/0029_admission.sql")),
+    (30, "handover", include_str!("../sql/migrations/0030_handover.sql")),
 ];
 
 /// The version of the tables that this library knows.

@@ -1,73 +1,21 @@
-//! The outbox: transactions publish to it, and the relay reads it by position.
+//! Reads the outbox by position.
 
 use crate::{
-    error::unwritable,
-    flow,
     internal::bind_anchor,
-    record::column,
     sql::{Query, Statement},
     store::Inner,
-    tx::still_open,
 };
 use bytes::Bytes;
 use malote_core::{
-    Envelope, Read, Row, StoreError,
+    Read, Row, StoreError,
     internal::Anchor,
     relay::{Ranges, Window},
-    rows::{Attributes, Written},
+    rows::Written,
 };
-use sqlx::{PgConnection, Row as _, postgres::PgRow};
+use sqlx::{Row as _, postgres::PgRow};
 use std::sync::atomic::Ordering;
-use uuid::Uuid;
 
 impl Inner {
-    /// Writes envelopes to the outbox, and records the flows that they begin and end. Returns the events that begin one.
-    pub(crate) async fn publish(
-        &self,
-        connection: &mut PgConnection,
-        envelopes: &[Envelope],
-    ) -> Result<Vec<Uuid>, StoreError> {
-        let published = envelopes.iter().map(|envelope| (envelope.id, &*envelope.kind, &*envelope.key));
-        let flows = self.expectations.changes(published);
-        let ended = self.end_flows(connection, &flows.ended, &[]).await;
-        ended.map_err(|error| self.failed("noting that flows have ended", error))?;
-        if flows.begun.is_empty() {
-            return self.append(connection, envelopes).await.map(|()| Vec::new());
-        }
-        // the outbox's own parameters are $1 to $6
-        let begin = self.sql.begin_flows.with(&[("$1", "$7")]);
-        let query = bind_all(&self.sql.append_outbox.with_cte(&begin), envelopes);
-        self.append_by(
-            query.map(|query| query.bind(flow::begun_rows(&self.defaults.encoding, &flows.begun))),
-            connection,
-            envelopes,
-        )
-        .await?;
-        Ok(flows.begun.into_values().map(|(event, _)| event).collect())
-    }
-
-    /// Writes sealed envelopes, in the order given.
-    pub(crate) async fn append(&self, connection: &mut PgConnection, envelopes: &[Envelope]) -> Result<(), StoreError> {
-        let query = match envelopes {
-            [] => return Ok(()),
-            [envelope] => bind_one(&self.sql.append_outbox_one, envelope),
-            _ => bind_all(&self.sql.append_outbox, envelopes),
-        };
-        self.append_by(query, connection, envelopes).await
-    }
-
-    async fn append_by(
-        &self,
-        query: serde_json::Result<Query>,
-        connection: &mut PgConnection,
-        envelopes: &[Envelope],
-    ) -> Result<(), StoreError> {
-        let doing = || format!("writing {} envelopes to the outbox", envelopes.len());
-        let query = query.map_err(|e| self.failed(doing(), unwritable(e)))?;
-        let written = query.execute(&mut *connection).await.map_err(|error| self.failed(doing(), error))?;
-        still_open(&written).map_err(|ended| ended.while_doing(doing()))
-    }
-
     /// `None` if the anchor does not hold.
     pub(crate) async fn read(&self, window: &Window, anchor: Anchor) -> Result<Option<Read>, StoreError> {
         let read = self.read_window(|query| self.control_query(query), window, anchor);
@@ -82,20 +30,14 @@ impl Inner {
     ) -> Result<Option<Read>, sqlx::Error> {
         let limit = i64::try_from(window.limit).unwrap_or(i64::MAX).max(1);
         let share = (LARGE_ROW_FACTOR * Read::BYTES / limit).min(Read::BYTES);
-        let sql = &self.sql;
-        let rows = match window.gaps.is_empty() {
-            true => sql.read_tail.clone(),
-            false => sql.read_gaps.nest("{tail}", &sql.read_tail),
-        };
+        let [plain, bounded] = if window.gaps.is_empty() { &self.anchored.read_tail } else { &self.anchored.read_gaps };
         if !self.has_large_rows.load(Ordering::Relaxed) {
-            let statement = self.anchored.read.nest("{rows}", &rows);
-            let read = fetch_window(&statement, &fetch, window, share, anchor).await?;
+            let read = fetch_window(plain, &fetch, window, share, anchor).await?;
             if read.as_ref().is_none_or(|read| !read.cut) {
                 return Ok(read);
             }
         }
-        let bounded = self.anchored.read.nest("{rows}", &sql.read_bounded.nest("{rows}", &rows));
-        let Some(read) = fetch_window(&bounded, &fetch, window, Read::BYTES, anchor).await? else {
+        let Some(read) = fetch_window(bounded, &fetch, window, Read::BYTES, anchor).await? else {
             return Ok(None);
         };
         let is_large = |row: &Row| row.envelope.as_ref().is_ok_and(|envelope| envelope.payload.len() as i64 > share);
@@ -131,21 +73,6 @@ async fn fetch_window<F: Future<Output = Result<Vec<PgRow>, sqlx::Error>>>(
         read.rows.extend(decode(&row)?);
     }
     Ok(Some(read))
-}
-
-/// Binds the columns of one envelope.
-fn bind_one(statement: &Statement, e: &Envelope) -> serde_json::Result<Query> {
-    let query = statement.query().bind(e.id).bind(&*e.kind).bind(&*e.topic).bind(&*e.key);
-    Ok(query.bind(serde_json::to_string(&Attributes::of(e))?).bind(&*e.payload))
-}
-
-/// Binds each column of the envelopes as an array.
-fn bind_all(statement: &Statement, all: &[Envelope]) -> serde_json::Result<Query> {
-    let headers: Vec<String> =
-        all.iter().map(|e| serde_json::to_string(&Attributes::of(e))).collect::<Result<_, _>>()?;
-    let query = statement.query().bind(column(all, |e| e.id)).bind(column(all, |e| &*e.kind));
-    let query = query.bind(column(all, |e| &*e.topic)).bind(column(all, |e| &*e.key));
-    Ok(query.bind(headers).bind(column(all, |e| &*e.payload)))
 }
 
 /// The ends of ranges, each in an array of its own.

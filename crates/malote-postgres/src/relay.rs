@@ -22,6 +22,10 @@ impl Inner {
         if !name.starts_with("janitor ") {
             // a restore may have brought deleted rows back
             self.pruned.outbox.store(0, Ordering::Relaxed);
+            self.wake.handover.stop();
+            if matches!(taken, LeaseOutcome::Mine { .. }) {
+                self.check_handover().await;
+            }
         }
         Ok(taken)
     }
@@ -53,6 +57,9 @@ impl Inner {
         let saved = self.store_cursor(lease, cursor, lasts, anchor).await;
         let saved = saved.map_err(|error| self.failed(format!("storing the cursor of relay {}", lease.name), error))?;
         self.leads(&lease.name, matches!(saved, SaveOutcome::Kept { .. }).then_some(lasts));
+        if self.wake.handover.is_check_due() {
+            self.check_handover().await;
+        }
         Ok(saved)
     }
 

@@ -87,7 +87,9 @@ pub(crate) use statements;
 
 /// The relay's statements, with the checks of its anchor put in.
 pub(crate) struct AnchoredStatements {
-    pub(crate) read: Statement,
+    /// The reads, each without and with `read_bounded.sql`.
+    pub(crate) read_tail: [Statement; 2],
+    pub(crate) read_gaps: [Statement; 2],
     pub(crate) save: Statement,
     pub(crate) state: Statement,
 }
@@ -100,8 +102,12 @@ impl AnchoredStatements {
         };
         let ends = |high, pruned| sql.read_published_ends.with(&[("{high}", high), ("{pruned}", pruned)]);
         let strays = |pruned| sql.check_strays.nest("{ends}", &ends("r.high", pruned));
+        let read = build(&sql.read_outbox, ["$6", "$7", "$8"]);
+        let reads =
+            |rows: &Statement| [read.nest("{rows}", rows), read.nest("{rows}", &sql.read_bounded.nest("{rows}", rows))];
         Self {
-            read: build(&sql.read_outbox, ["$6", "$7", "$8"]),
+            read_tail: reads(&sql.read_tail),
+            read_gaps: reads(&sql.read_gaps.nest("{tail}", &sql.read_tail)),
             save: build(&sql.save_cursor, ["$8", "$9", "$10"])
                 .nest("{ends}", &ends("$4", "$11"))
                 .nest("{strays}", &strays("$11")),
@@ -129,6 +135,7 @@ statements!(Statements in "":
     check_letter_lanes,
     check_skip,
     clear_uncalled,
+    check_handover,
     check_strays,
     claim_action,
     claim_custody,
@@ -331,6 +338,7 @@ statements!(Statements in "":
     reset_relay,
     retry_now,
     save_backlog,
+    return_positions,
     save_cursor,
     save_declaration,
     save_failed_attempts,

@@ -17,6 +17,7 @@ use crate::{
     Problem,
     atomic::is_lock_timeout,
     error::class_of_commit,
+    handover::Inserted,
     pool::Session,
     store::{Inner, TxTimeouts},
 };
@@ -43,6 +44,8 @@ pub struct Tx {
     appended: bool,
     /// Whether nothing has run on it since an event was written.
     is_alive: bool,
+    /// The rows to hand over at the commit; `None` once one is unknown, or may have been changed or undone.
+    inserted: Option<Inserted>,
     /// The events with which flows begin here: what is handled here cannot be their end.
     pub(crate) begun: Vec<Uuid>,
     /// Attempts that have begun and not ended.
@@ -111,6 +114,7 @@ impl Tx {
             inner,
             appended: false,
             is_alive: false,
+            inserted: Some(Inserted::default()),
             begun: Vec::new(),
             attempts: 0,
             at_savepoint: None,
@@ -194,7 +198,7 @@ impl Tx {
         let (envelopes, when) = (self.seal_all(events, "scheduling")?, when.into());
         self.check()?;
         let all: Vec<_> = envelopes.iter().map(|envelope| (when, envelope)).collect();
-        self.inner.clone().schedule(self, &all).await?;
+        self.inner.clone().schedule(self.own_connection(), &all).await?;
         Ok(envelopes.iter().map(|envelope| envelope.id).collect())
     }
 
@@ -204,7 +208,7 @@ impl Tx {
     /// When the statement fails.
     pub async fn cancel_all(&mut self, ids: &[Uuid]) -> Result<u64, StoreError> {
         self.check()?;
-        self.inner.clone().cancel(self, ids).await
+        self.inner.clone().cancel(self.own_connection(), ids).await
     }
 
     fn seal_all<E: Event>(
@@ -240,12 +244,12 @@ impl Tx {
             (false, true) => "COMMIT",
             (false, false) => "SAVEPOINT malote_end; COMMIT",
         };
-        if let Err(error) = Executor::execute(&mut *self, statement).await {
+        if let Err(error) = Executor::execute(self.own_connection(), statement).await {
             let class = class_of_commit(&error);
             return Err(StoreError { class, ..self.inner.failed("committing a transaction", error) });
         }
         if self.appended {
-            self.inner.wake.appended(&self.inner);
+            self.inner.wake.committed(&self.inner, self.inserted.take());
         }
         // The next request gets the permit, and would wait for the pool to clean this connection. A small pool has no
         // other for background tasks.
@@ -290,6 +294,12 @@ impl Tx {
         Ok(outcome)
     }
 
+    /// For malote's own statements on the tables that `check_handover.sql` lists. They leave published rows unchanged.
+    pub(crate) fn own_connection(&mut self) -> &mut PgConnection {
+        self.is_alive = false;
+        &mut self.session
+    }
+
     /// After a statement that has written too few rows: fails if that is because the transaction had ended.
     pub(crate) async fn check_still_open(&mut self, doing: &str) -> Result<(), StoreError> {
         let mark = Executor::execute(&mut **self, "SELECT WHERE current_setting('transaction_deferrable')::bool").await;
@@ -314,7 +324,11 @@ impl Transaction for Tx {
         }
         self.check()?;
         let inner = self.inner.clone();
-        let begun = inner.publish(self, &envelopes).await?;
+        // taken, because a cancelled call may still insert rows
+        let earlier = self.inserted.take();
+        let ticket = earlier.as_ref().and_then(|_| inner.wake.handover.ticket(&envelopes));
+        let (begun, inserted) = inner.publish(self.own_connection(), envelopes, ticket).await?;
+        self.inserted = earlier.zip(inserted).and_then(|(earlier, inserted)| earlier.merge(inserted));
         self.begun.extend(begun);
         (self.appended, self.is_alive) = (true, true);
         Ok(())
@@ -323,13 +337,13 @@ impl Transaction for Tx {
     async fn schedule(&mut self, when: When, envelope: Envelope) -> Result<(), StoreError> {
         self.check()?;
         let inner = self.inner.clone();
-        inner.schedule(self, &[(when, &envelope)]).await
+        inner.schedule(self.own_connection(), &[(when, &envelope)]).await
     }
 
     async fn cancel(&mut self, id: Uuid) -> Result<bool, StoreError> {
         self.check()?;
         let inner = self.inner.clone();
-        Ok(inner.cancel(self, &[id]).await? == 1)
+        Ok(inner.cancel(self.own_connection(), &[id]).await? == 1)
     }
 
     async fn set_savepoint(&mut self) -> Result<(), StoreError> {
@@ -402,7 +416,11 @@ const ENDED: &str = "the transaction was ended by a statement, a COMMIT or ROLLB
 
 /// Fails if no row was written, which means that the transaction had ended.
 pub(crate) fn still_open(written: &PgQueryResult) -> Result<(), Problem> {
-    if written.rows_affected() == 0 { Err(Problem::Refused(ENDED)) } else { Ok(()) }
+    if written.rows_affected() == 0 { Err(ended_by_statement()) } else { Ok(()) }
+}
+
+pub(crate) fn ended_by_statement() -> Problem {
+    Problem::Refused(ENDED)
 }
 
 impl Deref for Tx {
@@ -414,8 +432,9 @@ impl Deref for Tx {
 
 impl DerefMut for Tx {
     fn deref_mut(&mut self) -> &mut PgConnection {
-        self.is_alive = false;
-        &mut self.session
+        // any statement may change or undo the rows that were published before it
+        self.inserted.take_if(|inserted| !inserted.is_empty());
+        self.own_connection()
     }
 }
 

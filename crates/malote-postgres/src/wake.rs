@@ -1,7 +1,8 @@
 //! The wake-up: a relay should not have to wait for its next poll.
 //!
 //! It carries no data and may be lost; polling stays beside it. Inside a process a commit wakes the
-//! relay directly. Other processes hear a `NOTIFY`, which is sent after the commit and by another
+//! relay directly, and may hand its rows over (`handover.rs`). Other processes hear a `NOTIFY`, which
+//! is sent after the commit and by another
 //! connection, one for many commits: inside the inserting transactions it would serialise their
 //! commits, and a notification can fail, which a payment must not. While the relay at work is in this
 //! very process nobody is notified at all.
@@ -10,6 +11,7 @@
 
 use crate::{
     control::{Control, RECONNECT},
+    handover::{Handover, Inserted},
     identifier::Identifier,
     sql::Statement,
     store::Inner,
@@ -35,6 +37,7 @@ const LOST: u8 = 2;
 
 pub(crate) struct Wake {
     heard: Arc<Notify>,
+    pub(crate) handover: Arc<Handover>,
     channel: String,
     /// Where to `LISTEN`; `None` where a pooler makes that impossible.
     listen: Option<Arc<Control>>,
@@ -68,6 +71,7 @@ impl Wake {
     pub(crate) fn new(schema: &Identifier, listen: Option<Arc<Control>>) -> Self {
         Self {
             heard: Arc::new(Notify::new()),
+            handover: Arc::default(),
             channel: format!("{}.outbox", schema.as_str()),
             listen,
             listener: Mutex::new(None),
@@ -86,12 +90,24 @@ impl Wake {
     pub(crate) fn leads(&self, lasts: Option<Duration>) {
         let until = lasts.map_or(0, |lasts| as_micros(self.start.elapsed() + lasts));
         self.leads_until.store(until, Ordering::Relaxed);
+        if lasts.is_none() {
+            self.handover.stop();
+        }
     }
 
     /// Something was appended and committed.
     pub(crate) fn appended(&self, inner: &Arc<Inner>) {
-        self.heard.notify_one();
+        self.committed(inner, None);
+    }
+
+    /// The same, with the rows if they are known.
+    pub(crate) fn committed(&self, inner: &Arc<Inner>, inserted: Option<Inserted>) {
         let leads_here = as_micros(self.start.elapsed()) < self.leads_until.load(Ordering::Relaxed);
+        match leads_here {
+            true => self.handover.offer(inserted),
+            false => self.handover.stop(),
+        }
+        self.heard.notify_one();
         if !leads_here && self.unnotified.fetch_add(1, Ordering::AcqRel) == 0 {
             tokio::spawn(notify(NotifyGuard(Arc::downgrade(inner))));
         }
@@ -107,12 +123,12 @@ impl Wake {
         let Some(control) = &self.listen else { return };
         let mut listener = self.listener.lock().unwrap_or_else(PoisonError::into_inner);
         if listener.as_ref().is_none_or(JoinHandle::is_finished) {
-            *listener = Some(tokio::spawn(listen(
-                control.clone(),
-                self.channel.clone(),
-                self.heard.clone(),
-                self.state.clone(),
-            )));
+            let (handover, heard) = (self.handover.clone(), self.heard.clone());
+            let wake = move || {
+                handover.offer(None);
+                heard.notify_one();
+            };
+            *listener = Some(tokio::spawn(listen(control.clone(), self.channel.clone(), wake, self.state.clone())));
         }
     }
 }
@@ -155,10 +171,10 @@ async fn notify(unnotified: NotifyGuard) {
 }
 
 /// Listens for ever, and while it cannot, polling must do.
-async fn listen(control: Arc<Control>, channel: String, heard: Arc<Notify>, state: Arc<AtomicU8>) {
+async fn listen(control: Arc<Control>, channel: String, wake: impl Fn(), state: Arc<AtomicU8>) {
     let mut attempt = 0;
     loop {
-        let error = receive_notifications(&control, &channel, &heard, &state).await;
+        let error = receive_notifications(&control, &channel, &wake, &state).await;
         // told once, not with each attempt to come back
         if state.swap(LOST, Ordering::Relaxed) != LOST {
             attempt = 0;
@@ -169,7 +185,7 @@ async fn listen(control: Arc<Control>, channel: String, heard: Arc<Notify>, stat
     }
 }
 
-async fn receive_notifications(control: &Control, channel: &str, heard: &Notify, state: &AtomicU8) -> sqlx::Error {
+async fn receive_notifications(control: &Control, channel: &str, wake: &impl Fn(), state: &AtomicU8) -> sqlx::Error {
     let mut listener = match control.listen(&[channel.to_owned()]).await {
         Ok(listener) => listener,
         Err(error) => return error,
@@ -179,7 +195,7 @@ async fn receive_notifications(control: &Control, channel: &str, heard: &Notify,
     }
     loop {
         // once for what was said before it listened, and after each reconnection
-        heard.notify_one();
+        wake();
         if let Err(error) = listener.next().await {
             return error;
         }

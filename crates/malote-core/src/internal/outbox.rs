@@ -68,6 +68,13 @@ impl Anchor {
     }
 }
 
+/// Whether these are the window's first positions, with none missing. A read that is limited to their number would then return
+/// exactly these committed rows, whatever other transactions have done.
+pub fn is_prefix_of(window: &Window, positions: impl ExactSizeIterator<Item = i64>) -> bool {
+    let wanted = window.gaps.iter().flat_map(|(first, last)| first..=last).chain((window.high..=i64::MAX).skip(1));
+    wanted.take(positions.len().min(window.limit)).eq(positions)
+}
+
 /// An outbox and its stored cursor.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OutboxState {

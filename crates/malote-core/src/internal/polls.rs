@@ -1,9 +1,10 @@
 //! Queries that keep an idle process quiet on a database server.
 
-use super::{IncidentRow, Pause, SuspendedType, routing::Routing};
+use super::{Anchor, IncidentRow, Pause, SuspendedType, routing::Routing};
 use crate::{
-    Schedule,
+    Row, Schedule,
     inspect::{Backlog, FlowStatus, InspectFuture, Status, TableRelay, UnhandledType},
+    relay::Window,
 };
 use std::time::Duration;
 
@@ -20,6 +21,9 @@ pub trait Polls: Send + Sync {
     fn overview(&self, max_incidents: u32) -> InspectFuture<'_, Overview>;
     /// Whether notifications currently reach [`Store::woken`](crate::Store::woken).
     fn is_listening(&self) -> bool;
+    /// Takes the rows of all commits that have woken the relay since the last call, if they are the first rows of `window` and
+    /// were inserted within `max_age`. Otherwise it discards them, and the relay must read.
+    fn take_committed(&self, window: &Window, anchor: Anchor, max_age: Duration) -> Option<Vec<Row>>;
     /// Asks the writers of the outbox's next positions to notify the relay when they commit.
     fn request_notifications(&self) -> InspectFuture<'_, NotifyRange>;
 }

@@ -1,7 +1,10 @@
 //! The relay's cursor against thousands of schedules of a small model of PostgreSQL's visibility.
 #![allow(missing_docs)]
 
-use malote_core::relay::{Cursor, CursorTracker, Observation, Window};
+use malote_core::{
+    internal::is_prefix_of,
+    relay::{Cursor, CursorTracker, Observation, Window},
+};
 use proptest::{prelude::*, test_runner::RngSeed};
 use std::collections::BTreeSet;
 
@@ -65,6 +68,8 @@ enum Act {
     Write(usize),
     End(usize, bool),
     Read(usize),
+    /// The rows of so many of the latest commits are offered in place of a read.
+    HandOver(usize),
     AskBound,
     Settle(usize),
     Crash,
@@ -76,6 +81,7 @@ fn act() -> impl Strategy<Value = Act> {
         4 => (0usize..8).prop_map(Act::Write),
         2 => (0usize..8, prop::bool::weighted(0.7)).prop_map(|(i, c)| Act::End(i, c)),
         4 => (1usize..6).prop_map(Act::Read),
+        3 => (1usize..3).prop_map(Act::HandOver),
         2 => Just(Act::AskBound),
         3 => (1usize..6).prop_map(Act::Settle),
         1 => Just(Act::Crash),
@@ -121,6 +127,16 @@ fn check_schedule(acts: Vec<Act>) -> Result<(), TestCaseError> {
             Act::End(i, commit) => db.end(i, commit),
             Act::Read(limit) => {
                 read(&mut db, &mut tracker, limit, &mut sent, &mut queue);
+            }
+            Act::HandOver(commits) => {
+                let positions = sorted(db.committed.iter().rev().take(commits).flatten().copied().collect());
+                if is_prefix_of(&tracker.window(5), positions.iter().copied()) {
+                    let window = tracker.window(positions.len());
+                    prop_assert_eq!(&positions, &db.show(&window), "a read would return other rows");
+                    tracker.observe(&Observation { ended_below: 0, positions: &positions, window: &window });
+                    sent.extend(&positions);
+                    queue.extend(&positions);
+                }
             }
             Act::AskBound => {
                 let ticket = tracker.ask_bound();

@@ -13,6 +13,7 @@ pub(crate) use pooler::shares_backend;
 
 use crate::{
     Problem,
+    append::AppendStatements,
     control::{Connector, Control, Target},
     credentials::{Credentials, Password},
     failover,
@@ -163,6 +164,7 @@ impl Builder {
             server: watch::Sender::default(),
             failed_over: Notify::new(),
             anchored: AnchoredStatements::new(&sql),
+            appends: AppendStatements::new(&sql),
             sql,
             wake: Wake::new(&schema, listening),
             schema,

@@ -20,7 +20,10 @@ impl AnchoredOutbox for Postgres {
     }
 
     fn read_anchored<'a>(&'a self, window: &'a Window, anchor: Anchor) -> InspectFuture<'a, Option<Read>> {
-        Box::pin(self.inner.read(window, anchor))
+        Box::pin(async move {
+            let read = self.inner.read(window, anchor).await?;
+            Ok(read.inspect(|read| self.inner.wake.handover.was_read(&read.rows)))
+        })
     }
 
     fn save_anchored<'a>(

@@ -9,7 +9,8 @@ use crate::{
 use malote_core::{
     Schedule,
     inspect::InspectFuture,
-    internal::{HasPolls, NotifyRange, Overview, PendingWork, Polls},
+    internal::{Anchor, HasPolls, NotifyRange, Overview, PendingWork, Polls},
+    relay::Window,
 };
 use sqlx::{Execute, Executor, Postgres as Db, Row, postgres::PgRow};
 use std::time::Duration;
@@ -47,6 +48,10 @@ impl Polls for Postgres {
 
     fn is_listening(&self) -> bool {
         self.inner.wake.is_listening()
+    }
+
+    fn take_committed(&self, window: &Window, anchor: Anchor, max_age: Duration) -> Option<Vec<malote_core::Row>> {
+        self.inner.wake.handover.take(window, anchor, max_age)
     }
 
     fn request_notifications(&self) -> InspectFuture<'_, NotifyRange> {

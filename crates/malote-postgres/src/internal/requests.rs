@@ -61,6 +61,6 @@ impl Inner {
             .bind(column(&all, |request| request.response.status.cast_signed()))
             .bind(headers.collect::<Result<Vec<_>, _>>()?)
             .bind(column(&all, |request| request.response.body.as_ref()));
-        Ok(query.execute(&mut **tx).await?.rows_affected() == all.len() as u64)
+        Ok(query.execute(tx.own_connection()).await?.rows_affected() == all.len() as u64)
     }
 }

@@ -11,6 +11,7 @@ pub(crate) use timeouts::{SessionDefaults, TxTimeouts};
 
 use crate::{
     Builder, Tx,
+    append::AppendStatements,
     connect::ConnectionCutoff,
     control::Control,
     hosts::ServerRun,
@@ -59,6 +60,7 @@ pub(crate) struct Inner {
     pub(crate) failed_over: Notify,
     pub(crate) sql: Statements,
     pub(crate) anchored: AnchoredStatements,
+    pub(crate) appends: AppendStatements,
     pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
     pub(crate) cutoff: Arc<ConnectionCutoff>,

@@ -17,6 +17,7 @@ mod connection_strings;
 mod doctor;
 mod errors;
 mod foreign;
+mod handover;
 mod isolation;
 mod lanes;
 mod log;

@@ -17,7 +17,7 @@
 //!
 //! | call | file | what it does |
 //! |---|---|---|
-//! | `read_if_due` | `reads.rs` | reads the outbox, after a commit or by the clock |
+//! | `read_if_due` | `reads.rs` | takes the rows that commits have handed over, or reads the outbox |
 //! | `on_read`, `dispatch_ready` | `leader.rs` | asks the scheduler, and passes the row on while the lease is certain |
 //! | `send` | `topic_senders.rs` | puts it into the channel of its topic's sender, a task of its own |
 //! | `publish_batch` | `sender.rs` | hands it to the transport; its report comes back by a channel |
@@ -31,6 +31,7 @@ mod cursor;
 mod dead_letters;
 mod leader;
 mod notifications;
+mod poll_interval;
 mod position;
 mod reads;
 mod sender;

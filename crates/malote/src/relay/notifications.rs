@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The relay is idle after this long without a new row.
-const IDLE_AFTER: Duration = Duration::from_millis(50);
+pub(super) const IDLE_AFTER: Duration = Duration::from_millis(50);
 /// A request is renewed before it runs out, because open and aborted transactions use positions that the relay cannot see.
 const RESERVE: i64 = 16;
 /// How long to poll quickly for transactions that wrote before a request. They may have been rolled back.

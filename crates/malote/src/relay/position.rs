@@ -12,6 +12,9 @@ use std::{
     time::Duration,
 };
 
+/// Older rows are read, because somebody may have changed them.
+const MAX_HANDOVER_AGE: Duration = Duration::from_secs(1);
+
 /// A store, and how far this process has read its outbox. Clones share the anchor, so that it outlives a relay's restart.
 #[derive(Clone)]
 pub(crate) struct Position<S> {
@@ -34,6 +37,12 @@ impl<S: Store> Position<S> {
 
     pub(super) fn is_listening(&self) -> bool {
         self.internal().and_then(|store| store.polls()).is_some_and(Polls::is_listening)
+    }
+
+    /// See [`Polls::take_committed`].
+    pub(super) fn take_committed(&self, window: &Window) -> Option<Vec<Row>> {
+        let anchor = *self.anchor();
+        self.internal()?.polls()?.take_committed(window, anchor, MAX_HANDOVER_AGE)
     }
 
     /// `None` if the request fails, which must not stop publishing.

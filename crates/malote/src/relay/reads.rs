@@ -3,6 +3,7 @@
 use super::{
     Position,
     notifications::Notifications,
+    poll_interval::{Found, PollInterval},
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use crate::{
@@ -23,9 +24,8 @@ const READ_BYTES: usize = 4 << 20;
 pub(super) const READ_ROWS: usize = 4_000;
 /// With this many ranges of gaps, only the gaps are read until some close.
 const MAX_GAP_RANGES: usize = 10_000;
-pub(super) const SHORTEST_POLL: Duration = Duration::from_millis(5);
-/// How long to poll quickly after rows have arrived without a wake-up.
-const UNANNOUNCED_FOR: Duration = Duration::from_secs(60);
+/// A timer would make a shorter wait this long or longer.
+const SHORTEST_GATHERING: Duration = Duration::from_millis(1);
 
 /// What a batch costs the relay, the broker and its consumers, in reads.
 const READS_PER_BATCH: f32 = 5.0;
@@ -38,6 +38,8 @@ pub(super) struct Reads {
     pub(super) reading: StoreTask<(Window, ReadResult, Option<NotifyRange>)>,
     /// Whether the running read also requests notifications.
     is_requesting: bool,
+    /// Whether the running read is a hand-over, which runs no statement.
+    is_handover: bool,
     /// Whether notifications could arrive when the last read began.
     is_listening: bool,
     notifications: Notifications,
@@ -46,7 +48,7 @@ pub(super) struct Reads {
     pub(super) next: Instant,
     /// When the tail was last read.
     last: Instant,
-    pace: PollInterval,
+    pace: Pace,
     wake_ups: WakeUps,
     resends: Resends,
     /// Whether the last read of the tail reached its limit.
@@ -66,8 +68,8 @@ enum NextPoll {
 }
 
 /// How soon the tail is read again.
-struct PollInterval {
-    poll: Duration,
+struct Pace {
+    poll: PollInterval,
     longest: Duration,
     /// The interval while commits are expected to notify.
     fallback: Duration,
@@ -75,8 +77,6 @@ struct PollInterval {
     probe: Duration,
     /// A wake-up came before the last read.
     announced: bool,
-    /// When rows last arrived without a wake-up, from a writer that sends none.
-    unannounced: Option<Instant>,
 }
 
 /// The commits that have woken the relay. Under load, one read waits for several.
@@ -96,7 +96,9 @@ impl WakeUps {
 
     /// When their rows should be read.
     fn due(&self) -> Option<Instant> {
-        Some(self.gathering.due(self.unread?, usize::MAX, self.max_wait).into())
+        let unread = self.unread?;
+        let due = self.gathering.due(unread, usize::MAX, self.max_wait);
+        Some(Instant::from(if due < unread.first + SHORTEST_GATHERING { unread.first } else { due }))
     }
 }
 
@@ -115,12 +117,13 @@ impl Reads {
         Self {
             reading: StoreTask::none(),
             is_requesting: false,
+            is_handover: false,
             next_poll: NextPoll::Required,
             is_listening: false,
             notifications: Notifications::new(now),
             next: now,
             last: now,
-            pace: PollInterval { poll: SHORTEST_POLL, longest, fallback, probe, announced: false, unannounced: None },
+            pace: Pace { poll: PollInterval::new(), longest, fallback, probe, announced: false },
             wake_ups: WakeUps { unread: None, gathering: Gathering::default(), max_wait: timing.max_gathering },
             resends: Resends { budget: ResendBudget::new(again, Duration::ZERO), began: now },
             has_backlog: false,
@@ -149,6 +152,7 @@ impl Reads {
         let (now, unread) = (Instant::now(), &mut self.wake_ups.unread);
         *unread = Some(unread.map_or(Arrivals::one(now.into()), |unread| unread.and_one(now.into())));
         self.notifications.woken();
+        self.pace.poll.woken();
         self.next_poll = NextPoll::Required;
         // a backlog is read without a pause
         if !is_full(scheduler) && !self.has_backlog {
@@ -208,10 +212,14 @@ impl Reads {
             (self.pace.announced, self.last) = (self.wake_ups.unread.take().is_some(), now);
         }
         self.is_listening = position.is_listening();
+        let mut window = scheduler.window(limit, tail, again);
+        if self.begin_handover(&window, position) {
+            return;
+        }
         // a request must not delay the row that has woken the relay
         let is_requesting = tail && !self.pace.announced && self.is_listening && self.notifications.is_request_due(now);
         self.is_requesting = is_requesting;
-        let (mut window, position) = (scheduler.window(limit, tail, again), position.clone());
+        let position = position.clone();
         self.reading.begin(async move {
             let mut range = None;
             let read = async {
@@ -229,6 +237,20 @@ impl Reads {
         });
     }
 
+    /// Replaces a read by the rows that this process has committed, if possible. Returns whether it did.
+    fn begin_handover<S: Store>(&mut self, window: &Window, position: &Position<S>) -> bool {
+        let rows = has_tail(window).then(|| position.take_committed(window)).flatten();
+        // a wake-up has no rows if the previous hand-over took them, but a poll must read
+        let rows = rows.filter(|rows| !self.has_backlog && (self.pace.announced || !rows.is_empty()));
+        self.is_handover = rows.is_some();
+        let Some(rows) = rows else { return false };
+        (self.pace.announced, self.is_requesting) = (true, false);
+        // like a read that reached its limit, it says nothing about later positions; and it closes no gap
+        let window = Window { limit: rows.len(), ..window.clone() };
+        self.reading.begin(std::future::ready((window, Ok(Some(Read { ended_below: 0, rows, cut: true })), None)));
+        true
+    }
+
     /// Waits for the running read; forever if there is none.
     pub(super) async fn result(&mut self) -> (Window, ReadResult) {
         let (window, read, range) = self.reading.result().await;
@@ -242,19 +264,26 @@ impl Reads {
     pub(super) fn was_read(&mut self, rows: &[Row], window: &Window, again: usize, scheduler: &SendScheduler) {
         if has_tail(window) || is_full(scheduler) {
             let now = Instant::now();
+            let is_expected = self.pace.announced || self.wake_ups.unread.is_some() || self.has_backlog;
+            let found = match rows.len() - again {
+                0 => Found::Nothing,
+                _ if is_expected => Found::Announced,
+                _ => Found::Unannounced,
+            };
             if has_tail(window) {
-                let is_woken = self.pace.announced || self.wake_ups.unread.is_some();
-                let is_poll = self.is_listening && !is_woken && !self.has_backlog;
+                let is_poll = self.is_listening && !is_expected;
                 self.notifications.was_read(window.high, rows.iter().map(|row| row.seq), is_poll, now);
             }
-            self.has_backlog = rows.len() >= window.limit;
+            self.has_backlog = !self.is_handover && rows.len() >= window.limit;
             if has_tail(window) && self.pace.announced && !self.has_backlog {
                 self.wake_ups.was_read(now - self.last, now);
             }
             let is_notified = self.is_listening
                 && !is_full(scheduler)
                 && self.notifications.are_expected(scheduler.gap_parts() > 0, now);
-            let poll = now + if is_notified { self.pace.relax() } else { self.pace.after(rows.len(), scheduler) };
+            let longest = if is_full(scheduler) { self.pace.longest.max(self.pace.probe) } else { self.pace.longest };
+            let interval = self.pace.poll.after(found, longest, now);
+            let poll = now + if is_notified { self.pace.fallback } else { interval };
             let woken = self.wake_ups.due().filter(|_| has_tail(window));
             // the shared poll does not look into gaps
             let is_slow = is_notified && self.pace.fallback > self.pace.longest && scheduler.gap_parts() == 0;
@@ -267,28 +296,6 @@ impl Reads {
         if let Some(average) = bytes.checked_div(rows.len()) {
             self.row_bytes = usize::midpoint(self.row_bytes, average).max(average);
         }
-    }
-}
-
-impl PollInterval {
-    /// The wait while commits notify. When they cease to, polling resumes at its fastest.
-    fn relax(&mut self) -> Duration {
-        self.poll = SHORTEST_POLL;
-        self.fallback
-    }
-
-    /// The wait after a read that found `count` rows. It is short if more rows are likely to come without a wake-up,
-    /// from a silent writer or into a gap, and doubles otherwise.
-    fn after(&mut self, count: usize, scheduler: &SendScheduler) -> Duration {
-        if count > 0 && !self.announced {
-            self.unannounced = Some(Instant::now());
-        }
-        let has_silent_writers = self.unannounced.is_some_and(|last| last.elapsed() < UNANNOUNCED_FOR);
-        let expects = count > 0 && (has_silent_writers || scheduler.gap_parts() > 0);
-        self.poll = if expects { SHORTEST_POLL } else { self.poll * 2 };
-        let longest = if is_full(scheduler) { self.longest.max(self.probe) } else { self.longest };
-        self.poll = self.poll.min(longest);
-        self.poll
     }
 }
 
@@ -319,16 +326,10 @@ mod tests {
         wake_ups.due().unwrap() - now
     }
 
-    /// A commit at a random time waits half an interval in the median.
     #[test]
-    fn without_notifications_a_commit_waits_at_most_50_ms_however_long_the_relay_was_idle() {
-        let timing = Timing::default();
-        let mut reads = Reads::new(None, 1, &timing);
-        let scheduler = SendScheduler::resume(Default::default(), 1, READ_ROWS);
-        let waits: Vec<_> = (0..10_000).map(|_| reads.pace.after(0, &scheduler).as_millis()).collect();
-        assert_eq!(waits[..3], [10, 20, 40]);
-        assert!(waits[3..].iter().all(|wait| *wait == 50));
-        assert!(reads.pace.relax() < Duration::from_secs(1));
+    fn the_slow_poll_comes_within_a_second() {
+        let reads = Reads::new(None, 1, &Timing::default());
+        assert!(reads.pace.fallback < Duration::from_secs(1));
         assert_eq!(reads.next_probe() - reads.last, Duration::from_millis(500), "costly reads stay rare");
     }
 

@@ -43,7 +43,7 @@ impl<S: Store> Service<S> {
     ///
     /// By default it polls every 50 ms, or about once a second while PostgreSQL notifies it of commits.
     pub fn idle_poll(mut self, interval: Duration) -> Self {
-        self.settings.idle_poll = Some(interval.clamp(super::reads::SHORTEST_POLL, Duration::from_secs(3600)));
+        self.settings.idle_poll = Some(interval.clamp(super::poll_interval::SHORTEST_POLL, Duration::from_secs(3600)));
         self
     }
 

@@ -189,6 +189,9 @@ fn postgres_statements() -> BTreeMap<String, String> {
     let migrations = ["create_first_partitions", "create_migration_table", "script_migration"];
     all.retain(|name, sql| !sql.contains("{TABLE}") && !migrations.contains(&name.as_str()));
     all.insert("read_bounded".into(), all["read_outbox"].replace("{rows}", &all["read_bounded"]));
+    let returning =
+        all["return_positions"].replace("{anchor}", "$7, $8, $9").replace("{append}", &all["append_outbox"]);
+    all.insert("return_positions".into(), returning);
     let fragments = [
         ("{rows}", "read_gaps"),
         ("{tail}", "read_tail"),

@@ -45,6 +45,7 @@ mod receiving;
 mod relay;
 mod relay_faults;
 mod relay_gaps;
+mod relay_handover;
 mod releases;
 mod restore;
 mod retries;
