@@ -29,6 +29,7 @@ mod plans;
 mod polls;
 mod publish;
 mod publish_arguments;
+mod publish_equivalence;
 mod publish_ids;
 mod replication;
 mod restore;
