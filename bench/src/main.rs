@@ -33,6 +33,7 @@ mod rounds;
 mod sagas;
 mod sidecar;
 mod snapshot;
+mod sql_functions;
 mod writing;
 
 use malote::{postgres::Postgres, sqlite::Sqlite};
@@ -43,7 +44,7 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, and what it measures; [`measure`] says how.
-const GROUPS: [(&str, &str); 20] = [
+const GROUPS: [(&str, &str); 21] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
@@ -55,6 +56,7 @@ const GROUPS: [(&str, &str); 20] = [
     ("consuming", "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL"),
     ("concurrency", "a handler of 10 ms, against what its configured concurrency allows"),
     ("sidecar", "a Go handler behind the sidecar, against a hand-written Go consumer: rate, latency; its memory"),
+    ("functions", "backend CPU of malote.admit() and malote.publish(), against plain inserts"),
     ("sagas", "five steps over Kafka, and in one service, against DBOS"),
     ("end-to-end", "a row here and its effect there, against two plain inserts"),
     ("bad-keys", "good keys beside failing ones, against none that fail"),
@@ -93,6 +95,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "consuming" => consuming::measure(&server, files).await?,
         "concurrency" => concurrency::measure(&server, files).await?,
         "sidecar" => sidecar::measure(&server).await?,
+        "functions" => sql_functions::measure(&server).await?,
         "sagas" => sagas::measure(&server).await?,
         "end-to-end" => {
             both(end_to_end::measure::<Sqlite>(files).await?, end_to_end::measure::<Postgres>(postgres).await?)
