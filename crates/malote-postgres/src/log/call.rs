@@ -3,6 +3,7 @@
 
 use super::database::Database;
 use crate::sql::{Query, Statement};
+use futures::TryStreamExt;
 use malote_core::TransportError;
 use sqlx::{Executor, postgres::PgRow};
 
@@ -27,6 +28,28 @@ impl Database {
             let rows = tx.fetch_all("FETCH ALL FROM call; COMMIT AND CHAIN").await?;
             tx.commit().await?;
             read(rows.first().ok_or(sqlx::Error::RowNotFound)?)
+        };
+        self.run(doing, calling).await
+    }
+
+    /// Runs a `CALL` of a procedure that commits and then notifies, which cannot be done within a transaction.
+    pub(super) async fn call_and_notify<T>(
+        &self,
+        doing: &str,
+        query: Query,
+        read: impl Fn(&PgRow) -> Result<T, sqlx::Error> + Send + Sync,
+    ) -> Result<T, TransportError> {
+        let calling = async {
+            let mut session = self.server().sessions.acquire_for_background().await?;
+            let mut rows = query.fetch(&mut *session);
+            // The row proves the first commit. The server sends it before the second, which a full queue fails.
+            let row = rows.try_next().await?.ok_or(sqlx::Error::RowNotFound)?;
+            let notified = rows.try_collect::<Vec<PgRow>>().await;
+            match notified {
+                Ok(_) => session.done().await?,
+                Err(error) => tracing::debug!("consumers will find the new records by polling: {error}"),
+            }
+            read(&row)
         };
         self.run(doing, calling).await
     }

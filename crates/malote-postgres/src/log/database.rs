@@ -22,8 +22,10 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 
 statements!(LogStatements in "log/": append,
+    append_and_notify,
     begin_session,
     check_receipts,
+    commit_offsets,
     compact,
     create_topics,
     forget_group,
@@ -41,6 +43,7 @@ statements!(LogStatements in "log/": append,
     load_settings,
     poll,
     read,
+    read_tail,
     rename_group,
     retain,
     save_checkpoint,

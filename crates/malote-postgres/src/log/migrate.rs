@@ -35,6 +35,7 @@ const MIGRATIONS: &[(&str, &[&str])] = &[
     ),
     ("log_identities", &[include_str!("../../sql/log/0003_identities.sql")]),
     ("log_anchors", &[include_str!("../../sql/log/0004_anchors.sql")]),
+    ("log_appends", &[include_str!("../../sql/log/0005_appends.sql")]),
 ];
 
 /// The delay before a migration that could not lock a table is retried.

@@ -86,12 +86,28 @@ struct Appender {
 struct Batch<'r> {
     topic: Arc<Topic>,
     partition: i64,
+    /// The number of records in this append's earlier batches of the partition.
+    preceding: usize,
     records: Vec<&'r Record>,
     bytes: usize,
 }
 
-/// The new end offsets of partitions, by notification channel.
+/// The end offsets of partitions that are yet to be announced, by notification channel.
 type Ends = BTreeMap<String, BTreeMap<i64, i64>>;
+
+/// Binds the parameters that `append_and_notify` has beyond those of `append`.
+fn bind_layout(query: Query, batches: &[Batch<'_>]) -> Query {
+    let starts = batches.iter().scan(1, |next: &mut i32, batch| {
+        let start = *next;
+        *next += batch.records.len() as i32;
+        Some(start)
+    });
+    let channels: BTreeSet<&str> = batches.iter().map(|batch| batch.topic.channel.as_str()).collect();
+    query
+        .bind(Vec::from_iter(starts))
+        .bind(Vec::from_iter(batches.iter().map(|batch| batch.preceding as i32)))
+        .bind(Vec::from_iter(channels))
+}
 
 impl Appender {
     async fn run(mut self, mut queue: mpsc::Receiver<Sending>) {
@@ -155,9 +171,18 @@ impl Appender {
                 .bind(Vec::from_iter(all().map(|record| record.payload.as_deref())))
         };
         let read = |row: &sqlx::postgres::PgRow| Ok((row.try_get::<Vec<i64>, _>(0)?, row.try_get(1)?));
-        let (reached, written_at) = database.call("appending to the log", &database.sql.append, bind, read).await?;
+        let (doing, notifies) =
+            ("appending to the log", self.catalog.has_procedure && !database.server().needs_transaction());
+        let (reached, written_at) = if notifies {
+            let query = bind_layout(bind(database.sql.append_and_notify.query()), &batches);
+            database.call_and_notify(doing, query, read).await?
+        } else {
+            database.call(doing, &database.sql.append, bind, read).await?
+        };
         for (batch, end) in batches.iter().zip(reached) {
-            ends.entry(batch.topic.channel.clone()).or_default().insert(batch.partition, end);
+            if !notifies {
+                ends.entry(batch.topic.channel.clone()).or_default().insert(batch.partition, end);
+            }
             // a session has its checkpoints
             if self.incarnation.is_none() {
                 let (topic, incarnation) = (batch.records[0].topic.clone(), self.catalog.incarnation.clone());
@@ -206,7 +231,16 @@ impl Appender {
                     batch.records.push(record);
                     batch.bytes += size;
                 }
-                None => batches.push(Batch { topic: topic.clone(), partition, records: vec![record], bytes: size }),
+                None => {
+                    let preceding = batches.last().map_or(0, |last| last.preceding + last.records.len());
+                    batches.push(Batch {
+                        topic: topic.clone(),
+                        partition,
+                        preceding,
+                        records: vec![record],
+                        bytes: size,
+                    });
+                }
             }
             Report::Stored
         };

@@ -21,6 +21,8 @@ pub(super) struct Topic {
 #[derive(Default)]
 pub(super) struct Catalog {
     pub(super) incarnation: String,
+    /// Whether the role may call `append_and_notify`. A grant on all functions does not include it.
+    pub(super) has_procedure: bool,
     pub(super) topics: HashMap<String, Arc<Topic>>,
 }
 
@@ -59,14 +61,15 @@ impl LogInner {
 
     async fn list_topics(&self, names: &[String]) -> Result<Catalog, TransportError> {
         let read = |row: &PgRow| {
-            let Some(id) = row.try_get(1)? else { return Ok((row.try_get(0)?, None)) };
+            let log: (String, bool) = (row.try_get(0)?, row.try_get(5)?);
+            let Some(id) = row.try_get(1)? else { return Ok((log, None)) };
             let topic = Topic { id, channel: row.try_get(3)?, partitions: row.try_get(4)? };
-            Ok((row.try_get(0)?, Some((row.try_get(2)?, Arc::new(topic)))))
+            Ok((log, Some((row.try_get(2)?, Arc::new(topic)))))
         };
         let query = self.database.sql.list_topics.query().bind(names);
         let mut catalog = Catalog::default();
-        for (incarnation, topic) in self.database.query("reading the log's topics", query, read).await? {
-            catalog.incarnation = incarnation;
+        for (log, topic) in self.database.query("reading the log's topics", query, read).await? {
+            (catalog.incarnation, catalog.has_procedure) = log;
             catalog.topics.extend(topic.filter(|(_, topic)| !topic.partitions.is_empty()));
         }
         Ok(catalog)

@@ -47,7 +47,7 @@ struct Driver {
     id: Option<i64>,
     /// Stays until a join succeeds, because one that fails may have added the member.
     next_id: i64,
-    /// When the last successful heartbeat was sent, and the last poll.
+    /// When the last successful heartbeat was sent, and the last poll or offset commit.
     renewed: Instant,
     polled: Instant,
     poll_interval: Duration,
@@ -84,7 +84,8 @@ impl Driver {
         let deadline = now + lease.max(Duration::from_secs(1));
         let work = async {
             if now >= heartbeat.min(next_poll) {
-                let has_news = session.poll(now >= heartbeat).await?;
+                let needs_poll = now >= heartbeat || !session.commit().await?;
+                let has_news = needs_poll && session.poll(now >= heartbeat).await?;
                 self.renewed = if now >= heartbeat { now } else { self.renewed };
                 self.poll_interval =
                     if has_news { SHORTEST_POLL } else { self.poll_interval.mul_f64(1.3).min(LONGEST_POLL) };

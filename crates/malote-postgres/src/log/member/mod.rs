@@ -4,6 +4,7 @@
 mod control;
 mod driver;
 pub(super) mod notification;
+mod read;
 mod session;
 
 use super::LogInner;
@@ -69,6 +70,17 @@ impl Shared {
             *known = end.max(*known);
         }
         self.state.update_end_offsets(&self.ends)
+    }
+
+    fn uncommitted(&self) -> Vec<(Assignment, i64)> {
+        let pending = self.offsets.iter().filter(|(_, offset)| !offset.is_committed);
+        pending.map(|(held, offset)| (*held, offset.next)).collect()
+    }
+
+    fn mark_committed(&mut self, commits: &[(Assignment, i64)]) {
+        for (held, next) in commits {
+            self.offsets.entry(*held).and_modify(|offset| offset.is_committed |= offset.next == *next);
+        }
     }
 
     fn has_uncommitted(&self) -> bool {

@@ -1,5 +1,7 @@
 //! Notifications. Each topic has a channel. A payload lists new end offsets, as `PARTITION:END,…`; an empty one asks for
 //! a poll. They are hints: a member also polls with each heartbeat, and often while it cannot listen.
+//!
+//! The procedure `append_and_notify` writes the same format, and includes the partitions of the append's other topics.
 
 use super::Member;
 use crate::{control::RECONNECT, sql::Statement};

@@ -2,37 +2,32 @@
 
 use super::{Member, notification};
 use crate::log::{call, database::Outdated};
-use bytes::Bytes;
 use malote_core::{
-    RawRecord, TransportError,
+    TransportError,
     internal::{
         Membership,
-        log::{Assigned, Assignment, Loss, READ_BATCH, ReadRange, frame},
+        log::{Assigned, Assignment},
     },
 };
 use sqlx::{Row, postgres::PgRow};
 use std::{
-    collections::{HashMap, HashSet},
-    iter,
+    collections::HashSet,
     sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::task::JoinHandle;
 
-/// The limits of one read.
-const READ_PARTITIONS: usize = 16;
-const READ_BYTES: usize = 4 << 20;
 /// A server that recovers from a crash can reuse transaction IDs, and a pooler can hide the crash. A complete poll finds
 /// what the others have missed then.
 const COMPLETE_POLL_INTERVAL: Duration = Duration::from_secs(60);
 
 pub(super) struct Session {
-    member: Arc<Member>,
+    pub(super) member: Arc<Member>,
     id: i64,
-    incarnation: String,
+    pub(super) incarnation: String,
     listener: Option<JoinHandle<()>>,
     /// The snapshot of the last poll. Without it, the next one is complete.
-    snapshot: Option<String>,
+    pub(super) snapshot: Option<String>,
     last_complete_poll: Instant,
 }
 
@@ -68,6 +63,28 @@ impl Session {
         })
     }
 
+    /// Commits offsets without the cost of a poll, if notifications keep the member informed. Returns whether that sufficed.
+    pub(super) async fn commit(&self) -> Result<bool, TransportError> {
+        let database = &self.member.log.database;
+        let (commits, query) = {
+            let shared = self.member.shared();
+            let suffices = shared.is_listening && !shared.needs_poll && self.snapshot.is_some();
+            let Some(who) = shared.state.who.filter(|_| suffices && !database.server().behind_pooler) else {
+                return Ok(false);
+            };
+            let commits = shared.uncommitted();
+            let column = |of: fn(&(Assignment, i64)) -> i64| Vec::from_iter(commits.iter().map(of));
+            let query = database.sql.commit_offsets.query().bind(&self.incarnation).bind(who.group).bind(self.id);
+            let query = query.bind(column(|c| c.0.partition)).bind(column(|c| c.0.epoch)).bind(column(|c| c.1));
+            (commits, query.bind(shared.state.tracked))
+        };
+        let is_complete = database.control_query("committing offsets", query, |_| Ok(())).await?.len() == commits.len();
+        if is_complete {
+            self.member.shared().mark_committed(&commits);
+        }
+        Ok(is_complete)
+    }
+
     /// Commits offsets, renews the lease if `renews`, and takes in assignments and end offsets. Returns whether there
     /// are new records.
     pub(super) async fn poll(&mut self, renews: bool) -> Result<bool, TransportError> {
@@ -75,8 +92,7 @@ impl Session {
         let (commits, tracked) = {
             let mut shared = member.shared();
             shared.needs_poll = false;
-            let pending = shared.offsets.iter().filter(|(_, offset)| !offset.is_committed);
-            (pending.map(|(held, offset)| (*held, offset.next)).collect::<Vec<_>>(), shared.state.tracked)
+            (shared.uncommitted(), shared.state.tracked)
         };
         let array = |of: fn(&(Assignment, i64)) -> i64| call::array(commits.iter().map(of).map(Some));
         let lease = if renews { log.settings.lease_millis().to_string() } else { "NULL".into() };
@@ -101,9 +117,7 @@ impl Session {
         self.snapshot = snapshot;
         let has_news = {
             let mut shared = member.shared();
-            for (held, next) in commits {
-                shared.offsets.entry(held).and_modify(|offset| offset.is_committed |= offset.next == next);
-            }
+            shared.mark_committed(&commits);
             let ends: Vec<_> = owned.iter().map(|(a, end)| (a.partition, *end)).collect();
             if is_complete {
                 self.last_complete_poll = Instant::now();
@@ -134,58 +148,6 @@ impl Session {
             self.poll(false).await?;
         }
         Ok(())
-    }
-
-    /// Reads ahead in partitions that have new records. Returns whether there was any such partition.
-    pub(super) async fn read(&mut self) -> Result<bool, TransportError> {
-        let (member, database) = (&self.member, &self.member.log.database);
-        // each with the end that was known before the read
-        let ranges: Vec<(ReadRange, i64)> = {
-            let mut shared = member.shared();
-            let ranges: Vec<_> = iter::from_fn(|| shared.state.next_read()).take(READ_PARTITIONS).collect();
-            let with_end =
-                |range: ReadRange| Some((range, *shared.ends.get(&range.partition).filter(|end| **end > range.from)?));
-            if ranges.is_empty() {
-                return Ok(false);
-            }
-            ranges.into_iter().filter_map(with_end).collect()
-        };
-        if ranges.is_empty() {
-            return Ok(true);
-        }
-        let (partitions, offsets): (Vec<i64>, Vec<i64>) =
-            ranges.iter().map(|(range, _)| (range.partition, range.from)).unzip();
-        let query = database.sql.read.query().bind(&self.incarnation).bind(partitions).bind(offsets);
-        let query = query.bind(READ_BATCH as i32).bind((READ_BYTES / ranges.len()) as i32);
-        let batches = database.control_query("reading the log", query, batch).await;
-        let mut shared = member.shared();
-        let batches = batches.inspect_err(|_| ranges.iter().for_each(|(range, _)| shared.state.put_back(*range)))?;
-        let mut by_partition: HashMap<i64, Vec<(i64, RawRecord)>> = HashMap::new();
-        batches.into_iter().for_each(|(partition, rows)| by_partition.entry(partition).or_default().extend(rows));
-        for (range, _) in ranges {
-            let rows = by_partition.remove(&range.partition).unwrap_or_default();
-            if rows.is_empty() {
-                // the end may have been wrong; a complete poll tells
-                self.snapshot = None;
-                shared.ends.remove(&range.partition);
-                if shared.state.tracked {
-                    shared.state.removed(range);
-                }
-                continue;
-            }
-            if !shared.state.tracked
-                && let Some(Loss { topic, partition, first, last }) = shared.state.loss(range, &rows)
-            {
-                tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
-            }
-            shared.state.buffer_rows(range, rows, false);
-        }
-        shared.learn_ends([]);
-        member.ready.notify_one();
-        if shared.state.has_hole() {
-            member.changed.notify_one();
-        }
-        Ok(true)
     }
 
     /// Commits the last offsets, and leaves the group.
@@ -226,18 +188,4 @@ fn assigned(row: &PgRow) -> Result<Option<(Assigned, i64)>, sqlx::Error> {
     let (topic, number, next) = (row.try_get("topic")?, row.try_get("number")?, row.try_get("next")?);
     let (epoch, leaving) = (row.try_get("epoch")?, row.try_get("is_leaving")?);
     Ok(Some((Assigned { partition, topic, number, next, epoch, leaving }, row.try_get("until")?)))
-}
-
-/// Decodes a row of `read`: a partition, and records with their offsets.
-fn batch(row: &PgRow) -> Result<(i64, Vec<(i64, RawRecord)>), sqlx::Error> {
-    let column = |name| {
-        let mut values = row.try_get::<Vec<Option<Vec<u8>>>, _>(name)?.into_iter();
-        Ok::<_, sqlx::Error>(move || values.next().flatten().map(Bytes::from))
-    };
-    let (mut key, mut headers, mut payload) = (column("keys")?, column("headers")?, column("payloads")?);
-    let offsets = (row.try_get::<i64, _>("first")?..row.try_get("next")?).take(READ_BATCH);
-    Ok((
-        row.try_get("partition")?,
-        offsets.map(|offset| (offset, frame::record(key(), headers(), payload()))).collect(),
-    ))
 }

@@ -1,5 +1,6 @@
 //! The PostgreSQL log.
 
+mod appends;
 mod copies;
 mod locks;
 mod members;

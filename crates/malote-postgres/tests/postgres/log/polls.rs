@@ -7,6 +7,8 @@ use malote_testkit::{conformance::transport::*, servers, wait::wait_until};
 const APPEND: &str =
     "SELECT malote_log.append(malote_log.incarnation(), '{1}', '{1}', '{1}', '{1}', '{k}', '{\"\"}', '{p}')";
 
+const REQUEST_POLL: &str = "SELECT pg_notify(uid::text, '') FROM log.topic WHERE id = 1";
+
 /// The median number of buffers that a poll reads, while one of a member's topics has new records.
 async fn buffers_per_poll(server: &servers::Postgres, topics: usize) -> i64 {
     let fixture = Fixture::at(server.create_database(&format!("topics_{topics}")).unwrap()).await;
@@ -15,9 +17,10 @@ async fn buffers_per_poll(server: &servers::Postgres, topics: usize) -> i64 {
     let names = Vec::from_iter(others.iter().map(String::as_str).chain([TOPIC]));
     let (mut member, mut rounds) = (join(&fixture.log, "g", &names).await, Vec::new());
     fixture.execute("ANALYZE").await;
-    for n in 0..9 {
+    for _ in 0..9 {
         fixture.execute("SELECT pg_stat_statements_reset()").await;
-        fixture.publish(n..n + 1).await;
+        sqlx::query(APPEND).execute(&fixture.admin).await.unwrap();
+        fixture.execute(REQUEST_POLL).await;
         fixture.drain("g", member.as_mut(), 1).await;
         let buffers = "SELECT (sum(shared_blks_hit + shared_blks_read) / sum(calls))::int8 FROM pg_stat_statements WHERE query ~ '[.]poll'";
         rounds.push(fixture.count(buffers).await);
@@ -54,7 +57,7 @@ async fn a_poll_finds_an_append_whose_change_was_compacted() {
     let Some(fixture) = Fixture::new().await else { return };
     let mut member = join(&fixture.log, "g", &[TOPIC, "other"]).await;
     publish(&fixture.log, numbers("other", 0..1)).await;
-    let first = take(member.as_mut(), 1, &Features::default()).await;
+    take(member.as_mut(), 1, &Features::default()).await;
     sqlx::query(APPEND).execute(&fixture.admin).await.unwrap();
     fixture
         .execute("INSERT INTO log.change SELECT (1e15 + n)::text::xid8, '{2}' FROM generate_series(1, 10000) n")
@@ -64,7 +67,6 @@ async fn a_poll_finds_an_append_whose_change_was_compacted() {
         fixture.count("SELECT count(partitions) FROM log.change").await
     };
     wait_until("the changes are deleted", compact, |rows| *rows == 0).await;
-    // causes a poll
-    acknowledge(member.as_mut(), &first).await;
+    fixture.execute(REQUEST_POLL).await;
     assert_eq!(take(member.as_mut(), 1, &Features::default()).await[0].place.topic, TOPIC);
 }
