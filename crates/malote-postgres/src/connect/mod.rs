@@ -154,7 +154,7 @@ impl Builder {
         Inner {
             request_permits: permits(RESERVED_CONNECTIONS),
             handler_permits: permits(u32::from(self.connections.is_none() && !is_shared)),
-            sessions: Pool::new(pool.clone(), cutoff.clone(), activity, !self.behind_pooler && !is_shared),
+            sessions: Pool::new(pool.clone(), cutoff.clone(), activity, !self.behind_pooler && !is_shared, self.is_log),
             pool,
             is_shared,
             is_log: self.is_log,

@@ -48,13 +48,16 @@ impl Pool {
         cutoff: Arc<ConnectionCutoff>,
         activity: Arc<Activity>,
         keeps_spares: bool,
+        is_private: bool,
     ) -> Arc<Self> {
-        let spares = keeps_spares.then(|| Spares::new(driver.clone()));
+        let spares = keeps_spares.then(|| Spares::new(driver.clone(), is_private));
         Arc::new(Self { driver, cutoff, activity, spares, checked_out: Arc::default() })
     }
 
     /// Takes a free connection, or opens one.
     pub(crate) async fn acquire(&self) -> Result<Session, sqlx::Error> {
+        // first, so that a connection cannot become a spare between the check and the wait
+        let _waiter = self.spares.as_deref().map(Spares::register_waiter);
         let checkout = match self.take_spare() {
             Some(spare) => spare,
             None => {

@@ -19,6 +19,10 @@ const MAX_HOLD: Duration = Duration::from_secs(60);
 
 pub(super) struct Spares {
     pool: PgPool,
+    /// Whether only malote uses the pool, so that all its waiters are registered.
+    is_private: bool,
+    /// Each waiter holds a clone.
+    waiters: Arc<()>,
     state: Mutex<State>,
 }
 
@@ -31,20 +35,25 @@ struct State {
 }
 
 impl Spares {
-    pub(super) fn new(pool: PgPool) -> Arc<Self> {
-        Arc::new(Self { pool, state: Mutex::default() })
+    pub(super) fn new(pool: PgPool, is_private: bool) -> Arc<Self> {
+        Arc::new(Self { pool, is_private, waiters: Arc::default(), state: Mutex::default() })
     }
 
     /// Keeps the connection, unless a task may be waiting for it in the pool.
     pub(super) fn offer(self: &Arc<Self>, checkout: Checkout, is_awaited: bool) {
+        let mut state = self.lock();
         if !(is_awaited || self.pool_has_room()) || checkout.since.elapsed() >= MAX_HOLD {
             return;
         }
-        let mut state = self.lock();
         if state.returning.as_ref().is_none_or(JoinHandle::is_finished) {
             state.returning = Some(checkout.runtime.spawn(return_unused(Arc::downgrade(self))));
         }
         state.stack.push((checkout, Instant::now()));
+    }
+
+    /// The caller counts as waiting for a connection until it drops the result.
+    pub(super) fn register_waiter(&self) -> Arc<()> {
+        self.waiters.clone()
     }
 
     pub(super) fn pop(&self) -> Option<Checkout> {
@@ -56,7 +65,9 @@ impl Spares {
     }
 
     fn pool_has_room(&self) -> bool {
-        self.pool.num_idle() > 0 || self.pool.size() < self.pool.options().get_max_connections()
+        (self.is_private && Arc::strong_count(&self.waiters) == 1)
+            || self.pool.num_idle() > 0
+            || self.pool.size() < self.pool.options().get_max_connections()
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
