@@ -10,9 +10,6 @@ address() { echo "127.0.0.1:$((FIRST_PORT + 4 + $1))"; }
 
 request() { curl --noproxy '*' --fail --silent --max-time 10 "$@"; }
 
-# variable_of CONTESTANT NAME: the value that the contestant gives the variable, if any.
-variable_of() { tr , '\n' <<<"$1" | sed -n "2,\$s/^$2=//p"; }
-
 # launch CONTESTANT PROCESS [VARIABLE=VALUE…] -- COMMAND…: the contestant's own variables win. Nothing is inherited from
 # the caller's environment, which could switch on telemetry or point a program at another server.
 launch() {
@@ -32,17 +29,17 @@ wait_for_services() {
 }
 
 start_malote() {
-  local n batches=true store_options kafka_options transport
-  [[ $(name_of "$1") != *-ordinary* ]] || batches=false
+  local n publish_in=() store_options kafka_options transport
+  [[ $(name_of "$1") != *-publish-in ]] || publish_in=(MALOTE_PUBLISH_IN=true)
   store_options=$(variable_of "$1" STORE_OPTIONS)
   kafka_options=$(variable_of "$1" KAFKA_OPTIONS)
   [[ $kafka_options = *partitions=* ]] || kafka_options="partitions=6${kafka_options:+&$kafka_options}"
   transport="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options"
-  [[ $(name_of "$1") != *-postgres ]] || transport=${STORE/'{service}'/log}
+  ! uses_log "$1" || transport=${STORE/'{service}'/log}
   for n in 0 1 2 3; do
     launch "$1" "${SERVICES[n]}" MALOTE_HTTP="$(address $n)" MALOTE_STORE="$STORE${store_options:+&$store_options}" \
       MALOTE_TRANSPORT="$transport" MALOTE_DATA="$NOTICES" \
-      MALOTE_FRAUD_APPROVE_PERCENT=100 MALOTE_BATCHES=$batches -- "$(program_of "$1")" "${SERVICES[n]}"
+      MALOTE_FRAUD_APPROVE_PERCENT=100 MALOTE_BATCHES="$(batches_of "$1")" "${publish_in[@]}" -- "$(program_of "$1")" "${SERVICES[n]}"
   done
   wait_for_services
 }
@@ -81,9 +78,13 @@ start_contestant() {
 }
 
 stop_contestant() {
-  local process
-  for process in "${SERVICES[@]}" workflow; do stop "$process"; done
+  local process stopping=()
+  for process in "${SERVICES[@]}" workflow; do
+    stop "$process" &
+    stopping+=($!)
+  done
   stop restate KILL
+  wait "${stopping[@]}"
   rm -rf "$NOTICES" "$UP_DATA/restate-data"
 } 2>/dev/null
 
@@ -101,7 +102,7 @@ pids() {
 processes_of() {
   case $(name_of "$1") in
     restate) echo "postgres=$(pids postgres) services=$(pids workflow) broker=$(pids restate)" ;;
-    *-postgres) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}")" ;;
+    *-postgres | *-publish-in) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}")" ;;
     dbos | floor) echo "postgres=$(pids postgres) services=$(pids workflow)" ;;
     *) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}") broker=$(pids kafka) redis=$(pids redis)" ;;
   esac

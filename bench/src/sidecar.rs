@@ -1,8 +1,9 @@
-//! A Go handler behind `malote sidecar`, against the same handler in a hand-written Go consumer. Both read from Kafka.
+//! A Go handler behind `malote sidecar`, against the same handler in a hand-written Go consumer. Both read from Kafka,
+//! and both relay the event that the handler publishes.
 
 use crate::{
     Fallible,
-    fixtures::{BenchStore, PARTITIONS, Ping, ping},
+    fixtures::{BenchStore, PARTITIONS, Ping, Pong, ping},
     peers,
     rounds::{self, Row, Unit},
 };
@@ -78,12 +79,13 @@ impl Scene<'_> {
             return Ok(Consumer { store, processes: vec![consumer] });
         }
         let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
-        let handler = peers::start(handler.args(["serve", &url, &address]), &self.folder)?;
         if way == Way::Forwarder {
+            let handler = peers::start(handler.args(["receive", &url, &address, self.node.bootstrap()]), &self.folder)?;
             let mut forwarder = Command::new(self.folder.join("handler"));
             forwarder.args(["forward", &address, self.node.bootstrap(), topic]);
             return Ok(Consumer { store, processes: vec![peers::start(&forwarder, &self.folder)?, handler] });
         }
+        let handler = peers::start(handler.args(["serve", &url, &address]), &self.folder)?;
         let mut sidecar = Command::new(std::env::current_exe()?.with_file_name("malote"));
         sidecar.args(["sidecar", "--service", &name, "--store", &url, "--http", "none"]);
         // as many transactions at once as the hand-written consumer
@@ -151,6 +153,7 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let folder = peers::installed("franz-go").await?;
     let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
     let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
+    kafka.ensure(&[Pong::TYPE.to_owned()]).await?;
     let scene = Scene { server, node, kafka, folder };
 
     let backlog =
@@ -162,7 +165,7 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let topics = (scene.topic(large).await?, scene.topic(small).await?);
     let memory = (scene.peak_memory(&topics.0).await?, scene.peak_memory(&topics.1).await?);
 
-    let what = |case| format!("A Go handler behind the sidecar, {case}, against a hand-written Go consumer");
+    let what = |case| format!("A Go handler that publishes, behind the sidecar, {case}, against a hand-written Go consumer");
     Ok(vec![
         Row::of_times(what("a backlog"), &times).headline(Unit::PerSecond(BACKLOG)),
         Row::of_times("The same handler behind a bare HTTP forwarder, a backlog, against that consumer", &bound)

@@ -12,7 +12,7 @@ func pendingNotices() int64 {
 }
 
 func awaitNotices() {
-	for deadline := time.Now().Add(patience); pendingNotices() > 0; time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(patience); pendingNotices() > 0; time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			log.Fatalf("%d notices are missing after %s", pendingNotices(), patience)
 		}

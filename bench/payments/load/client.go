@@ -37,14 +37,14 @@ type client struct {
 }
 
 func newClient(url string, c scenario) *client {
-	transport := &http.Transport{MaxIdleConnsPerHost: c.clients}
+	transport := &http.Transport{MaxIdleConnsPerHost: c.size}
 	return &client{http: &http.Client{Timeout: patience, Transport: transport}, url: url, isHot: c.kind == "hot"}
 }
 
-// pay posts a new payment, and repeats the request with the same key until it is accepted.
-func (c *client) pay() *payment {
+// pay posts a new payment, and repeats the request with the same key until it is accepted. Its latency counts from sent.
+func (c *client) pay(sent time.Time) *payment {
 	key := must.Get(uuid.NewV7()).String()
-	p := &payment{amount: 1 + rand.Int64N(1500), sent: time.Now()}
+	p := &payment{amount: 1 + rand.Int64N(1500), sent: sent}
 	body := c.body(key, p.amount)
 	for {
 		id, err := c.post(key, body)

@@ -3,6 +3,8 @@
 //	load warm SECONDS         sends records through Kafka, so that its JVM compiles the hot paths
 //	load reset SCHEMAS        empties the databases, the topics and Redis
 //	load fill ROWS            puts old rows into malote's outboxes and inboxes
+//	load delay ADDRESS SERVER runs a TCP proxy that adds 1 ms to each round trip
+//	load ping URL             prints the median round trip to a database
 //	load turn FLAG… CASE…     measures a running contestant, checks its data, and appends the results
 //	load report RESULTS       prints them as Markdown
 //
@@ -11,6 +13,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"log"
 	"os"
 	"strconv"
@@ -24,7 +27,7 @@ var ctx = context.Background()
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) < 3 {
-		log.Fatal("usage: load warm|reset|fill|turn|report ARGUMENT…")
+		log.Fatal("usage: load warm|reset|fill|delay|ping|turn|report ARGUMENT…")
 	}
 	switch command, args := os.Args[1], os.Args[2:]; command {
 	case "warm":
@@ -35,6 +38,10 @@ func main() {
 		resetBroker()
 	case "fill":
 		fill(must.Get(strconv.Atoi(args[0])))
+	case "delay":
+		runDelayProxy(args[0], args[1])
+	case "ping":
+		fmt.Printf("%.2f ms\n", medianRoundTrip(args[0]))
 	case "turn":
 		parseTurn(args).run()
 	case "report":

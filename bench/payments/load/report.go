@@ -4,38 +4,51 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"malote.dev/bench/payments/business"
 )
 
 const absent = "–"
 
 func report(all results) {
-	printRates(all)
-	fmt.Println()
+	fmt.Print("Payments a second, and p50/p99 from the POST to the final state. Medians of the rounds; ratios are of rates.\n\n")
+	printComparison("One message at a time", all.where(func(r result) bool { return !r.Batches }))
+	printComparison("Batches", all.where(func(r result) bool { return r.Batches }))
 	printCosts(all)
 }
 
-func printRates(all results) {
-	fmt.Print("Payments a second, and p50/p99 from the POST to the final state. Medians of the rounds.\n\n")
-	builds := all.withRole("malote").contestants()
-	header := append([]string{"clients"}, all.contestants()...)
-	for _, build := range builds {
-		header = append(header, build+" ÷ fastest peer")
+// printComparison prints contestants that run the same business SQL, and malote's ratios to the others.
+func printComparison(title string, all results) {
+	if len(all) == 0 {
+		return
 	}
-	printHeader(header...)
-	for _, name := range casesInOrder(all) {
-		row := []string{parseScenario(name).title()}
-		for _, contestant := range all.contestants() {
-			row = append(row, rateAndLatency(all.rounds(contestant, name)))
-		}
-		for _, build := range builds {
-			row = append(row, ratio(all, build, name))
-		}
-		printRow(row...)
+	fmt.Printf("## %s\n\n", title)
+	cases := casesInOrder(all)
+	cells := func(label string, cell func(caseName string) string) []string {
+		return append([]string{label}, business.Column(cases, cell)...)
 	}
+	printHeader(cells("clients", func(name string) string { return parseScenario(name).title() })...)
+	for _, contestant := range all.contestants() {
+		printRow(cells(contestant, func(name string) string { return rateAndLatency(all.rounds(contestant, name)) })...)
+	}
+	for _, role := range []string{"peer", "variant"} {
+		peers := all.withRole(role).contestants()
+		if len(peers) == 0 {
+			continue
+		}
+		against := strings.Join(peers, ", ")
+		if len(peers) > 1 {
+			against = "fastest of " + against
+		}
+		for _, build := range all.withRole("malote").contestants() {
+			printRow(cells(build+" ÷ "+against, func(name string) string { return ratio(all, build, peers, name) })...)
+		}
+	}
+	fmt.Println()
 }
 
 func printCosts(all results) {
-	fmt.Print("Statements, commits and CPU per payment; memory and notices not yet sent at the end of the case.\n\n")
+	fmt.Print("## Costs\n\nStatements, commits and CPU per payment; memory and notices not yet sent at the end of the case.\n\n")
 	printHeader("clients", "contestant", "lowest–highest rate", "statements", "commits", "CPU ms",
 		"CPU ms: services/PostgreSQL/broker", "MB: services/PostgreSQL/broker", "pending notices", "failed requests")
 	for _, name := range casesInOrder(all) {
@@ -53,14 +66,14 @@ func printCosts(all results) {
 	}
 }
 
-// casesInOrder sorts by kind (plain, hot, large) and then by clients.
+// casesInOrder sorts by kind and then by size.
 func casesInOrder(all results) []string {
 	return slices.SortedFunc(slices.Values(all.cases()), func(first, second string) int {
 		a, b := parseScenario(first), parseScenario(second)
 		if a.kind != b.kind {
 			return strings.Compare(a.kind, b.kind)
 		}
-		return a.clients - b.clients
+		return a.size - b.size
 	})
 }
 
@@ -71,22 +84,26 @@ func rateAndLatency(rounds results) string {
 	return fmt.Sprintf("**%.0f**, %s ms", rounds.median("rate"), medians(rounds, "p50", "p99"))
 }
 
-// ratio compares a build of malote with the fastest peer or, on large tables, with itself on empty ones.
-func ratio(all results, build, caseName string) string {
-	rate := all.rounds(build, caseName).median("rate")
+// ratio compares a build of malote with the fastest of peers or, on large tables, with itself on empty ones.
+func ratio(all results, build string, peers []string, caseName string) string {
+	c, rate := parseScenario(caseName), all.rounds(build, caseName).median("rate")
 	best, against := 0.0, ""
-	if c := parseScenario(caseName); c.kind == "large" {
-		best, against = all.rounds(build, scenario{clients: c.clients}.name()).median("rate"), "itself, empty tables"
+	if c.kind == "large" {
+		best, against = all.rounds(build, scenario{size: c.size}.name()).median("rate"), "itself, empty tables"
 	}
-	for _, peer := range all.withRole("peer").contestants() {
+	for _, peer := range peers {
 		if peerRate := all.rounds(peer, caseName).median("rate"); peerRate > best {
 			best, against = peerRate, peer
 		}
 	}
-	if rate == 0 || best == 0 {
+	switch {
+	case rate == 0 || best == 0 || c.isOpenLoop():
 		return absent
+	case slices.Equal(peers, []string{against}):
+		return fmt.Sprintf("**%.2f**", rate/best)
+	default:
+		return fmt.Sprintf("**%.2f** (%s)", rate/best, against)
 	}
-	return fmt.Sprintf("**%.2f** (%s)", rate/best, against)
 }
 
 // medians joins those of the keys with slashes.

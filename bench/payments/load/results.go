@@ -13,6 +13,7 @@ import (
 type result struct {
 	Contestant string             `json:"contestant"`
 	Role       string             `json:"role"`
+	Batches    bool               `json:"batches"`
 	Case       string             `json:"case"`
 	Round      int                `json:"round"`
 	Values     map[string]float64 `json:"values"`

@@ -8,10 +8,10 @@ import (
 	"malote.dev/bench/payments/must"
 )
 
-// scenario is a case of the benchmark, such as 64, hot64 or large64.
+// scenario is a case of the benchmark, such as 64, hot64, large64, delay16 or rate100.
 type scenario struct {
-	kind    string
-	clients int
+	kind string
+	size int // clients or, in an open loop, payments a second
 }
 
 func parseScenario(name string) scenario {
@@ -19,8 +19,15 @@ func parseScenario(name string) scenario {
 	return scenario{kind, must.Get(strconv.Atoi(name[len(kind):]))}
 }
 
-func (c scenario) name() string { return fmt.Sprint(c.kind, c.clients) }
+func (c scenario) name() string { return fmt.Sprint(c.kind, c.size) }
+
+func (c scenario) isOpenLoop() bool { return c.kind == "rate" }
 
 func (c scenario) title() string {
-	return fmt.Sprint(c.clients) + map[string]string{"hot": ", one pair of accounts", "large": ", large tables"}[c.kind]
+	return fmt.Sprint(c.size) + map[string]string{
+		"delay": ", 1 ms delay",
+		"hot":   ", one pair of accounts",
+		"large": ", large tables",
+		"rate":  " arrivals a second",
+	}[c.kind]
 }

@@ -16,11 +16,12 @@ import (
 )
 
 // The clients of a case work at least this long before they are measured.
-const leadIn = time.Second
+const leadIn = 500 * time.Millisecond
 
 // turn is one contestant's run through the cases.
 type turn struct {
 	contestant, role, url, out string
+	batches                    bool
 	round                      int
 	warmUp, length             time.Duration
 	processes                  processes
@@ -36,7 +37,8 @@ func parseTurn(args []string) *turn {
 	t := &turn{}
 	flags := flag.NewFlagSet("turn", flag.ExitOnError)
 	flags.StringVar(&t.contestant, "contestant", "", "its name in the results")
-	flags.StringVar(&t.role, "role", "", "malote, peer or floor")
+	flags.StringVar(&t.role, "role", "", "malote, peer, variant or floor")
+	flags.BoolVar(&t.batches, "batches", false, "whether it handles messages in batches")
 	flags.StringVar(&t.url, "url", "", "where payments are posted")
 	flags.StringVar(&t.out, "out", "", "the folder of the results")
 	flags.IntVar(&t.round, "round", 1, "the number of the round")
@@ -67,8 +69,8 @@ func (t *turn) run() {
 
 // warm begins to count its time when payments end, that is, when the consumers have their partitions.
 func (t *turn) warm() {
-	most := slices.MaxFunc(t.cases, func(a, b scenario) int { return a.clients - b.clients })
-	l := startLoad(t.url, scenario{clients: min(16, most.clients)}, t.watcher)
+	most := slices.MaxFunc(t.cases, func(a, b scenario) int { return a.size - b.size })
+	l := startLoad(t.url, scenario{size: min(16, most.size)}, t.watcher)
 	<-l.underWay
 	l.runFor(t.warmUp)
 	t.finish(l)
@@ -86,9 +88,14 @@ func (t *turn) measure(c scenario) result {
 	l.runFor(t.length)
 	after, until := t.counters(server), time.Now()
 	statements := listStatements(server)
+	if c.isOpenLoop() {
+		l.stop() // reading the gauges would delay the last payments
+	}
 	values := t.gauges(server)
 
-	measured := slices.DeleteFunc(t.finish(l), func(p *payment) bool { return p.ended.Before(from) || p.ended.After(until) })
+	all := t.finish(l)
+	isOutside := func(at time.Time) bool { return at.Before(from) || at.After(until) }
+	measured := slices.DeleteFunc(slices.Clone(all), func(p *payment) bool { return isOutside(p.ended) })
 	if len(measured) == 0 {
 		log.Fatalf("%s: no payment ended within %s; raise LENGTH", c.name(), t.length)
 	}
@@ -99,10 +106,17 @@ func (t *turn) measure(c scenario) result {
 	for key := range after {
 		values[key] = (after[key] - before[key]) / payments
 	}
+	if c.isOpenLoop() {
+		// selecting by the end would omit the slowest payments
+		measured = slices.DeleteFunc(all, func(p *payment) bool { return isOutside(p.sent) })
+		if len(measured) == 0 {
+			log.Fatalf("%s: the contestant is too far behind; lower the rate", c.name())
+		}
+	}
 	maps.Copy(values, latencies(measured))
 	file := fmt.Sprintf("%s-%s-round%d.tsv", url.PathEscape(t.contestant), c.name(), t.round)
 	statements.write(filepath.Join(t.out, "statements", file), payments)
-	return result{t.contestant, t.role, c.name(), t.round, values}
+	return result{t.contestant, t.role, t.batches, c.name(), t.round, values}
 }
 
 // finish stops a load and waits until the contestant is idle.

@@ -1,7 +1,8 @@
-// One handler, run in three ways: behind malote's sidecar, in a hand-written Kafka consumer with an inbox, and behind a
-// forwarder, which adds only the HTTP request to that consumer.
+// One handler that writes a row and publishes an event, run in three ways: behind malote's sidecar, in a hand-written Kafka
+// consumer with an inbox and an outbox, and behind a forwarder, which adds only the HTTP request to that consumer.
 //
 //	handler serve   DATABASE_URL ADDRESS
+//	handler receive DATABASE_URL ADDRESS   BOOTSTRAP
 //	handler consume DATABASE_URL BOOTSTRAP TOPIC
 //	handler forward ADDRESS      BOOTSTRAP TOPIC
 package main
@@ -23,6 +24,7 @@ import (
 var ctx = context.Background()
 
 type ping struct {
+	Key    string
 	N      int64
 	Filler string
 }
@@ -33,8 +35,12 @@ func check(err error) {
 	}
 }
 
-func handle(tx pgx.Tx, event ping) error {
+// handle takes the statement that publishes; its parameters are type, payload and key.
+func handle(tx pgx.Tx, event ping, publish string) error {
 	_, err := tx.Exec(ctx, "INSERT INTO effects VALUES ($1, $2)", event.N, event.Filler)
+	if err == nil {
+		_, err = tx.Exec(ctx, publish, "pong.v1", event, event.Key)
+	}
 	return err
 }
 
@@ -44,7 +50,7 @@ func handleOnce(db *pgxpool.Pool, id string, event ping) {
 		if added.RowsAffected() == 0 {
 			return err
 		}
-		return handle(tx, event)
+		return handle(tx, event, "INSERT INTO outbox (type, payload, key) VALUES ($1, $2, $3)")
 	}))
 }
 
@@ -57,7 +63,7 @@ func serve(db *pgxpool.Pool, address string) {
 			if err := tx.QueryRow(ctx, "SELECT malote.admit($1)", r.Header.Get("Malote-Attempt")).Scan(&isNew); !isNew {
 				return err
 			}
-			return handle(tx, event.Data)
+			return handle(tx, event.Data, "SELECT malote.publish($1::text, $2::json, key => $3::text)")
 		}))
 	})
 	http.HandleFunc("POST /forwarded/{id}", func(_ http.ResponseWriter, r *http.Request) {
@@ -103,8 +109,13 @@ func main() {
 	switch os.Args[1] {
 	case "serve":
 		serve(connect(os.Args[2]), os.Args[3])
+	case "receive":
+		db := connect(os.Args[2])
+		startRelay(db, os.Args[4])
+		serve(db, os.Args[3])
 	case "consume":
 		db := connect(os.Args[2])
+		startRelay(db, os.Args[3])
 		consume(os.Args[3], os.Args[4], func(record *kgo.Record) {
 			var event ping
 			check(json.Unmarshal(record.Value, &event))

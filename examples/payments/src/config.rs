@@ -23,6 +23,9 @@ pub struct Config {
     /// On PostgreSQL, whether requests and messages are handled in batches: true or false
     #[arg(long = "MALOTE_BATCHES", default_value_t = false, action = ArgAction::Set)]
     pub batches: bool,
+    /// On PostgreSQL, whether the payment service uses its own sqlx transaction, and no batches: true or false
+    #[arg(long = "MALOTE_PUBLISH_IN", default_value_t = false, action = ArgAction::Set)]
+    pub publish_in: bool,
 }
 
 /// The payment service's limits.
@@ -58,6 +61,7 @@ mod tests {
             ("MALOTE_FRAUD_LIMIT", "x"),
             ("MALOTE_FRAUD_PER_MINUTE", "-1"),
             ("MALOTE_BATCHES", "some"),
+            ("MALOTE_PUBLISH_IN", "some"),
             ("MALOTE_SMTP", "mail"),
             ("MALOTE_WEBHOOK", "https://u:canary@h"),
         ] {

@@ -14,6 +14,8 @@ pub mod config;
 pub mod contracts;
 pub mod money;
 #[cfg(feature = "postgres")]
+mod own_transaction;
+#[cfg(feature = "postgres")]
 pub mod postgres;
 pub mod request;
 pub mod risk;
@@ -26,7 +28,11 @@ use support::{Result, app::Part};
 pub fn parts(config: &Config) -> Result<Vec<Part>> {
     #[cfg(feature = "postgres")]
     if let Some(malote::store_url::StoreUrl::Postgres(_)) = config.common.store {
-        return if config.batches { batches::parts(config) } else { postgres::parts(config) };
+        let mut parts = if config.batches { batches::parts(config)? } else { postgres::parts(config)? };
+        if let Some(payment) = parts.iter_mut().find(|part| config.publish_in && part.name == "payment") {
+            *payment = own_transaction::part(config.limits);
+        }
+        return Ok(parts);
     }
     sqlite::parts(config)
 }
