@@ -1,9 +1,11 @@
-//! Tests of the handlers and of the map. `tests/system` runs the services as processes.
+//! Tests of the handlers, the map and the round-trip budget. `tests/system` has the other tests of running services.
 #![allow(missing_docs, clippy::duplicate_mod)]
 
 #[cfg(feature = "postgres")]
 mod batches;
 mod map;
+#[cfg(feature = "postgres")]
+mod round_trips;
 
 // the handlers are compiled for each store, and so are their tests
 #[path = "."]
