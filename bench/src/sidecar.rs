@@ -165,7 +165,8 @@ pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let topics = (scene.topic(large).await?, scene.topic(small).await?);
     let memory = (scene.peak_memory(&topics.0).await?, scene.peak_memory(&topics.1).await?);
 
-    let what = |case| format!("A Go handler that publishes, behind the sidecar, {case}, against a hand-written Go consumer");
+    let what =
+        |case| format!("A Go handler that publishes, behind the sidecar, {case}, against a hand-written Go consumer");
     Ok(vec![
         Row::of_times(what("a backlog"), &times).headline(Unit::PerSecond(BACKLOG)),
         Row::of_times("The same handler behind a bare HTTP forwarder, a backlog, against that consumer", &bound)

@@ -47,7 +47,8 @@ impl Services {
                 variables.push((name, url.replace(address, &format!("127.0.0.1:{port}")) + "?sslmode=disable"));
             }
             fleet.add(service, "/ready", move |http| {
-                let mut command = Command::new(env::var("PAYMENTS").as_deref().unwrap_or(env!("CARGO_BIN_EXE_payments")));
+                let mut command =
+                    Command::new(env::var("PAYMENTS").as_deref().unwrap_or(env!("CARGO_BIN_EXE_payments")));
                 command.arg(service).env("MALOTE_HTTP", http).env("MALOTE_FRAUD_APPROVE_PERCENT", "100");
                 command.envs(variables.clone()).envs(settings.iter().copied());
                 command

@@ -32,14 +32,16 @@ fn transaction<'t>(trips: &'t [Trip], after: u64, service: &'static str, id: &st
 /// The append and the fetch. A read of the outbox and a separate NOTIFY are included because they need not lie in a gap:
 /// a poll can start before the commit has returned, and a notification can overtake the response to its sender.
 fn transport<'t>(trips: &'t [Trip], from: &'static str, to: &'static str, id: &str) -> Option<Vec<&'t Trip>> {
-    let on = |service: &'static str, to_log: bool| trips.iter().filter(move |trip| trip.link == Link { service, to_log });
+    let on =
+        |service: &'static str, to_log: bool| trips.iter().filter(move |trip| trip.link == Link { service, to_log });
     let append = on(from, true).find(|trip| trip.sent.contains(id))?;
     let fetch = on(to, true).find(|trip| trip.received.contains(id))?;
     let read = on(from, false).find(|trip| {
         trip.received.contains(id) && !trip.sent.contains(id) && trip.end.is_some_and(|end| end < append.start)
     });
-    let notify = on(from, true)
-        .find(|trip| (append.start + 1..fetch.start).contains(&trip.start) && trip.sql.to_lowercase().contains("notify"));
+    let notify = on(from, true).find(|trip| {
+        (append.start + 1..fetch.start).contains(&trip.start) && trip.sql.to_lowercase().contains("notify")
+    });
     Some([read, Some(append), notify, Some(fetch)].into_iter().flatten().collect())
 }
 
@@ -62,8 +64,12 @@ fn with_gaps(trips: &[Trip], mut since: u64, services: &[&str], known: Vec<&Trip
 #[test]
 fn unknown_round_trips_count_unless_they_overlap_the_path() {
     let link = Link { service: "fraud", to_log: false };
-    let trips = [(1, 3), (2, 5), (4, 10), (6, 7), (8, 9), (11, 13), (12, 14)]
-        .map(|(start, end)| Trip { link, start, end: Some(end), ..Trip::default() });
+    let trips = [(1, 3), (2, 5), (4, 10), (6, 7), (8, 9), (11, 13), (12, 14)].map(|(start, end)| Trip {
+        link,
+        start,
+        end: Some(end),
+        ..Trip::default()
+    });
     let path = with_gaps(&trips, 0, &["fraud"], vec![&trips[0], &trips[6]]).unwrap();
     assert_eq!(path.iter().map(|trip| trip.start).collect::<Vec<_>>(), [1, 6, 8, 12]);
 }
