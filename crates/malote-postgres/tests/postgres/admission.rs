@@ -1,6 +1,6 @@
 //! The admission that shares a message with BEGIN agrees with the separate statements.
 
-use crate::common::{execute, open, scalar, sealer, spawn, until_blocked};
+use crate::common::{execute, open, scalar, sealer, spawn, until_lock_waiters};
 use chrono::DateTime;
 use malote_core::{
     Envelope, ParkingStore, Store,
@@ -58,7 +58,7 @@ async fn it_sees_the_lane_of_a_transaction_that_it_waited_for() {
     let mut tx = *first.tx.downcast::<Tx>().unwrap();
     store.park(&mut tx, CONSUMER, &[to_park(&event, None)]).await.unwrap();
     let second = spawn(&store, |store| async move { begin(&store, CONSUMER, &[&event]).await.unwrap() });
-    until_blocked(&store, 1).await;
+    until_lock_waiters(&store, 1, || false).await;
     tx.commit().await.unwrap();
     let second = second.await.unwrap();
     assert!(second.may_have_lanes && !second.rows[0].new);
