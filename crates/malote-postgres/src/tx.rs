@@ -15,7 +15,6 @@
 
 use crate::{
     Problem,
-    atomic::is_lock_timeout,
     error::class_of_commit,
     handover::Inserted,
     pool::Session,
@@ -89,7 +88,7 @@ impl Tx {
         Ok(begun.map_err(|error| inner.failed("beginning a transaction", error))?.0)
     }
 
-    /// For handlers. Also runs `first`, statements without parameters, and returns their rows.
+    /// For handlers. Also runs `first`, statements without parameters, and returns their rows. It is not retried.
     pub(crate) async fn begin_and_run(
         inner: Arc<Inner>,
         sealer: Sealer,
@@ -133,7 +132,7 @@ impl Tx {
         first: Option<&str>,
     ) -> Result<(Session, Vec<PgRow>), sqlx::Error> {
         match inner.begin_work(limits, first).await {
-            Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) if !is_lock_timeout(&error) => {
+            Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) if first.is_none() => {
                 inner.cutoff.learn(&error);
                 inner.begin_work(limits, first).await
             }

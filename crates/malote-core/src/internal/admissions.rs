@@ -7,7 +7,7 @@ use std::{any::Any, time::Duration};
 /// The combined start of a transaction.
 pub trait Admissions {
     /// Returns `None`, with nothing changed, if the caller has to use separate statements: in an embedded database, or
-    /// because of a lock wait, which the caller bounds. The transaction is the store's [`Store::Tx`](crate::Store::Tx).
+    /// after a lock wait or a lost connection. The transaction is the store's [`Store::Tx`](crate::Store::Tx).
     fn begin_admitting<'a>(&'a self, _: AdmissionRequest<'a>) -> InspectFuture<'a, Option<AdmittedBatch>> {
         Box::pin(std::future::ready(Ok(None)))
     }

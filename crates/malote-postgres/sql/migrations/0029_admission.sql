@@ -7,10 +7,16 @@ SET lock_timeout = '500ms' SET plan_cache_mode = force_generic_plan SET enable_s
 AS $$
 #variable_conflict use_column
 BEGIN
-    RETURN QUERY INSERT INTO malote.inbox (consumer, event_id, day, source)
-                 SELECT $1, unnest($2), date 'epoch' + unnest($3), unnest($4)
+    -- one time for all rows, because each later one may rewrite an entry of the BRIN index
+    RETURN QUERY INSERT INTO malote.inbox (consumer, event_id, day, source, at)
+                 SELECT $1, unnest($2), date 'epoch' + unnest($3), unnest($4), (SELECT malote.clock())
                  ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING event_id, day - date 'epoch';
     RETURN QUERY SELECT NULL::uuid, NULL::int4 FROM malote.lane WHERE consumer = $1 LIMIT 1;
+END $$;
+
+DO $$ BEGIN
+    EXECUTE format('ALTER FUNCTION malote.admit_batch OWNER TO %s',
+        (SELECT relowner::regrole FROM pg_class WHERE oid = 'malote.inbox'::regclass));
 END $$;
 
 -- It runs with the caller's rights, and an upgrade must need no new grant.

@@ -2,7 +2,7 @@
 
 use crate::{
     Postgres, Tx,
-    atomic::{array_literal, is_lock_timeout, literal, substitute},
+    atomic::{array_literal, literal, substitute},
     inbox::{in_lock_order, which_are_new},
     record,
     store::TxTimeouts,
@@ -28,7 +28,12 @@ impl Admissions for Postgres {
             let statements = self.admission_statements(consumer, &asked, reads_offsets);
             let begun = Tx::begin_and_run(self.inner.clone(), sealer, TxTimeouts::of_work(timeout), &statements).await;
             let (mut tx, mut written) = match begun {
-                Err(error) if is_lock_timeout(&error) => return Ok(None),
+                // a lock timeout or a dead connection; the separate statements report any error that lasts
+Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) => {
+let error = self.inner.failed("admitting events with BEGIN", error);
+tracing::debug!("{}", malote_core::chain(&error));
+return Ok(None);
+}
                 begun => begun?,
             };
             let offsets = written.split_off(written.partition_point(|row| row.len() == INBOX_COLUMNS));

@@ -132,8 +132,10 @@ impl Pool {
             sleep(activity::WINDOW).await;
             let Some(pool) = pool.upgrade().filter(|pool| !pool.driver.is_closed()) else { return };
             pool.activity.end_window();
+            // the application cannot use these, and would open the closed connection again
+ let reserved = pool.spares.as_ref().map_or(0, |spares| spares.reserved());
             while pool.activity.is_quiet()
-                && pool.free() > 1
+                && pool.free() > 1 + reserved
                 && let Some(mut idle) = pool.driver.try_acquire()
             {
                 idle.close_on_drop();

@@ -37,15 +37,10 @@ impl Session {
         }
     }
 
-    /// Begins a transaction with `begin`, and returns the rows of `first`, which has no parameters.
-    pub(crate) async fn begin_and_run(&mut self, begin: String, first: &str) -> Result<Vec<PgRow>, sqlx::Error> {
-        if self.is_in_transaction() {
-            self.has_transaction = true;
-            return self.fetch_all(AssertSqlSafe(format!("{begin}; {first}"))).await;
-        }
-        // the driver must count the transaction, and its own BEGIN discards rows
-        self.begin_transaction(begin).await?;
-        self.fetch_all(AssertSqlSafe(first.to_owned())).await
+    /// The same on a connection whose last transaction the driver still counts. Returns the rows of `statements`.
+    pub(crate) async fn begin_again(&mut self, statements: String) -> Result<Vec<PgRow>, sqlx::Error> {
+        self.has_transaction = true;
+        self.fetch_all(AssertSqlSafe(statements)).await
     }
 
     /// Marks the connection as used by a handler or a request.

@@ -64,6 +64,11 @@ impl Spares {
         self.lock().stack.len()
     }
 
+    /// The spares that are kept for the next handler or request.
+    pub(super) fn reserved(&self) -> usize {
+        self.lock().stack.iter().filter(|(spare, _)| has_worked(spare)).count()
+    }
+
     fn pool_has_room(&self) -> bool {
         (self.is_private && Arc::strong_count(&self.waiters) == 1)
             || self.pool.num_idle() > 0
@@ -75,17 +80,20 @@ impl Spares {
     }
 }
 
-/// Returns unused spares to the pool, or all of them if it is exhausted. Ends when none is left.
+/// Returns unused spares to the pool, or all of them if it is exhausted or closed. Ends when none is left.
 async fn return_unused(spares: Weak<Spares>) {
     loop {
         tokio::time::sleep(CHECK_INTERVAL).await;
         let Some(spares) = spares.upgrade() else { return };
-        let (has_room, mut state) = (spares.pool_has_room(), spares.lock());
-        let has_worked = |spare: &Checkout| spare.last_work.is_some_and(|at| at.elapsed() < MAX_IDLE_AFTER_WORK);
+        let (has_room, mut state) = (spares.pool_has_room() && !spares.pool.is_closed(), spares.lock());
         state.stack.retain(|(spare, used)| has_room && (used.elapsed() < MAX_IDLE || has_worked(spare)));
         if state.stack.is_empty() {
             state.returning = None;
             return;
         }
     }
+}
+
+fn has_worked(spare: &Checkout) -> bool {
+ spare.last_work.is_some_and(|at| at.elapsed() < MAX_IDLE_AFTER_WORK)
 }

@@ -2,7 +2,7 @@
 
 use super::{Inner, TxTimeouts};
 use crate::{pool::Session, sql::Query};
-use sqlx::{Connection, postgres::PgRow};
+use sqlx::{AssertSqlSafe, Connection, Executor, postgres::PgRow};
 use std::{
     sync::{Arc, PoisonError, atomic::Ordering},
     time::{Duration, Instant},
@@ -57,14 +57,20 @@ impl Inner {
         begin: String,
         first: Option<&str>,
     ) -> Result<(Session, Vec<PgRow>), sqlx::Error> {
-        let rows = match first {
-            Some(first) => session.begin_and_run(begin, first).await?,
-            None => session.begin_transaction(begin).await.map(|()| Vec::new())?,
-        };
+        // Otherwise the driver must begin the transaction to count it, and discards the rows of that message.
+        if let Some(first) = first && session.is_in_transaction() && !self.behind_pooler {
+            let rows = session.begin_again(format!("{begin}; {first}")).await?;
+            return Ok((session, rows));
+        }
+        session.begin_transaction(begin).await?;
         if self.is_shared && self.behind_pooler {
             // they were deallocated with the BEGIN
             session.clear_cached_statements().await?;
         }
+        let rows = match first {
+            Some(first) => session.fetch_all(AssertSqlSafe(first.to_owned())).await?,
+            None => Vec::new(),
+        };
         Ok((session, rows))
     }
 

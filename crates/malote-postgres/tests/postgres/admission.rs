@@ -6,9 +6,9 @@ use malote_core::{
     Envelope, ParkingStore, Store,
     internal::{AdmissionRequest, Admissions, AdmittedBatch, OffsetClaim, Offsets},
 };
-use malote_postgres::{Postgres, Tx};
+use malote_postgres::{Builder, Postgres, Tx};
 use malote_testkit::conformance::messages::{CONSUMER, LONG, envelope, to_park};
-use sqlx::Connection;
+use sqlx::{Connection, postgres::PgPoolOptions};
 
 async fn begin(store: &Postgres, consumer: &str, events: &[&Envelope]) -> Option<AdmittedBatch> {
     let request = AdmissionRequest { consumer, events, sealer: sealer(), timeout: LONG, reads_offsets: true };
@@ -86,4 +86,18 @@ async fn it_reads_the_offsets_and_leaves_the_handlers_settings_alone() {
     let settings = sqlx::query_scalar("SELECT current_setting('plan_cache_mode') || current_setting('enable_seqscan')");
     let settings: String = settings.fetch_one(&mut *begun.tx.downcast::<Tx>().unwrap()).await.unwrap();
     assert_eq!(settings, "autoon");
+}
+
+#[tokio::test]
+async fn a_failed_admission_leaves_an_applications_statements_usable() {
+    let Some(store) = open().await else { return };
+    let options = store.pool().connect_options().as_ref().clone();
+    let pool = PgPoolOptions::new().max_connections(1).connect_with(options).await.unwrap();
+    // in this mode, BEGIN deallocates the connection's statements
+    let shared = Builder::from_pool(pool.clone()).behind_pooler(true).connect().await.unwrap();
+    execute(&store, "DROP FUNCTION malote.admit_batch").await;
+    for _ in 0..2 {
+        sqlx::query("SELECT 53").execute(&pool).await.unwrap();
+        assert!(begin(&shared, CONSUMER, &[&envelope("k")]).await.is_none());
+    }
 }

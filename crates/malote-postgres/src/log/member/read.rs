@@ -26,7 +26,7 @@ impl Session {
     /// Reads ahead in partitions that have new records. Returns whether there was any such partition.
     pub(super) async fn read(&mut self) -> Result<bool, TransportError> {
         let is_direct = !self.member.log.database.server().behind_pooler;
-        Ok((is_direct && self.read_tail().await?) || self.read_backlog().await?)
+        Ok((is_direct && !self.has_backlog && self.read_tail().await?) || self.read_backlog().await?)
     }
 
     /// Reads all unread records with a plain query, if they are few and small, and none is missing. Returns whether it did.
@@ -48,6 +48,7 @@ impl Session {
 
     async fn read_backlog(&mut self) -> Result<bool, TransportError> {
         let ranges = self.take_unread(BACKLOG_PARTITIONS);
+        self.has_backlog = ranges.len() == BACKLOG_PARTITIONS;
         if ranges.is_empty() {
             return Ok(false);
         }

@@ -29,6 +29,8 @@ pub(super) struct Session {
     /// The snapshot of the last poll. Without it, the next one is complete.
     pub(super) snapshot: Option<String>,
     last_complete_poll: Instant,
+    /// Whether the last read left partitions unread.
+    pub(super) has_backlog: bool,
 }
 
 /// The result of a poll.
@@ -59,7 +61,7 @@ impl Session {
             incarnation: catalog.incarnation,
             listener,
             snapshot: None,
-            last_complete_poll: Instant::now(),
+            has_backlog: false, last_complete_poll: Instant::now(),
         })
     }
 

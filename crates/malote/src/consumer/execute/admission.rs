@@ -45,6 +45,7 @@ impl<S: ServiceStore> Consumer<S> {
             {
                 return Ok((*tx, Some(Admission { rows, may_have_lanes })));
             }
+            self.doubt_offsets();
         }
         Ok((self.begin_within(limit).await?, None))
     }
