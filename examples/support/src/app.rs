@@ -1,6 +1,6 @@
 //! Opens services by their settings, and runs them until they are told to stop.
 
-use crate::{
+use crate::{fault_file::FaultFile,
     Invalid, Result,
     database::{self, Database, unusable},
     settings::Common,
@@ -8,7 +8,7 @@ use crate::{
 use axum::{Router, http::StatusCode};
 use futures::future::BoxFuture;
 use malote::{
-    Failure, Health, IdempotencyStore, Outcome, Runtime, Service, State, Transport, TransportUrl, chain, edge,
+    Health, IdempotencyStore, Runtime, Service, State, Transport, TransportUrl, chain, edge,
     sqlite::{Embedded, Sqlite, embedded},
     topology::Map,
 };
@@ -74,8 +74,8 @@ impl Part {
             Box::pin(async move {
                 let db: S = database::open(name, schema, &kit.settings).await?;
                 let (service, routes) = make(db.clone(), kit);
-                let fault = kit.settings.data.join("faults").join(name);
-                let service = service.guard(move |_| injected_fault(&fault));
+                let fault = FaultFile::new(kit.settings.data.join("faults").join(name));
+                let service = service.guard(move |_| fault.check());
                 let service = kit.settings.lease.into_iter().fold(service, Service::lease);
                 let service = kit.settings.upkeep.into_iter().fold(service, Service::upkeep_every);
                 if let Some(janitor_interval) = kit.settings.upkeep {
@@ -113,15 +113,6 @@ impl Part {
             (self.open)(kit, all)
         });
         Self { open, ..self }
-    }
-}
-
-/// Fails while the file is there that `malote demo break SERVICE` writes and `malote demo mend` removes.
-fn injected_fault(fault: &Path) -> Outcome {
-    match fs::read_to_string(fault) {
-        Err(_) => Ok(()),
-        Ok(class) if class.trim() == "final" => Err(Failure::reject("told to fail for good (malote demo break)")),
-        Ok(_) => Err(Failure::retry("told to fail for a while (malote demo break)")),
     }
 }
 

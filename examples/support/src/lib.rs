@@ -2,6 +2,7 @@
 
 pub mod app;
 pub mod database;
+mod fault_file;
 pub mod mailbox;
 pub mod program;
 pub mod settings;

@@ -1,34 +1,47 @@
 //! A folder with a file for each notice: what a demonstration shows instead of sending mails.
 
 use malote::IdempotencyKey;
-use std::{io, path::PathBuf};
-use tokio::fs;
+use std::{fs, io, path::{Path, PathBuf}, sync::mpsc, thread};
+use tokio::sync::oneshot;
+
+/// A file, its text, and where the result goes.
+type Write = (PathBuf, String, oneshot::Sender<io::Result<()>>);
 
 /// The folder.
 #[derive(Clone, Debug)]
 pub struct Mailbox {
     folder: PathBuf,
     domain: &'static str,
+    /// One thread writes all files. `tokio::fs` would wake one for each, which costs more than the write.
+    writer: mpsc::Sender<Write>,
 }
 
 impl Mailbox {
     /// In a folder; `domain` ends the Message-ID, such as `payments.malote`.
     pub fn new(folder: PathBuf, domain: &'static str) -> Self {
-        Self { folder, domain }
+        let (writer, writes) = mpsc::channel::<Write>();
+        thread::spawn(move || writes.into_iter().for_each(|(file, text, done)| drop(done.send(write(&file, &text)))));
+        Self { folder, domain, writer }
     }
 
     /// Puts a notice into it. The file's name is the key, so a repeat replaces it.
     pub async fn put(&self, key: &IdempotencyKey, subject: &str, body: &str) -> io::Result<()> {
         let text = format!("Message-ID: <{}@{}>\nSubject: {subject}\n\n{body}\n", key.0, self.domain);
         let file = self.folder.join(format!("{}.txt", key.0));
-        // a kill may leave it empty, but then the notice does not count as sent, and is written again
-        match fs::write(&file, &text).await {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                fs::create_dir_all(&self.folder).await?;
-                fs::write(file, text).await
-            }
-            written => written,
+        let (done, result) = oneshot::channel();
+        self.writer.send((file, text, done)).map_err(io::Error::other)?;
+        result.await.map_err(io::Error::other)?
+    }
+}
+
+/// A kill may leave the file empty, but then the notice does not count as sent, and is written again.
+fn write(file: &Path, text: &str) -> io::Result<()> {
+    match (fs::write(file, text), file.parent()) {
+        (Err(error), Some(folder)) if error.kind() == io::ErrorKind::NotFound => {
+            fs::create_dir_all(folder)?;
+            fs::write(file, text)
         }
+        (written, _) => written,
     }
 }
 
