@@ -1,7 +1,8 @@
 //! Decides how long a stage waits for more work before it begins a batch.
 //!
 //! A batch arrives in pieces: one for each partition, each commit or each client. A stage that began with the first piece
-//! would pass on smaller batches than it was sent. So while its batches are shared anyway, it waits until arrivals pause.
+//! would pass on smaller batches than it was sent. So while its batches are shared anyway, it waits until arrivals pause,
+//! or until it has as many items as its largest recent batch.
 //! The waits are multiples of what a batch costs, so they follow the machine and its load. Work that comes one item after
 //! the other never waits, however fast it comes.
 
@@ -14,7 +15,9 @@ const QUIET: f32 = 1.0;
 /// The longest wait, relative to the cost of a batch.
 const LONGEST: f32 = 3.0;
 /// A larger batch costs hardly less for each item.
-const ENOUGH: usize = 64;
+const ENOUGH: usize = 256;
+/// Over about so many smaller batches, a large one is forgotten.
+const PEAK_DECAY: f32 = 8.0;
 /// After such a pause the stage counts as idle.
 const IDLE: Duration = Duration::from_millis(250);
 
@@ -22,6 +25,8 @@ const IDLE: Duration = Duration::from_millis(250);
 pub(crate) struct Gathering {
     /// A moving average of their sizes.
     size: f32,
+    /// The largest recent size. With that many items, no further ones are expected.
+    peak: f32,
     /// A moving average of their fixed costs.
     cost: Duration,
     /// When the latest one began or ended.
@@ -48,14 +53,15 @@ impl Arrivals {
 
 impl Default for Gathering {
     fn default() -> Self {
-        Self { size: 1.0, cost: Duration::ZERO, active: Instant::now() }
+        Self { size: 1.0, peak: 1.0, cost: Duration::ZERO, active: Instant::now() }
     }
 }
 
 impl Gathering {
     /// When a batch of at most `limit` items should begin. No item waits longer than `max_wait`.
     pub(crate) fn due(&self, Arrivals { count, first, last }: Arrivals, limit: usize, max_wait: Duration) -> Instant {
-        if count >= limit.min(ENOUGH) || self.size < MIN_SHARED || first > self.active + IDLE {
+        let is_complete = count >= limit.min(ENOUGH) || count as f32 >= self.peak.round();
+        if is_complete || self.size < MIN_SHARED || first > self.active + IDLE {
             return first;
         }
         (last + self.cost.mul_f32(QUIET)).min(first + self.cost.mul_f32(LONGEST).min(max_wait))
@@ -63,8 +69,10 @@ impl Gathering {
 
     /// A batch of so many items begins.
     pub(crate) fn began(&mut self, items: usize, now: Instant) {
-        let before = if now > self.active + IDLE { 1.0 } else { self.size };
-        (self.size, self.active) = (before + (items.min(ENOUGH) as f32 - before) / 4.0, now);
+        let (size, peak) = if now > self.active + IDLE { (1.0, 1.0) } else { (self.size, self.peak) };
+        let items = items.min(ENOUGH) as f32;
+        (self.size, self.active) = (size + (items - size) / 4.0, now);
+        self.peak = items.max(peak + (items - peak) / PEAK_DECAY);
     }
 
     /// A batch has ended. `cost` is the part of its duration that does not depend on its size.
@@ -107,6 +115,14 @@ mod tests {
     }
 
     #[test]
+    fn a_batch_as_large_as_the_largest_recent_one_does_not_wait() {
+        assert_eq!(wait(&BUSY, 4 * MS, &[0; 30], 500), 0);
+        assert_eq!(wait(&BUSY, 4 * MS, &[0; 29], 500), 4);
+        assert_eq!(wait(&[&BUSY[..], &[200]].concat(), 4 * MS, &[0; 150], 500), 4, "the load has grown");
+        assert_eq!(wait(&[BUSY, [4; 40]].concat(), 4 * MS, &[0; 4], 500), 0, "the load has fallen");
+    }
+
+    #[test]
     fn steady_arrivals_and_slow_batches_do_not_prolong_the_wait() {
         assert_eq!(wait(&BUSY, 4 * MS, &[0, 3, 6, 9, 11], 500), 12);
         assert_eq!(wait(&BUSY, 200 * MS, &[0], 500), MAX_WAIT.as_millis());
@@ -117,7 +133,7 @@ mod tests {
         let cost = 4 * MS;
         assert_eq!(wait(&[], cost, &[0, 0], 500), 0, "at the start");
         assert_eq!(wait(&[1; 100], cost, &[0], 500), 0, "one client");
-        assert_eq!(wait(&[[500; 20], [1; 20]].concat(), cost, &[0], 500), 0, "one client after a backlog");
+        assert_eq!(wait(&[[500; 24], [1; 24]].concat(), cost, &[0], 500), 0, "one client after a backlog");
         assert_eq!(wait(&BUSY, cost, &[500], 500), 0, "after a pause");
         assert_eq!(wait(&BUSY, cost, &[0; ENOUGH], 500), 0, "a backlog");
         assert_eq!(wait(&BUSY, cost, &[0; 8], 8), 0, "a small limit");

@@ -1,8 +1,9 @@
 //! Opens services by their settings, and runs them until they are told to stop.
 
-use crate::{fault_file::FaultFile,
+use crate::{
     Invalid, Result,
     database::{self, Database, unusable},
+    fault_file::FaultFile,
     settings::Common,
 };
 use axum::{Router, http::StatusCode};

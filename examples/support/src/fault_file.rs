@@ -1,7 +1,12 @@
 //! The file that `malote demo break SERVICE` writes and `malote demo mend` removes.
 
 use malote::{Failure, Outcome};
-use std::{fs, path::PathBuf, sync::{Mutex, PoisonError}, time::{Duration, Instant}};
+use std::{
+    fs,
+    path::PathBuf,
+    sync::{Mutex, PoisonError},
+    time::{Duration, Instant},
+};
 
 /// The messages of one batch share a lookup that has found no file.
 const RECHECK_AFTER: Duration = Duration::from_micros(500);

@@ -1,7 +1,12 @@
 //! A folder with a file for each notice: what a demonstration shows instead of sending mails.
 
 use malote::IdempotencyKey;
-use std::{fs, io, path::{Path, PathBuf}, sync::mpsc, thread};
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+    sync::mpsc,
+    thread,
+};
 use tokio::sync::oneshot;
 
 /// A file, its text, and where the result goes.

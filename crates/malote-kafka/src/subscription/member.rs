@@ -130,6 +130,7 @@ fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut u
         serve_events(&consumer);
         start_partitions(&consumer);
         let more = read(&consumer, &mut turn);
+        consumer.context().shared_state.announce();
         if committed.elapsed() >= commit_every {
             commit(&consumer, CommitMode::Async);
             committed = Instant::now();
@@ -302,10 +303,11 @@ pub(crate) fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
 /// nobody here could have asked for it.
 fn headers(headers: &impl Headers) -> Vec<(String, bytes::Bytes)> {
     let one = |at| catch_unwind(AssertUnwindSafe(|| headers.try_get(at))).ok().flatten();
-    (0..headers.count())
-        .filter_map(|at| {
-            let header = one(at)?;
-            Some((header.key.to_owned(), bytes::Bytes::copy_from_slice(header.value.unwrap_or_default())))
-        })
-        .collect()
+    let mut all = Vec::with_capacity(headers.count());
+    all.extend((0..headers.count()).filter_map(one).map(|header| (header.key, header.value.unwrap_or_default())));
+    // the values share one allocation
+    let mut values = Vec::with_capacity(all.iter().map(|(_, value)| value.len()).sum());
+    all.iter().for_each(|(_, value)| values.extend_from_slice(value));
+    let mut values = bytes::Bytes::from(values);
+    all.into_iter().map(|(name, value)| (name.to_owned(), values.split_to(value.len()))).collect()
 }

@@ -29,11 +29,11 @@ impl Admissions for Postgres {
             let begun = Tx::begin_and_run(self.inner.clone(), sealer, TxTimeouts::of_work(timeout), &statements).await;
             let (mut tx, mut written) = match begun {
                 // a lock timeout or a dead connection; the separate statements report any error that lasts
-Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) => {
-let error = self.inner.failed("admitting events with BEGIN", error);
-tracing::debug!("{}", malote_core::chain(&error));
-return Ok(None);
-}
+                Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) => {
+                    let error = self.inner.failed("admitting events with BEGIN", error);
+                    tracing::debug!("{}", malote_core::chain(&error));
+                    return Ok(None);
+                }
                 begun => begun?,
             };
             let offsets = written.split_off(written.partition_point(|row| row.len() == INBOX_COLUMNS));

@@ -133,7 +133,7 @@ impl Pool {
             let Some(pool) = pool.upgrade().filter(|pool| !pool.driver.is_closed()) else { return };
             pool.activity.end_window();
             // the application cannot use these, and would open the closed connection again
- let reserved = pool.spares.as_ref().map_or(0, |spares| spares.reserved());
+            let reserved = pool.spares.as_ref().map_or(0, |spares| spares.reserved());
             while pool.activity.is_quiet()
                 && pool.free() > 1 + reserved
                 && let Some(mut idle) = pool.driver.try_acquire()

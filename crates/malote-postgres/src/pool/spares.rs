@@ -95,5 +95,5 @@ async fn return_unused(spares: Weak<Spares>) {
 }
 
 fn has_worked(spare: &Checkout) -> bool {
- spare.last_work.is_some_and(|at| at.elapsed() < MAX_IDLE_AFTER_WORK)
+    spare.last_work.is_some_and(|at| at.elapsed() < MAX_IDLE_AFTER_WORK)
 }

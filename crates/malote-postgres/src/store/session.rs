@@ -58,7 +58,10 @@ impl Inner {
         first: Option<&str>,
     ) -> Result<(Session, Vec<PgRow>), sqlx::Error> {
         // Otherwise the driver must begin the transaction to count it, and discards the rows of that message.
-        if let Some(first) = first && session.is_in_transaction() && !self.behind_pooler {
+        if let Some(first) = first
+            && session.is_in_transaction()
+            && !self.behind_pooler
+        {
             let rows = session.begin_again(format!("{begin}; {first}")).await?;
             return Ok((session, rows));
         }

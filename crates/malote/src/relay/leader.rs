@@ -263,6 +263,7 @@ impl<S: Store> Leader<'_, S> {
         self.cursor.dirty = true;
         match event {
             SenderEvent::BatchReport(BatchReport { stored, refused, .. }) => {
+                self.reads.was_reported(&self.scheduler);
                 self.senders.moved(sender, stored.len() + refused.len());
                 self.scheduler.stored(sender, &stored);
                 self.scheduler.refused(sender, &refused.iter().map(|(seq, _)| *seq).collect::<Vec<_>>());

@@ -26,6 +26,8 @@ pub(super) const READ_ROWS: usize = 4_000;
 const MAX_GAP_RANGES: usize = 10_000;
 /// A timer would make a shorter wait this long or longer.
 const SHORTEST_GATHERING: Duration = Duration::from_millis(1);
+/// How long commits wait for the report of the batch before them.
+const MAX_REPORT_WAIT: Duration = Duration::from_millis(5);
 
 /// What a batch costs the relay, the broker and its consumers, in reads.
 const READS_PER_BATCH: f32 = 5.0;
@@ -85,6 +87,8 @@ struct WakeUps {
     unread: Option<Arrivals>,
     gathering: Gathering,
     max_wait: Duration,
+    /// When rows were last handed over, until a batch is reported. The next commits share a batch meanwhile.
+    sent: Option<Instant>,
 }
 
 impl WakeUps {
@@ -98,7 +102,8 @@ impl WakeUps {
     fn due(&self) -> Option<Instant> {
         let unread = self.unread?;
         let due = self.gathering.due(unread, usize::MAX, self.max_wait);
-        Some(Instant::from(if due < unread.first + SHORTEST_GATHERING { unread.first } else { due }))
+        let due = Instant::from(if due < unread.first + SHORTEST_GATHERING { unread.first } else { due });
+        Some(self.sent.map_or(due, |sent| due.max(sent + self.max_wait.min(MAX_REPORT_WAIT))))
     }
 }
 
@@ -124,7 +129,12 @@ impl Reads {
             next: now,
             last: now,
             pace: Pace { poll: PollInterval::new(), longest, fallback, probe, announced: false },
-            wake_ups: WakeUps { unread: None, gathering: Gathering::default(), max_wait: timing.max_gathering },
+            wake_ups: WakeUps {
+                unread: None,
+                gathering: Gathering::default(),
+                max_wait: timing.max_gathering,
+                sent: None,
+            },
             resends: Resends { budget: ResendBudget::new(again, Duration::ZERO), began: now },
             has_backlog: false,
             row_bytes: 1024,
@@ -237,6 +247,13 @@ impl Reads {
         });
     }
 
+    /// The transport has reported a batch.
+    pub(super) fn was_reported(&mut self, scheduler: &SendScheduler) {
+        if self.wake_ups.sent.take().is_some() && !is_full(scheduler) {
+            self.next = self.wake_ups.due().map_or(self.next, |due| due.min(self.next));
+        }
+    }
+
     /// Replaces a read by the rows that this process has committed, if possible. Returns whether it did.
     fn begin_handover<S: Store>(&mut self, window: &Window, position: &Position<S>) -> bool {
         let rows = has_tail(window).then(|| position.take_committed(window)).flatten();
@@ -274,6 +291,7 @@ impl Reads {
                 let is_poll = self.is_listening && !is_expected;
                 self.notifications.was_read(window.high, rows.iter().map(|row| row.seq), is_poll, now);
             }
+            self.wake_ups.sent = (self.is_handover && !rows.is_empty()).then_some(now);
             self.has_backlog = !self.is_handover && rows.len() >= window.limit;
             if has_tail(window) && self.pace.announced && !self.has_backlog {
                 self.wake_ups.was_read(now - self.last, now);
@@ -315,7 +333,8 @@ mod tests {
 
     /// How long a commit waits after reads during each of which so many others came.
     fn wait(commits_per_read: usize) -> Duration {
-        let mut wake_ups = WakeUps { unread: None, gathering: Gathering::default(), max_wait: Duration::from_secs(1) };
+        let mut wake_ups =
+            WakeUps { unread: None, gathering: Gathering::default(), max_wait: Duration::from_secs(1), sent: None };
         let now = Instant::now();
         let commit = Arrivals::one(now.into());
         for _ in 0..40 {
@@ -331,6 +350,15 @@ mod tests {
         let reads = Reads::new(None, 1, &Timing::default());
         assert!(reads.pace.fallback < Duration::from_secs(1));
         assert_eq!(reads.next_probe() - reads.last, Duration::from_millis(500), "costly reads stay rare");
+    }
+
+    #[test]
+    fn a_commit_waits_briefly_for_the_batch_in_flight() {
+        let (mut wake_ups, now) = (Reads::new(None, 1, &Timing::default()).wake_ups, Instant::now());
+        (wake_ups.unread, wake_ups.sent) = (Some(Arrivals::one(now.into())), Some(now));
+        assert_eq!(wake_ups.due(), Some(now + MAX_REPORT_WAIT));
+        wake_ups.sent = None;
+        assert_eq!(wake_ups.due(), Some(now));
     }
 
     #[test]

@@ -7,9 +7,11 @@
 use std::time::Duration;
 
 /// The fewest quick messages that are worth a transaction of their own.
-const MIN_MESSAGES: usize = 32;
+const MIN_MESSAGES: usize = 128;
 /// For how many messages transactions take turns after a first conflict.
 const FIRST_PENALTY: usize = 1_000;
+/// It grows with the size of the transaction up to this factor: large ones conflict again at once, and have quick handlers.
+const MAX_SIZE_FACTOR: usize = 8;
 const PENALTY_GROWTH: usize = 8;
 /// A conflict after this many times the last penalty without one counts as a first conflict.
 const FORGIVEN_AFTER: usize = 16;
@@ -52,7 +54,8 @@ impl Concurrency {
         self.since_conflict = self.since_conflict.saturating_add(messages);
         if had_conflict && !self.is_serial() {
             let is_repeated = self.since_conflict / FORGIVEN_AFTER < self.penalty;
-            self.penalty = if is_repeated { self.penalty.saturating_mul(PENALTY_GROWTH) } else { FIRST_PENALTY };
+            let first = FIRST_PENALTY * (messages / 2).clamp(1, MAX_SIZE_FACTOR);
+            self.penalty = if is_repeated { self.penalty.saturating_mul(PENALTY_GROWTH) } else { first };
             self.since_conflict = 0;
         }
     }
@@ -72,10 +75,10 @@ mod tests {
 
     #[test]
     fn transactions_follow_the_waiting_time_or_the_backlog() {
-        let transactions = |micros| [1, 4, 16, 128].map(|messages| with_handler(micros).transactions(messages, WAIT));
+        let transactions = |micros| [1, 4, 16, 512].map(|messages| with_handler(micros).transactions(messages, WAIT));
         assert_eq!(transactions(100), [1, 1, 1, 4]);
-        assert_eq!(transactions(10_000), [1, 1, 4, 26]);
-        assert_eq!(transactions(100_000), [1, 4, 16, 128]);
+        assert_eq!(transactions(10_000), [1, 1, 4, 103]);
+        assert_eq!(transactions(100_000), [1, 4, 16, 512]);
     }
 
     #[test]
@@ -86,7 +89,7 @@ mod tests {
             tried += u32::from(is_concurrent);
             concurrency.ended(500, is_concurrent);
         }
-        assert_eq!(tried, 6);
+        assert_eq!(tried, 5);
     }
 
     #[test]
@@ -95,7 +98,7 @@ mod tests {
         for _ in 0..20 {
             concurrency.ended(100_000, true);
             assert!(concurrency.is_serial());
-            concurrency.ended(FIRST_PENALTY, false);
+            concurrency.ended(FIRST_PENALTY * MAX_SIZE_FACTOR, false);
             assert!(!concurrency.is_serial());
         }
     }

@@ -107,9 +107,16 @@ impl SharedState {
         if locked.held.contains(&at) {
             locked.held_size = (locked.held_size.0 + 1, locked.held_size.1 + size);
         }
-        drop(locked);
-        self.arrived.notify_one();
         true
+    }
+
+    /// Wakes the consumer if it has records to take. Called after a whole fetch is pushed, so that they share a transaction.
+    pub(super) fn announce(&self) {
+        let locked = self.locked();
+        if locked.buffer.len() > locked.held_size.0 {
+            drop(locked);
+            self.arrived.notify_one();
+        }
     }
 
     pub(super) fn is_full(&self) -> bool {

@@ -61,7 +61,8 @@ impl Session {
             incarnation: catalog.incarnation,
             listener,
             snapshot: None,
-            has_backlog: false, last_complete_poll: Instant::now(),
+            has_backlog: false,
+            last_complete_poll: Instant::now(),
         })
     }
 
