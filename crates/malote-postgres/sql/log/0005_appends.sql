@@ -6,7 +6,7 @@
 CREATE PROCEDURE malote.append_and_notify(
     incarnation text, topics bigint[], partitions bigint[], counts integer[], sizes integer[],
     keys bytea[], headers bytea[], payloads bytea[], starts integer[], preceding integer[], channels text[],
-    OUT ends bigint[], OUT written_at timestamptz
+    OUT ends bigint[], OUT written_at timestamptz, OUT is_committed boolean
 ) LANGUAGE plpgsql AS $$
 #variable_conflict use_variable
 DECLARE
@@ -45,13 +45,18 @@ BEGIN
         END IF;
         RAISE SQLSTATE 'ML001' USING MESSAGE = 'a topic of the log was deleted';
     END IF;
+    -- Within a statement, the timeout would end the wait for a synchronous standby, and the commit would count as done.
+    is_committed := current_setting('statement_timeout') = '0';
+    IF NOT is_committed THEN
+        RETURN;
+    END IF;
     COMMIT;
     -- Each channel gets all end offsets, so a member of several topics reads once. An empty payload asks for a poll.
     BEGIN
         FOREACH channel IN ARRAY channels LOOP
             ignored := pg_notify(channel, CASE WHEN octet_length(notification) <= 7000 / cardinality(channels) THEN notification END);
         END LOOP;
-    EXCEPTION WHEN OTHERS THEN
+    EXCEPTION WHEN OTHERS OR query_canceled THEN
         RAISE LOG 'malote could not notify consumers, which will find the new records by polling: %', SQLERRM;
     END;
 END $$;

@@ -3,18 +3,20 @@
 use crate::{
     Postgres, Tx,
     atomic::{array_literal, literal, substitute},
+    error::sqlstate,
     inbox::{in_lock_order, which_are_new},
     record,
     store::TxTimeouts,
 };
 use chrono::NaiveDate;
 use malote_core::{
-    Admission,
+    Admission, chain,
     inbox::{Arrivals, InboxRow},
     inspect::InspectFuture,
     internal::{AdmissionRequest, Admissions, AdmittedBatch},
 };
 use sqlx::{Row, ValueRef, postgres::PgRow};
+use std::sync::Once;
 
 /// The columns of `admit_batch.sql`, by which its rows differ from those of `list_offsets.sql`.
 const INBOX_COLUMNS: usize = 2;
@@ -30,8 +32,13 @@ impl Admissions for Postgres {
             let (mut tx, mut written) = match begun {
                 // a lock timeout or a dead connection; the separate statements report any error that lasts
                 Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) => {
+                    // the function is missing, or not granted
+                    let is_lasting = sqlstate(&error).is_some_and(|code| code.starts_with("42"));
                     let error = self.inner.failed("admitting events with BEGIN", error);
-                    tracing::debug!("{}", malote_core::chain(&error));
+                    static WARNING: Once = Once::new();
+                    if is_lasting {
+                        WARNING.call_once(|| tracing::warn!("{}; using slower, separate statements", chain(&error)));
+                    }
                     return Ok(None);
                 }
                 begun => begun?,

@@ -5,7 +5,7 @@ use super::database::Database;
 use crate::sql::{Query, Statement};
 use futures::TryStreamExt;
 use malote_core::TransportError;
-use sqlx::{Executor, postgres::PgRow};
+use sqlx::{Executor, Row, postgres::PgRow};
 
 impl Database {
     /// Runs a `SELECT` of a function that returns one row.
@@ -33,23 +33,26 @@ impl Database {
     }
 
     /// Runs a `CALL` of a procedure that commits and then notifies, which cannot be done within a transaction.
+    /// Also returns false if the procedure has left the notification to the caller.
     pub(super) async fn call_and_notify<T>(
         &self,
         doing: &str,
         query: Query,
         read: impl Fn(&PgRow) -> Result<T, sqlx::Error> + Send + Sync,
-    ) -> Result<T, TransportError> {
+    ) -> Result<(T, bool), TransportError> {
         let calling = async {
             let mut session = self.server().sessions.acquire_for_background().await?;
             let mut rows = query.fetch(&mut *session);
             // The row proves the first commit. The server sends it before the second, which a full queue fails.
             let row = rows.try_next().await?.ok_or(sqlx::Error::RowNotFound)?;
             let notified = rows.try_collect::<Vec<PgRow>>().await;
+            let is_committed: bool = row.try_get("is_committed")?;
             match notified {
                 Ok(_) => session.done().await?,
+                Err(error) if !is_committed => return Err(error),
                 Err(error) => tracing::debug!("consumers will find the new records by polling: {error}"),
             }
-            read(&row)
+            Ok((read(&row)?, is_committed))
         };
         self.run(doing, calling).await
     }

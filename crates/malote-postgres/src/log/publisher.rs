@@ -171,16 +171,16 @@ impl Appender {
                 .bind(Vec::from_iter(all().map(|record| record.payload.as_deref())))
         };
         let read = |row: &sqlx::postgres::PgRow| Ok((row.try_get::<Vec<i64>, _>(0)?, row.try_get(1)?));
-        let (doing, notifies) =
+        let (doing, can_call) =
             ("appending to the log", self.catalog.has_procedure && !database.server().needs_transaction());
-        let (reached, written_at) = if notifies {
+        let ((reached, written_at), has_notified) = if can_call {
             let query = bind_layout(bind(database.sql.append_and_notify.query()), &batches);
             database.call_and_notify(doing, query, read).await?
         } else {
-            database.call(doing, &database.sql.append, bind, read).await?
+            (database.call(doing, &database.sql.append, bind, read).await?, false)
         };
         for (batch, end) in batches.iter().zip(reached) {
-            if !notifies {
+            if !has_notified {
                 ends.entry(batch.topic.channel.clone()).or_default().insert(batch.partition, end);
             }
             // a session has its checkpoints

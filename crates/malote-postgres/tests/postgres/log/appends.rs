@@ -20,10 +20,10 @@ async fn an_append_to_many_partitions_takes_one_statement_and_one_read() {
         fixture.execute("SELECT pg_stat_statements_reset()").await;
         publish(&fixture.log, topics.iter().flat_map(|topic| numbers(topic, 0..16)).collect()).await;
         fixture.drain("g", member.as_mut(), 96).await;
-        rounds.push([calls("[.]append|^NOTIFY").await, calls("payloads FROM").await, calls("[.]poll").await]);
+        rounds.push([calls("[.]append[(]|^NOTIFY").await, calls("payloads FROM").await, calls("[.]poll").await]);
     }
     rounds.sort_unstable();
-    assert_eq!(rounds[2], [1, 1, 0], "appends, reads and polls: {rounds:?}");
+    assert_eq!(rounds[2], [0, 1, 0], "statements besides the CALL, reads and polls: {rounds:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -97,4 +97,31 @@ async fn end_offsets_that_exceed_a_notification_are_found_by_a_poll() {
         publish(&fixture.log, topics.iter().flat_map(|topic| numbers(topic, 0..16)).collect()).await;
         take(member.as_mut(), 480, &Features::default()).await;
     }
+}
+
+/// A timeout is armed during a procedure's own COMMIT, and would end its wait for a synchronous standby.
+#[tokio::test(flavor = "multi_thread")]
+async fn no_commit_runs_under_a_statement_timeout() {
+    let Some(fixture) = Fixture::new().await else { return };
+    let at_commit = "CREATE FUNCTION check_commit() RETURNS trigger LANGUAGE plpgsql AS $$
+        DECLARE stack text;
+        BEGIN
+            GET DIAGNOSTICS stack = PG_CONTEXT;
+            ASSERT stack NOT LIKE '%append_and_notify%' AND NEW.next <> 3;
+            RETURN NULL;
+        END $$;
+        CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON log.batch INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION check_commit()";
+    fixture.execute(at_commit).await;
+    let append = async |log: &malote_postgres::Log| {
+        reports(log.publisher().await.unwrap().as_mut(), vec![envelope(TOPIC, "k", String::new())]).await
+            == [Report::Stored]
+    };
+    assert!(!append(&fixture.log).await, "the trigger detects a procedure's COMMIT");
+    let log = builder(&format!("{}?options=-c%20statement_timeout%3D1h", fixture.url)).connect().await.unwrap();
+    let mut member = join(&log, "g", &[TOPIC]).await;
+    for _ in 0..2 {
+        assert!(append(&log).await);
+        fixture.drain("g", member.as_mut(), 1).await;
+    }
+    assert!(!append(&log).await, "a failed commit follows the result row");
 }

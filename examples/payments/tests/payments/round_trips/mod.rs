@@ -1,4 +1,5 @@
-//! The sequential round trips of a lone payment, from the POST to the final commit: ordinary handlers on the PostgreSQL log.
+//! The sequential round trips of a lone payment on warm connections, from the POST to the final commit:
+//! ordinary handlers on the PostgreSQL log.
 //!
 //! `--nocapture` prints the path. `PAYMENTS` names another build of the program, such as an earlier release.
 
@@ -96,6 +97,7 @@ async fn a_lone_payment_takes_at_most_30_sequential_round_trips() {
     }
     let path = undisturbed_path(&payments);
     println!("the path, from {} payments:", payments.len());
+    println!("(each whole payment took {:?})", Vec::from_iter(payments.iter().map(|stages| stages.concat().len())));
     for (index, trip) in path.iter().enumerate() {
         println!("{:3} {trip:?}", index + 1);
     }
