@@ -15,7 +15,7 @@ import (
 )
 
 type service struct {
-	handle    func(context.Context, pgx.Tx, []business.Payment) error
+	handle    func(context.Context, pgx.Tx, *pgx.Batch, []business.Payment) error
 	publishes string
 }
 
@@ -26,12 +26,12 @@ var services = map[string]service{
 	"notification": {handle: business.NotifyAll},
 }
 
-func end(ctx context.Context, tx pgx.Tx, ps []business.Payment) error {
+func end(ctx context.Context, tx pgx.Tx, writes *pgx.Batch, ps []business.Payment) error {
 	for _, table := range []string{"deadlines", "flows"} {
-		must.Get(tx.Exec(ctx, `DELETE FROM `+table+` AS t
-			USING (SELECT unnest($1::text[]) AS id LIMIT (SELECT cardinality($1::text[]))) AS ended WHERE t.id = ended.id`, business.IDs(ps)))
+		writes.Queue(`DELETE FROM `+table+` AS t
+			USING (SELECT unnest($1::text[]) AS id LIMIT (SELECT cardinality($1::text[]))) AS ended WHERE t.id = ended.id`, business.IDs(ps))
 	}
-	return business.EndAll(ctx, tx, ps)
+	return business.EndAll(ctx, tx, writes, ps)
 }
 
 // consume fetches while it handles. It marks offsets for the client's background commit only after their transaction.
@@ -46,9 +46,9 @@ func consume(name string, db *pgxpool.Pool, consumer *kgo.Client) {
 	}()
 	for {
 		records := slices.Concat(drain(fetches)...)
-		transact(db, services[name].publishes, func(tx pgx.Tx) []business.Payment {
+		transact(db, services[name].publishes, func(tx pgx.Tx, writes *pgx.Batch) []business.Payment {
 			ps := admit(tx, name, records)
-			must.Do(services[name].handle(ctx, tx, ps))
+			must.Do(services[name].handle(ctx, tx, writes, ps))
 			return ps
 		})
 		consumer.MarkCommitRecords(records...)

@@ -29,7 +29,7 @@ CREATE TABLE flows (LIKE deadlines INCLUDING ALL)`
 
 var (
 	ctx   = context.Background()
-	relay = outbox.WakingRelay()
+	relay = outbox.WakingRelay(maxBatch)
 )
 
 func main() {
@@ -45,15 +45,18 @@ func main() {
 }
 
 // transact commits work together with an event for each payment that it returns, unless event is empty.
-func transact(db *pgxpool.Pool, event string, work func(pgx.Tx) []business.Payment) {
+// The queued writes and the events take one round trip.
+func transact(db *pgxpool.Pool, event string, work func(pgx.Tx, *pgx.Batch) []business.Payment) {
 	tx := must.Get(db.Begin(ctx))
-	if ps := work(tx); event != "" {
+	writes := &pgx.Batch{}
+	if ps := work(tx, writes); event != "" {
 		ids := business.Column(ps, func(business.Payment) string { return outbox.NewID() })
-		must.Get(tx.Exec(ctx, `INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)
+		writes.Queue(`INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)
 			SELECT unnest($1::text[])::uuid, 'payment', unnest($2::text[])::uuid, $3, unnest($4::text[])::jsonb`,
-			ids, business.IDs(ps), event, payloads(ps)))
+			ids, business.IDs(ps), event, payloads(ps))
 		defer relay.Wake()
 	}
+	must.Do(tx.SendBatch(ctx, writes).Close())
 	must.Do(tx.Commit(ctx))
 }
 

@@ -24,7 +24,7 @@ func serve(db *pgxpool.Pool) {
 	go func() {
 		for {
 			requests := drain(queue)
-			transact(db, outbox.Received, func(tx pgx.Tx) []business.Payment { return accept(tx, requests) })
+			transact(db, outbox.Received, func(tx pgx.Tx, writes *pgx.Batch) []business.Payment { return accept(tx, writes, requests) })
 			for _, r := range requests {
 				close(r.committed)
 			}
@@ -39,7 +39,7 @@ func serve(db *pgxpool.Pool) {
 	})
 }
 
-func accept(tx pgx.Tx, requests []request) []business.Payment {
+func accept(tx pgx.Tx, writes *pgx.Batch, requests []request) []business.Payment {
 	keys := business.Column(requests, func(r request) string { return r.key })
 	ps := business.Column(requests, func(r request) business.Payment { return r.payment })
 	ids, bodies := business.IDs(ps), payloads(ps)
@@ -48,9 +48,9 @@ func accept(tx pgx.Tx, requests []request) []business.Payment {
 	if stored.RowsAffected() > 0 {
 		log.Fatal("a request was repeated")
 	}
-	must.Get(tx.Exec(ctx, `INSERT INTO responses SELECT unnest($1::text[]), unnest($2::text[])`, keys, bodies))
-	must.Get(tx.Exec(ctx, `INSERT INTO deadlines SELECT unnest($1::text[]), unnest($2::text[])`, ids, bodies))
-	must.Get(tx.Exec(ctx, `INSERT INTO flows SELECT unnest($1::text[])`, ids))
-	must.Do(business.RecordAll(ctx, tx, ps))
+	writes.Queue(`INSERT INTO responses SELECT unnest($1::text[]), unnest($2::text[])`, keys, bodies)
+	writes.Queue(`INSERT INTO deadlines SELECT unnest($1::text[]), unnest($2::text[])`, ids, bodies)
+	writes.Queue(`INSERT INTO flows SELECT unnest($1::text[])`, ids)
+	business.RecordAll(writes, ps)
 	return ps
 }

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -13,18 +14,19 @@ import (
 // Relay publishes the outbox to Kafka.
 type Relay struct {
 	pollInterval  time.Duration
+	batchSize     int
 	markPublished string
 	wakeUps       chan struct{}
 }
 
 // PollingRelay polls every 5 ms, and ignores Wake.
 func PollingRelay() Relay {
-	return Relay{5 * time.Millisecond, `UPDATE outbox SET published_at = now() WHERE id = ANY($1)`, nil}
+	return Relay{5 * time.Millisecond, 100, `UPDATE outbox SET published_at = now() WHERE id = ANY($1)`, nil}
 }
 
 // WakingRelay reads the outbox after each Wake, and otherwise every 50 ms. Its update has a generic plan that uses the index.
-func WakingRelay() Relay {
-	return Relay{50 * time.Millisecond, `UPDATE outbox SET published_at = now()
+func WakingRelay(batchSize int) Relay {
+	return Relay{50 * time.Millisecond, batchSize, `UPDATE outbox SET published_at = now()
 		FROM (SELECT unnest($1::text[])::uuid AS id LIMIT (SELECT cardinality($1::text[]))) AS sent WHERE outbox.id = sent.id`,
 		make(chan struct{}, 1)}
 }
@@ -53,7 +55,7 @@ func (r Relay) publishBatch(db *pgxpool.Pool, producer *kgo.Client) (isFull bool
 	var ids []string
 	must.Do(pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, `SELECT id, aggregate_id, event_type, payload FROM outbox WHERE published_at IS NULL
-			ORDER BY created_at FOR UPDATE SKIP LOCKED LIMIT 100`)
+			ORDER BY created_at FOR UPDATE SKIP LOCKED LIMIT `+strconv.Itoa(r.batchSize))
 		records, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*kgo.Record, error) {
 			var id, key string
 			var record kgo.Record
@@ -70,5 +72,5 @@ func (r Relay) publishBatch(db *pgxpool.Pool, producer *kgo.Client) (isFull bool
 		}
 		return err
 	}))
-	return len(ids) == 100
+	return len(ids) == r.batchSize
 }

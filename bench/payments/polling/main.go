@@ -1,5 +1,6 @@
 // A hand-written polling outbox, one service per process: SETNX in Redis for idempotency keys, an outbox table that is
-// polled, and one transaction per message. With WAKE=true, each commit wakes the relay of its own process.
+// polled, and one transaction per message. With WAKE=true, each commit wakes the relay of its own process, and
+// partitions are consumed independently.
 package main
 
 import (
@@ -9,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/redis/go-redis/v9"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"malote.dev/bench/payments/business"
 	"malote.dev/bench/payments/must"
@@ -52,12 +54,15 @@ func emit(tx pgx.Tx, event string, p business.Payment) error {
 
 func main() {
 	name := os.Args[1]
+	consume := consumeByFetch
+	var options []kgo.Opt
 	if os.Getenv("WAKE") == "true" {
-		relay = outbox.WakingRelay()
+		relay = outbox.WakingRelay(100)
+		consume, options = consumeByPartition, []kgo.Opt{kgo.AutoCommitMarks()}
 	}
 	db := business.Open(name)
 	must.Get(db.Exec(ctx, outbox.Schema))
-	producer, consumer := outbox.Connect(name)
+	producer, consumer := outbox.Connect(name, options...)
 	go consume(name, db, consumer)
 	if name != "notification" {
 		go relay.Run(db, producer)
