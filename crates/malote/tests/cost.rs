@@ -256,6 +256,6 @@ async fn steps_of_many_sagas_share_their_statements() {
     let of_sagas = calls(
         r"NO KEY UPDATE OF s|INTO .malote.\.(saga_log|operation|scheduled)|AS (wanted|cancelled)|xact_lock.*unnest",
     );
-    let each = of_sagas / calls(r"INTO .malote.\.inbox");
+    let each = of_sagas / calls(r"FROM .malote.\.admit_batch");
     assert!((2.0..=SAGAS).contains(&each), "{each:.1} statements about sagas in each transaction");
 }

@@ -45,7 +45,7 @@ async fn several_transactions_keep_the_order_of_each_key<S: TestStore>(b: S) {
     let (log, seen) = (log().await, Seen::default());
     let seer = Service::new("seer", b.clone(), log.clone()).on(with((seen.clone(), b.parallel().min(2)), see::<S::Tx>));
     let running = serve(seer).await;
-    for numbers in [0..FIRST, FIRST..300, 300..2_000] {
+    for numbers in [0..FIRST, FIRST..800, 800..2_000] {
         deliver(&log, numbers.clone().map(|n| ping(&format!("k{}", n % 47), n))).await;
         b.until_count(DONE, numbers.end).await;
     }
@@ -91,7 +91,7 @@ async fn batches_that_have_conflicted_take_turns() {
     let (log, conflict) = (log().await, Conflict::default());
     let seer = Service::new("seer", store.clone(), log.clone()).on(with(conflict.clone(), deadlocks_once));
     let running = serve_with(conflict.clock.timing(), seer).await;
-    for numbers in [0..FIRST, FIRST..300] {
+    for numbers in [0..FIRST, FIRST..800] {
         deliver(&log, numbers.clone().map(|n| ping(&format!("k{n}"), n))).await;
         store.until_count(DONE, numbers.end).await;
     }

@@ -96,7 +96,7 @@ mod tests {
     fn rare_conflicts_do_not_add_up() {
         let mut concurrency = with_handler(100);
         for _ in 0..20 {
-            concurrency.ended(100_000, true);
+            concurrency.ended(200_000, true);
             assert!(concurrency.is_serial());
             concurrency.ended(FIRST_PENALTY * MAX_SIZE_FACTOR, false);
             assert!(!concurrency.is_serial());
