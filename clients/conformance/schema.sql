@@ -1,0 +1,9 @@
+-- The application inserts `id`, `key`, `number` and `trace`. The suite reads the other columns.
+CREATE TABLE entry (
+    n      bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+    id     text NOT NULL,
+    key    text NOT NULL,
+    number bigint NOT NULL,
+    trace  text NOT NULL,
+    xid    xid8 NOT NULL DEFAULT pg_current_xact_id()
+);
