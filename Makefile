@@ -4,7 +4,7 @@ MINUTES ?= 10
 SEED ?= 1
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint test-system check mutants up down polyglot soak gate bench browser release
+.PHONY: help demo test lint test-system check mutants up down polyglot soak gate bench browser release site
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -27,7 +27,10 @@ browser: ## The console in a real browser, with pictures of its pages in target/
 check: ## The lints, each feature alone, the API of earlier releases, the packages
 	@scripts/check
 
-release: ## Build the crates, the binary and the Debian package into target/dist, and test them
+site: ## Build the manual into target/site, and check its links
+	@scripts/site
+
+release: ## Build the crates, the binary and the packages into target/dist, and test them
 	@scripts/release $(STEPS)
 
 mutants: ## Take out each protection in turn: its test must fail

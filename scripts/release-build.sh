@@ -1,9 +1,17 @@
 # shellcheck shell=bash
 # The steps of scripts/release that build files into $DIST.
 
+VERSION=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
+ARCHIVE=malote-$VERSION-$(uname -m)-$(uname | tr '[:upper:]' '[:lower:]')
 COMMAND=(--locked --package malote-cli --features kafka-tls-vendored)
 # That of Debian 12.
 NEWEST_GLIBC=2.36
+OLDEST_MACOS=11
+
+# needs FILE STEP
+needs() { [ -e "$1" ] || die "$1 is missing; run first: scripts/release $2"; }
+
+checksum() { if has sha256sum; then sha256sum "$@"; else shasum -a 256 "$@"; fi; }
 
 build_crates() {
   local crates=(crates/*) crate
@@ -23,7 +31,7 @@ build_binary() {
     say "packaging $binary instead of building the command"
   else
     # In its own folder, because static zlib would make `make bench` and this step invalidate each other's builds.
-    LIBZ_SYS_STATIC=1 cargo build --release "${COMMAND[@]}" --target-dir "$(target_dir)/static"
+    MACOSX_DEPLOYMENT_TARGET=$OLDEST_MACOS.0 LIBZ_SYS_STATIC=1 cargo build --release "${COMMAND[@]}" --target-dir "$(target_dir)/static"
     binary=$(target_dir)/static/release/malote
   fi
   check_binary "$binary"
@@ -31,15 +39,30 @@ build_binary() {
   install -m 755 "$binary" "$folder/malote"
   install -m 644 LICENSE-APACHE LICENSE-MIT "$folder"
   third_party_notices >"$folder/THIRD-PARTY-NOTICES"
-  rm -f "$DIST"/*.tar.gz
-  tar --create --sort=name --owner=0 --group=0 --mtime="@$(commit_time)" --directory "$TMPDIR" "$ARCHIVE" |
-    gzip --no-name >"$DIST/$ARCHIVE.tar.gz"
+  rm -f "$DIST"/malote-[0-9]*.tar.gz
+  write_archive "$ARCHIVE" "$DIST/$ARCHIVE.tar.gz"
 }
 
-# Fails unless the binary is of this version, and needs nothing that a minimal Debian 12 lacks.
+# write_archive FOLDER FILE: archives $TMPDIR/FOLDER; reproducibly with GNU tar.
+write_archive() {
+  local options=(--sort=name --owner=0 --group=0 --mtime="@$(commit_time)")
+  [ "$(uname)" != Darwin ] || options=(--uid 0 --gid 0 --no-mac-metadata)
+  tar --create "${options[@]}" --file - --directory "$TMPDIR" "$1" | gzip --no-name >"$2"
+}
+
+unpack_command() {
+  needs "$DIST/$ARCHIVE.tar.gz" binary
+  tar --extract --file "$DIST/$ARCHIVE.tar.gz" --directory "$TMPDIR"
+}
+
+# Fails unless the binary is of this version, and needs nothing that a minimal Debian 12, or macOS, lacks.
 check_binary() {
   local libraries glibc
   [ "$("$1" --version)" = "malote $VERSION" ] || die "$1 is not malote $VERSION"
+  if [ "$(uname)" = Darwin ]; then
+    ! otool -L "$1" | tail -n +2 | grep -vE '^[[:space:]]*/(usr/lib|System)/' || die "$1 needs these shared libraries"
+    return
+  fi
   libraries=$(objdump -p "$1" | awk '$1 == "NEEDED" && $2 !~ /^(libc\.|libm\.|libgcc_s\.|ld-linux)/ { printf " %s", $2 }')
   [ -z "$libraries" ] ||
     die "$1 needs shared libraries:$libraries. Build it with LIBZ_SYS_STATIC=1 and the feature kafka-tls-vendored"
@@ -60,9 +83,10 @@ third_party_notices() {
   echo "The malote command contains the Rust standard library (MIT OR Apache-2.0) and the following software."
   linked_crates | while IFS=$'\t' read -r package licence folder; do
     printf '\n======== %s (%s)\n' "$package" "$licence"
-    find "$folder" -maxdepth 3 -type f -iregex '.*/\(licen[sc]e\|copying\|copyright\|notice\)[^/]*' ! -name '*.rs' -printf '%P\n' |
+    find "$folder" -maxdepth 3 -type f \( -iname 'licen[sc]e*' -o -iname 'copying*' -o -iname 'copyright*' -o -iname 'notice*' \) ! -name '*.rs' |
       LC_ALL=C sort | while read -r file; do
-      sum=$(sha256sum <"$folder/$file")
+      file=${file#"$folder"/}
+      sum=$(checksum <"$folder/$file")
       if [ -e "$seen/$sum" ]; then
         printf '\n-------- %s: see %s\n' "$file" "$(<"$seen/$sum")"
       else
@@ -91,8 +115,7 @@ deb_file() { echo "$DIST/malote_$(deb_version)_$(dpkg --print-architecture).deb"
 
 build_deb() {
   local root=$TMPDIR/deb maintainer
-  needs "$DIST/$ARCHIVE.tar.gz" binary
-  tar --extract --file "$DIST/$ARCHIVE.tar.gz" --directory "$TMPDIR"
+  unpack_command
   maintainer="${DEBFULLNAME:-$(git log -1 --format=%an)} <${DEBEMAIL:-$(git log -1 --format=%ae)}>"
   deb_contents "$TMPDIR/$ARCHIVE" "$root" "$maintainer"
   deb_control "$root" "$maintainer"
@@ -149,5 +172,5 @@ deb_control() {
 
 write_checksums() (
   cd "$DIST" || exit
-  if has sha256sum; then sha256sum malote*; else shasum -a 256 malote*; fi >SHA256SUMS
+  checksum malote* >SHA256SUMS
 )

@@ -79,6 +79,8 @@ try_binary() {
   in_root "/opt/$ARCHIVE/malote" --version
 }
 
+try_quick_starts() { DIST=$DIST scripts/quick-starts; }
+
 try_deb() {
   needs "$(deb_file)" deb
   scripts/install postgres kafka kcat openssl

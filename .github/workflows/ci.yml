@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [make test, scripts/recipes sql, make lint, scripts/compatible newest, make test-system, scripts/test-up]
+        command: [make test, scripts/recipes sql, make lint, make site, scripts/compatible newest, make test-system, scripts/test-up]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -1,0 +1,33 @@
+#!/usr/bin/env node
+// The `malote` command of the npm package: runs the binary of this platform's package.
+const { spawn } = require("node:child_process");
+const { constants } = require("node:os");
+
+/**
+ * @param {string} message
+ * @returns {never}
+ */
+function fail(message) {
+  console.error(`malote: ${message}`);
+  process.exit(1);
+}
+
+/** @returns {string} */
+function findBinary() {
+  const name = `malote-cli-${process.platform}-${process.arch}`;
+  try {
+    return require.resolve(`${name}/malote`);
+  } catch {
+    return fail(`the package ${name} is not installed. malote runs on Linux with glibc and on macOS; on Windows, use WSL`);
+  }
+}
+
+const child = spawn(findBinary(), process.argv.slice(2), { stdio: "inherit" });
+for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
+  process.on(signal, () => {
+    // A terminal sends Ctrl-C to the child too, and a second one would abort its shutdown.
+    if (signal !== "SIGINT" || !process.stdin.isTTY) child.kill(signal);
+  });
+}
+child.on("error", (error) => fail(`cannot start the binary: ${error.message}`));
+child.on("exit", (code, signal) => process.exit(signal ? 128 + constants.signals[signal] : code));
