@@ -48,7 +48,7 @@ pub fn check_file(settings: &Settings) -> Result<(), CommandError> {
 /// Why a reference to a variable is taken literally, if it is.
 fn unexpanded(path: &[&str], text: &str) -> Option<&'static str> {
     match path {
-        ["relay", "transport"] | ["services", _, "store"] | ["services", _, "sidecar", "to" | "secrets"] => {
+        ["relay", "transport"] | ["services", _, "store"] | ["services", _, "sidecar", "to" | "secrets" | "headers", ..] => {
             // only a whole component counts, because a password may contain `$`
             let is_name = |name: &str| name.len() > 1 && name.chars().all(|c| c.is_ascii_uppercase() || c == '_');
             let mut names = text.split([':', '/', '@', '=', '&', '?', ' ']).filter_map(|part| part.strip_prefix('$'));
@@ -56,7 +56,7 @@ fn unexpanded(path: &[&str], text: &str) -> Option<&'static str> {
         }
         ["waivers", ..] => None,
         _ => text.contains("${").then_some(
-            "${NAME} is expanded only in `store`, `transport`, `to` and `secrets`; write the value, or use an option",
+            "${NAME} is expanded only in `store`, `transport`, `to`, `secrets` and a sidecar's `headers`; write the value, or use an option",
         ),
     }
 }
@@ -129,11 +129,14 @@ pub fn check_sidecar(settings: &Settings, name: &str, sidecar: &sidecar::Setting
             format!("the relay's `keep` does not apply to it; set `keep` under [services.{name}.sidecar]"),
         )?;
     }
-    if sidecar.to.is_some() {
-        return Ok(());
+    if let Some(url) = &sidecar.to {
+        let is_unused = sidecar.ca_file.is_some() && url.trim().to_lowercase().starts_with("http:");
+        return no_effect(&place, &[("ca_file", is_unused)], "unless `to` is an https URL");
     }
     let set = [
         ("at_least_once", sidecar.at_least_once),
+        ("headers", !sidecar.headers.is_empty()),
+        ("ca_file", sidecar.ca_file.is_some()),
         ("timeout", sidecar.timeout.is_some()),
         ("concurrency", sidecar.concurrency.is_some()),
         ("attempts", sidecar.attempts.is_some()),

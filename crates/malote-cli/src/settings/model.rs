@@ -149,6 +149,7 @@ impl Settings {
                 *text = expand(&format!("services.{name}.sidecar.{key}"), text)?.text;
             }
         }
+        file.ca_file = file.ca_file.map(|path| self.folder().join(path));
         let sidecar = options.clone().over(file);
         mistakes::check_sidecar(self, name, &sidecar)?;
         Ok(sidecar)

@@ -1,9 +1,12 @@
 //! A sidecar's settings, from options, the environment and `malote.toml`.
 
-use super::{limits::TypeLimits, values::age};
+use super::{
+    limits::TypeLimits,
+    values::{age, pairs},
+};
 use crate::input::when;
 use serde::Deserialize;
-use std::{collections::BTreeMap, num::NonZeroU16, time::Duration};
+use std::{collections::BTreeMap, convert::Infallible, num::NonZeroU16, path::PathBuf, time::Duration};
 
 /// The section `[services.NAME.sidecar]`. Not `Debug`: it holds secrets.
 #[derive(Clone, Default, Deserialize, clap::Args)]
@@ -27,6 +30,15 @@ pub struct Settings {
     /// Secrets that sign each request, as whsec_BASE64, separated by spaces. Prefer the environment variable
     #[arg(long, value_name = "SECRETS", env = "MALOTE_WEBHOOK_SECRETS", hide_env_values = true)]
     pub secrets: Option<String>,
+    /// Header of every request and probe, such as Host or Authorization. `${NAME}` expands an environment variable. May be
+    /// repeated
+    #[arg(long = "header", value_name = "NAME: VALUE", value_parser = header)]
+    #[serde(deserialize_with = "pairs")]
+    #[cfg_attr(test, schemars(with = "BTreeMap<String, String>"))]
+    pub headers: Vec<(String, String)>,
+    /// PEM file with the CA certificates of an https endpoint. In malote.toml, relative to that file [default: the system's]
+    #[arg(long, value_name = "FILE")]
+    pub ca_file: Option<PathBuf>,
     /// Time limit of a request, at most 1h [default: 30s]
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "age")]
@@ -64,6 +76,12 @@ pub struct Settings {
     pub http: Option<String>,
 }
 
+/// Splits `NAME: VALUE`. The HTTP client checks both, because clap's error would quote the value.
+pub fn header(text: &str) -> Result<(String, String), Infallible> {
+    let (name, value) = text.split_once(':').unwrap_or_default();
+    Ok((name.to_owned(), value.to_owned()))
+}
+
 impl Settings {
     /// Merges options with the settings file; options win.
     pub fn over(self, file: Self) -> Self {
@@ -74,6 +92,8 @@ impl Settings {
             commands: either(self.commands, file.commands),
             at_least_once: self.at_least_once || file.at_least_once,
             secrets: self.secrets.or(file.secrets),
+            headers: [file.headers, self.headers].concat(),
+            ca_file: self.ca_file.or(file.ca_file),
             timeout: self.timeout.or(file.timeout),
             concurrency: self.concurrency.or(file.concurrency),
             attempts: self.attempts.or(file.attempts),

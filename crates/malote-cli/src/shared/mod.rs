@@ -1,5 +1,7 @@
 //! What several subcommands share: listings and their filters, confirmed actions, and long-running processes.
 
+#[cfg(not(files_only))]
+pub mod application;
 pub mod bulk;
 pub mod causes;
 pub mod confirm;

@@ -44,7 +44,8 @@ fn interval(text: &str) -> Result<Duration, String> {
 impl NotifyArgs {
     pub fn notifier(&self) -> Result<Option<Notifier>, CommandError> {
         let Some(url) = &self.notify_url else { return Ok(None) };
-        let (client, url) = webhook::client(url, TIMEOUT).map_err(|why| CommandError::new("--notify-url", why))?;
+        let (client, url) =
+            webhook::client(url, TIMEOUT, None).map_err(|why| CommandError::new("--notify-url", why))?;
         let Some((source, secrets)) = file_or_variable(self.notify_secrets_file.as_deref(), SECRETS)? else {
             return Err(CommandError::new("--notify-url", format!("requires --notify-secrets-file or {SECRETS}")));
         };

@@ -1,14 +1,14 @@
-//! The HTTP client of a sidecar.
+//! A sidecar's requests and probes, and the meaning of their responses.
 
 use super::cloud_event;
-use crate::shared::webhook::{self, Signer};
+use crate::shared::application::{Application, advice, is_gateway_error};
 use malote::{
-    Failure, chain,
+    Failure,
     sidecar::{Endpoint, FailedProbe, Request, Response},
 };
 use malote_core::{BoxFuture, internal::text::APPLICATION_ERROR};
 use reqwest::{
-    Client, RequestBuilder, StatusCode, Url,
+    Method, RequestBuilder, StatusCode, Url,
     header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER},
 };
 use std::time::{Duration, SystemTime};
@@ -22,48 +22,43 @@ const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
 const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
 
 pub struct HttpEndpoint {
-    client: Client,
-    url: Url,
-    signer: Option<Signer>,
+    application: Application,
 }
 
 impl HttpEndpoint {
-    /// No error quotes the URL, which may hold a password. `timeout` is the shortest of any request.
-    pub fn new(url: &str, signer: Option<Signer>, timeout: Duration) -> Result<Self, String> {
-        let (client, url) = webhook::client(url, timeout)?;
-        Ok(Self { client, url, signer })
+    pub fn new(application: Application) -> Self {
+        Self { application }
+    }
+
+    pub fn application(&self) -> &Application {
+        &self.application
     }
 
     /// The scheme, host and port.
     pub fn origin(&self) -> String {
-        self.url.origin().ascii_serialization()
+        self.application.origin()
     }
 
-    fn build(&self, request: Request<'_>) -> serde_json::Result<RequestBuilder> {
-        let Request { event, idempotency_key: id, token, trace, timeout } = request;
-        let body = cloud_event::write(event)?;
-        let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+    fn build(&self, request: Request<'_>) -> Result<RequestBuilder, String> {
+        let Request { event, idempotency_key: id, token, trace, .. } = request;
+        let body = cloud_event::write(event).map_err(|error| format!("it cannot be written as JSON: {error}"))?;
+        let media_type = self.application.content_type().unwrap_or(HeaderValue::from_static(cloud_event::MEDIA_TYPE));
+        let post = self.application.signed(Method::POST, &id, body).header(CONTENT_TYPE, media_type);
         let headers = [
             ("malote-attempt", token),
-            ("webhook-signature", self.signer.as_ref().map(|signer| signer.sign(&id, now, &body))),
-            ("webhook-timestamp", Some(now.to_string())),
-            ("webhook-id", Some(id.clone())),
             ("idempotency-key", Some(id)),
             ("tracestate", trace.as_ref().and_then(|trace| trace.state.clone())),
             ("traceparent", trace.map(|trace| trace.parent)),
         ];
         // a producer's trace may hold any characters
         let headers = headers.into_iter().filter_map(|(name, value)| Some((name, HeaderValue::try_from(value?).ok()?)));
-        let post = self.client.post(self.url.clone()).timeout(timeout);
-        let post = post.header(CONTENT_TYPE, cloud_event::MEDIA_TYPE).body(body);
         Ok(headers.fold(post, |post, (name, value)| post.header(name, value)))
     }
 
-    async fn post(&self, request: Request<'_>) -> Response {
-        let timeout = request.timeout;
-        let sent = match self.build(request) {
-            Ok(post) => post.send().await,
-            Err(error) => return Response::Failure(Failure::reject(format!("it cannot be written as JSON: {error}"))),
+    async fn post(&self, post: Result<RequestBuilder, String>, timeout: Duration) -> Response {
+        let sent = match post {
+            Ok(post) => self.application.send(post.timeout(timeout)).await,
+            Err(why) => return Response::Failure(Failure::reject(why)),
         };
         match sent {
             Ok(mut response) => {
@@ -81,36 +76,31 @@ impl HttpEndpoint {
                 }
                 interpret(response.status(), response.headers(), SystemTime::now())
             }
-            Err(error) if error.is_connect() => Response::Unreachable(self.describe(error, timeout)),
-            Err(error) if error.is_timeout() => Response::TimedOut(self.describe(error, timeout)),
-            Err(error) => Response::Lost(self.describe(error, timeout)),
+            Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)),
+            Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)),
+            Err(error) => Response::Lost(self.application.describe(error, timeout)),
         }
     }
 
     /// Returns why the endpoint cannot take events, if the probe shows that.
     async fn try_probe(&self) -> reqwest::Result<Option<String>> {
-        let response = self.client.head(self.url.clone()).timeout(PROBE_TIMEOUT).send().await?;
+        let request = |method| self.application.request(method).timeout(PROBE_TIMEOUT);
+        let response = self.application.send(request(Method::HEAD)).await?;
         let status = response.status();
-        if !is_moved(&self.url, status, response.headers()) {
+        if !is_moved(self.application.url(), status, response.headers()) {
             return Ok(is_gateway_error(status).then(|| format!("{} answers {status}", self.origin())));
         }
         // some applications redirect only the methods that browsers use
-        let response = self.client.post(self.url.clone()).timeout(PROBE_TIMEOUT).body("").send().await?;
-        let why = || format!("{} answers {}{}", self.origin(), response.status(), redirect_advice(response.headers()));
-        Ok(is_moved(&self.url, response.status(), response.headers()).then(why))
-    }
-
-    fn describe(&self, error: reqwest::Error, timeout: Duration) -> String {
-        match error.is_timeout() && !error.is_connect() {
-            true => format!("no response from {} within {timeout:?}", self.origin()),
-            false => format!("{}: {}", self.origin(), chain(&error.without_url())),
-        }
+        let response = self.application.send(request(Method::POST).body("")).await?;
+        let why = || format!("{} answers {}{}", self.origin(), response.status(), advice::redirect(response.headers()));
+        Ok(is_moved(self.application.url(), response.status(), response.headers()).then(why))
     }
 }
 
 impl Endpoint for HttpEndpoint {
     fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response> {
-        Box::pin(self.post(request))
+        let timeout = request.timeout;
+        Box::pin(self.post(self.build(request), timeout))
     }
 
     /// Any response will do, such as 405, unless the endpoint has moved, or a proxy reports that it is down.
@@ -120,7 +110,7 @@ impl Endpoint for HttpEndpoint {
                 Ok(failure) => failure.map_or(Ok(()), |why| Err(FailedProbe { why, is_timeout: false })),
                 Err(error) => {
                     let is_timeout = error.is_timeout();
-                    Err(FailedProbe { why: self.describe(error, PROBE_TIMEOUT), is_timeout })
+                    Err(FailedProbe { why: self.application.describe(error, PROBE_TIMEOUT), is_timeout })
                 }
             }
         })
@@ -128,14 +118,11 @@ impl Endpoint for HttpEndpoint {
 
     /// A connection that only times out may be one to a busy application.
     fn refuses_connections(&self) -> BoxFuture<'_, bool> {
-        let (host, port) = (self.url.host_str().unwrap_or_default(), self.url.port_or_known_default());
+        let url = self.application.url();
+        let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default());
         let connect = TcpStream::connect(format!("{host}:{}", port.unwrap_or_default()));
         Box::pin(async { matches!(tokio::time::timeout(PROBE_TIMEOUT, connect).await, Ok(Err(_))) })
     }
-}
-
-fn is_gateway_error(status: StatusCode) -> bool {
-    matches!(status.as_u16(), 502..=504)
 }
 
 /// The body is never quoted: it may repeat the payload.
@@ -158,8 +145,8 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
         (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
         // a 503 is the application's own, since it has passed the probe
         _ if matches!(status.as_u16(), 502 | 504) && error.is_none() => Response::Lost(why),
-        _ if status.is_redirection() => Response::Refused(why + &redirect_advice(headers)),
-        _ => match refusal_advice(status) {
+        _ if status.is_redirection() => Response::Refused(why + &advice::redirect(headers)),
+        _ => match advice::refusal(status) {
             Some(advice) => Response::Refused(format!("{why}; if this happens to all events, {advice}")),
             None => Response::Failure(Failure::retry(why)),
         },
@@ -176,29 +163,11 @@ fn header_text(headers: &HeaderMap, name: &str) -> Option<String> {
     Some(if text.chars().count() > MAX_REASON_CHARS { format!("{text:.MAX_REASON_CHARS$}…") } else { text })
 }
 
-/// The likely cause of a status that every event gets.
-fn refusal_advice(status: StatusCode) -> Option<&'static str> {
-    match status.as_u16() {
-        400 => Some("check that the application allows the host name in --to"),
-        401 | 403 => Some("check --secrets, and that the endpoint needs no login or CSRF token"),
-        404 | 405 => Some("check the path in --to, and that it accepts POST"),
-        415 => Some("make the application accept application/cloudevents+json"),
-        _ => None,
-    }
-}
-
 /// Whether a redirect changes only the origin or a trailing slash. One to another path, such as a login page, may spare signed events.
 fn is_moved(url: &Url, status: StatusCode, headers: &HeaderMap) -> bool {
     let target = headers.get(LOCATION).and_then(|location| url.join(location.to_str().ok()?).ok());
     let has_same_path = |target: Url| target.path().trim_end_matches('/') == url.path().trim_end_matches('/');
     status.is_redirection() && target.filter(|target| target.query() == url.query()).is_some_and(has_same_path)
-}
-
-/// Names the target without its query and user, which may hold secrets.
-fn redirect_advice(headers: &HeaderMap) -> String {
-    let location = headers.get(LOCATION).and_then(|location| location.to_str().ok()?.split(['?', '#']).next());
-    let location = location.filter(|location| !location.contains('@')).map(|location| format!(" to {location:.200}"));
-    format!("{}; redirects are not followed; check --to, and that it needs no login", location.unwrap_or_default())
 }
 
 /// Reads seconds, or an HTTP date.

@@ -10,7 +10,7 @@ use crate::{
     },
     output::{CommandError, Exit},
     settings::{self, limits::TypeLimits, process::Process, relay::KEEP, sidecar::Settings},
-    shared::{process, webhook::Signer},
+    shared::{application::Application, process},
     topology::delivery::Delivery,
 };
 use malote::{
@@ -229,21 +229,18 @@ fn configure(mut service: Service<Postgres>, settings: &Settings) -> Service<Pos
 /// `None` for a service that only publishes.
 fn endpoint(settings: &Settings, subscriptions: &Subscriptions) -> Result<Option<HttpEndpoint>, CommandError> {
     let consumes = !(subscriptions.events.is_empty() && subscriptions.commands.is_empty());
-    let url = match &settings.to {
-        None if consumes => return Err(CommandError::new("--to", "the application's endpoint is missing")),
-        None => return Ok(None),
-        Some(_) if !consumes => {
-            return Err(CommandError::new(
-                "--to",
-                "nothing to deliver; declare `consumes` or `answers` in malote.toml, or add --type or --command",
-            ));
+    match (&settings.to, consumes) {
+        (None, false) => Ok(None),
+        (Some(_), false) => Err(CommandError::new(
+            "--to",
+            "nothing to deliver; declare `consumes` or `answers` in malote.toml, or add --type or --command",
+        )),
+        (_, true) => {
+            let shortest =
+                subscriptions.by_type.values().map(|own| own.timeout).fold(subscriptions.timeout, Duration::min);
+            Ok(Some(HttpEndpoint::new(Application::new(settings, shortest)?)))
         }
-        Some(url) => url,
-    };
-    let signer = settings.secrets.as_deref().map(Signer::new).transpose();
-    let signer = signer.map_err(|why| CommandError::new("--secrets (or MALOTE_WEBHOOK_SECRETS)", why))?;
-    let shortest = subscriptions.by_type.values().map(|own| own.timeout).fold(subscriptions.timeout, Duration::min);
-    HttpEndpoint::new(url, signer, shortest).map(Some).map_err(|why| CommandError::new("--to", why))
+    }
 }
 
 fn policy(settings: &Settings, timeout: Duration) -> Policy {

@@ -12,8 +12,8 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Below that of common servers, such as Gunicorn's 2 s, or a request could meet a connection that is being closed.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// No error quotes the URL, which may hold a password. `timeout` is the shortest of any request.
-pub fn client(url: &str, timeout: Duration) -> Result<(Client, Url), String> {
+/// No error quotes the URL, which may hold a password. `timeout` is the shortest of any request. `roots` replace the system's CAs.
+pub fn client(url: &str, timeout: Duration, roots: Option<Vec<Certificate>>) -> Result<(Client, Url), String> {
     let url = Url::parse(url.trim()).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
     let url = url.ok_or("expected a URL such as http://127.0.0.1:8000/events")?;
     let mut client = Client::builder()
@@ -25,9 +25,11 @@ pub fn client(url: &str, timeout: Duration) -> Result<(Client, Url), String> {
         // before the request's timeout, so that it counts as not sent
         .connect_timeout((timeout / 2).min(CONNECT_TIMEOUT));
     if url.scheme() == "https" {
-        let roots = rustls_native_certs::load_native_certs().certs;
-        let roots = roots.iter().filter_map(|root| Certificate::from_der(root).ok());
-        client = roots.fold(client, reqwest::ClientBuilder::add_root_certificate);
+        let roots = roots.unwrap_or_else(|| {
+            let system = rustls_native_certs::load_native_certs().certs;
+            system.iter().filter_map(|root| Certificate::from_der(root).ok()).collect()
+        });
+        client = roots.into_iter().fold(client, reqwest::ClientBuilder::add_root_certificate);
     }
     Ok((client.build().map_err(|error| chain(&error))?, url))
 }
