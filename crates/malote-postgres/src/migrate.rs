@@ -52,6 +52,10 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (28, "publish_cost", include_str!("../sql/migrations/0028_publish.sql")),
     (29, "admission", include_str!("../sql/migrations/0029_admission.sql")),
     (30, "handover", include_str!("../sql/migrations/0030_handover.sql")),
+    (31, "handlers", include_str!("../sql/migrations/0031_handlers.sql")),
+    (32, "batches", include_str!("../sql/migrations/0032_batches.sql")),
+    (33, "requests", include_str!("../sql/migrations/0033_requests.sql")),
+    (34, "testing", include_str!("../sql/migrations/0034_testing.sql")),
 ];
 
 /// The version of the tables that this library knows.
