@@ -13,7 +13,7 @@ impl<S: Store> Service<S> {
     /// Replaces the stored rules. A process without rules or handlers leaves them alone: it may be the service's relay or
     /// HTTP tier.
     pub(crate) async fn store_flow_rules(&self) -> Result<(), StoreError> {
-        if self.settings.only_relay || (self.expectations.is_empty() && self.routes.is_empty()) {
+        if self.settings.only_relay || (self.expectations.is_empty() && self.routes.is_empty() && !self.is_declared) {
             return Ok(());
         }
         let rule = |Expectation { consumer, begins, ends, within }: &Expectation| {

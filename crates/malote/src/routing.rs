@@ -8,7 +8,7 @@ use malote_core::{
     inspect::ONLY_FOR,
     internal::{
         InternalStore,
-        routing::{Activity, Declaration, Novelty, Routing, TrafficCounter},
+        routing::{Activity, Declaration, Drift, Novelty, Routing, TrafficCounter},
     },
     topology::ServiceTopology,
 };
@@ -83,6 +83,7 @@ pub(crate) struct RoutingWriter<'s> {
     meter: &'s TrafficMeter,
     /// `None` for a standalone relay, which does not know its service.
     declaration: Option<Declaration>,
+    drift: Option<&'s watch::Receiver<Drift>>,
     is_failing: bool,
 }
 
@@ -98,8 +99,10 @@ impl<'s> RoutingWriter<'s> {
             undelivered: service.undelivered.clone(),
             projections: service.projections(),
             is_retired: false,
+            drift: service.drift.as_ref().map(|drift| drift.borrow().clone()).unwrap_or_default(),
         });
-        let mut writer = Self { store, meter: &service.traffic, declaration, is_failing: false };
+        let mut writer =
+            Self { store, meter: &service.traffic, declaration, drift: service.drift.as_ref(), is_failing: false };
         if let Some(declaration) = &writer.declaration {
             let saved = store.save_declaration(declaration, true).await;
             writer.report(saved);
@@ -120,7 +123,19 @@ impl<'s> RoutingWriter<'s> {
         }
     }
 
-    async fn write(&self, routing: &Routing, is_last: bool) -> Result<(), StoreError> {
+    async fn write_drift(&mut self, routing: &Routing) -> Result<(), StoreError> {
+        let (Some(own), Some(drift)) = (&mut self.declaration, self.drift) else { return Ok(()) };
+        let drift = drift.borrow().clone();
+        if routing.needs_drift(own, &drift) {
+            let changed = Declaration { drift, ..own.clone() };
+            self.store.save_declaration(&changed, true).await?;
+            *own = changed;
+        }
+        Ok(())
+    }
+
+    async fn write(&mut self, routing: &Routing, is_last: bool) -> Result<(), StoreError> {
+        self.write_drift(routing).await?;
         let (service, now) = (&*self.meter.service, Instant::now());
         if let Some(own) = self.declaration.as_ref().filter(|own| !is_last && routing.needs_renewal(service, own.id()))
         {

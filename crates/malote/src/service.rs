@@ -24,7 +24,7 @@ use malote_core::{
     BatchHandler, BatchResultHandler, Effect, EffectResultHandler, Envelope, Event, EventType, Events, Expectation,
     FlowKey, ForEach, Handler, Outcome, Store, Transport,
     inspect::RetryLimits,
-    internal::pattern,
+    internal::{pattern, routing::Drift},
     retry::{OnDeadLetter, Policy},
     topology::{Contract, Contracts, Reaction, Route, ServiceTopology},
 };
@@ -68,6 +68,9 @@ pub struct Service<S: Store> {
     pub(crate) warnings: Vec<String>,
     /// Types that a sidecar's settings declare as consumed, but leave out of those to deliver.
     pub(crate) undelivered: Vec<EventType>,
+    /// Whether it is a sidecar with a declaration. That describes the whole service, even if this process only publishes.
+    pub(crate) is_declared: bool,
+    pub(crate) drift: Option<tokio::sync::watch::Receiver<Drift>>,
 }
 
 /// Runs before every handler and effect; see [`Service::guard`].
@@ -124,6 +127,8 @@ impl<S: Store> Service<S> {
             traffic: TrafficMeter::new(name),
             warnings: Vec::new(),
             undelivered: Vec::new(),
+            is_declared: false,
+            drift: None,
         }
     }
 
@@ -351,7 +356,7 @@ impl<S: Store> Service<S> {
             self.routes.contains_key(kind) || self.topology.all_emitted().any(|event| event.name == *kind)
         };
         let unnoticed = self.expectations.iter().flat_map(|flow| flow.ends.iter().map(move |end| (&flow.begins, end)));
-        let unnoticed = unnoticed.filter(|(_, end)| !detects(end)).map(|(begins, end)| {
+        let unnoticed = unnoticed.filter(|(_, end)| !self.is_declared && !detects(end)).map(|(begins, end)| {
             format!("service {} cannot detect that {begins} has led to {end}; add a handler for {end}", self.name)
         });
         self.faults

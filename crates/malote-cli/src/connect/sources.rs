@@ -5,7 +5,7 @@ use crate::{
         database::DatabaseArgs,
         store::{Store, Url},
     },
-    input::{clock, files::Current},
+    input::clock,
     output::CommandError,
     settings::demo,
     topology::Documents,
@@ -117,7 +117,7 @@ fn service(name: String, url: Url, opened: Opened) -> Service {
 
 /// The services' topology; an empty one where nobody has left a document.
 pub fn topology() -> Result<Topology, CommandError> {
-    Documents::find().ok().flatten().map_or_else(|| Ok(Topology::default()), |found| Ok(found.load(&Current)?.flow))
+    Documents::find().ok().flatten().map_or_else(|| Ok(Topology::default()), |found| Ok(found.load_available()?.flow))
 }
 
 /// Adds the stored declarations of the services that no flow document describes. The pages report unreadable databases.

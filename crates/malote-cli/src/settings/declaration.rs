@@ -8,12 +8,18 @@
 //! ```
 
 use serde::Deserialize;
-use std::path::PathBuf;
+use serde_json::{Map, Value};
+use std::{num::NonZeroU16, path::PathBuf, time::Duration};
 
+#[derive(Clone, Default)]
 pub struct Declared {
     pub name: String,
     /// Where the paths of schemas start.
     pub folder: PathBuf,
+    /// The JSON file that has its entries. They are empty until [`read`](Self::read).
+    pub file: Option<PathBuf>,
+    /// The JSON that the entries were read from, or null.
+    pub json: Value,
     pub consumes: Vec<Consumed>,
     pub emits: Vec<Emitted>,
     pub answers: Vec<Answer>,
@@ -27,8 +33,8 @@ pub struct Consumed {
     pub r#type: Types,
     /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
-    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
-    pub schema: Option<String>,
+    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file, or the schema itself.
+    pub schema: Option<Schema>,
     /// The types that the service may emit in response.
     #[serde(default)]
     pub emits: Vec<String>,
@@ -41,6 +47,8 @@ pub struct Consumed {
     pub start: Option<malote::StartPosition>,
     /// The projection that its handler maintains, which `malote consumer rebuild` may rebuild.
     pub projection: Option<String>,
+    /// Maximum events in one request, up to 1000; the handler must accept batches [default: 1]
+    pub batch: Option<NonZeroU16>,
 }
 
 #[derive(Clone, Deserialize)]
@@ -51,11 +59,32 @@ pub struct Emitted {
     pub r#type: Types,
     /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
-    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
-    pub schema: Option<String>,
+    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file, or the schema itself.
+    pub schema: Option<Schema>,
     /// Whether it needs no consumer.
     #[serde(default)]
     pub terminal: bool,
+    /// Its required outcome, as `{ types = ["order.paid.v1"], within = "1h" }`. The flow is reported as stuck unless the service
+    /// handles or publishes one of these types with the same key in time.
+    pub must_lead_to: Option<RequiredOutcome>,
+}
+
+#[derive(Clone, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, expecting = "a table such as { types = [\"order.paid.v1\"], within = \"1h\" }")]
+pub struct RequiredOutcome {
+    pub types: Types,
+    #[serde(deserialize_with = "super::values::required_age")]
+    pub within: Duration,
+}
+
+#[derive(Clone, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(untagged, expecting = "expected a file name in quotes, or a JSON Schema")]
+pub enum Schema {
+    File(String),
+    Inline(Map<String, Value>),
+    Boolean(bool),
 }
 
 /// A saga's command, and the types of its replies.
@@ -70,8 +99,8 @@ pub struct Answer {
     pub r#type: Types,
     /// The topic [default: the one that other services use for the type, or else the type]
     pub topic: Option<String>,
-    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file.
-    pub schema: Option<String>,
+    /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file, or the schema itself.
+    pub schema: Option<Schema>,
     /// The type of the reply on success.
     pub done: String,
     /// The type of the reply on refusal.

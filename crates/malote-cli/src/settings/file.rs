@@ -38,10 +38,14 @@ pub fn parse(text: &str) -> Result<Settings, String> {
 }
 
 fn check_required(settings: &Settings) -> Result<(), String> {
-    let lacks_store =
-        |service: &Service| service.store.is_none() && (service.relay.is_some() || !service.is_declared());
+    let lacks_store = |service: &Service| {
+        service.store.is_none() && (service.relay.is_some() || !(service.is_declared() || service.run.is_some()))
+    };
     if let Some((name, _)) = settings.services.iter().find(|(_, service)| lacks_store(service)) {
         return Err(format!("services.{name}: `store` is missing; add store = \"URL\" under [services.{name}]"));
+    }
+    if let Some((name, _)) = settings.services.iter().find(|(_, it)| it.declaration.is_some() && it.lists_types()) {
+        return Err(format!("services.{name}: `declaration` replaces `consumes`, `emits` and `answers`; remove them"));
     }
     match settings.waivers.iter().find(|waiver| waiver.reason.trim().is_empty()) {
         Some(waiver) => Err(format!("the waiver for {} needs a reason", waiver.event)),
@@ -98,7 +102,7 @@ fn brackets(message: &str, rest: &str) -> Option<String> {
 }
 
 /// Rewrites serde's messages, which quote the value and name Rust types.
-fn explain(message: &str) -> String {
+pub(super) fn explain(message: &str) -> String {
     // the value comes first, and may itself contain the separator
     let (found, expected) = message.rsplit_once(", expected ").unwrap_or((message, ""));
     if let Some(name) = found.strip_prefix("unknown field ") {

@@ -5,6 +5,7 @@
 //! comments on fields are user documentation: they become the help, the JSON Schema and `docs/reference/`.
 
 pub mod declaration;
+pub mod declaration_file;
 pub mod demo;
 pub mod environment;
 mod file;

@@ -44,7 +44,7 @@ pub struct Settings {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Service {
-    /// The database URL. Required unless the section only declares event types.
+    /// The database URL. Required unless the section only declares event types, or `malote dev` provides it.
     pub store: Option<String>,
     /// PostgreSQL schema of malote's tables in `store` [default: malote]
     pub schema: Option<String>,
@@ -54,6 +54,10 @@ pub struct Service {
     pub relay: Option<relay::Settings>,
     /// Settings of `malote sidecar`.
     pub sidecar: Option<sidecar::Settings>,
+    /// The shell command with which `malote dev` starts the application.
+    pub run: Option<String>,
+    /// A JSON file with `consumes`, `emits` and `answers`, relative to this file. `malote declaration` and `malote dev` write it.
+    pub declaration: Option<PathBuf>,
     /// An event type that the service consumes.
     #[serde(default)]
     pub consumes: Vec<Consumed>,
@@ -67,6 +71,10 @@ pub struct Service {
 
 impl Service {
     pub fn is_declared(&self) -> bool {
+        self.declaration.is_some() || self.lists_types()
+    }
+
+    pub(super) fn lists_types(&self) -> bool {
         !(self.consumes.is_empty() && self.emits.is_empty() && self.answers.is_empty())
     }
 }
@@ -117,18 +125,26 @@ impl Settings {
         self.services.get(name).unwrap_or(&EMPTY)
     }
 
-    pub fn topology(&self) -> TopologySettings {
-        let declared = self.services.iter().filter(|(_, service)| service.is_declared());
-        let declared = declared.map(|(name, service)| Declared {
-            name: name.clone(),
-            folder: self.folder().to_owned(),
+    /// The declaration of a service, without reading its file.
+    pub fn declared(&self, name: &str) -> Declared {
+        let service = self.service(name);
+        let file = service.declaration.as_ref().map(|file| self.folder().join(file));
+        Declared {
+            name: name.to_owned(),
+            folder: file.as_deref().and_then(Path::parent).unwrap_or(self.folder()).to_owned(),
+            file,
+            json: serde_json::Value::Null,
             consumes: service.consumes.clone(),
             emits: service.emits.clone(),
             answers: service.answers.clone(),
-        });
+        }
+    }
+
+    pub fn topology(&self) -> TopologySettings {
+        let declared = self.services.iter().filter(|(_, service)| service.is_declared());
         TopologySettings {
             flows: self.flows.iter().map(|flow| self.folder().join(flow)).collect(),
-            declared: declared.collect(),
+            declared: declared.map(|(name, _)| self.declared(name)).collect(),
         }
     }
 

@@ -20,6 +20,10 @@ pub fn age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Duration
     when::age(&text).map(Some).map_err(|why| D::Error::custom(why.replace(&format!(", found {text:?}"), "")))
 }
 
+pub fn required_age<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Duration, D::Error> {
+    age(deserializer).map(Option::unwrap_or_default)
+}
+
 /// A start position.
 pub fn position<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<malote::StartPosition>, D::Error> {
     let position = String::deserialize(deserializer).ok().and_then(|text| when::position(&text).ok());

@@ -6,7 +6,7 @@ use crate::{
     output::CommandError,
     settings::{
         self,
-        declaration::{Answer, Declared},
+        declaration::{Answer, Declared, RequiredOutcome, Schema},
     },
 };
 use malote::{
@@ -14,7 +14,7 @@ use malote::{
     topology::{Contract, Contracts, Map, Reaction, Route, ServiceTopology, Topology},
 };
 use malote_core::internal::pattern;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// Returns the services' topologies. A type without a topic has the one that other services use for it, or else its name.
 pub fn resolve(flows: &Topology, services: &[Declared]) -> Vec<ServiceTopology> {
@@ -117,13 +117,43 @@ impl Declared {
                 }
             }
         }
+        topology.mistakes = self.outcome_mistakes();
         topology
+    }
+
+    /// The emitted types that have `must_lead_to`.
+    pub fn required_outcomes(&self) -> impl Iterator<Item = (&String, &RequiredOutcome)> {
+        self.emits.iter().flat_map(|entry| entry.r#type.iter().zip(entry.must_lead_to.iter().cycle()))
+    }
+
+    fn outcome_mistakes(&self) -> Vec<String> {
+        let (mut mistakes, mut seen) = (Vec::new(), HashSet::new());
+        for (begins, outcome) in self.required_outcomes() {
+            let mut report = |why: &str| mistakes.push(format!("`must_lead_to` of {begins} {why}"));
+            if !seen.insert(begins) {
+                report("is set twice; list all outcomes in one");
+            }
+            if outcome.types.iter().next().is_none() {
+                report("has no types; list at least one");
+            }
+            for end in outcome.types.iter() {
+                if pattern::is_pattern(end) {
+                    report(&format!("has the pattern {end}; list each type"));
+                } else if !self.types().any(|(own, _)| pattern::matches(own, end)) {
+                    report(&format!("has {end}, which the service neither consumes nor emits; add a handler for it"));
+                }
+            }
+        }
+        mistakes
     }
 
     /// `matched` has the types of each route.
     fn contracts(&self, matched: &[Vec<EventType>], files: &dyn Files) -> Result<Contracts, CommandError> {
-        let load = |schema: &Option<String>| match schema {
-            Some(path) => schema_file::load(&self.folder, path, files),
+        let file = self.file.clone().unwrap_or_else(|| self.folder.join(settings::FILE));
+        let load = |schema: &Option<Schema>| match schema {
+            Some(Schema::File(path)) => schema_file::load(&self.folder, path, files),
+            Some(Schema::Inline(schema)) => schema_file::inline(&file, schema.clone().into(), files).map(Some),
+            Some(Schema::Boolean(accepts)) => Ok(Some((*accepts).into())),
             None => Ok(None),
         };
         let consumed = self.consumes.iter().map(|it| (&it.r#type, &it.schema, it.cannot_fail));

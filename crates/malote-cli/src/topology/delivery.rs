@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     input::files::Current,
-    output::CommandError,
+    output::{CommandError, say},
     settings::{FILE, Settings, declaration::Declared, sidecar, subscription},
 };
 use malote::{
@@ -18,6 +18,8 @@ use std::collections::{BTreeSet, HashSet};
 
 #[derive(Default)]
 pub struct Delivery {
+    /// The service's declaration, as it was read.
+    pub source: Declared,
     /// The service's declaration, with all topics.
     pub declared: ServiceTopology,
     pub events: Vec<EventType>,
@@ -30,7 +32,7 @@ pub struct Delivery {
 
 impl Delivery {
     pub fn resolve(settings: &Settings, name: &str, sidecar: &sidecar::Settings) -> Result<Self, CommandError> {
-        let mut delivery = Self::of_declaration(settings, name);
+        let mut delivery = Self::of_declaration(settings, name)?;
         let (events, commands) = (parse("--type", &sidecar.types)?, parse("--command", &sidecar.commands)?);
         let mut place = format!("{FILE}: services.{name}");
         if !(events.is_empty() && commands.is_empty()) {
@@ -61,9 +63,12 @@ impl Delivery {
         })
     }
 
-    fn of_declaration(settings: &Settings, name: &str) -> Self {
-        let (listed, mut delivery) = (settings.topology(), Self::default());
-        let Some(index) = listed.declared.iter().position(|service| service.name == name) else { return delivery };
+    fn of_declaration(settings: &Settings, name: &str) -> Result<Self, CommandError> {
+        let source = settings.declared(name).read(&Current)?.unwrap_or_default();
+        let (mut listed, mut delivery) = (settings.topology(), Self { source, ..Self::default() });
+        let Some(index) = listed.declared.iter().position(|service| service.name == name) else { return Ok(delivery) };
+        listed.declared[index] = delivery.source.clone();
+        let is_complete = read_others(&mut listed.declared, &delivery.source);
         let own = &listed.declared[index];
         // a sidecar's image may lack the flow documents, which matters only for default topics
         let flows = Documents::of(&listed.flows).load(&Current).map(|map| map.flow).unwrap_or_else(|error| {
@@ -76,13 +81,18 @@ impl Delivery {
         });
         let mut services = declared::resolve(&flows, &listed.declared);
         delivery.declared = services.swap_remove(index);
+        if !delivery.declared.mistakes.is_empty() {
+            return Err(CommandError::new(format!("{FILE}: services.{name}"), delivery.declared.mistakes.join(". ")));
+        }
         delivery.events = delivery.declared.routes.iter().map(|route| route.consumes.clone()).collect();
         delivery.commands = delivery.events.split_off(own.consumes.iter().map(|it| it.r#type.iter().len()).sum());
         delivery.drop_invalid_emits();
         services.extend(flows.services);
         delivery.check_default_topics(own, &services);
-        delivery.check_topics(&services);
-        delivery
+        if is_complete {
+            delivery.check_topics(&services);
+        }
+        Ok(delivery)
     }
 
     /// They are not refused, since the application may well publish.
@@ -174,6 +184,27 @@ impl Delivery {
             false => Err(format!("{} is listed twice", event.name)),
         })
     }
+}
+
+/// Reads the other services' files, and returns whether all are readable. A sidecar's image may have only its own.
+fn read_others(services: &mut [Declared], own: &Declared) -> bool {
+    let mut unreadable = Vec::new();
+    for service in services.iter_mut().filter(|service| service.name != own.name) {
+        match service.read(&Current) {
+            Ok(Some(read)) => *service = read,
+            _ => unreadable.push(service.name.clone()),
+        }
+    }
+    let has_topic = |kind: &String| services.iter().flat_map(Declared::topics).any(|(other, _)| other == kind);
+    if let Some(other) = unreadable.first()
+        && let Some((kind, _)) = own.types().find(|(kind, topic)| topic.is_none() && !has_topic(kind))
+    {
+        say(&format!(
+            "malote: warning: {} declares no topic for {kind}, and the declaration file of {other}, which may have one, is unreadable",
+            own.name
+        ));
+    }
+    unreadable.is_empty()
 }
 
 fn parse(option: &str, values: &[String]) -> Result<Vec<EventType>, CommandError> {

@@ -2,8 +2,8 @@
 
 use super::declared;
 use crate::{
-    input::files::{Files, canonical},
-    output::CommandError,
+    input::files::{Current, Files, canonical},
+    output::{CommandError, say},
     settings::{self, TopologySettings, demo},
 };
 use malote::topology::Map;
@@ -56,6 +56,22 @@ impl Documents {
 
     /// Reads one version of them.
     pub fn load(&self, files: &dyn Files) -> Result<Map, CommandError> {
+        self.load_with(files, Err)
+    }
+
+    /// Warns about unreadable declaration files, and omits their services.
+    pub fn load_available(&self) -> Result<Map, CommandError> {
+        self.load_with(&Current, |error| {
+            say(&format!("malote: warning: {error}"));
+            Ok(())
+        })
+    }
+
+    fn load_with(
+        &self,
+        files: &dyn Files,
+        on_unreadable: fn(CommandError) -> Result<(), CommandError>,
+    ) -> Result<Map, CommandError> {
         let text = |file: &Path| files.text(file).map_err(|error| CommandError::new(file.display(), error));
         let mut listed = TopologySettings { flows: self.flows.clone(), declared: Vec::new() };
         if let Some(file) = &self.settings
@@ -67,7 +83,14 @@ impl Documents {
         for file in &listed.flows {
             map.extend(text(file)?.map(|text| parse(file, &text)).transpose()?.unwrap_or_default());
         }
-        declared::add(&mut map, &listed.declared, files)?;
+        let mut services = Vec::new();
+        for service in &listed.declared {
+            match service.read(files) {
+                Ok(read) => services.extend(read),
+                Err(error) => on_unreadable(error)?,
+            }
+        }
+        declared::add(&mut map, &services, files)?;
         Ok(map)
     }
 }

@@ -23,6 +23,20 @@ pub fn load(folder: &Path, name: &str, files: &dyn Files) -> Result<Option<Value
     let Some(text) = files.text(&file).map_err(|error| CommandError::new(file.display(), error))? else {
         return Ok(None);
     };
+    with_references(&file, parse(&file, &text)?, pointer, files).map(Some)
+}
+
+/// Resolves the references of a schema that is embedded in `file`. In them, `#` is the schema, not the file.
+pub fn inline(file: &Path, content: Value, files: &dyn Files) -> Result<Value, CommandError> {
+    with_references(file, document(file, content)?, None, files)
+}
+
+fn with_references(
+    file: &Path,
+    root: Document,
+    pointer: Option<&str>,
+    files: &dyn Files,
+) -> Result<Value, CommandError> {
     let (mut search, mut found) = (Search { files, ids: HashMap::new() }, HashSet::new());
     let mut retrieve = |reference: &External<'_>| {
         let document = search.find(reference)?;
@@ -32,7 +46,7 @@ pub fn load(folder: &Path, name: &str, files: &dyn Files) -> Result<Option<Value
             _ => Err(CommandError::new(file.display(), format!("refers to more than {MAX_FILES} files"))),
         }
     };
-    bundle(parse(&file, &text)?, pointer, &mut retrieve).map(Some)
+    bundle(root, pointer, &mut retrieve)
 }
 
 fn parse(file: &Path, text: &str) -> Result<Document, CommandError> {
@@ -41,8 +55,13 @@ fn parse(file: &Path, text: &str) -> Result<Document, CommandError> {
         true => parse_yaml(text),
         false => Err(format!("not valid JSON: {error}")),
     });
-    let location = Url::from_file_path(canonical(file)).map_err(|()| failed("has no absolute path".into()))?;
-    Ok(Document { location, content: content.map_err(failed)? })
+    document(file, content.map_err(failed)?)
+}
+
+fn document(file: &Path, content: Value) -> Result<Document, CommandError> {
+    let location =
+        Url::from_file_path(canonical(file)).map_err(|()| CommandError::new(file.display(), "has no absolute path"))?;
+    Ok(Document { location, content })
 }
 
 #[cfg(feature = "contracts")]

@@ -13,10 +13,12 @@
 #![cfg_attr(not(feature = "postgres"), allow(dead_code))]
 
 mod availability;
+mod declared;
 #[cfg(feature = "postgres")]
 mod postgres;
 
 pub(crate) use availability::Availability;
+pub use declared::{must_lead_to, report_drift};
 #[cfg(feature = "postgres")]
 pub use postgres::{Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_position};
 

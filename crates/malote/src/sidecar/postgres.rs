@@ -105,6 +105,7 @@ pub struct Declaration {
 /// Adds a declaration to a mounted sidecar, which stores it. The subscriptions stay those of [`mount`].
 pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Service<Postgres> {
     let Declaration { topology: declared, undelivered, warnings } = declaration;
+    service.is_declared = declared != ServiceTopology::default();
     let topology = &mut service.topology;
     (topology.emits, topology.terminal) = (declared.emits, declared.terminal);
     for route in declared.routes {

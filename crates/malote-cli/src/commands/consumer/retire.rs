@@ -65,7 +65,8 @@ impl Args {
                 last.is_retired = last.topology.name.is_empty() || !last.topology.routes.is_empty();
                 last.topology.name = name.to_owned();
                 last.topology.emits = last.emitted().cloned().collect();
-                (last.topology.routes, last.warnings, last.undelivered, last.projections) = Default::default();
+                (last.topology.routes, last.warnings, last.undelivered, last.projections, last.drift) =
+                    Default::default();
                 consumer.operator().retire_consumer(&self.options.action.act()?, &last, &abandoned.outcome()).await?;
             }
             effect.note_group(consumer.groups()?.remove(name, None).await?);

@@ -64,7 +64,7 @@ fn breaks(difference: &Difference) -> bool {
 
 fn no_schema(subject: Subject, services: &str) -> Finding {
     let advice = "Derive `JsonSchema` with malote's feature `schemars`, add `schemas!()` to a hand-written `impl Event`, and export \
-                  the flow document again. For another language, name a schema file in malote.toml.";
+                  the flow document again. For another language, name a schema file in malote.toml, or set `declaration`.";
     Finding::error("no-schema", subject, format!("{services} declares no schema for it"), advice.to_owned())
 }
 

@@ -4,6 +4,7 @@
 //! it as a document. Only together do they show whether an event is emitted that nobody consumes.
 
 mod asyncapi;
+mod wording;
 
 use crate::{
     input::files::Current,
@@ -64,8 +65,8 @@ pub fn run(args: &Args) -> Result<Exit, CommandError> {
         (None, Some(service)) => render_service(&map, service, args.format)?,
         (None, None) => render(&map, args.format)?,
     })?;
-    let (faults, advice) = (map.check(), map.advice());
-    faults.iter().for_each(|fault| say(&format!("malote: {fault}")));
+    let (faults, advice) = (map.check(), wording::advice(&map));
+    faults.iter().for_each(|fault| say(&format!("malote: {}", wording::error(fault))));
     advice.iter().for_each(|advice| say(&format!("malote: advice: {advice}")));
     let contradictions = if documents.settings.is_some() { contradictions(settings::get()?) } else { Vec::new() };
     contradictions.iter().for_each(|contradiction| say(&format!("malote: warning: {contradiction}")));

@@ -9,7 +9,7 @@ use crate::{
         transport::{self, OpenTransport},
     },
     output::{CommandError, Exit},
-    settings::{self, limits::TypeLimits, process::Process, relay::KEEP, sidecar::Settings},
+    settings::{self, declaration::Declared, limits::TypeLimits, process::Process, relay::KEEP, sidecar::Settings},
     shared::{application::Application, process},
     topology::delivery::Delivery,
 };
@@ -60,6 +60,7 @@ impl Args {
         let url = file.transport(self.process.transport.as_deref())?;
         let mut delivery = Delivery::resolve(file, &name, &settings)?;
         let mut declaration = declaration(&name, &settings, &mut delivery)?;
+        let declared = delivery.source.clone();
         let subscriptions = subscriptions(&settings, delivery)?;
         let endpoint = endpoint(&settings, &subscriptions)?;
 
@@ -92,7 +93,15 @@ impl Args {
                 }
             };
             let mut service = sidecar::declare(service, declaration);
-            set_positions(&mut service, file);
+            set_positions(&mut service, &declared);
+            for (begins, outcome) in declared.required_outcomes() {
+                sidecar::must_lead_to(
+                    &mut service,
+                    begins.clone(),
+                    outcome.types.iter().cloned().collect(),
+                    outcome.within,
+                );
+            }
             let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
             let running = async {
                 health.set(&retry::database(&name), State::Working);
@@ -197,9 +206,8 @@ fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> Typ
 }
 
 /// Gives each subscription the `start` and the `projection` of the closest entry in `consumes`.
-fn set_positions(service: &mut Service<Postgres>, file: &settings::Settings) {
-    let (listed, own) = (file.topology(), service.topology().clone());
-    let Some(declared) = listed.declared.iter().find(|declared| declared.name == own.name) else { return };
+fn set_positions(service: &mut Service<Postgres>, declared: &Declared) {
+    let own = service.topology().clone();
     let is_command =
         |name: &String| declared.answers.iter().any(|answer| answer.r#type.iter().any(|kind| kind == name));
     for event in own.routes.iter().map(|route| &route.consumes).filter(|event| !is_command(&event.name)) {

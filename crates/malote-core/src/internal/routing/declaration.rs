@@ -30,6 +30,26 @@ pub struct Declaration {
     pub projections: BTreeMap<String, String>,
     /// Set by `malote consumer retire`, which removes the routes.
     pub is_retired: bool,
+    /// How a sidecar's application differs from it.
+    #[serde(skip_serializing_if = "Drift::is_empty")]
+    pub drift: Drift,
+}
+
+/// How the declaration that an application serves differs from that of its sidecar.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Drift {
+    /// Types that the application has a handler for, and the sidecar does not deliver.
+    pub undelivered: Vec<EventType>,
+    /// Any other difference with its fix, or why the two cannot be compared.
+    pub warning: Option<String>,
+}
+
+impl Drift {
+    /// Whether the two agree.
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// A row of the table `declaration`.
@@ -74,6 +94,11 @@ impl Declaration {
         self.topology.routes.iter().map(|route| &route.consumes)
     }
 
+    /// The types that a sidecar should deliver, but does not.
+    pub(crate) fn all_undelivered(&self) -> impl Iterator<Item = &EventType> {
+        self.undelivered.iter().chain(&self.drift.undelivered)
+    }
+
     /// A type is handled on any topic that the process reads, a pattern only on its own.
     pub(super) fn handles(&self, event: &EventType) -> bool {
         let on_topic = || self.subscriptions().filter(|of| of.topic == event.topic);
@@ -88,6 +113,16 @@ impl Routing {
         let stored = || self.declarations.iter().filter(|stored| stored.declaration.service() == service);
         let interval = if stored().count() > 1 { Declaration::RENEWAL } else { Declaration::SOLE_RENEWAL };
         stored().find(|stored| stored.id == id).is_none_or(|own| own.age >= interval)
+    }
+
+    /// Whether a sidecar that has stored `own` has to store it again with this drift. That makes it the latest declaration, which
+    /// alone gives findings. So a sidecar that is being replaced stays silent, unless events would be skipped unreported.
+    pub fn needs_drift(&self, own: &Declaration, drift: &Drift) -> bool {
+        self.latest().find(|latest| latest.service() == own.service() && !latest.is_retired).is_some_and(|latest| {
+            let is_unreported =
+                latest.drift.undelivered.is_empty() && !drift.undelivered.iter().all(|of| latest.handles(of));
+            is_unreported || (own.drift != *drift && latest.topology == own.topology)
+        })
     }
 
     /// Whether the database has only retired consumers.

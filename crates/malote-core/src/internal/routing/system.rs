@@ -99,7 +99,7 @@ impl<'a> System<'a> {
             return None;
         }
         let matches = |of: &&EventType| pattern::matches(&of.name, &event.name);
-        let undelivered = consumer.latest.undelivered.iter().filter(matches).filter(|of| of.topic == event.topic);
+        let undelivered = consumer.latest.all_undelivered().filter(matches).filter(|of| of.topic == event.topic);
         let undelivered = undelivered.map(|of| (of, Some(Cause::Undelivered)));
         let topics = consumer.subscriptions().filter(matches).map(|of| (of, self.wrong_topic(consumer, of, event)));
         let types = consumer.unsourced.iter().map(|(of, last)| (*of, self.wrong_type(consumer, of, *last, event)));

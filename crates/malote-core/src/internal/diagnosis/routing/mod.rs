@@ -18,6 +18,8 @@ use std::collections::BTreeMap;
 const NAMED_TYPES: usize = 10;
 const DELIVER_ALL: &str = "Remove `types` and `commands` from the sidecar's settings, and --type and --command from its \
                            options, so that it delivers all that the service declares.";
+const UPDATE_DECLARATION: &str = "The application has a handler that the sidecar's declaration lacks. Run `malote declaration`, and \
+                                  restart the sidecar with the new file.";
 
 pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     let system = System::new(snapshot.services.iter().map(|service| &service.routing));
@@ -59,23 +61,29 @@ fn of_consumer<'a>(system: &System<'a>, consumer: &Subscriber<'a>) -> Vec<Findin
     missed.dedup_by_key(|(mismatch, _)| mismatch.subscription);
 
     let is_reported = |event: &EventType| missed.iter().any(|(mismatch, _)| mismatch.subscription == event);
-    let undelivered = consumer.latest.undelivered.iter().filter(|of| !is_reported(of) && !consumer.handles(of));
+    let undelivered = consumer.latest.all_undelivered().filter(|of| !is_reported(of) && !consumer.handles(of));
     let undelivered = undelivered.map(|subscription| {
         let summary = Mismatch { subscription, cause: Cause::Undelivered }.describe(consumer.name(), subscription);
-        Finding::new(Kind::UndeliveredType, summary).advice(DELIVER_ALL).warning_if(true)
+        Finding::new(Kind::UndeliveredType, summary).advice(delivery_advice(consumer, subscription)).warning_if(true)
     });
-    let warnings = consumer.latest.warnings.iter().map(|warning| Finding::new(Kind::SettingsWarning, warning));
-    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(consumer.name(), *mismatch, rows));
+    let warnings = consumer.latest.warnings.iter().chain(&consumer.latest.drift.warning);
+    let warnings = warnings.map(|warning| Finding::new(Kind::SettingsWarning, warning));
+    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(consumer, *mismatch, rows));
     missed.chain(undelivered).chain(warnings).collect()
 }
 
-fn missed_events(consumer: &str, mismatch: Mismatch<'_>, rows: &[&Traffic]) -> Option<Finding> {
+fn delivery_advice(consumer: &Subscriber<'_>, subscription: &EventType) -> &'static str {
+    if consumer.latest.undelivered.contains(subscription) { DELIVER_ALL } else { UPDATE_DECLARATION }
+}
+
+fn missed_events(subscriber: &Subscriber<'_>, mismatch: Mismatch<'_>, rows: &[&Traffic]) -> Option<Finding> {
+    let consumer = subscriber.name();
     let EventType { name: subscribed, topic: read } = mismatch.subscription;
     let nearest = rows.iter().min_by_key(|row| distance(subscribed, &row.event.name))?;
     let EventType { name, topic } = &nearest.event;
     let summary = format!("{} ({})", mismatch.describe(consumer, &nearest.event), volume(nearest));
     let (kind, advice) = match mismatch.cause {
-        Cause::Undelivered => (Kind::UndeliveredType, DELIVER_ALL.to_owned()),
+        Cause::Undelivered => (Kind::UndeliveredType, delivery_advice(subscriber, mismatch.subscription).to_owned()),
         // a replay might deliver events that are meant for others
         Cause::Topic { is_certain: false } => {
             let advice =

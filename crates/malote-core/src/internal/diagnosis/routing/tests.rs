@@ -37,6 +37,7 @@ fn add_declaration(routing: &mut Routing, facts: &str) {
                 declaration.topology.routes.push(Route { consumes: event, by: Reaction::Handler, emits: Vec::new() })
             }
             "omits" => declaration.undelivered.push(event),
+            "lacks" => declaration.drift.undelivered.push(event),
             "warns" => declaration.warnings.push(event.name),
             _ => routing.traffic.push(Traffic {
                 service: declaration.service().into(),
@@ -90,9 +91,13 @@ fn each_mistake_is_one_finding_that_names_its_fix() {
         (&misrouted, Kind::MisroutedEvent, Severity::Critical),
         (&perhaps_misrouted, Kind::MisroutedEvent, Severity::Warning),
         (&undeclared, Kind::UndeclaredEvent, Severity::Warning),
-        (&[("c omits:a", "Remove")], Kind::UndeliveredType, Severity::Warning),
+        (&[("c omits:a", "Remove"), ("c lacks:a", "malote declaration")], Kind::UndeliveredType, Severity::Warning),
         (
-            &[("c omits:a skipped:a", "replay"), ("c omits:a | p published:a", "replay")],
+            &[
+                ("c omits:a skipped:a", "replay"),
+                ("c lacks:a skipped:a", "replay"),
+                ("c omits:a | p published:a", "replay"),
+            ],
             Kind::UndeliveredType,
             Severity::Critical,
         ),
@@ -152,4 +157,27 @@ fn a_type_that_may_be_rare_is_only_a_note() {
 fn a_database_with_two_names_reports_a_consumer_once() {
     let found = findings("p published:a; c on:a=t | c on:a=t; p published:a", false);
     assert_eq!(Vec::from_iter(found.iter().map(|of| of.service.as_deref())), [Some("c")]);
+}
+
+#[test]
+fn drift_is_stored_unless_a_later_sidecar_covers_it() {
+    // the latest declaration; this sidecar's stored one; its current one
+    for (declarations, expected) in [
+        ("c on:a; c on:a; c on:a", false),
+        ("c on:a; c on:a; c on:a lacks:b", true),
+        ("c on:a lacks:b; c on:a lacks:b; c on:a lacks:b", false),
+        ("c on:a lacks:b; c on:a lacks:b; c on:a", true),
+        // replicas whose applications differ
+        ("c on:a lacks:b; c on:a; c on:a", false),
+        ("c on:a; c on:a lacks:b; c on:a lacks:b", true),
+        ("c on:a lacks:d; c on:a lacks:b; c on:a lacks:b", false),
+        // rolling deploys
+        ("c on:a on:b; c on:a; c on:a lacks:b", false),
+        ("c on:a on:d; c on:a; c on:a lacks:b", true),
+    ] {
+        let mut routing = Routing::default();
+        declarations.split(';').for_each(|facts| add_declaration(&mut routing, facts));
+        let drift = routing.declarations.remove(2).declaration.drift;
+        assert_eq!(routing.needs_drift(&routing.declarations[1].declaration, &drift), expected, "{declarations}");
+    }
 }

@@ -1,0 +1,164 @@
+//! A declaration in JSON, as an application serves it and as the key `declaration` names it.
+
+use super::{
+    declaration::{Answer, Consumed, Declared, Emitted},
+    file::explain,
+};
+use crate::{input::files::Files, output::CommandError};
+use serde::Deserialize;
+use serde_json::Value;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    io::ErrorKind,
+};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Document {
+    service: String,
+    #[serde(default)]
+    consumes: Vec<Consumed>,
+    #[serde(default)]
+    emits: Vec<Emitted>,
+    #[serde(default)]
+    answers: Vec<Answer>,
+}
+
+impl Declared {
+    /// Reads its file, if it has one. Returns `None` for an earlier version that lacks the file.
+    pub fn read(&self, files: &dyn Files) -> Result<Option<Self>, CommandError> {
+        let Some(file) = &self.file else { return Ok(Some(self.clone())) };
+        let read = match files.text(file) {
+            Ok(text) => text.map(|text| self.with_json(&text)).transpose(),
+            Err(error) if error.kind() == ErrorKind::NotFound => Err("not found".to_owned()),
+            Err(error) => Err(error.to_string()),
+        };
+        let fix =
+            format!("run `malote dev`, or `malote declaration --service {}` while the application runs", self.name);
+        read.map_err(|why| CommandError::new(file.display(), format!("{why}; to write this file, {fix}")))
+    }
+
+    /// The same service, with the entries of a JSON declaration.
+    pub fn with_json(&self, text: &str) -> Result<Self, String> {
+        let json: Value = serde_json::from_str(text).map_err(|error| format!("not valid JSON: {error}"))?;
+        if json.get("service").is_none() {
+            return Err("expected an object with the key `service`".into());
+        }
+        let Document { service, consumes, emits, answers } =
+            serde_path_to_error::deserialize(&json).map_err(|error| {
+                let message = error.inner().to_string();
+                match message.starts_with("unknown field") {
+                    true => format!("{}: unknown key, which may need a later version of malote", error.path()),
+                    false => format!("{}: {}", error.path(), explain(&message)),
+                }
+            })?;
+        if service != self.name {
+            return Err(format!("it declares the service {service:?}, not {:?}", self.name));
+        }
+        let (folder, file) = (self.folder.clone(), self.file.clone());
+        Ok(Self { name: service, folder, file, json, consumes, emits, answers })
+    }
+}
+
+/// How an entry differs between two JSON declarations.
+pub struct Change {
+    entry: String,
+    kind: Kind,
+}
+
+enum Kind {
+    Added,
+    Removed,
+    Keys(Vec<String>),
+}
+
+impl Change {
+    /// A sidecar uses no schemas.
+    pub fn affects_sidecar(&self) -> bool {
+        !matches!(&self.kind, Kind::Keys(keys) if keys.iter().all(|key| key == "schema"))
+    }
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.kind {
+            Kind::Added => write!(f, "now {}", self.entry),
+            Kind::Removed => write!(f, "no longer {}", self.entry),
+            Kind::Keys(keys) => write!(f, "{} with different `{}`", self.entry, keys.join("`, `")),
+        }
+    }
+}
+
+/// Ignores formatting, the order of entries, and empty values.
+pub fn changes(old: &Value, new: &Value) -> Vec<Change> {
+    let (old, new) = (entries(old), entries(new));
+    let change = |entry: &String| {
+        let kind = match (old.get(entry), new.get(entry)) {
+            (None, _) => Kind::Added,
+            (_, None) => Kind::Removed,
+            (Some(old), Some(new)) if old == new => return None,
+            (Some(old), Some(new)) => {
+                let keys = BTreeSet::from_iter(old.keys().chain(new.keys())).into_iter();
+                Kind::Keys(keys.filter(|key| old.get(*key) != new.get(*key)).cloned().collect())
+            }
+        };
+        Some(Change { entry: entry.clone(), kind })
+    };
+    BTreeSet::from_iter(old.keys().chain(new.keys())).into_iter().filter_map(change).collect()
+}
+
+/// The values of each key. A type may be listed several times.
+type Entry<'j> = BTreeMap<String, Vec<&'j Value>>;
+
+/// The entries, by names such as `emits order.placed.v1`.
+fn entries(json: &Value) -> BTreeMap<String, Entry<'_>> {
+    let mut entries = BTreeMap::<String, Entry<'_>>::new();
+    for list in ["consumes", "emits", "answers"] {
+        for item in items(&json[list]) {
+            for kind in items(&item["type"]).iter().filter_map(Value::as_str) {
+                let entry = entries.entry(format!("{list} {kind}")).or_default();
+                for (key, value) in item.as_object().into_iter().flatten() {
+                    if key != "type" && !matches!(items(value), [] | [Value::Null | Value::Bool(false)]) {
+                        entry.entry(key.clone()).or_default().push(value);
+                    }
+                }
+            }
+        }
+    }
+    entries
+}
+
+fn items(value: &Value) -> &[Value] {
+    value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn order_and_empty_values_are_no_change() {
+        let old = json!({ "consumes": [{ "type": ["a", "b"] }], "emits": [] });
+        let new =
+            json!({ "consumes": [{ "type": "b", "emits": [], "topic": null }, { "type": "a", "cannot_fail": false }] });
+        assert!(changes(&old, &new).is_empty());
+    }
+
+    #[test]
+    fn damage_is_refused_or_reported_as_a_change() {
+        let text = r#"{"service":"s","consumes":[{"type":"a","batch":10,"schema":{"type":"object"}}],
+            "emits":[{"type":"b","must_lead_to":{"types":["a"],"within":"30s"}}],"answers":[{"type":"c","done":"d"}]}"#;
+        let original = Declared { name: "s".into(), ..Declared::default() }.with_json(text).unwrap();
+        let mut random = fastrand::Rng::with_seed(70);
+        for _ in 0..3000 {
+            let (mut damaged, at) = (Vec::from_iter(text.chars()), random.usize(..text.len()));
+            let inserted = random.choice(Vec::from_iter("\"[]{}:,\\é0 ".chars())).filter(|_| random.bool());
+            damaged.splice(at..at + random.usize(..2), inserted);
+            if let Ok(read) = original.with_json(&String::from_iter(damaged)) {
+                assert_eq!(changes(&original.json, &read.json).is_empty(), original.json == read.json, "{}", read.json);
+            }
+        }
+    }
+}
