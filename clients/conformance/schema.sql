@@ -7,3 +7,6 @@ CREATE TABLE entry (
     trace  text NOT NULL,
     xid    xid8 NOT NULL DEFAULT pg_current_xact_id()
 );
+
+-- For `sql` steps: a lock on it identifies a handler's transaction, and a duplicate makes COMMIT fail.
+CREATE TABLE marker (n integer UNIQUE DEFERRABLE INITIALLY DEFERRED);

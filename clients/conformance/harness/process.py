@@ -1,0 +1,119 @@
+"""Child processes, and waiting for a condition."""
+
+import os
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import threading
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+from typing import IO, TypeVar
+from urllib.parse import unquote, urlsplit
+
+T = TypeVar("T")
+TIMEOUT_SECONDS = 60
+
+
+def wait_for(what: str, probe: Callable[[], T | None]) -> T:
+    """Returns the first result that is not empty or false."""
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not (result := probe()):
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"waited {TIMEOUT_SECONDS} s for {what}")
+        time.sleep(0.005)
+    return result
+
+
+def environment(variables: Mapping[str, str]) -> dict[str, str]:
+    """The developer's own settings could name another database or a trace collector."""
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("MALOTE_", "OTEL_"))}
+    return {**inherited, **variables}
+
+
+@contextmanager
+def running(
+    command: Sequence[str], variables: Mapping[str, str], cwd: Path | None = None, stdout: IO[bytes] | None = None
+) -> Iterator[subprocess.Popen[bytes]]:
+    with subprocess.Popen(
+        command, env=environment(variables), cwd=cwd, stdin=subprocess.DEVNULL, stdout=stdout, start_new_session=True
+    ) as process:
+        try:
+            yield process
+        finally:
+            # the group includes a server's workers
+            with suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+
+
+class Application:
+    """The application under test."""
+
+    def __init__(self, command: Sequence[str], variables: Mapping[str, str], output: Path) -> None:
+        self._command, self._variables, self._output = command, variables, output
+        self._stack = ExitStack()
+        self._starting = threading.Lock()
+
+    def restart(self, **variables: str) -> None:
+        with self._starting, self._output.open("wb") as output:
+            self.kill()
+            started = running(self._command, {**self._variables, **variables}, stdout=output)
+            self._process = self._stack.enter_context(started)
+            self._port = int(wait_for("the line `listening on PORT`", self._find_port)[1])
+
+    @contextmanager
+    def restarted(self, **variables: str) -> Iterator[None]:
+        try:
+            self.restart(**variables)
+            yield
+        finally:
+            self.restart()
+
+    def kill(self) -> None:
+        self._stack.close()
+
+    def has_exited(self) -> bool:
+        return self._process.poll() is not None
+
+    def port(self) -> int:
+        """Blocks during a restart, so that a retry reaches the new process."""
+        with self._starting:
+            if self.has_exited():
+                raise ConnectionRefusedError("the application has exited")
+            return self._port
+
+    def _find_port(self) -> re.Match[bytes] | None:
+        if self.has_exited():
+            raise RuntimeError(f"the application exited with status {self._process.returncode}")
+        return re.search(rb"listening on (\d+)\s", self._output.read_bytes())
+
+
+@contextmanager
+def pgbouncer(url: str, folder: Path) -> Iterator[str]:
+    """Yields the database's URL through PgBouncer, which rotates its server connections between transactions."""
+    server = urlsplit(url)
+    password = f"password='{unquote(server.password)}'" if server.password else ""
+    # PgBouncer cannot report an assigned port, so it shares one that stays reserved here
+    with socket.socket() as reserved:
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
+        reserved.bind(("127.0.0.1", 0))
+        port = reserved.getsockname()[1]
+        settings = folder / "pgbouncer.ini"
+        settings.write_text(
+            f"[databases]\n* = host={server.hostname} port={server.port or 5432} user={server.username} {password}\n"
+            f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nso_reuseport = 1\nunix_socket_dir =\n"
+            "auth_type = any\npool_mode = transaction\nserver_round_robin = 1\n"
+            "ignore_startup_parameters = extra_float_digits\n"
+        )
+        user = ["--user", "nobody"] if os.geteuid() == 0 else []
+
+        def is_listening() -> bool:
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", port)) == 0
+
+        with running([shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", *user, str(settings)], {}):
+            wait_for("PgBouncer", is_listening)
+            yield server._replace(netloc=f"{server.username}@127.0.0.1:{port}").geturl()

@@ -1,0 +1,207 @@
+"""The conformance application in plain SQL, without a library. `CONFORMANCE_DEFECT` selects a deliberate mistake."""
+
+import base64
+import hashlib
+import json
+import os
+import signal
+import traceback
+import uuid
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+import psycopg
+from psycopg.rows import TupleRow
+from standardwebhooks import Webhook, WebhookVerificationError
+
+from harness.web import Request, Response, serving
+from reference.declaration import COMMANDS, DECLARATION, EVENTS
+
+DEFECT = os.environ.get("CONFORMANCE_DEFECT")
+Connection = psycopg.Connection[TupleRow]
+
+
+class Boom(Exception):
+    pass
+
+
+@dataclass
+class Abort(Exception):
+    """Rolls back, and sends the response."""
+
+    response: Response
+
+
+def connect() -> Connection:
+    """As a context manager, it commits at the end, or rolls back after an exception."""
+    return psycopg.connect(os.environ["DATABASE_URL"], prepare_threshold=None)
+
+
+def call(db: Connection, function: str, *arguments: object) -> Any:
+    return db.execute(f"SELECT malote.{function}({', '.join(['%s'] * len(arguments))})", arguments).fetchall()[0][0]
+
+
+def ask(job: dict[str, Any], key: str = "") -> list[str]:
+    port = int(os.environ["CONFORMANCE_CONTROL"].rpartition(":")[2])
+    response = Request("GET", f"/{job['id']}", {"idempotency-key": key}).send(port)
+    if response.status != 200:
+        raise Boom
+    return list(json.loads(response.body))
+
+
+@dataclass
+class Handler:
+    db: Connection
+    job: dict[str, Any]
+    trace: dict[str, str]
+    position: int | None = None  # in its batch
+
+    def result(self) -> str:
+        return json.dumps({name: self.job[name] for name in ("id", "key", "number")})
+
+    def write(self, key: str) -> None:
+        row = [self.job["id"], key, self.job["number"], self.trace.get("traceparent", "")[3:35]]
+        self.db.execute("INSERT INTO entry (id, key, number, trace) VALUES (%s, %s, %s, %s)", row)
+
+    def publish(self, name: str, due_at: datetime | None = None) -> str:
+        trace = {name: self.trace.get(name) for name in ("traceparent", "tracestate")}
+        message = [name, self.result(), self.job["key"], None, json.dumps({"source": "conformance", **trace}), due_at]
+        if self.position:
+            return str(call(self.db, "publish_for", 1 if DEFECT == "one_cause" else self.position, *message, None))
+        query = "SELECT malote.publish(%s, %s, %s, topic => %s, headers => %s::json, due_at => %s)"
+        return str(self.db.execute(query, message).fetchall()[0][0])
+
+    def run(self, steps: list[str]) -> None:
+        for step in steps:
+            self.run_step(*step.split(":", 1))
+
+    def run_step(self, name: str, argument: str = "") -> None:
+        match name:
+            case "write":
+                self.write(self.job["key"])
+            case "publish":
+                self.publish("job.done.v1")
+            case "publish_undeclared":
+                self.publish("job.undeclared.v1")
+            case "publish_on_pool" | "publish_elsewhere" if DEFECT == "publishes_anywhere":
+                with connect() as other:
+                    replace(self, db=other).publish("job.done.v1")
+            case "schedule":
+                self.write(self.publish("job.due.v1", datetime.now(timezone.utc) + timedelta(seconds=int(argument))))
+            case "cancel":
+                self.write(json.dumps(call(self.db, "cancel", argument)))
+            case "ask":
+                self.run(ask(self.job))
+            case "reject":
+                raise Abort(Response(422, {"malote-reject": "não: ? end"}))
+            case "defer":
+                raise Abort(Response(409, {"retry-after": "1"}))
+            case "sql" | "commit" | "rollback":
+                self.db.execute(argument or name)
+            case "try":
+                with suppress(Exception):
+                    self.run([argument])
+            case _:
+                raise Boom("private detail")
+
+
+def parse_job(event: dict[str, Any]) -> dict[str, Any]:
+    job: dict[str, Any] = event["data"]
+    if not isinstance(job.get("number"), int):
+        raise Abort(Response(422, {"malote-reject": "number: expected an integer"}))
+    return job | {"number": int(float(job["number"]))} if DEFECT == "rounds" else job
+
+
+def handle_event(request: Request) -> Response:
+    event = json.loads(request.body)
+    if event["type"] not in [*EVENTS, *COMMANDS]:
+        return Response(500, {"malote-error": "NoHandler"})
+    job = parse_job(event)
+    key = str(uuid.uuid4()) if DEFECT == "random_key" else request.headers["idempotency-key"]
+    steps = ask(job, key) if event["type"] in ("job.effect.v1", "job.call.v1") else job["steps"]
+    with connect() as db:
+        is_admitted = call(db, "admit" if DEFECT == "unguarded" else "begin_handler", request.headers["malote-attempt"])
+        if not is_admitted and DEFECT != "ignores_admission":
+            raise Abort(Response(204))
+        handler = Handler(db, job, {} if DEFECT == "drops_trace" else request.headers)
+        handler.run([f"try:{step}" for step in steps] if DEFECT == "commits_failures" else steps)
+        if event["type"] in COMMANDS and DEFECT != "no_reply":
+            call(db, "reply", "job.refused.v1" if job["number"] < 0 else "job.accepted.v1", handler.result())
+        if DEFECT != "unguarded":
+            call(db, "finish_handler")
+    return Response(204)
+
+
+def handle_batch(request: Request) -> Response:
+    events = json.loads(request.body)
+    with connect() as db:
+        if not call(db, "begin_batch", json.dumps([event["maloteattempt"] for event in events])):
+            raise Abort(Response(409))
+        for position, event in enumerate(events, 1):
+            job = parse_job(event)
+            Handler(db, job, event, position).run(job["steps"])
+        call(db, "finish_handler")
+    return Response(204)
+
+
+def post_job(request: Request) -> Response:
+    job, key, caller = json.loads(request.body), request.headers.get("idempotency-key"), request.headers.get("x-caller")
+    with connect() as db:
+        if stored := call(db, "begin_request", "conformance", key, "POST", request.target, request.body, caller):
+            return Response(stored["status"], dict(stored["headers"]), base64.b64decode(stored["body"]))
+        db.execute("SAVEPOINT route")
+        Handler(db, job, request.headers).run(job["steps"])
+        body = json.dumps({"id": job["id"], "nonce": uuid.uuid4().hex}).encode()
+        response = Response(job["number"], {"content-type": "application/json", "location": f"/jobs/{job['id']}"}, body)
+        if response.status >= 400 and DEFECT != "commits_refusals":
+            db.execute("ROLLBACK TO route")
+        call(db, "finish_request", response.status, json.dumps(list(response.headers.items())), body)
+    return response
+
+
+def post_plain(request: Request) -> Response:
+    job = json.loads(request.body)
+    with connect() as db:
+        Handler(db, job, request.headers).run(job["steps"])
+    return Response(204)
+
+
+def is_signed(request: Request) -> bool:
+    for secret in os.environ["MALOTE_WEBHOOK_SECRETS"].split():
+        with suppress(WebhookVerificationError, ValueError):
+            Webhook(secret).verify(request.body, request.headers, json_parse=False)
+            return True
+    return DEFECT == "unverified"
+
+
+def endpoint(request: Request) -> Response:
+    if request.method == "HEAD":
+        return Response(200)
+    if len(request.body) > 8 << 20:
+        return Response(413)
+    if not is_signed(request):
+        return Response(401)
+    if request.method == "GET":
+        return Response(200, {"content-type": "application/json"}, DECLARATION)
+    return handle_batch(request) if "-batch+json" in request.headers["content-type"] else handle_event(request)
+
+
+def respond(request: Request) -> Response:
+    routes = {"/events": endpoint, "/jobs": post_job, "/plain": post_plain}
+    try:
+        response = routes[request.target.partition("?")[0]](request)
+    except Abort as abort:
+        response = abort.response
+    except Exception as error:
+        traceback.print_exc()
+        response = Response(500, {"malote-error": repr(error) if DEFECT == "leaks_message" else type(error).__name__})
+    response.headers["malote-declaration"] = hashlib.sha256(DECLARATION).hexdigest()
+    return response
+
+
+if __name__ == "__main__":
+    with serving(respond) as port:
+        print(f"listening on {port}", flush=True)
+        signal.pause()

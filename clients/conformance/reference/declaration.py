@@ -1,0 +1,33 @@
+"""The declaration that a library derives from the conformance application."""
+
+import json
+
+
+def schema(**fields: str) -> dict[str, object]:
+    properties = {name: {"type": kind} for name, kind in fields.items()}
+    return {"type": "object", "properties": properties, "required": list(fields)}
+
+
+JOB = schema(id="string", key="string", number="integer", steps="array")
+RESULT = schema(id="string", key="string", number="integer")
+EVENTS: dict[str, dict[str, object]] = {
+    "job.event.v1": {"topic": "jobs"},
+    "job.effect.v1": {"topic": "jobs"},
+    "job.batch.v1": {"topic": "batches", "batch": 10},
+}
+COMMANDS = ["job.command.v1", "job.undo.v1", "job.call.v1"]
+REPLIES = {"done": "job.accepted.v1", "refused": "job.refused.v1", "reply_topic": "replies"}
+EMITTED: dict[str, dict[str, object]] = {
+    "job.done.v1": {"topic": "results", "terminal": True},
+    "job.due.v1": {"topic": "results", "must_lead_to": {"types": ["job.done.v1"], "within": "30s"}},
+    "job.accepted.v1": {"topic": "replies"},
+    "job.refused.v1": {"topic": "replies"},
+}
+DECLARATION = json.dumps(
+    {
+        "service": "conformance",
+        "consumes": [{"type": name, "schema": JOB, "emits": ["job.done.v1", "job.due.v1"], **options} for name, options in EVENTS.items()],
+        "emits": [{"type": name, "schema": RESULT, **options} for name, options in EMITTED.items()],
+        "answers": [{"type": name, "schema": JOB, "topic": "commands", **REPLIES} for name in COMMANDS],
+    }
+).encode()

@@ -1,0 +1,56 @@
+"""Tests of the suite itself, which run against the reference application."""
+
+import re
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from harness.system import NOTHING, System
+from scenarios import test_batches, test_commands, test_effects, test_endpoint, test_events, test_payloads, test_publishing, test_requests, test_traces
+
+failed_handler = test_events.test_a_failed_handler_is_rolled_back_and_retried
+DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
+    "unguarded": [
+        partial(failed_handler, failure="commit"),
+        partial(failed_handler, failure="swallowed_sql_error"),
+        partial(test_events.test_a_swallowed_commit_or_rollback_never_splits_a_handler, step="try:commit"),
+        test_events.test_a_crash_after_a_commit_in_the_handler_loses_nothing,
+    ],
+    "ignores_admission": [test_events.test_a_duplicate_does_not_run_the_handler, test_events.test_a_late_request_changes_nothing],
+    "commits_failures": [
+        partial(failed_handler, failure="exception"),
+        test_events.test_a_rejection_is_a_dead_letter_at_once,
+        test_events.test_a_deferral_uses_no_attempt,
+    ],
+    "publishes_anywhere": [
+        partial(test_publishing.test_a_mistaken_publish_is_refused, step="publish_on_pool"),
+        test_publishing.test_a_handler_cannot_publish_in_another_transaction,
+    ],
+    "leaks_message": [test_events.test_an_exception_is_reported_by_its_class_only],
+    "rounds": [partial(test_payloads.test_a_large_integer_is_exact_or_refused, number=2**53 + 1)],
+    "random_key": [partial(test_effects.test_an_effect_has_one_key_and_is_recorded_once, kind="effect")],
+    "no_reply": [test_commands.test_a_repeated_command_gets_the_stored_reply],
+    "one_cause": [test_batches.test_a_batch_can_schedule],
+    "drops_trace": [test_traces.test_a_handler_continues_the_trace_of_its_event],
+    "commits_refusals": [partial(test_requests.test_a_repeated_request_gets_the_first_response, status=402, changes=NOTHING)],
+    "unverified": [partial(test_endpoint.test_an_invalid_signature_gets_401, mistake="changed_body")],
+}
+
+
+@pytest.mark.parametrize("defect", DETECTED_BY)
+def test_a_wrong_client_fails(system: System, defect: str) -> None:
+    with system.application.restarted(CONFORMANCE_DEFECT=defect):
+        test_events.test_an_event_commits_with_what_it_publishes(system)
+        for scenario in DETECTED_BY[defect]:
+            with pytest.raises(AssertionError):
+                scenario(system)
+
+
+def test_the_guarantees_name_scenarios_that_exist() -> None:
+    suite = Path(__file__).parents[1]
+    code = "".join(path.read_text() for path in suite.glob("scenarios/*.py"))
+    names = re.findall(r"`(test_\w+)`", (suite / "../../docs/guarantees.md").read_text())
+    assert names
+    assert [name for name in names if f"def {name}(" not in code] == []
