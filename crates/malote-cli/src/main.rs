@@ -57,7 +57,7 @@ struct Cli {
 const HELP: &str = "\
 Exit codes:
   0  success
-  1  a check failed (map, contracts, doctor, verify, status --check)
+  1  a check failed (map, contracts, doctor, verify, --check)
   2  usage error, or something could not be read
   3  action refused (even in part), not confirmed, or nothing matched
   4  action recorded but not yet executed, or --wait or --follow timed out
@@ -109,6 +109,8 @@ enum Command {
     #[cfg(not(files_only))]
     Log(log::Args),
     Doctor(doctor::Args),
+    #[cfg(not(files_only))]
+    Declaration(declaration::Args),
     Map(map::Args),
     Contracts(contracts::Args),
     Demo(demo::Args),
@@ -187,6 +189,8 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Log(args) => args.run().await,
             Command::Doctor(args) => doctor::run(&args).await,
             Command::Demo(args) => demo::run(&args).await,
+            #[cfg(not(files_only))]
+            Command::Declaration(args) => Box::pin(args.run()).await,
             Command::Map(args) => map::run(&args),
             Command::Contracts(args) => args.run().await,
             Command::Completions(args) => args.run(),

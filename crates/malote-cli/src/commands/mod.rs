@@ -7,6 +7,8 @@ pub mod consumer;
 #[cfg_attr(not(feature = "contracts"), path = "contracts/absent.rs")]
 pub mod contracts;
 pub mod dead;
+#[cfg(not(files_only))]
+pub mod declaration;
 pub mod demo;
 pub mod doctor;
 pub mod erase;

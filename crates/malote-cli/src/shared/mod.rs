@@ -6,6 +6,8 @@ pub mod bulk;
 pub mod causes;
 pub mod confirm;
 pub mod consumers;
+#[cfg(not(files_only))]
+pub mod declaration;
 pub mod filters;
 pub mod findings;
 pub mod listing;

@@ -16,7 +16,7 @@ use malote::{
 use malote_core::internal::pattern;
 use std::collections::{BTreeSet, HashSet};
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Delivery {
     /// The service's declaration, as it was read.
     pub source: Declared,
@@ -28,6 +28,8 @@ pub struct Delivery {
     pub undelivered: Vec<EventType>,
     /// Other contradictions, each with its fix.
     pub contradictions: Vec<String>,
+    /// The other services, which give types their default topics.
+    others: Topology,
 }
 
 impl Delivery {
@@ -51,6 +53,17 @@ impl Delivery {
 
     pub fn subscriptions(&self) -> impl Iterator<Item = &EventType> {
         self.events.iter().chain(&self.commands)
+    }
+
+    /// The subscriptions of an application's own declaration that the sidecar's settings lack.
+    pub fn lacking(&self, live: &Declared) -> Vec<EventType> {
+        let is_known = |event: &EventType| {
+            let has_topic = live.types().any(|(kind, topic)| *kind == event.name && topic.is_some());
+            let mut known = self.subscriptions().chain(&self.undelivered);
+            known.any(|own| if has_topic { covers(own, event) } else { pattern::matches(&own.name, &event.name) })
+        };
+        let routes = declared::resolve(&self.others, std::slice::from_ref(live)).into_iter().flat_map(|own| own.routes);
+        routes.map(|route| route.consumes).filter(|event| !is_known(event)).collect()
     }
 
     /// A message for each undelivered type.
@@ -92,6 +105,7 @@ impl Delivery {
         if is_complete {
             delivery.check_topics(&services);
         }
+        delivery.others = Topology { services };
         Ok(delivery)
     }
 

@@ -1,7 +1,10 @@
 //! A sidecar's requests and probes, and the meaning of their responses.
 
 use super::cloud_event;
-use crate::shared::application::{Application, advice, is_gateway_error};
+use crate::shared::{
+    application::{Application, advice, is_gateway_error},
+    declaration::Monitor,
+};
 use malote::{
     Failure,
     sidecar::{Endpoint, FailedProbe, Request, Response},
@@ -11,7 +14,10 @@ use reqwest::{
     Method, RequestBuilder, StatusCode, Url,
     header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER},
 };
-use std::time::{Duration, SystemTime};
+use std::{
+    sync::Arc,
+    time::{Duration, SystemTime},
+};
 use tokio::net::TcpStream;
 
 /// A body is read only so that its connection can be reused.
@@ -23,15 +29,12 @@ const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
 
 pub struct HttpEndpoint {
     application: Application,
+    monitor: Arc<Monitor>,
 }
 
 impl HttpEndpoint {
-    pub fn new(application: Application) -> Self {
-        Self { application }
-    }
-
-    pub fn application(&self) -> &Application {
-        &self.application
+    pub fn new(monitor: Arc<Monitor>) -> Self {
+        Self { application: monitor.application.clone(), monitor }
     }
 
     /// The scheme, host and port.
@@ -107,7 +110,11 @@ impl Endpoint for HttpEndpoint {
     fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>> {
         Box::pin(async {
             match self.try_probe().await {
-                Ok(failure) => failure.map_or(Ok(()), |why| Err(FailedProbe { why, is_timeout: false })),
+                Ok(None) => {
+                    self.monitor.compare_once().await;
+                    Ok(())
+                }
+                Ok(Some(why)) => Err(FailedProbe { why, is_timeout: false }),
                 Err(error) => {
                     let is_timeout = error.is_timeout();
                     Err(FailedProbe { why: self.application.describe(error, PROBE_TIMEOUT), is_timeout })

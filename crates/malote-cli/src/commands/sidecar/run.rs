@@ -10,7 +10,7 @@ use crate::{
     },
     output::{CommandError, Exit},
     settings::{self, declaration::Declared, limits::TypeLimits, process::Process, relay::KEEP, sidecar::Settings},
-    shared::{application::Application, process},
+    shared::{application::Application, declaration::Monitor, process},
     topology::delivery::Delivery,
 };
 use malote::{
@@ -61,8 +61,10 @@ impl Args {
         let mut delivery = Delivery::resolve(file, &name, &settings)?;
         let mut declaration = declaration(&name, &settings, &mut delivery)?;
         let declared = delivery.source.clone();
-        let subscriptions = subscriptions(&settings, delivery)?;
-        let endpoint = endpoint(&settings, &subscriptions)?;
+        let subscriptions = subscriptions(&settings, delivery.clone())?;
+        let consumes = delivery.subscriptions().next().is_some();
+        let monitor = application(&settings, &subscriptions, &declared)?.map(|it| Monitor::new(it, delivery));
+        let endpoint = monitor.clone().filter(|_| consumes).map(HttpEndpoint::new);
 
         let _telemetry = telemetry::init(&name);
         let (stop, health) = (CancellationToken::new(), Health::default());
@@ -88,19 +90,19 @@ impl Args {
                     sidecar::mount(service, Arc::new(endpoint), subscriptions)
                 }
                 None => {
-                    tracing::info!(service = name, "only publishes the outbox, because --to is not set");
+                    let why = if monitor.is_some() { "it consumes no type" } else { "--to is not set" };
+                    tracing::info!(service = name, "only publishes the outbox, because {why}");
                     sidecar::mount_publisher(service)
                 }
             };
             let mut service = sidecar::declare(service, declaration);
             set_positions(&mut service, &declared);
             for (begins, outcome) in declared.required_outcomes() {
-                sidecar::must_lead_to(
-                    &mut service,
-                    begins.clone(),
-                    outcome.types.iter().cloned().collect(),
-                    outcome.within,
-                );
+                let ends = outcome.types.iter().cloned().collect();
+                sidecar::must_lead_to(&mut service, begins.clone(), ends, outcome.within);
+            }
+            if let Some(monitor) = monitor {
+                monitor.start(&mut service);
             }
             let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
             let running = async {
@@ -234,19 +236,23 @@ fn configure(mut service: Service<Postgres>, settings: &Settings) -> Service<Pos
     if settings.no_circuit_breaker { service.without_circuit_breaker() } else { service }
 }
 
-/// `None` for a service that only publishes.
-fn endpoint(settings: &Settings, subscriptions: &Subscriptions) -> Result<Option<HttpEndpoint>, CommandError> {
+/// `None` without an endpoint. A service that only publishes may have one for its declaration.
+fn application(
+    settings: &Settings,
+    subscriptions: &Subscriptions,
+    declared: &Declared,
+) -> Result<Option<Application>, CommandError> {
     let consumes = !(subscriptions.events.is_empty() && subscriptions.commands.is_empty());
     match (&settings.to, consumes) {
         (None, false) => Ok(None),
-        (Some(_), false) => Err(CommandError::new(
+        (Some(_), false) if declared.file.is_none() => Err(CommandError::new(
             "--to",
             "nothing to deliver; declare `consumes` or `answers` in malote.toml, or add --type or --command",
         )),
-        (_, true) => {
+        _ => {
             let shortest =
                 subscriptions.by_type.values().map(|own| own.timeout).fold(subscriptions.timeout, Duration::min);
-            Ok(Some(HttpEndpoint::new(Application::new(settings, shortest)?)))
+            Application::new(settings, shortest).map(Some)
         }
     }
 }

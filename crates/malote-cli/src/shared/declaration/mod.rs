@@ -1,0 +1,76 @@
+//! Compares a declaration file with the running application, and updates it.
+
+mod monitor;
+
+pub use monitor::Monitor;
+
+use super::application::Application;
+use crate::{
+    input::files::{self, Current},
+    output::CommandError,
+    settings::{FILE, Settings, declaration::Declared, declaration_file::changes},
+};
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+};
+
+/// A declaration file, beside what its application declares.
+pub struct Comparison {
+    file: PathBuf,
+    /// Short phrases; none if the file is current.
+    pub changes: Vec<String>,
+    text: String,
+}
+
+impl Comparison {
+    pub async fn fetch(settings: &Settings, name: &str, application: &Application) -> Result<Self, CommandError> {
+        let (own, file) = (settings.declared(name), file_of(settings, name)?);
+        let fetched = application.declaration().await.map_err(|why| CommandError::new(name, why))?;
+        let (live, text) = parse(&own, application, &fetched.json).map_err(|why| CommandError::new(name, why))?;
+        let changes = match own.read(&Current) {
+            Ok(Some(stored)) => changes(&stored.json, &live.json).iter().map(ToString::to_string).collect(),
+            _ if file.exists() => vec!["the file was invalid".to_owned()],
+            _ => vec!["the file was missing".to_owned()],
+        };
+        // the application's own layout, unless that would give unreadable diffs
+        let text = if text.trim().contains('\n') { format!("{}\n", text.trim()) } else { format!("{:#}\n", live.json) };
+        Ok(Self { file, changes, text })
+    }
+
+    /// Writes the file, unless it is current.
+    fn write(&self) -> Result<(), CommandError> {
+        if self.changes.is_empty() {
+            return Ok(());
+        }
+        replace(&files::canonical(&self.file), &self.text)
+            .map_err(|error| CommandError::new(self.file.display(), error))
+    }
+}
+
+/// Updates a service's file from its application, and returns the changes.
+pub async fn update(settings: &Settings, name: &str, application: &Application) -> Result<Vec<String>, CommandError> {
+    let comparison = Comparison::fetch(settings, name, application).await?;
+    comparison.write().map(|()| comparison.changes)
+}
+
+pub fn file_of(settings: &Settings, name: &str) -> Result<PathBuf, CommandError> {
+    let why =
+        || format!("{name} has no declaration file; add declaration = \"{name}.malote.json\" under [services.{name}]");
+    settings.declared(name).file.ok_or_else(|| CommandError::new(FILE, why()))
+}
+
+/// Reads the application's response, and also returns its text.
+fn parse(own: &Declared, application: &Application, body: &[u8]) -> Result<(Declared, String), String> {
+    let text = files::decoded(body).map_err(|_| "not valid UTF-8".to_owned());
+    let parsed = text.and_then(|text| Ok((own.with_json(&text)?, text)));
+    parsed.map_err(|why| format!("the response of {} is not this service's declaration: {why}", application.origin()))
+}
+
+/// A starting sidecar must never read a partial file.
+fn replace(file: &Path, text: &str) -> io::Result<()> {
+    file.parent().map_or(Ok(()), fs::create_dir_all)?;
+    let temporary = file.with_added_extension(format!("{}.tmp", std::process::id()));
+    let written = fs::write(&temporary, text).and_then(|()| fs::rename(&temporary, file));
+    written.inspect_err(|_| drop(fs::remove_file(&temporary)))
+}
