@@ -162,9 +162,28 @@ pub async fn has_committed(
     request: i64,
 ) -> Result<bool, StoreError> {
     let (ids, days) = columns(Arrival::of(event).places().into_iter());
-    let query = store.inner.sql.check_request_committed.query().bind(consumer).bind(ids).bind(days).bind(request);
-    let found = async { query.fetch_one(&mut **tx).await?.try_get(0) };
+    let requests = vec![request; ids.len()];
+    let query = store.inner.sql.check_request_committed.query().bind(consumer).bind(ids).bind(days).bind(requests);
+    let found = async { query.fetch_one(&mut **tx).await?.try_get(0).map(|rows: i64| rows > 0) };
     found.await.map_err(|error| store.inner.failed("checking which request has committed", error))
+}
+
+/// Whether each request has committed its event's inbox row, and no event needs a further row (see [`malote_core::inbox`]).
+pub async fn have_committed(
+    store: &Postgres,
+    consumer: &str,
+    requests: &[(&Envelope, i64)],
+) -> Result<bool, StoreError> {
+    let (mut rows, mut numbers) = (Vec::new(), Vec::new());
+    for (event, request) in requests {
+        let [row, _own] = Arrival::of(event).places()[..] else { return Ok(false) };
+        rows.push(row);
+        numbers.push(*request);
+    }
+    let (ids, days) = columns(rows.into_iter());
+    let query = store.inner.sql.check_request_committed.query().bind(consumer).bind(ids).bind(days).bind(numbers);
+    let found = async { store.inner.fetch_one(query).await?.try_get(0).map(|rows: i64| rows == requests.len() as i64) };
+    found.await.map_err(|error| store.inner.failed("checking the inbox for the application's commits", error))
 }
 
 /// Records an incident in `tx`. Waiting for a second connection could exhaust the pool.

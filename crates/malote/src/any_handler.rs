@@ -74,6 +74,8 @@ pub(crate) enum CallResult<S: Store> {
     Accepted {
         /// Whether that counts only with its inbox row.
         needs_row: bool,
+        /// The number of the request, which `admit` writes to that row.
+        request: i64,
     },
 }
 

@@ -46,6 +46,8 @@ pub struct Service<S: Store> {
     pub(crate) transport: Arc<dyn Transport>,
     pub(crate) routes: HashMap<String, Registration<S>>,
     pub(crate) limits: BTreeMap<String, HandlerLimits>,
+    /// The most events in a sidecar's request, by subscription.
+    pub(crate) batch_sizes: BTreeMap<String, usize>,
     /// When each throttled type was last seen waiting for its limits.
     pub(crate) reached_limits: std::sync::Mutex<BTreeMap<String, std::time::Instant>>,
     pub(crate) positions: positions::PositionSettings,
@@ -111,6 +113,7 @@ impl<S: Store> Service<S> {
             transport,
             routes: HashMap::new(),
             limits: BTreeMap::new(),
+            batch_sizes: BTreeMap::new(),
             reached_limits: Default::default(),
             positions: Default::default(),
             guard: None,

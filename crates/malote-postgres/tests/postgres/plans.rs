@@ -39,6 +39,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("admit_events", Pool, &[CONSUMER, IDS, DAYS, TEXTS]),
     ("find_in_inbox", Pool, &[CONSUMER, IDS, DAYS]),
     ("check_calls", Pool, &[CONSUMER, IDS, DAYS, TOPICS, KEYS]),
+    ("check_request_committed", Pool, &[CONSUMER, IDS, DAYS, NUMBERS]),
     ("mark_inbox", Pool, &[CONSUMER, IDS, DAYS, TEXT]),
     ("renew_inbox", Pool, &[CONSUMER, IDS, DAYS]),
     ("pin_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
@@ -198,7 +199,7 @@ async fn plans_made_on_empty_analysed_tables_read_few_rows_of_large_ones() {
 #[tokio::test]
 async fn statements_that_run_for_each_message_are_not_planned_at_each_call() {
     const HOT: &str = "admit_events find_in_inbox check_calls pin_lanes load_lanes end_flows claim_request find_requests \
-        insert_responses store_response cancel_scheduled load_saga save_saga load_operations";
+        insert_responses store_response cancel_scheduled load_saga save_saga load_operations check_request_committed";
     let Some((_server, store)) = open_alone().await else { return };
     let fill = FILL.replace("{first}", "1").replace("{last}", &ROWS.to_string());
     for setup in ["SELECT".into(), format!("{fill}; ANALYZE")] {

@@ -39,6 +39,10 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) probe: Option<SemaphorePermit<'e>>,
     /// Whether its call may have reached the other side.
     pub(super) was_called: AtomicBool,
+    /// Whether it has had its turn in a batched push, and is sent singly from now on.
+    pub(super) was_batched: bool,
+    /// The number of that request, if the application has answered it with a failure.
+    pub(super) failed_batch: Option<i64>,
     state: Mutex<MessageState<S>>,
     record: RawRecord,
 }
@@ -125,6 +129,8 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             runs: 0,
             probe: None,
             was_called: false.into(),
+            was_batched: false,
+            failed_batch: None,
             state,
             record,
         }

@@ -7,7 +7,10 @@ use super::{
     targets::{self, Target, Traits},
 };
 use crate::service::Service;
-use malote_core::{EventType, ServiceStore, Store, internal::pattern};
+use malote_core::{
+    EventType, ServiceStore, Store,
+    internal::{delivery::BatchSize, pattern},
+};
 use std::{
     collections::HashMap,
     ops::Index,
@@ -40,6 +43,8 @@ pub(super) struct Route<S: Store> {
     pub(super) traits: Traits,
     /// Shared by the versions that are converted for one handler.
     pub(super) gate: Arc<Gate>,
+    /// Set if a sidecar sends its events in batches.
+    pub(super) batch_size: Option<Mutex<BatchSize>>,
     /// Whether it is a saga's command.
     pub(super) is_command: bool,
     /// Whether another handler consumes its topic.
@@ -122,6 +127,9 @@ impl<S: ServiceStore> Route<S> {
         let is_of_saga =
             |other: &EventType| service.routes.get(&pattern::key(other)).is_some_and(|it| it.reply_to.is_some());
         let target = targets::new(&registration.handler);
+        // a pattern's own route mixes types
+        let may_batch = !registration.is_command() && !pattern::is_pattern(kind);
+        let batch_size = service.batch_sizes.get(subscription).filter(|max| may_batch && **max > 1);
         Self {
             index,
             kind: kind.to_owned(),
@@ -129,6 +137,7 @@ impl<S: ServiceStore> Route<S> {
             traits: target.traits(),
             target,
             gate,
+            batch_size: batch_size.map(|max| Mutex::new(BatchSize::new(*max))),
             is_command: registration.is_command(),
             shares_topic: neighbours().any(|other| latest(service, &other.name) != latest(service, kind)),
             is_beside_sagas: registration.reply_to.is_none() && neighbours().any(is_of_saga),

@@ -20,7 +20,9 @@ mod postgres;
 pub(crate) use availability::Availability;
 pub use declared::{must_lead_to, report_drift};
 #[cfg(feature = "postgres")]
-pub use postgres::{Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_position};
+pub use postgres::{
+    Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_batch, set_position,
+};
 
 use crate::any_handler::CallResult;
 use malote_core::{
@@ -32,6 +34,10 @@ use std::time::Duration;
 pub trait Endpoint: Send + Sync + 'static {
     /// Sends one request, within its timeout.
     fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response>;
+    /// Sends events of one type in one request, within the timeout that they share.
+    fn send_batch<'a>(&'a self, _requests: Vec<Request<'a>>) -> BoxFuture<'a, Response> {
+        Box::pin(async { Response::Failure(Failure::retry("the endpoint takes no batches")) })
+    }
     /// Returns why the application is down, if it is.
     fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>>;
     /// Whether a connection fails. Unlike a probe, this leaves no line in the application's access log.
@@ -99,6 +105,17 @@ pub(crate) trait Application<S: Store>: Send + Sync {
         parked: Option<Admission>,
         report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<S>, String>>>;
+
+    /// Pushes the first attempts at events of one type, each in its lane, and returns the number of the request.
+    fn push_batch<'a>(
+        &'a self,
+        events: &'a [&'a Envelope],
+        lanes: &'a [&'a Lane],
+        report: &'a mut PushReport,
+    ) -> BoxFuture<'a, Outcome<Result<i64, String>>>;
+
+    /// Whether each of these requests has committed all inbox rows of its event. It waits for no open transaction.
+    fn have_committed<'a>(&'a self, requests: &'a [(&'a Envelope, i64)]) -> BoxFuture<'a, Result<bool, StoreError>>;
 
     /// Revokes the tokens of a parked event, and returns whether the application has committed it.
     fn revoke<'a>(&'a self, tx: &'a mut S::Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>>;

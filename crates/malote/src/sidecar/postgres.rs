@@ -7,7 +7,7 @@ use crate::{
     saga::begin_external,
 };
 use malote_core::{
-    Admission, BoxFuture, Envelope, EventType, Failure, Lane, Outcome, StoreError, chain,
+    Admission, BoxFuture, Causation, Envelope, EventType, Failure, Lane, Outcome, StoreError, chain,
     internal::{Incident, delivery::Load},
     retry::Policy,
     saga::Address,
@@ -33,6 +33,7 @@ use uuid::Uuid;
 const MAX_TOKEN_BYTES: usize = 6000;
 /// The time for the database beyond the request's timeout. It ends before the attempt's deadline, which counts as a failure.
 const STORE_MARGIN: Duration = Duration::from_secs(4);
+const MAX_BATCH: usize = 1000;
 const STORE_TIMED_OUT: &str = "the database did not respond in time";
 const TOO_LONG: &str = "its correlation ID, trace state or command key is too long for a request header";
 
@@ -127,6 +128,11 @@ pub fn set_position(
     service.positions.projections.extend(projection.map(|name| (key.to_owned(), name)));
 }
 
+/// Sends up to `max` events of the subscription with this key in one request.
+pub fn set_batch(service: &mut Service<Postgres>, key: &str, max: usize) {
+    service.batch_sizes.insert(key.to_owned(), max.min(MAX_BATCH));
+}
+
 struct PostgresApplication {
     service: Arc<str>,
     original_name: Arc<OnceLock<String>>,
@@ -156,6 +162,20 @@ impl PostgresApplication {
         })
     }
 
+    /// `None` in the at-least-once mode.
+    async fn token_by(
+        &self,
+        deadline: Instant,
+        attempt: Attempt<'_>,
+        parked: Option<Admission>,
+    ) -> Result<Option<String>, String> {
+        if self.at_least_once {
+            return Ok(None);
+        }
+        let token = timeout_at(deadline, self.token(attempt, parked)).await.map_err(|_| STORE_TIMED_OUT)?;
+        token.map(Some).map_err(|error| chain(&*error))
+    }
+
     /// The stored reply, or none, if the command's operation is answered or compensated already.
     async fn settled(&self, event: &Envelope, address: Option<&Address>) -> Outcome<Option<RecordResult<Postgres>>> {
         let Some(address) = address else { return Ok(None) };
@@ -172,7 +192,7 @@ impl PostgresApplication {
     ) -> Outcome<Result<CallResult<Postgres>, String>> {
         let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
         let (address, consumer, cause) = (address.as_ref(), &*self.service, cause_of(event));
-        let timeout = self.timeouts.get(&event.kind).copied().unwrap_or(self.timeout);
+        let timeout = self.timeout_of(event);
         let deadline = Instant::now() + timeout + STORE_MARGIN;
         let Ok(settled) = timeout_at(deadline, self.settled(event, address)).await else {
             return Ok(Err(STORE_TIMED_OUT.into()));
@@ -182,36 +202,92 @@ impl PostgresApplication {
         }
         let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
         let attempt = Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout };
-        let token = match self.at_least_once {
-            true => None,
-            false => {
-                match timeout_at(deadline, self.token(attempt, parked)).await.unwrap_or(Err(STORE_TIMED_OUT.into())) {
-                    Ok(token) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
-                    Ok(token) => Some(token),
-                    Err(error) => return Ok(Err(chain(&*error))),
-                }
-            }
+        let token = match self.token_by(deadline, attempt, parked).await {
+            Ok(Some(token)) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
+            Ok(token) => token,
+            Err(why) => return Ok(Err(why)),
         };
         // the application would not get its whole timeout
         if Instant::now() + timeout > deadline {
             return Ok(Err(STORE_TIMED_OUT.into()));
         }
-        let name = self.original_name.get().map_or(consumer, String::as_str);
         let idempotency_key = match address {
             Some(address) => address.operation.idempotency_key().0,
-            None => Uuid::new_v5(&event.id, format!("{name}\n{}", event.source).as_bytes()).to_string(),
+            None => self.idempotency_key(event),
         };
+        let response = self.endpoint.send(Request { event, idempotency_key, token, trace, timeout });
+        if let Err(why) = self.outcome(response, request, timeout, report).await? {
+            return Ok(Err(why));
+        }
+        // `admit` refuses a command that another delivery has answered meanwhile
+        let accepted = CallResult::Accepted { needs_row: !self.at_least_once, request };
+        match timeout_at(deadline, self.settled(event, address)).await {
+            Ok(settled) => Ok(Ok(settled?.map_or(accepted, CallResult::Single))),
+            Err(_) => Ok(Err(STORE_TIMED_OUT.into())),
+        }
+    }
+
+    async fn request_batch(
+        &self,
+        events: &[&Envelope],
+        lanes: &[&Lane],
+        report: &mut PushReport,
+    ) -> Outcome<Result<i64, String>> {
+        let timeout = events.first().map_or(self.timeout, |event| self.timeout_of(event));
+        let (consumer, request, deadline) = (&*self.service, fastrand::i64(..), Instant::now() + STORE_MARGIN);
+        let mut requests = Vec::with_capacity(events.len());
+        for (event, lane) in events.iter().zip(lanes) {
+            // each event continues its own trace, not the batch's
+            let cause = Causation::of(event);
+            let trace = cause.trace.clone();
+            let attempt = Attempt {
+                consumer,
+                request,
+                event,
+                lane,
+                parked: None,
+                cause,
+                is_command: false,
+                address: None,
+                timeout,
+            };
+            match self.token_by(deadline, attempt, None).await {
+                Ok(token) => requests.push(Request {
+                    event,
+                    idempotency_key: self.idempotency_key(event),
+                    token,
+                    trace,
+                    timeout,
+                }),
+                Err(why) => return Ok(Err(why)),
+            }
+        }
+        Ok(self.outcome(self.endpoint.send_batch(requests), request, timeout, report).await?.map(|()| request))
+    }
+
+    fn timeout_of(&self, event: &Envelope) -> Duration {
+        self.timeouts.get(&event.kind).copied().unwrap_or(self.timeout)
+    }
+
+    fn idempotency_key(&self, event: &Envelope) -> String {
+        let name = self.original_name.get().map_or(&*self.service, String::as_str);
+        Uuid::new_v5(&event.id, format!("{name}\n{}", event.source).as_bytes()).to_string()
+    }
+
+    /// Awaits a response. The inner error says why the application has not got the request.
+    async fn outcome(
+        &self,
+        response: BoxFuture<'_, Response>,
+        request: i64,
+        timeout: Duration,
+        report: &mut PushReport,
+    ) -> Outcome<Result<(), String>> {
         let sent = Instant::now();
-        let failure = match self.endpoint.send(Request { event, idempotency_key, token, trace, timeout }).await {
+        let failure = match response.await {
             Response::Success => {
                 self.committed();
                 report.load = Some(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
-                // `admit` refuses a command that another delivery has answered meanwhile
-                let accepted = CallResult::Accepted { needs_row: !self.at_least_once };
-                return match timeout_at(deadline, self.settled(event, address)).await {
-                    Ok(settled) => Ok(Ok(settled?.map_or(accepted, CallResult::Single))),
-                    Err(_) => Ok(Err(STORE_TIMED_OUT.into())),
-                };
+                return Ok(Ok(()));
             }
             Response::Failure(failure) => failure,
             Response::Refused(why) => {
@@ -254,6 +330,19 @@ impl Application<Postgres> for PostgresApplication {
         report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
         Box::pin(self.request(event, is_command, lane, parked, report))
+    }
+
+    fn push_batch<'a>(
+        &'a self,
+        events: &'a [&'a Envelope],
+        lanes: &'a [&'a Lane],
+        report: &'a mut PushReport,
+    ) -> BoxFuture<'a, Outcome<Result<i64, String>>> {
+        Box::pin(self.request_batch(events, lanes, report))
+    }
+
+    fn have_committed<'a>(&'a self, requests: &'a [(&'a Envelope, i64)]) -> BoxFuture<'a, Result<bool, StoreError>> {
+        Box::pin(tokens::have_committed(self.outbox.store(), &self.service, requests))
     }
 
     fn revoke<'a>(&'a self, tx: &'a mut Tx, row: Admission) -> BoxFuture<'a, Result<bool, StoreError>> {

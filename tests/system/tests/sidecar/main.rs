@@ -1,11 +1,13 @@
 //! `malote sidecar` as a process. The tests play its application, one request at a time.
 #![allow(missing_docs)]
 
+mod batches;
 mod commands;
 mod concurrency;
 mod connections;
 mod deliveries;
 mod endpoint;
+mod headers;
 mod redrives;
 mod saga;
 mod scene;

@@ -2,6 +2,7 @@
 
 use axum::{
     Router,
+    extract::DefaultBodyLimit,
     http::{HeaderMap, StatusCode},
     response::{IntoResponse, Response},
     routing::post,
@@ -104,7 +105,8 @@ impl Scene {
         };
         let (listener, stop) =
             (TcpListener::bind(("127.0.0.1", self.port.number())).await.unwrap(), CancellationToken::new());
-        let serve = axum::serve(listener, Router::new().route("/events", post(handle)));
+        let serve =
+            axum::serve(listener, Router::new().route("/events", post(handle)).layer(DefaultBodyLimit::max(4 << 20)));
         let serve = serve.with_graceful_shutdown(stop.clone().cancelled_owned());
         self.server = Some((stop, tokio::spawn(async { serve.await.unwrap() })));
     }

@@ -1,13 +1,14 @@
 //! Writes an event in the JSON format of CloudEvents. In the binary mode, the signature would not cover its attributes.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use malote::Envelope;
+use malote::{Envelope, sidecar::Request};
 use malote_core::wire;
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
 pub const MEDIA_TYPE: &str = "application/cloudevents+json; charset=utf-8";
+pub const BATCH_MEDIA_TYPE: &str = "application/cloudevents-batch+json";
 
 #[derive(Serialize)]
 struct CloudEvent<'a> {
@@ -29,6 +30,26 @@ enum Data<'a> {
 }
 
 pub fn write(event: &Envelope) -> serde_json::Result<Vec<u8>> {
+    serde_json::to_vec(&CloudEvent { attributes: attributes(event), data: data(event) })
+}
+
+/// Writes an array of events. Each has its token and trace, which replace any attributes of the producer with those names.
+pub fn write_batch(requests: Vec<Request<'_>>) -> serde_json::Result<Vec<u8>> {
+    let events = requests.into_iter().map(|Request { event, token, trace, .. }| {
+        let (mut attributes, (parent, state)) =
+            (attributes(event), trace.map(|trace| (trace.parent, trace.state)).unzip());
+        for (name, value) in [("maloteattempt", token), ("traceparent", parent), ("tracestate", state.flatten())] {
+            match value.filter(|value| !value.is_empty()) {
+                Some(value) => attributes.insert(name.to_owned(), value),
+                None => attributes.remove(name),
+            };
+        }
+        CloudEvent { attributes, data: data(event) }
+    });
+    serde_json::to_vec(&Vec::from_iter(events))
+}
+
+fn attributes(event: &Envelope) -> BTreeMap<String, String> {
     let mut attributes = BTreeMap::new();
     wire::headers(event, |header, value| {
         let name = if header == "content-type" { Some("datacontenttype") } else { header.strip_prefix("ce_") };
@@ -38,7 +59,7 @@ pub fn write(event: &Envelope) -> serde_json::Result<Vec<u8>> {
             attributes.entry(name.to_owned()).or_insert_with(|| value.to_owned());
         }
     });
-    serde_json::to_vec(&CloudEvent { attributes, data: data(event) })
+    attributes
 }
 
 fn data(Envelope { content_type, payload, .. }: &Envelope) -> Option<Data<'_>> {

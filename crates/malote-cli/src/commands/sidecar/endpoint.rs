@@ -19,9 +19,11 @@ use std::{
     time::{Duration, SystemTime},
 };
 use tokio::net::TcpStream;
+use uuid::Uuid;
 
 /// A body is read only so that its connection can be reused.
 const MAX_BODY_BYTES: usize = 64 << 10;
+const MAX_BATCH_MIB: usize = 4;
 const MAX_REASON_CHARS: usize = 500;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
@@ -56,6 +58,19 @@ impl HttpEndpoint {
         // a producer's trace may hold any characters
         let headers = headers.into_iter().filter_map(|(name, value)| Some((name, HeaderValue::try_from(value?).ok()?)));
         Ok(headers.fold(post, |post, (name, value)| post.header(name, value)))
+    }
+
+    /// The media type tells a batch from an event, so a configured one does not replace it.
+    fn build_batch(&self, requests: Vec<Request<'_>>) -> Result<RequestBuilder, String> {
+        let keys = String::from_iter(requests.iter().map(|request| request.idempotency_key.as_str()));
+        let id = Uuid::new_v5(&Uuid::nil(), keys.as_bytes()).to_string();
+        let body =
+            cloud_event::write_batch(requests).map_err(|error| format!("it cannot be written as JSON: {error}"))?;
+        // escapes and long traces can multiply the size of the records
+        if body.len() > MAX_BATCH_MIB << 20 {
+            return Err(format!("it exceeds {MAX_BATCH_MIB} MiB"));
+        }
+        Ok(self.application.signed(Method::POST, &id, body).header(CONTENT_TYPE, cloud_event::BATCH_MEDIA_TYPE))
     }
 
     async fn post(&self, post: Result<RequestBuilder, String>, timeout: Duration) -> Response {
@@ -104,6 +119,11 @@ impl Endpoint for HttpEndpoint {
     fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response> {
         let timeout = request.timeout;
         Box::pin(self.post(self.build(request), timeout))
+    }
+
+    fn send_batch<'a>(&'a self, requests: Vec<Request<'a>>) -> BoxFuture<'a, Response> {
+        let timeout = requests.first().map(|request| request.timeout).unwrap_or_default();
+        Box::pin(self.post(self.build_batch(requests), timeout))
     }
 
     /// Any response will do, such as 405, unless the endpoint has moved, or a proxy reports that it is down.

@@ -207,7 +207,7 @@ fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> Typ
     TypeSettings { timeout, policy, limits }
 }
 
-/// Gives each subscription the `start` and the `projection` of the closest entry in `consumes`.
+/// Gives each subscription the `start`, `projection` and `batch` of the closest entry in `consumes`.
 fn set_positions(service: &mut Service<Postgres>, declared: &Declared) {
     let own = service.topology().clone();
     let is_command =
@@ -221,6 +221,7 @@ fn set_positions(service: &mut Service<Postgres>, declared: &Declared) {
             .max_by_key(|(kind, _)| (**kind == event.name, kind.len()));
         if let Some((_, entry)) = closest {
             sidecar::set_position(service, &pattern::key(event), entry.start, entry.projection.clone());
+            sidecar::set_batch(service, &pattern::key(event), entry.batch.map_or(1, |max| max.get().into()));
         }
     }
 }

@@ -7,9 +7,11 @@
 //! | `queues.rs` | which messages run next, in the order of each key |
 //! | `concurrency.rs` | how many transactions run at once |
 //! | `call_limit.rs` | how many calls run at once |
+//! | `batch_size.rs` | how many events a sidecar sends in one request |
 //! | `rate.rs` | when a rate limit allows the next message |
 //! | `breaker.rs` | whether a handler is called at all |
 
+mod batch_size;
 mod breaker;
 mod call_limit;
 mod concurrency;
@@ -18,6 +20,7 @@ mod rate;
 mod settle;
 mod state;
 
+pub use batch_size::BatchSize;
 pub use breaker::{Breaker, FailedAttempt, Pick, Resume};
 pub use call_limit::{CallLimit, Load};
 pub use concurrency::Concurrency;

@@ -64,6 +64,8 @@ pub struct BatchLimits {
     pub keys: usize,
     /// It takes no further message once it has so many bytes.
     pub bytes: usize,
+    /// Whether it takes only one message of each key.
+    pub distinct_keys: bool,
 }
 
 /// The keys of a running batch.
@@ -114,7 +116,7 @@ impl<T: Queued> KeyQueues<T> {
             };
             let Some(entries) = self.keys.get_mut(&key).map(|queue| &mut queue.entries) else { break };
             taken.extend(entries.pop_front().inspect(|entry| batch.bytes += entry.message.bytes()));
-            if let Some(next) = entries.front().filter(|next| next.message.class() == class) {
+            if let Some(next) = entries.front().filter(|next| !limits.distinct_keys && next.message.class() == class) {
                 following.insert((next.number, key), ());
             }
         }
@@ -229,7 +231,8 @@ mod tests {
     use super::*;
 
     const KEYS: usize = 24;
-    const ALL: BatchLimits = BatchLimits { messages: usize::MAX, keys: usize::MAX, bytes: usize::MAX };
+    const ALL: BatchLimits =
+        BatchLimits { messages: usize::MAX, keys: usize::MAX, bytes: usize::MAX, distinct_keys: false };
 
     /// A key, a number within it, and a class.
     #[derive(Clone, Copy, Debug, PartialEq)]
@@ -275,7 +278,12 @@ mod tests {
                     pushed[key] += 1;
                 }
                 if let Some(class) = random.choice(queues.classes()) {
-                    let limits = BatchLimits { messages: random.usize(..50), keys: random.usize(..9), bytes: 300 };
+                    let limits = BatchLimits {
+                        messages: random.usize(..50),
+                        keys: random.usize(..9),
+                        bytes: 300,
+                        distinct_keys: random.bool(),
+                    };
                     let (batch, messages) = queues.take(class, limits);
                     assert!((1..=30).contains(&messages.len()) && messages.iter().all(|message| message.2 == class));
                     assert!(running.iter().all(|(other, _)| other.keys.iter().all(|key| !batch.keys.contains(key))));
@@ -305,6 +313,7 @@ mod tests {
         assert_eq!(run(&mut of_keys(&keys), BatchLimits { messages: 3, ..ALL }), [0, 1, 2]);
         assert_eq!(run(&mut of_keys(&keys), BatchLimits { keys: 2, ..ALL }), [0, 1, 2, 4, 5]);
         assert_eq!(run(&mut of_keys(&keys), BatchLimits { bytes: 15, ..ALL }), [0, 1]);
+        assert_eq!(run(&mut of_keys(&keys), BatchLimits { distinct_keys: true, ..ALL }), [0, 1, 3]);
     }
 
     #[test]

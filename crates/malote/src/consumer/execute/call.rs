@@ -78,6 +78,16 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(())
     }
 
+    pub(super) async fn due_calls(
+        &self,
+        store: &dyn InternalStore,
+        calls: &[PendingCall],
+    ) -> Result<Vec<bool>, ExecutionError> {
+        self.check_offsets_if_due().await?;
+        // waiting for a connection is no stall
+        Ok(self.heartbeat.idle(store.due_calls(&self.service.name, calls)).await?)
+    }
+
     /// Asks the store whether a call is due, together with the other calls that are about to be made.
     pub(in crate::consumer) async fn check_call(
         &self,
@@ -85,14 +95,9 @@ impl<S: ServiceStore> Consumer<S> {
         call: PendingCall,
     ) -> Result<bool, ExecutionError> {
         let check = |calls: Vec<PendingCall>| async move {
-            let due = async {
-                self.check_offsets_if_due().await?;
-                // waiting for a connection is no stall
-                self.heartbeat.idle(store.due_calls(&self.service.name, &calls)).await
-            };
-            match due.await {
+            match self.due_calls(store, &calls).await {
                 Ok(due) => due.into_iter().map(Ok).collect(),
-                Err(error) => vec![Err(error.into()); calls.len()],
+                Err(error) => vec![Err(error); calls.len()],
             }
         };
         let limits = GroupLimits {

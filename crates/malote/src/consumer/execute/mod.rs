@@ -11,6 +11,7 @@
 //! | file | job |
 //! |---|---|
 //! | `call.rs`, `results.rs` | the call of an effect or a push, and the transaction that several results share |
+//! | `pushes.rs` | a push of several events, and the read that confirms successful pushes |
 //! | `transaction.rs` | the only BEGIN … COMMIT around user code |
 //! | `admission.rs` | the inbox and the lanes, together with BEGIN where possible |
 //! | `handlers.rs`, `invoke.rs` | runs the targets in order, with savepoints, deadlines and traces |
@@ -27,6 +28,7 @@ mod handlers;
 mod invoke;
 mod measurements;
 mod operations;
+mod pushes;
 mod report;
 mod results;
 mod retries;
@@ -42,19 +44,18 @@ pub(super) use results::CallResults;
 use super::{
     Consumer,
     message::{RoutedMessage, Suspicion},
-    schedule::CallSlot,
+    schedule::{CallSlot, Class},
 };
 use malote_core::{
     BoxFuture, ServiceStore,
-    internal::delivery::{Origin, State},
+    internal::delivery::{Origin, Queued, State},
     isolation::{Isolation, NextPart},
 };
 use std::{ops::ControlFlow, sync::Arc, time::Duration};
 use transaction::Plan;
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Runs a step, which has one message if that has a call. Breaks on shutdown, if the store is unavailable or the call has not
-    /// begun.
+    /// Runs a step, which has at most one call. Breaks on shutdown, if the store is unavailable or the call has not begun.
     pub(super) async fn execute<'c>(
         &'c self,
         messages: &mut Vec<RoutedMessage<'c, S>>,
@@ -62,6 +63,9 @@ impl<S: ServiceStore> Consumer<S> {
         results: &CallResults<'c, S>,
     ) -> ControlFlow<()> {
         self.record_run_starts(messages).await?;
+        if messages.len() > 1 && matches!(messages[0].class(), Class::Batch(_)) {
+            return Box::pin(self.push_batch(messages, slot)).await;
+        }
         let mut failure = None;
         if let [message] = &messages[..]
             && message.traits().has_call

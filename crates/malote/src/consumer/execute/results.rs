@@ -78,6 +78,9 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
         messages: Vec<RoutedMessage<'c, S>>,
         are_single: bool,
     ) -> Vec<(RoutedMessage<'c, S>, Recorded)> {
+        if self.consumer.confirm_pushes(&messages).await {
+            return messages.into_iter().map(|message| (message, Ok(()))).collect();
+        }
         let is_shared = messages.len() > 1;
         let isolate = is_shared && are_single;
         // each has a key of its own, so they may be sorted: a batch is a run of one type

@@ -28,6 +28,7 @@ pub(super) use permits::TaskPermits;
 use super::{
     Consumer,
     execute::CallResults,
+    lock,
     message::{RoutedMessage, Suspicion},
     source::Progress,
 };
@@ -45,7 +46,11 @@ use std::{
     time::Instant,
 };
 
-const ONE_MESSAGE: BatchLimits = BatchLimits { messages: 1, keys: 1, bytes: 0 };
+const ONE_MESSAGE: BatchLimits = BatchLimits { messages: 1, keys: 1, bytes: 0, distinct_keys: true };
+/// A batched push takes no further record once it has so many bytes. With tokens and Base64, its body stays within 4 MiB.
+const MAX_BATCH_BYTES: usize = 2 << 20;
+/// A larger record is pushed singly.
+const MAX_BATCHED_RECORD_BYTES: usize = 256 << 10;
 
 /// Messages of one class need the same permit, and may share a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,6 +59,8 @@ pub(super) enum Class {
     Shared,
     /// The route with this index has a call or limits.
     Route(usize),
+    /// First attempts that a sidecar may send in one request, with the index of their route.
+    Batch(usize),
     /// A crash suspect that runs alone, with the index of its route.
     Isolated(Option<usize>),
     /// It waits until another transaction has released it.
@@ -68,6 +75,7 @@ impl<S: Store> Queued for RoutedMessage<'_, S> {
         match route {
             _ if self.is_locked => Class::Locked,
             _ if self.suspicion == Suspicion::Isolated => Class::Isolated(route.map(|route| route.index)),
+            Some(route) if route.batch_size.is_some() && may_batch(self) => Class::Batch(route.index),
             Some(route) if route.traits.has_call || route.gate.is_limited() => Class::Route(route.index),
             _ => Class::Shared,
         }
@@ -80,6 +88,11 @@ impl<S: Store> Queued for RoutedMessage<'_, S> {
     fn bytes(&self) -> usize {
         self.size()
     }
+}
+
+fn may_batch<S: Store>(message: &RoutedMessage<'_, S>) -> bool {
+    let is_untried = !message.was_batched && matches!(*message.state(), State::Received);
+    is_untried && message.offset().is_some() && message.size() <= MAX_BATCHED_RECORD_BYTES
 }
 
 /// The messages of one source that are in memory.
@@ -196,6 +209,11 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         match class {
             Class::Shared => self.next_shared_batch(now),
             Class::Route(index) if !self.consumer.engine.routes[index].traits.has_call => self.next_limited_batch(now),
+            // it takes what is ready: the queues fill while all call slots are in use
+            Class::Batch(index) => {
+                let size = lock(self.consumer.engine.routes[index].batch_size.as_ref()?).get(now);
+                Some(BatchLimits { messages: size, keys: size, bytes: MAX_BATCH_BYTES, distinct_keys: true })
+            }
             _ => Some(ONE_MESSAGE),
         }
     }
@@ -245,7 +263,8 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             if let Some(claim) = message.claim().and_then(|claim| claim.take_next()) {
                 next.extend(self.continue_claim(claim, now));
             }
-            if matches!(step.class, Class::Route(_)) && matches!(*message.state(), State::Settled { blocks_lane: true })
+            if matches!(step.class, Class::Route(_) | Class::Batch(_))
+                && matches!(*message.state(), State::Settled { blocks_lane: true })
             {
                 // one transaction parks them all
                 let behind = self.queues.waiting(message.key).filter(|(other, _)| other.lane == message.lane);

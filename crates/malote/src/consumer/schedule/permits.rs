@@ -67,7 +67,7 @@ impl<S: ServiceStore> Consumer<S> {
         let route = match class {
             Class::Locked => return permit,
             Class::Shared => None,
-            Class::Route(index) => Some(index),
+            Class::Route(index) | Class::Batch(index) => Some(index),
             Class::Isolated(index) => {
                 others.extend(self.permits.isolated.acquire().await);
                 index
@@ -77,10 +77,12 @@ impl<S: ServiceStore> Consumer<S> {
         if let Some(route) = route.filter(|route| route.gate.is_limited()) {
             permit.gate = Some(route.gate.limiter.enter(&self.heartbeat).await);
         }
+        let may_check_ahead =
+            self.origin == Origin::Transport && permit.gate.is_none() && !matches!(class, Class::Batch(_));
         match route.map(|route| route.traits).filter(|traits| traits.has_call) {
             None => permit.transaction = self.permits.transactions.acquire().await.ok(),
             // checks and results then share statements while the calls run
-            Some(traits) if traits.is_idempotent && self.origin == Origin::Transport && permit.gate.is_none() => {
+            Some(traits) if traits.is_idempotent && may_check_ahead => {
                 others.extend(self.engine.calls.acquire_ahead().await);
             }
             Some(_) => permit.call = Some(self.engine.calls.acquire(&self.heartbeat).await),

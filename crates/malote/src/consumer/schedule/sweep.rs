@@ -111,7 +111,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         first: &RoutedMessage<'_, S>,
         waited: Duration,
     ) -> Option<Withheld> {
-        let Class::Route(index) = class else { return None };
+        let (Class::Route(index) | Class::Batch(index)) = class else { return None };
         let (engine, route) = (&self.consumer.engine, &self.consumer.engine.routes[index]);
         if route.gate.is_paused() {
             return Some(Withheld::Limited);
@@ -161,7 +161,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     }
 
     fn is_limited(&self, class: Class) -> bool {
-        matches!(class, Class::Route(index) if self.consumer.engine.routes[index].gate.is_limited())
+        matches!(class, Class::Route(index) | Class::Batch(index) if self.consumer.engine.routes[index].gate.is_limited())
     }
 
     /// Whether nothing more is received from the message's partition.

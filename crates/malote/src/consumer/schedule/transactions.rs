@@ -19,7 +19,7 @@ impl<S: ServiceStore> Scheduler<'_, S> {
     /// The bounds of a transaction that may take all ready keys.
     pub(in crate::consumer) fn full_batch(&self) -> BatchLimits {
         let messages = self.consumer.measurements().size.0.min(self.consumer.service.settings.batch);
-        BatchLimits { messages, keys: usize::MAX, bytes: MAX_BYTES }
+        BatchLimits { messages, keys: usize::MAX, bytes: MAX_BYTES, distinct_keys: false }
     }
 
     /// Whether the ready messages fill the next transactions. Further ones would only be out of reach for other processes.

@@ -63,10 +63,10 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
     ) -> BoxFuture<'t, Applied> {
         let applied = match *messages[0].0.state() {
             // with its row, it would not have been applied
-            State::Called(CallResult::Accepted { needs_row: true }) => {
+            State::Called(CallResult::Accepted { needs_row: true, .. }) => {
                 Err(HandlerError { is_refusal: true, ..HandlerError::new(Class::Transient, NOT_ADMITTED) })
             }
-            State::Called(CallResult::Accepted { needs_row: false }) => Ok(vec![Vec::new()]),
+            State::Called(CallResult::Accepted { needs_row: false, .. }) => Ok(vec![Vec::new()]),
             _ => return Box::pin(consumer.record_single(tx, messages[0])),
         };
         Box::pin(ready(applied))
@@ -92,16 +92,21 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
         tx: &'t mut S::Tx,
         message: &'t RoutedMessage<'_, S>,
     ) -> BoxFuture<'t, Result<(), StoreError>> {
-        if let (State::Failed(error), Some(event)) = (&*message.state(), message.envelope()) {
+        let mut failed_requests = Vec::from_iter(message.failed_batch);
+        if let State::Failed(error) = &*message.state() {
             self.0.committed();
             tracing::warn!(
                 service = %consumer.service.name, event = message.message_ref(), key = message.lane.key,
                 "handled, because the application has committed, although the request failed: {}", error.why
             );
-            if let Some(request) = error.failed_request {
-                return self.0.report_if_committed(tx, event, request);
-            }
+            failed_requests.extend(error.failed_request);
         }
-        Box::pin(ready(Ok(())))
+        Box::pin(async move {
+            let Some(event) = message.envelope() else { return Ok(()) };
+            for request in failed_requests {
+                self.0.report_if_committed(tx, event, request).await?;
+            }
+            Ok(())
+        })
     }
 }

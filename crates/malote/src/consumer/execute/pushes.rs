@@ -1,0 +1,168 @@
+//! What only a sidecar's first attempts have: a request with several events, and a read in place of the transaction.
+//!
+//! ```text
+//!   check all ──▶ one request ──2xx──▶ all inbox rows there? ──yes──▶ settled
+//!       └─ not due     └─ any failure          └─ no        ──▶ back to their queues, to be sent singly
+//! ```
+//!
+//! A batch never parks an event for its failure, so it uses no attempt. A key moves on only when its event has an inbox row, and
+//! any such row refuses a late batch.
+
+use super::{Consumer, ExecutionError, RoutedMessage, report::Report, settlement::Outcome, transaction::Member};
+use crate::{
+    any_handler::CallResult,
+    consumer::{lock, message::Suspicion, routes::Route, schedule::CallSlot},
+    sidecar::PushReport,
+};
+use malote_core::{
+    Envelope, LaneState, ServiceStore,
+    internal::{
+        PendingCall,
+        delivery::{Inbox, Load, Origin, State},
+    },
+};
+use std::{ops::ControlFlow, sync::atomic::Ordering::Relaxed, time::Instant};
+
+const NOT_ADMITTED: &str = "the application answered with success, but has not committed malote.begin_batch(tokens)";
+
+impl<S: ServiceStore> Consumer<S> {
+    /// Runs a step whose messages have one route and distinct keys. Those that it leaves unsettled are then sent singly.
+    pub(super) async fn push_batch<'c>(
+        &'c self,
+        messages: &mut [RoutedMessage<'c, S>],
+        mut slot: Option<CallSlot<'c>>,
+    ) -> ControlFlow<()> {
+        self.heartbeat.advanced();
+        messages.iter_mut().for_each(|message| message.was_batched = true);
+        let Some(route) = messages[0].route else { return ControlFlow::Continue(()) };
+        let mut count = 0;
+        for (index, is_due) in self.which_are_due(messages).await?.into_iter().enumerate() {
+            if is_due && self.obstacle(&messages[index]).is_none() && route.gate.permit(&mut messages[index].state()) {
+                messages.swap(count, index);
+                count += 1;
+            }
+        }
+        if count < 2 || self.stop.is_cancelled() {
+            return ControlFlow::Continue(());
+        }
+        let (batch, begun) = (&mut messages[..count], Instant::now());
+        let (pushed, report) = self.request_batch(batch).await;
+        report.load.into_iter().for_each(|load| self.engine.calls.report(&self.service.name, begun, load));
+        slot.take_if(|_| route.traits.is_idempotent);
+        match pushed {
+            Ok(request) => {
+                let is_committed = self.settle_batch(batch, request, slot).await?;
+                self.adapt_batch_size(route, count, begun, (!is_committed).then_some(NOT_ADMITTED));
+            }
+            Err(ExecutionError::Handler(error)) => {
+                batch.iter_mut().for_each(|message| message.failed_batch = report.failed_request);
+                if !matches!(report.load, Some(Load::RetryAfter(_))) {
+                    self.adapt_batch_size(route, count, begun, Some(&error.why));
+                }
+                // single requests would wait for the batch's transaction, time out, and use an attempt
+                self.until_unlocked(&mut batch[0]).await?;
+            }
+            // the single requests wait for the end of the outage
+            Err(_) => {}
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// For each message, whether it is new and its lane free.
+    async fn which_are_due(&self, messages: &[RoutedMessage<'_, S>]) -> ControlFlow<(), Vec<bool>> {
+        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(Vec::new()) };
+        let calls: Vec<_> =
+            messages.iter().filter_map(|message| Some(PendingCall::new(message.envelope()?, &message.lane))).collect();
+        self.retry_store(|| Box::pin(self.due_calls(store, &calls))).await
+    }
+
+    /// Returns the number of the request if the application has reported success.
+    async fn request_batch(&self, batch: &[RoutedMessage<'_, S>]) -> (Result<i64, ExecutionError>, PushReport) {
+        let (mut report, mut events, mut lanes) = (PushReport::default(), Vec::new(), Vec::new());
+        for message in batch {
+            *message.state() = State::Calling;
+            message.was_called.store(true, Relaxed);
+            events.extend(message.envelope());
+            lanes.push(&message.lane);
+        }
+        let (Some(application), [first, others @ ..]) = (&self.service.application, &events[..]) else {
+            return (Err(ExecutionError::Unavailable("only a sidecar sends batches".into())), report);
+        };
+        let pushed = self.invoke(first, others, application.push_batch(&events, &lanes, &mut report)).await;
+        (pushed.map_err(ExecutionError::Handler).and_then(|sent| sent.map_err(ExecutionError::Unavailable)), report)
+    }
+
+    /// Settles a batch after a successful response. Returns false if the application has not committed it.
+    async fn settle_batch<'c>(
+        &'c self,
+        batch: &mut [RoutedMessage<'c, S>],
+        request: i64,
+        slot: Option<CallSlot<'c>>,
+    ) -> ControlFlow<(), bool> {
+        let needs_row = batch[0].traits().is_idempotent;
+        batch.iter().for_each(|message| *message.state() = State::Called(CallResult::Accepted { needs_row, request }));
+        if self.confirm_pushes(batch).await {
+            return ControlFlow::Continue(true);
+        }
+        if needs_row {
+            // a missing row must not count as a failed attempt
+            batch.iter().for_each(|message| *message.state() = State::Calling);
+            // the application may have answered before its commit
+            self.until_unlocked(&mut batch[0]).await?;
+            if self.which_are_due(batch).await?.contains(&true) {
+                return ControlFlow::Continue(false);
+            }
+        }
+        Box::pin(self.commit(batch, slot, None)).await.map_continue(|()| true)
+    }
+
+    fn adapt_batch_size(&self, route: &Route<S>, events: usize, begun: Instant, failure: Option<&str>) {
+        let Some(mut size) = route.batch_size.as_ref().map(lock) else { return };
+        let (service, r#type) = (&self.service.name, &route.kind);
+        match failure.map(|why| (why, size.failed(events, begun, Instant::now()))) {
+            Some((why, Some(pause))) => tracing::warn!(
+                %service, r#type,
+                "batches keep failing, so events are sent singly for {pause:?}: {why}. If single events succeed, check that \
+                 the handler accepts batches, or lower `batch`"
+            ),
+            Some((why, None)) => {
+                tracing::info!(%service, r#type, events, "a batch failed; sending its events singly: {why}")
+            }
+            None if size.succeeded(begun) => tracing::info!(%service, r#type, "batches succeed again"),
+            None => {}
+        }
+    }
+
+    /// Settles successful pushes with one read, if each has committed its inbox row and nothing is left to write. Otherwise it
+    /// settles none, and returns false.
+    pub(super) async fn confirm_pushes(&self, messages: &[RoutedMessage<'_, S>]) -> bool {
+        let Some(application) = &self.service.application else { return false };
+        let requests: Option<Vec<_>> = messages.iter().map(|message| self.request_to_confirm(message)).collect();
+        let Some(requests) = requests else { return false };
+        // the transaction reports an unavailable store; waiting for a connection is no stall
+        if !self.heartbeat.idle(application.have_committed(&requests)).await.unwrap_or(false) {
+            return false;
+        }
+        let (mut report, handled, now) = (Report::default(), Outcome::handled(Vec::new()), self.now());
+        for message in messages {
+            report.add(
+                &Member { message, inbox: Inbox::Committed, admitted: None, lane: LaneState::Free },
+                &handled,
+                now,
+            );
+        }
+        Box::pin(self.after_commit(messages, report)).await;
+        true
+    }
+
+    /// The event and the number of a successful request, unless its transaction has more to do than to find the inbox row.
+    fn request_to_confirm<'m>(&self, message: &'m RoutedMessage<'_, S>) -> Option<(&'m Envelope, i64)> {
+        let State::Called(CallResult::Accepted { needs_row: true, request }) = *message.state() else { return None };
+        let event = message.envelope()?;
+        let has_writes = self.origin == Origin::Parked
+            || message.suspicion != Suspicion::None
+            || message.route?.is_command
+            || self.service.ended_by(event).next().is_some();
+        (!has_writes).then_some((event, request))
+    }
+}
