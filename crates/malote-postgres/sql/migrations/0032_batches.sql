@@ -59,7 +59,7 @@ BEGIN
         ignored := set_config('malote_admission.current', '', true);
     END LOOP;
 
-    -- the timeout and the lanes: as in admit
+    -- the timeout and the lanes: as in admit, in the order of pin_lanes.sql
     IF current_setting('idle_in_transaction_session_timeout')::interval
        NOT BETWEEN interval '1 millisecond' AND (admissions[1] ->> 'timeout_ms')::bigint * interval '1 millisecond'
     THEN
@@ -67,7 +67,8 @@ BEGIN
     END IF;
     FOR admission IN
         SELECT a FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
-         WHERE EXISTS (SELECT FROM malote.lane) AND n <> ALL (conflicts) ORDER BY a ->> 'topic', a ->> 'lane'
+         WHERE EXISTS (SELECT FROM malote.lane) AND n <> ALL (conflicts)
+         ORDER BY (a ->> 'topic') COLLATE "C", (a ->> 'lane') COLLATE "C"
     LOOP
         PERFORM FROM malote.lane l
          WHERE l.consumer = admission ->> 'consumer' AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane' FOR KEY SHARE;

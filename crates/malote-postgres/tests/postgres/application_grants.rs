@@ -3,6 +3,7 @@
 use crate::{
     backup::blocks,
     common::{LEASE, changed, execute, open, scalar, sealer},
+    session::{BEGIN_REQUEST, FINISH_HANDLER, FINISH_REQUEST, Session, begin_batch, begin_handler, token},
 };
 use malote_core::{
     Admission, Causation, Lane, Message,
@@ -64,4 +65,41 @@ async fn an_application_admits_publishes_and_replies_with_the_documented_grants(
     let address = Address { definition: "order".into(), version: 1, operation, undoes: None };
     assert!(!handle(None, Some(&address)).await);
     assert!(handle(park().await, Some(&address)).await);
+}
+
+#[tokio::test]
+async fn each_further_function_needs_its_documented_grants_and_no_others() {
+    let Some(url) = servers::fresh_database("grants") else { return };
+    let store = malote_postgres::Postgres::builder(url).connect().await.unwrap();
+    execute(&store, "ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC").await;
+    store.migrate().await.unwrap();
+    let publishing = include_str!("../../../../docs/publishing-with-sql.md");
+    let [for_events, _] = blocks(include_str!("../../../../docs/other-languages.md"), "Grants");
+    let [_, for_requests] = blocks(include_str!("../../../../docs/http.md"), "In SQL");
+    let ([_, for_cancel], [example, for_tests]) = (blocks(publishing, "Cancel"), blocks(publishing, "Tests"));
+    let (mut db, role) = (Session::of(&store).await, servers::unique("role"));
+    db.run(&format!("CREATE ROLE {role}; GRANT USAGE ON SCHEMA malote TO {role}")).await;
+    let check = "SET CONSTRAINTS ALL IMMEDIATE";
+    let with_key = format!("SELECT {};", token(9, false));
+    let (handler, batch) = (begin_handler(1, false), begin_batch([2, 3]));
+    for (setup, grants, calls) in [
+        ("", for_cancel, "SELECT malote.cancel(gen_random_uuid())".to_owned()),
+        ("", for_requests, format!("{BEGIN_REQUEST}; {check}; {FINISH_REQUEST}; {BEGIN_REQUEST}")),
+        ("", for_requests, format!("{BEGIN_REQUEST}; SELECT malote.finish_request(500, NULL, NULL)")),
+        (with_key.as_str(), for_events, with_key.clone()),
+        (with_key.as_str(), for_events, format!("{handler}; {check}; {FINISH_HANDLER}")),
+        (
+            with_key.as_str(),
+            for_events,
+            format!("{batch}; SELECT malote.publish_for(2, 'b.v1', '1'); {FINISH_HANDLER}"),
+        ),
+        (for_events, for_tests, "SELECT malote.test_published(gen_random_uuid())".to_owned()),
+        (for_events, for_tests, example.to_owned()),
+    ] {
+        let script = |grants: &str| {
+            format!("BEGIN; {setup} {grants} SET LOCAL ROLE {role}; {calls}; ROLLBACK").replace("malote_app", &role)
+        };
+        db.fails(&script(""), "permission denied for table").await;
+        db.run(&script(grants)).await;
+    }
 }

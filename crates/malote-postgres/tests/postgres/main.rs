@@ -3,12 +3,14 @@
 #![allow(missing_docs)]
 
 mod common;
+mod session;
 
 mod action_locks;
 mod admission;
 mod adopted;
 mod application_grants;
 mod backup;
+mod batches;
 mod budget;
 mod clock;
 mod conformance;
@@ -17,6 +19,7 @@ mod connection_strings;
 mod doctor;
 mod errors;
 mod foreign;
+mod handlers;
 mod handover;
 mod isolation;
 mod lanes;
@@ -32,6 +35,7 @@ mod publish_arguments;
 mod publish_equivalence;
 mod publish_ids;
 mod replication;
+mod requests;
 mod restore;
 mod sagas;
 mod sources;

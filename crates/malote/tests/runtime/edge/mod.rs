@@ -15,6 +15,7 @@ mod overload;
 pub mod proxy;
 mod single_commit;
 mod slow;
+mod sql;
 mod stop;
 mod unknown_commit;
 mod wrapper;

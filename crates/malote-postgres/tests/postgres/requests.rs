@@ -1,0 +1,94 @@
+//! `begin_request` and `finish_request`. The runtime's `edge::sql` tests compare them with the HTTP edge.
+
+use crate::{
+    common::{ADVISORY_LOCKS, LEASE, open, pass, sealer, stop_clock},
+    session::{BEGIN_REQUEST, FINISH_REQUEST, Session},
+};
+use malote_core::{IdempotencyStore, RequestKey, Store, StoredResponse, inspect::Inspect};
+use uuid::Uuid;
+
+/// Begins a request. Returns the status of its response, or nothing if the handler is to run.
+async fn begin(db: &mut Session, key: &str, body: &str) -> String {
+    db.run(&format!("BEGIN; SELECT malote.begin_request('shop', '{key}', 'POST', '/orders', '{body}') ->> 'status'"))
+        .await
+}
+
+#[tokio::test]
+async fn a_concurrent_request_is_refused_without_waiting() {
+    let Some(store) = open().await else { return };
+    let (mut first, mut second) = (Session::of(&store).await, Session::of(&store).await);
+    second.run("SET lock_timeout = '10s'").await;
+    for (end, afterwards) in [("ROLLBACK", ["", ""]), ("COMMIT", ["201", "422"])] {
+        assert_eq!(begin(&mut first, "k", "one").await, "");
+        assert_eq!(first.run("SHOW idle_in_transaction_session_timeout").await, "30s");
+        for (key, body, status) in [("k", "one", "409"), ("k", "two", "422"), ("other", "one", "")] {
+            assert_eq!(begin(&mut second, key, body).await, status);
+            second.run("ROLLBACK").await;
+        }
+        first.run(&format!("{FINISH_REQUEST}; {end}")).await;
+        for (body, status) in ["one", "two"].into_iter().zip(afterwards) {
+            assert_eq!(begin(&mut second, "k", body).await, status);
+            assert_eq!(
+                second.run(&format!("{ADVISORY_LOCKS}; ROLLBACK")).await,
+                if status.is_empty() { "2" } else { "0" }
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_request_that_is_invisible_to_the_snapshot_does_not_run_again() {
+    let Some(store) = open().await else { return };
+    let (mut first, mut second) = (Session::of(&store).await, Session::of(&store).await);
+    second.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1").await;
+    first.run(&format!("BEGIN; {BEGIN_REQUEST}; {FINISH_REQUEST}; COMMIT")).await;
+    second.fails(BEGIN_REQUEST, "could not serialize").await;
+}
+
+#[tokio::test]
+async fn a_claim_of_the_edge_holds_until_its_lease_expires() {
+    let Some(store) = open().await else { return };
+    stop_clock(&store).await;
+    let mut db = Session::of(&store).await;
+    begin(&mut db, "k", "one").await;
+    let fingerprint: [u8; 32] =
+        sqlx::query_scalar("SELECT fingerprint FROM malote.idempotency").fetch_one(&mut db.0).await.unwrap();
+    db.run("ROLLBACK").await;
+    let request = RequestKey { caller: "anonymous".into(), scope: "POST /orders".into(), key: "k".into() };
+    let owner = Uuid::now_v7();
+    IdempotencyStore::claim(&store, &request, &fingerprint, owner, LEASE).await.unwrap();
+    assert!(db.run(BEGIN_REQUEST).await.contains(r#"["retry-after", "3600"]"#));
+
+    pass(&store, LEASE).await;
+    db.fails(&format!("BEGIN; {BEGIN_REQUEST}; COMMIT"), "cannot commit").await;
+    db.run(&format!("BEGIN; {BEGIN_REQUEST}; {FINISH_REQUEST}; COMMIT")).await;
+    let mut tx = Store::begin(&store, sealer()).await.unwrap();
+    let late = StoredResponse { status: 200, headers: Vec::new(), body: "late".into() };
+    assert!(!IdempotencyStore::finish(&store, &mut tx, &request, owner, &late).await.unwrap());
+}
+
+#[tokio::test]
+async fn events_of_a_request_name_the_service_and_are_found_by_its_key() {
+    let Some(store) = open().await else { return };
+    let (mut db, id) = (Session::of(&store).await, Uuid::now_v7());
+    begin(&mut db, "k", "one").await;
+    db.run("SELECT malote.publish('a.v1', '{}', 'order-1234')").await;
+    assert_eq!(db.run(&format!("SELECT malote.publish('a.v1', '1', id => '{id}')")).await, id.to_string());
+    db.run(r#"SELECT malote.finish_request(201, '[["Location", "/orders/order-1234"]]', NULL); COMMIT"#).await;
+    let roots = "SELECT count(*) FROM malote.outbox WHERE headers ->> 'source' = 'shop' AND headers ->> 'correlationid' = id::text";
+    assert_eq!(db.run(roots).await, "2");
+    assert_eq!(Inspect::requests(&store, "k").await.unwrap()[0].names, ["order-1234"]);
+}
+
+#[tokio::test]
+async fn an_invalid_response_is_an_error() {
+    let Some(store) = open().await else { return };
+    let mut db = Session::of(&store).await;
+    let finish = |arguments: &str| format!("BEGIN; {BEGIN_REQUEST}; SELECT malote.finish_request({arguments})");
+    for headers in ["{}", r#""[]""#, r#"["a", "b"]"#, "[[]]", r#"[["a"]]"#, r#"[["a", 1]]"#, r#"[["a", ["b"]]]"#] {
+        db.fails(&finish(&format!("200, '{headers}', ''")), "pairs of strings").await;
+    }
+    db.fails(&finish("NULL, '[]', ''"), "the status must be").await;
+    db.fails(&finish("200, NULL, repeat('x', 1048577)::bytea"), "the limit is").await;
+    assert_eq!(db.run(&finish("200, NULL, repeat('x', 1048576)::bytea")).await, "t");
+}
