@@ -1,0 +1,173 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"go.opentelemetry.io/otel/propagation"
+	"go.opentelemetry.io/otel/trace"
+
+	"malote.invalid/malote"
+)
+
+// Boom is the error whose name the suite expects.
+type Boom struct{}
+
+func (Boom) Error() string { return "private detail" }
+
+type app[Tx any] struct {
+	*malote.Service[Tx]
+	begin            func(context.Context) (Tx, error)
+	commit, rollback func(Tx, context.Context) error
+	exec             func(context.Context, Tx, string, ...any) error
+}
+
+func (a app[Tx]) routes() http.Handler {
+	s, emits, replies := a.Service, malote.Emits(done{}, due{}), malote.Replies{Done: accepted{}, Refused: refused{}}
+	s.Emits(done{}, malote.Terminal())
+	s.Emits(due{}, malote.MustLeadTo(30*time.Second, done{}))
+	malote.On(s, func(ctx context.Context, tx Tx, e event) error { return a.run(ctx, tx, e.job) }, emits)
+	malote.On(s, func(ctx context.Context, tx Tx, e batch) error { return a.run(ctx, tx, e.job) }, emits, malote.Batch(10))
+	malote.Effect(s, func(_ context.Context, e effect, key string) (job, error) { return ask(e.job, key) }, a.run, emits)
+	malote.Command(s, replies, func(ctx context.Context, tx Tx, c command) (malote.Message, error) { return a.answer(ctx, tx, c.job) })
+	malote.Command(s, replies, func(ctx context.Context, tx Tx, c undo) (malote.Message, error) { return a.answer(ctx, tx, c.job) })
+	malote.CommandEffect(s, replies, func(_ context.Context, c call, key string) (job, error) { return ask(c.job, key) }, a.answer)
+
+	mux := http.NewServeMux()
+	mux.Handle("/events", s)
+	mux.HandleFunc("POST /plain", a.plain)
+	mux.Handle("POST /jobs", s.Idempotent(a.create, malote.Caller(func(r *http.Request) string { return r.Header.Get("X-Caller") })))
+	return mux
+}
+
+func (a app[Tx]) plain(w http.ResponseWriter, r *http.Request) {
+	ctx := propagation.TraceContext{}.Extract(r.Context(), propagation.HeaderCarrier(r.Header))
+	var j job
+	err := json.NewDecoder(r.Body).Decode(&j)
+	if err == nil {
+		err = a.runInNewTransaction(ctx, j)
+	}
+	if err != nil {
+		log.Print(err)
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	w.WriteHeader(http.StatusNoContent)
+}
+
+func (a app[Tx]) create(w http.ResponseWriter, r *http.Request, tx Tx) error {
+	var j job
+	if err := json.NewDecoder(r.Body).Decode(&j); err != nil {
+		return err
+	}
+	if err := a.run(r.Context(), tx, j); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Location", "/jobs/"+j.ID)
+	w.WriteHeader(int(j.Number))
+	return json.NewEncoder(w).Encode(map[string]string{"id": j.ID, "nonce": rand.Text()})
+}
+
+func (a app[Tx]) answer(ctx context.Context, tx Tx, j job) (malote.Message, error) {
+	if j.Number < 0 {
+		return refused{j.result}, a.run(ctx, tx, j)
+	}
+	return accepted{j.result}, a.run(ctx, tx, j)
+}
+
+func (a app[Tx]) runInNewTransaction(ctx context.Context, j job) error {
+	tx, err := a.begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer a.rollback(tx, ctx)
+	if err := a.run(ctx, tx, j); err != nil {
+		return err
+	}
+	return a.commit(tx, ctx)
+}
+
+func (a app[Tx]) run(ctx context.Context, tx Tx, j job) error {
+	for _, step := range j.Steps {
+		if err := a.step(ctx, tx, j, step); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a app[Tx]) step(ctx context.Context, tx Tx, j job, step string) error {
+	write := func(key any, err error) error {
+		if err != nil {
+			return err
+		}
+		return a.exec(ctx, tx, "INSERT INTO entry (id, key, number, trace) VALUES ($1, $2, $3, $4)",
+			j.ID, fmt.Sprint(key), j.Number, trace.SpanContextFromContext(ctx).TraceID().String())
+	}
+	switch name, argument, _ := strings.Cut(step, ":"); name {
+	case "write":
+		return write(j.Key, nil)
+	case "publish":
+		return a.Publish(ctx, tx, done{j.result})
+	case "schedule":
+		return write(a.Schedule(ctx, tx, due{j.result}, time.Now().Add(time.Duration(must(strconv.Atoi(argument)))*time.Second)))
+	case "cancel":
+		return write(a.Cancel(ctx, tx, argument))
+	case "ask":
+		asked, err := ask(j, "")
+		if err != nil {
+			return err
+		}
+		return a.run(ctx, tx, asked)
+	case "raise", "publish_on_pool": // a pool is no Tx
+		return Boom{}
+	case "panic":
+		panic(Boom{})
+	case "reject":
+		return malote.Reject("não: ✗\nend")
+	case "defer":
+		return malote.Defer(time.Second)
+	case "sql":
+		return a.exec(ctx, tx, argument)
+	case "commit":
+		return a.commit(tx, ctx)
+	case "rollback":
+		return a.rollback(tx, ctx)
+	case "publish_elsewhere":
+		return a.runInNewTransaction(ctx, job{j.result, []string{"publish"}})
+	case "publish_undeclared":
+		return a.Publish(ctx, tx, undeclared{j.result})
+	case "try":
+		_ = a.step(ctx, tx, j, argument)
+		return nil
+	}
+	return fmt.Errorf("unknown step %q", step)
+}
+
+// ask returns the job with the steps that the suite chooses. It ignores cancellation, so that a request can be late.
+func ask(j job, key string) (job, error) {
+	request := must(http.NewRequest(http.MethodGet, os.Getenv("CONFORMANCE_CONTROL")+"/"+j.ID, nil))
+	if key != "" {
+		request.Header.Set("Idempotency-Key", key)
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return j, err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return j, Boom{}
+	}
+	j.Steps = nil
+	err = json.NewDecoder(response.Body).Decode(&j.Steps)
+	return j, err
+}

@@ -1,0 +1,52 @@
+package main
+
+type result struct {
+	ID     string `json:"id"`
+	Key    string `json:"key"`
+	Number int64  `json:"number"`
+}
+
+func (r result) MessageKey() string { return r.Key }
+
+type job struct {
+	result
+	Steps []string `json:"steps"`
+}
+
+type (
+	event      struct{ job }
+	batch      struct{ job }
+	effect     struct{ job }
+	command    struct{ job }
+	undo       struct{ job }
+	call       struct{ job }
+	accepted   struct{ result }
+	refused    struct{ result }
+	done       struct{ result }
+	due        struct{ result }
+	undeclared struct{ result }
+)
+
+func (event) MessageType() string      { return "job.event.v1" }
+func (batch) MessageType() string      { return "job.batch.v1" }
+func (effect) MessageType() string     { return "job.effect.v1" }
+func (command) MessageType() string    { return "job.command.v1" }
+func (undo) MessageType() string       { return "job.undo.v1" }
+func (call) MessageType() string       { return "job.call.v1" }
+func (accepted) MessageType() string   { return "job.accepted.v1" }
+func (refused) MessageType() string    { return "job.refused.v1" }
+func (done) MessageType() string       { return "job.done.v1" }
+func (due) MessageType() string        { return "job.due.v1" }
+func (undeclared) MessageType() string { return "job.undeclared.v1" }
+
+func (event) MessageTopic() string      { return "jobs" }
+func (batch) MessageTopic() string      { return "batches" }
+func (effect) MessageTopic() string     { return "jobs" }
+func (command) MessageTopic() string    { return "commands" }
+func (undo) MessageTopic() string       { return "commands" }
+func (call) MessageTopic() string       { return "commands" }
+func (accepted) MessageTopic() string   { return "replies" }
+func (refused) MessageTopic() string    { return "replies" }
+func (done) MessageTopic() string       { return "results" }
+func (due) MessageTopic() string        { return "results" }
+func (undeclared) MessageTopic() string { return "results" }

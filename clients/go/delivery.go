@@ -1,0 +1,133 @@
+package malote
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"go.opentelemetry.io/otel/propagation"
+	"go.opentelemetry.io/otel/trace"
+)
+
+// Metadata holds the CloudEvents attributes of a delivered message.
+type Metadata struct {
+	ID            string    `json:"id"`
+	Type          string    `json:"type"`
+	Source        string    `json:"source"`
+	Key           string    `json:"partitionkey"`
+	Time          time.Time `json:"-"`
+	CorrelationID string    `json:"correlationid"`
+	CausationID   string    `json:"causationid"`
+
+	attributes func() map[string]any
+}
+
+// Attribute returns any attribute, such as one set by [Header], or "".
+func (m Metadata) Attribute(name string) (value string) {
+	if m.attributes != nil {
+		value, _ = m.attributes()[name].(string)
+	}
+	return value
+}
+
+type metadataKey struct{}
+
+// Received returns the metadata of the message that is being handled. Outside a handler, it is zero.
+func Received(ctx context.Context) Metadata {
+	metadata, _ := ctx.Value(metadataKey{}).(Metadata)
+	return metadata
+}
+
+type cloudEvent struct {
+	Metadata
+	Timestamp   string          `json:"time"`
+	Data        json.RawMessage `json:"data"`
+	Binary      []byte          `json:"data_base64"`
+	Token       string          `json:"maloteattempt"`
+	TraceParent string          `json:"traceparent"`
+	TraceState  string          `json:"tracestate"`
+}
+
+func (e *cloudEvent) payload() []byte {
+	switch {
+	case e.Data != nil:
+		return e.Data
+	case e.Binary != nil:
+		return e.Binary
+	}
+	return []byte("{}")
+}
+
+// A delivery is one request of the sidecar: an event, or a batch of one type.
+type delivery struct {
+	events  []cloudEvent
+	isBatch bool
+	key     string
+}
+
+func (d delivery) begin() Query {
+	if !d.isBatch {
+		return Query{"SELECT malote.begin_handler($1::text)::text", []any{d.events[0].Token}}
+	}
+	tokens := make([]string, len(d.events))
+	for i := range d.events {
+		tokens[i] = d.events[i].Token
+	}
+	return Query{"SELECT malote.begin_batch($1::text::json)::text", []any{jsonText(tokens)}}
+}
+
+// A scope is the transaction that the library runs for a handler or an idempotent request.
+type scope struct {
+	tx         any
+	isDelivery bool
+	position   int // in a batch, from 1
+}
+
+type scopeKey struct{}
+
+func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
+	defer recoverInto(&err)
+	h := s.handlers[d.events[0].Type]
+	if h == nil {
+		return fail("NoHandler", "%s has no handler for %s", s.name, d.events[0].Type)
+	}
+	contexts, steps := make([]context.Context, len(d.events)), make([]step[Tx], len(d.events))
+	for i, event := range d.events {
+		if d.isBatch && (h.Batch == 0 || event.Type != h.Type) {
+			return fail("InvalidBatch", "the handler of %s does not take this batch", h.Type)
+		}
+		contexts[i] = context.WithValue(continueTrace(ctx, event.TraceParent, event.TraceState), metadataKey{}, event.Metadata)
+		if steps[i], err = h.prepare(contexts[i], event.payload(), d.key); err != nil {
+			return err
+		}
+	}
+	return s.db.Transact(ctx, d.begin(), func(tx Tx, admitted string) error {
+		if admitted != "true" {
+			return errNotAdmitted
+		}
+		current := scope{tx: tx, isDelivery: true}
+		for i, run := range steps {
+			if d.isBatch {
+				current.position = i + 1
+			}
+			if err := run(context.WithValue(contexts[i], scopeKey{}, current), tx); err != nil {
+				return err
+			}
+		}
+		return nil
+	}, "SELECT malote.finish_handler()")
+}
+
+// continueTrace makes the sender's span current, unless a middleware has started a span in that trace.
+func continueTrace(ctx context.Context, parent, state string) context.Context {
+	remote := propagation.TraceContext{}.Extract(ctx, propagation.MapCarrier{"traceparent": parent, "tracestate": state})
+	if trace.SpanContextFromContext(remote).TraceID() == trace.SpanContextFromContext(ctx).TraceID() {
+		return ctx
+	}
+	return remote
+}
+
+func jsonText[T []string | [][2]string | map[string]string](value T) string {
+	text, _ := json.Marshal(value) // these types can always be encoded
+	return string(text)
+}

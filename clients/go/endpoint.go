@@ -1,0 +1,123 @@
+package malote
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+	"unicode"
+)
+
+const maxRequestBytes = 8 << 20
+
+// ServeHTTP answers the sidecar: POST delivers, GET returns the declaration, and HEAD is a probe.
+func (s *Service[Tx]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	declaration, hash := s.declaration()
+	w.Header().Set("Malote-Declaration", hash)
+	if r.Method == http.MethodHead {
+		return
+	}
+	if r.Method != http.MethodGet && r.Method != http.MethodPost {
+		w.Header().Set("Allow", "GET, HEAD, POST")
+		w.WriteHeader(http.StatusMethodNotAllowed)
+		return
+	}
+	body, ok := readBody(w, r)
+	if !ok {
+		return
+	}
+	if !s.skipVerify {
+		if err := s.verifier.verify(r.Header, body, time.Now()); err != nil {
+			s.logger().WarnContext(r.Context(), "malote: request refused", "error", err)
+			w.WriteHeader(http.StatusUnauthorized)
+			return
+		}
+	}
+	if r.Method == http.MethodGet {
+		w.Header().Set("Content-Type", "application/json")
+		w.Write(declaration)
+		return
+	}
+	d, ok := readDelivery(r.Header, body)
+	if !ok {
+		s.logger().WarnContext(r.Context(), "malote: request refused", "error", "expected a CloudEvent with a token; do not use --at-least-once")
+		w.WriteHeader(http.StatusBadRequest)
+		return
+	}
+	err := s.deliver(r.Context(), d)
+	status := statusOf(err, d.isBatch, w.Header())
+	if status == http.StatusInternalServerError {
+		s.logger().ErrorContext(r.Context(), "malote: handler failed",
+			"type", d.events[0].Type, "id", d.events[0].ID, "events", len(d.events), "error", err)
+	}
+	w.WriteHeader(status)
+}
+
+// readBody sends the response if it fails.
+func readBody(w http.ResponseWriter, r *http.Request) ([]byte, bool) {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+	if errors.As(err, new(*http.MaxBytesError)) {
+		writeProblem(w, http.StatusRequestEntityTooLarge)
+	} else if err != nil {
+		writeProblem(w, http.StatusBadRequest)
+	}
+	return body, err == nil
+}
+
+func writeProblem(w http.ResponseWriter, status int) {
+	w.Header().Set("Content-Type", "application/problem+json")
+	w.WriteHeader(status)
+	fmt.Fprintf(w, `{"type":"about:blank","title":%q,"status":%d}`, http.StatusText(status), status)
+}
+
+func readDelivery(header http.Header, body []byte) (delivery, bool) {
+	// The sidecar's --header may replace the media type. Unlike Idempotency-Key, Webhook-Id is signed.
+	d := delivery{isBatch: len(body) > 0 && body[0] == '[', key: header.Get("Webhook-Id")}
+	if !d.isBatch {
+		body = fmt.Appendf(nil, "[%s]", body)
+	}
+	if json.Unmarshal(body, &d.events) != nil || len(d.events) == 0 || !d.isBatch && len(d.events) > 1 {
+		return d, false
+	}
+	first := &d.events[0]
+	if !d.isBatch {
+		first.Token, first.TraceParent, first.TraceState = header.Get("Malote-Attempt"), header.Get("Traceparent"), header.Get("Tracestate")
+	}
+	// few handlers need the other attributes
+	attributes := sync.OnceValue(func() (all []map[string]any) {
+		_ = json.Unmarshal(body, &all) // it can only skip a number of the payload
+		return all
+	})
+	for i := range d.events {
+		d.events[i].Time, _ = time.Parse(time.RFC3339, d.events[i].Timestamp) // zero for a leap second, which Go lacks
+		d.events[i].attributes = func() map[string]any { return attributes()[i] }
+	}
+	return d, first.Token != ""
+}
+
+// statusOf returns the status for a delivery's result, and sets its headers.
+func statusOf(err error, isBatch bool, header http.Header) int {
+	var rejected *RejectError
+	var deferred *DeferError
+	switch {
+	case errors.Is(err, errNotAdmitted) && isBatch:
+		return http.StatusConflict
+	case err == nil || errors.Is(err, errNotAdmitted):
+		return http.StatusNoContent
+	case errors.As(err, &rejected):
+		reason := strings.TrimSpace(strings.Join(strings.FieldsFunc(rejected.Reason, unicode.IsControl), " "))
+		header.Set("Malote-Reject", fmt.Sprintf("%.500s", cmp.Or(reason, "rejected")))
+		return http.StatusUnprocessableEntity
+	case errors.As(err, &deferred):
+		header.Set("Retry-After", fmt.Sprintf("%.0f", max(1, math.Ceil(deferred.Delay.Seconds()))))
+		return http.StatusConflict
+	}
+	header.Set("Malote-Error", cmp.Or(errorName(err), "Error"))
+	return http.StatusInternalServerError
+}

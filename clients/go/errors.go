@@ -1,0 +1,79 @@
+package malote
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"go/token"
+	"reflect"
+	"runtime/debug"
+	"strings"
+	"time"
+)
+
+// RejectError is the error of [Reject].
+type RejectError struct{ Reason string }
+
+func (e *RejectError) Error() string { return "rejected: " + e.Reason }
+
+// Reject returns an error that makes the event a dead letter without retries. Operators see the reason, so keep
+// personal data out of it.
+func Reject(reason string) error { return &RejectError{reason} }
+
+// DeferError is the error of [Defer].
+type DeferError struct{ Delay time.Duration }
+
+func (e *DeferError) Error() string { return "deferred by " + e.Delay.String() }
+
+// Defer returns an error that has the event delivered again after a delay of a second to an hour. It uses no attempt.
+func Defer(delay time.Duration) error { return &DeferError{delay} }
+
+// A failure is an error of this package, with its name for the sidecar.
+type failure struct{ name, message string }
+
+func (f *failure) Error() string { return "malote: " + f.message }
+
+func fail(name, format string, args ...any) error {
+	return &failure{name, fmt.Sprintf(format, args...)}
+}
+
+// errNotAdmitted rolls back a duplicate or obsolete request.
+var errNotAdmitted = errors.New("malote: not admitted")
+
+// recoverInto must be deferred directly.
+func recoverInto(err *error) {
+	if value := recover(); value != nil {
+		cause, _ := value.(error)
+		*err = fail(cmp.Or(errorName(cause), "Panic"), "panic: %v\n%s", value, debug.Stack())
+	}
+}
+
+// errorName names the outermost error that has an exported type, or returns "". A message could quote the payload.
+func errorName(err error) string {
+	switch err := err.(type) {
+	case nil:
+		return ""
+	case *failure:
+		return err.name
+	case interface{ SQLState() string }:
+		return "SQLSTATE_" + err.SQLState()
+	}
+	t := reflect.TypeOf(err)
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Name() == "Error" {
+		return t.String() // such as url.Error
+	}
+	if name, _, _ := strings.Cut(t.Name(), "["); token.IsExported(name) {
+		return name
+	}
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, inner := range joined.Unwrap() {
+			if name := errorName(inner); name != "" {
+				return name
+			}
+		}
+	}
+	return errorName(errors.Unwrap(err))
+}

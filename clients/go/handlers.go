@@ -1,0 +1,99 @@
+package malote
+
+import (
+	"context"
+
+	"malote.invalid/malote/internal/payload"
+)
+
+type handler[Tx any] struct {
+	subscription
+	// prepare runs before the transaction, and returns what runs in it.
+	prepare func(ctx context.Context, data []byte, key string) (step[Tx], error)
+}
+
+type step[Tx any] func(context.Context, Tx) error
+
+// Replies holds the zero values of a command's reply types. Refused is optional.
+type Replies struct{ Done, Refused Message }
+
+// On registers the handler of an event. Its transaction commits if it returns nil, and rolls back after an error or
+// a panic. The handler must not end the transaction itself.
+func On[Tx any, E Message](s *Service[Tx], handle func(ctx context.Context, tx Tx, event E) error, options ...HandlerOption) {
+	register(s, noCall[E], handle, options)
+}
+
+// Effect registers an external call for an event. The call runs outside any transaction and may be repeated, always
+// with the same idempotency key. Its result is passed to record, which is a handler as for [On].
+func Effect[Tx any, E Message, R any](
+	s *Service[Tx],
+	call func(ctx context.Context, event E, key string) (R, error),
+	record func(ctx context.Context, tx Tx, result R) error,
+	options ...HandlerOption,
+) {
+	h := register(s, call, record, options)
+	require(h.Batch == 0, "the effect of %s cannot take batches", h.Type)
+}
+
+// Command registers the handler of a saga's command, which returns one of the replies. A refusal commits too.
+func Command[Tx any, C Message](s *Service[Tx], replies Replies, handle func(ctx context.Context, tx Tx, command C) (Message, error)) {
+	CommandEffect(s, replies, noCall[C], handle)
+}
+
+// CommandEffect is [Effect] for a saga's command: record returns one of the replies.
+func CommandEffect[Tx any, C Message, R any](
+	s *Service[Tx],
+	replies Replies,
+	call func(ctx context.Context, command C, key string) (R, error),
+	record func(ctx context.Context, tx Tx, result R) (Message, error),
+) {
+	var h *handler[Tx]
+	h = register(s, call, func(ctx context.Context, tx Tx, result R) error {
+		reply, err := record(ctx, tx, result)
+		if err != nil {
+			return err
+		}
+		return s.reply(ctx, tx, &h.subscription, reply)
+	}, nil)
+	require(replies.Done != nil, "the command %s needs Replies.Done", h.Type)
+	s.Emits(replies.Done)
+	h.Done = replies.Done.MessageType()
+	h.ReplyTopic = s.emitted[h.Done].Topic
+	if replies.Refused != nil {
+		s.Emits(replies.Refused)
+		h.Refused = replies.Refused.MessageType()
+		if s.emitted[h.Refused].Topic != h.ReplyTopic {
+			h.ReplyTopic = "" // each reply has its topic under "emits"
+		}
+	}
+}
+
+func noCall[M Message](_ context.Context, message M, _ string) (M, error) { return message, nil }
+
+func register[Tx any, M Message, R any](
+	s *Service[Tx],
+	call func(context.Context, M, string) (R, error),
+	record func(context.Context, Tx, R) error,
+	options []HandlerOption,
+) *handler[Tx] {
+	h := &handler[Tx]{}
+	h.messageType = s.describe(*new(M), payload.Read)
+	require(s.handlers[h.Type] == nil, "%s already has a handler", h.Type)
+	for _, apply := range options {
+		apply(&h.subscription)
+	}
+	for _, message := range h.emits {
+		s.Emits(message)
+		h.Emits = append(h.Emits, message.MessageType())
+	}
+	h.prepare = func(ctx context.Context, data []byte, key string) (step[Tx], error) {
+		var message M
+		if err := h.codec.Decode(data, &message); err != nil {
+			return nil, Reject("invalid payload: " + err.Error())
+		}
+		result, err := call(ctx, message, key)
+		return func(ctx context.Context, tx Tx) error { return record(ctx, tx, result) }, err
+	}
+	s.handlers[h.Type] = h
+	return h
+}

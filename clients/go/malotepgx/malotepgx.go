@@ -1,0 +1,57 @@
+// Package malotepgx runs a service on pgx. Handlers get a [pgx.Tx].
+package malotepgx
+
+import (
+	"context"
+	"errors"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"malote.invalid/malote"
+)
+
+// Database adapts a pool, in any query mode.
+func Database(pool *pgxpool.Pool) malote.Database[pgx.Tx] { return database{pool} }
+
+type database struct{ pool *pgxpool.Pool }
+
+// Transact sends BEGIN with the first statement, and COMMIT with the last. If that one fails, the server skips the COMMIT.
+func (d database) Transact(ctx context.Context, first malote.Query, work func(pgx.Tx, string) error, last string) error {
+	var options pgx.TxOptions
+	if last != "" {
+		options.CommitQuery = last + "; COMMIT"
+	}
+	var result pgtype.Text
+	var batch pgx.Batch
+	batch.BeginTx(options)
+	batch.Queue(first.SQL, first.Args...).QueryRow(func(row pgx.Row) error { return row.Scan(&result) })
+	results := d.pool.SendBatch(ctx, &batch)
+	tx := results.Tx()
+	defer tx.Rollback(ctx) // if it fails, pgx closes the connection
+	if err := results.Close(); err != nil {
+		return err
+	}
+	if err := work(borrowed{tx}, result.String); err != nil {
+		return err
+	}
+	return tx.Commit(ctx)
+}
+
+func (database) Query(ctx context.Context, tx pgx.Tx, query malote.Query) (string, error) {
+	var result pgtype.Text
+	if err := tx.QueryRow(ctx, query.SQL, query.Args...).Scan(&result); err != nil && !errors.Is(err, pgx.ErrNoRows) {
+		return "", err
+	}
+	return result.String, nil
+}
+
+func (database) Same(a, b pgx.Tx) bool { return a.Conn() == b.Conn() }
+
+// borrowed keeps a handler from running the commit query, which the database would accept.
+type borrowed struct{ pgx.Tx }
+
+func (tx borrowed) Commit(ctx context.Context) error {
+	return errors.Join(errors.New("malote: a handler must not commit; its transaction was rolled back"), tx.Rollback(ctx))
+}

@@ -1,0 +1,46 @@
+// Package malotesql runs a service on database/sql. Handlers get an [*sql.Tx].
+package malotesql
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+
+	"malote.invalid/malote"
+)
+
+// Database adapts a pool of any PostgreSQL driver.
+func Database(db *sql.DB) malote.Database[*sql.Tx] { return database{db} }
+
+type database struct{ db *sql.DB }
+
+func (d database) Transact(ctx context.Context, first malote.Query, work func(*sql.Tx, string) error, last string) error {
+	tx, err := d.db.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	result, err := d.Query(ctx, tx, first)
+	if err != nil {
+		return err
+	}
+	if err := work(tx, result); err != nil {
+		return err
+	}
+	if last != "" {
+		if _, err := tx.ExecContext(ctx, last); err != nil {
+			return err
+		}
+	}
+	return tx.Commit()
+}
+
+func (database) Query(ctx context.Context, tx *sql.Tx, query malote.Query) (string, error) {
+	var result sql.NullString
+	if err := tx.QueryRowContext(ctx, query.SQL, query.Args...).Scan(&result); err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return "", err
+	}
+	return result.String, nil
+}
+
+func (database) Same(a, b *sql.Tx) bool { return a == b }

@@ -1,0 +1,126 @@
+package malote
+
+import (
+	"context"
+	"reflect"
+	"strings"
+	"time"
+
+	"go.opentelemetry.io/otel/propagation"
+	"go.opentelemetry.io/otel/trace"
+)
+
+type publication struct {
+	id      any
+	headers map[string]string
+}
+
+// A PublishOption applies to one message.
+type PublishOption func(*publication)
+
+// ID identifies something that may arrive twice, such as a provider's webhook. A repeat publishes nothing.
+func ID(id string) PublishOption {
+	return func(p *publication) { p.id = id }
+}
+
+// Header adds a CloudEvents attribute.
+func Header(name, value string) PublishOption {
+	return func(p *publication) { p.headers[name] = value }
+}
+
+// Publish sends an event of a declared type if tx commits. In a handler, pass the handler's context and transaction.
+func (s *Service[Tx]) Publish(ctx context.Context, tx Tx, event Message, options ...PublishOption) error {
+	_, err := s.publish(ctx, tx, event, nil, options)
+	return err
+}
+
+// Schedule is [Service.Publish] at a later time. It returns the ID for [Service.Cancel].
+func (s *Service[Tx]) Schedule(ctx context.Context, tx Tx, event Message, dueAt time.Time, options ...PublishOption) (string, error) {
+	if dueAt.IsZero() {
+		return "", fail("MissingTime", "%T is scheduled for the zero time", event)
+	}
+	return s.publish(ctx, tx, event, dueAt.UTC().Format(time.RFC3339Nano), options)
+}
+
+// Cancel cancels a scheduled event if tx commits. It returns false if the event has fired or is unknown.
+func (s *Service[Tx]) Cancel(ctx context.Context, tx Tx, id string) (bool, error) {
+	cancelled, err := s.call(ctx, tx, "malote.cancel($1::text::uuid)", id)
+	return cancelled == "true", err
+}
+
+func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt any, options []PublishOption) (string, error) {
+	args, err := s.encode(event)
+	if err != nil {
+		return "", err
+	}
+	p := publication{headers: map[string]string{}}
+	current, _ := ctx.Value(scopeKey{}).(scope)
+	// In a delivery, the database adds the source and the sidecar's span, which is faster than reading headers.
+	if !current.isDelivery {
+		p.headers["source"] = s.name
+	}
+	if !current.isDelivery || !trace.SpanContextFromContext(ctx).IsRemote() {
+		propagation.TraceContext{}.Inject(ctx, propagation.MapCarrier(p.headers))
+	}
+	for _, apply := range options {
+		apply(&p)
+	}
+	args = append(args, jsonText(p.headers), dueAt, p.id)
+	const parameters = "$1::text, $2::text, $3::text, topic => $4::text, headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text"
+	if current.position > 0 {
+		return s.call(ctx, tx, "malote.publish_for($8::int, "+parameters+")", append(args, current.position)...)
+	}
+	return s.call(ctx, tx, "malote.publish("+parameters+")", args...)
+}
+
+func (s *Service[Tx]) reply(ctx context.Context, tx Tx, command *subscription, reply Message) error {
+	if reply == nil || reply.MessageType() != command.Done && reply.MessageType() != command.Refused {
+		return fail("InvalidReply", "the handler of %s returned %T, which is not among its Replies", command.Type, reply)
+	}
+	args, err := s.encode(reply)
+	if err == nil {
+		_, err = s.call(ctx, tx, "malote.reply($1::text, $2::text, $3::text, $4::text)", args...)
+	}
+	return err
+}
+
+// encode returns the type, payload, key and topic.
+func (s *Service[Tx]) encode(message Message) ([]any, error) {
+	value := reflect.Indirect(reflect.ValueOf(message))
+	if !value.IsValid() {
+		return nil, fail("UndeclaredType", "the message is nil")
+	}
+	t, key := s.emitted[message.MessageType()], message.MessageKey()
+	if t == nil || t.goType != value.Type() {
+		return nil, fail("UndeclaredType", "%s does not declare %T; pass it to Emits", s.name, message)
+	}
+	if strings.TrimSpace(key) == "" {
+		return nil, fail("MissingKey", "the key of %s is blank", t.Type)
+	}
+	data, err := t.codec.Encode(message)
+	return []any{t.Type, string(data), key, nullIfEmpty(t.Topic)}, err
+}
+
+// call runs an SQL function in the caller's transaction.
+func (s *Service[Tx]) call(ctx context.Context, tx Tx, function string, args ...any) (string, error) {
+	current, ok := ctx.Value(scopeKey{}).(scope)
+	if !ok {
+		return s.db.Query(ctx, tx, Query{"SELECT " + function + "::text", args})
+	}
+	if own, ok := current.tx.(Tx); !ok || !s.db.Same(own, tx) {
+		return "", fail("WrongTransaction", "a handler must use the transaction that it was given")
+	}
+	// Drivers do not notice a COMMIT or ROLLBACK that is executed as a statement. The call would then commit on its own.
+	result, err := s.db.Query(ctx, tx, Query{"SELECT CASE WHEN pg_current_xact_id_if_assigned() IS NOT NULL THEN " + function + "::text END", args})
+	if err == nil && result == "" {
+		err = fail("WrongTransaction", "the handler has ended its transaction")
+	}
+	return result, err
+}
+
+func nullIfEmpty(text string) any {
+	if text == "" {
+		return nil
+	}
+	return text
+}

@@ -1,0 +1,85 @@
+// Package malote handles and publishes events in the transactions of a PostgreSQL database, behind `malote sidecar`.
+//
+// Create a [Service], register its handlers, and serve it at the sidecar's URL. Registration must be complete before
+// the service is used. As with [net/http.ServeMux], an invalid registration panics.
+package malote
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"strings"
+	"sync"
+)
+
+// A Message is an event, a command or a reply: a struct whose JSON is the payload, with value receivers.
+// It may also have the method MessageTopic() string.
+type Message interface {
+	// MessageType returns a constant, such as "order.placed.v1".
+	MessageType() string
+	// MessageKey returns the ordering key, which must not be blank.
+	MessageKey() string
+}
+
+// A Query selects at most one text value. Its arguments are strings, integers, Booleans or nil.
+type Query struct {
+	SQL  string
+	Args []any
+}
+
+// A Database adapts a driver whose transactions have the type Tx. See the packages malotepgx and malotesql.
+type Database[Tx any] interface {
+	// Transact begins a transaction, passes the result of first to work, executes last unless it is empty, and commits.
+	// It rolls back after an error or a panic. A commit by work must not execute last.
+	Transact(ctx context.Context, first Query, work func(tx Tx, result string) error, last string) error
+	// Query returns the value, or "" for NULL or no row.
+	Query(ctx context.Context, tx Tx, query Query) (string, error)
+	// Same reports whether a and b are one transaction, or savepoints in it.
+	Same(a, b Tx) bool
+}
+
+// A Service is the [net/http.Handler] to which the sidecar delivers. It is safe for concurrent use.
+type Service[Tx any] struct {
+	settings
+	name        string
+	db          Database[Tx]
+	handlers    map[string]*handler[Tx]
+	emitted     map[string]*emitted
+	declaration func() (body []byte, hash string)
+	isDeclared  bool
+}
+
+type settings struct {
+	verifier   verifier
+	skipVerify bool
+	logger     func() *slog.Logger
+}
+
+// An Option configures a [Service].
+type Option func(*settings)
+
+// Secrets replaces the secrets in MALOTE_WEBHOOK_SECRETS. A signature by any of them is accepted.
+func Secrets(secrets ...string) Option {
+	return func(s *settings) { s.verifier = newVerifier(strings.Join(secrets, " ")) }
+}
+
+// InsecureSkipVerify accepts unsigned requests. Use it only where nothing but the sidecar can reach the endpoint.
+func InsecureSkipVerify() Option {
+	return func(s *settings) { s.skipVerify = true }
+}
+
+// Logger replaces [slog.Default] as the log of failures.
+func Logger(logger *slog.Logger) Option {
+	return func(s *settings) { s.logger = func() *slog.Logger { return logger } }
+}
+
+// New returns the service with that name in malote.toml. It does not connect to the database.
+func New[Tx any](name string, db Database[Tx], options ...Option) *Service[Tx] {
+	s := &Service[Tx]{name: name, db: db, handlers: map[string]*handler[Tx]{}, emitted: map[string]*emitted{}}
+	s.settings = settings{verifier: newVerifier(os.Getenv("MALOTE_WEBHOOK_SECRETS")), logger: slog.Default}
+	s.declaration = sync.OnceValues(s.declare)
+	for _, apply := range options {
+		apply(&s.settings)
+	}
+	return s
+}

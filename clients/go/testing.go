@@ -1,0 +1,84 @@
+package malote
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"time"
+
+	"malote.invalid/malote/internal/payload"
+)
+
+// Published is a message that a handler has published, scheduled or replied.
+type Published struct {
+	ID      string    `json:"id"`
+	Type    string    `json:"type"`
+	Topic   string    `json:"topic"`
+	Key     string    `json:"key"`
+	Payload string    `json:"payload"`
+	DueAt   time.Time `json:"due_at"`
+	IsReply bool      `json:"is_reply"`
+	// Message is the payload as a value of its declared type, or nil if there is none.
+	Message Message `json:"-"`
+}
+
+// TestDeliver delivers an event or a command without a sidecar, and returns what its handler published, or the
+// handler's error. It commits, so use a test database. A repeated [ID] makes a duplicate, which publishes nothing.
+func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options ...PublishOption) ([]Published, error) {
+	event, err := s.testEvent(ctx, message, options)
+	if err == nil {
+		err = s.deliver(ctx, delivery{events: []cloudEvent{event}, key: event.ID})
+	}
+	if errors.Is(err, errNotAdmitted) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	var published []Published
+	if err := s.queryJSON(ctx, &published, "SELECT malote.test_published($1::text::uuid)::text", event.ID); err != nil {
+		return nil, err
+	}
+	for i, p := range published {
+		if t := s.emitted[p.Type]; t != nil {
+			value := reflect.New(t.goType)
+			if err := t.codec.Decode([]byte(p.Payload), value.Interface()); err != nil {
+				return nil, err
+			}
+			published[i].Message = value.Elem().Interface().(Message)
+		}
+	}
+	return published, nil
+}
+
+func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []PublishOption) (event cloudEvent, err error) {
+	p := publication{id: rand.Text(), headers: map[string]string{}}
+	for _, apply := range options {
+		apply(&p)
+	}
+	attributes := map[string]any{}
+	for name, value := range p.headers {
+		attributes[name] = value
+	}
+	event.Metadata = Metadata{Type: message.MessageType(), Source: cmp.Or(p.headers["source"], "test"), Key: message.MessageKey(), Time: time.Now()}
+	event.attributes = func() map[string]any { return attributes }
+	codec, err := payload.For(reflect.TypeOf(message))
+	if err != nil {
+		return event, err
+	}
+	if event.Data, err = codec.Encode(message); err != nil {
+		return event, err
+	}
+	h := s.handlers[event.Type]
+	err = s.queryJSON(ctx, &event, `
+		SELECT json_build_object('id', id, 'maloteattempt', malote.test_token($1::text, id, $3::text, $4::text, $5::boolean))::text
+		  FROM CAST(left(encode(sha256(convert_to($2::text, 'UTF8')), 'hex'), 32) AS uuid) AS id`,
+		s.name, p.id, event.Type, event.Key, h != nil && h.isCommand())
+	return event, err
+}
+
+func (s *Service[Tx]) queryJSON(ctx context.Context, into any, sql string, args ...any) error {
+	return s.db.Transact(ctx, Query{sql, args}, func(_ Tx, text string) error { return json.Unmarshal([]byte(text), into) }, "")
+}
