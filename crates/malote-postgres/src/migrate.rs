@@ -56,6 +56,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (32, "batches", include_str!("../sql/migrations/0032_batches.sql")),
     (33, "requests", include_str!("../sql/migrations/0033_requests.sql")),
     (34, "testing", include_str!("../sql/migrations/0034_testing.sql")),
+    (35, "outcomes", include_str!("../sql/migrations/0035_outcomes.sql")),
 ];
 
 /// The version of the tables that this library knows.

@@ -42,16 +42,32 @@ pub struct Attempt<'a> {
 }
 
 /// Signs the tokens of one database. Not `Debug`: it is a secret.
-pub struct TokenKey(Vec<u8>);
+pub struct TokenKey {
+    secret: Vec<u8>,
+    store: Postgres,
+}
 
 impl TokenKey {
     /// The argument of `admit` for this attempt.
     pub fn token(&self, attempt: &Attempt<'_>) -> serde_json::Result<String> {
-        let body = BASE64_STANDARD.encode(serde_json::to_vec(&attempt.fields())?);
+        let body = BASE64_STANDARD.encode(serde_json::to_vec(&attempt.fields(self.ended_flows(attempt.event)))?);
         // nested, because PostgreSQL has no HMAC without an extension
-        let hash = |message: &[u8]| Sha256::new().chain_update(&self.0).chain_update(message).finalize();
+        let hash = |message: &[u8]| Sha256::new().chain_update(&self.secret).chain_update(message).finalize();
         Ok(format!("{:x}.{body}", hash(&hash(body.as_bytes()))))
     }
+
+    fn ended_flows(&self, event: &Envelope) -> Option<Flows> {
+        let ended = self.store.inner.expectations.changes([(event.id, &*event.kind, &*event.key)].into_iter()).ended;
+        let types = Vec::from_iter(ended.iter().map(|flow| text(&flow.begins)));
+        (!types.is_empty()).then(|| Flows { key: self.store.inner.defaults.encoding.key(&event.key), types })
+    }
+}
+
+/// The flows that an event ends, by the types that began them.
+#[derive(Serialize)]
+struct Flows {
+    key: String,
+    types: Vec<String>,
 }
 
 /// The content of a token.
@@ -69,6 +85,8 @@ struct Fields<'a> {
     id_seed: Uuid,
     id_millis: u64,
     timeout_ms: i32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    flows: Option<Flows>,
     #[serde(flatten)]
     row: RowState,
     #[serde(flatten)]
@@ -95,7 +113,7 @@ struct Command {
 }
 
 impl Attempt<'_> {
-    fn fields(&self) -> Fields<'_> {
+    fn fields(&self, flows: Option<Flows>) -> Fields<'_> {
         let Self { consumer, event, cause, address, .. } = self;
         let rows = Arrival::of(event).places();
         let (row, state) = match self.parked {
@@ -127,6 +145,7 @@ impl Attempt<'_> {
             id_seed,
             id_millis,
             timeout_ms: self.timeout.as_millis().try_into().unwrap_or(i32::MAX).max(1),
+            flows,
             row: state,
             command: self.is_command.then(command),
         }
@@ -136,7 +155,8 @@ impl Attempt<'_> {
 /// Returns the database's key, which the first call creates.
 pub async fn key(store: &Postgres) -> Result<TokenKey, StoreError> {
     let secret = async { store.inner.fetch_one(store.inner.sql.load_token_key.query()).await?.try_get(0) };
-    secret.await.map(TokenKey).map_err(|error| store.inner.failed("reading the key for tokens", error))
+    let key = secret.await.map(|secret| TokenKey { secret, store: store.clone() });
+    key.map_err(|error| store.inner.failed("reading the key for tokens", error))
 }
 
 /// Revokes the tokens of a parked event, and returns the time for a new one. `None` if the event has no inbox row.

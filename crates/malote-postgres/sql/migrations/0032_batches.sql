@@ -77,6 +77,10 @@ BEGIN
         END IF;
     END LOOP;
 
+    -- see migration 35
+    PERFORM malote.end_flows(t.token)
+       FROM ROWS FROM (unnest(admissions), json_array_elements_text(tokens)) AS t (a, token) WHERE t.a ? 'flows';
+
     PERFORM set_config('malote_admission.batch_' || n % 16, string_agg(line, E'\n' ORDER BY n), true)
        FROM unnest(fields) WITH ORDINALITY AS t (line, n) GROUP BY n % 16;
     RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true) IS NOT NULL;

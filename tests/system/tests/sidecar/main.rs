@@ -8,6 +8,7 @@ mod connections;
 mod deliveries;
 mod endpoint;
 mod headers;
+mod outcomes;
 mod redrives;
 mod saga;
 mod scene;

@@ -11,7 +11,7 @@ use crate::{
 };
 use malote_core::{
     AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,
-    internal::delivery::{Attempt, Facts, Origin, State, Verdict, settle},
+    internal::delivery::{Attempt, Facts, Inbox, Origin, State, Verdict, settle},
 };
 use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
@@ -98,7 +98,9 @@ impl<S: ServiceStore> Consumer<S> {
             Verdict::Run | Verdict::Skip | Verdict::Queue => None,
             Verdict::Handled => {
                 emitted.events.extend(events);
-                emitted.ended.extend(message.envelope().into_iter().flat_map(|event| self.service.ended_by(event)));
+                // `admit` has ended its flows, and the application may have begun the next
+let event = message.envelope().filter(|_| member.inbox != Inbox::Committed);
+emitted.ended.extend(event.into_iter().flat_map(|event| self.service.ended_by(event)));
                 Some(AttemptOutcome::Done)
             }
             Verdict::Retry { attempts, wait } => Some(AttemptOutcome::Again(failure(attempts, wait))),
