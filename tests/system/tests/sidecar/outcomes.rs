@@ -18,7 +18,11 @@ async fn start(options: &[&str]) -> Option<Scene> {
 
 /// As another service would: `publish` in this database would itself end the flow.
 async fn send_outcome(scene: &Scene) {
-    scene.execute(r#"INSERT INTO malote.outbox (id, type, key, payload) VALUES (gen_random_uuid(), 'ping', 'k', '{"n": 1}')"#).await;
+    scene
+        .execute(
+            r#"INSERT INTO malote.outbox (id, type, key, payload) VALUES (gen_random_uuid(), 'ping', 'k', '{"n": 1}')"#,
+        )
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

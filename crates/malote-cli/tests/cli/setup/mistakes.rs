@@ -33,6 +33,34 @@ const IN_SETTINGS: &[(&str, &str, &str)] = &[
     ("consumes =", "emits = [{ type = 'order.paid.v1' }]\nconsumes =", "give it a `topic` under `emits`"),
     ("emits = [", "emits = [{ type = 'order.paid.v1', topic = 'eu' }, ", "on the topics eu, orders; give it a `topic`"),
     ("consumes =", "emits = [{ type = \"stock.*\", topic = \"stock\" }]\nconsumes =", "list each type"),
+    (
+        "consumes =",
+        "emits = [{ type = 'a', must_lead_to = { types = ['b'], within = '1h' } }]\nconsumes =",
+        "add a handler for it",
+    ),
+    (
+        "consumes =",
+        "emits = [{ type = 'a', must_lead_to = { types = [], within = '1h' } }]\nconsumes =",
+        "list at least one",
+    ),
+    (
+        "consumes =",
+        "emits = [{ type = 'a', must_lead_to = { types = ['order.*'], within = '1h' } }]\nconsumes =",
+        "list each type",
+    ),
+    (
+        "consumes =",
+        "emits = [{ type = ['a', 'a'], must_lead_to = { types = ['a'], within = '1h' } }]\nconsumes =",
+        "is set twice",
+    ),
+    ("consumes =", "emits = [{ type = 'a', must_lead_to = { types = ['a'] } }]\nconsumes =", "`within` is missing"),
+    (
+        "consumes =",
+        "emits = [{ type = 'a', must_lead_to = { types = ['a'], within = 30 } }]\nconsumes =",
+        "with its unit",
+    ),
+    ("consumes =", "declaration = 'stock.json'\nconsumes =", "`declaration` replaces"),
+    (CONSUMES, "declaration = 'stock.json'", "`malote declaration --service stock`"),
 ];
 
 /// The options after `--service`, and the fix.

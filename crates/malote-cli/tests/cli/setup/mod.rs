@@ -1,15 +1,19 @@
 //! Two services behind sidecars, set up correctly or with a mistake.
 
+mod declaration;
 mod mistakes;
 mod positions;
 mod subscriptions;
 
 use crate::common::{Cli, relay::Relay};
-use axum::{Router, http::StatusCode, routing::post};
+use axum::{Router, http::StatusCode, middleware::map_response, response::Response, routing::post};
 use malote_testkit::{servers, wait::wait_until};
 use serde_json::Value;
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
-use std::sync::{Arc, Mutex};
+use std::{
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
+    sync::{Arc, Mutex},
+};
 
 const SETTINGS: &str = r#"
 strict_mode = true
@@ -42,6 +46,8 @@ struct Application {
     /// The types of the events that it has accepted.
     received: Vec<String>,
     failing_type: Option<&'static str>,
+    /// Its response to GET, if it uses a library.
+    declaration: Option<(StatusCode, String)>,
 }
 
 impl System {
@@ -57,9 +63,20 @@ impl System {
             state.received.push(event["type"].as_str().unwrap().to_owned());
             StatusCode::OK
         };
+        let state = application.clone();
+        let declare = async move || state.lock().unwrap().declaration.clone().ok_or(StatusCode::METHOD_NOT_ALLOWED);
+        let state = application.clone();
+        let add_hash = move |mut response: Response| {
+            if let Some(declaration) = &state.lock().unwrap().declaration {
+                let hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(declaration);
+                response.headers_mut().insert("malote-declaration", hash.into());
+            }
+            std::future::ready(response)
+        };
+        let router = Router::new().route("/", post(receive).get(declare)).layer(map_response(add_hash));
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let endpoint = format!("http://{}/", listener.local_addr().unwrap());
-        tokio::spawn(async { axum::serve(listener, Router::new().route("/", post(receive))).await });
+        tokio::spawn(async { axum::serve(listener, router).await });
         let cli =
             Cli::new(&[("malote.toml", SETTINGS)]).env("SHOP", &shop).env("STOCK", stock).env("ENDPOINT", endpoint);
         Some(Self { cli, shop, application })

@@ -99,8 +99,8 @@ impl<S: ServiceStore> Consumer<S> {
             Verdict::Handled => {
                 emitted.events.extend(events);
                 // `admit` has ended its flows, and the application may have begun the next
-let event = message.envelope().filter(|_| member.inbox != Inbox::Committed);
-emitted.ended.extend(event.into_iter().flat_map(|event| self.service.ended_by(event)));
+                let event = message.envelope().filter(|_| member.inbox != Inbox::Committed);
+                emitted.ended.extend(event.into_iter().flat_map(|event| self.service.ended_by(event)));
                 Some(AttemptOutcome::Done)
             }
             Verdict::Retry { attempts, wait } => Some(AttemptOutcome::Again(failure(attempts, wait))),
