@@ -44,7 +44,7 @@ use std::process::ExitCode;
 type Fallible<T> = Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
 /// Each group's name, and what it measures; [`measure`] says how.
-const GROUPS: [(&str, &str); 21] = [
+const GROUPS: [(&str, &str); 22] = [
     ("writing", "a row and its event in one transaction, against the row alone"),
     ("relaying", "an outbox to Kafka, against a bare producer, and relays by hand: tuned, row by row"),
     ("latency", "from commit to the broker's acknowledgement, and CPU, against polling every 5 ms"),
@@ -55,7 +55,8 @@ const GROUPS: [(&str, &str); 21] = [
     ("log-snapshot", "the PostgreSQL log after MINUTES (30) under a held snapshot, against its start"),
     ("consuming", "accounts that change: a handler, its statement alone, a batch handler, against set-based SQL"),
     ("concurrency", "a handler of 10 ms, against what its configured concurrency allows"),
-    ("sidecar", "a Go handler behind the sidecar, against a hand-written Go consumer: rate, latency; its memory"),
+    ("sidecar", "the Go client behind the sidecar, singly and in batches, against a hand-written Go consumer"),
+    ("sidecar-cost", "the sidecar's latency and memory, and the rate of a bare HTTP forwarder"),
     ("functions", "backend CPU of malote.admit() and malote.publish(), against plain inserts"),
     ("sagas", "five steps over Kafka, and in one service, against DBOS"),
     ("end-to-end", "a row here and its effect there, against two plain inserts"),
@@ -77,7 +78,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
     if group == "log" {
         server = server.setting("shared_preload_libraries", "pg_stat_statements");
     }
-    if group == "sidecar" {
+    if group.starts_with("sidecar") {
         server = server.setting("track_commit_timestamp", "on");
     }
     let server = tokio::task::spawn_blocking(|| server.start()).await??;
@@ -94,7 +95,8 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         "log-snapshot" => log::under_snapshot(&server).await?,
         "consuming" => consuming::measure(&server, files).await?,
         "concurrency" => concurrency::measure(&server, files).await?,
-        "sidecar" => sidecar::measure(&server).await?,
+        "sidecar" => sidecar::rates(&server).await?,
+        "sidecar-cost" => sidecar::costs(&server).await?,
         "functions" => sql_functions::measure(&server).await?,
         "sagas" => sagas::measure(&server).await?,
         "end-to-end" => {

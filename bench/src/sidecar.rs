@@ -1,9 +1,9 @@
-//! A Go handler behind `malote sidecar`, against the same handler in a hand-written Go consumer. Both read from Kafka,
+//! The Go client behind `malote sidecar`, against the same handler in a hand-written Go consumer. Both read from Kafka,
 //! and both relay the event that the handler publishes.
 
 use crate::{
     Fallible,
-    fixtures::{BenchStore, PARTITIONS, Ping, Pong, ping},
+    fixtures::{BenchStore, PARTITIONS, Pong, ping},
     peers,
     rounds::{self, Row, Unit},
 };
@@ -11,8 +11,9 @@ use malote::{Envelope, Event, Message, SystemClock, Transport, kafka::Kafka, pos
 use malote_core::Sealer;
 use malote_testkit::servers;
 use std::{
+    env, fs,
     net::TcpListener,
-    path::PathBuf,
+    path::{self, PathBuf},
     process::Command,
     sync::Arc,
     time::{Duration, SystemTime},
@@ -20,6 +21,7 @@ use std::{
 use tokio::process::Child;
 
 const BACKLOG: i64 = 20_000;
+const BATCH: u32 = 100;
 /// Both exceed what the Kafka client prefetches.
 const MEMORY_BACKLOGS: [i64; 2] = [1_000_000, 200_000];
 const PACED_EVENTS: i64 = 500;
@@ -32,14 +34,16 @@ struct Scene<'a> {
     node: servers::Kafka,
     kafka: Kafka,
     folder: PathBuf,
+    settings: tempfile::TempDir,
 }
 
 /// How events reach the handler.
 #[derive(Clone, Copy, PartialEq)]
 enum Way {
     Sidecar,
+    Batched,
     HandWritten,
-    /// The hand-written consumer with an HTTP request before each transaction: the upper bound of any sidecar.
+    /// The hand-written consumer with an HTTP request before each transaction: the upper bound for single events.
     Forwarder,
 }
 
@@ -55,7 +59,29 @@ struct Consumer {
     processes: Vec<Child>,
 }
 
-impl Scene<'_> {
+impl<'a> Scene<'a> {
+    async fn new(server: &'a servers::Postgres) -> Fallible<Self> {
+        let folder = peers::installed("franz-go").await?;
+        let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
+        let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
+        kafka.ensure(&[Pong::TYPE.to_owned()]).await?;
+        Ok(Self { server, node, kafka, folder, settings: tempfile::tempdir()? })
+    }
+
+    /// The command, in a folder with the declaration of this service, topic and batch size.
+    fn malote(&self, service: [&str; 3]) -> Fallible<Command> {
+        let declaration = Command::new(self.folder.join("handler")).arg("declare").args(service).output()?.stdout;
+        let settings = format!("[services.{}]\ndeclaration = \"worker.malote.json\"\n", service[0]);
+        fs::write(self.settings.path().join("worker.malote.json"), declaration)?;
+        fs::write(self.settings.path().join("malote.toml"), settings)?;
+        let mut command = Command::new(match env::var_os("MALOTE_BINARY") {
+            Some(given) => path::absolute(given)?,
+            None => env::current_exe()?.with_file_name("malote"),
+        });
+        command.current_dir(self.settings.path());
+        Ok(command)
+    }
+
     async fn topic(&self, backlog: i64) -> Fallible<String> {
         let topic = servers::unique("ping");
         self.kafka.ensure(std::slice::from_ref(&topic)).await?;
@@ -85,13 +111,17 @@ impl Scene<'_> {
             forwarder.args(["forward", &address, self.node.bootstrap(), topic]);
             return Ok(Consumer { store, processes: vec![peers::start(&forwarder, &self.folder)?, handler] });
         }
-        let handler = peers::start(handler.args(["serve", &url, &address]), &self.folder)?;
-        let mut sidecar = Command::new(std::env::current_exe()?.with_file_name("malote"));
-        sidecar.args(["sidecar", "--service", &name, "--store", &url, "--http", "none"]);
+        let batch = if way == Way::Batched { BATCH } else { 1 }.to_string();
+        let service = [name.as_str(), topic, batch.as_str()];
+        let secret = [("MALOTE_WEBHOOK_SECRETS", format!("whsec_{}", "A".repeat(32)))];
+        handler.arg("serve").args(service).args([&url, &address]).envs(secret.clone());
+        let handler = peers::start(&handler, &self.folder)?;
+        let mut sidecar = self.malote(service)?;
+        sidecar.args(["sidecar", "--service", &name, "--store", &url, "--http", "none"]).envs(secret);
         // as many transactions at once as the hand-written consumer
         sidecar.args(["--concurrency", &PARTITIONS.to_string()]);
         sidecar.args(["--transport", &format!("kafka://{}", self.node.bootstrap())]);
-        sidecar.args(["--type", &format!("{}={topic}", Ping::TYPE), "--to", &format!("http://{address}/events")]);
+        sidecar.args(["--to", &format!("http://{address}/events")]);
         Ok(Consumer { store, processes: vec![peers::start(&sidecar, &self.folder)?, handler] })
     }
 
@@ -149,26 +179,39 @@ fn sealed(topic: &str, n: i64) -> Fallible<Envelope> {
     Ok(Sealer::new("asker", Arc::new(SystemClock)).seal(message)?)
 }
 
-pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
-    let folder = peers::installed("franz-go").await?;
-    let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
-    let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
-    kafka.ensure(&[Pong::TYPE.to_owned()]).await?;
-    let scene = Scene { server, node, kafka, folder };
+fn what(case: &str) -> String {
+    format!("The Go client behind the sidecar, {case}, against a hand-written Go consumer that does not batch")
+}
 
-    let backlog =
-        async |way: Way| rounds::alternate(async |this| scene.time_for_backlog(way.or_hand_written(this)).await).await;
-    let (times, bound) = (backlog(Way::Sidecar).await?, backlog(Way::Forwarder).await?);
+pub async fn rates(server: &servers::Postgres) -> Fallible<Vec<Row>> {
+    let scene = Scene::new(server).await?;
+    let (mut singly, mut batched) = (Vec::new(), Vec::new());
+    let mut turns = [(Way::Sidecar, &mut singly), (Way::Batched, &mut batched)];
+    for _ in 0..rounds::ROUNDS {
+        // the baseline runs between the two, which swap places
+        let before = scene.time_for_backlog(turns[0].0).await?;
+        let baseline = scene.time_for_backlog(Way::HandWritten).await?;
+        let after = scene.time_for_backlog(turns[1].0).await?;
+        turns[0].1.push((before, baseline));
+        turns[1].1.push((after, baseline));
+        turns.reverse();
+    }
+    Ok(vec![
+        Row::of_times(what("a backlog of single events"), &singly).headline(Unit::PerSecond(BACKLOG)),
+        Row::of_times(what(&format!("batches of up to {BATCH}")), &batched).headline(Unit::PerSecond(BACKLOG)),
+    ])
+}
+
+pub async fn costs(server: &servers::Postgres) -> Fallible<Vec<Row>> {
+    let scene = Scene::new(server).await?;
+    let bound = rounds::alternate(async |this| scene.time_for_backlog(Way::Forwarder.or_hand_written(this)).await).await?;
     let latencies =
         rounds::alternate(async |this| scene.median_latency(Way::Sidecar.or_hand_written(this)).await).await?;
     let [large, small] = MEMORY_BACKLOGS;
     let topics = (scene.topic(large).await?, scene.topic(small).await?);
     let memory = (scene.peak_memory(&topics.0).await?, scene.peak_memory(&topics.1).await?);
 
-    let what =
-        |case| format!("A Go handler that publishes, behind the sidecar, {case}, against a hand-written Go consumer");
     Ok(vec![
-        Row::of_times(what("a backlog"), &times).headline(Unit::PerSecond(BACKLOG)),
         Row::of_times("The same handler behind a bare HTTP forwarder, a backlog, against that consumer", &bound)
             .headline(Unit::PerSecond(BACKLOG)),
         Row::of_times(what("100 events a second: median from send to commit"), &latencies).headline(Unit::Milliseconds),

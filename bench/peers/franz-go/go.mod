@@ -16,4 +16,7 @@ require (
 	github.com/twmb/franz-go/pkg/kmsg v1.15.2 // indirect
 	golang.org/x/sync v0.22.0 // indirect
 	golang.org/x/text v0.41.0 // indirect
+	malote.invalid/malote v0.0.0
 )
+
+replace malote.invalid/malote => ../../../clients/go

@@ -1,7 +1,8 @@
 // One handler that writes a row and publishes an event, run in three ways: behind malote's sidecar, in a hand-written Kafka
 // consumer with an inbox and an outbox, and behind a forwarder, which adds only the HTTP request to that consumer.
 //
-//	handler serve   DATABASE_URL ADDRESS
+//	handler declare SERVICE      TOPIC     BATCH
+//	handler serve   SERVICE      TOPIC     BATCH DATABASE_URL ADDRESS
 //	handler receive DATABASE_URL ADDRESS   BOOTSTRAP
 //	handler consume DATABASE_URL BOOTSTRAP TOPIC
 //	handler forward ADDRESS      BOOTSTRAP TOPIC
@@ -24,9 +25,9 @@ import (
 var ctx = context.Background()
 
 type ping struct {
-	Key    string
-	N      int64
-	Filler string
+	Key    string `json:"key"`
+	N      int64  `json:"n"`
+	Filler string `json:"filler"`
 }
 
 func check(err error) {
@@ -35,12 +36,8 @@ func check(err error) {
 	}
 }
 
-// handle takes the statement that publishes; its parameters are type, payload and key.
-func handle(tx pgx.Tx, event ping, publish string) error {
+func writeEffect(ctx context.Context, tx pgx.Tx, event ping) error {
 	_, err := tx.Exec(ctx, "INSERT INTO effects VALUES ($1, $2)", event.N, event.Filler)
-	if err == nil {
-		_, err = tx.Exec(ctx, publish, "pong.v1", event, event.Key)
-	}
 	return err
 }
 
@@ -50,22 +47,15 @@ func handleOnce(db *pgxpool.Pool, id string, event ping) {
 		if added.RowsAffected() == 0 {
 			return err
 		}
-		return handle(tx, event, "INSERT INTO outbox (type, payload, key) VALUES ($1, $2, $3)")
+		if err := writeEffect(ctx, tx, event); err != nil {
+			return err
+		}
+		_, err = tx.Exec(ctx, "INSERT INTO outbox (type, payload, key) VALUES ($1, $2, $3)", "pong.v1", event, event.Key)
+		return err
 	}))
 }
 
-func serve(db *pgxpool.Pool, address string) {
-	http.HandleFunc("POST /events", func(_ http.ResponseWriter, r *http.Request) {
-		var event struct{ Data ping }
-		check(json.NewDecoder(r.Body).Decode(&event))
-		check(pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
-			var isNew bool
-			if err := tx.QueryRow(ctx, "SELECT malote.admit($1)", r.Header.Get("Malote-Attempt")).Scan(&isNew); !isNew {
-				return err
-			}
-			return handle(tx, event.Data, "SELECT malote.publish($1::text, $2::json, key => $3::text)")
-		}))
-	})
+func receive(db *pgxpool.Pool, address string) {
 	http.HandleFunc("POST /forwarded/{id}", func(_ http.ResponseWriter, r *http.Request) {
 		var event ping
 		check(json.NewDecoder(r.Body).Decode(&event))
@@ -107,12 +97,15 @@ func connect(url string) *pgxpool.Pool {
 
 func main() {
 	switch os.Args[1] {
+	case "declare":
+		_, err := os.Stdout.Write(service(nil, os.Args[2], os.Args[3], os.Args[4]).Declaration())
+		check(err)
 	case "serve":
-		serve(connect(os.Args[2]), os.Args[3])
+		check(http.ListenAndServe(os.Args[6], service(connect(os.Args[5]), os.Args[2], os.Args[3], os.Args[4])))
 	case "receive":
 		db := connect(os.Args[2])
 		startRelay(db, os.Args[4])
-		serve(db, os.Args[3])
+		receive(db, os.Args[3])
 	case "consume":
 		db := connect(os.Args[2])
 		startRelay(db, os.Args[3])
