@@ -204,7 +204,8 @@ pub async fn rates(server: &servers::Postgres) -> Fallible<Vec<Row>> {
 
 pub async fn costs(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let scene = Scene::new(server).await?;
-    let bound = rounds::alternate(async |this| scene.time_for_backlog(Way::Forwarder.or_hand_written(this)).await).await?;
+    let bound =
+        rounds::alternate(async |this| scene.time_for_backlog(Way::Forwarder.or_hand_written(this)).await).await?;
     let latencies =
         rounds::alternate(async |this| scene.median_latency(Way::Sidecar.or_hand_written(this)).await).await?;
     let [large, small] = MEMORY_BACKLOGS;

@@ -65,7 +65,11 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 	for _, apply := range options {
 		apply(&p)
 	}
-	args = append(args, jsonText(p.headers), dueAt, p.id)
+	var headers any
+	if len(p.headers) > 0 {
+		headers = jsonText(p.headers)
+	}
+	args = append(args, headers, dueAt, p.id)
 	const parameters = "$1::text, $2::text, $3::text, topic => $4::text, headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text"
 	if current.position > 0 {
 		return s.call(ctx, tx, "malote.publish_for($8::int, "+parameters+")", append(args, current.position)...)

@@ -10,4 +10,7 @@ require (
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
 	golang.org/x/sync v0.22.0 // indirect
 	golang.org/x/text v0.41.0 // indirect
+	malote.invalid/malote v0.0.0
 )
+
+replace malote.invalid/malote => ../../../clients/go

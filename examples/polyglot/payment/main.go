@@ -12,58 +12,80 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"malote.invalid/malote"
+	"malote.invalid/malote/malotepgx"
 )
 
 type payment struct {
-	ID     string `json:"id"`
+	ID string `json:"id"`
+}
+
+func (p payment) MessageKey() string { return p.ID }
+
+type received struct {
+	payment
 	Amount int64  `json:"amount"`
 	From   string `json:"from"`
 	To     string `json:"to"`
 }
 
-var statusOf = map[string]string{"payment.settled.v1": "SETTLED", "payment.rejected.v1": "REJECTED", "payment.failed.v1": "FAILED"}
+type (
+	settled  struct{ payment }
+	rejected struct{ payment }
+	failed   struct{ payment }
+)
 
-// create stores a payment and its event in one commit. A repeated Idempotency-Key gets the first payment's ID.
-func create(tx pgx.Tx, r *http.Request) (int, any, error) {
-	var p payment
-	ctx, key := r.Context(), r.Header.Get("Idempotency-Key")
-	if json.NewDecoder(r.Body).Decode(&p) != nil || p.Amount <= 0 || p.Amount > 1e15 || key == "" {
-		return http.StatusBadRequest, map[string]string{"error": "expected an Idempotency-Key, and amount, from and to"}, nil
-	}
-	err := tx.QueryRow(ctx, "INSERT INTO payments (idempotency_key) VALUES ($1) ON CONFLICT DO NOTHING RETURNING id", key).Scan(&p.ID)
-	if errors.Is(err, pgx.ErrNoRows) {
-		err = tx.QueryRow(ctx, "SELECT id FROM payments WHERE idempotency_key = $1", key).Scan(&p.ID)
-	} else if err == nil {
-		_, err = tx.Exec(ctx, `SELECT malote.publish('payment.received.v1', $1::json, $2, headers => '{"source": "payment"}')`, p, p.ID)
-	}
-	return http.StatusAccepted, map[string]string{"id": p.ID}, err
+func (received) MessageType() string { return "payment.received.v1" }
+func (settled) MessageType() string  { return "payment.settled.v1" }
+func (rejected) MessageType() string { return "payment.rejected.v1" }
+func (failed) MessageType() string   { return "payment.failed.v1" }
+
+type app struct {
+	*malote.Service[pgx.Tx]
+	pool *pgxpool.Pool
 }
 
-func show(tx pgx.Tx, r *http.Request) (int, any, error) {
+func respond(w http.ResponseWriter, status int, name, value string) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	json.NewEncoder(w).Encode(map[string]string{name: value})
+}
+
+// create stores a payment, its event and the response in one commit.
+func (a app) create(w http.ResponseWriter, r *http.Request, tx pgx.Tx) error {
+	var p received
+	if json.NewDecoder(r.Body).Decode(&p) != nil || p.Amount <= 0 || p.Amount > 1e15 {
+		respond(w, http.StatusBadRequest, "error", "expected amount, from and to")
+		return nil
+	}
+	if err := tx.QueryRow(r.Context(), "INSERT INTO payments DEFAULT VALUES RETURNING id").Scan(&p.ID); err != nil {
+		return err
+	}
+	respond(w, http.StatusAccepted, "id", p.ID)
+	return a.Publish(r.Context(), tx, p)
+}
+
+func (a app) show(w http.ResponseWriter, r *http.Request) {
 	var status string
-	err := tx.QueryRow(r.Context(), "SELECT status FROM payments WHERE id = $1", r.PathValue("id")).Scan(&status)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return http.StatusNotFound, map[string]string{"error": "no such payment"}, nil
+	switch err := a.pool.QueryRow(r.Context(), "SELECT status FROM payments WHERE id = $1", r.PathValue("id")).Scan(&status); {
+	case errors.Is(err, pgx.ErrNoRows):
+		respond(w, http.StatusNotFound, "error", "no such payment")
+	case err != nil:
+		log.Print(err)
+		respond(w, http.StatusInternalServerError, "error", "the query failed")
+	default:
+		respond(w, http.StatusOK, "status", status)
 	}
-	return http.StatusOK, map[string]string{"status": status}, err
 }
 
-// finish handles the sidecar's requests.
-func finish(tx pgx.Tx, r *http.Request) (int, any, error) {
-	var event struct {
-		Type string
-		Data payment
+// finish returns the handler of an outcome.
+func finish[E malote.Message](status string) func(context.Context, pgx.Tx, E) error {
+	return func(ctx context.Context, tx pgx.Tx, event E) error {
+		_, err := tx.Exec(ctx, `WITH done AS (UPDATE payments SET status = $2 WHERE id = $1 AND status = 'CREATED' RETURNING id)
+			INSERT INTO refused_changes SELECT $1, $2 WHERE NOT EXISTS (SELECT FROM done)`, event.MessageKey(), status)
+		return err
 	}
-	var isNew bool
-	err := json.NewDecoder(r.Body).Decode(&event)
-	if err == nil {
-		err = tx.QueryRow(r.Context(), "SELECT malote.admit($1)", r.Header.Get("Malote-Attempt")).Scan(&isNew)
-	}
-	if isNew {
-		_, err = tx.Exec(r.Context(), `WITH done AS (UPDATE payments SET status = $2 WHERE id = $1 AND status = 'CREATED' RETURNING id)
-			INSERT INTO refused_changes SELECT $1, $2 WHERE NOT EXISTS (SELECT FROM done)`, event.Data.ID, statusOf[event.Type])
-	}
-	return http.StatusOK, nil, err
 }
 
 func main() {
@@ -73,24 +95,15 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	// runs a handler in a transaction, and responds after the commit
-	route := func(pattern string, handle func(pgx.Tx, *http.Request) (int, any, error)) {
-		http.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			var status int
-			var body any
-			run := func(tx pgx.Tx) (err error) { status, body, err = handle(tx, r); return }
-			if err := pgx.BeginFunc(r.Context(), pool, run); err != nil {
-				log.Print(err)
-				status, body = http.StatusInternalServerError, nil
-			}
-			w.Header().Set("Content-Type", "application/json")
-			w.WriteHeader(status)
-			json.NewEncoder(w).Encode(body)
-		})
-	}
-	route("POST /payment", create)
-	route("GET /payment/{id}", show)
-	route("POST /events", finish)
+	a := app{malote.New("payment", malotepgx.Database(pool)), pool}
+	a.Emits(received{})
+	malote.On(a.Service, finish[settled]("SETTLED"))
+	malote.On(a.Service, finish[rejected]("REJECTED"))
+	malote.On(a.Service, finish[failed]("FAILED"))
+
+	http.Handle("/events", a)
+	http.Handle("POST /payment", a.Idempotent(a.create))
+	http.HandleFunc("GET /payment/{id}", a.show)
 	http.HandleFunc("GET /health", func(http.ResponseWriter, *http.Request) {})
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), http.TimeoutHandler(http.DefaultServeMux, 10*time.Second, "")))
 }

@@ -1,7 +1,6 @@
 CREATE TABLE IF NOT EXISTS payments (
-    id              text PRIMARY KEY DEFAULT gen_random_uuid(),
-    idempotency_key text NOT NULL UNIQUE,
-    status          text NOT NULL DEFAULT 'CREATED'
+    id     text PRIMARY KEY DEFAULT gen_random_uuid(),
+    status text NOT NULL DEFAULT 'CREATED'
 );
 
 -- Outcomes for payments that had ended already. It stays empty.
