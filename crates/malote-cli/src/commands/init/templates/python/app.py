@@ -1,0 +1,56 @@
+"""A service that stores a greeting for each request, and announces it."""
+
+import os
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import Annotated
+
+from fastapi import Depends, FastAPI
+from malote import Message, Service
+from malote.fastapi import idempotent, mount
+from malote.psycopg import Database
+from psycopg import Connection
+from psycopg_pool import ConnectionPool
+
+
+class GreetingRequested(Message, type="greeting.requested.v1", key="name"):
+    name: str
+
+
+class GreetingSent(Message, type="greeting.sent.v1", key="name"):
+    name: str
+    text: str
+
+
+pool = ConnectionPool(os.environ["DATABASE_URL"], min_size=1, max_size=10, open=False)
+service = Service("{{name}}", Database(pool))
+service.emits(GreetingRequested)
+service.emits(GreetingSent, terminal=True)
+
+
+@service.on(GreetingRequested, emits=[GreetingSent], cannot_fail=True)
+def greet(event: GreetingRequested, tx: Connection) -> None:
+    tx.execute("INSERT INTO greetings (name) VALUES (%s)", [event.name])
+    service.publish(tx, GreetingSent(name=event.name, text=f"Hello, {event.name}!"))
+
+
+def create_tables(tx: Connection) -> None:
+    tx.execute("CREATE TABLE IF NOT EXISTS greetings (name text NOT NULL)")
+
+
+@asynccontextmanager
+async def lifespan(app: FastAPI) -> AsyncIterator[None]:
+    with pool:
+        with pool.connection() as tx:
+            create_tables(tx)
+        yield
+
+
+app = FastAPI(lifespan=lifespan)
+mount(app, service)
+Idempotent = Annotated[Connection, Depends(idempotent(service))]
+
+
+@app.post("/greetings", status_code=202)
+def request_greeting(request: GreetingRequested, tx: Idempotent) -> dict[str, str]:
+    return {"id": str(service.publish(tx, request))}
