@@ -111,6 +111,10 @@ enum Command {
     Doctor(doctor::Args),
     #[cfg(not(files_only))]
     Declaration(declaration::Args),
+    Init(init::Args),
+    #[cfg(all(unix, not(files_only)))]
+    Dev(dev::Args),
+    Publish(publish::Args),
     Map(map::Args),
     Contracts(contracts::Args),
     Demo(demo::Args),
@@ -152,6 +156,8 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
         Command::Console(_) => true,
         #[cfg(not(files_only))]
         Command::Sidecar(_) => true,
+        #[cfg(all(unix, not(files_only)))]
+        Command::Dev(_) => true,
         _ => false,
     };
     let mut runtime = match is_long_running {
@@ -191,6 +197,10 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Demo(args) => demo::run(&args).await,
             #[cfg(not(files_only))]
             Command::Declaration(args) => Box::pin(args.run()).await,
+            Command::Init(args) => args.run(),
+            #[cfg(all(unix, not(files_only)))]
+            Command::Dev(args) => Box::pin(args.run()).await,
+            Command::Publish(args) => Box::pin(args.run()).await,
             Command::Map(args) => map::run(&args),
             Command::Contracts(args) => args.run().await,
             Command::Completions(args) => args.run(),

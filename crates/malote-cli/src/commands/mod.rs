@@ -10,9 +10,12 @@ pub mod dead;
 #[cfg(not(files_only))]
 pub mod declaration;
 pub mod demo;
+#[cfg(all(unix, not(files_only)))]
+pub mod dev;
 pub mod doctor;
 pub mod erase;
 pub mod identity;
+pub mod init;
 #[cfg(not(files_only))]
 pub mod log;
 pub mod map;
@@ -21,6 +24,7 @@ pub mod outbox;
 pub mod parked;
 pub mod pause;
 pub mod prune;
+pub mod publish;
 pub mod relay;
 pub mod replay;
 pub mod resolve;

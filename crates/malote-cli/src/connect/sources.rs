@@ -7,7 +7,7 @@ use crate::{
     },
     input::clock,
     output::CommandError,
-    settings::demo,
+    settings::{self, demo},
     topology::Documents,
 };
 use futures::future::join_all;
@@ -26,7 +26,7 @@ const INDEX: &str = "console.db";
 const DECLARATION_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Selects the event index.
-#[derive(clap::Args)]
+#[derive(Default, clap::Args)]
 pub struct IndexArgs {
     /// Event index file [default: console.db in the demo directory, or in the current one]
     #[arg(long, value_name = "PATH", env = "MALOTE_INDEX")]
@@ -37,8 +37,8 @@ impl IndexArgs {
     /// The file, whether it is there or not.
     pub fn path(&self) -> PathBuf {
         let of_demonstration = || demo::told().unwrap_or_else(demo::usual).join(INDEX);
-        match &self.index {
-            Some(path) => path.clone(),
+        match self.index.clone().or_else(|| Some(settings::get().ok()?.dev_directory.as_ref()?.join(INDEX))) {
+            Some(path) => path,
             None if of_demonstration().is_file() => of_demonstration(),
             None => INDEX.into(),
         }

@@ -9,7 +9,7 @@ use std::env;
 const PREFIX: &str = "MALOTE_";
 
 /// Each variable with its description in the reference.
-pub const VARIABLES: [(&str, &str); 15] = [
+pub const VARIABLES: [(&str, &str); 16] = [
     ("MALOTE_STORE", "The [database URL](urls.md#database-urls)"),
     ("MALOTE_TRANSPORT", "The [transport URL](urls.md#transport-urls)"),
     ("MALOTE_STRICT_MODE", "`true` or `false`; see [strict mode](settings.md#strict-mode)"),
@@ -20,6 +20,7 @@ pub const VARIABLES: [(&str, &str); 15] = [
     ("MALOTE_CONSOLE_SECRET", "The secret that signs the console's sessions, unless `--secret-file` names a file"),
     ("MALOTE_NOTIFY_URL", "The URL to which the console sends notifications"),
     ("MALOTE_NOTIFY_SECRETS", "The secrets that sign notifications, unless `--notify-secrets-file` names a file"),
+    ("MALOTE_DEV_POSTGRES", "The server on which `malote dev` creates its databases"),
     ("MALOTE_INDEX", "The event index file"),
     ("MALOTE_TRACE_URL", "The URL template for the console's links to traces"),
     ("MALOTE_DATA", "A demo directory, whose SQLite files replace the services in `malote.toml`"),

@@ -54,7 +54,7 @@ fn unexpanded(path: &[&str], text: &str) -> Option<&'static str> {
             let mut names = text.split([':', '/', '@', '=', '&', '?', ' ']).filter_map(|part| part.strip_prefix('$'));
             names.any(is_name).then_some("$NAME is not expanded; write ${NAME}")
         }
-        ["waivers", ..] => None,
+        ["waivers", ..] | ["services", _, "run"] => None,
         _ => text.contains("${").then_some(
             "${NAME} is expanded only in `store`, `transport`, `to`, `secrets` and a sidecar's `headers`; write the value, or use an option",
         ),

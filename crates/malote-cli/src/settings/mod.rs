@@ -7,6 +7,7 @@
 pub mod declaration;
 pub mod declaration_file;
 pub mod demo;
+pub mod dev;
 pub mod environment;
 mod file;
 pub mod limits;
@@ -23,15 +24,26 @@ pub use model::{Settings, TopologySettings};
 pub use strict::{GlobalOptions, is_strict_mode, warn_or_refuse};
 
 use crate::{input::files, output::CommandError};
-use std::{env, path::Path, sync::LazyLock};
+use std::{
+    env,
+    path::Path,
+    sync::{LazyLock, OnceLock},
+};
 
 /// The file's name.
 pub const FILE: &str = "malote.toml";
 
+static RELOADED: OnceLock<Settings> = OnceLock::new();
+
 /// The nearest `malote.toml`, read once; empty if there is none. An invalid file stops only the commands that need it.
 pub fn get() -> Result<&'static Settings, CommandError> {
     static SETTINGS: LazyLock<Result<Settings, CommandError>> = LazyLock::new(load);
-    SETTINGS.as_ref().map_err(Clone::clone)
+    RELOADED.get().map_or_else(|| SETTINGS.as_ref().map_err(Clone::clone), Ok)
+}
+
+/// Reads the settings a second time, after `malote dev` has written its overrides.
+pub fn reload() -> Result<&'static Settings, CommandError> {
+    load().map(|settings| RELOADED.get_or_init(|| settings))
 }
 
 fn load() -> Result<Settings, CommandError> {
@@ -39,7 +51,11 @@ fn load() -> Result<Settings, CommandError> {
     let Some(path) = here.ancestors().map(|folder| folder.join(FILE)).find(|path| path.is_file()) else {
         return Ok(Settings::default());
     };
-    parse(&path, &files::text(&path).map_err(|error| CommandError::new(path.display(), error))?)
+    let mut settings = parse(&path, &files::text(&path).map_err(|error| CommandError::new(path.display(), error))?)?;
+    if let Some(overrides) = dev::Overrides::read(settings.folder()) {
+        overrides.apply(&mut settings);
+    }
+    Ok(settings)
 }
 
 /// Reads any version of a `malote.toml`.

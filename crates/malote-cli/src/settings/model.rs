@@ -23,6 +23,9 @@ pub struct Settings {
     /// The file, if there is one.
     #[serde(skip)]
     pub path: Option<PathBuf>,
+    /// The directory of a running `malote dev`.
+    #[serde(skip)]
+    pub dev_directory: Option<PathBuf>,
     /// Each string of the file that contains `$`, with the path of its key.
     #[serde(skip)]
     pub(super) templates: Vec<(Vec<String>, String)>,

@@ -61,3 +61,8 @@ pub fn warn_or_refuse(place: impl Display, message: impl Display) -> Result<(), 
 pub fn warnings() -> Vec<String> {
     WARNINGS.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
+
+/// For a process that checks settings repeatedly, so that a corrected mistake is no longer reported.
+pub fn clear_warnings() {
+    WARNINGS.lock().unwrap_or_else(PoisonError::into_inner).clear();
+}

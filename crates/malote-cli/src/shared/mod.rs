@@ -5,6 +5,8 @@ pub mod application;
 pub mod bulk;
 pub mod causes;
 pub mod confirm;
+pub mod console;
+pub mod consumer_state;
 pub mod consumers;
 #[cfg(not(files_only))]
 pub mod declaration;
@@ -14,5 +16,7 @@ pub mod listing;
 pub mod outcome;
 pub mod prefixes;
 pub mod process;
+#[cfg(not(files_only))]
+pub mod sidecar;
 #[cfg(not(files_only))]
 pub mod webhook;

@@ -11,10 +11,12 @@ mod consumer;
 #[cfg(feature = "contracts")]
 mod contracts;
 mod databases;
+mod dev;
 mod diagnosis;
 mod documented;
 mod former_names;
 mod identity;
+mod init;
 mod input;
 mod layout;
 mod log;

@@ -90,8 +90,14 @@ impl Access {
     /// Everybody may look, and whoever has the token that is returned may also act, under this name.
     pub fn inviting(name: &str) -> (Self, String) {
         let token = seal::secret();
+        (Self::inviting_with(name, &token), token)
+    }
+
+    /// The same with a given token.
+    #[doc(hidden)]
+    pub fn inviting_with(name: &str, token: &str) -> Self {
         let rights = vec![Permission::View, Permission::ViewPayload, Permission::Act];
-        (Self { open: true, ..Self::listed(vec![User::new(name, rights, &token)], None) }, token)
+        Self { open: true, ..Self::listed(vec![User::new(name, rights, token)], None) }
     }
 
     /// Accepts only requests whose `Host` is one of these names, on any port, or a loopback name.

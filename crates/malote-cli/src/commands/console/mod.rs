@@ -5,32 +5,24 @@ mod notify;
 mod reload;
 
 use crate::{
-    connect::{
-        database::DatabaseArgs,
-        sources::{self, IndexArgs, Services},
-        transport,
-    },
-    input::{clock, files, when},
-    output::{CommandError, Exit, print, say},
-    settings,
-    shared::confirm,
+    connect::{database::DatabaseArgs, sources::IndexArgs},
+    input::{files, when},
+    output::{CommandError, Exit, print},
+    shared::{confirm, console},
 };
 use axum::http::HeaderName;
 use ipnet::IpNet;
 use malote::{shutdown_signal, telemetry};
 use malote_console::{
     access::{Access, Proxies, Secret, User},
-    index::follow,
-    pages::{self, BasePath, Console, Masks, TraceUrl},
+    pages::{BasePath, Console, Masks, TraceUrl},
 };
 use std::{
-    collections::BTreeSet,
     env,
     net::{IpAddr, Ipv4Addr, Ipv6Addr},
     path::{Path, PathBuf},
     time::Duration,
 };
-use tokio_util::sync::CancellationToken;
 
 /// Serve the web console: flows, failures, processes and actions
 ///
@@ -189,62 +181,31 @@ impl Args {
         let trace_url = self.trace_url.as_deref().filter(|url| !url.is_empty()).map(str::parse::<TraceUrl>);
         let trace_url = trace_url.transpose().map_err(|why| CommandError::new("--trace-url", why))?;
         let _telemetry = telemetry::init("malote-console");
-        let (topology, transport) = (sources::topology()?, transport::open(self.transport.as_deref()).await?);
-        let index = if transport.is_some() { Some(self.index.make()?) } else { self.index.find()? };
-        let Services { list, opened } = Services::of(&self.database).await?;
-        let address = self.http.as_deref();
-        let listener = pages::listen(address, &access).await;
-        let listener = listener.map_err(|error| CommandError::new(address.unwrap_or(pages::HTTP), error))?;
-        let at = listener.local_addr().map_err(|error| CommandError::new("--http", error))?;
-        let stop = CancellationToken::new();
-        let (verifier, verified) = sources::verifier(&self.database, transport.clone()).await?;
-        let verification = (!self.verify_every.is_zero()).then(|| verifier.spawn(self.verify_every, stop.clone()));
-        let topology = sources::with_declarations(topology, &list).await;
-        let topics: BTreeSet<String> =
-            topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
-        let indexing = index.clone().zip(transport.clone()).filter(|_| !topics.is_empty()).map(|(index, transport)| {
-            tokio::spawn(follow(index, transport, topics.into_iter().collect(), self.keep, stop.clone()))
-        });
-        if index.is_none() {
-            say("malote: no event index; pass --transport URL to build one");
-        } else if indexing.is_none() && self.transport.is_some() {
-            say(
-                "malote: no declaration or flow document lists any topics, so no events are indexed (see malote map --help)",
-            );
-        }
+        let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
+        let options = console::Options {
+            address: self.http.as_deref(),
+            access,
+            database: self.database,
+            transport: self.transport.as_deref(),
+            index: &self.index,
+            keep: self.keep,
+            verify_every: self.verify_every,
+        };
+        let configure = |console: Console| {
+            console
+                .with_base_path(base_path.clone())
+                .with_masks(masks)
+                .with_notifier(notifier)
+                .with_trace_url(trace_url)
+        };
+        let running = Box::pin(console::start(options, configure)).await?;
+        let at = running.address;
         print(&format!("The console is at http://{at}{base_path}. Ctrl-C stops it.\n"))?;
         if let Some(token) = token {
             print(&format!("To act there, open http://{at}{base_path}/login?token={token}\n"))?;
         }
-        let database = self.database;
-        let (unfiltered, _) = database.unfiltered().await?;
-        let command = Box::new(move |arguments: &str, service: Option<&str>| match arguments {
-            // --service would select a publisher, and leave out the events that the service consumes
-            "verify" => unfiltered.command(arguments, None),
-            _ => database.command(arguments, service),
-        });
-        let masks = self.access_options.mask.as_deref().map(Masks::read).unwrap_or_default();
-        let mut console = Console::new(list, index, topology, access)
-            .with_base_path(base_path)
-            .with_command(command)
-            .with_transport(transport)
-            .with_masks(masks)
-            .with_notifier(notifier)
-            .with_strict_mode(settings::is_strict_mode())
-            .with_verification(verification)
-            .with_trace_url(trace_url);
-        if let Some(timeout) = clock::test_timeout() {
-            console = console.with_timeout(timeout);
-        }
-        let serving = tokio::spawn(pages::serve(listener, console, stop.clone()));
         shutdown_signal().await;
-        stop.cancel();
-        let _ = serving.await;
-        if let Some(indexing) = indexing {
-            let _ = indexing.await;
-        }
-        opened.close().await;
-        verified.close().await;
+        running.stop().await;
         Ok(Exit::Fine)
     }
 }

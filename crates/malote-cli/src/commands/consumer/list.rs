@@ -1,6 +1,5 @@
 //! `malote consumer list`.
 
-use super::state::{Consumer, internal};
 use crate::{
     connect::{
         database::{DatabaseArgs, Service},
@@ -8,6 +7,7 @@ use crate::{
     },
     input::when,
     output::{self, Cell, CommandError, Exit, count, optional, plain, say, table, text},
+    shared::consumer_state::{Consumer, internal},
 };
 use malote::{StoreError, Transport, TransportError, chain};
 use malote_core::internal::positions::{GroupAdmin, TypeStart};

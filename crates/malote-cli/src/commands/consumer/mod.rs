@@ -5,7 +5,6 @@ mod list;
 mod rename;
 mod retire;
 mod seek;
-mod state;
 mod steps;
 
 use crate::output::{CommandError, Exit};

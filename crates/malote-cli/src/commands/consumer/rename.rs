@@ -1,12 +1,9 @@
 //! `malote consumer rename`.
 
-use super::{
-    state::Consumer,
-    steps::{Abort, Effect, Options},
-};
+use super::steps::{Abort, Effect, Options};
 use crate::{
     output::{CommandError, Exit},
-    shared::confirm::not_blank,
+    shared::{confirm::not_blank, consumer_state::Consumer},
 };
 use malote_core::internal::{diagnosis::Kind, identity::IdentityAction};
 use serde_json::json;

@@ -1,12 +1,9 @@
 //! `malote consumer retire`.
 
-use super::{
-    state::Consumer,
-    steps::{Abort, Effect, Options},
-};
+use super::steps::{Abort, Effect, Options};
 use crate::{
     output::{CommandError, Exit, count, joined},
-    shared::confirm::not_blank,
+    shared::{confirm::not_blank, consumer_state::Consumer},
 };
 use malote_core::internal::routing::Declaration;
 use serde::Serialize;
@@ -89,7 +86,8 @@ impl Args {
         }
         let stored = consumer.store.offsets(name).await?.into_iter().map(|row| row.topic);
         let topics = Vec::from_iter(BTreeSet::from_iter(stored.chain(last.topology.topics())));
-        let partitions = consumer.partitions(&topics, &groups.bounds(name, &topics, SystemTime::now()).await?).await?;
+        let partitions =
+            consumer.partitions::<Abort>(&topics, &groups.bounds(name, &topics, SystemTime::now()).await?).await?;
         if !self.force && partitions.iter().all(|at| at.is_foreign) {
             let why = "its backlog is unknown, because none of its offsets match the transport; check --transport, or add --force";
             return Err(Abort::Refused(why.into()));

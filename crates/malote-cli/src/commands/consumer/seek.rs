@@ -1,13 +1,10 @@
 //! `malote consumer seek` and `malote consumer rebuild`.
 
-use super::{
-    state::Consumer,
-    steps::{Abort, Effect, Options},
-};
+use super::steps::{Abort, Effect, Options};
 use crate::{
     input::{clock, when},
     output::{CommandError, Exit, count},
-    shared::confirm::not_blank,
+    shared::{confirm::not_blank, consumer_state::Consumer},
 };
 use chrono::TimeDelta;
 use indicatif::ProgressBar;
@@ -211,7 +208,7 @@ async fn plan(
     bounds: &[PartitionBounds],
     is_dry: bool,
 ) -> Result<Plan, Abort> {
-    let (groups, mut partitions) = (consumer.groups()?, consumer.partitions(topics, bounds).await?);
+    let (groups, mut partitions) = (consumer.groups()?, consumer.partitions::<Abort>(topics, bounds).await?);
     if is_dry {
         // a running consumer may have passed the end that was read
         partitions.iter_mut().for_each(|at| at.position = at.position.min(at.bounds.end));

@@ -1,10 +1,12 @@
 //! The steps that all actions on a consumer share: find it, confirm, and report.
 
-use super::state::{Consumer, internal};
 use crate::{
     connect::{database::DatabaseArgs, transport},
     output::{self, CommandError, Exit, plain, plain_lines, say},
-    shared::confirm::{ActionArgs, action_failed},
+    shared::{
+        confirm::{ActionArgs, action_failed},
+        consumer_state::{Consumer, internal},
+    },
 };
 use malote::{StoreError, TransportError, chain};
 use serde_json::{Value, json};

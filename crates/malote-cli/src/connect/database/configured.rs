@@ -18,7 +18,7 @@ impl DatabaseArgs {
         Ok(found)
     }
 
-    pub(super) fn configured_url(&self, name: &str) -> Result<Option<Url>, CommandError> {
+    pub fn configured_url(&self, name: &str) -> Result<Option<Url>, CommandError> {
         let (settings, key) = (settings::get()?, format!("services.{name}.store"));
         let service = settings.service(name);
         let Some(store) = &service.store else { return Ok(None) };

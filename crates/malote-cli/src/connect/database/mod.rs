@@ -206,6 +206,12 @@ impl DatabaseArgs {
             return demo::services(&folder).await;
         }
         let services = self.configured()?;
+        if services.is_empty() && settings::get()?.services.values().any(|service| service.run.is_some()) {
+            return Err(CommandError::new(
+                settings::FILE,
+                "no service has a `store`; start `malote dev`, or pass --store",
+            ));
+        }
         if services.is_empty() { demo::services(&settings::demo::usual()).await } else { Ok(services) }
     }
 

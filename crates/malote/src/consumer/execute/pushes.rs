@@ -145,6 +145,7 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let (mut report, handled, now) = (Report::default(), Outcome::handled(Vec::new()), self.now());
         for message in messages {
+            self.log_pushed(message);
             report.add(
                 &Member { message, inbox: Inbox::Committed, admitted: None, lane: LaneState::Free },
                 &handled,

@@ -146,7 +146,16 @@ impl<S: ServiceStore> Consumer<S> {
         RetryState { class, error: why.to_owned(), attempts, history, wait }
     }
 
+    /// Logs an event that a sidecar's application has committed. `malote dev` prints this module's log.
+    pub(super) fn log_pushed(&self, message: &RoutedMessage<'_, S>) {
+        let (service, key) = (&self.service.name, &message.lane.key);
+        tracing::debug!(%service, event = message.message_ref(), r#type = message.kind(), key, "handled");
+    }
+
     fn log(&self, message: &RoutedMessage<'_, S>, verdict: Verdict, error: Option<&HandlerError>) {
+        if verdict == Verdict::Handled && self.service.application.is_some() {
+            self.log_pushed(message);
+        }
         let Some(HandlerError { fault, why, .. }) = error else { return };
         let (service, event, key, r#type) =
             (&self.service.name, message.message_ref(), &message.lane.key, message.kind());

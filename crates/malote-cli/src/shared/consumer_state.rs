@@ -1,8 +1,7 @@
 //! Reads a consumer's state from its database and its transport.
 
-use super::steps::Abort;
 use crate::{connect::database::Service, output::CommandError};
-use malote::{StoreError, Transport, inspect::Inspect};
+use malote::{StoreError, Transport, TransportError, inspect::Inspect};
 use malote_core::internal::{
     InternalStore,
     identity::ConsumerHistory,
@@ -61,7 +60,11 @@ impl Consumer<'_> {
     }
 
     /// Adds the consumer's state to each partition. Without a stored offset, the group's offset applies.
-    pub async fn partitions(&self, topics: &[String], bounds: &[PartitionBounds]) -> Result<Vec<Partition>, Abort> {
+    pub async fn partitions<E: From<StoreError> + From<TransportError>>(
+        &self,
+        topics: &[String],
+        bounds: &[PartitionBounds],
+    ) -> Result<Vec<Partition>, E> {
         let (offsets, seeks) =
             (self.store.offsets(self.name).await?, self.operator().positions(self.name).await?.seeks);
         let stored =

@@ -1,16 +1,15 @@
-//! Starts a sidecar: checks the settings, waits for transport and database, and runs the service until SIGTERM.
+//! Starts a sidecar: checks the settings, waits for transport and database, and runs the service.
 
 use super::{endpoint::HttpEndpoint, rename};
 use crate::{
     connect::{
-        database::DatabaseArgs,
         retry,
-        store::{Server, Url},
+        store::Server,
         transport::{self, OpenTransport},
     },
-    output::{CommandError, Exit},
-    settings::{self, declaration::Declared, limits::TypeLimits, process::Process, relay::KEEP, sidecar::Settings},
-    shared::{application::Application, declaration::Monitor, process},
+    output::CommandError,
+    settings::{self, declaration::Declared, limits::TypeLimits, relay::KEEP, sidecar::Settings},
+    shared::{application::Application, declaration::Monitor},
     topology::delivery::Delivery,
 };
 use malote::{
@@ -18,7 +17,6 @@ use malote::{
     postgres::Postgres,
     retry::{OnDeadLetter, Policy},
     sidecar::{self, Declaration, Subscriptions, TypeSettings},
-    telemetry,
 };
 use malote_core::internal::pattern;
 use std::{collections::HashMap, sync::Arc, time::Duration};
@@ -30,55 +28,48 @@ const LONGEST_TIMEOUT: Duration = Duration::from_secs(3600);
 /// The time that an attempt has for the database, beyond its request.
 const DEADLINE_MARGIN: Duration = Duration::from_secs(5);
 
-/// Run a service that is written in another language
-///
-/// Publishes the outbox of the service's PostgreSQL database, and POSTs the consumed types to the application: in order for each
-/// key, with retries and dead letters. The application passes the header Malote-Attempt to the SQL function malote.admit() in
-/// its own transaction, so that each event takes effect once. Creates or updates malote's tables. Runs until SIGTERM or Ctrl-C.
-#[derive(clap::Args)]
-#[command(
-    mut_arg("service", |arg| arg.help("The service's name, which is also its consumer group")),
-    mut_arg("store", |arg| arg.long_help(None).help("The application's database: postgres://user:password@host:port/database"))
-)]
-pub struct Args {
-    #[command(flatten)]
-    database: DatabaseArgs,
-    #[command(flatten)]
-    process: Process,
-    #[command(flatten)]
+/// A sidecar whose settings are checked.
+pub struct Sidecar<'a> {
+    file: &'a settings::Settings,
+    name: &'a str,
     settings: Settings,
+    pub delivery: Delivery,
+    declaration: Declaration,
+    subscriptions: Subscriptions,
+    application: Option<Application>,
 }
 
-impl Args {
-    pub async fn run(&self) -> Result<Exit, CommandError> {
-        let (name, Url::Postgres(server)) = self.database.named_service().await? else {
-            return Err(CommandError::new("--store", "a sidecar needs the application's PostgreSQL database"));
-        };
-        let file = settings::get()?;
-        let settings = file.sidecar_of(&name, &self.settings)?;
-        let http = file.http(self.process.http.as_deref(), settings.http.as_deref());
-        let url = file.transport(self.process.transport.as_deref())?;
-        let mut delivery = Delivery::resolve(file, &name, &settings)?;
-        let mut declaration = declaration(&name, &settings, &mut delivery)?;
-        let declared = delivery.source.clone();
+impl<'a> Sidecar<'a> {
+    /// Reads the declaration files as they are now.
+    pub fn new(file: &'a settings::Settings, name: &'a str, settings: Settings) -> Result<Self, CommandError> {
+        let mut delivery = Delivery::resolve(file, name, &settings)?;
+        let declaration = declaration(name, &settings, &mut delivery)?;
         let subscriptions = subscriptions(&settings, delivery.clone())?;
-        let consumes = delivery.subscriptions().next().is_some();
-        let monitor = application(&settings, &subscriptions, &declared)?.map(|it| Monitor::new(it, delivery));
-        let endpoint = monitor.clone().filter(|_| consumes).map(HttpEndpoint::new);
+        let application = application(&settings, &subscriptions, &delivery.source)?;
+        Ok(Self { file, name, settings, delivery, declaration, subscriptions, application })
+    }
 
-        let _telemetry = telemetry::init(&name);
-        let (stop, health) = (CancellationToken::new(), Health::default());
-        tokio::spawn(process::stop_on_signals(stop.clone()));
-        let serving = process::serve(http, health.clone(), &stop).await?;
+    /// Runs until `stop`. `url` is that of the transport.
+    pub async fn run(
+        self,
+        server: &Server,
+        url: Option<&str>,
+        health: &Health,
+        stop: &CancellationToken,
+    ) -> Result<(), CommandError> {
+        let Self { file, name, settings, delivery, mut declaration, subscriptions, application } = self;
+        let (declared, consumes) = (delivery.source.clone(), delivery.subscriptions().next().is_some());
+        let monitor = application.map(|application| Monitor::new(application, delivery));
+        let endpoint = monitor.clone().filter(|_| consumes).map(HttpEndpoint::new);
         // otherwise the process is ready between opening the transport and the database
-        health.set(&retry::database(&name), State::Starting);
+        health.set(&retry::database(name), State::Starting);
         let opening = async {
-            let transport = transport::reach(url.as_deref(), &health).await?;
-            let store = open_store(&name, &server, &settings, &transport, &health).await?;
+            let transport = transport::reach(url, health).await?;
+            let store = open_store(name, server, &settings, &transport, health).await?;
             // and again until the runtime has registered its tasks
-            health.set(&retry::database(&name), State::Starting);
-            declaration.warnings.extend(rename::check(file, &name, &store, &subscriptions).await?);
-            Ok(Service::new(&name, store, transport.transport))
+            health.set(&retry::database(name), State::Starting);
+            declaration.warnings.extend(rename::check(file, name, &store, &subscriptions).await?);
+            Ok(Service::new(name, store, transport.transport))
         };
         if let Some(service) = stop.run_until_cancelled(Box::pin(opening)).await.transpose()? {
             let service = configure(service.retry(policy(&settings, subscriptions.timeout)), &settings);
@@ -106,18 +97,13 @@ impl Args {
             }
             let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
             let running = async {
-                health.set(&retry::database(&name), State::Working);
+                health.set(&retry::database(name), State::Working);
                 stop.cancelled().await;
             };
             let ended = runtime.with_health(health.clone()).with(service).run_until(running).await;
             ended.map_err(|error| CommandError::new("sidecar", error))?;
         }
-        if let Some(serving) = serving {
-            // a server error does not matter at shutdown
-            let _ = serving.await;
-        }
-        tracing::info!("stopped");
-        Ok(Exit::Fine)
+        Ok(())
     }
 }
 

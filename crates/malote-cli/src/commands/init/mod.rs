@@ -1,0 +1,168 @@
+//! `malote init`: writes a first service from `templates/`.
+
+mod package_json;
+
+use crate::{
+    input::files,
+    output::{CommandError, Exit, print, say},
+};
+use std::{
+    env,
+    fs::{self, File},
+    io::{self, Write as _},
+    path::Path,
+};
+
+/// Files that other tools create, and that the service can use as they are.
+const KEPT: [&str; 2] = [".gitignore", "tsconfig.json"];
+const MAX_NAME_LENGTH: usize = 40;
+
+/// Create a first service in the current directory
+///
+/// Writes a service with an event handler, an idempotent POST and a test, and its malote.toml. It installs nothing and overwrites
+/// nothing: an existing package.json or go.mod only gains the entries that it lacks.
+#[derive(clap::Args)]
+pub struct Args {
+    /// The service's language
+    language: Language,
+    /// The service's name
+    #[arg(long, default_value = "greeter", value_parser = service_name)]
+    name: String,
+}
+
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum Language {
+    Python,
+    Typescript,
+    Go,
+}
+
+macro_rules! embed {
+    ($language:literal, $($file:literal),+) => {
+        &[$(($file, include_str!(concat!("templates/", $language, "/", $file)))),+]
+    };
+}
+
+impl Language {
+    /// The names and contents of its template.
+    fn files(self) -> &'static [(&'static str, &'static str)] {
+        match self {
+            Self::Python => embed!("python", "app.py", "gitignore.in", "malote.toml", "test_app.py"),
+            Self::Typescript => embed!(
+                "typescript",
+                "gitignore.in",
+                "malote.toml",
+                "package.json",
+                "server.mts",
+                "service.mts",
+                "service.test.mts",
+                "tsconfig.json"
+            ),
+            Self::Go => embed!("go", "go.mod.in", "main.go", "main_test.go", "malote.toml"),
+        }
+    }
+
+    /// The command that installs what the service still lacks, if anything is known to be missing.
+    fn install_command(self) -> Option<&'static str> {
+        let has = |file: &str, text: &str| fs::read_to_string(file).is_ok_and(|own| own.contains(text));
+        match self {
+            Self::Python => (!has_uvicorn()).then_some("pip install 'PATH/malote-VERSION-py3-none-any.whl[starter]'"),
+            Self::Typescript if has("package.json", "\"malote\":") => Some("npm install"),
+            Self::Typescript => Some(concat!("npm install PATH/malote-", env!("CARGO_PKG_VERSION"), ".tgz")),
+            Self::Go => (has("go.mod", "=> ./malote-go") && !Path::new("malote-go").exists()).then_some(concat!(
+                "tar -xzf PATH/malote-go-",
+                env!("CARGO_PKG_VERSION"),
+                ".tar.gz"
+            )),
+        }
+    }
+
+    fn test_command(self) -> &'static str {
+        match self {
+            Self::Python => "pytest",
+            Self::Typescript => "npm test",
+            Self::Go => "go test",
+        }
+    }
+}
+
+fn has_uvicorn() -> bool {
+    let own = env::current_exe().unwrap_or_default().with_file_name("");
+    let path = env::var_os("PATH").unwrap_or_default();
+    env::split_paths(&path).chain([own, ".venv/bin".into()]).any(|tools| tools.join("uvicorn").exists())
+}
+
+fn service_name(name: &str) -> Result<String, String> {
+    let is_valid = name.len() <= MAX_NAME_LENGTH
+        && name.starts_with(|c: char| c.is_ascii_lowercase())
+        && name.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9' | '-' | '_'));
+    let expected =
+        || format!("expected up to {MAX_NAME_LENGTH} lowercase letters, digits, - and _, with a letter first");
+    is_valid.then(|| name.to_owned()).ok_or_else(expected)
+}
+
+enum Change {
+    Create(String),
+    Update(String),
+    Keep,
+}
+
+impl Args {
+    pub fn run(&self) -> Result<Exit, CommandError> {
+        let (mut changes, mut conflicts) = (Vec::new(), Vec::new());
+        for (file, template) in self.language.files() {
+            let file = if *file == "gitignore.in" { ".gitignore" } else { file.trim_end_matches(".in") };
+            let text = template.replace("{{name}}", &self.name).replace("{{version}}", env!("CARGO_PKG_VERSION"));
+            match change(file, text).map_err(|error| CommandError::new(file, error))? {
+                Some(change) => changes.push((file, change)),
+                None => conflicts.push(file),
+            }
+        }
+        if !conflicts.is_empty() {
+            say(&format!("malote: this would overwrite {}; run it in another directory", conflicts.join(", ")));
+            return Ok(Exit::Refused);
+        }
+        for (file, change) in changes {
+            let (verb, written) = match change {
+                Change::Create(text) => {
+                    ("created", File::create_new(file).and_then(|mut new| new.write_all(text.as_bytes())))
+                }
+                Change::Update(text) => ("updated", fs::write(file, text)),
+                Change::Keep => ("kept", Ok(())),
+            };
+            written.map_err(|error| CommandError::new(file, error))?;
+            print(&format!("{verb:7} {file}\n"))?;
+        }
+        print(&self.next_steps()).map(|()| Exit::Fine)
+    }
+
+    fn next_steps(&self) -> String {
+        let malote = if Path::new("node_modules/.bin/malote").exists() { "npx malote" } else { "malote" };
+        let install = self.language.install_command().map(|command| format!("  {command}\n")).unwrap_or_default();
+        format!(
+            "\nStart the service:\n{install}  {malote} dev\nIn a second terminal, send an event, or run the test:\n  \
+             {malote} publish greeting.requested.v1 '{{\"name\": \"Ada\"}}'\n  {malote} dev -- {}\n",
+            self.language.test_command()
+        )
+    }
+}
+
+/// `None` if an existing file is in the way.
+fn change(file: &str, template: String) -> io::Result<Option<Change>> {
+    let path = Path::new(file);
+    Ok(match file {
+        _ if path.symlink_metadata().is_err() => Some(Change::Create(template)),
+        "package.json" => Some(Change::Update(package_json::merge(&files::text(path)?, &template)?)),
+        "go.mod" => Some(complete_go_mod(&files::text(path)?, &template)),
+        _ => KEPT.contains(&file).then_some(Change::Keep),
+    })
+}
+
+/// Adds the `replace` directive that locates the library; `go mod tidy` adds the requirements.
+fn complete_go_mod(existing: &str, template: &str) -> Change {
+    let is_known = |directive: &str| directive.split(' ').nth(1).is_some_and(|module| existing.contains(module));
+    match template.lines().find(|line| line.starts_with("replace ") && !is_known(line)) {
+        Some(directive) => Change::Update(format!("{existing}\n{directive}\n")),
+        None => Change::Keep,
+    }
+}

@@ -1,0 +1,94 @@
+//! Starts the console with its event index and its background verification.
+
+use crate::{
+    connect::{
+        database::DatabaseArgs,
+        sources::{self, IndexArgs, Opened, Services},
+        transport,
+    },
+    input::clock,
+    output::{CommandError, say},
+    settings,
+};
+use malote_console::{
+    access::Access,
+    index::follow,
+    pages::{self, Console},
+};
+use std::{collections::BTreeSet, io, net::SocketAddr, time::Duration};
+use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
+
+/// As the options of `malote console`.
+pub struct Options<'a> {
+    pub address: Option<&'a str>,
+    pub access: Access,
+    pub database: DatabaseArgs,
+    pub transport: Option<&'a str>,
+    pub index: &'a IndexArgs,
+    pub keep: Duration,
+    pub verify_every: Duration,
+}
+
+pub struct Running {
+    pub address: SocketAddr,
+    stop: CancellationToken,
+    serving: JoinHandle<io::Result<()>>,
+    indexing: Option<JoinHandle<()>>,
+    databases: [Opened; 2],
+}
+
+pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Console) -> Result<Running, CommandError> {
+    let Options { address, access, database, transport: url, index, keep, verify_every } = options;
+    let (topology, transport) = (sources::topology()?, transport::open(url).await?);
+    let index = if transport.is_some() { Some(index.make()?) } else { index.find()? };
+    let Services { list, opened } = Services::of(&database).await?;
+    let listener = pages::listen(address, &access).await;
+    let listener = listener.map_err(|error| CommandError::new(address.unwrap_or(pages::HTTP), error))?;
+    let at = listener.local_addr().map_err(|error| CommandError::new("--http", error))?;
+    let stop = CancellationToken::new();
+    let (verifier, verified) = sources::verifier(&database, transport.clone()).await?;
+    let verification = (!verify_every.is_zero()).then(|| verifier.spawn(verify_every, stop.clone()));
+    let topology = sources::with_declarations(topology, &list).await;
+    let topics: BTreeSet<String> =
+        topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
+    let indexing = index.clone().zip(transport.clone()).filter(|_| !topics.is_empty()).map(|(index, transport)| {
+        tokio::spawn(follow(index, transport, topics.into_iter().collect(), keep, stop.clone()))
+    });
+    if index.is_none() {
+        say("malote: no event index; pass --transport URL to build one");
+    } else if indexing.is_none() && url.is_some() {
+        say(
+            "malote: no declaration or flow document lists any topics, so no events are indexed (see malote map --help)",
+        );
+    }
+    let (unfiltered, _) = database.unfiltered().await?;
+    let command = Box::new(move |arguments: &str, service: Option<&str>| match arguments {
+        // --service would select a publisher, and leave out the events that the service consumes
+        "verify" => unfiltered.command(arguments, None),
+        _ => database.command(arguments, service),
+    });
+    let mut console = Console::new(list, index, topology, access)
+        .with_command(command)
+        .with_transport(transport)
+        .with_strict_mode(settings::is_strict_mode())
+        .with_verification(verification);
+    if let Some(timeout) = clock::test_timeout() {
+        console = console.with_timeout(timeout);
+    }
+    let serving = tokio::spawn(pages::serve(listener, configure(console), stop.clone()));
+    Ok(Running { address: at, stop, serving, indexing, databases: [opened, verified] })
+}
+
+impl Running {
+    pub async fn stop(self) {
+        self.stop.cancel();
+        let _ = self.serving.await;
+        if let Some(indexing) = self.indexing {
+            let _ = indexing.await;
+        }
+        for opened in self.databases {
+            opened.close().await;
+        }
+    }
+}

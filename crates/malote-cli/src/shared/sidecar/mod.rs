@@ -1,0 +1,11 @@
+//! Runs a service whose handlers are an application's HTTP endpoint; see `malote::sidecar`.
+//!
+//! `settings::sidecar` has the options, and `service.rs` starts the service. `endpoint.rs` sends the requests, whose body is from
+//! `cloud_event.rs` and whose signature is from `shared::webhook`.
+
+mod cloud_event;
+mod endpoint;
+mod rename;
+mod service;
+
+pub use service::Sidecar;
