@@ -48,9 +48,11 @@ def test_a_wrong_client_fails(system: System, defect: str) -> None:
                 scenario(system)
 
 
-def test_the_guarantees_name_scenarios_that_exist() -> None:
-    suite = Path(__file__).parents[1]
-    code = "".join(path.read_text() for path in suite.glob("scenarios/*.py"))
-    names = re.findall(r"`(test_\w+)`", (suite / "../../docs/guarantees.md").read_text())
+def test_the_guarantees_by_language_name_tests_that_exist() -> None:
+    root = Path(__file__).parents[3]
+    sources = ["clients/conformance/scenarios/*.py", "crates/*/tests/**/*.rs", "tests/system/tests/**/*.rs"]
+    code = "".join(path.read_text() for pattern in sources for path in root.glob(pattern))
+    section = (root / "docs/guarantees.md").read_text().split("\n## By language")[1].split("\n## ")[0]
+    names = re.findall(r"`(\w+(?:_\w+){3})`", section)
     assert names
-    assert [name for name in names if f"def {name}(" not in code] == []
+    assert [name for name in names if f" {name}(" not in code] == []
