@@ -95,6 +95,15 @@ find_servers() {
   if has brew && ! has_java; then PATH=$(brew --prefix)/opt/openjdk/bin:$PATH; fi
 }
 
+# Puts Node.js 20.19 or later on PATH, from conda-forge if necessary: Debian 12 has version 18.
+find_node() {
+  local folder
+  ! node -e 'const [a, b] = process.versions.node.split("."); process.exit(+(a * 1000 + +b < 20019))' 2>/dev/null || return 0
+  folder=$(target_dir)/tools/nodejs
+  [ -x "$folder/bin/node" ] || conda_install "$folder" nodejs=22 || die "needs Node.js 20.19 or later, or micromamba"
+  PATH=$folder/bin:$PATH
+}
+
 # macOS has a `java` that only says that there is none.
 has_java() { java -version >/dev/null 2>&1; }
 

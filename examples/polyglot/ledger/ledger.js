@@ -1,51 +1,46 @@
 // The ledger service: moves the money of approved payments.
 
-const http = require("node:http");
-const { json } = require("node:stream/consumers");
+const { fastify } = require("fastify");
+const { message, Service } = require("malote");
+const { events } = require("malote/fastify");
+const { pgDatabase } = require("malote/pg");
 const { Pool } = require("pg");
+const { z } = require("zod");
 
-const pool = new Pool({ connectionString: process.env.DATABASE_URL, connectionTimeoutMillis: 5000, query_timeout: 10000 });
-// the server may close any connection; without listeners, that would end the process
-pool.on("error", (error) => console.error(error.message));
-pool.on("connect", (db) => db.on("error", () => {}));
+const Payment = z.object({ id: z.string(), amount: z.coerce.bigint(), from: z.string(), to: z.string() });
+const Approved = message("payment.approved.v1", Payment, { key: "id" });
+const Settled = message("payment.settled.v1", Payment, { key: "id" });
+const Failed = message("payment.failed.v1", Payment.extend({ reason: z.string() }), { key: "id" });
 
-// Returns why the payment fails, if it does.
+const pool = new Pool({
+  connectionString: process.env.DATABASE_URL,
+  connectionTimeoutMillis: 5000,
+  query_timeout: 10000,
+});
+const service = new Service("ledger", pgDatabase(pool));
+
+/**
+ * @param {import("pg").ClientBase} db
+ * @param {import("malote").Payload<typeof Approved>} payment
+ * @returns {Promise<string | undefined>} why the payment fails, if it does
+ */
 async function move(db, { id, amount, from, to }) {
   const lock = "SELECT name, balance FROM accounts WHERE name IN ($1, $2) ORDER BY name FOR NO KEY UPDATE";
   const { rows } = await db.query(lock, [from, to]);
   if (from === to) return "SAME_ACCOUNT";
   if (rows.length < 2) return "UNKNOWN_ACCOUNT";
-  if (BigInt(rows.find((row) => row.name === from).balance) < BigInt(amount)) return "INSUFFICIENT_FUNDS";
+  if (BigInt(rows.find((row) => row.name === from).balance) < amount) return "INSUFFICIENT_FUNDS";
   await db.query("INSERT INTO entries VALUES ($1, $2, 'DEBIT', $4), ($1, $3, 'CREDIT', $4)", [id, from, to, amount]);
   await db.query("UPDATE accounts SET balance = balance - $2 WHERE name = $1", [from, amount]);
   await db.query("UPDATE accounts SET balance = balance + $2 WHERE name = $1", [to, amount]);
 }
 
-async function settle(token, payment) {
-  const db = await pool.connect();
-  try {
-    await db.query("BEGIN");
-    if ((await db.query("SELECT malote.admit($1)", [token])).rows[0].admit) {
-      const reason = await move(db, payment);
-      const type = reason ? "payment.failed.v1" : "payment.settled.v1";
-      await db.query("SELECT malote.publish($1, $2, $3)", [type, { ...payment, reason }, payment.id]);
-    }
-    await db.query("COMMIT");
-    db.release();
-  } catch (error) {
-    db.release(error); // closes the connection, which rolls back
-    throw error;
-  }
-}
+service.on(Approved, { emits: [Settled, Failed] }, async (payment, tx) => {
+  const reason = await move(tx, payment);
+  await service.publish(tx, reason ? Failed({ ...payment, reason }) : Settled(payment));
+});
 
-async function serve(request, response) {
-  try {
-    if (request.method === "POST") await settle(request.headers["malote-attempt"], (await json(request)).data);
-  } catch (error) {
-    console.error(error.message);
-    response.statusCode = 500;
-  }
-  response.end();
-}
-
-http.createServer(serve).listen(process.env.PORT, "127.0.0.1");
+void fastify()
+  .register(events(service))
+  .get("/health", () => "ok")
+  .listen({ host: "127.0.0.1", port: Number(process.env.PORT) });

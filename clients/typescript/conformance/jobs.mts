@@ -1,0 +1,96 @@
+// The service that clients/conformance/README.md specifies.
+
+import { trace } from "@opentelemetry/api";
+import { Defer, message, Reject, Service } from "malote";
+import { z } from "zod";
+import type { Driver } from "./drivers.mjs";
+
+const Result = z.object({ id: z.string(), key: z.string(), number: z.coerce.bigint() });
+export const Job = Result.extend({ steps: z.array(z.string()) });
+export type Job = z.infer<typeof Job>;
+
+const incoming = (name: string, topic: string) => message(`job.${name}.v1`, Job, { key: "key", topic });
+const outgoing = (name: string, topic: string) => message(`job.${name}.v1`, Result, { key: "key", topic });
+const Done = outgoing("done", "results");
+const Due = outgoing("due", "results");
+const replies = { done: outgoing("accepted", "replies"), refused: outgoing("refused", "replies") };
+
+class Boom extends Error {}
+
+async function ask(job: Job, key?: string): Promise<Job> {
+  const response = await fetch(`${process.env.CONFORMANCE_CONTROL}/${job.id}`, {
+    headers: key ? { "idempotency-key": key } : {},
+  });
+  if (response.status !== 200) throw new Boom("private detail");
+  return { ...job, steps: (await response.json()) as string[] };
+}
+
+export function jobs(driver: Driver): { service: Service<object>; run: (job: Job, tx: object) => Promise<void> } {
+  const service = new Service("conformance", driver.database);
+
+  async function step(text: string, job: Job, tx: object): Promise<unknown> {
+    const [name, argument = ""] = text.split(/:(.*)/s);
+    const write = (key: string) =>
+      driver.insert(tx, {
+        id: job.id,
+        key,
+        number: job.number,
+        trace: trace.getActiveSpan()?.spanContext().traceId ?? "",
+      });
+    switch (name) {
+      case "write":
+        return write(job.key);
+      case "publish":
+        return service.publish(tx, Done(job));
+      case "schedule":
+        return write(await service.schedule(tx, Due(job), new Date(Date.now() + Number(argument) * 1000)));
+      case "cancel":
+        return write(String(await service.cancel(tx, argument)));
+      case "ask":
+        return run(await ask(job), tx);
+      case "raise":
+      case "panic":
+        throw new Boom("private detail");
+      case "reject":
+        throw new Reject("não: ✗\nend");
+      case "defer":
+        throw new Defer({ seconds: 1 });
+      case "sql":
+        return driver.execute(tx, argument);
+      case "commit":
+      case "rollback":
+        return driver.execute(tx, name);
+      case "publish_on_pool":
+        return service.publish(driver.pool, Done(job));
+      case "publish_elsewhere":
+        return driver.transaction((other) => service.publish(other, Done(job)));
+      case "publish_undeclared":
+        return service.publish(tx, outgoing("undeclared", "results")(job));
+      case "try":
+        return step(argument, job, tx).catch(() => {});
+      default:
+        throw new RangeError(`unknown step ${text}`);
+    }
+  }
+
+  async function run(job: Job, tx: object): Promise<void> {
+    for (const text of job.steps) await step(text, job, tx);
+  }
+
+  async function answer(job: Job, tx: object) {
+    await run(job, tx);
+    return job.number < 0 ? replies.refused(job) : replies.done(job);
+  }
+
+  const emits = [Done, Due];
+  service
+    .emits(Done, { terminal: true })
+    .emits(Due, { mustLeadTo: { types: [Done], within: "30s" } })
+    .on(incoming("event", "jobs"), { emits }, run)
+    .on(incoming("batch", "batches"), { emits, batch: 10 }, run)
+    .effect(incoming("effect", "jobs"), { emits, call: ask, record: run })
+    .command(incoming("command", "commands"), replies, answer)
+    .command(incoming("undo", "commands"), replies, answer)
+    .commandEffect(incoming("call", "commands"), { ...replies, call: ask, record: answer });
+  return { service, run };
+}

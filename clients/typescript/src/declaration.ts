@@ -1,0 +1,123 @@
+import { UsageError } from "./errors.js";
+import type { JsonSchema, MessageType } from "./message.js";
+
+export interface EmitOptions {
+  /** The type needs no consumer. */
+  terminal?: boolean;
+  /** A flow is reported unless one of these types follows within a time such as "30s". */
+  mustLeadTo?: { types: readonly (MessageType | string)[]; within: string };
+}
+
+export interface HandlerOptions {
+  /** The types that the handler may publish. */
+  emits?: readonly MessageType[];
+  /** The handler needs no failure event. */
+  cannotFail?: boolean;
+  /** Where a new subscription starts. Defaults to "earliest". */
+  start?: "earliest" | "now" | Date;
+  /** The projection that the handler maintains. */
+  projection?: string;
+  /** The maximum number of events that share a request and a transaction. */
+  batch?: number;
+}
+
+export interface CommandOptions<Done extends string = string, Refused extends string = string> {
+  /** The reply on success. */
+  done: MessageType<Done>;
+  /** The reply on refusal. */
+  refused?: MessageType<Refused>;
+}
+
+interface Entry {
+  type: string;
+  topic?: string;
+  schema?: JsonSchema;
+}
+
+/** The content of `NAME.malote.json`. */
+export interface Declaration {
+  service: string;
+  consumes?: (Entry & {
+    emits?: string[];
+    cannot_fail?: boolean;
+    start?: string;
+    projection?: string;
+    batch?: number;
+  })[];
+  emits?: (Entry & { terminal?: boolean; must_lead_to?: { types: string[]; within: string } })[];
+  answers?: (Entry & { done: string; refused?: string; reply_topic?: string })[];
+}
+
+export interface Subscription {
+  type: MessageType;
+  options?: HandlerOptions;
+  replies?: CommandOptions;
+}
+
+/** The types that a service handles and emits. */
+export class Registry<Route extends Subscription> {
+  readonly routes = new Map<string, Route>();
+  readonly emitted = new Map<string, EmitOptions & { type: MessageType }>();
+  #json: Buffer | undefined;
+
+  constructor(private readonly service: string) {}
+
+  emit(type: MessageType, options: EmitOptions = {}): void {
+    const known = this.emitted.get(type.type);
+    if (known && known.type !== type) throw new UsageError(`${type.type} has two definitions`);
+    this.emitted.set(type.type, { ...known, ...options, type });
+    this.#json = undefined;
+  }
+
+  subscribe(route: Route): void {
+    const { type, options: { emits = [], batch = 1 } = {}, replies } = route;
+    if (this.routes.has(type.type)) throw new UsageError(`${type.type} already has a handler`);
+    if (!Number.isInteger(batch) || batch < 1) throw new UsageError("batch must be a positive integer");
+    for (const emitted of [...emits, replies?.done, replies?.refused]) if (emitted) this.emit(emitted);
+    this.routes.set(type.type, route);
+    this.#json = undefined;
+  }
+
+  emittedType(name: string): MessageType {
+    const known = this.emitted.get(name);
+    if (!known) throw new UsageError(`${name} is not declared; add it to a handler's "emits", or call service.emits()`);
+    return known.type;
+  }
+
+  json(): Buffer {
+    return (this.#json ??= Buffer.from(JSON.stringify(this.#declaration())));
+  }
+
+  #declaration(): Declaration {
+    const declaration: Declaration = { service: this.service, consumes: undefined, emits: undefined };
+    for (const { type, options = {}, replies } of sorted(this.routes)) {
+      if (replies) {
+        const { done, refused } = replies;
+        const reply_topic = !refused || refused.topic === done.topic ? done.topic : undefined;
+        (declaration.answers ??= []).push({ ...entry(type), done: done.type, refused: refused?.type, reply_topic });
+      } else {
+        (declaration.consumes ??= []).push({
+          ...entry(type),
+          emits: options.emits?.map(nameOf),
+          cannot_fail: options.cannotFail,
+          start: options.start instanceof Date ? options.start.toISOString() : options.start,
+          projection: options.projection,
+          batch: options.batch,
+        });
+      }
+    }
+    for (const { type, terminal, mustLeadTo } of sorted(this.emitted)) {
+      const must_lead_to = mustLeadTo && { types: mustLeadTo.types.map(nameOf), within: mustLeadTo.within };
+      (declaration.emits ??= []).push({ ...entry(type), terminal, must_lead_to });
+    }
+    return declaration;
+  }
+}
+
+const entry = ({ type, topic, jsonSchema }: MessageType): Entry => ({ type, topic, schema: jsonSchema });
+const nameOf = (type: MessageType | string): string => (typeof type === "string" ? type : type.type);
+
+/** The order of imports must not change the declaration. */
+function sorted<Value>(byName: Map<string, Value>): Value[] {
+  return [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
+}

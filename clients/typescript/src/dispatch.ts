@@ -1,0 +1,95 @@
+import type { CommandOptions, Subscription } from "./declaration.js";
+import { InvalidMessage, NoHandler, Reject, UsageError } from "./errors.js";
+import { decode, encode, type Message } from "./message.js";
+import type { Service } from "./service.js";
+import { inSpan, type Trace } from "./tracing.js";
+
+/** An event or command with its metadata. */
+export interface Delivery<Data = unknown> {
+  id: string;
+  type: string;
+  /** The ordering key. */
+  key: string | undefined;
+  data: Data;
+  /** All CloudEvents attributes, such as `source`, `time` and `correlationid`. */
+  attributes: Readonly<Record<string, string | undefined>>;
+  /** The headers `traceparent` and `tracestate`, for outgoing requests. */
+  trace: Trace;
+}
+
+export interface Attempt {
+  event: Delivery;
+  token: string;
+  idempotencyKey: string;
+}
+
+export interface Route<Tx> extends Subscription {
+  call?(data: unknown, key: string, event: Delivery): unknown;
+  handle(input: unknown, tx: Tx, event: Delivery): unknown;
+}
+
+class NotAdmitted extends Error {}
+
+export function routeOf<Tx extends object>(service: Service<Tx>, type: string): Route<Tx> {
+  const route = service.registry.routes.get(type);
+  if (!route) throw new NoHandler(`${service.name} has no handler for ${type}`);
+  return route;
+}
+
+/** Handles the events in one transaction. Returns false if the inbox does not admit them. */
+export async function dispatch<Tx extends object>(
+  service: Service<Tx>,
+  attempts: Attempt[],
+  isBatch: boolean,
+): Promise<boolean> {
+  const { transactions } = service;
+  const steps: Awaited<ReturnType<typeof prepare<Tx>>>[] = [];
+  for (const attempt of attempts) steps.push(await prepare(routeOf(service, attempt.event.type), attempt, isBatch));
+  const tokens = attempts.map(({ token }) => token);
+  try {
+    await transactions.run(async (scope) => {
+      const { tx, guard } = scope;
+      const admitted = isBatch
+        ? await transactions.select(tx, "malote.begin_batch($1::text::json)", JSON.stringify(tokens))
+        : await transactions.select(tx, "malote.begin_handler($1::text)", tokens[0]);
+      if (admitted !== "true") throw new NotAdmitted();
+      for (const [index, { route, event, input }] of steps.entries()) {
+        if (isBatch) scope.position = index + 1;
+        const handle = () => guard.supervise(() => route.handle(input, tx, event));
+        const result = await inSpan(`process ${event.type}`, event.trace, handle);
+        if (route.replies) await reply(service, tx, route.replies, result);
+        else if (isMessage(result) && service.registry.emitted.has(result.type)) {
+          throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
+        }
+      }
+      await transactions.select(tx, "malote.finish_handler()");
+    }, "handler");
+    return true;
+  } catch (error) {
+    if (error instanceof NotAdmitted) return false;
+    throw error;
+  }
+}
+
+/** The work before the transaction: validation, and an effect's call. */
+async function prepare<Tx>(route: Route<Tx>, attempt: Attempt, isBatch: boolean) {
+  if (isBatch && (route.call || route.replies)) throw new UsageError("commands and effects cannot be batched");
+  const data = await decode(route.type, attempt.event.data).catch((error: unknown) => {
+    throw error instanceof InvalidMessage ? new Reject(error.message) : error;
+  });
+  const event = { ...attempt.event, data };
+  const call = async () => await route.call?.(data, attempt.idempotencyKey, event);
+  return { route, event, input: route.call ? await inSpan(`call ${event.type}`, event.trace, call) : data };
+}
+
+async function reply<Tx extends object>(service: Service<Tx>, tx: Tx, replies: CommandOptions, result: unknown) {
+  const type = isMessage(result) && [replies.done, replies.refused].find((one) => one?.type === result.type);
+  if (!type) throw new UsageError('a command handler must return a message of the type "done" or "refused"');
+  const { payload } = await encode(type, result.data);
+  const sql = "malote.reply($1::text, $2::text, NULL::text, $3::text)";
+  await service.transactions.select(tx, sql, type.type, payload, type.topic);
+}
+
+function isMessage(value: unknown): value is Message {
+  return typeof value === "object" && value !== null && Object.keys(value).sort().join() === "data,type";
+}

@@ -1,0 +1,87 @@
+// The endpoint that the sidecar calls.
+
+import { createHash } from "node:crypto";
+import { type Attempt, dispatch } from "./dispatch.js";
+import { className, Defer, Reject } from "./errors.js";
+import { type HttpRequest, type HttpResponse, respond } from "./http.js";
+import { parse } from "./json.js";
+import type { Service } from "./service.js";
+import { signatureProblem } from "./signature.js";
+import { traceOf } from "./tracing.js";
+
+const digests = new WeakMap<Buffer, string>();
+
+export async function serve<Tx extends object>(service: Service<Tx>, request: HttpRequest): Promise<HttpResponse> {
+  const declaration = service.registry.json();
+  const digest = digests.get(declaration) ?? createHash("sha256").update(declaration).digest("hex");
+  digests.set(declaration, digest);
+  const response = await answer(service, request);
+  response.headers.push(["malote-declaration", digest]);
+  return response;
+}
+
+async function answer<Tx extends object>(service: Service<Tx>, request: HttpRequest): Promise<HttpResponse> {
+  const { method, body } = request;
+  if (method === "HEAD") return respond(200);
+  if (method !== "GET" && method !== "POST") return respond(405, { allow: "GET, HEAD, POST" });
+  if (!body) return respond(413);
+  const problem = service.secrets !== undefined && signatureProblem(service.secrets, request, body);
+  if (problem) {
+    service.log(`refused a request: ${problem}`);
+    return respond(401);
+  }
+  if (method === "GET") return respond(200, { "content-type": "application/json" }, service.registry.json());
+
+  const { attempts, isBatch } = read(request, body);
+  if (!attempts[0]) {
+    service.log("refused a request: expected CloudEvents with tokens, from a sidecar without --at-least-once");
+    return respond(400);
+  }
+  try {
+    return respond((await dispatch(service, attempts, isBatch)) || !isBatch ? 204 : 409);
+  } catch (error) {
+    if (error instanceof Reject) return respond(422, { "malote-reject": headerValue(error.message) || "rejected" });
+    if (error instanceof Defer)
+      return respond(409, { "retry-after": String(Math.min(Math.max(Math.ceil(error.seconds), 1), 3600)) });
+    const { type, id } = attempts[0].event;
+    service.log(`the handler of ${type} failed for ${isBatch ? "a batch" : `event ${id}`}`, error);
+    return respond(500, { "malote-error": headerValue(className(error)) });
+  }
+}
+
+/** A malformed request has no attempts. The parser's error is dropped, because it quotes the payload. */
+function read(request: HttpRequest, body: Buffer): { attempts: Attempt[]; isBatch: boolean } {
+  try {
+    const json = parse(body.toString());
+    return Array.isArray(json)
+      ? { attempts: json.map((event) => toAttempt(event)), isBatch: true }
+      : { attempts: [toAttempt(json, request)], isBatch: false };
+  } catch {
+    return { attempts: [], isBatch: false };
+  }
+}
+
+function toAttempt(json: unknown, single?: HttpRequest): Attempt {
+  const { data, data_base64: _, maloteattempt, ...attributes } = json as Record<string, string | undefined>;
+  const { id, type, partitionkey: key } = attributes;
+  const token = single ? single.header("malote-attempt") : maloteattempt;
+  if (typeof id !== "string" || typeof type !== "string" || typeof token !== "string") throw new TypeError();
+  const traceparent = single?.header("traceparent");
+  const trace = traceOf(traceparent ? { traceparent, tracestate: single?.header("tracestate") } : attributes);
+  // Webhook-Id has the value of Idempotency-Key, and is signed.
+  return {
+    event: { id, type, key, data, attributes, trace },
+    token,
+    idempotencyKey: single?.header("webhook-id") ?? id,
+  };
+}
+
+/** Node.js writes a header's characters as bytes, which the sidecar reads as UTF-8. */
+function headerValue(text: string): string {
+  return Buffer.from(
+    text
+      .slice(0, 500)
+      .replace(/\p{Cc}+/gu, " ")
+      .trim(),
+  ).toString("latin1");
+}

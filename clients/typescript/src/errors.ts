@@ -1,0 +1,54 @@
+/** Makes the event a dead letter without further attempts. Operators see the message, so omit personal data. */
+export class Reject extends Error {
+  override name = "Reject";
+}
+
+/** Delivers the event again after a delay of 1 s to 1 h, without using an attempt. */
+export class Defer extends Error {
+  override name = "Defer";
+  readonly seconds: number;
+
+  constructor({ seconds }: { seconds: number }) {
+    if (!Number.isFinite(seconds)) throw new RangeError("seconds must be a finite number");
+    super(`deferred by ${seconds} s`);
+    this.seconds = seconds;
+  }
+}
+
+/** The library was called incorrectly. */
+export class UsageError extends Error {
+  override name = "UsageError";
+}
+
+/** A payload does not match its schema, or has no exact JSON representation. */
+export class InvalidMessage extends Error {
+  override name = "InvalidMessage";
+}
+
+export class MissingAwait extends UsageError {
+  override name = "MissingAwait";
+
+  constructor() {
+    super("the function returned while its transaction was still in use; await every query and publish call");
+  }
+}
+
+export class TransactionEnded extends UsageError {
+  override name = "TransactionEnded";
+
+  constructor() {
+    super("the transaction has ended; await all its work, and do not commit or roll it back yourself");
+  }
+}
+
+export class NoHandler extends Error {
+  override name = "NoHandler";
+}
+
+export type Log = (message: string, error?: unknown) => void;
+
+export function className(error: unknown): string {
+  if (!(error instanceof Error)) return "Error";
+  // Minifiers rename classes, but many subclasses do not set a name.
+  return (/^error$/i.test(error.name) ? error.constructor.name : error.name) || "Error";
+}

@@ -1,0 +1,97 @@
+import { isDeepStrictEqual } from "node:util";
+import type { StandardJSONSchemaV1, StandardSchemaV1 } from "@standard-schema/spec";
+import { InvalidMessage, UsageError } from "./errors.js";
+import { parse, stringify } from "./json.js";
+
+type Key = string | number | bigint;
+type KeyField<Data> = { [Field in keyof Data]-?: Data[Field] extends Key ? Field : never }[keyof Data];
+export type JsonSchema = Record<string, unknown>;
+
+export interface Message<Name extends string = string> {
+  readonly type: Name;
+  readonly data: unknown;
+}
+
+/** A type of event, command or reply. Call it to create a message. */
+export interface MessageType<Name extends string = string, Input = never, Data = unknown> {
+  (data: Input): Message<Name>;
+  readonly type: Name;
+  readonly topic: string | undefined;
+  readonly schema: StandardSchemaV1<unknown, Data>;
+  readonly jsonSchema: JsonSchema | undefined;
+  key(data: Data): unknown;
+}
+
+/** What a handler of the type receives: `Payload<typeof OrderPlaced>`. */
+export type Payload<Type extends MessageType> = StandardSchemaV1.InferOutput<Type["schema"]>;
+
+export interface MessageOptions<Data> {
+  /** The ordering key: a field's name, or a function of the payload. */
+  key: KeyField<Data> | ((data: Data) => Key);
+  /** Defaults to the topic that other services declare for the type, or else the type. */
+  topic?: string;
+  /** For a schema library that does not implement Standard JSON Schema. */
+  jsonSchema?: JsonSchema;
+}
+
+/** Defines a message type with a Standard Schema, such as one of Zod. */
+export function message<Name extends string, Input, Data>(
+  type: Name,
+  schema: StandardSchemaV1<Input, Data>,
+  { key, topic, jsonSchema }: MessageOptions<NoInfer<Data>>,
+): MessageType<Name, Input, Data> {
+  if (!type || type.includes("*")) throw new UsageError("a message type needs a name without wildcards");
+  if (key === undefined) throw new UsageError(`${type} needs the option "key"`);
+  return Object.assign((data: Input) => ({ type, data }), {
+    type,
+    topic,
+    schema,
+    jsonSchema: jsonSchema ?? toJsonSchema(schema),
+    key: typeof key === "function" ? key : (data: Data) => data[key],
+  });
+}
+
+// By default, Zod throws on bigint and Date.
+const ZOD_OPTIONS = {
+  unrepresentable: "any",
+  override({ zodSchema, jsonSchema }: { zodSchema: { type?: string }; jsonSchema: JsonSchema }): void {
+    if (zodSchema.type === "bigint") jsonSchema.type = "integer";
+    if (zodSchema.type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" });
+  },
+};
+
+function toJsonSchema(schema: StandardSchemaV1): JsonSchema | undefined {
+  const { vendor, jsonSchema }: Partial<StandardJSONSchemaV1.Props> = schema["~standard"];
+  return jsonSchema?.input({ target: "draft-2020-12", libraryOptions: vendor === "zod" ? ZOD_OPTIONS : undefined });
+}
+
+export async function decode<Data>(type: MessageType<string, never, Data>, json: unknown): Promise<Data> {
+  const result = await type.schema["~standard"].validate(json);
+  if (!result.issues) return result.value;
+  // An issue's message may quote a value, and the keys of a record are values too.
+  const declared = type.jsonSchema && JSON.stringify(type.jsonSchema);
+  const fields = result.issues.map(({ path = [] }) => {
+    const names = path.map((segment) => String(typeof segment === "object" ? segment.key : segment));
+    return names.map((name) => (!declared || declared.includes(`"${name}":`) ? name : "*")).join(".") || "(root)";
+  });
+  throw new InvalidMessage(`invalid payload of ${type.type}: ${[...new Set(fields)].join(", ")}`);
+}
+
+/** Validates the payload as a consumer will read it. */
+export async function encode(type: MessageType, input: unknown): Promise<{ payload: string; key: string }> {
+  const given = stringify(input);
+  const data = await decode(type, parse(given));
+  const key = type.key(data);
+  if (!isKey(key)) throw new InvalidMessage(`the key of ${type.type} must be a non-empty string or an integer`);
+  return { payload: await normalize(type, data, given).catch(() => given), key: String(key) };
+}
+
+/** The schema's output has its defaults and no unknown fields, but a consumer would apply a transform to it again. */
+async function normalize(type: MessageType, data: unknown, given: string): Promise<string> {
+  const output = stringify(data);
+  return output === given || isDeepStrictEqual(await decode(type, parse(output)), data) ? output : given;
+}
+
+function isKey(key: unknown): key is Key {
+  return typeof key === "string" ? key.trim() !== "" : typeof key === "bigint" || Number.isSafeInteger(key);
+}

@@ -1,0 +1,159 @@
+import type { Database } from "./database.js";
+import {
+  type CommandOptions,
+  type Declaration,
+  type EmitOptions,
+  type HandlerOptions,
+  Registry,
+} from "./declaration.js";
+import type { Delivery, Route } from "./dispatch.js";
+import type { Log } from "./errors.js";
+import { encode, type Message, type MessageType } from "./message.js";
+import { activeTrace } from "./tracing.js";
+import { Transactions } from "./transactions.js";
+
+export interface ServiceOptions {
+  /** The sidecar's signing secrets, separated by spaces. Defaults to `MALOTE_WEBHOOK_SECRETS`. */
+  secrets?: string;
+  /** If false, unsigned requests are accepted. */
+  verifySignatures?: boolean;
+  /** Receives failures and refused requests. Defaults to `console.error`. */
+  log?: Log;
+}
+
+export interface PublishOptions {
+  /** The ID of something that may arrive twice, such as a webhook. A repeat publishes nothing. */
+  id?: string;
+  /** CloudEvents attributes, such as `correlationid`. */
+  headers?: Record<string, string>;
+}
+
+export type Handler<Data, Tx, Result = unknown> = (
+  data: Data,
+  tx: Tx,
+  event: Delivery<Data>,
+) => Result | PromiseLike<Result>;
+
+export interface Effect<Data, Tx, Outcome, Result = unknown> {
+  /** Runs outside the transaction, possibly several times. Pass `key` to the provider as its idempotency key. */
+  call: (data: Data, key: string, event: Delivery<Data>) => Outcome | PromiseLike<Outcome>;
+  /** Stores the call's result in the transaction, which commits once. */
+  record: (outcome: Outcome, tx: Tx, event: Delivery<Data>) => Result | PromiseLike<Result>;
+}
+
+type Incoming<Data> = MessageType<string, never, Data>;
+
+/** A service's handlers and outbox. `Tx` is the transaction type of its driver or ORM. */
+export class Service<Tx extends object> {
+  /** @internal */ readonly registry: Registry<Route<Tx>>;
+  /** @internal */ readonly transactions: Transactions<Tx>;
+  /** @internal */ readonly log: Log;
+  readonly #options: ServiceOptions;
+
+  constructor(
+    readonly name: string,
+    database: Database<Tx>,
+    options: ServiceOptions = {},
+  ) {
+    this.#options = options;
+    this.log = options.log ?? ((text, ...error) => console.error("malote: %s", text, ...error));
+    this.registry = new Registry(name);
+    this.transactions = new Transactions(database, this.log);
+  }
+
+  /** @internal Undefined if verification is off. It is read late, because dotenv may run after the imports. */
+  get secrets(): string | undefined {
+    const { verifySignatures, secrets } = this.#options;
+    return verifySignatures === false ? undefined : (secrets ?? process.env.MALOTE_WEBHOOK_SECRETS ?? "");
+  }
+
+  /** Declares a type that the service publishes. */
+  emits(type: MessageType, options?: EmitOptions): this {
+    this.registry.emit(type, options);
+    return this;
+  }
+
+  /** Adds an event handler. Its transaction commits when it returns, and rolls back when it throws. */
+  on<Data>(type: Incoming<Data>, handler: Handler<Data, Tx>): this;
+  on<Data>(type: Incoming<Data>, options: HandlerOptions, handler: Handler<Data, Tx>): this;
+  on<Data>(type: Incoming<Data>, ...rest: [Handler<Data, Tx>] | [HandlerOptions, Handler<Data, Tx>]): this {
+    const [options, handle] = rest.length === 1 ? [{}, rest[0]] : rest;
+    return this.#subscribe({ type, options, handle });
+  }
+
+  /** Adds the handler of a saga's command. It returns the reply. */
+  command<Data, Done extends string, Refused extends string = never>(
+    type: Incoming<Data>,
+    replies: CommandOptions<Done, Refused>,
+    handler: Handler<Data, Tx, Message<NoInfer<Done | Refused>>>,
+  ): this {
+    return this.#subscribe({ type, replies, handle: handler });
+  }
+
+  /** Handles an event by calling an external system. */
+  effect<Data, Outcome>(type: Incoming<Data>, effect: Omit<HandlerOptions, "batch"> & Effect<Data, Tx, Outcome>): this {
+    return this.#subscribe({
+      type,
+      options: { ...effect, batch: undefined },
+      call: effect.call,
+      handle: effect.record,
+    });
+  }
+
+  /** Handles a command by calling an external system. `record` returns the reply. */
+  commandEffect<Data, Outcome, Done extends string, Refused extends string = never>(
+    type: Incoming<Data>,
+    effect: CommandOptions<Done, Refused> & Effect<Data, Tx, Outcome, Message<NoInfer<Done | Refused>>>,
+  ): this {
+    return this.#subscribe({ type, replies: effect, call: effect.call, handle: effect.record });
+  }
+
+  #subscribe(route: Route<Tx>): this {
+    this.registry.subscribe(route);
+    return this;
+  }
+
+  /** Runs `work` in a new transaction. Throws unless it has committed, also after a swallowed SQL error. */
+  transaction<Result>(work: (tx: Tx) => PromiseLike<Result>): Promise<Result> {
+    return this.transactions.run(async ({ tx, guard }) => {
+      const result = await guard.supervise(() => work(tx));
+      await this.transactions.select(tx, "true");
+      return result;
+    });
+  }
+
+  /** Publishes the message if `tx` commits. Returns its ID. */
+  publish(tx: Tx, message: Message, options: PublishOptions = {}): Promise<string> {
+    return this.#publish(tx, message, options);
+  }
+
+  /** Publishes the message at a later time. Returns the ID for `cancel`. */
+  schedule(tx: Tx, message: Message, dueAt: Date, options: PublishOptions = {}): Promise<string> {
+    return this.#publish(tx, message, options, dueAt.toISOString());
+  }
+
+  #publish(tx: Tx, message: Message, options: PublishOptions, dueAt?: string): Promise<string> {
+    return this.transactions.call(tx, String, async (scope) => {
+      const type = this.registry.emittedType(message.type);
+      const { payload, key } = await encode(type, message.data);
+      // In a handler or request the source is known, and a call without headers is faster.
+      const attributes = { ...(!scope?.role && { source: this.name }), ...activeTrace(), ...options.headers };
+      const headers = Object.keys(attributes).length > 0 ? JSON.stringify(attributes) : undefined;
+      const start = scope?.position ? `publish_for(${scope.position}, ` : "publish(";
+      const sql = `malote.${start}$1::text, $2::text, key => $3::text, topic => $4::text,
+        headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text)`;
+      return [sql, type.type, payload, key, type.topic, headers, dueAt, options.id];
+    });
+  }
+
+  /** Cancels a scheduled message. Returns false if it has been sent or is unknown. */
+  cancel(tx: Tx, id: string): Promise<boolean> {
+    const isTrue = (text: string) => text === "true";
+    return this.transactions.call(tx, isTrue, async () => ["malote.cancel($1::text::uuid)", id]);
+  }
+
+  /** Returns the types that the service handles and emits, with their schemas. */
+  declaration(): Declaration {
+    return JSON.parse(this.registry.json().toString()) as Declaration;
+  }
+}

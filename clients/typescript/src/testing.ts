@@ -1,0 +1,51 @@
+import { randomUUID } from "node:crypto";
+import { dispatch, routeOf } from "./dispatch.js";
+import { parse } from "./json.js";
+import { decode, encode, type Message } from "./message.js";
+import type { Service } from "./service.js";
+
+export interface Published extends Message {
+  id: string;
+  topic: string;
+  key: string;
+  /** Set for a scheduled message. */
+  dueAt: Date | undefined;
+  isReply: boolean;
+}
+
+export interface DeliverOptions {
+  /** The event's ID, a UUID. A second delivery with the same ID is a duplicate, and returns nothing. */
+  id?: string;
+  /** CloudEvents attributes for the handler's third argument. */
+  attributes?: Record<string, string>;
+}
+
+type Row = Record<"id" | "type" | "topic" | "key" | "payload", string> & { due_at: string | null; is_reply: boolean };
+
+/** Delivers an event or command without a sidecar, and commits. Returns what the handler published, or throws its error. */
+export async function deliver<Tx extends object>(
+  service: Service<Tx>,
+  { type, data }: Message,
+  { id = randomUUID(), attributes }: DeliverOptions = {},
+): Promise<Published[]> {
+  const { name, registry, transactions } = service;
+  const select = async (sql: string, ...parameters: string[]) =>
+    String(await transactions.run(({ tx }) => transactions.select(tx, sql, ...parameters)));
+
+  const route = routeOf(service, type);
+  const { payload, key } = await encode(route.type, data);
+  const sql = `malote.test_token($1::text, $2::text::uuid, $3::text, $4::text, ${route.replies !== undefined})`;
+  const token = await select(sql, name, id, type, key);
+  const defaults = { id, type, source: "test", time: new Date().toISOString(), partitionkey: key, correlationid: id };
+  const event = { id, type, key, data: parse(payload), attributes: { ...defaults, ...attributes }, trace: {} };
+  if (!(await dispatch(service, [{ event, token, idempotencyKey: id }], false))) return [];
+
+  const rows = JSON.parse(await select("malote.test_published($1::text::uuid)", id)) as Row[];
+  return Promise.all(
+    rows.map(async ({ payload: text, due_at, is_reply, ...row }) => {
+      const known = registry.emitted.get(row.type)?.type;
+      const decoded = known ? await decode(known, parse(text)) : parse(text);
+      return { ...row, data: decoded, dueAt: due_at ? new Date(due_at) : undefined, isReply: is_reply };
+    }),
+  );
+}

@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import { test } from "node:test";
+import fc from "fast-check";
+import { InvalidMessage, message } from "malote";
+import { Webhook } from "standardwebhooks";
+import { z } from "zod";
+
+const require = createRequire(import.meta.resolve("malote"));
+const { parse, stringify } = require("./json.js") as typeof import("../dist/json.js");
+const { decode, encode } = require("./message.js") as typeof import("../dist/message.js");
+const { signatureProblem } = require("./signature.js") as typeof import("../dist/signature.js");
+
+fc.configureGlobal({ seed: 1, numRuns: 500 });
+
+test("JSON keeps every integer, fraction and string", () => {
+  const text = fc.string({ unit: fc.constantFrom('"', "\\", "9007199254740993", "-", ",", "\n", "é", "$1") });
+  const large = fc.tuple(fc.bigInt(2n ** 53n, 2n ** 80n), fc.constantFrom(1n, -1n)).map(([n, sign]) => n * sign);
+  const float = fc.double({ noNaN: true, noDefaultInfinity: true }).filter((n) => /[.e]/.test(String(n)));
+  const json = fc.anything({ key: text, values: [text, large, float, fc.maxSafeInteger()], maxDepth: 3 });
+  fc.assert(fc.property(json, (value) => assert.deepEqual(parse(stringify(value)), value)));
+  assert.equal(stringify([2n ** 63n - 1n]), "[9223372036854775807]");
+});
+
+test("values that JSON would change are refused", () => {
+  for (const value of [NaN, Infinity, 2 ** 53, -(2 ** 63), new Map(), new Set(), Promise.resolve()]) {
+    assert.throws(() => stringify({ value }), InvalidMessage);
+  }
+});
+
+test("a payload is what its consumer can read", async () => {
+  const payload = async (value: z.ZodType, input: object) =>
+    (await encode(message("a", z.object({ value }), { key: () => 1 }), input)).payload;
+  assert.equal(await payload(z.int().default(1), { password: "x" }), '{"value":1}');
+  assert.equal(
+    await payload(
+      z.int().transform((n) => n * 100),
+      { value: 1 },
+    ),
+    '{"value":1}',
+  );
+  assert.equal(await payload(z.coerce.date(), { value: new Date(0) }), '{"value":"1970-01-01T00:00:00.000Z"}');
+  await assert.rejects(payload(z.date(), { value: new Date(0) }), InvalidMessage);
+  await assert.rejects(payload(z.number(), { value: 2n ** 53n + 1n }), InvalidMessage);
+});
+
+test("a validation error names fields, and no values", async () => {
+  const type = message("a", z.object({ id: z.uuid(), owed: z.record(z.string(), z.int()) }), { key: "id" });
+  await assert.rejects(decode(type, { id: "secret", owed: { ada: "x" } }), {
+    message: "invalid payload of a: id, owed.*",
+  });
+});
+
+test("signatures agree with the reference implementation", () => {
+  const bytes = fc.uint8Array({ minLength: 24, maxLength: 64 });
+  fc.assert(
+    fc.property(bytes, fc.string({ unit: "grapheme" }), fc.string(), (key, body, noise) => {
+      const [secret, other] = [`whsec_${Buffer.from(key).toString("base64")}`, "x".repeat(32)];
+      const problem = (secrets: string, received: string, time = new Date()) => {
+        const headers: Record<string, string> = {
+          "webhook-id": "id",
+          "webhook-timestamp": String(Math.floor(time.getTime() / 1000)),
+          "webhook-signature": `${noise} ${new Webhook(secret).sign("id", time, body)}`,
+        };
+        const request = {
+          method: "POST",
+          target: "/",
+          body: Buffer.from(received),
+          header: (name: string) => headers[name],
+        };
+        return signatureProblem(secrets, request, request.body) ?? "";
+      };
+      assert.equal(problem(` ${other},\n${secret}`, body), "");
+      assert.match(problem(secret, `${body} `), /does not match/);
+      assert.match(problem(other, body), /does not match/);
+      assert.match(problem(secret, body, new Date(0)), /timestamp/);
+      assert.match(problem("whsec_", body), /24 bytes/);
+      assert.match(problem(" ", body), /no secret/);
+    }),
+  );
+});
+
+test("ESM and CommonJS share every export", async () => {
+  for (const path of ["", "/pg", "/drizzle", "/prisma", "/fetch", "/express", "/fastify", "/testing"]) {
+    const imported = (await import(`malote${path}`)) as Record<string, unknown>;
+    for (const [name, value] of Object.entries(require(`malote${path}`) as object)) assert.equal(imported[name], value);
+  }
+});

@@ -1,0 +1,2 @@
+exports.PrismaPg = require("@prisma/adapter-pg").PrismaPg;
+exports.PrismaClient = require("./generated").PrismaClient;
