@@ -1,44 +1,60 @@
 """The fraud service: approves or rejects each payment."""
 
-import json
 import os
 import zlib
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Annotated
 
-import psycopg
-from psycopg.types.json import Json
+import uvicorn
+from fastapi import FastAPI
+from psycopg import Connection
+from psycopg_pool import NullConnectionPool
+from pydantic import Field
+
+from malote import Message, Service
+from malote.fastapi import mount
+from malote.psycopg import Database
 
 
-def decide(db, payment):
+class Payment(Message, key="id", serialize_by_alias=True):
+    id: str
+    amount: Annotated[int, Field(ge=-(2**63), le=2**63 - 1)]
+    payer: Annotated[str, Field(alias="from")]
+    payee: Annotated[str, Field(alias="to")]
+
+
+class Received(Payment, type="payment.received.v1"):
+    pass
+
+
+class Approved(Payment, type="payment.approved.v1"):
+    pass
+
+
+class Rejected(Payment, type="payment.rejected.v1"):
+    reason: str
+
+
+# connects for each event; a busy service would use a ConnectionPool
+pool = NullConnectionPool(os.environ["DATABASE_URL"], timeout=5, open=False)
+service = Service("fraud", Database(pool))
+app = FastAPI()
+mount(app, service)
+
+
+@service.on(Received, emits=[Approved, Rejected])
+def decide(payment: Received, tx: Connection) -> None:
     # a stand-in for a risk score; the same payment always gets the same decision
-    approved = zlib.crc32(payment["id"].encode()) % 100 < 70
-    db.execute("INSERT INTO decisions VALUES (%s, %s)", [payment["id"], approved])
-    kind, data = ("payment.approved.v1", payment) if approved else ("payment.rejected.v1", {**payment, "reason": "RISK"})
-    db.execute("SELECT malote.publish(%s, %s, %s)", [kind, Json(data), payment["id"]])
+    approved = zlib.crc32(payment.id.encode()) % 100 < 70
+    tx.execute("INSERT INTO decisions VALUES (%s, %s)", [payment.id, approved])
+    fields = payment.model_dump()
+    service.publish(tx, Approved(**fields) if approved else Rejected(**fields, reason="RISK"))
 
 
-class Handler(BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-
-    def do_POST(self):
-        event = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        try:
-            # commits at the end of the block; a busy service would take the connection from a pool
-            with psycopg.connect(os.environ["DATABASE_URL"], connect_timeout=5) as db:
-                if db.execute("SELECT malote.admit(%s)", [self.headers["Malote-Attempt"]]).fetchone()[0]:
-                    decide(db, event["data"])
-            self.respond(200)
-        except psycopg.Error as error:
-            self.log_error("%s", error)
-            self.respond(500)
-
-    def respond(self, status=200):
-        self.send_response_only(status)
-        self.send_header("Content-Length", "0")
-        self.end_headers()
-
-    do_GET = do_HEAD = respond
+@app.get("/health")
+def health() -> str:
+    return "ok"
 
 
-ThreadingHTTPServer.request_queue_size = 128
-ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+if __name__ == "__main__":
+    with pool:
+        uvicorn.run(app, port=int(os.environ["PORT"]), log_level="warning")

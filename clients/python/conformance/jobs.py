@@ -1,0 +1,166 @@
+"""The part of the conformance application that all adapters share."""
+
+import asyncio
+import json
+import os
+import socket
+from collections.abc import Callable, Coroutine
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import AbstractContextManager, suppress
+from dataclasses import dataclass
+from datetime import timedelta
+from inspect import isawaitable
+from typing import Any
+from urllib.error import HTTPError
+from urllib.request import ProxyHandler, Request, build_opener
+from uuid import uuid4
+
+import uvicorn
+from opentelemetry import propagate, trace
+
+from malote import AsyncService, Defer, Message, Reject, Service
+
+DATABASE_URL = os.environ["DATABASE_URL"]
+PSYCOPG_OPTIONS = {"prepare_threshold": None} if os.environ.get("CONFORMANCE_POOLER") == "1" else {}
+INSERT = "INSERT INTO entry (id, key, number, trace) VALUES (%(id)s, %(key)s, %(number)s, %(trace)s)"
+CONTROL = build_opener(ProxyHandler({}))
+
+
+class Result(Message, key="key", topic="results"):
+    id: str
+    key: str
+    number: int
+
+
+class Job(Result, topic="jobs"):
+    steps: list[str]
+
+
+# fmt: off
+class Event(Job, type="job.event.v1"): ...
+class Batch(Job, type="job.batch.v1", topic="batches"): ...
+class Effect(Job, type="job.effect.v1"): ...
+class Command(Job, type="job.command.v1", topic="commands"): ...
+class Undo(Job, type="job.undo.v1", topic="commands"): ...
+class Call(Job, type="job.call.v1", topic="commands"): ...
+class Accepted(Result, type="job.accepted.v1", topic="replies"): ...
+class Refused(Result, type="job.refused.v1", topic="replies"): ...
+class Done(Result, type="job.done.v1"): ...
+class Due(Result, type="job.due.v1"): ...
+class Undeclared(Result, type="job.undeclared.v1"): ...
+class Boom(Exception): ...
+# fmt: on
+
+
+@dataclass
+class Jobs:
+    """Runs the steps. With an AsyncService, the driver's functions may return awaitables."""
+
+    service: Service[Any] | AsyncService[Any]
+    pool: Any
+    insert: Callable[[Any, dict[str, Any]], object]
+    execute: Callable[[Any, str], object]
+    publish_elsewhere: Callable[[Message], object]
+
+    def __post_init__(self) -> None:
+        service = self.service
+        service.emits(Done, terminal=True)
+        service.emits(Due, must_lead_to=[Done], within=timedelta(seconds=30))
+        service.on(Event, emits=[Done, Due])(self.run)
+        service.on(Batch, emits=[Done, Due], batch=10)(self.run)
+        service.answer(Command, done=Accepted, refused=Refused)(self.run)
+        service.answer(Undo, done=Accepted, refused=Refused)(self.run)
+        service.effect(Effect, self.ask, emits=[Done, Due])(self.record)
+        service.effect(Call, self.ask, done=Accepted, refused=Refused)(self.record)
+
+    def ask(self, job: Job, key: str) -> Any:
+        return fetch_steps(job, key) if isinstance(self.service, Service) else asyncio.to_thread(fetch_steps, job, key)
+
+    def run(self, job: Job, tx: Any) -> Any:
+        return self.record(job, job.steps, tx)
+
+    def record(self, job: Job, steps: list[str], tx: Any) -> Any:
+        work = self.steps(job, steps, tx)
+        return run_blocking(work) if isinstance(self.service, Service) else work
+
+    async def steps(self, job: Job, steps: list[str], tx: Any) -> Result | None:
+        for step in steps:
+            await resolve(await self.step(job, step, tx))
+        reply = Refused if job.number < 0 else Accepted
+        return reply(**job.model_dump()) if isinstance(job, Command | Undo | Call) else None
+
+    async def step(self, job: Job, step: str, tx: Any) -> object:
+        fields = job.model_dump(exclude={"steps"})
+        row = {**fields, "trace": f"{trace.get_current_span().get_span_context().trace_id:032x}"}
+        match step.split(":", 1):
+            case ["write"]:
+                return self.insert(tx, row)
+            case ["publish"]:
+                return self.service.publish(tx, Done(**fields))
+            case ["schedule", seconds]:
+                id = await resolve(self.service.schedule(tx, Due(**fields), timedelta(seconds=int(seconds))))
+                return self.insert(tx, {**row, "key": str(id)})
+            case ["cancel", id]:
+                return self.insert(tx, {**row, "key": json.dumps(await resolve(self.service.cancel(tx, id)))})
+            case ["ask"]:
+                return self.steps(job, await resolve(self.ask(job, "")), tx)
+            case ["raise" | "panic"]:
+                raise Boom("private detail")
+            case ["reject"]:
+                raise Reject("não: ✗\nend")
+            case ["defer"]:
+                raise Defer(1)
+            case ["sql", statement]:
+                return self.execute(tx, statement)
+            case ["commit" | "rollback"]:
+                return getattr(tx, step)()
+            case ["publish_on_pool"]:
+                return self.service.publish(self.pool, Done(**fields))
+            case ["publish_elsewhere"]:
+                return self.publish_elsewhere(Done(**fields))
+            case ["publish_undeclared"]:
+                return self.service.publish(tx, Undeclared(**fields))
+            case ["try", inner]:
+                with suppress(Exception):
+                    await self.steps(job, [inner], tx)
+                return None
+        raise ValueError(f"unknown step {step}")
+
+
+async def resolve(value: object) -> Any:
+    return await value if isawaitable(value) else value
+
+
+def run_blocking(work: Coroutine[Any, Any, object]) -> object:
+    try:
+        return work.send(None)
+    except StopIteration as stop:
+        return stop.value
+
+
+def fetch_steps(job: Job, key: str) -> Any:
+    request = Request(f"{os.environ['CONFORMANCE_CONTROL']}/{job.id}", headers={"Idempotency-Key": key})
+    try:
+        with CONTROL.open(request) as response:
+            return json.load(response)
+    except HTTPError as error:
+        raise Boom("private detail") from error
+
+
+def continue_trace(headers: Any) -> AbstractContextManager[object]:
+    return trace.use_span(trace.get_current_span(propagate.extract(headers)))
+
+
+def receipt(job: Job) -> tuple[dict[str, str], int, dict[str, str]]:
+    return {"id": job.id, "nonce": str(uuid4())}, job.number, {"Location": f"/jobs/{job.id}"}
+
+
+def listen() -> socket.socket:
+    listener = socket.create_server(("127.0.0.1", 0))
+    print("listening on", listener.getsockname()[1], flush=True)
+    return listener
+
+
+async def serve(app: Any) -> None:
+    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(16))
+    await uvicorn.Server(uvicorn.Config(app, log_level="warning")).serve([listen()])

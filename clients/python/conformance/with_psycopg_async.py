@@ -1,0 +1,50 @@
+"""Psycopg on asyncio, with FastAPI."""
+
+import asyncio
+from typing import Annotated
+
+from fastapi import Depends, FastAPI, Request
+from fastapi.responses import JSONResponse
+from jobs import DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, receipt, serve
+from psycopg import AsyncConnection
+from psycopg_pool import AsyncConnectionPool
+
+from malote import AsyncService, Message
+from malote.fastapi import idempotent, mount
+from malote.psycopg import AsyncDatabase
+
+pool = AsyncConnectionPool(DATABASE_URL, max_size=10, kwargs=PSYCOPG_OPTIONS, open=False)
+service = AsyncService("conformance", AsyncDatabase(pool))
+app = FastAPI()
+mount(app, service)
+
+
+async def publish_elsewhere(message: Message) -> None:
+    async with pool.connection() as tx, tx.transaction():
+        await service.publish(tx, message)
+
+
+async def caller(request: Request) -> str | None:
+    return request.headers.get("X-Caller")
+
+
+@app.post("/plain", status_code=204)
+async def plain(job: Job, request: Request) -> None:
+    with continue_trace(request.headers):
+        async with pool.connection() as tx, tx.transaction():
+            await jobs.run(job, tx)
+
+
+@app.post("/jobs")
+async def create(job: Job, tx: Annotated[AsyncConnection, Depends(idempotent(service, caller=caller))]) -> JSONResponse:
+    await jobs.run(job, tx)
+    return JSONResponse(*receipt(job))
+
+
+async def main() -> None:
+    async with pool:
+        await serve(app)
+
+
+jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), AsyncConnection.execute, publish_elsewhere)
+asyncio.run(main())

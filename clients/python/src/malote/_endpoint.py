@@ -1,0 +1,92 @@
+"""Answers the sidecar's requests."""
+
+import json
+import logging
+import math
+import time
+from typing import Any
+
+from . import _signature
+from ._errors import Defer, Reject
+from ._handler import Delivery, Incoming
+from ._http import MAX_BODY_BYTES, Request, Response
+from ._message import parse_float
+from ._service import BaseService
+
+logger = logging.getLogger("malote")
+
+
+async def respond(service: BaseService[Any], request: Request) -> Response:
+    response = await _route(service, request)
+    response.headers.append(("Malote-Declaration", service._declaration_and_digest()[1]))
+    if response.status != 204 and request.method != "HEAD":
+        response.headers.append(("Content-Length", str(len(response.body))))
+    return response
+
+
+async def _route(service: BaseService[Any], request: Request) -> Response:
+    if request.method == "HEAD":
+        return Response(200)
+    if request.method not in ("GET", "POST"):
+        return Response(405, [("Allow", "GET, HEAD, POST")])
+    if len(request.body) > MAX_BODY_BYTES:
+        return Response(413)
+    secrets = service._secrets
+    if secrets is not None and (why := _signature.refusal(secrets, request.headers, request.body, time.time())):
+        logger.warning("%s refused a request: %s", service.name, why)
+        return Response(401)
+    if request.method == "GET":
+        return Response(200, [("Content-Type", "application/json")], service._declaration_and_digest()[0])
+    try:
+        events = parse(request)
+    except (ValueError, RecursionError):
+        logger.warning("%s refused a request: its body is not a CloudEvent or a batch of one type", service.name)
+        return Response(400)
+    return await _deliver(service, events)
+
+
+async def _deliver(service: BaseService[Any], events: list[Incoming]) -> Response:
+    first = events[0]
+    try:
+        is_admitted = await service._handler(first.delivery.type).handle(service._database, events)
+    except Reject as reject:
+        return Response(422, [("Malote-Reject", _header_value(str(reject)) or "no reason given")])
+    except Defer as defer:
+        return Response(409, [("Retry-After", str(max(1, math.ceil(defer.delay.total_seconds()))))])
+    except Exception as error:
+        which = f"in a batch of {len(events)}" if first.position else first.delivery.id
+        logger.exception("%s failed to handle %s %s", service.name, first.delivery.type, which)
+        return Response(500, [("Malote-Error", _header_value(type(error).__name__))])
+    return Response(409 if first.position and not is_admitted else 204)
+
+
+def parse(request: Request) -> list[Incoming]:
+    body, headers = json.loads(request.body, parse_float=parse_float), request.headers
+    # the body decides, because the sidecar's --header can replace the media type
+    if not isinstance(body, list):
+        envelope = _envelope(body)
+        return [
+            Incoming(envelope, body.get("data"), headers.get("malote-attempt"), headers, headers.get("webhook-id", ""))
+        ]
+    events = []
+    for position, event in enumerate(body, 1):
+        envelope = _envelope(event)
+        events.append(
+            Incoming(envelope, event.get("data"), event.get("maloteattempt"), envelope.attributes, "", position)
+        )
+    if len({event.delivery.type for event in events}) != 1:
+        raise ValueError("expected events of one type")
+    return events
+
+
+def _envelope(event: object) -> Delivery:
+    if not isinstance(event, dict) or not isinstance(event.get("type"), str):
+        raise ValueError("expected a CloudEvent")
+    attributes = {name: str(event[name]) for name in event.keys() - {"data", "data_base64", "maloteattempt"}}
+    return Delivery(attributes.get("id", ""), event["type"], attributes.get("partitionkey", ""), attributes)
+
+
+def _header_value(text: str) -> str:
+    """Returns one line of UTF-8, in the Latin-1 form in which servers take a header's bytes."""
+    line = "".join(char if char.isprintable() else " " for char in text[:500])
+    return line.strip().encode().decode("latin-1")

@@ -1,0 +1,21 @@
+from datetime import timedelta
+
+
+class Reject(Exception):
+    """Makes the event a dead letter without a retry. Operators see the reason, so keep personal data out of it."""
+
+
+class Defer(Exception):
+    """Has the event delivered again after a delay of 1 second to 1 hour, without using an attempt."""
+
+    def __init__(self, delay: timedelta | float) -> None:
+        super().__init__(delay)
+        self.delay = delay if isinstance(delay, timedelta) else timedelta(seconds=delay)
+
+
+class UsageError(Exception):
+    """The application has used the library in a way that would break a guarantee."""
+
+
+class NoHandler(UsageError):
+    """The service has no handler for an event's type."""

@@ -1,0 +1,112 @@
+"""Runs a handler in its transaction."""
+
+import inspect
+import json
+from collections.abc import Callable, Coroutine, Mapping, Sequence
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from typing import Any
+
+from . import _tracing
+from ._database import AsyncAdapter, Blocking, Tx, transact
+from ._errors import UsageError
+from ._message import Message, decode, encode, routing
+
+
+@dataclass(frozen=True)
+class Delivery:
+    """The envelope of a message."""
+
+    id: str
+    type: str
+    key: str
+    attributes: Mapping[str, str]
+    """All CloudEvents attributes, such as source, time, correlationid and the publisher's headers."""
+
+
+@dataclass
+class Incoming:
+    delivery: Delivery
+    data: object
+    token: str | None
+    trace: Mapping[str, str]
+    idempotency_key: str = ""
+    position: int | None = None
+    """Its place in a batch, from 1."""
+    connection: object | None = None
+    """Set while its handler runs."""
+    calls: list[Coroutine[Any, Any, object]] = field(default_factory=list)
+    """The calls of the service that its handler has to await."""
+
+
+current: ContextVar[Incoming | None] = ContextVar("malote", default=None)
+
+
+def delivery() -> Delivery:
+    """Returns the envelope of the message that is being handled."""
+    if (incoming := current.get()) is None:
+        raise UsageError("delivery() was called outside a handler")
+    return incoming.delivery
+
+
+@dataclass(frozen=True)
+class Handler:
+    model: type[Message]
+    function: Callable[..., Any]
+    call: Callable[..., Any] | None
+    replies: tuple[type[Message], ...]
+    declaration: dict[str, Any]
+
+    async def handle(self, database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None = None) -> bool:
+        """Returns whether the events were admitted."""
+        first = events[0]
+        if first.position and (self.call or self.replies):
+            raise UsageError("commands and effects cannot be handled in batches")
+        messages = [decode(self.model, event.data) for event in events]
+        results = [await _invoke(database, first, self.call, messages[0], first.idempotency_key)] if self.call else []
+
+        async def work(tx: Tx) -> bool:
+            if first.position:
+                tokens = json.dumps([event.token for event in events])
+                admitted = await database.query(tx, "SELECT malote.begin_batch(%s::text::json)::text", tokens)
+            else:
+                admitted = await database.query(tx, "SELECT malote.begin_handler(%s::text)::text", first.token)
+            if admitted != "true":
+                return False
+            for event, message in zip(events, messages, strict=True):
+                event.connection = await database.connection(tx)
+                await self._reply(database, tx, await _invoke(database, event, self.function, message, *results, tx))
+            await database.query(tx, "SELECT malote.finish_handler()::text")
+            return True
+
+        return await transact(database, outer, work, commit_if=bool)
+
+    async def _reply(self, database: AsyncAdapter[Tx], tx: Tx, reply: Any) -> None:
+        if type(reply) in self.replies:
+            sql, route = "SELECT malote.reply(%s::text, %s::text, NULL::text, %s::text)::text", routing(type(reply))
+            await database.query(tx, sql, route.type, encode(reply), route.topic)
+        elif self.replies:
+            expected = " or ".join(model.__name__ for model in self.replies)
+            raise UsageError(f"the handler of {self.model.__name__} must return {expected}, not {type(reply).__name__}")
+        elif isinstance(reply, Message):
+            raise UsageError(f"the handler of {self.model.__name__} returned a message; publish it instead")
+
+
+async def _invoke(database: object, event: Incoming, function: Callable[..., Any], *args: object) -> Any:
+    previous = current.set(event)
+    try:
+        with _tracing.span(f"{'call' if event.connection is None else 'process'} {event.delivery.type}", event.trace):
+            result = function(*args)
+            if inspect.isawaitable(result) and not isinstance(database, Blocking):
+                result = await result
+        # each of these would commit the inbox row without the work
+        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise UsageError(
+                f"the handler of {event.delivery.type} returned a {type(result).__name__} without running it"
+            )
+        if any(inspect.getcoroutinestate(call) != inspect.CORO_CLOSED for call in event.calls):
+            raise UsageError(f"the handler of {event.delivery.type} did not await publish, schedule or cancel")
+        return result
+    finally:
+        event.connection = None
+        current.reset(previous)

@@ -1,0 +1,47 @@
+"""Runs a route in the transaction that stores its response."""
+
+import json
+from base64 import b64decode, b64encode
+from collections.abc import Awaitable, Callable
+from uuid import UUID
+
+from ._database import Tx, transact
+from ._errors import UsageError
+from ._http import MAX_BODY_BYTES, Request, Response
+from ._service import BaseService
+
+Caller = str | int | UUID | None
+
+_BEGIN = "SELECT malote.begin_request(%s::text, %s::text, %s::text, %s::text, decode(%s, 'base64'), %s::text)::text"
+_FINISH = "SELECT malote.finish_request(%s::text::int, %s::text::json, decode(%s, 'base64'))::text"
+
+
+async def run_once(
+    service: BaseService[Tx], request: Request, caller: Caller, route: Callable[[Tx], Awaitable[Response]]
+) -> Response | None:
+    """Returns None if the route's own response may be sent, or else the replay or error to send instead."""
+    database = service._database
+    if not isinstance(caller, Caller):
+        # the text of an arbitrary object may differ between requests, or be equal for two users
+        raise UsageError(f"the caller must be a string, an integer or a UUID, not {type(caller).__name__}")
+    if len(request.body) > MAX_BODY_BYTES:
+        problem = b'{"type":"about:blank","title":"Content Too Large","status":413}'
+        return Response(413, [("Content-Type", "application/problem+json")], problem)
+
+    async def run_route(outer: Tx | None) -> Response:
+        return await transact(database, outer, route, commit_if=lambda response: response.status < 400)
+
+    async def work(tx: Tx) -> Response | None:
+        key = request.headers.get("idempotency-key", request.headers.get("x-idempotency-key"))
+        body, scope = b64encode(request.body).decode(), None if caller is None else str(caller)
+        if answer := await database.query(tx, _BEGIN, service.name, key, request.method, request.target, body, scope):
+            stored = json.loads(answer)
+            return Response(stored["status"], [tuple(pair) for pair in stored["headers"]], b64decode(stored["body"]))
+        own = await run_route(tx)
+        await database.query(tx, _FINISH, f"{own.status:d}", json.dumps(own.headers), b64encode(own.body).decode())
+        return None
+
+    if request.method in ("GET", "HEAD", "OPTIONS"):
+        await run_route(None)
+        return None
+    return await transact(database, None, work)

@@ -1,0 +1,101 @@
+"""Message types: their payloads and schemas."""
+
+import json
+from collections.abc import Callable
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Any, ClassVar, TypeVar
+
+from pydantic import BaseModel, ValidationError
+from pydantic.json_schema import GenerateJsonSchema, JsonSchemaMode
+from pydantic_core import to_jsonable_python
+
+from ._errors import Reject, UsageError
+
+Key = str | Callable[[Any], object]
+
+
+@dataclass(frozen=True)
+class Routing:
+    type: str = ""
+    topic: str | None = None
+    key: Key = ""
+
+
+class Message(BaseModel):
+    """An event, command or reply: `class Placed(Message, type="order.placed.v1", key="order")`.
+
+    `key` names the field that orders messages, or is a function of the message. Subclasses inherit `key` and `topic`.
+    """
+
+    __malote__: ClassVar[Routing] = Routing()
+
+    def __init_subclass__(cls, *, type: str = "", topic: str | None = None, key: Key = "", **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        cls.__malote__ = Routing(type, topic or cls.__malote__.topic, key or cls.__malote__.key)
+
+    @classmethod
+    def __pydantic_init_subclass__(cls, **kwargs: Any) -> None:
+        key = cls.__malote__.key
+        if cls.__malote__.type and not (callable(key) or key in cls.model_fields or hasattr(cls, key)):
+            raise UsageError(f"{cls.__name__} needs key=..., with one of its fields: {', '.join(cls.model_fields)}")
+
+
+M = TypeVar("M", bound=Message)
+
+
+def routing(model: type[Message]) -> Routing:
+    if not getattr(model, "__malote__", Routing()).type:
+        raise UsageError(f"{model!r} must be a subclass of malote.Message with type=... and key=...")
+    return model.__malote__
+
+
+def key_of(message: Message) -> str:
+    key = routing(type(message)).key
+    value = to_jsonable_python(key(message) if callable(key) else getattr(message, key))
+    if type(value) not in (str, int) or not str(value).strip():
+        raise UsageError(f"the key of {type(message).__name__} must be a nonblank string, an integer or a UUID")
+    return str(value)
+
+
+def encode(message: Message) -> str:
+    return message.model_dump_json(by_alias=True)
+
+
+def decode(model: type[M], data: object) -> M:
+    try:
+        # strict models accept a date or a UUID as a string only in JSON mode
+        return model.model_validate_json(json.dumps(data), extra="ignore", by_alias=True)
+    except ValidationError as invalid:
+        errors = invalid.errors()[:10]
+    # a location also holds the keys of dictionaries, which are data
+    root = schema(model, "validation")
+    fields = {name for part in (root, *root.get("$defs", {}).values()) for name in part.get("properties", ())}
+    paths = [".".join(str(part) if part in fields else "*" for part in error["loc"]) or "data" for error in errors]
+    problems = (f"{path} ({error['type']})" for path, error in zip(paths, errors, strict=True))
+    raise Reject(f"invalid payload: {', '.join(problems)}")
+
+
+def parse_float(text: str) -> float | int | str:
+    """Keeps a number such as 9007199254740993.0 from reaching an integer field as a rounded float."""
+    if not 2**52 <= abs(float(text)) <= 2**64:
+        return float(text)
+    exact = Decimal(text)
+    return int(exact) if exact == int(exact) else text
+
+
+class _Schema(GenerateJsonSchema):
+    def field_is_required(self, field: Any, total: bool) -> bool:
+        is_always_written = field["type"] != "typed-dict-field" and not field.get("serialization_exclude_if")
+        return (self.mode == "serialization" and is_always_written) or super().field_is_required(field, total)
+
+    def field_title_should_be_set(self, schema: Any) -> bool:
+        return False
+
+
+def schema(model: type[Message], mode: JsonSchemaMode) -> dict[str, Any]:
+    root = model.model_json_schema(mode=mode, schema_generator=_Schema)
+    for part in (root, *root.get("$defs", {}).values()):
+        if part.get("additionalProperties") is False:
+            del part["additionalProperties"]
+    return root

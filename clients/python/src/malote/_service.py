@@ -1,0 +1,276 @@
+"""A service: its handlers, its declaration and its outbox."""
+
+import hashlib
+import inspect
+import json
+import os
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
+from datetime import datetime, timedelta
+from typing import Any, Generic, Literal, TypedDict, TypeVar, overload
+from uuid import UUID
+
+from typing_extensions import Unpack
+
+from . import _tracing
+from ._database import Adapter, AsyncAdapter, Blocking, T, Tx, run
+from ._errors import NoHandler, UsageError
+from ._handler import Handler, Incoming, current
+from ._message import M, Message, encode, key_of, routing, schema
+from ._signature import parse_secrets
+
+R = TypeVar("R")
+Reply = TypeVar("Reply", bound=Message | Awaitable[Message])
+
+# A delay counts from the database's clock, which also decides when a message is due.
+_DUE_AT = "coalesce(%s::text::timestamptz, clock_timestamp() + %s::text::interval)"
+_PUBLISH = f"""SELECT malote.publish(%s::text, %s::text, %s::text, topic => %s::text,
+    headers => coalesce(%s::text, '{{}}')::json, due_at => {_DUE_AT}, id => %s::text)::text"""
+_PUBLISH_FOR = f"""SELECT malote.publish_for(%s::text::int, %s::text, %s::text, %s::text, %s::text, %s::text::json,
+    {_DUE_AT}, %s::text)::text"""
+
+
+class HandlerOptions(TypedDict, total=False):
+    emits: Sequence[type[Message]]
+    cannot_fail: bool
+    start: Literal["earliest", "now"] | datetime
+    projection: str
+
+
+class EffectOptions(HandlerOptions, total=False):
+    done: type[Message]
+    refused: type[Message]
+
+
+class PublishOptions(TypedDict, total=False):
+    id: str | UUID
+    headers: Mapping[str, str]
+
+
+class BaseService(Generic[Tx]):
+    def __init__(
+        self, name: str, database: AsyncAdapter[Tx], *, secrets: str | None = None, verify_signatures: bool = True
+    ) -> None:
+        """`secrets` defaults to the environment variable MALOTE_WEBHOOK_SECRETS."""
+        self.name = name
+        self._database = database
+        secrets = os.environ.get("MALOTE_WEBHOOK_SECRETS", "") if secrets is None else secrets
+        self._secrets = parse_secrets(secrets) if verify_signatures else None
+        self._handlers: dict[str, Handler] = {}
+        self._emitted: dict[str, tuple[type[Message], dict[str, Any]]] = {}
+        self._serialized: tuple[bytes, str] | None = None
+
+    def emits(
+        self,
+        *models: type[Message],
+        terminal: bool = False,
+        must_lead_to: Sequence[type[Message] | str] = (),
+        within: timedelta | None = None,
+    ) -> None:
+        """Declares types that the service publishes. A terminal type needs no consumer."""
+        if bool(must_lead_to) != bool(within):
+            raise UsageError("must_lead_to and within must be given together")
+        types = [outcome if isinstance(outcome, str) else routing(outcome).type for outcome in must_lead_to]
+        outcomes = within and {"types": types, "within": _duration(within)}
+        for model in models:
+            known, entry = self._emitted.setdefault(routing(model).type, (model, {}))
+            if known is not model:
+                raise UsageError(f"{known.__name__} and {model.__name__} have the same type")
+            entry.update(_entry(model, schema=schema(model, "serialization"), terminal=terminal, must_lead_to=outcomes))
+        self._serialized = None
+
+    def on(
+        self, model: type[M], *, batch: int | None = None, **options: Unpack[HandlerOptions]
+    ) -> Callable[[Callable[[M, Tx], R]], Callable[[M, Tx], R]]:
+        """Registers `handler(event, tx)`. With `batch`, up to that many events share a transaction."""
+        return lambda function: self._register(model, function, batch=batch, **options)
+
+    def answer(
+        self, model: type[M], *, done: type[Message], refused: type[Message] | None = None
+    ) -> Callable[[Callable[[M, Tx], Reply]], Callable[[M, Tx], Reply]]:
+        """Registers `handler(command, tx)` for a saga's command. It returns the reply."""
+        return lambda function: self._register(model, function, done=done, refused=refused)
+
+    @overload
+    def effect(
+        self, model: type[M], call: Callable[[M, str], Awaitable[T]], **options: Unpack[EffectOptions]
+    ) -> Callable[[Callable[[M, T, Tx], R]], Callable[[M, T, Tx], R]]: ...
+
+    @overload
+    def effect(
+        self, model: type[M], call: Callable[[M, str], T], **options: Unpack[EffectOptions]
+    ) -> Callable[[Callable[[M, T, Tx], R]], Callable[[M, T, Tx], R]]: ...
+
+    def effect(self, model: type[M], call: Callable[[M, str], Any], **options: Unpack[EffectOptions]) -> Any:
+        """Registers `record(message, result, tx)` for the result of `call(message, idempotency_key)`.
+
+        `call` runs before the transaction, and may run again with the same key. With `done`, the message is a command.
+        """
+        return lambda function: self._register(model, function, call, **options)
+
+    def declaration(self) -> dict[str, Any]:
+        """Returns the content of NAME.malote.json."""
+        return dict(json.loads(self._declaration_and_digest()[0]))
+
+    def _declaration_and_digest(self) -> tuple[bytes, str]:
+        if self._serialized is None:
+            handlers = [handler for _, handler in sorted(self._handlers.items())]
+            declaration = _without_defaults(
+                service=self.name,
+                consumes=[handler.declaration for handler in handlers if not handler.replies],
+                emits=[entry for _, (_, entry) in sorted(self._emitted.items())],
+                answers=[handler.declaration for handler in handlers if handler.replies],
+            )
+            body = json.dumps(declaration, indent=2).encode() + b"\n"
+            self._serialized = body, hashlib.sha256(body).hexdigest()
+        return self._serialized
+
+    def _register(
+        self,
+        model: type[Message],
+        function: Callable[..., R],
+        call: Callable[..., Any] | None = None,
+        *,
+        done: type[Message] | None = None,
+        refused: type[Message] | None = None,
+        emits: Sequence[type[Message]] = (),
+        **options: object,
+    ) -> Callable[..., R]:
+        name = routing(model).type
+        if name in self._handlers:
+            raise UsageError(f"{name} already has a handler")
+        if isinstance(self._database, Blocking) and any(map(inspect.iscoroutinefunction, (function, call))):
+            raise UsageError(f"the handler of {name} is async, so it needs an AsyncService")
+        if refused and (not done or routing(done).topic != routing(refused).topic):
+            raise UsageError(f"{name}: refused needs done, and both replies need the same topic")
+        if unknown := options.keys() - (() if done else ("cannot_fail", "start", "projection", "batch")):
+            raise UsageError(f"the handler of {name} cannot have the option {min(unknown)}")
+        if isinstance(start := options.get("start"), datetime):
+            options["start"] = _timestamp(start)
+        if not done:
+            options["emits"] = [routing(emitted).type for emitted in emits]
+        else:
+            reply = routing(done)
+            options = {"done": reply.type, "refused": refused and routing(refused).type, "reply_topic": reply.topic}
+        replies = tuple(filter(None, (done, refused)))
+        self.emits(*emits, *replies)
+        entry = _entry(model, schema=schema(model, "validation"), **options)
+        self._handlers[name] = Handler(model, function, call, replies, entry)
+        return function
+
+    def _handler(self, name: str) -> Handler:
+        if name not in self._handlers:
+            raise NoHandler(f"{self.name} has no handler for {name!r}; check that the handler's module is imported")
+        return self._handlers[name]
+
+    def _model(self, name: str) -> type[Message]:
+        if name not in self._emitted:
+            raise UsageError(f"{self.name} does not declare {name}; pass its class to emits")
+        return self._emitted[name][0]
+
+    async def _check_transaction(self, tx: Tx) -> Incoming | None:
+        """Returns the event that is being handled in `tx`, if any."""
+        connection, event = await self._database.connection(tx), current.get()
+        if connection is None:
+            raise UsageError(
+                f"expected a transaction, but this {type(tx).__name__} is not one, or is in autocommit mode"
+            )
+        if event is None or event.connection is None:
+            return None
+        if event.connection is not connection:
+            raise UsageError("a handler must use the transaction that it was given")
+        return event
+
+    async def _publish(
+        self,
+        tx: Tx,
+        message: Message,
+        when: datetime | timedelta | None,
+        id: str | UUID | None = None,
+        headers: Mapping[str, str] = {},
+    ) -> UUID:
+        route = routing(type(message))
+        if self._model(route.type) is not type(message):
+            raise UsageError(f"{self.name} declares {route.type} with another class than {type(message).__name__}")
+        event = await self._check_transaction(tx)
+        # in a handler, the database knows the source and the sidecar's trace
+        own = _tracing.headers(only_recorded=True) if event else {"source": self.name, **_tracing.headers()}
+        attributes = json.dumps({**own, **headers}) if own or headers else None
+        args = (route.type, encode(message), key_of(message), route.topic, attributes, *_due(when))
+        call = (_PUBLISH_FOR, str(event.position)) if event and event.position else (_PUBLISH,)
+        return UUID(await self._database.query(tx, *call, *args, None if id is None else str(id)))
+
+    async def _cancel(self, tx: Tx, id: UUID | str) -> bool:
+        await self._check_transaction(tx)
+        return await self._database.query(tx, "SELECT malote.cancel(%s::text::uuid)::text", str(id)) == "true"
+
+
+class Service(BaseService[Tx]):
+    """A service on a blocking driver. Under ASGI, its handlers run in threads."""
+
+    def __init__(
+        self, name: str, database: Adapter[Tx], *, secrets: str | None = None, verify_signatures: bool = True
+    ) -> None:
+        """`secrets` defaults to the environment variable MALOTE_WEBHOOK_SECRETS."""
+        if inspect.iscoroutinefunction(database.query):
+            raise UsageError("an AsyncDatabase needs an AsyncService")
+        super().__init__(name, Blocking(database), secrets=secrets, verify_signatures=verify_signatures)
+
+    def publish(self, tx: Tx, message: Message, **options: Unpack[PublishOptions]) -> UUID:
+        """Publishes the message if `tx` commits, and returns its ID. A repeated `id` publishes nothing."""
+        return run(self._publish(tx, message, None, **options))
+
+    def schedule(self, tx: Tx, message: Message, when: datetime | timedelta, **options: Unpack[PublishOptions]) -> UUID:
+        """Publishes the message at a time or after a delay, and returns the ID for `cancel`."""
+        return run(self._publish(tx, message, when, **options))
+
+    def cancel(self, tx: Tx, id: UUID | str) -> bool:
+        """Cancels a scheduled message. Returns False if it has fired or is unknown."""
+        return run(self._cancel(tx, id))
+
+
+class AsyncService(BaseService[Tx]):
+    """A service on an asyncio driver."""
+
+    def publish(self, tx: Tx, message: Message, **options: Unpack[PublishOptions]) -> Coroutine[Any, Any, UUID]:
+        """Publishes the message if `tx` commits, and returns its ID. A repeated `id` publishes nothing."""
+        return _must_await(self._publish(tx, message, None, **options))
+
+    def schedule(
+        self, tx: Tx, message: Message, when: datetime | timedelta, **options: Unpack[PublishOptions]
+    ) -> Coroutine[Any, Any, UUID]:
+        """Publishes the message at a time or after a delay, and returns the ID for `cancel`."""
+        return _must_await(self._publish(tx, message, when, **options))
+
+    def cancel(self, tx: Tx, id: UUID | str) -> Coroutine[Any, Any, bool]:
+        """Cancels a scheduled message. Returns False if it has fired or is unknown."""
+        return _must_await(self._cancel(tx, id))
+
+
+def _must_await(call: Coroutine[Any, Any, T]) -> Coroutine[Any, Any, T]:
+    if (event := current.get()) and event.connection is not None:
+        event.calls.append(call)
+    return call
+
+
+def _without_defaults(**members: object) -> dict[str, Any]:
+    return {name: value for name, value in members.items() if value}
+
+
+def _entry(model: type[Message], **members: object) -> dict[str, Any]:
+    return _without_defaults(type=routing(model).type, topic=routing(model).topic, **members)
+
+
+def _duration(length: timedelta) -> str:
+    return f"{length // timedelta(milliseconds=1)}ms" if length.microseconds else f"{length // timedelta(seconds=1)}s"
+
+
+def _timestamp(time: datetime) -> str:
+    if time.utcoffset() is None:
+        raise UsageError("the datetime needs a time zone")
+    return time.isoformat()
+
+
+def _due(when: datetime | timedelta | None) -> tuple[str | None, str | None]:
+    if isinstance(when, timedelta):
+        return None, f"{when.total_seconds():f} seconds"
+    return None if when is None else _timestamp(when), None

@@ -1,0 +1,84 @@
+"""Delivers messages through the real SQL functions, without a sidecar."""
+
+import json
+from collections.abc import Coroutine
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, overload
+from uuid import UUID, uuid4
+
+from pydantic import TypeAdapter
+from typing_extensions import Unpack
+
+from ._database import Tx, run, transact
+from ._handler import Delivery, Incoming
+from ._message import Message, encode, key_of, routing
+from ._service import AsyncService, BaseService, PublishOptions, Service
+
+_TOKEN = "SELECT malote.test_token(%s::text, %s::text::uuid, %s::text, %s::text, %s::text::boolean)"
+
+
+@dataclass
+class Scheduled:
+    id: UUID
+    message: Message
+    due_at: datetime
+
+
+@dataclass
+class Outcome:
+    """What one delivery has caused."""
+
+    published: list[Message]
+    scheduled: list[Scheduled]
+    reply: Message | None = None
+    is_duplicate: bool = False
+
+
+@overload
+def deliver(
+    service: Service[Tx], message: Message, tx: Tx | None = None, **options: Unpack[PublishOptions]
+) -> Outcome: ...
+
+
+@overload
+def deliver(
+    service: AsyncService[Tx], message: Message, tx: Tx | None = None, **options: Unpack[PublishOptions]
+) -> Coroutine[Any, Any, Outcome]: ...
+
+
+def deliver(
+    service: BaseService[Tx], message: Message, tx: Tx | None = None, **options: Unpack[PublishOptions]
+) -> Outcome | Coroutine[Any, Any, Outcome]:
+    """Runs the message's handler and commits, or with `tx` runs it in a savepoint. The handler's exceptions propagate.
+
+    A second delivery with the same `id`, a UUID, is a duplicate. For an AsyncService, await the result.
+    """
+    name, key, event_id = routing(type(message)).type, key_of(message), str(options.get("id") or uuid4())
+    attributes = {"id": event_id, "type": name, "partitionkey": key, "source": "test", **options.get("headers", {})}
+    work = _deliver(service, Delivery(event_id, name, key, attributes), json.loads(encode(message)), tx)
+    return run(work) if isinstance(service, Service) else work
+
+
+async def _deliver(service: BaseService[Tx], delivery: Delivery, data: object, outer: Tx | None) -> Outcome:
+    database, handler = service._database, service._handler(delivery.type)
+
+    async def query(*call: str) -> str | None:
+        if outer is not None:
+            return await database.query(outer, *call)
+        return await transact(database, None, lambda tx: database.query(tx, *call))
+
+    token = await query(_TOKEN, service.name, delivery.id, delivery.type, delivery.key, str(bool(handler.replies)))
+    if not await handler.handle(database, [Incoming(delivery, data, token, delivery.attributes, delivery.id)], outer):
+        return Outcome([], [], is_duplicate=True)
+    outcome = Outcome([], [])
+    for row in json.loads(await query("SELECT malote.test_published(%s::text::uuid)::text", delivery.id) or "[]"):
+        message = service._model(row["type"]).model_validate_json(row["payload"])
+        if row["is_reply"]:
+            outcome.reply = message
+        elif row["due_at"]:
+            due_at = TypeAdapter(datetime).validate_python(row["due_at"])
+            outcome.scheduled.append(Scheduled(UUID(row["id"]), message, due_at))
+        else:
+            outcome.published.append(message)
+    return outcome

@@ -1,0 +1,46 @@
+"""Messages and functions that the tests share."""
+
+import json
+from datetime import datetime, timezone
+from typing import Any
+from uuid import uuid4
+
+from psycopg import Connection
+from standardwebhooks import Webhook
+
+from malote import Message
+
+SECRET = "whsec_" + "A" * 32
+Tx = Connection[Any]
+
+
+class Placed(Message, type="order.placed.v1", topic="orders", key="order"):
+    order: str = "o1"
+
+
+class Confirmed(Placed, type="order.confirmed.v1"):
+    pass
+
+
+def store(event: Placed, tx: Tx) -> None:
+    tx.execute("INSERT INTO orders VALUES (%s)", [event.order])
+
+
+def orders(db: Tx) -> list[str]:
+    return [id for (id,) in db.execute("SELECT id FROM orders ORDER BY id")]
+
+
+def new_key() -> dict[str, str]:
+    return {"Idempotency-Key": str(uuid4())}
+
+
+def sign(body: str, secret: str = SECRET) -> dict[str, str]:
+    now = datetime.now(timezone.utc)
+    signature = Webhook(secret).sign("id", now, body)
+    return {"webhook-id": "id", "webhook-timestamp": str(int(now.timestamp())), "webhook-signature": signature}
+
+
+def sidecar_request(db: Tx, **data: str) -> tuple[str, dict[str, str]]:
+    body = json.dumps({"type": "order.placed.v1", "data": data})
+    [(token,)] = db.execute("SELECT malote.test_token('shop', %s, 'order.placed.v1', 'o1', false)", [uuid4()])
+    return body, {"malote-attempt": token, **sign(body)}
