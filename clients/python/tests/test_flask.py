@@ -63,7 +63,7 @@ def test_a_handler_has_the_applications_session_and_skips_request_hooks(client: 
     assert orders(db) == ["o1"]
 
 
-@pytest.mark.parametrize("status", [200, 402])
+@pytest.mark.parametrize("status", [200, 409])
 def test_a_form_is_compared_although_a_hook_has_read_it(client: FlaskClient, db: Tx, status: int) -> None:
     key = new_key()
     responses = [client.post(f"/orders/{status}", data={"order": order}, headers=key) for order in "aab"]
