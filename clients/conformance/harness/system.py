@@ -22,7 +22,9 @@ from harness.process import Application, environment, running, wait_for
 from harness.web import Request, Response, serving
 
 OLD_SECRET, NEW_SECRET, UNKNOWN_SECRET = (f"whsec_{base64.b64encode(os.urandom(32)).decode()}" for _ in range(3))
-TOPICS = {"event": "jobs", "effect": "jobs", "batch": "batches"} | dict.fromkeys(["command", "undo", "call"], "commands")
+TOPICS = {"event": "jobs", "effect": "jobs", "batch": "batches"} | dict.fromkeys(
+    ["command", "undo", "call"], "commands"
+)
 BATCH = "application/cloudevents-batch+json"
 ATTEMPTS = 2
 
@@ -137,7 +139,14 @@ class System:
         attributes = json.dumps({"source": "suite", "correlationid": f"flow-{job.id}", **headers})
         self.db.execute(
             "INSERT INTO malote.outbox (id, type, topic, key, headers, payload) VALUES (%s, %s, %s, %s, %s, %s)",
-            [job.id, f"job.{kind}.v1", TOPICS[kind], job.key, attributes, json.dumps(job.payload, ensure_ascii=False).encode()],
+            [
+                job.id,
+                f"job.{kind}.v1",
+                TOPICS[kind],
+                job.key,
+                attributes,
+                json.dumps(job.payload, ensure_ascii=False).encode(),
+            ],
         )
 
     def outcome(self, job: Job) -> tuple[str, Changes]:

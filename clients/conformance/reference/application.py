@@ -3,9 +3,9 @@
 import base64
 import hashlib
 import json
+import logging
 import os
 import signal
-import traceback
 import uuid
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -195,7 +195,7 @@ def respond(request: Request) -> Response:
     except Abort as abort:
         response = abort.response
     except Exception as error:
-        traceback.print_exc()
+        logging.getLogger(__name__).exception("the request failed")
         response = Response(500, {"malote-error": repr(error) if DEFECT == "leaks_message" else type(error).__name__})
     response.headers["malote-declaration"] = hashlib.sha256(DECLARATION).hexdigest()
     return response

@@ -26,7 +26,10 @@ EMITTED: dict[str, dict[str, object]] = {
 DECLARATION = json.dumps(
     {
         "service": "conformance",
-        "consumes": [{"type": name, "schema": JOB, "emits": ["job.done.v1", "job.due.v1"], **options} for name, options in EVENTS.items()],
+        "consumes": [
+            {"type": name, "schema": JOB, "emits": ["job.done.v1", "job.due.v1"], **options}
+            for name, options in EVENTS.items()
+        ],
         "emits": [{"type": name, "schema": RESULT, **options} for name, options in EMITTED.items()],
         "answers": [{"type": name, "schema": JOB, "topic": "commands", **REPLIES} for name in COMMANDS],
     }

@@ -8,7 +8,17 @@ from pathlib import Path
 import pytest
 
 from harness.system import NOTHING, System
-from scenarios import test_batches, test_commands, test_effects, test_endpoint, test_events, test_payloads, test_publishing, test_requests, test_traces
+from scenarios import (
+    test_batches,
+    test_commands,
+    test_effects,
+    test_endpoint,
+    test_events,
+    test_payloads,
+    test_publishing,
+    test_requests,
+    test_traces,
+)
 
 failed_handler = test_events.test_a_failed_handler_is_rolled_back_and_retried
 DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
@@ -18,7 +28,10 @@ DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
         partial(test_events.test_a_swallowed_commit_or_rollback_never_splits_a_handler, step="try:commit"),
         test_events.test_a_crash_after_a_commit_in_the_handler_loses_nothing,
     ],
-    "ignores_admission": [test_events.test_a_duplicate_does_not_run_the_handler, test_events.test_a_late_request_changes_nothing],
+    "ignores_admission": [
+        test_events.test_a_duplicate_does_not_run_the_handler,
+        test_events.test_a_late_request_changes_nothing,
+    ],
     "commits_failures": [
         partial(failed_handler, failure="exception"),
         test_events.test_a_rejection_is_a_dead_letter_at_once,
@@ -34,7 +47,9 @@ DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
     "no_reply": [test_commands.test_a_repeated_command_gets_the_stored_reply],
     "one_cause": [test_batches.test_a_batch_can_schedule],
     "drops_trace": [test_traces.test_a_handler_continues_the_trace_of_its_event],
-    "commits_refusals": [partial(test_requests.test_a_repeated_request_gets_the_first_response, status=402, changes=NOTHING)],
+    "commits_refusals": [
+        partial(test_requests.test_a_repeated_request_gets_the_first_response, status=402, changes=NOTHING)
+    ],
     "unverified": [partial(test_endpoint.test_an_invalid_signature_gets_401, mistake="changed_body")],
 }
 

@@ -28,7 +28,10 @@ def test_a_failed_batch_is_retried_singly(system: System) -> None:
     jobs = [Job("write", "publish", *end) for end in [[], ["raise"]] * 10]
     send_together(system, jobs)
     assert [system.outcome(job) for job in jobs] == [("done", ONCE), ("dead", NOTHING)] * 10
-    sent = [[request.headers["content-type"].startswith(BATCH) for request, _ in system.exchanges(job)] for job in jobs[1::2]]
+    sent = [
+        [request.headers["content-type"].startswith(BATCH) for request, _ in system.exchanges(job)]
+        for job in jobs[1::2]
+    ]
     assert any(True in is_batch for is_batch in sent)
     assert all(is_batch.count(False) == ATTEMPTS for is_batch in sent)
 

@@ -17,15 +17,16 @@ public class Notification {
         // closing without a commit rolls back; a busy service would take the connection from a pool
         try (Connection db = DriverManager.getConnection(System.getenv("JDBC_URL"))) {
             db.setAutoCommit(false);
-            var admit = db.prepareStatement("SELECT malote.admit(?)");
-            admit.setString(1, token);
-            var isNew = admit.executeQuery();
+            var begin = db.prepareStatement("SELECT malote.begin_handler(?)");
+            begin.setString(1, token);
+            var isNew = begin.executeQuery();
             if (isNew.next() && isNew.getBoolean(1)) {
                 var insert = db.prepareStatement(INSERT);
                 insert.setString(1, event);
                 insert.executeUpdate();
+                db.prepareStatement("SELECT malote.finish_handler()").execute();
+                db.commit();
             }
-            db.commit();
         }
     }
 
@@ -38,6 +39,7 @@ public class Notification {
             }
         } catch (SQLException error) {
             System.err.println(error.getMessage());
+            exchange.getResponseHeaders().set("Malote-Error", error.getClass().getSimpleName());
             status = 500;
         }
         exchange.sendResponseHeaders(status, -1);

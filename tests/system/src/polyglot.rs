@@ -11,6 +11,9 @@ pub const SERVICES: &[&str] = &["payment", "fraud", "ledger", "notification", "s
 /// The role of a service's sidecar is its name with this suffix.
 pub const SIDECAR: &str = "-sidecar";
 
+/// The variable with the secret that an application shares with its sidecar.
+pub(crate) const SECRET: (&str, &str) = ("MALOTE_WEBHOOK_SECRETS", "whsec_b25seSBmb3IgdGhlIHN5c3RlbSB0ZXN0cyBoZXJl");
+
 /// The example's folder, whose `malote.toml` has the sidecars' types.
 pub(crate) fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/polyglot")
@@ -30,6 +33,6 @@ pub(crate) fn application(service: &str, database: &str, address: &str) -> Comma
     let mut command = Command::new(folder().join("start"));
     let port = address.rsplit(':').next().expect("a port");
     command.arg(service).env("DATABASE_URL", database).env("PORT", port);
-    command.env("CARGO_TARGET_DIR", target());
+    command.env("CARGO_TARGET_DIR", target()).envs([SECRET]);
     command
 }

@@ -128,7 +128,7 @@ impl System {
             self.fleet.add(name, "/ready", move |address| {
                 let mut command = command("malote", &settings);
                 command.args(["sidecar", "--service", service, "--to", &to, "--http", address]).args(options);
-                command.current_dir(polyglot::folder());
+                command.current_dir(polyglot::folder()).envs([polyglot::SECRET]);
                 command
             });
         }
