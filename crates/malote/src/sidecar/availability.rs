@@ -33,7 +33,7 @@ impl Availability {
     }
 
     /// The application has handled an event.
-    pub(super) fn alive(&self) {
+    pub(crate) fn alive(&self) {
         self.last_success.send_replace(Some(Instant::now()));
         self.overload.send_replace(None);
     }

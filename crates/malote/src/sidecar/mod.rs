@@ -131,8 +131,8 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     /// Whether it calls `admit`, so that a repeated request has no effect.
     fn admits(&self) -> bool;
 
-    /// It has committed an event, so it is alive and may have published.
-    fn committed(&self);
+    /// It has committed an event, so it may have published.
+    fn wake_relay(&self);
 
     fn availability(&self) -> &Availability;
 }

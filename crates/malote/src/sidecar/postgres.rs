@@ -285,7 +285,7 @@ impl PostgresApplication {
         let sent = Instant::now();
         let failure = match response.await {
             Response::Success => {
-                self.committed();
+                self.availability.alive();
                 report.load = Some(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
                 return Ok(Ok(()));
             }
@@ -370,8 +370,7 @@ impl Application<Postgres> for PostgresApplication {
         !self.at_least_once
     }
 
-    fn committed(&self) {
-        self.availability.alive();
+    fn wake_relay(&self) {
         // `publish` notifies only an idle relay
         if self.admits() {
             tokens::wake_relay(self.outbox.store());

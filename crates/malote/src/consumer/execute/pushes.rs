@@ -101,6 +101,7 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> ControlFlow<(), bool> {
         let needs_row = batch[0].traits().is_idempotent;
         batch.iter().for_each(|message| *message.state() = State::Called(CallResult::Accepted { needs_row, request }));
+        self.wake_relay_after_pushes(batch);
         if self.confirm_pushes(batch).await {
             return ControlFlow::Continue(true);
         }
@@ -130,6 +131,15 @@ impl<S: ServiceStore> Consumer<S> {
             }
             None if size.succeeded(begun) => tracing::info!(%service, r#type, "batches succeed again"),
             None => {}
+        }
+    }
+
+    /// Once for a group: a wake-up for each response would make the relay read and send a few rows at a time.
+    pub(super) fn wake_relay_after_pushes(&self, messages: &[RoutedMessage<'_, S>]) {
+        if let Some(application) = &self.service.application
+            && messages.iter().any(|message| message.was_called.load(Relaxed))
+        {
+            application.wake_relay();
         }
     }
 

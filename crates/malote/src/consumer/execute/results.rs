@@ -16,9 +16,15 @@ use super::{Consumer, ExecutionError, Plan, RoutedMessage};
 use crate::{
     any_handler::CallResult,
     combiner::{Combiner, GroupLimits},
+    consumer::lock,
 };
 use malote_core::{ServiceStore, Store, internal::delivery::State};
-use std::{collections::BTreeMap, ops::ControlFlow, time::Duration};
+use std::{
+    collections::BTreeMap,
+    ops::ControlFlow,
+    sync::Mutex,
+    time::{Duration, Instant},
+};
 
 /// The most savepoints in a transaction. PostgreSQL caches 64 subtransactions of each, and slows all sessions beyond that.
 const MAX_SAVEPOINTS: usize = 60;
@@ -32,17 +38,27 @@ pub(in crate::consumer) struct CallResults<'c, S: Store> {
     /// The results that recording consumes.
     single: Results<'c, S>,
     others: Results<'c, S>,
+    /// Until when results wait during a backlog of pushes.
+    next_group: Mutex<Instant>,
 }
 
 type Results<'c, S> = Combiner<RoutedMessage<'c, S>, (RoutedMessage<'c, S>, Recorded)>;
 
 impl<'c, S: ServiceStore> CallResults<'c, S> {
     pub fn new(consumer: &'c Consumer<S>) -> Self {
-        Self { consumer, single: Combiner::default(), others: Combiner::default() }
+        Self {
+            consumer,
+            single: Combiner::default(),
+            others: Combiner::default(),
+            next_group: Mutex::new(Instant::now()),
+        }
     }
 
     /// Records the result of a step's only message, together with those of other steps.
     pub(super) async fn record(&self, step: &mut Vec<RoutedMessage<'c, S>>) -> ControlFlow<(), Recorded> {
+        if self.consumer.permits.has_call_backlog() {
+            tokio::time::sleep_until(self.next_group(Instant::now()).into()).await;
+        }
         let message = step.remove(0);
         let is_single = matches!(*message.state(), State::Called(CallResult::Single(_)));
         let (combiner, limits) = (if is_single { &self.single } else { &self.others }, self.limits(is_single));
@@ -54,6 +70,15 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
         let Some((message, recorded)) = recorded else { return ControlFlow::Break(()) };
         step.push(message);
         ControlFlow::Continue(recorded)
+    }
+
+    /// Larger groups also share the checks of the next pushes, and the relay's reads and sends.
+    fn next_group(&self, now: Instant) -> Instant {
+        let mut next = lock(&self.next_group);
+        if *next <= now {
+            *next = now + self.consumer.timing().max_gathering / 2;
+        }
+        *next
     }
 
     fn limits(&self, is_single: bool) -> GroupLimits {
@@ -78,6 +103,7 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
         messages: Vec<RoutedMessage<'c, S>>,
         are_single: bool,
     ) -> Vec<(RoutedMessage<'c, S>, Recorded)> {
+        self.consumer.wake_relay_after_pushes(&messages);
         if self.consumer.confirm_pushes(&messages).await {
             return messages.into_iter().map(|message| (message, Ok(()))).collect();
         }

@@ -2,11 +2,14 @@
 
 use super::{CallSlot, Class, Consumer, limiter::LimitPermit};
 use malote_core::{ServiceStore, internal::delivery::Origin};
-use std::time::Instant;
+use std::{sync::Arc, time::Instant};
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 
 /// How many retries may run slow handlers at once. One more transaction is left for the others.
 const SLOW_RETRIES: usize = 4;
+
+/// With so many checked steps waiting for a call slot, the application stays busy while results wait.
+const CALL_BACKLOG: usize = 48;
 
 /// The permits of one task.
 pub(in crate::consumer) struct TaskPermits {
@@ -14,8 +17,9 @@ pub(in crate::consumer) struct TaskPermits {
     slow_retries: Semaphore,
     /// Lets one crash suspect run at a time.
     isolated: Semaphore,
-    /// Lets one of the task's steps queue for a call slot, so that the other task's steps wait for few.
-    call_queue: Mutex<()>,
+    /// Lets one of the task's steps queue for a call slot, so that the other task's steps wait for few. Each waiting step holds a
+    /// reference.
+    call_queue: Arc<Mutex<()>>,
 }
 
 /// What one step holds.
@@ -33,7 +37,11 @@ impl TaskPermits {
     pub fn new(origin: Origin, transactions: usize) -> Self {
         let transactions = if origin == Origin::Parked { SLOW_RETRIES + 1 } else { transactions };
         let [transactions, slow_retries, isolated] = [transactions, SLOW_RETRIES, 1].map(Semaphore::new);
-        Self { transactions, slow_retries, isolated, call_queue: Mutex::new(()) }
+        Self { transactions, slow_retries, isolated, call_queue: Arc::default() }
+    }
+
+    pub fn has_call_backlog(&self) -> bool {
+        Arc::strong_count(&self.call_queue) > CALL_BACKLOG
     }
 
     pub fn try_slow(&self) -> Option<SemaphorePermit<'_>> {
@@ -92,7 +100,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// The slot for a call whose step has started without one.
     pub(in crate::consumer) async fn call_slot(&self) -> CallSlot<'_> {
-        let _turn = self.permits.call_queue.lock().await;
+        let _turn = self.permits.call_queue.clone().lock_owned().await;
         self.engine.calls.acquire(&self.heartbeat).await
     }
 }

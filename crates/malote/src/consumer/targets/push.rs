@@ -94,7 +94,8 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
     ) -> BoxFuture<'t, Result<(), StoreError>> {
         let mut failed_requests = Vec::from_iter(message.failed_batch);
         if let State::Failed(error) = &*message.state() {
-            self.0.committed();
+            self.0.availability().alive();
+            self.0.wake_relay();
             tracing::warn!(
                 service = %consumer.service.name, event = message.message_ref(), key = message.lane.key,
                 "handled, because the application has committed, although the request failed: {}", error.why
