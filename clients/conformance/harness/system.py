@@ -155,7 +155,9 @@ class System:
         def final_state() -> list[str]:
             if self._sidecar.poll() is not None:
                 raise RuntimeError(f"the sidecar exited with status {self._sidecar.returncode}")
-            return self.values("SELECT state FROM malote.inbox WHERE event_id = %s AND state <> 'parked'", job.id)
+            # a random ID has its state on the first day; a second row serves only older releases
+            query = "SELECT state FROM malote.inbox WHERE event_id = %s AND day = 'epoch' AND state <> 'parked'"
+            return self.values(query, job.id)
 
         return wait_for(f"the outcome of {job.payload}", final_state)[0], self.changes(job)
 
