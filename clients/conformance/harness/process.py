@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
+from tempfile import NamedTemporaryFile
 from typing import IO, TypeVar
 from urllib.parse import unquote, urlsplit
 
@@ -49,6 +50,11 @@ def running(
                 os.killpg(process.pid, signal.SIGKILL)
 
 
+def require_running(name: str, process: subprocess.Popen[bytes]) -> None:
+    if process.poll() is not None:
+        raise RuntimeError(f"{name} exited with status {process.returncode}")
+
+
 class Application:
     """The application under test."""
 
@@ -70,7 +76,8 @@ class Application:
             self.restart(**variables)
             yield
         finally:
-            self.restart()
+            # the next scenario starts it again
+            self.kill()
 
     def kill(self) -> None:
         self._stack.close()
@@ -86,34 +93,38 @@ class Application:
             return self._port
 
     def _find_port(self) -> re.Match[bytes] | None:
-        if self.has_exited():
-            raise RuntimeError(f"the application exited with status {self._process.returncode}")
+        require_running("the application", self._process)
         return re.search(rb"listening on (\d+)\s", self._output.read_bytes())
 
 
 @contextmanager
-def pgbouncer(url: str, folder: Path) -> Iterator[str]:
+def pgbouncer(url: str) -> Iterator[str]:
     """Yields the database's URL through PgBouncer, which rotates its server connections between transactions."""
     server = urlsplit(url)
     password = f"password='{unquote(server.password)}'" if server.password else ""
     # PgBouncer cannot report an assigned port, so it shares one that stays reserved here
-    with socket.socket() as reserved:
+    with socket.socket() as reserved, NamedTemporaryFile() as file:
         reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
         reserved.bind(("127.0.0.1", 0))
         port = reserved.getsockname()[1]
-        settings = folder / "pgbouncer.ini"
+        settings = Path(file.name)
         settings.write_text(
             f"[databases]\n* = host={server.hostname} port={server.port or 5432} user={server.username} {password}\n"
             f"[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\nso_reuseport = 1\nunix_socket_dir =\n"
             "auth_type = any\npool_mode = transaction\nserver_round_robin = 1\n"
             "ignore_startup_parameters = extra_float_digits\n"
         )
-        user = ["--user", "nobody"] if os.geteuid() == 0 else []
+        command = [shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", file.name]
+        if os.geteuid() == 0:
+            # it refuses to run as root
+            shutil.chown(settings, "nobody")
+            command.insert(1, "--user=nobody")
 
         def is_listening() -> bool:
+            require_running("PgBouncer", process)
             with socket.socket() as probe:
                 return probe.connect_ex(("127.0.0.1", port)) == 0
 
-        with running([shutil.which("pgbouncer") or "/usr/sbin/pgbouncer", *user, str(settings)], {}):
+        with running(command, {}) as process:
             wait_for("PgBouncer", is_listening)
             yield server._replace(netloc=f"{server.username}@127.0.0.1:{port}").geturl()

@@ -18,7 +18,7 @@ import psycopg
 from standardwebhooks import Webhook
 
 from harness.jobs import Control, Job
-from harness.process import Application, environment, running, wait_for
+from harness.process import Application, environment, require_running, running, wait_for
 from harness.web import Request, Response, serving
 
 OLD_SECRET, NEW_SECRET, UNKNOWN_SECRET = (f"whsec_{base64.b64encode(os.urandom(32)).decode()}" for _ in range(3))
@@ -153,8 +153,7 @@ class System:
         """Waits until the job is `done` or `dead`."""
 
         def final_state() -> list[str]:
-            if self._sidecar.poll() is not None:
-                raise RuntimeError(f"the sidecar exited with status {self._sidecar.returncode}")
+            require_running("the sidecar", self._sidecar)
             # a random ID has its state on the first day; a second row serves only older releases
             query = "SELECT state FROM malote.inbox WHERE event_id = %s AND day = 'epoch' AND state <> 'parked'"
             return self.values(query, job.id)

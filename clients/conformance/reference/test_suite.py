@@ -55,12 +55,12 @@ DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
 
 
 @pytest.mark.parametrize("defect", DETECTED_BY)
-def test_a_wrong_client_fails(system: System, defect: str) -> None:
-    with system.application.restarted(CONFORMANCE_DEFECT=defect):
-        test_events.test_an_event_commits_with_what_it_publishes(system)
+def test_a_wrong_client_fails(shared_system: System, defect: str) -> None:
+    with shared_system.application.restarted(CONFORMANCE_DEFECT=defect):
+        test_events.test_an_event_commits_with_what_it_publishes(shared_system)
         for scenario in DETECTED_BY[defect]:
             with pytest.raises(AssertionError):
-                scenario(system)
+                scenario(shared_system)
 
 
 def test_the_guarantees_by_language_name_tests_that_exist() -> None:

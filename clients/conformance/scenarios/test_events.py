@@ -1,7 +1,5 @@
 """An event takes effect once, completely or not at all, and in the order of its key."""
 
-from pathlib import Path
-
 import pytest
 
 from harness.jobs import FAILURES, MARK, Job
@@ -126,8 +124,8 @@ def test_a_crash_after_a_commit_in_the_handler_loses_nothing(system: System) -> 
     assert system.outcome(job) == ("done", ONCE)
 
 
-def test_a_transaction_pooler_changes_nothing(system: System, tmp_path: Path) -> None:
-    with pgbouncer(system.url, tmp_path) as url, system.application.restarted(DATABASE_URL=url, CONFORMANCE_POOLER="1"):
+def test_a_transaction_pooler_changes_nothing(system: System) -> None:
+    with pgbouncer(system.url) as url, system.application.restarted(DATABASE_URL=url, CONFORMANCE_POOLER="1"):
         test_concurrent_handlers_share_no_transaction(system)
         test_a_duplicate_does_not_run_the_handler(system)
         test_a_failed_handler_is_rolled_back_and_retried(system, "commit")
