@@ -104,6 +104,7 @@ def pgbouncer(url: str) -> Iterator[str]:
     password = f"password='{unquote(server.password)}'" if server.password else ""
     # PgBouncer cannot report an assigned port, so it shares one that stays reserved here
     with socket.socket() as reserved, NamedTemporaryFile() as file:
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEPORT, 1)
         reserved.bind(("127.0.0.1", 0))
         port = reserved.getsockname()[1]

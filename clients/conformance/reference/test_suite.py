@@ -70,4 +70,4 @@ def test_the_guarantees_by_language_name_tests_that_exist() -> None:
     section = (root / "docs/guarantees.md").read_text().split("\n## By language")[1].split("\n## ")[0]
     names = re.findall(r"`(\w+(?:_\w+){3})`", section)
     assert names
-    assert [name for name in names if f" {name}(" not in code] == []
+    assert [name for name in names if not re.search(rf"(def|fn) {name}\b", code)] == []
