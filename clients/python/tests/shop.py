@@ -6,6 +6,7 @@ from typing import Any
 from uuid import uuid4
 
 from psycopg import Connection
+from sqlalchemy.orm import DeclarativeBase, Mapped, mapped_column
 from standardwebhooks import Webhook
 
 from malote import Message
@@ -20,6 +21,15 @@ class Placed(Message, type="order.placed.v1", topic="orders", key="order"):
 
 class Confirmed(Placed, type="order.confirmed.v1"):
     pass
+
+
+class Base(DeclarativeBase):
+    pass
+
+
+class Order(Base):
+    __tablename__ = "orders"
+    id: Mapped[str] = mapped_column(primary_key=True)
 
 
 def store(event: Placed, tx: Tx) -> None:

@@ -6,23 +6,14 @@ import pytest
 from flask import Flask, abort, request
 from flask.testing import FlaskClient
 from flask_sqlalchemy import SQLAlchemy
-from shop import SECRET, Confirmed, Placed, Tx, new_key, orders, sidecar_request
-from sqlalchemy import NullPool, create_engine, make_url, select
+from shop import SECRET, Confirmed, Order, Placed, Tx, new_key, orders, sidecar_request
+from sqlalchemy import make_url, select
 from sqlalchemy.exc import IntegrityError
-from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column, sessionmaker
+from sqlalchemy.orm import Session
 
-from malote import Service, UsageError
+from malote import Service
 from malote.flask import idempotent, mount
 from malote.sqlalchemy import Database
-
-
-class Base(DeclarativeBase):
-    pass
-
-
-class Order(Base):
-    __tablename__ = "orders"
-    id: Mapped[str] = mapped_column(primary_key=True)
 
 
 @pytest.fixture
@@ -80,13 +71,3 @@ def test_an_upload_is_compared_by_content(client: FlaskClient) -> None:
 def test_a_swallowed_flush_error_allows_a_refusal_but_no_success(client: FlaskClient) -> None:
     responses = [client.post(f"/orders/{status}", data={"order": "a"}, headers=new_key()) for status in (200, 409, 200)]
     assert [response.status_code for response in responses] == [200, 409, 500]
-
-
-@pytest.mark.parametrize("driver", ["psycopg", "psycopg2"])
-def test_a_session_in_autocommit_mode_cannot_publish(url: str, driver: str) -> None:
-    address = make_url(url).set(drivername=f"postgresql+{driver}")
-    sessions = sessionmaker(create_engine(address, isolation_level="AUTOCOMMIT", poolclass=NullPool))
-    service = Service("shop", Database(sessions))
-    service.emits(Confirmed)
-    with sessions.begin() as tx, pytest.raises(UsageError, match="autocommit"):
-        service.publish(tx, Confirmed())

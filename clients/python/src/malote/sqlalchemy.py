@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy import TextClause, text
 from sqlalchemy.orm import Session, scoped_session
 
+from ._errors import UsageError
+
 if TYPE_CHECKING:
     # importing it needs greenlet
     from sqlalchemy.ext.asyncio import AsyncSession
@@ -69,17 +71,24 @@ def _statement(sql: str) -> TextClause:
 
 
 def _query(session: Session, sql: str, *args: str | None) -> Any:
-    session.flush()
+    if session.new or session.dirty or session.deleted:
+        _check_active(session)
+        session.flush()
     return session.scalar(_statement(sql), {f"p{n}": arg for n, arg in enumerate(args)})
 
 
 def _check_active(session: Session) -> None:
-    """Raises after a swallowed flush error, for which SQLAlchemy would silently roll back to the savepoint."""
-    session.connection()
+    """Also raises after a swallowed flush error, for which SQLAlchemy would silently roll back to the savepoint."""
+    if _connection(session) is None:
+        raise UsageError("the application ended malote's transaction")
 
 
 def _connection(tx: object) -> object | None:
     if not isinstance(tx, Session | scoped_session):
         return None
-    connection = tx.connection().connection.dbapi_connection
-    return None if getattr(connection, "autocommit", False) else connection
+    connection = tx.connection().connection.driver_connection
+    # with asyncpg, SQLAlchemy begins at the first statement, and does not begin again after a COMMIT or ROLLBACK in SQL
+    is_open = getattr(connection, "is_in_transaction", lambda: not getattr(connection, "autocommit", False))
+    if not is_open():
+        tx.connection().exec_driver_sql("SELECT 1")
+    return connection if is_open() else None
