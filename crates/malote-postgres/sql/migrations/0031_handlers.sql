@@ -130,6 +130,3 @@ BEGIN
             name, (SELECT relowner::regrole FROM pg_class WHERE oid = 'malote.inbox'::regclass));
     END LOOP;
 END $$;
-
--- Column defaults call it, and a database's default privileges may have revoked EXECUTE.
-GRANT EXECUTE ON FUNCTION malote.clock TO PUBLIC;

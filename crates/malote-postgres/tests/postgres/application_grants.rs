@@ -73,6 +73,9 @@ async fn each_further_function_needs_its_documented_grants_and_no_others() {
     let store = malote_postgres::Postgres::builder(url).connect().await.unwrap();
     execute(&store, "ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC").await;
     store.migrate().await.unwrap();
+    // the oldest functions follow the default privileges
+    execute(&store, "GRANT EXECUTE ON FUNCTION malote.clock, malote.publish(text, text, text, text, json) TO PUBLIC")
+        .await;
     let publishing = include_str!("../../../../docs/publishing-with-sql.md");
     let [for_events, _] = blocks(include_str!("../../../../docs/other-languages.md"), "Grants");
     let [_, for_requests] = blocks(include_str!("../../../../docs/http.md"), "In SQL");
