@@ -122,6 +122,40 @@ async fn a_failed_batch_uses_no_attempt_and_cannot_commit_late() {
     scene.until_rows(FAILED, 0).await;
 }
 
+/// Otherwise an event that crashes the application would join another batch after each outage.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_batch_without_a_response_is_parked_without_an_attempt() {
+    for options in [&[][..], &["--at-least-once"]] {
+        let Some(mut scene) = Scene::batching(2, options).await else { return };
+        scene.backlog(async |scene| scene.ping_keys(0..2).await).await;
+        scene.next().await.answer(502, &[]);
+        scene.until_rows("SELECT what FROM malote.parked", 2).await;
+        assert_eq!(BTreeSet::from([scene.accept_next().await, scene.accept_next().await]), [vec![0], vec![1]].into());
+        scene.until_rows(FAILED, 0).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_batch_that_times_out_is_sent_singly_and_cannot_commit() {
+    let Some(mut scene) = Scene::batching(3, &["--timeout", "1s"]).await else { return };
+    scene.ping_keys(0..3).await;
+    // if one event arrives first, the others queue behind its request
+    let first = scene.next().await;
+    let batch = if first.events().len() > 1 { first } else { scene.next().await };
+    // on a slow machine, it may have timed out already
+    let frozen = scene.admit_batch(&batch.events()).await;
+    let mut unsent = BTreeSet::from_iter(batch.numbers());
+    while !unsent.is_empty() {
+        let single = scene.next().await;
+        unsent.remove(&single.n());
+        single.answer(422, &[("malote-reject", "no")]);
+    }
+    if let Some(frozen) = frozen {
+        assert!(frozen.commit().await.is_err());
+    }
+    assert!(scene.admit_batch(&batch.events()).await.is_none());
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_that_commits_after_its_response_is_not_sent_again() {
     let Some(mut scene) = Scene::batching(2, &[]).await else { return };

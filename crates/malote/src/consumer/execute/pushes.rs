@@ -5,8 +5,8 @@
 //!       └─ not due     └─ any failure          └─ no        ──▶ back to their queues, to be sent singly
 //! ```
 //!
-//! A batch never parks an event for its failure, so it uses no attempt. A key moves on only when its event has an inbox row, and
-//! any such row refuses a late batch.
+//! A batch uses no attempt, even if it gets no response and its events are parked. A key moves on only when its event has an
+//! inbox row, and any such row refuses a late batch.
 
 use super::{Consumer, ExecutionError, RoutedMessage, report::Report, settlement::Outcome, transaction::Member};
 use crate::{
@@ -18,7 +18,7 @@ use malote_core::{
     Envelope, LaneState, ServiceStore,
     internal::{
         PendingCall,
-        delivery::{Inbox, Load, Origin, State},
+        delivery::{Inbox, Load, Origin, State, Withheld},
     },
 };
 use std::{ops::ControlFlow, sync::atomic::Ordering::Relaxed, time::Instant};
@@ -60,12 +60,30 @@ impl<S: ServiceStore> Consumer<S> {
                     self.adapt_batch_size(route, count, begun, Some(&error.why));
                 }
                 // single requests would wait for the batch's transaction, time out, and use an attempt
-                self.until_unlocked(&mut batch[0]).await?;
+                let waited = self.until_unlocked(&mut batch[0]).await;
+                if report.failed_request.is_none() {
+                    self.park_unanswered(batch, slot).await?;
+                }
+                return waited;
             }
             // the single requests wait for the end of the outage
             Err(_) => {}
         }
         ControlFlow::Continue(())
+    }
+
+    /// Parks the events without an attempt, unless they are committed. One of them may have crashed the application, which stops
+    /// this consumer. The next one would batch them again, so that event would never become a dead letter.
+    async fn park_unanswered<'c>(
+        &'c self,
+        batch: &[RoutedMessage<'_, S>],
+        slot: Option<CallSlot<'c>>,
+    ) -> ControlFlow<()> {
+        if !self.which_are_due(batch).await?.contains(&true) {
+            return ControlFlow::Continue(());
+        }
+        batch.iter().for_each(|message| message.withhold(Withheld::Queued));
+        Box::pin(self.commit(batch, slot, None)).await
     }
 
     /// For each message, whether it is new and its lane free.

@@ -20,6 +20,7 @@ const SUSPENSION: Duration = Duration::from_secs(1800);
 /// The same for a limited lane in a store that cannot claim by type.
 const LIMIT_RECHECK: Duration = Duration::from_secs(5);
 const QUEUED: &str = "moved to its lane without an attempt, because its key has a backlog";
+const UNANSWERED: &str = "moved to its lane without an attempt, because its batch got no response";
 const UNRECORDED: &str = "a call has begun, but has no recorded result";
 const LIMITED: &str = "its type is paused, or has a concurrency or rate limit";
 
@@ -135,6 +136,7 @@ impl<S: ServiceStore> Consumer<S> {
         let mut history = message.history().cloned().unwrap_or_default();
         let (class, why) = match error {
             Some(error) => (error.fault.class, &*error.why),
+            None if message.was_batched => (Class::Transient, UNANSWERED),
             None => (Class::Transient, QUEUED),
         };
         if error.is_some() && class != Class::Unhandled {
