@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -174,6 +175,36 @@ func testDriver[Tx any](t *testing.T, db malote.Database[Tx], commit func(Tx, co
 		got, err := s.TestDeliver(t.Context(), placed{order})
 		if isValid := reply == (billed{order}); isValid != (err == nil) || isValid && (!got[0].IsReply || got[0].Message != reply) {
 			t.Errorf("the reply %#v gave %+v, %v", reply, got, err)
+		}
+	}
+}
+
+func TestIdempotentBehindMiddlewareThatReadsTheBody(t *testing.T) {
+	pool := must(pgxpool.New(t.Context(), createDatabase(t)))
+	defer pool.Close()
+	s := malote.New("billing", malotepgx.Database(pool), malote.Logger(slog.New(slog.DiscardHandler)))
+	route := s.Idempotent(func(http.ResponseWriter, *http.Request, pgx.Tx) error { return nil })
+	parse := func(r *http.Request) { r.PostFormValue("csrf") }
+	for _, c := range []struct {
+		mediaType, body string
+		middleware      func(*http.Request)
+		want            [3]int
+	}{
+		{"application/x-www-form-urlencoded", "amount=%d", parse, [3]int{200, 200, 422}},
+		{"application/json", "%d", parse, [3]int{200, 200, 422}},
+		{"application/json", "%d", func(r *http.Request) { must(io.ReadAll(r.Body)) }, [3]int{500, 500, 500}},
+		{"multipart/form-data; boundary=b", "--b\r\nContent-Disposition: form-data; name=a\r\n\r\n%d\r\n--b--", parse, [3]int{500, 500, 500}},
+	} {
+		key, got := rand.Text(), [3]int{}
+		for i, amount := range []int{1, 1, 2} {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/", strings.NewReader(fmt.Sprintf(c.body, amount)))
+			r.Header = http.Header{"Content-Type": {c.mediaType}, "Idempotency-Key": {key}}
+			c.middleware(r)
+			route.ServeHTTP(w, r)
+			got[i] = w.Code
+		}
+		if got != c.want {
+			t.Errorf("%s: got %v, want %v", c.mediaType, got, c.want)
 		}
 	}
 }

@@ -58,6 +58,9 @@ func (s *Service[Tx]) Idempotent(route Route[Tx], options ...RouteOption) http.H
 
 func (s *Service[Tx]) runRoute(route Route[Tx], res *response, r *http.Request, body []byte, caller string) (err error) {
 	defer recoverInto(&err)
+	if body, err = comparableBody(r, body); err != nil {
+		return err
+	}
 	ctx := r.Context()
 	if !trace.SpanContextFromContext(ctx).IsValid() {
 		ctx = continueTrace(ctx, r.Header.Get("Traceparent"), r.Header.Get("Tracestate"))
@@ -103,6 +106,19 @@ func (s *Service[Tx]) finishRequest(ctx context.Context, tx Tx, res *response) e
 		[]any{res.status, jsonText(headers), base64.StdEncoding.EncodeToString(res.body)},
 	})
 	return err
+}
+
+// comparableBody restores a form that middleware has parsed. Without their bodies, different requests would be repeats.
+func comparableBody(r *http.Request, body []byte) ([]byte, error) {
+	switch {
+	case len(body) > 0 || r.ContentLength == 0:
+		return body, nil
+	case r.MultipartForm == nil && len(r.PostForm) > 0:
+		return []byte(r.PostForm.Encode()), nil
+	case r.MultipartForm != nil || r.ContentLength > 0:
+		return nil, errors.New("malote: middleware has consumed the request's body; it must restore Request.Body")
+	}
+	return body, nil
 }
 
 // idempotencyKey joins repeated headers, which the database then refuses as malformed.
