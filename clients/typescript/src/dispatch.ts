@@ -1,5 +1,5 @@
 import type { CommandOptions, Subscription } from "./declaration.js";
-import { InvalidMessage, NoHandler, Reject, UsageError } from "./errors.js";
+import { Defer, InvalidMessage, NoHandler, Reject, UsageError } from "./errors.js";
 import { decode, encode, type Message } from "./message.js";
 import type { Service } from "./service.js";
 import { inSpan, type Trace } from "./tracing.js";
@@ -56,7 +56,7 @@ export async function dispatch<Tx extends object>(
       for (const [index, { route, event, input }] of steps.entries()) {
         if (isBatch) scope.position = index + 1;
         const handle = () => guard.supervise(() => route.handle(input, tx, event));
-        const result = await inSpan(`process ${event.type}`, event.trace, handle);
+        const result = unlessRefusal(await inSpan(`process ${event.type}`, event.trace, handle));
         if (route.replies) await reply(service, tx, route.replies, result);
         else if (isMessage(result) && service.registry.emitted.has(result.type)) {
           throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
@@ -78,7 +78,7 @@ async function prepare<Tx>(route: Route<Tx>, attempt: Attempt, isBatch: boolean)
     throw error instanceof InvalidMessage ? new Reject(error.message) : error;
   });
   const event = { ...attempt.event, data };
-  const call = async () => await route.call?.(data, attempt.idempotencyKey, event);
+  const call = async () => unlessRefusal(await route.call?.(data, attempt.idempotencyKey, event));
   return { route, event, input: route.call ? await inSpan(`call ${event.type}`, event.trace, call) : data };
 }
 
@@ -88,6 +88,12 @@ async function reply<Tx extends object>(service: Service<Tx>, tx: Tx, replies: C
   const { payload } = await encode(type, result.data);
   const sql = "malote.reply($1::text, $2::text, NULL::text, $3::text)";
   await service.transactions.select(tx, sql, type.type, payload, type.topic);
+}
+
+/** With `return` in place of `throw`, the event would count as handled. */
+function unlessRefusal(result: unknown): unknown {
+  if (result instanceof Reject || result instanceof Defer) throw result;
+  return result;
 }
 
 function isMessage(value: unknown): value is Message {

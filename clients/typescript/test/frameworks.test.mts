@@ -3,15 +3,17 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
+import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { after, test, type TestContext } from "node:test";
 import express from "express";
-import { fastify, type FastifyReply, type FastifyRequest } from "fastify";
+import { fastify, type FastifyReply, type FastifyRequest, type FastifyTypeProvider } from "fastify";
 import { Service } from "malote";
 import * as forExpress from "malote/express";
 import * as forFastify from "malote/fastify";
 import { pgDatabase } from "malote/pg";
 import { type ClientBase, Pool } from "pg";
+import { z } from "zod";
 import { createDatabase, Paid, Placed } from "./fixture.mjs";
 
 const database = await createDatabase();
@@ -132,6 +134,69 @@ for (const [name, status, route, body] of fastifyStyles) {
     await check(await app.listen({ host: "127.0.0.1", port: 0 }), status, body);
   });
 }
+
+const order = (id: string) => ({ method: "POST" as const, url: "/", headers: { "idempotency-key": id }, body: { id } });
+
+interface ZodProvider extends FastifyTypeProvider {
+  validator: z.output<this["schema"]>;
+}
+
+test("Fastify: a route keeps its own hooks, types and instance", async () => {
+  const [id, app, hooks] = [randomUUID(), fastify().withTypeProvider<ZodProvider>(), [] as string[]];
+  app.setValidatorCompiler<z.ZodType>(({ schema }) => (data) => ({ value: schema.parse(data) }));
+  app.post(
+    "/",
+    forFastify.idempotent(
+      service,
+      async function (request, _reply, tx) {
+        await service.publish(tx, Paid(request.body));
+        return this.version;
+      },
+      {
+        schema: { body: z.object({ id: z.string() }) },
+        caller: (request) => request.body.id,
+        preParsing: async () => void hooks.push("preParsing"),
+        onSend: [async () => void hooks.push("onSend")],
+      },
+    ),
+  );
+  for (const _ of [1, 2]) {
+    assert.equal((await app.inject(order(id))).body, app.version);
+    assert.deepEqual(hooks.splice(0), ["preParsing", "onSend"]);
+  }
+  assert.equal(await database.count(id), 1);
+});
+
+for (const hook of ["preParsing", "onSend"]) {
+  test(`Fastify: a route fails if its ${hook} is replaced`, async () => {
+    const id = randomUUID();
+    const route = forFastify.idempotent(service, (_request, _reply, tx) => service.publish(tx, Paid({ id })));
+    const response = await fastify()
+      .post("/", { ...route, [hook]: [] })
+      .inject(order(id));
+    assert.deepEqual([response.statusCode, await database.count(id)], [500, 0]);
+  });
+}
+
+test("Fastify: a parser that would lose the body is refused", async () => {
+  for (const passesStream of [true, false]) {
+    const app = fastify();
+    // @fastify/multipart ignores the stream, and later reads request.raw.
+    app.addContentTypeParser("application/json", (_, stream, done) => done(null, passesStream ? stream : undefined));
+    app.post<{ Body?: Readable }>(
+      "/",
+      forFastify.idempotent(service, ({ body, raw }) => json(body ?? raw).catch(() => "")),
+    );
+    const { body } = await app.inject(order(randomUUID()));
+    assert.match(body, passesStream ? /"id"/ : /cannot read request.raw/);
+  }
+});
+
+test("Fastify: hooks can exempt the endpoint by its options", async () => {
+  const app = fastify().register(forFastify.events(service, { url: "/in", config: { isPublic: true } }));
+  app.addHook("onRequest", async ({ routeOptions }) => assert("isPublic" in routeOptions.config));
+  assert.equal((await app.inject("/in")).statusCode, 200);
+});
 
 test("Express: events pass any parser that leaves their bytes", async (t) => {
   const type = "*/*";

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { test } from "node:test";
+import { runInNewContext } from "node:vm";
 import fc from "fast-check";
 import { InvalidMessage, message } from "malote";
 import { Webhook } from "standardwebhooks";
@@ -42,6 +44,15 @@ test("a payload is what its consumer can read", async () => {
   assert.equal(await payload(z.coerce.date(), { value: new Date(0) }), '{"value":"1970-01-01T00:00:00.000Z"}');
   await assert.rejects(payload(z.date(), { value: new Date(0) }), InvalidMessage);
   await assert.rejects(payload(z.number(), { value: 2n ** 53n + 1n }), InvalidMessage);
+});
+
+test("the guide's schemas for times accept an offset, and refuse what is not a time", async () => {
+  const row = /^\| times \|(.*?)\|/m.exec(readFileSync("../../docs/clients/typescript.md", "utf8"))?.[1];
+  for (const code of row?.match(/z\.[^`]+/g) ?? assert.fail()) {
+    const type = message("a", runInNewContext(code, { z }) as z.ZodType, { key: () => 1 });
+    await decode(type, "2030-01-01T00:00:00.123456789+01:00");
+    for (const value of [null, 1893456000]) await assert.rejects(decode(type, value), InvalidMessage);
+  }
 });
 
 test("a validation error names fields, and no values", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, describe, test } from "node:test";
-import { InvalidMessage, MissingAwait, Service, UsageError } from "malote";
+import { Defer, InvalidMessage, MissingAwait, Reject, Service, UsageError } from "malote";
 import { deliver } from "malote/testing";
 import { drivers } from "../conformance/drivers.mjs";
 import { createDatabase, Paid, Placed } from "./fixture.mjs";
@@ -51,6 +51,16 @@ for (const [name, connect] of Object.entries(drivers)) {
       const wrong = create().command(Placed, { done: Paid }, Placed);
       await assert.rejects(deliver(wrong, Placed({ id: "a" })), UsageError);
       await assert.rejects(deliver(create().on(Placed, Paid), Placed({ id: "a" })), /cannot return a message/);
+    });
+
+    test("a returned Reject or Defer counts as thrown", async () => {
+      for (const error of [new Reject("no"), new Defer({ seconds: 1 })]) {
+        const id = randomUUID();
+        const handler = create().on(Placed, (_, tx) => write(tx, id).then(() => error));
+        const effect = create().effect(Placed, { call: () => error, record: (_, tx) => write(tx, id) });
+        for (const service of [handler, effect]) await assert.rejects(deliver(service, Placed({ id })), error);
+        assert.equal(await database.count(id), 0);
+      }
     });
 
     const mistakes: [string, assert.AssertPredicate, (tx: object, id: string, service: Service<object>) => unknown][] =
