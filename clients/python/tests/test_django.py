@@ -1,3 +1,4 @@
+from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
@@ -10,8 +11,9 @@ from django.conf import settings
 from django.core.management import call_command
 from django.db import IntegrityError, connection, models, transaction
 from django.http import HttpRequest, HttpResponse
-from django.test import AsyncClient, Client, TestCase
+from django.test import AsyncClient, Client, RequestFactory, TestCase
 from django.urls import path
+from django.utils.decorators import method_decorator
 from django.views import View
 from psycopg.conninfo import conninfo_to_dict
 from shop import SECRET, Confirmed, Placed, Tx, new_key, orders, sidecar_request
@@ -24,6 +26,7 @@ settings.configure(
     SECRET_KEY=uuid4().hex,
     ALLOWED_HOSTS=["shop.test"],
     SECURE_SSL_REDIRECT=True,
+    PASSWORD_HASHERS=["django.contrib.auth.hashers.MD5PasswordHasher"],
     ROOT_URLCONF=__name__,
     INSTALLED_APPS=["django.contrib.auth", "django.contrib.contenttypes", "django.contrib.sessions"],
     DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "ATOMIC_REQUESTS": True}},
@@ -69,7 +72,11 @@ class AsyncPlace(View):
         return await sync_to_async(place)(request)
 
 
-urlpatterns = [path("sync", idempotent(service)(place)), path("async", idempotent(service)(AsyncPlace.as_view()))]
+urlpatterns = [
+    path("sync", idempotent(service)(place)),
+    path("async", idempotent(service)(AsyncPlace.as_view())),
+    path("<path:page>", View.as_view()),
+]
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -117,6 +124,82 @@ def test_a_view_runs_once_for_each_key_and_user(db: Tx, path: str) -> None:
     assert [post(path, "b", key, user=user).status_code for user in ("ada", "bob")] == [422, 201]
     assert post(path, "c", new_key(), status=402).status_code == 402
     assert orders(db) == ["a", "b"]
+
+
+def rest_view(style: str) -> Any:
+    # importing these needs the settings
+    from rest_framework.decorators import api_view
+    from rest_framework.response import Response
+    from rest_framework.viewsets import ViewSet
+
+    def create(request: Any) -> Any:
+        Order(id=f"{request.user} {request.data['order']}").save(force_insert=True)
+        return Response(uuid4(), 201)
+
+    class Orders(ViewSet):
+        def check_permissions(self, request: Any) -> None:
+            assert request.data  # consumes the body, as the CSRF check of a session does
+
+        @idempotent(service)
+        def method(self, request: Any) -> Any:
+            return create(request)
+
+        @method_decorator(idempotent(service))
+        def adapted(self, request: Any) -> Any:
+            return create(request)
+
+    if style == "outside":
+        return idempotent(service)(api_view(["POST"])(create))
+    if style == "function":
+        return api_view(["POST"])(idempotent(service)(create))
+    return Orders.as_view({"post": style})  # type: ignore[no-untyped-call]
+
+
+def rest_post(view: Any, key: dict[str, str], user: str, order: str, media: str = "json") -> Any:
+    from django.contrib.auth.hashers import make_password
+    from django.contrib.auth.models import User
+
+    for name in ("ada", "bob"):
+        User.objects.update_or_create(username=name, defaults={"password": make_password("secret")})
+    factory = RequestFactory(headers={"Authorization": f"Basic {b64encode(f'{user}:secret'.encode()).decode()}", **key})
+    content: dict[str, Any] = {
+        "json": ({"order": order}, "application/json"),
+        "form": (f"order={order}", "application/x-www-form-urlencoded"),
+        "multipart": ({"order": order},),
+    }
+    return transaction.atomic(view)(factory.post("/orders", *content[media]))
+
+
+@pytest.mark.parametrize("media", ["json", "form", "multipart"])
+@pytest.mark.parametrize("style", ["function", "method", "adapted"])
+def test_rest_framework_authenticates_each_repeat(db: Tx, style: str, media: str) -> None:
+    view, key = rest_view(style), new_key()
+    requests = [("ada", "a"), ("ada", "a"), ("ada", "b"), ("bob", "a"), ("unknown", "a")]
+    first, repeat, *others = (rest_post(view, key, user, order, media) for user, order in requests)
+    assert (repeat.status_code, repeat.content, repeat["Content-Type"]) == (201, first.content, "application/json")
+    assert [other.status_code for other in others] == [422, 201, 403]
+    assert orders(db) == ["ada a", "bob a"]
+
+
+def test_a_private_response_is_never_stored_for_all_clients(db: Tx) -> None:
+    def with_api_key(request: Any) -> HttpResponse:
+        request.auth = "a partner's key"
+        return HttpResponse()
+
+    for view in (rest_view("outside"), idempotent(service)(with_api_key)):
+        with pytest.raises(UsageError, match="caller="):
+            rest_post(view, new_key(), "ada", "a")
+    assert orders(db) == []
+    explicit = idempotent(service, caller=lambda _: "partner")(with_api_key)
+    assert rest_post(explicit, new_key(), "ada", "a").status_code == 200
+
+
+@pytest.mark.parametrize("spelling", ["/{}", "/{}/", "{}", "{}/"])
+def test_the_endpoint_takes_any_path_but_that_of_a_view(spelling: str) -> None:
+    endpoint: Any = middleware(service, spelling.format("inbox"))(lambda _: HttpResponse(status=404))
+    assert endpoint(RequestFactory().head("/inbox")).status_code == 200
+    with pytest.raises(UsageError, match="would hide"):
+        middleware(service, spelling.format("sync"))(place)
 
 
 def test_publish_needs_an_atomic_block() -> None:

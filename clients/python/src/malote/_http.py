@@ -35,7 +35,7 @@ def target(path: str, query: bytes) -> str:
 
 
 def is_same_path(one: str, other: str) -> bool:
-    return one.rstrip("/") == other.rstrip("/")
+    return one.strip("/") == other.strip("/")
 
 
 def form_body(fields: Iterable[tuple[str, object]], files: Iterable[tuple[str, Any]]) -> bytes:

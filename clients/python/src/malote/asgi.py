@@ -32,7 +32,7 @@ class Events:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         path = scope.get("path", "").removeprefix(scope.get("root_path", "").rstrip("/") + "/")
-        if scope["type"] != "http" or not is_same_path(path.lstrip("/"), self._path.lstrip("/")):
+        if scope["type"] != "http" or not is_same_path(path, self._path):
             await self._app(scope, receive, send)
         elif request := await _Reader(scope, receive).request():
             work = respond(self._service, request)

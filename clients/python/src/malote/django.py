@@ -1,18 +1,21 @@
 """Django. A handler runs in `atomic()`, and its transaction is the database connection."""
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import wraps
 from typing import Any, TypeVar, cast
 
 from asgiref.sync import async_to_sync, iscoroutinefunction
+from django import views
 from django.db import DEFAULT_DB_ALIAS, connections, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, RawPostDataException
+from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
 
 from ._database import run
 from ._endpoint import respond
+from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response, buffer, form_body, is_same_path
 from ._idempotency import Caller, run_once
 from ._service import Service
@@ -47,6 +50,10 @@ def middleware(service: Service[Any], path: str = "/events") -> type[MiddlewareM
     """Returns the middleware that answers the sidecar. List it first in MIDDLEWARE, before the checks for browsers."""
 
     class Events(MiddlewareMixin):
+        def __init__(self, get_response: Callable[..., Any]) -> None:
+            super().__init__(get_response)
+            _check_unused(path.strip("/"))
+
         def process_request(self, request: HttpRequest) -> HttpResponse | None:
             if not is_same_path(request.path_info, path):
                 return None
@@ -56,8 +63,25 @@ def middleware(service: Service[Any], path: str = "/events") -> type[MiddlewareM
     return Events
 
 
+def _check_unused(path: str) -> None:
+    for url in (f"/{path}", f"/{path}/"):
+        with suppress(Resolver404):
+            # a catch-all pattern does not count
+            if resolve(url).route.strip("^/?$") == path:
+                raise UsageError(f"the endpoint would hide the view at {url}; pass another path= to middleware()")
+
+
 def _user(request: HttpRequest) -> Caller:
     return getattr(getattr(request, "user", None), "pk", None)
+
+
+def _check_default_caller(request: HttpRequest, caller: Caller) -> None:
+    """Raises if the client was authenticated as someone else, whose response other clients could then replay."""
+    if _user(request) not in (caller, None) or (caller is None and getattr(request, "auth", None) is not None):
+        raise UsageError(
+            "request.user did not identify the client before the view ran; "
+            "put @idempotent below the decorator that authenticates or on the view's method, or pass caller="
+        )
 
 
 def idempotent(
@@ -69,12 +93,19 @@ def idempotent(
         blocking_view = async_to_sync(view) if iscoroutinefunction(view) else view
 
         @wraps(view)
-        def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
+        def wrapper(*args: Any, **kwargs: Any) -> Any:
+            request = args[1] if isinstance(args[0], views.View) else args[0]
+            content, identity = _request(request, _body(request)), caller(request)
             own: Any = None
 
             async def route(_: object) -> Response:
                 nonlocal own
-                own = blocking_view(request, *args, **kwargs)
+                own = blocking_view(*args, **kwargs)
+                if caller is _user:
+                    _check_default_caller(request, identity)
+                if hasattr(request, "parser_context"):
+                    # Django REST framework sets the renderer only after the view has returned
+                    own = request.parser_context["view"].finalize_response(request, own)
                 if hasattr(own, "render"):
                     own = own.render()
                 body = bytes(buffer(bytearray(), own))
@@ -82,7 +113,7 @@ def idempotent(
                     own.streaming_content = [body]
                 return Response(own.status_code, list(own.items()), body)
 
-            other = run(run_once(service, _request(request, _body(request)), caller(request), route))
+            other = run(run_once(service, content, identity, route))
             return _response(other) if other else own
 
         # wraps() copies the marks of an async class-based view
@@ -94,9 +125,16 @@ def idempotent(
     return decorate
 
 
-def _body(request: HttpRequest) -> bytes:
-    if request.method != "POST" or request.content_type != "multipart/form-data":
-        return request.body
+def _body(request: Any) -> bytes:
+    is_rest = hasattr(request, "parser_context")
+    if not ((is_rest or request.method == "POST") and request.content_type.startswith("multipart/form-data")):
+        try:
+            return bytes(request.body)
+        except RawPostDataException:
+            if not is_rest or request.FILES:
+                raise
+            # Django REST framework has parsed it, for a permission or a CSRF check
+            return repr(request.data).encode()
     return form_body(request.POST.lists(), ((name, file) for name, files in request.FILES.lists() for file in files))
 
 
