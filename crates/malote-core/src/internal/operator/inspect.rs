@@ -12,7 +12,6 @@ pub mod prelude {
         },
         saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
     };
-    pub use uuid::Uuid;
 }
 
 /// Expands to those methods, inside `impl Inspect`. They cannot be the trait's defaults, which other stores rely on.
@@ -49,12 +48,12 @@ macro_rules! operator_methods {
 
             scheduled(most: u32) -> Vec<ScheduledRow> =
                 operator.fetch("listing scheduled messages", Query::new("list_scheduled").bind(most));
-            scheduled_of(ids: &'a [Uuid]) -> Vec<ScheduledRow> =
+            scheduled_of(ids: &'a [uuid::Uuid]) -> Vec<ScheduledRow> =
                 operator.fetch("listing timers", Query::new("list_scheduled_by_id").bind(ids));
             scheduled_for(keys: &'a [String], most: u32) -> Vec<ScheduledRow> =
                 operator.fetch("listing deadlines", Query::new("list_scheduled_by_key").bind(keys).bind(most));
 
-            handled(events: &'a [Uuid]) -> Vec<HandledRow> =
+            handled(events: &'a [uuid::Uuid]) -> Vec<HandledRow> =
                 operator.fetch("reading the inbox", Query::new("list_handled").bind(events));
             requests(key: &'a str) -> Vec<RequestRow> =
                 operator.fetch("looking up a request", Query::new("list_requests").bind(key));
@@ -70,16 +69,16 @@ macro_rules! operator_methods {
                 operator.fetch("listing sagas", Query::of_sagas("list_sagas", filter, most));
             latest_sagas(filter: &'a SagaFilter, most: u32) -> Vec<SagaRow> =
                 operator.fetch("listing sagas", Query::of_sagas("list_sagas", filter, most).descending());
-            saga_ids(first: Uuid, last: Uuid, most: u32) -> Vec<Uuid> =
+            saga_ids(first: uuid::Uuid, last: uuid::Uuid, most: u32) -> Vec<uuid::Uuid> =
                 operator.column("finding sagas", "id", Query::new("find_sagas").bind(first).bind(last).bind(most));
-            saga(id: Uuid) -> Option<Stored> = operator.saga(id);
-            saga_log(id: Uuid) -> Vec<LogRow> =
+            saga(id: uuid::Uuid) -> Option<Stored> = operator.saga(id);
+            saga_log(id: uuid::Uuid) -> Vec<LogRow> =
                 operator.fetch("reading the history of a saga", Query::new("list_saga_log").bind(id));
             saga_definitions() -> Vec<Outline> =
                 operator.fetch("listing saga definitions", Query::new("list_saga_definitions"));
-            ask_deed(act: &'a AuditInfo, saga: Uuid, deed: &'a SagaAction) -> i64 =
+            ask_deed(act: &'a AuditInfo, saga: uuid::Uuid, deed: &'a SagaAction) -> i64 =
                 operator.request_action(act, saga, deed);
-            open_deeds(saga: Uuid) -> Vec<OpenAction> =
+            open_deeds(saga: uuid::Uuid) -> Vec<OpenAction> =
                 operator.fetch("listing saga actions", Query::new("list_open_acts").bind(saga));
             deed_outcome(id: i64) -> Option<ActionOutcome> =
                 async move { Ok(operator.action_outcomes(&[id]).await?.pop().map(|request| request.outcome)) };
