@@ -235,11 +235,13 @@ async fn a_rate_limit_counts_the_events_of_a_batch() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_success_is_confirmed_without_a_write() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
-    scene.ping(0..2).await;
+    scene.ping([0]).await;
     let call = scene.next().await;
     scene.admit(&call).await.unwrap().commit().await.unwrap();
     let mut tx = scene.db.begin().await.unwrap();
     crate::scene::run(&mut tx, "UPDATE malote.inbox SET at = at").await.unwrap();
     call.answer(204, &[]);
+    // published earlier, it could have been parked behind a slow request, and its row locked too
+    scene.ping([1]).await;
     assert_eq!(scene.handle(204).await, 1);
 }

@@ -10,8 +10,10 @@ use std::{fs, process::Command};
 
 /// A 503 also fails a probe.
 const SITE: &str = r#"
-    if ("$http_host $http_authorization" != "shop.example Bearer hunter2") { return 503; }
-    if ("$request_method $content_type" !~ "^(HEAD |POST application/json)$") { return 415; }
+    set $caller "$http_host $http_authorization";
+    set $kind "$request_method $content_type";
+    if ($caller != "shop.example Bearer hunter2") { return 503; }
+    if ($kind !~ "^(HEAD |POST application/json)$") { return 415; }
     return 204;"#;
 const SETTINGS: &str = r#"
     [services.app]
