@@ -70,8 +70,9 @@ impl Args {
         let options = sidecar::Settings { to: self.to.clone(), secrets: self.secrets.clone(), ..Default::default() };
         let sidecar = settings.sidecar_of(name, &options)?;
         if sidecar.to.is_none() {
+            let dev = if settings.service(name).run.is_some() { "start `malote dev`, " } else { "" };
             let why = format!(
-                "the application's endpoint is unknown; pass --to, or set `to` under [services.{name}.sidecar]"
+                "the application's endpoint is unknown; {dev}pass --to, or set `to` under [services.{name}.sidecar]"
             );
             return Err(CommandError::new(name, why));
         }

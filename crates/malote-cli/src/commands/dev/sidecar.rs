@@ -90,7 +90,8 @@ impl<'a> Supervisor<'a> {
                             self.declared.cancel();
                         }
                         Err(error) => {
-                            self.report(&mut problem, format!("cannot update {}: {error}", path.display()));
+                            let why = error.0.strip_prefix(&format!("{}: ", self.name)).unwrap_or(&error.0);
+                            self.report(&mut problem, format!("cannot update {}: {why}", path.display()));
                             sleep(RETRY).await;
                         }
                     }

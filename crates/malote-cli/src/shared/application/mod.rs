@@ -109,12 +109,22 @@ impl Application {
     pub async fn declaration(&self) -> Result<Fetched, String> {
         let (origin, failed) = (self.origin(), |error| self.describe(error, self.timeout));
         let request = self.signed(Method::GET, &Uuid::now_v7().to_string(), Vec::new());
-        let mut response = self.send(request).await.map_err(failed)?;
+        let mut response = self.send(request).await.map_err(|error| {
+            let advice = if error.is_connect() { "; check `sidecar.to`, and that the application runs" } else { "" };
+            self.describe(error, self.timeout) + advice
+        })?;
         let status = response.status();
         if status != StatusCode::OK {
             let advice = match status.as_u16() {
                 300..400 => advice::redirect(response.headers()),
-                404 | 405 => "; check the path in --to, and that the application routes GET to malote's library".into(),
+                400 => "; check that the application allows the host in `sidecar.to`, or set Host in `sidecar.headers`"
+                    .into(),
+                401 | 403 => {
+                    "; check that the application has the same MALOTE_WEBHOOK_SECRETS, and needs no login".into()
+                }
+                404 | 405 => {
+                    "; check the path in `sidecar.to`, and that the application routes GET to malote's library".into()
+                }
                 _ => advice::refusal(status).map(|advice| format!("; {advice}")).unwrap_or_default(),
             };
             return Err(format!("{origin} answers the request for its declaration with {status}{advice}"));
