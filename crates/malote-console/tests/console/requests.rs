@@ -13,6 +13,7 @@ use malote_console::{
 use malote_core::{inspect::Inspect, internal::operator::prelude::*};
 use malote_sqlite::Sqlite;
 use serde_json::json;
+use uuid::Uuid;
 
 /// Implements only the required methods.
 struct Custom(Sqlite);
