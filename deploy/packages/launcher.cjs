@@ -18,7 +18,9 @@ function findBinary() {
   try {
     return require.resolve(`${name}/malote`);
   } catch {
-    return fail(`the package ${name} is not installed. malote runs on Linux with glibc and on macOS; on Windows, use WSL`);
+    return fail(
+      `the package ${name} is not installed. malote runs on Linux with glibc and on macOS; on Windows, use WSL`,
+    );
   }
 }
 
