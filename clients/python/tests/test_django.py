@@ -194,6 +194,20 @@ def test_a_private_response_is_never_stored_for_all_clients(db: Tx) -> None:
     assert rest_post(explicit, new_key(), "ada", "a").status_code == 200
 
 
+def test_a_user_without_a_primary_key_is_not_anonymous(db: Tx) -> None:
+    from django.contrib.auth.models import AnonymousUser, User
+
+    def post(user: object) -> HttpResponse:
+        request: Any = RequestFactory().post("/orders", headers=new_key())
+        request.user = user
+        return idempotent(service)(lambda _: HttpResponse())(request)
+
+    for user in (User(username="ada"), {"sub": "ada"}, "ada"):
+        with pytest.raises(UsageError, match="caller="):
+            post(user)
+    assert [post(user).status_code for user in (AnonymousUser(), None)] == [200, 200]
+
+
 @pytest.mark.parametrize("spelling", ["/{}", "/{}/", "{}", "{}/"])
 def test_the_endpoint_takes_any_path_but_that_of_a_view(spelling: str) -> None:
     endpoint: Any = middleware(service, spelling.format("inbox"))(lambda _: HttpResponse(status=404))

@@ -3,14 +3,14 @@ from collections.abc import AsyncIterator
 from typing import Annotated
 
 import pytest
-from fastapi import BackgroundTasks, Depends, FastAPI, Header, HTTPException, Response
+from fastapi import APIRouter, BackgroundTasks, Depends, FastAPI, Header, HTTPException, Response
 from fastapi.middleware.cors import CORSMiddleware
 from fastapi.middleware.gzip import GZipMiddleware
 from fastapi.middleware.httpsredirect import HTTPSRedirectMiddleware
 from httpx import ASGITransport, AsyncClient
 from shop import Placed, Tx, new_key, orders, sidecar_request, store
 
-from malote import Service
+from malote import Service, UsageError
 from malote.fastapi import idempotent, mount
 
 pytestmark = pytest.mark.anyio
@@ -99,3 +99,24 @@ async def test_a_cancelled_route_rolls_back_and_frees_its_connection(client: Asy
 
 async def test_openapi_lists_the_key(app: FastAPI) -> None:
     assert "idempotency-key" in [each["name"] for each in app.openapi()["paths"]["/orders"]["post"]["parameters"]]
+
+
+@pytest.mark.parametrize("path", ["", "/"])
+async def test_the_endpoint_does_not_hide_a_route(
+    app: FastAPI, client: AsyncClient, service: Service[Tx], path: str
+) -> None:
+    router = APIRouter()
+    router.post(path)(user)
+    app.include_router(router, prefix="/events")
+    with pytest.raises(UsageError, match="would hide"):
+        await client.head("/events")
+    with pytest.raises(UsageError, match="would hide"):
+        mount(app, service)
+
+
+async def test_a_catch_all_route_is_no_conflict(app: FastAPI, client: AsyncClient) -> None:
+    router = APIRouter()
+    router.get("/{page:path}")(user)
+    app.include_router(router)
+    app.mount("/", FastAPI())
+    assert (await client.head("/events")).status_code == 200

@@ -11,7 +11,7 @@ from sqlalchemy import make_url, select
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from malote import Service
+from malote import Service, UsageError
 from malote.flask import idempotent, mount
 from malote.sqlalchemy import Database
 
@@ -71,3 +71,12 @@ def test_an_upload_is_compared_by_content(client: FlaskClient) -> None:
 def test_a_swallowed_flush_error_allows_a_refusal_but_no_success(client: FlaskClient) -> None:
     responses = [client.post(f"/orders/{status}", data={"order": "a"}, headers=new_key()) for status in (200, 409, 200)]
     assert [response.status_code for response in responses] == [200, 409, 500]
+
+
+@pytest.mark.parametrize("path", ["/events", "/events/"])
+def test_the_endpoint_does_not_hide_a_view(client: FlaskClient, service: Service[Tx], path: str) -> None:
+    client.application.add_url_rule(path, "calendar", lambda: "")
+    with pytest.raises(UsageError, match="would hide"):
+        client.head("/events")
+    with pytest.raises(UsageError, match="would hide"):
+        mount(client.application, service)

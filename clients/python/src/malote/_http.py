@@ -38,6 +38,12 @@ def is_same_path(one: str, other: str) -> bool:
     return one.strip("/") == other.strip("/")
 
 
+def check_unused(path: str, routes: Iterable[str]) -> None:
+    for route in routes:
+        if is_same_path(route, path):
+            raise UsageError(f"the endpoint would hide the route {route}; pass another path= to mount()")
+
+
 def form_body(fields: Iterable[tuple[str, object]], files: Iterable[tuple[str, Any]]) -> bytes:
     """Stands in for the body of a form, which a CSRF check may have consumed."""
     parts = list(fields)

@@ -77,9 +77,12 @@ def _user(request: HttpRequest) -> Caller:
 
 def _check_default_caller(request: HttpRequest, caller: Caller) -> None:
     """Raises if the client was authenticated as someone else, whose response other clients could then replay."""
-    if _user(request) not in (caller, None) or (caller is None and getattr(request, "auth", None) is not None):
+    user = getattr(request, "user", None)
+    has_user = user is not None and getattr(user, "is_authenticated", True)
+    is_authenticated = has_user or getattr(request, "auth", None) is not None
+    if _user(request) not in (caller, None) or (caller is None and is_authenticated):
         raise UsageError(
-            "request.user did not identify the client before the view ran; "
+            "request.user.pk did not identify the client before the view ran; "
             "put @idempotent below the decorator that authenticates or on the view's method, or pass caller="
         )
 

@@ -1,7 +1,7 @@
 """Flask: the sidecar's endpoint and idempotent views."""
 
 from collections.abc import Callable, Iterable
-from functools import wraps
+from functools import cache, wraps
 from typing import Any, Concatenate, ParamSpec
 
 import flask
@@ -10,7 +10,7 @@ from werkzeug.exceptions import HTTPException
 
 from . import wsgi
 from ._database import Tx, run
-from ._http import MAX_BODY_BYTES, Request, Response, buffer, form_body, target
+from ._http import MAX_BODY_BYTES, Request, Response, buffer, check_unused, form_body, target
 from ._idempotency import Caller, run_once
 from ._service import Service
 
@@ -20,8 +20,16 @@ P = ParamSpec("P")
 def mount(app: flask.Flask, service: Service[Any], path: str = "/events") -> None:
     """Answers the sidecar at `path`, in an application context and before any request hook."""
 
+    def check() -> None:
+        check_unused(path, (rule.rule for rule in app.url_map.iter_rules()))
+
+    check()
+    # views can be added until the first request
+    check_once = cache(check)
+
     class Events(wsgi.Events):
         def _respond(self, environ: dict[str, Any], start_response: Callable[..., object]) -> Iterable[bytes]:
+            check_once()
             with app.app_context():
                 return super()._respond(environ, start_response)
 
