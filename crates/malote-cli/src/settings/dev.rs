@@ -1,6 +1,6 @@
 //! The settings that a running `malote dev` supplies, so that other commands find its databases.
 
-use super::Settings;
+use super::{Settings, values::expand};
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
@@ -51,6 +51,10 @@ impl Overrides {
     pub(super) fn apply(self, settings: &mut Settings) {
         settings.dev_directory = Some(settings.folder().join(DIRECTORY));
         settings.relay.transport = self.transport.or(settings.relay.transport.take());
+        for service in settings.services.values_mut() {
+            // a store that needs an unset variable is that of a deployment
+            service.store.take_if(|store| expand("", store).is_err());
+        }
         for (name, own) in self.services {
             let Some(service) = settings.services.get_mut(&name) else { continue };
             service.store = own.store.or(service.store.take());

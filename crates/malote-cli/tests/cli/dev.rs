@@ -76,7 +76,7 @@ async fn project() -> Option<(Cli, Arc<Mutex<Vec<&'static str>>>)> {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let settings = format!(
         "strict_mode = true\n[services.shop]\nrun = '{RUN}'\nstore = '${{PRODUCTION_STORE}}'\ndeclaration = 'shop.json'\n\
-         sidecar.to = 'http://{}/events'",
+         sidecar.to = 'http://{}/events'\n[services.crm]\nstore = '${{CRM_STORE}}'",
         listener.local_addr().unwrap()
     );
     let cli = Cli::new(&[("my project/malote.toml", settings.as_str())]).cd("my project");

@@ -45,8 +45,13 @@ pub fn check(file: &Settings, allow_remote: bool) -> Result<Vec<&str>, CommandEr
     }
     let (mut names, transport) = (Vec::new(), value(file.relay.transport.as_ref()));
     let mut urls = vec![("relay.transport".to_owned(), transport.clone())];
-    for (name, service) in file.services.iter().filter(|(_, of)| of.run.is_some() || of.sidecar.is_some()) {
+    for (name, service) in &file.services {
         let (key, store) = (format!("services.{name}"), value(service.store.as_ref()));
+        // the console also opens the stores of services that are not started
+        urls.extend([(format!("{key}.store"), store.clone()), (format!("{key}.sidecar.to"), endpoint(service))]);
+        if service.run.is_none() && service.sidecar.is_none() {
+            continue;
+        }
         let refuse = |why: &str| Err(CommandError::new(format!("{FILE}: {key}"), why));
         if name.len() > MAX_NAME_BYTES || !name.chars().all(|c| c.is_alphanumeric() || "._-".contains(c)) {
             return refuse(&format!("`malote dev` needs a name of up to {MAX_NAME_BYTES} letters, digits and . _ -"));
@@ -56,7 +61,6 @@ pub fn check(file: &Settings, allow_remote: bool) -> Result<Vec<&str>, CommandEr
                 "its `store` would publish to a temporary log; set `transport` under [relay], or remove `store`",
             );
         }
-        urls.extend([(format!("{key}.store"), store), (format!("{key}.sidecar.to"), endpoint(service))]);
         names.push(name.as_str());
     }
     if let Some((key, _)) = urls.iter().find(|(_, url)| !allow_remote && url.as_deref().is_some_and(is_remote)) {
@@ -168,6 +172,14 @@ fn application(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_remote_store_is_refused_even_if_its_service_is_not_started() {
+        let text = "services.a.run = 'true'\nservices.b.store = 'postgres://db.invalid/b'";
+        let file = crate::settings::parse(FILE.as_ref(), text).unwrap();
+        assert!(check(&file, false).unwrap_err().0.contains("services.b.store"));
+        assert_eq!(check(&file, true).unwrap(), ["a"]);
+    }
 
     #[test]
     fn another_host_is_detected_in_each_form_of_url() {
