@@ -9,7 +9,7 @@ use malote::{
 use std::{
     collections::{HashMap, HashSet},
     sync::{
-        Arc,
+        Arc, OnceLock,
         atomic::{AtomicUsize, Ordering},
     },
     time::Duration,
@@ -64,11 +64,19 @@ struct Conflict {
     active: Arc<AtomicUsize>,
     /// The transactions that ran beside another.
     concurrent: Log<i64>,
+    /// The ping that has lost the conflict.
+    loser: Arc<OnceLock<i64>>,
+    /// The length of `concurrent` when it ran again. Until then, the consumer may not know of the conflict.
+    before_rerun: Arc<OnceLock<usize>>,
     clock: TxClock,
 }
 
 /// The first two transactions after the first batch meet, and one of them ends as if by a deadlock.
-async fn deadlocks_once(ping: Ping, tx: &mut Tx, Conflict { active, concurrent, clock }: &Conflict) -> Outcome {
+async fn deadlocks_once(ping: Ping, tx: &mut Tx, conflict: &Conflict) -> Outcome {
+    let Conflict { active, concurrent, loser, before_rerun, clock } = conflict;
+    if loser.get() == Some(&ping.n) {
+        before_rerun.get_or_init(|| concurrent.all().len());
+    }
     // keeps transactions small, so that a batch takes several
     clock.advance(Duration::from_millis(40));
     let is_concurrent = active.fetch_add(1, Ordering::SeqCst) > 0;
@@ -79,7 +87,7 @@ async fn deadlocks_once(ping: Ping, tx: &mut Tx, Conflict { active, concurrent, 
         concurrent.until(|all| !all.is_empty()).await;
     }
     active.fetch_sub(1, Ordering::SeqCst);
-    if is_concurrent && concurrent.all().len() == 1 {
+    if is_concurrent && loser.set(ping.n).is_ok() {
         sqlx::query("DO $$BEGIN RAISE deadlock_detected; END$$").execute(&mut **tx).await?;
     }
     Ok(())
@@ -96,7 +104,8 @@ async fn batches_that_have_conflicted_take_turns() {
         store.until_count(DONE, numbers.end).await;
     }
     running.stop().await;
-    // the two that met, the one in which the loser ran again, and one that began just before
-    let transactions: HashSet<i64> = conflict.concurrent.all().into_iter().collect();
-    assert!((1..=4).contains(&transactions.len()), "{} transactions ran beside another", transactions.len());
+    let before_rerun = *conflict.before_rerun.get().expect("the loser ran again");
+    // the three that may have been running, and one that began just before
+    let transactions: HashSet<i64> = conflict.concurrent.all().into_iter().skip(before_rerun).collect();
+    assert!(transactions.len() <= 4, "{} transactions ran beside another", transactions.len());
 }
