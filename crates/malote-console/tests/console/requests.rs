@@ -10,7 +10,7 @@ use malote_console::{
     acts::{ActRequest, Verb, run},
     failures,
 };
-use malote_core::{inspect::Inspect, internal::operator::prelude::*};
+use malote_core::{inspect::Inspect, internal::operator::prelude::*, saga::Outline};
 use malote_sqlite::Sqlite;
 use serde_json::json;
 use uuid::Uuid;

@@ -1,6 +1,6 @@
 //! The methods of [`Inspect`](crate::inspect::Inspect) that are the same for every [`Executor`](super::Executor).
 
-/// The names that `operator_methods!` expects in scope.
+/// The names that `operator_methods!` expects in scope. With `Outline` among them, cargo-semver-checks takes `ErasedSaga` for sealed.
 pub mod prelude {
     pub use super::super::{Operator, Query, Span};
     pub use crate::{
@@ -10,7 +10,7 @@ pub mod prelude {
             HandledRow, InspectFuture, LookupField, OutboxRow, ParkedRow, PayloadRow, Redrive, Replay, RequestRow,
             RowKind, ScheduledRow, Status,
         },
-        saga::{ActionOutcome, LogRow, OpenAction, Outline, SagaAction, SagaFilter, SagaRow, Stored},
+        saga::{ActionOutcome, LogRow, OpenAction, SagaAction, SagaFilter, SagaRow, Stored},
     };
 }
 
@@ -74,7 +74,7 @@ macro_rules! operator_methods {
             saga(id: uuid::Uuid) -> Option<Stored> = operator.saga(id);
             saga_log(id: uuid::Uuid) -> Vec<LogRow> =
                 operator.fetch("reading the history of a saga", Query::new("list_saga_log").bind(id));
-            saga_definitions() -> Vec<Outline> =
+            saga_definitions() -> Vec<$crate::saga::Outline> =
                 operator.fetch("listing saga definitions", Query::new("list_saga_definitions"));
             ask_deed(act: &'a AuditInfo, saga: uuid::Uuid, deed: &'a SagaAction) -> i64 =
                 operator.request_action(act, saga, deed);
