@@ -235,7 +235,10 @@ async fn a_rate_limit_counts_the_events_of_a_batch() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_success_is_confirmed_without_a_write() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
-    scene.ping([0]).await;
+    // a UUIDv7 of the event's day; any other ID needs a second inbox row
+    let id = "(lpad(to_hex(floor(extract(epoch FROM now()) * 1000)::int8), 12, '0') || '70008000000000000001')::uuid";
+    let options = format!("id => {id}, headers => json_build_object('time', now())");
+    scene.execute(&format!("SELECT malote.publish('ping', '{{}}', 'k', {options})")).await;
     let call = scene.next().await;
     scene.admit(&call).await.unwrap().commit().await.unwrap();
     let mut tx = scene.db.begin().await.unwrap();

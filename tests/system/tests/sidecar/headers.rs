@@ -56,7 +56,8 @@ async fn requests_and_probes_use_the_configured_headers_and_ca() {
     fleet.ready(0).await;
     let db = PgPool::connect(&url).await.unwrap();
     sqlx::query("SELECT malote.publish('ping', '{}', 'k')").execute(&db).await.unwrap();
-    let states = async || sqlx::query_scalar("SELECT state::text FROM malote.inbox").fetch_all(&db).await.unwrap();
+    let states =
+        async || sqlx::query_scalar("SELECT DISTINCT state::text FROM malote.inbox").fetch_all(&db).await.unwrap();
     wait_until("the event is handled", states, |states: &Vec<String>| *states == ["done"]).await;
     let log = wait_until("the other CA is refused", async || fleet.logs(), |log| log.contains("with --ca-file")).await;
     assert!(!log.contains("hunter2"), "{log}");
