@@ -10,8 +10,7 @@
 #![allow(missing_docs)]
 
 mod common;
-#[path = "common/pages.rs"]
-mod pages;
+use test_support::pages;
 
 use common::{Log, Ping, TestStore, ask, asker, ping, start};
 use malote::{

@@ -1,7 +1,6 @@
 //! The program of `docs/existing-service.md`, compiled and run on PostgreSQL.
 
-#[path = "../../../crates/malote/tests/common/pages.rs"]
-mod pages;
+use test_support::pages;
 
 use malote::{Outbox, postgres::Postgres};
 use malote_testkit::{child, servers, wait::wait_until};

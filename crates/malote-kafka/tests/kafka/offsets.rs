@@ -1,10 +1,6 @@
 //! Where a group begins, and that it never goes back or forward past anything, on a real broker.
 
-#[path = "../../../malote-sqlite/tests/sqlite/log_capture.rs"]
-mod log_capture;
-
 use crate::common::*;
-use log_capture::LogCapture;
 use malote_core::{TopicRetention, Transport};
 use malote_testkit::servers;
 use rdkafka::{
@@ -13,6 +9,7 @@ use rdkafka::{
     consumer::{BaseConsumer, Consumer},
 };
 use std::{collections::BTreeSet, time::Duration};
+use test_support::log_capture::LogCapture;
 
 /// What a group has committed of each partition; none counts as 0.
 async fn committed(bootstrap: &str, group: &str, topic: &str) -> Vec<i64> {

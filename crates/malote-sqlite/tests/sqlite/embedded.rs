@@ -1,6 +1,6 @@
 //! The embedded log among processes, and what it does when things go wrong.
 
-use crate::{common::LONG, log_capture::LogCapture};
+use crate::common::LONG;
 use malote_core::{Delivery, Envelope, Report, Subscription, Transport, wire};
 use malote_sqlite::{Embedded, embedded::Builder};
 use malote_testkit::child::{ChildProcess, say, told};
@@ -16,6 +16,7 @@ use std::{
     time::Duration,
 };
 use tempfile::TempDir;
+use test_support::log_capture::LogCapture;
 use tokio::time::timeout;
 
 const TOPIC: &str = "thing.happened.v1";

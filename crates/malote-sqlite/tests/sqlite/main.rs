@@ -7,7 +7,6 @@ mod common;
 mod embedded;
 mod fsync;
 mod inspect;
-mod log_capture;
 mod migrating;
 mod outbox;
 mod parking;

@@ -5,8 +5,6 @@
 #[path = "../common/mod.rs"]
 #[macro_use]
 mod common;
-#[path = "../common/pages.rs"]
-mod pages;
 
 mod adopted;
 mod bad_keys;
@@ -59,3 +57,5 @@ mod sql_publish;
 mod supervision;
 mod tutorial_saga;
 mod type_limits;
+
+use test_support::pages;

@@ -2,8 +2,6 @@
 
 mod cases;
 mod definitions;
-#[path = "../../../../malote/tests/common/pages.rs"]
-mod pages;
 
 use malote_core::saga::{Saga, Status, sleep, step, wait_for};
 use malote_test::saga::{Answers, given, laws};
@@ -145,5 +143,5 @@ fn the_untyped_laws_return_the_first_failure() {
 
 #[test]
 fn the_page_shows_these_examples() {
-    pages::show("docs/saga-waiting.md", include_str!("mod.rs"), &["WAIT", "OPTIONAL", "TEST"]);
+    test_support::pages::show("docs/saga-waiting.md", include_str!("mod.rs"), &["WAIT", "OPTIONAL", "TEST"]);
 }

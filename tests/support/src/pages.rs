@@ -1,6 +1,5 @@
 //! Compares pages of the manual with the code. A part of a test between `// <<< NAME` and `// >>>` appears in its page
 //! unchanged. `MALOTE_WRITE_DOCS=1` rewrites the pages.
-#![allow(dead_code)]
 
 use std::{
     env, fs,
