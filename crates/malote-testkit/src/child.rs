@@ -1,5 +1,5 @@
-//! A second process: the test's own program again, running the test `child` of the file that starts it. That test does as
-//! it is told, and nothing when it is run like any other.
+//! A second process: the test's own program again, running the test `child` of the file that starts it. That test acts on
+//! its arguments, and returns at once without any. Mark it `#[ignore]`, so that it does not count as a passed test.
 
 use crate::{servers::process_table, wait::blocking::wait_until};
 use std::{
@@ -32,7 +32,7 @@ fn child_of(file: &str) -> String {
 pub fn command(words: &[&str]) -> Command {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
-        .args(["--exact", &child_of(Location::caller().file()), "--nocapture", "--test-threads=1"])
+        .args(["--exact", &child_of(Location::caller().file()), "--include-ignored", "--nocapture", "--test-threads=1"])
         .env(ARGUMENTS_ENV, words.join("\n"));
     command
 }

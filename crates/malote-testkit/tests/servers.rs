@@ -92,6 +92,7 @@ fn no_folder_is_left_behind() {
 }
 
 #[test]
+#[ignore = "the entry point of a child process"]
 fn child() {
     if child::told().is_some() {
         let url = servers::fresh_database("left").unwrap();

@@ -2,7 +2,7 @@
 //! figure here has made every message dearer, or cheaper.
 #![allow(missing_docs)]
 
-mod common;
+extern crate fixtures as common;
 
 use common::*;
 use malote::{

@@ -19,6 +19,8 @@ mod former_names;
 mod identity;
 mod init;
 mod input;
+#[cfg(feature = "kafka")]
+mod kafka;
 mod layout;
 mod log;
 mod map;
@@ -26,6 +28,7 @@ mod messages;
 mod migrate;
 mod on_call;
 mod operating;
+mod pooled;
 mod relay_init;
 mod relay_page;
 mod relay_reset;

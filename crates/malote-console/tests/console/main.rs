@@ -4,12 +4,14 @@
 mod access;
 mod acts;
 mod browser;
+mod chromium;
 mod diagnosis;
 mod flows;
 mod groups;
 mod hostile;
 mod index;
 mod markup;
+mod nginx;
 mod pages;
 mod proxy;
 mod released;

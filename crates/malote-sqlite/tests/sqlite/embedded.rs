@@ -394,6 +394,7 @@ async fn a_file_that_is_no_log_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "the entry point of a child process"]
 async fn child() {
     let Some(told) = told() else { return };
     let log = log(Path::new(&told[1])).await;

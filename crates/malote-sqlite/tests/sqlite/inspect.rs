@@ -51,6 +51,7 @@ async fn a_service_that_writes_is_looked_at_from_another_process() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "the entry point of a child process"]
 async fn child() {
     let Some(told) = told() else { return };
     let path = Path::new(&told[1]).join("service.db");

@@ -226,6 +226,7 @@ async fn works(store: &Sqlite) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "the entry point of a child process"]
 async fn child() {
     let Some(told) = told() else { return };
     let path = Path::new(&told[1]).join("service.db");

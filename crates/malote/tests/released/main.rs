@@ -4,8 +4,7 @@
 //! `write.rs` made the folders beside it, each in the source of its version: see `README.md`.
 #![allow(missing_docs)]
 
-#[path = "../common/mod.rs"]
-mod common;
+extern crate fixtures as common;
 
 mod open;
 mod release;

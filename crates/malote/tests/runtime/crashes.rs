@@ -69,6 +69,7 @@ async fn worker<S: TestStore>(store: S, log: Arc<dyn Transport>, plan: String, n
 
 /// The entry point of a worker process.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "the entry point of a child process"]
 async fn child() {
     let Some(words) = told() else { return };
     let [plan, store, log, notes] = &words[..] else {

@@ -149,6 +149,7 @@ fn the_page_shows_the_whole_program() {
 
 /// Is the program, in a folder and a process of its own.
 #[test]
+#[ignore = "the entry point of a child process"]
 fn child() {
     if child::told().is_some() {
         shown::main().expect("it runs");

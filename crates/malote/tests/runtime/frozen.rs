@@ -34,6 +34,7 @@ async fn worker(url: &str, log: &str) -> Service<Postgres> {
 
 /// The entry point of a worker process.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "the entry point of a child process"]
 async fn child() {
     let Some(words) = told() else { return };
     let worker = worker(&words[0], &words[1]).await.without_relay();

@@ -2,9 +2,8 @@
 //! process of their own are files next to this folder.
 #![allow(missing_docs)]
 
-#[path = "../common/mod.rs"]
 #[macro_use]
-mod common;
+extern crate fixtures as common;
 
 mod adopted;
 mod bad_keys;

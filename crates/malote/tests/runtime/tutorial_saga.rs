@@ -216,6 +216,7 @@ fn a_first_saga_is_short() {
 
 /// Runs the program in a process of its own, because it opens its files in the working directory.
 #[test]
+#[ignore = "the entry point of a child process"]
 fn child() {
     if child::told().is_some() {
         shown::main().expect("it runs");

@@ -9,6 +9,7 @@ use system_tests::{Backend, System};
 
 /// A test run that holds a program until it is killed.
 #[tokio::test]
+#[ignore = "the entry point of a child process"]
 async fn child() {
     let Some(_) = child::told() else { return };
     let system = System::start(Backend::files(), &["payments"], &[]).await;

@@ -2,6 +2,7 @@
 
 mod access;
 mod notifications;
+mod schemathesis;
 
 use crate::common::{
     api::{Api, expect, token, troubled},

@@ -1,4 +1,4 @@
-//! `malote consumer` on both logs. The system tests run the same scenarios on Kafka.
+//! `malote consumer` on every transport.
 
 #[macro_use]
 mod scenarios;
@@ -22,5 +22,13 @@ async fn postgres_log(_: &Cli) -> Option<(Arc<dyn Transport>, String)> {
     Some((Arc::new(log), url))
 }
 
+#[cfg(feature = "kafka")]
+async fn broker(_: &Cli) -> Option<(Arc<dyn Transport>, String)> {
+    let url = format!("kafka://{}?partitions=2", malote_testkit::servers::kafka()?);
+    Some((Arc::new(malote::kafka::Kafka::connect(&url).unwrap()), url))
+}
+
+#[cfg(feature = "kafka")]
+scenarios!(kafka, Sqlite, broker);
 scenarios!(sqlite, Sqlite, embedded_log);
 scenarios!(postgres, Postgres, postgres_log);

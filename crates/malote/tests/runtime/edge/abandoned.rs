@@ -4,7 +4,7 @@ use super::fixture::{Bank, EdgeFixture, PAY, leave, raw_payment};
 use futures::{StreamExt, stream};
 use std::time::Duration;
 
-on_each_store!(
+on_each_edge!(
     a_client_that_leaves_gets_its_payment_and_its_answer,
     a_client_that_leaves_at_any_moment_locks_nothing,
     a_client_that_leaves_inside_its_body_has_asked_for_nothing,

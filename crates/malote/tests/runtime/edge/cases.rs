@@ -3,7 +3,7 @@
 use super::fixture::{Bank, EdgeFixture, HASTY, HELD, PAY, Reply};
 use futures::{StreamExt, future::join_all, stream};
 
-on_each_store!(
+on_each_edge!(
     another_body_is_told_before_that_the_first_runs,
     of_two_at_once_none_is_an_error,
     a_key_counts_for_one_method_and_path,

@@ -1,6 +1,20 @@
-//! The HTTP edge, over real HTTP, on each store. The system test `edge_on_redis` runs `cases` and `abandoned` again, with
-//! Redis in front.
+//! The HTTP edge, over real HTTP, on each store.
 #![cfg(all(feature = "http", feature = "sqlite", feature = "postgres"))]
+
+/// Runs each test on every store, without and with Redis in front.
+macro_rules! on_each_edge {
+    ($($test:ident),+ $(,)?) => {
+        on_each_store!($($test),+);
+
+        #[cfg(feature = "redis")]
+        mod redis {
+            $(async fn $test<S: super::Bank>(edge: crate::edge::redis::BehindRedis<S>) {
+                Box::pin(super::$test(edge.0)).await;
+            })+
+            on_each_store!($($test),+);
+        }
+    };
+}
 
 mod abandoned;
 mod at_most_once;
@@ -13,6 +27,8 @@ mod headers;
 mod outage;
 mod overload;
 pub mod proxy;
+#[cfg(feature = "redis")]
+mod redis;
 mod single_commit;
 mod slow;
 mod sql;

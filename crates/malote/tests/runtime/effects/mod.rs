@@ -2,14 +2,15 @@
 
 mod batch;
 mod fairness;
-pub mod fixture;
-mod killed;
 mod outage;
 mod rebalance;
 mod shared;
 mod suspects;
 
+pub use crate::common::scenarios::effects as fixture;
+
 use self::fixture::*;
+use crate::common::scenarios::killed;
 use crate::common::*;
 use malote::{Message, Service, with};
 

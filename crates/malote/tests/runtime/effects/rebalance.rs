@@ -82,6 +82,7 @@ async fn what_another_process_parked_is_not_passed<S: TestStore>(a: S, c: S) {
 
 /// The entry point of a process that calls until it is killed.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "the entry point of a child process"]
 async fn child() {
     let Some(words) = child::told() else { return };
     let [store, notes, log] = &words[..] else { panic!("a store, notes and a log are expected: {words:?}") };

@@ -1,8 +1,8 @@
 //! A second database or a new name is held back; a failover, a restore or a move is not.
 
 mod names;
-mod takeover;
 
+use crate::common::scenarios::takeover;
 use crate::common::*;
 use malote::{
     Runtime, Service, Timing, Transport,

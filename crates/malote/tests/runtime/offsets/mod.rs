@@ -1,10 +1,11 @@
 //! Offsets: when they are acknowledged, and where a consumer goes on after its database or its log has changed.
 
 mod embedded;
-mod kills;
-mod recovery;
 
-use crate::common::*;
+use crate::common::{
+    scenarios::{kills, recovery},
+    *,
+};
 
 on_each_store!(a_slow_effect_is_not_passed_over_by_a_later_one);
 

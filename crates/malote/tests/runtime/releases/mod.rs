@@ -1,10 +1,9 @@
 //! Two releases of a service side by side, on topics that both read: what only one of them handles waits for it.
 
-mod rollout;
 mod versions;
 
 use self::rollout::{note, *};
-use crate::common::*;
+use crate::common::{scenarios::rollout, *};
 use malote::{
     Failure, Outcome, Timing, Transaction,
     inspect::{Filter, Inspect},

@@ -1,0 +1,4 @@
+//! The console's pages in a real browser.
+
+mod pages;
+mod sagas;
