@@ -1,60 +1,110 @@
 # shellcheck shell=bash
-# How the tests of each tier are built and run. Sourced after lib.sh.
+# Builds and runs the tiers that tests/tiers.txt defines. Sourced after lib.sh.
 
-# Scenarios that run on both stores and cost several times as much on PostgreSQL. `make test` runs them on SQLite,
-# `make test-system` on PostgreSQL.
-# shellcheck disable=SC2034
-SLOW_ON_POSTGRES=(
-  sagas::{acts,backlog,deadlines,failures,operations,versions}::postgres::
-  {batches,crashes,dead_letters,effects,fairness,late_failures,relay_faults,releases,savepoints}::postgres::
-  {breaker,offsets,readiness,restore,retries,scheduling}::postgres::
-  sagas::outcomes::postgres::a_{command,compensation,definition,late,restored,second}
-  {messages,on_call,sagas,verify}::postgres::
-)
+TIERS=tests/tiers.txt
 
-# Sets `build` to cargo's arguments for `make test`: without librdkafka and OTLP, which would double its build time.
-quick_tier() {
-  local crate
-  build=(--locked --no-default-features)
-  for crate in crates/*; do
-    [ "$crate" = crates/malote-kafka ] || build+=(--package "${crate##*/}")
-  done
+# The rules of that file, as "TIER PROGRAM PATTERN".
+tier_rules() { awk '/^\[/ { tier = substr($1, 2, length($1) - 2) } /^[a-z*]/ { print tier, $1, $2 }' $TIERS; }
+
+# Sets cargo's arguments for the library tier's programs. They have no Kafka, Redis or OTLP, which would double the build time.
+library_build() {
+  local program
+  # test-support aligns the dependencies' features with those of `workspace_build`, which then reuses most of this build
+  build=(--locked --no-default-features --package test-support)
+  targets=(--lib)
+  programs=(--bin malote-servers)
   servers=(--without redis --without kafka)
-  targets=(--lib --bins --tests)
+  for program in $(tier_rules | awk '$1 == "library" { print $2 }' | sort -u); do
+    build+=(--package "${program%%::*}")
+    [[ $program != *::* ]] || targets+=(--test "${program#*::}")
+  done
 }
 
-# The same for `make test-system`: every feature, and the test programs that `make test` leaves out.
-system_tier() {
-  local program tls
+# The same for every program, with all features.
+workspace_build() {
+  local tls
   tls=$(kafka_tls)
   build=(--locked --workspace ${tls:+"$tls"})
+  targets=(--tests)
+  programs=(--bins)
   servers=()
-  # Unit tests run here again: some exist only with Kafka, Redis or OTLP.
-  targets=(--lib --bins)
-  for program in {tests/system,crates/malote-kafka,examples/*}/tests/*; do
-    if [[ $program = *.rs ]] || [ -e "$program/main.rs" ]; then
-      program=${program##*/}
-      targets+=(--test "${program%.rs}")
-    fi
-  done
 }
 
-# run_tests [--test PROGRAM] [ARGUMENT…]: builds the tier, runs it beside its servers, and ends with the line
-# "N passed, N failed, N skipped". The arguments are those of a test program: parts of names, --ignored, --exact.
-run_tests() {
-  if [ "${1:-}" = --test ]; then
-    targets=(--test "$2")
-    shift 2
-  fi
-  find_servers
-  # The tests start the workspace's programs. With --examples they get the tests' features, and nothing is compiled twice.
-  cargo build "${build[@]}" --bins --examples
-  cargo test "${build[@]}" "${targets[@]}" --no-run --quiet
+# Builds the programs that tests start. With --examples they get the tests' features, and nothing is compiled twice.
+build_programs() {
+  [ -n "${build+set}" ] || workspace_build
+  cargo build "${build[@]}" "${programs[@]}" --examples
+}
 
-  local runner=(cargo test "${build[@]}" "${targets[@]}" --no-fail-fast) status=0
+# Builds the test programs, and prints "PROGRAM <tab> EXECUTABLE <tab> FOLDER" for each. PROGRAM is nextest's binary ID.
+test_programs() {
+  cargo test "${build[@]}" "${targets[@]}" --no-run --message-format json-render-diagnostics \
+    2> >(grep -v '^ *Executable ' >&2) | awk -v OFS='\t' '
+    function field(name) { return match($0, "\"" name "\":\\[?\"[^\"]*") ? value(substr($0, RSTART, RLENGTH)) : "" }
+    function value(text) { sub(/.*"/, "", text); return text }
+    /"profile":[^}]*"test":true/ && /"executable":"/ {
+      folder = manifest = field("manifest_path")
+      sub(/\/Cargo.toml$/, "", folder)
+      while ((getline line <manifest) > 0 && line !~ /^name = /) continue
+      close(manifest)
+      split(line, package, "\"")
+      kind = field("kind")
+      print package[2] (kind == "lib" ? "" : "::" (kind == "test" ? "" : kind "/") field("name")), field("executable"), folder
+    }'
+}
+
+# list_tests PROGRAMS [--ignored]: prints "PROGRAM TEST TIER RULE" for each test, with its first matching rule, or `none`.
+list_tests() {
+  local program executable _
+  while IFS=$'\t' read -r program executable _; do
+    "$executable" --list --format terse "${@:2}" | sed -n "s|^\(.*\): test$|$program \1|p"
+  done <"$1" | awk '
+    NR == FNR { tier[NR] = $1; program[NR] = $2; pattern[NR] = $3; rules = NR; next }
+    {
+      for (i = 1; i <= rules; i++) if ((program[i] == $1 || program[i] == "*") && $2 ~ pattern[i]) break
+      print $1, $2, (i > rules ? "none" : tier[i]), i
+    }' <(tier_rules) -
+}
+
+# Without nextest: runs the tests in $TMPDIR/selected, one program after the other.
+run_selected() {
+  local program executable folder names status=0
+  while IFS=$'\t' read -r program executable folder; do
+    names=$(awk -v program="$program" '$1 == program { print $2 }' "$TMPDIR/selected")
+    # shellcheck disable=SC2086 # one word a test
+    [ -z "$names" ] || (cd "$folder" && CARGO_MANIFEST_DIR=$folder "$executable" --exact $names </dev/null) || status=1
+  done <"$TMPDIR/programs"
+  return $status
+}
+
+# run_tests --tier TIER
+# run_tests [--test PROGRAM] [ARGUMENT…]
+# Builds the tests, runs them beside their servers, and ends with the line "N passed, N failed, N skipped".
+# The arguments are those of a test program: parts of names, --ignored, --exact.
+run_tests() {
+  local tier='' status=0 program name _
+  case ${1:-} in
+    --tier) tier=$2 && shift 2 ;;
+    --test) targets=(--test "$2") && shift 2 ;;
+  esac
+  find_servers
+  own_tmp
+  test_programs >"$TMPDIR/programs"
+  build_programs
+
+  local runner=(cargo test "${build[@]}" "${targets[@]}" --no-fail-fast -- "$@")
+  if [ -n "$tier" ]; then
+    list_tests "$TMPDIR/programs" | awk -v tier="$tier" '$3 == tier' >"$TMPDIR/selected"
+    [ -s "$TMPDIR/selected" ] || die "no test is in the tier $tier"
+    runner=(bash -c "$(declare -f run_selected); run_selected")
+  fi
   # Compiling nextest would take longer than it saves.
   if [ "${MALOTE_TEST_RUNNER:-}" != cargo ] && prebuilt_tool cargo-nextest 0.9.132; then
     runner=(cargo nextest run "${build[@]}" "${targets[@]}" --cargo-quiet --color never)
+    [ -z "$tier" ] || while read -r program name _; do
+      runner+=(--filterset "binary_id(=$program) & test(=$name)")
+    done <"$TMPDIR/selected"
+    runner+=(-- "$@")
   fi
   # More would only compete for the processors, and over eight would use up PostgreSQL's connections.
   local threads=$(($(processors) * 2))
@@ -64,10 +114,9 @@ run_tests() {
 
   # macOS allows 256 open files by default
   [ "$(ulimit -n)" = unlimited ] || [ "$(ulimit -n)" -ge 4096 ] || ulimit -Sn 4096 || true
-  own_tmp
   export MALOTE_TEST_SKIPPED=$TMPDIR/skipped
   : >"$MALOTE_TEST_SKIPPED"
-  "$(target_dir)/debug/malote-servers" run ${servers[@]+"${servers[@]}"} -- "${runner[@]}" -- "$@" 2>&1 |
+  "$(target_dir)/debug/malote-servers" run ${servers[@]+"${servers[@]}"} -- "${runner[@]}" 2>&1 |
     tee "$TMPDIR/output" || status=$?
   sum_up "$status"
 }

@@ -4,9 +4,9 @@
 
 # up_build TRANSPORT: builds the examples into $programs, and the command into $UP_DATA.
 up_build() {
-  local options=(--config dev/sqlite.toml --profile demo)
-  programs=$(target_dir)/demo
-  if [ "${UP_PROFILE:-demo}" = dev ]; then
+  local options=(--config dev/sqlite.toml --profile up)
+  programs=$(target_dir)/up
+  if [ "${UP_PROFILE:-}" = dev ]; then
     options=(--profile dev) programs=$(target_dir)/debug
   fi
   [ "$1" = kafka ] ||
@@ -16,7 +16,7 @@ up_build() {
   else
     cargo build "${options[@]}" --locked -p payments -p orders -p provider -p malote-cli
   fi
-  # A copy: `make demo` overwrites this `malote` with a build without PostgreSQL.
+  # A copy, which a later build with other features does not replace.
   install "$programs/malote" "$UP_DATA/malote"
 }
 

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! make demo                                                          in one terminal
-//! cargo run --release -p malote-bench --bin load -- --clients 64     in another
+//! cargo run --release --manifest-path bench/Cargo.toml --bin load -- --clients 64     in another
 //! ```
 //!
 //! Each payment is followed to its final state. If payments end as fast as they are accepted, what is open

@@ -7,7 +7,7 @@ extern crate fixtures as common;
 use common::*;
 use malote::{
     Outbox, Outcome, Runtime, Service, Timing, postgres,
-    saga::{Answer, Command, Never, Saga, Sagas, step},
+    saga::{Answer, Saga, Sagas, step},
     sqlite::Sqlite,
     with,
 };
@@ -215,11 +215,6 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
     assert!(HANDLED.contains(&cost.alone), "{:.1} statements to handle a message, not {HANDLED:?}", cost.alone);
     as_expected("to handle each of many messages", cost.together, HANDLED_TOGETHER);
     allocated_as_expected(cost.allocations, ALLOCATED_HANDLED);
-}
-
-impl Command for Ping {
-    type Done = Pong;
-    type Refused = Never;
 }
 
 async fn handle_command(Ping { key, n, .. }: Ping, _: &mut postgres::Tx, handled: &Log<()>) -> Outcome<Answer<Ping>> {

@@ -5,7 +5,10 @@ mod console;
 
 use clap::Parser;
 use malote::topology::Map;
-use std::{path::Path, process::ExitCode};
+use std::{
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
 use support::{
     Result,
     program::{finish, run_with_banner},
@@ -18,14 +21,17 @@ use tokio_util::sync::CancellationToken;
 /// Unless MALOTE_FRAUD_APPROVE_PERCENT says otherwise, fraud approves every payment.
 #[derive(Parser)]
 #[command(version)]
-struct Cli;
-
-fn main() -> ExitCode {
-    Cli::parse();
-    finish("demo", demo())
+struct Cli {
+    /// The path of `malote` for the first screen. It need not exist yet.
+    #[arg(long, hide = true)]
+    command: Option<PathBuf>,
 }
 
-async fn demo() -> Result<()> {
+fn main() -> ExitCode {
+    finish("demo", demo(Cli::parse().command.or_else(command_beside)))
+}
+
+async fn demo(malote: Option<PathBuf>) -> Result<()> {
     // a first payment is to come to a good end; fraud refuses by chance only where somebody asks for it
     let setting = |name: &str| {
         let set = std::env::var(name).ok().filter(|value| !value.is_empty());
@@ -43,13 +49,13 @@ async fn demo() -> Result<()> {
     let banner = |address: &str, map: &Map| {
         write_flow_file(map, data);
         let pages = console.start(&map.flow, &payments.common, &stops);
-        first_screen(address, &provider, pages.as_deref(), data)
+        first_screen(address, &provider, pages.as_deref(), malote.as_deref().and_then(|malote| command(data, malote)))
     };
     run_with_banner("demo", parts, &payments.common, stop, banner).await
 }
 
 /// Five lines; the manual has the rest.
-fn first_screen(address: &str, provider: &str, console: Option<&str>, data: &Path) -> String {
+fn first_screen(address: &str, provider: &str, console: Option<&str>, command: Option<String>) -> String {
     let payment = r#"{"amount":1500,"from":"alice","to":"bob"}"#;
     let order = r#"{"items":[{"sku":"book","quantity":1}],"card":"tok_ok","address":"Rua das Flores 1"}"#;
     format!(
@@ -59,7 +65,7 @@ fn first_screen(address: &str, provider: &str, console: Option<&str>, data: &Pat
          Console:  {}\n\
          Command:  {}\n",
         console.unwrap_or("none, see the log"),
-        command(data).unwrap_or_else(|| "cargo run -p malote-cli -- status".into()),
+        command.unwrap_or_else(|| "cargo run -p malote-cli -- status".into()),
     )
 }
 
@@ -70,10 +76,14 @@ fn write_flow_file(map: &Map, data: &Path) {
     }
 }
 
-/// How to call `malote` from any folder, where it was built beside this program.
-fn command(data: &Path) -> Option<String> {
-    let (malote, data) = (std::env::current_exe().ok()?.with_file_name("malote"), data.canonicalize().ok()?);
-    malote.exists().then(|| alias(&data.to_string_lossy(), &malote.to_string_lossy()))
+/// The path of `malote`, if it was built beside this program.
+fn command_beside() -> Option<PathBuf> {
+    Some(std::env::current_exe().ok()?.with_file_name("malote")).filter(|malote| malote.exists())
+}
+
+/// How to call `malote` from any folder.
+fn command(data: &Path, malote: &Path) -> Option<String> {
+    Some(alias(&data.canonicalize().ok()?.to_string_lossy(), &malote.to_string_lossy()))
 }
 
 /// A line for a shell. It is read twice: here, and whenever the alias is used.

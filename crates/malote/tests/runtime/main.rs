@@ -2,7 +2,7 @@
 //! process of their own are files next to this folder.
 #![allow(missing_docs)]
 
-#[macro_use]
+#[macro_use(on_each_store)]
 extern crate fixtures as common;
 
 mod adopted;
