@@ -12,19 +12,21 @@ help: ## List the targets
 demo: ## Payments and orders in one process: SQLite and an embedded log, nothing to install
 	@scripts/demo
 
-test: ## The library, the command and the console, on SQLite, the embedded log and PostgreSQL
+test: ## The library, on SQLite, the embedded log and PostgreSQL
 	@scripts/test
 
 lint: ## Format, clippy, rustdoc, licences, and the scripts
 	@scripts/lint
 
-test-system: ## Kafka, Redis, PgBouncer, OTLP, the browser, failovers, and the examples as processes
+test-system: ## The command, the console, Kafka, Redis, failovers, the examples as processes, and the client libraries
 	@scripts/test-system
+	@scripts/clients
+	@scripts/quick-starts
 
 browser: ## The console in a real browser, with pictures of its pages in target/browser
 	@scripts/browser
 
-check: ## The lints, each feature alone, the API of earlier releases, the packages
+check: ## Each feature alone, the benchmarks' lints, the API of earlier releases, the packages
 	@scripts/check
 
 site: ## Build the manual into target/site, and check its links

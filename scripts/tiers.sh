@@ -12,7 +12,7 @@ library_build() {
   # test-support aligns the dependencies' features with those of `workspace_build`, which then reuses most of this build
   build=(--locked --no-default-features --package test-support)
   targets=(--lib)
-  programs=(--bin malote-servers)
+  binaries=(--package malote-testkit --bin malote-servers)
   servers=(--without redis --without kafka)
   for program in $(tier_rules | awk '$1 == "library" { print $2 }' | sort -u); do
     build+=(--package "${program%%::*}")
@@ -26,14 +26,14 @@ workspace_build() {
   tls=$(kafka_tls)
   build=(--locked --workspace ${tls:+"$tls"})
   targets=(--tests)
-  programs=(--bins)
+  binaries=(--bins)
   servers=()
 }
 
 # Builds the programs that tests start. With --examples they get the tests' features, and nothing is compiled twice.
 build_programs() {
   [ -n "${build+set}" ] || workspace_build
-  cargo build "${build[@]}" "${programs[@]}" --examples
+  cargo build "${build[@]}" "${binaries[@]}" --examples
 }
 
 # Builds the test programs, and prints "PROGRAM <tab> EXECUTABLE <tab> FOLDER" for each. PROGRAM is nextest's binary ID.

@@ -12,18 +12,10 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: true
 
-env:
-  CARGO_INCREMENTAL: "0"
-
 jobs:
   check:
-    name: ${{ matrix.command }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        command: [make test, scripts/recipes sql, make lint, make site, scripts/compatible newest, make test-system, scripts/test-up]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -33,6 +25,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: rustup toolchain install
       - uses: Swatinem/rust-cache@v2
-        with:
-          key: ${{ matrix.command }}
-      - run: ${{ matrix.command }}
+      - run: .ci/run

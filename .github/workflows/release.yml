@@ -11,7 +11,19 @@ permissions:
   contents: read
 
 jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
+      - run: rustup toolchain install
+      - run: .ci/run full
+
   build:
+    needs: check
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 120
     strategy:

@@ -22,7 +22,7 @@ jobs:
       matrix:
         command:
           - scripts/licences advisories
-          - scripts/install postgres libssl && make check
+          - .ci/run full
           - make mutants
           - make soak
           - make gate MINUTES=30 SEED="$GITHUB_RUN_NUMBER"

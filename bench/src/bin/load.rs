@@ -1,8 +1,8 @@
 //! Many clients that post payments as fast as they are answered, as a busy day has them.
 //!
 //! ```text
-//! make demo                                                          in one terminal
-//! cargo run --release --manifest-path bench/Cargo.toml --bin load -- --clients 64     in another
+//! make up
+//! cargo run --release --manifest-path bench/Cargo.toml --bin load -- --clients 64
 //! ```
 //!
 //! Each payment is followed to its final state. If payments end as fast as they are accepted, what is open

@@ -104,8 +104,12 @@ async fn on_a_full_server_a_transaction_gets_the_next_free_connection() {
     let url = server.url("postgres").replace("postgres@", "tenant@");
     let store = Postgres::builder(url).acquire_timeout(STALL_LIMIT).connect().await.unwrap();
     let first = store.begin(sealer()).await.unwrap();
+    // with an idle connection, the others would not have to wait
+    let mut held = Vec::new();
+    while 1 + held.len() < store.pool().size() as usize {
+        held.push(store.begin(sealer()).await.unwrap());
+    }
     server.psql("postgres", "ALTER ROLE tenant CONNECTION LIMIT 1").unwrap();
-    // more than the pool has open
     let mut others = try_join_all((0..4).map(async |_| store.begin(sealer()).await?.commit().await)).boxed_local();
     assert!(futures::poll!(&mut others).is_pending());
     first.commit().await.unwrap();

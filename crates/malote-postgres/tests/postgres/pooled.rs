@@ -36,8 +36,12 @@ async fn open() -> Option<Postgres> {
     Some(migrated(Postgres::builder(url).behind_pooler(true).connections(20)).await)
 }
 
-malote_testkit::store_conformance!(open);
-malote_testkit::inspect_conformance!(open);
+mod conformance {
+    use super::open;
+
+    malote_testkit::store_conformance!(open);
+    malote_testkit::inspect_conformance!(open);
+}
 
 /// Three nodes start at once, migrate and run: no hang, one leader, and no lock that stays on a server connection
 /// which is somebody else's by now.
