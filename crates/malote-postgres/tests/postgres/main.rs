@@ -16,6 +16,7 @@ mod clock;
 mod conformance;
 mod connecting;
 mod connection_strings;
+mod current_schema;
 mod deferred_replies;
 mod doctor;
 mod errors;

@@ -4,6 +4,7 @@
 
 mod common;
 
+mod current_schema;
 mod embedded;
 mod fsync;
 mod inspect;

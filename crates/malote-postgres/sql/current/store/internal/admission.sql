@@ -1,0 +1,38 @@
+-- Parts of admit() and begin_batch().
+
+-- With autocommit, an event would count as handled before the application's work has begun. A statement that also does the work
+-- needs no BEGIN, so this refuses only a single SELECT that calls no other function.
+CREATE OR REPLACE FUNCTION malote.refuse_autocommit(statement text) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    query constant text := regexp_replace(statement, '--[^\n]*|/\*([^*]|\*+[^*/])*\*+/', ' ', 'g');
+BEGIN
+    IF query ~* '^\s*select\M[^;]*\madmit"?\s*\([^;]*[\s;]*$' AND query !~* '\m(?!(admit|cast|from|select)\M)\w+"?\s*\(' THEN
+        RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
+            HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+    END IF;
+END
+$$;
+
+-- Returns false. An application that ignores this result must not repeat the effect.
+CREATE OR REPLACE FUNCTION malote.refuse_request() RETURNS boolean
+LANGUAGE sql VOLATILE AS $$ SELECT set_config('transaction_read_only', 'on', true) IS NULL $$;
+
+-- Keeps the order between an admitted event and redrives in its lane, which the caller has locked.
+CREATE OR REPLACE FUNCTION malote.enter_lane(admission jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF (admission ->> 'id')::uuid <> (
+        SELECT p.event_id FROM malote.parked p
+         WHERE p.consumer = admission ->> 'consumer' AND p.topic = admission ->> 'topic' AND p.key = admission ->> 'lane'
+         ORDER BY p.n LIMIT 1)
+    THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'admit(): an earlier event with this key has just been redriven',
+            HINT = 'Roll back. The sidecar retries this event after that one.';
+    END IF;
+    -- as in record_overtaking.sql; a retry is counted when the sidecar settles it
+    UPDATE malote.lane l SET passed = l.passed + 1
+     WHERE l.consumer = admission ->> 'consumer' AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane'
+       AND l.dead > 0 AND admission ? 'own_id';
+END
+$$;

@@ -1,0 +1,3 @@
+-- The only source of the times that processes compare. Tests replace it.
+CREATE OR REPLACE FUNCTION malote.clock() RETURNS timestamptz LANGUAGE sql VOLATILE PARALLEL SAFE
+    AS 'SELECT clock_timestamp()';

@@ -1,0 +1,45 @@
+-- Publishes the reply to the admitted command, and stores it for the command's repeats.
+CREATE OR REPLACE FUNCTION malote.reply_bytes(type text, payload bytea, key text, topic text) RETURNS uuid
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    reply_key constant text := CASE WHEN NOT malote.is_blank(key) THEN btrim(key) ELSE admission ->> 'key' END;
+    reply_id uuid;
+BEGIN
+    IF admission IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() needs an admitted command',
+            HINT = 'Call admit() first, in the same transaction, and stop if it returns false.';
+    ELSIF admission ? 'has_reply' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() was called twice for one command';
+    ELSIF NOT admission ? 'address' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply(): the admitted event is not a command',
+            HINT = 'Name its type with the sidecar''s --command instead of --type.';
+    END IF;
+    IF key <> reply_key THEN
+        PERFORM malote.report_mistake(type, 'the key is blank, or has outer spaces that reply() removes',
+            'Omit it to use the command''s key.');
+    END IF;
+    reply_id := malote.publish_bytes(type, payload, reply_key, topic, (admission -> 'address')::json);
+    UPDATE malote.operation o
+       SET type = $1, topic = coalesce($4, malote.declared_topic($1, NULL)), key = reply_key,
+           content_type = 'application/json', payload = $2
+     WHERE o.consumer = admission ->> 'consumer' AND o.id = admission ->> 'operation';
+    PERFORM set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true);
+    RETURN reply_id;
+END
+$$;
+
+-- Without its reply, a command would have taken effect while its saga takes it for lost.
+CREATE OR REPLACE FUNCTION malote.require_reply() RETURNS trigger
+LANGUAGE plpgsql AS $$
+BEGIN
+    -- finish_handler checks the reply, and the transaction cannot commit without it
+    IF current_setting('malote_admission.awaits', true) = 'finish_handler' THEN
+        RETURN NULL;
+    END IF;
+    IF EXISTS (SELECT FROM malote.operation o WHERE o.consumer = NEW.consumer AND o.id = NEW.id AND o.topic = '') THEN
+        RAISE integrity_constraint_violation USING MESSAGE = 'a command was admitted, but reply() was not called before COMMIT';
+    END IF;
+    RETURN NULL;
+END
+$$;

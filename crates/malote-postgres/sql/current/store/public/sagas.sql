@@ -1,0 +1,129 @@
+-- No function locks or updates an existing saga, so none waits for a coordinator. Each writes a message to the outbox instead:
+-- see malote_core::internal::signals.
+
+CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
+LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+    hash constant bytea := substr(sha256(convert_to(saga || chr(10) || coalesce(malote.key_as_uuid(key)::text, key), 'UTF8')), 1, 16);
+BEGIN
+    RETURN encode(set_byte(set_byte(hash, 6, get_byte(hash, 6) & 15 | 128), 8, get_byte(hash, 8) & 63 | 128), 'hex')::uuid;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.start_saga(service text, saga text, state text, version integer DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    instance malote.saga;
+    key_field text;
+    key json;
+BEGIN
+    LOOP
+        SELECT d.definition, d.version, d.key INTO instance.definition, instance.version, key_field FROM malote.saga_document d
+         WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
+        EXIT WHEN FOUND;
+        -- only `malote dev` sets this: it reads the document from the application that is already running
+        EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
+        EXIT WHEN NOT EXISTS (SELECT FROM malote.setting s WHERE s.name = 'saga-document-wait'
+                                 AND clock_timestamp() < statement_timestamp() + s.value * interval '1 second');
+        PERFORM pg_sleep(0.1);
+    END LOOP;
+    IF key_field IS NULL THEN
+        RAISE undefined_object USING
+            MESSAGE = format('service "%s" has no document for %ssaga "%s"', service, 'version ' || version || ' of ', saga),
+            DETAIL = (SELECT 'Stored: ' || coalesce(string_agg(format('%s version %s of service %s', d.definition, d.version, d.service), ', '
+                                                               ORDER BY d.definition, d.version), 'none') || '.' FROM malote.saga_document d),
+            HINT = 'Declare the saga, then restart the sidecar or run "malote migrate". A saga that is defined in Rust is started in Rust.';
+    ELSIF octet_length(state) > 1000000 THEN
+        RAISE program_limit_exceeded USING MESSAGE = format('the state takes %s bytes; the limit is 1000000', octet_length(state)),
+            HINT = 'Store the data elsewhere and pass a reference.';
+    ELSIF json_typeof(malote.require_json('the state', state)) <> 'object' THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the state is not a JSON object', HINT = 'Serialize it once, and pass it as text.';
+    END IF;
+
+    key := malote.readable_json(state) -> key_field;
+    instance.key := CASE json_typeof(key) WHEN 'string' THEN key #>> '{}' WHEN 'number' THEN malote.key_as_integer(key::text) END;
+    IF instance.key IS NULL OR malote.is_blank(instance.key) OR length(instance.key) > 255 OR instance.key ~ '[[:cntrl:]]' THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('the state has no valid key in its field "%s"', key_field),
+            HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
+    END IF;
+    instance.id := malote.saga_id(saga, instance.key);
+
+    -- ON CONFLICT alone would wait for a coordinator that has updated the row
+    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps)
+    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]'
+     WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RETURN false;
+    END IF;
+    PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
+    RETURN true;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
+    awaited text[];
+BEGIN
+    -- the type is split because a migration replaces this prefix by the schema's name
+    SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
+      FROM malote.saga_steps(instance) AS step, unnest('{done,refused}'::text[]) AS member
+     WHERE step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
+    -- test_saga() stores no outline
+    IF awaited IS NULL THEN
+        SELECT array_remove(array_agg(step ->> member), NULL) INTO awaited
+          FROM malote.saga_document d, json_array_elements(malote.readable_json(d.document) -> 'steps') AS stage,
+               json_array_elements(coalesce(stage -> 'parallel', json_build_array(stage))) AS step, unnest('{wait,refused_by}'::text[]) AS member
+         WHERE d.definition = instance.definition AND d.version = instance.version;
+    END IF;
+    IF (type = ANY (awaited)) IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('version %s of saga "%s" never waits for %s; %s', instance.version, saga,
+            coalesce(type, 'NULL'),
+            coalesce('its signals are ' || nullif(array_to_string(awaited, ', '), ''), 'it has no step that waits for a signal'));
+    END IF;
+    IF NOT instance.removed THEN
+        PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
+        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
+    END IF;
+    RETURN instance.ended_at IS NULL;
+END
+$$;
+
+-- The coordinator decides, and records a request that it denies.
+CREATE OR REPLACE FUNCTION malote.cancel_saga(service text, saga text, key text, reason text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    message uuid;
+    is_accepted boolean;
+BEGIN
+    is_accepted := instance.ended_at IS NULL AND (instance.heading = 'undo' OR NOT EXISTS (
+        SELECT FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE step ->> 'kind' = 'pivot' AND step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' <> 'refused'));
+    IF NOT instance.removed THEN
+        message := malote.send_to_saga(service, instance, json_build_object('timer', false, 'cancel', json_build_object(
+            'reason', left(reason, 1000),
+            'denied', CASE WHEN instance.ended_at IS NOT NULL THEN 'the saga has ended'
+                           WHEN NOT is_accepted THEN 'the saga is past the pivot and can only go forward' END)));
+    END IF;
+    INSERT INTO malote.saga_cancellation SELECT instance.id, message, coalesce(left($4, 1000), '') WHERE is_accepted;
+    RETURN is_accepted;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
+LANGUAGE sql STABLE SET timezone = 'UTC' AS $$
+    SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
+               SELECT coalesce(json_agg(json_build_object('step', leg ->> 'id', 'since', asked.at, 'until', (
+                          -- at most 1,000 years, which every client can parse
+                          SELECT asked.at + least((step ->> 'deadline_ms')::float8, 3e13) * interval '1 millisecond' FROM malote.saga_steps(s) AS step
+                           WHERE step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' = 'asked')) ORDER BY n), '[]')
+                 FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n),
+                      LATERAL (SELECT coalesce(max(l.at), s.changed_at) AS at FROM malote.saga_log l
+                                WHERE l.saga = s.id AND l.leg = legs.leg ->> 'id' AND l.what = 'asked') AS asked
+                WHERE malote.readable_json(s.steps)::jsonb ? (leg ->> 'id')))
+      FROM malote.saga_by_key($1, $2, $3) AS s WHERE s.id IS NOT NULL
+$$;
