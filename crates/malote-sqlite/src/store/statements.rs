@@ -1,8 +1,22 @@
 //! The statements that [`malote_core::internal::operator`] runs by name.
 
-/// Statements that only PostgreSQL needs, for row locks and adopted tables. Here they do nothing.
+/// Statements that only PostgreSQL needs. Here they do nothing; any other name without a file is an error.
+const UNNEEDED: &[&str] = &[
+    // a transaction holds the write lock of the whole file
+    "lock_action_requests",
+    "lock_briefly",
+    "lock_dead_letters",
+    "lock_key_inbox",
+    "lock_key_lanes",
+    "lock_key_letters",
+    "lock_letter_inbox",
+    // there are no adopted tables
+    "list_skipped_letters",
+    "remove_skipped_rows",
+];
+
 pub(super) fn is_unneeded(name: &str) -> bool {
-    name.starts_with("lock_") || name.contains("_skipped_")
+    UNNEEDED.contains(&name)
 }
 
 macro_rules! statements {

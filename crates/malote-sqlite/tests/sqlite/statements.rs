@@ -5,6 +5,10 @@
 //! expression, and left alone.
 
 use crate::common::store;
+use malote_core::{
+    chain,
+    internal::operator::{Executor, Query},
+};
 use malote_sqlite::Embedded;
 use rusqlite::{Connection, StatementStatus};
 use std::path::Path;
@@ -63,4 +67,16 @@ async fn no_statement_of_the_log_is_compiled_at_each_run() {
     let file = folder.path().join("log.db");
     Embedded::open(&file).await.unwrap().close().await;
     assert_eq!(compiled_again("sql/embedded", &file), [""; 0]);
+}
+
+#[tokio::test]
+async fn an_unknown_statement_is_an_error_whatever_its_name() {
+    let (_folder, store) = store().await;
+    let mut tx = store.begin_action("testing").await.unwrap();
+    for name in ["lock_and_update", "remove_skipped_events"] {
+        let error = tx.execute(Query::new(name)).await.unwrap_err();
+        assert!(chain(&error).contains(&format!("unknown statement {name}")), "{error:?}");
+    }
+    // only PostgreSQL needs it
+    assert_eq!(tx.execute(Query::new("lock_dead_letters")).await.unwrap(), 0);
 }
