@@ -5,10 +5,10 @@ use malote::{
     Event, IdempotencyStore, Runtime, Transport,
     inspect::{AuditInfo, Filter, Inspect, Redrive, Replay},
     postgres::Postgres,
-    saga::Status,
+    saga::{ReplyOutcome, Status},
     sqlite::{Embedded, Sqlite},
 };
-use malote_core::RequestClaim;
+use malote_core::{RequestClaim, internal::operator::Operator};
 use std::{ops::Range, sync::Arc};
 use uuid::Uuid;
 
@@ -30,6 +30,11 @@ async fn a_sqlite_store_of_0_3_0_is_brought_to_its_end() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_sqlite_store_of_0_4_0_is_brought_to_its_end() {
+    open_sqlite(V0_4_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_postgresql_store_of_0_1_0_is_brought_to_its_end() {
     open_postgres(V0_1_0).await;
 }
@@ -42,6 +47,11 @@ async fn a_postgresql_store_of_0_2_0_is_brought_to_its_end() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_postgresql_store_of_0_3_0_is_brought_to_its_end() {
     open_postgres(V0_3_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_postgresql_store_of_0_4_0_is_brought_to_its_end() {
+    open_postgres(V0_4_0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -151,6 +161,18 @@ async fn check_later_tables<S: TestStore>(store: &S) {
     assert_eq!(store.redrive(&act(), &of_key("too large"), REDRIVE).await.unwrap().done, 1);
 }
 
+/// Sends the deferred reply and the signals for which two sagas wait.
+async fn end_waits<S: ReplyingStore>(store: &S) {
+    assert_eq!(store.report_weight("deferred").await, ReplyOutcome::Sent);
+    assert_eq!(store.report_weight("unapproved").await, ReplyOutcome::Duplicate);
+    for key in ["deferred", "unapproved"] {
+        assert!(sagas(store).signal_now(trip_of(key), &Approved { key: key.into(), n: 1 }).await.unwrap());
+    }
+    store
+        .until_count("SELECT count(*) FROM malote.saga WHERE definition = 'customs' AND status = 'completed'", 2)
+        .await;
+}
+
 /// What the handlers have yet to do, sorted.
 fn left_to_do(release: Release) -> Vec<String> {
     let mut left: Vec<(&str, Range<i64>)> = vec![
@@ -175,7 +197,7 @@ fn left_to_do(release: Release) -> Vec<String> {
 }
 
 /// What had not been done is done, once, and nothing else is.
-async fn bring_to_its_end<S: TestStore + IdempotencyStore>(release: Release, store: S, log: Arc<dyn Transport>) {
+async fn bring_to_its_end<S: ReplyingStore + IdempotencyStore>(release: Release, store: S, log: Arc<dyn Transport>) {
     let has_later_tables = release.tables >= 11;
     let consumer = &store.status().await.unwrap().consumers[0];
     let parked = if has_later_tables { 6 } else { 5 };
@@ -186,6 +208,11 @@ async fn bring_to_its_end<S: TestStore + IdempotencyStore>(release: Release, sto
         for (source, n) in [("till", 80), ("kiosk", 81), ("stall", 86)] {
             deliver_from(&log, source, n).await;
         }
+    }
+
+    if release.tables >= 38 {
+        assert_eq!(store.internal().unwrap().type_limits().await.unwrap()[0].limits, write::LIMITS);
+        assert_eq!(Operator::of(&store).unwrap().type_starts().await.unwrap()[0].subscription, Letter::TYPE);
     }
 
     let answered = store.claim(&write::request("answered"), &[7; 32], Uuid::now_v7(), HOUR).await.unwrap();
@@ -216,6 +243,9 @@ async fn bring_to_its_end<S: TestStore + IdempotencyStore>(release: Release, sto
             status.as_str()
         );
         store.until_count(&query, 1).await;
+    }
+    if release.tables >= 38 {
+        end_waits(&store).await;
     }
     let expected = left_to_do(release);
     desk.done.until(|done| done.len() >= expected.len()).await;

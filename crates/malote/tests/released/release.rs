@@ -16,6 +16,7 @@ pub struct Release {
 pub const V0_1_0: Release = Release { name: "0.1.0", tables: 5, sqlite_tables: 5 };
 pub const V0_2_0: Release = Release { name: "0.2.0", tables: 11, sqlite_tables: 11 };
 pub const V0_3_0: Release = Release { name: "0.3.0", tables: 17, sqlite_tables: 14 };
+pub const V0_4_0: Release = Release { name: "0.4.0", tables: 38, sqlite_tables: 23 };
 
 impl Release {
     pub fn text(self, file: &str) -> String {

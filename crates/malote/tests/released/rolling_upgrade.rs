@@ -85,6 +85,16 @@ async fn works_on_postgres(release: Release) {
     }
 }
 
+async fn works_on_log(release: Release) {
+    for migrate in [false, true] {
+        let Some(url) = release.restore("sidecar.sql").await else { return };
+        if migrate {
+            crate::sidecar::migrate(&url).await;
+        }
+        works!(release, PgConnection::connect(&url).await.unwrap(), "postgres-log");
+    }
+}
+
 #[tokio::test]
 async fn a_process_of_0_1_0_works_on_todays_sqlite_tables() {
     works_on_sqlite(V0_1_0).await;
@@ -98,6 +108,11 @@ async fn a_process_of_0_2_0_works_on_todays_sqlite_tables() {
 #[tokio::test]
 async fn a_process_of_0_3_0_works_on_todays_sqlite_tables() {
     works_on_sqlite(V0_3_0).await;
+}
+
+#[tokio::test]
+async fn a_process_of_0_4_0_works_on_todays_sqlite_tables() {
+    works_on_sqlite(V0_4_0).await;
 }
 
 #[tokio::test]
@@ -116,12 +131,16 @@ async fn a_process_of_0_3_0_works_on_todays_postgresql_tables() {
 }
 
 #[tokio::test]
+async fn a_process_of_0_4_0_works_on_todays_postgresql_tables() {
+    works_on_postgres(V0_4_0).await;
+}
+
+#[tokio::test]
 async fn a_process_of_0_3_0_works_on_todays_postgresql_log() {
-    for migrate in [false, true] {
-        let Some(url) = V0_3_0.restore("sidecar.sql").await else { return };
-        if migrate {
-            crate::sidecar::migrate(&url).await;
-        }
-        works!(V0_3_0, PgConnection::connect(&url).await.unwrap(), "postgres-log");
-    }
+    works_on_log(V0_3_0).await;
+}
+
+#[tokio::test]
+async fn a_process_of_0_4_0_works_on_todays_postgresql_log() {
+    works_on_log(V0_4_0).await;
 }

@@ -7,7 +7,8 @@ use malote::{
     postgres::{Adoption, Layout, Postgres},
     retry::{Backoff, Policy},
     retrying,
-    saga::{Answer, Command, Never, Saga, Sagas, compensation, step},
+    saga::{Answer, Command, Deferrable, Never, ReplyOutcome, Saga, Sagas, compensation, step, wait_for},
+    sqlite::Sqlite,
     with,
 };
 use malote_core::{Report, Sealer};
@@ -28,6 +29,8 @@ const _: () = {
 
 /// Longer than any text is kept.
 pub const YEARS: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
+
+const LONGEST_WAIT: Duration = Duration::from_secs(3650 * 24 * 3600);
 
 /// A message of a key; `n` tells it apart.
 macro_rules! messages {
@@ -59,7 +62,14 @@ messages!(
     Refused = "trip.refused.v1" on "trip.replies",
     Free = "trip.free.v1" on "trip.commands",
     Freed = "trip.freed.v1" on "trip.replies",
+    Weigh = "parcel.weigh.v1" on "trip.commands",
+    Weighed = "parcel.weighed.v1" on "trip.replies",
+    Approved = "parcel.approved.v1" on "trip.replies",
 );
+impl Command for Weigh {
+    type Done = Weighed;
+    type Refused = Never;
+}
 impl Command for Book {
     type Done = Booked;
     type Refused = Full;
@@ -129,6 +139,39 @@ async fn free<T: Transaction>(Free { key, n }: Free, _: &mut T, desk: &Desk) -> 
     Ok(Ok(Freed { key, n }))
 }
 
+async fn weigh<T: Transaction>(Weigh { key, n }: Weigh, _: &mut T, desk: &Desk) -> Outcome<Deferrable<Answer<Weigh>>> {
+    desk.take("weigh", &key, n).await?;
+    Ok(Deferrable::Later(key))
+}
+
+/// `send_reply` belongs to each store's transaction, not to a trait.
+pub trait ReplyingStore: TestStore {
+    /// Sends the deferred reply of [`weigh`].
+    async fn report_weight(&self, key: &str) -> ReplyOutcome;
+}
+
+macro_rules! replying {
+    ($($store:ty),+) => { $(
+        impl ReplyingStore for $store {
+            async fn report_weight(&self, key: &str) -> ReplyOutcome {
+                let mut tx = Outbox::new("desk", self.clone()).begin().await.unwrap();
+                let outcome = tx.send_reply(key, Weighed { key: key.into(), n: 1 }).await.unwrap();
+                tx.commit().await.unwrap();
+                outcome
+            }
+        }
+    )+ };
+}
+replying!(Sqlite, Postgres);
+
+/// A saga that waits for a deferred reply, and then for a signal.
+fn customs() -> Saga<(String, i64)> {
+    let weigh = step("weigh", |(key, n): &(String, i64)| Weigh { key: key.clone(), n: *n });
+    Saga::named("customs", 1)
+        .step(weigh.within(YEARS).nothing_to_undo())
+        .step(wait_for::<_, Approved>("approval", LONGEST_WAIT))
+}
+
 /// The saga: a seat is booked, and paid for.
 fn trip() -> Saga<(String, i64)> {
     let book = step("book", |(key, n): &(String, i64)| Book { key: key.clone(), n: *n }).within(YEARS);
@@ -138,7 +181,7 @@ fn trip() -> Saga<(String, i64)> {
 }
 
 pub fn sagas<S: TestStore>(store: &S) -> Sagas<S> {
-    Sagas::new("desk", store.clone()).define(trip())
+    Sagas::new("desk", store.clone()).define(trip()).define(customs())
 }
 
 /// The saga of a key.
@@ -154,6 +197,7 @@ pub fn service<S: TestStore>(store: &S, log: &Arc<dyn Transport>, desk: &Desk) -
         .command(with(desk.clone(), book::<S::Tx>))
         .command(with(desk.clone(), pay::<S::Tx>))
         .command(with(desk.clone(), free::<S::Tx>))
+        .deferred_command(with(desk.clone(), weigh::<S::Tx>))
         .sagas(sagas(store))
         .emits::<Ordered>()
         .emits::<Delivered>()

@@ -2,15 +2,30 @@
 
 use crate::{common::*, release::*, service::*};
 use malote::{
-    EventType, Failure, Runtime, Service,
+    Event, EventType, Failure, Runtime, Service,
     inspect::{AuditInfo, Filter, Inspect, Redrive},
     postgres::{self, Postgres},
     retry::Policy,
     sidecar::{self, Endpoint, Request, Response, Subscriptions},
 };
-use malote_core::{BoxFuture, internal::Incident};
-use sqlx::{Connection, PgConnection};
+use malote_core::{
+    BoxFuture,
+    internal::{Incident, document::Document},
+};
+use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::{future::pending, sync::Arc};
+
+/// The application defers its reply to the command.
+const DOCUMENT: &str = r#"{"saga": "customs", "version": 1, "key": "key",
+    "state": {"key": "string", "n": "integer", "grams": "integer?", "by": "string?"},
+    "messages": {"parcel.weigh.v1": {"topic": "trip.commands", "done": "parcel.weighed.v1"}},
+    "steps": [{"name": "weigh", "send": "parcel.weigh.v1", "fields": ["key", "n"], "within": "3650d",
+               "done": {"grams": "reply.grams"}, "nothing_to_undo": true},
+              {"name": "approval", "wait": "parcel.approved.v1", "within": "3650d", "done": {"by": "reply.by"}}],
+    "on_end": {"completed": {"publish": "parcel.cleared.v1", "fields": ["key", "grams", "by"]}}}"#;
+
+/// An event with a given ID, which its publisher repeats after the upgrade.
+const PUBLISH_ONCE: &str = r#"SELECT malote.publish('parcel.insured.v1', '{}', 'insured', headers => '{"source": "depot"}', id => 'policy-1')"#;
 
 struct Application {
     url: String,
@@ -34,6 +49,16 @@ impl Application {
         tx.commit().await.unwrap();
         is_admitted
     }
+
+    async fn defer(&self, token: &str, reference: &str) {
+        let mut connection = self.connect().await;
+        let mut tx = connection.begin().await.unwrap();
+        if sqlx::query_scalar("SELECT malote.begin_handler($1)").bind(token).fetch_one(&mut *tx).await.unwrap() {
+            let defer = sqlx::query("SELECT malote.reply_later($1), malote.finish_handler()").bind(reference);
+            defer.execute(&mut *tx).await.unwrap();
+            tx.commit().await.unwrap();
+        }
+    }
 }
 
 impl Endpoint for Application {
@@ -42,6 +67,10 @@ impl Endpoint for Application {
             let Parcel { key, n } = serde_json::from_slice(&request.event.payload).unwrap();
             let token = request.token.unwrap();
             match (self.has_faults, key.as_str()) {
+                _ if request.event.kind == Weigh::TYPE => {
+                    self.defer(&token, &key).await;
+                    Response::Success
+                }
                 (true, "parked") => Response::Failure(Failure::retry("the shelf is locked")),
                 (true, "dead") => Response::Failure(Failure::reject("the label is unreadable")),
                 (true, "in flight") => {
@@ -80,7 +109,7 @@ fn runtime(store: &Postgres, log: &Arc<postgres::Log>, application: Application)
     let events = vec![EventType::of::<Parcel>()];
     let subscriptions = Subscriptions {
         events,
-        commands: Vec::new(),
+        commands: vec![EventType::of::<Weigh>()],
         at_least_once: false,
         timeout: HOUR,
         by_type: Default::default(),
@@ -96,6 +125,61 @@ async fn publish(store: &Postgres, key: &str, numbers: &[i64]) {
     }
 }
 
+/// Calls one of malote's SQL functions, and returns its result as text.
+async fn call(store: &Postgres, function: &str, arguments: &[&str]) -> String {
+    let sql = format!("SELECT malote.{function}('depot', '{}')::text", arguments.join("', '"));
+    sqlx::query_scalar(AssertSqlSafe(sql)).fetch_one(store.pool()).await.unwrap()
+}
+
+async fn start_saga(store: &Postgres, key: &str) -> String {
+    call(store, "start_saga", &["customs", &format!(r#"{{"key": "{key}", "n": 1}}"#)]).await
+}
+
+async fn send_weight(store: &Postgres, key: &str) -> String {
+    call(store, "send_reply", &[key, Weighed::TYPE, r#"{"grams": 250}"#]).await
+}
+
+async fn approve(store: &Postgres, key: &str) -> String {
+    call(store, "signal_saga", &["customs", key, Approved::TYPE, r#"{"by": "ana"}"#]).await
+}
+
+/// Leaves two sagas waiting for a deferred reply, and three for a signal.
+async fn fill_waits(store: &Postgres) {
+    for key in ["deferred", "replied", "unapproved", "approved", "cancelled"] {
+        start_saga(store, key).await;
+    }
+    store.until_count("SELECT count(reference) FROM malote.operation", 5).await;
+    for key in ["unapproved", "approved", "cancelled"] {
+        send_weight(store, key).await;
+    }
+    store.until_count("SELECT count(*) FROM malote.saga WHERE steps LIKE '%approval%'", 3).await;
+}
+
+/// Leaves a start, a reply, a signal and a cancellation in the outbox.
+async fn fill_unsent_saga_messages(store: &Postgres) {
+    start_saga(store, "started").await;
+    send_weight(store, "replied").await;
+    approve(store, "approved").await;
+    call(store, "cancel_saga", &["customs", "cancelled", "a mistake"]).await;
+}
+
+/// Sends what the sagas still wait for. Their document is the one that the release stored.
+async fn end_sagas(store: &Postgres) {
+    assert_eq!(start_saga(store, "deferred").await, "false");
+    store.until_count("SELECT count(*) FROM malote.operation WHERE reference = 'started'", 1).await;
+    for (key, outcome) in [("deferred", "sent"), ("started", "sent"), ("replied", "duplicate")] {
+        assert_eq!(send_weight(store, key).await, outcome, "{key}");
+    }
+    for key in ["deferred", "started", "replied", "unapproved"] {
+        assert_eq!(approve(store, key).await, "true", "{key}");
+    }
+    store.until_count("SELECT count(*) FROM malote.saga WHERE status = 'completed'", 5).await;
+    store.until_count("SELECT count(*) FROM malote.saga WHERE status = 'compensated' AND key = 'cancelled'", 1).await;
+    let cleared = r#"SELECT count(*) FROM malote.outbox WHERE type = 'parcel.cleared.v1'
+                        AND convert_from(payload, 'UTF8')::jsonb @> '{"grams": 250, "by": "ana"}'"#;
+    assert_eq!(store.count(cleared).await, 5);
+}
+
 fn audit() -> AuditInfo {
     AuditInfo { actor: "ana".into(), reason: "an upgrade".into() }
 }
@@ -104,7 +188,7 @@ fn incident() -> Incident {
     Incident { kind: Incident::RECORDS_LOST.into(), service: "depot".into(), topic: None, detail: "3 records".into() }
 }
 
-/// Leaves the events 1 to 10 at each stage between the outbox and the application.
+/// Leaves the events 1 to 10 at each stage between the outbox and the application, and unfinished sagas.
 pub async fn fill(url: &str) {
     let (store, log) = migrate(url).await;
     store.execute("CREATE TABLE public.handled (position serial, n bigint)").await;
@@ -112,7 +196,9 @@ pub async fn fill(url: &str) {
     store.execute("UPDATE malote_log.log SET retention = '100 years'").await;
     let faulty = || runtime(&store, &log, Application { url: url.into(), has_faults: true });
 
+    store.store_saga_documents("depot", &[Document::parse(DOCUMENT).unwrap()]).await.unwrap();
     let running = start(faulty()).await;
+    fill_waits(&store).await;
     for (key, numbers, table) in [
         ("handled", &[1, 2][..], "public.handled"),
         ("parked", &[3, 4], "malote.parked"),
@@ -128,12 +214,16 @@ pub async fn fill(url: &str) {
     let crashing = faulty();
     let crashing = tokio::spawn(async move { crashing.run_until(pending::<()>()).await });
     store.until_count("SELECT count(*) FROM public.in_flight", 1).await;
-    store.until_count("SELECT coalesce(max(high), 0) FROM malote_log.checkpoint", 8).await;
-    store.until_count("SELECT max(high) FROM malote.relay", 8).await;
+    let last = store.count("SELECT max(seq) FROM malote.outbox").await;
+    store.until_count("SELECT coalesce(max(high), 0) FROM malote_log.checkpoint", last).await;
+    store.until_count("SELECT max(high) FROM malote.relay", last).await;
     crashing.abort();
     let _ = crashing.await;
 
     publish(&store, "in flight", &[9, 10]).await;
+    fill_unsent_saga_messages(&store).await;
+    store.execute(PUBLISH_ONCE).await;
+    store.execute("UPDATE malote.given_id SET expires_at = expires_at + '100 years'").await;
     let internal = store.internal().unwrap();
     internal.record_incident(&incident()).await.unwrap();
     internal.pause(&audit(), "depot", false).await.unwrap();
@@ -141,9 +231,18 @@ pub async fn fill(url: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sidecar_finishes_the_work_of_0_3_0() {
-    let Some(url) = V0_3_0.restore("sidecar.sql").await else { return };
+    Box::pin(finish_the_work(V0_3_0)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sidecar_finishes_the_work_and_the_sagas_of_0_4_0() {
+    Box::pin(finish_the_work(V0_4_0)).await;
+}
+
+async fn finish_the_work(release: Release) {
+    let Some(url) = release.restore("sidecar.sql").await else { return };
     let (store, log) = migrate(&url).await;
-    assert_eq!(store.count("SELECT count(*) FROM malote_log.record").await, 8);
+    assert_eq!(store.count("SELECT count(*) FROM malote_log.record WHERE topic = 'parcels'").await, 8);
 
     let application = Application { url, has_faults: false };
     let mut connection = application.connect().await;
@@ -159,6 +258,11 @@ async fn a_sidecar_finishes_the_work_of_0_3_0() {
     let running = start(runtime(&store, &log, application)).await;
     store.until_count("SELECT count(DISTINCT n) FROM public.handled", 10).await;
     store.until_count("SELECT count(*) FROM malote.parked", 0).await;
+    if release.tables >= 38 {
+        end_sagas(&store).await;
+        store.execute(PUBLISH_ONCE).await;
+        assert_eq!(store.count("SELECT count(*) FROM malote.outbox WHERE type = 'parcel.insured.v1'").await, 1);
+    }
     running.stop().await;
 
     let handled = sqlx::query_scalar("SELECT n FROM public.handled ORDER BY position");

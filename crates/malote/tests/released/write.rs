@@ -2,13 +2,16 @@
 
 use crate::{common::*, service::*};
 use malote::{
-    IdempotencyStore, Message, Outbox, Runtime, Service, Transaction, Transport,
+    Event, IdempotencyStore, Message, Outbox, Runtime, Service, Transaction, Transport,
     inspect::{AuditInfo, Filter, Inspect},
     postgres::Postgres,
-    saga::{SagaAction, Status},
+    saga::{ReplyOutcome, SagaAction, Status},
     sqlite::{Embedded, Sqlite},
 };
-use malote_core::{RequestKey, StoredResponse};
+use malote_core::{
+    RequestKey, StoredResponse,
+    internal::{Limits, TypeChange, operator::Operator},
+};
 use std::{
     collections::BTreeMap,
     fs,
@@ -21,6 +24,8 @@ use uuid::Uuid;
 
 /// In bytes; the logs refuse what is larger.
 const LARGEST_RECORD: usize = 2_000;
+
+pub const LIMITS: Limits = Limits { paused: false, rate: None, concurrency: Some(2) };
 
 /// A request at the edge, by its key.
 pub fn request(key: &str) -> RequestKey {
@@ -35,7 +40,7 @@ fn parcels(key: &str, numbers: std::ops::Range<i64>) -> Vec<Parcel> {
     numbers.map(|n| Parcel { key: key.into(), n }).collect()
 }
 
-async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transport>) {
+async fn fill<S: ReplyingStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transport>) {
     let desk = Desk { trouble: true, ..Desk::default() };
     let running = start(Runtime::new().with(service(store, log, &desk))).await;
     send(store, parcels("plain", 0..10)).await;
@@ -55,6 +60,7 @@ async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transpor
     }
     store.until_count("SELECT count(*) FROM malote.parked", 5).await;
     store.until_count("SELECT count(*) FROM malote.dead", 3).await;
+    fill_waits(store).await;
     fill_later_tables(store, log).await;
     running.stop().await;
 
@@ -82,6 +88,8 @@ async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transpor
     tx.commit().await.unwrap();
     let act = AuditInfo { actor: "ana".into(), reason: "she has paid".into() };
     Inspect::ask_deed(store, &act, trip_of("unpaid"), &SagaAction::Retry { step: None }).await.unwrap();
+    store.internal().unwrap().change_type(&act, "desk", Letter::TYPE, TypeChange::Set(LIMITS), false).await.unwrap();
+    Operator::of(store).unwrap().insert_start("desk", Letter::TYPE, chrono::DateTime::UNIX_EPOCH).await.unwrap();
 
     let (owner, lease) = (Uuid::now_v7(), Duration::from_secs(1));
     for key in ["answered", "left"] {
@@ -90,6 +98,18 @@ async fn fill<S: TestStore + IdempotencyStore>(store: &S, log: &Arc<dyn Transpor
     let mut tx = Outbox::new("desk", store.clone()).begin().await.unwrap();
     assert!(store.finish(&mut tx, &request("answered"), owner, &answer()).await.unwrap());
     tx.commit().await.unwrap();
+}
+
+/// Leaves one saga waiting for a deferred reply, and one for a signal.
+async fn fill_waits<S: ReplyingStore>(store: &S) {
+    for key in ["deferred", "unapproved"] {
+        let mut tx = Outbox::new("desk", store.clone()).begin().await.unwrap();
+        assert!(sagas(store).start(&mut tx, "customs", trip_of(key), &(key, 1)).await.unwrap());
+        tx.commit().await.unwrap();
+    }
+    store.until_count("SELECT count(reference) FROM malote.operation", 2).await;
+    assert_eq!(store.report_weight("unapproved").await, ReplyOutcome::Sent);
+    store.until_count("SELECT count(*) FROM malote.saga WHERE steps LIKE '%approval%'", 1).await;
 }
 
 /// What tables 6 to 11 added, while the service runs.
@@ -139,8 +159,11 @@ async fn fill_adopted(store: &Postgres, log: &Arc<dyn Transport>) {
 fn dump(program: &str, args: &[&str], to: &Path) {
     let output = Command::new(program).args(args).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    // processes store their names as PID@HOST
-    let text = String::from_utf8(output.stdout).unwrap().replace(&format!("@{}", whoami::hostname().unwrap()), "@host");
+    // processes store their names as PID@HOST, and claims name the database and its client
+    let host = whoami::hostname().unwrap();
+    let text = String::from_utf8(output.stdout).unwrap().replace(&format!("@{host}"), "@host");
+    let text = text.replace(&format!("(client {host})"), "(client host)");
+    let text = text.replace(std::env::temp_dir().to_str().unwrap().trim_end_matches('/'), "/tmp");
     // what is only for the program that reads it, and what is the server's own
     let is_kept = |line: &&str| {
         line.starts_with("SET check_function_bodies")
@@ -172,10 +195,11 @@ fn statements(folder: &str) -> BTreeMap<String, String> {
     files.map(statement).collect()
 }
 
-/// With `$1`, `$2`, … for each `?`.
+/// With `$1`, `$2`, … for each `?`, numbered or not.
 fn sqlite_statements() -> BTreeMap<String, String> {
     let mut all = statements("malote-sqlite/sql");
     for sql in all.values_mut() {
+        *sql = (1..=9).fold(sql.clone(), |sql, n| sql.replace(&format!("?{n}"), &format!("${n}")));
         for n in 1..=sql.matches('?').count() {
             *sql = sql.replacen('?', &format!("${n}"), 1);
         }
@@ -186,7 +210,7 @@ fn sqlite_statements() -> BTreeMap<String, String> {
 /// With fragments and names filled in, and without the statements on adopted tables.
 fn postgres_statements() -> BTreeMap<String, String> {
     let mut all = statements("malote-postgres/sql");
-    let migrations = ["create_first_partitions", "create_migration_table", "script_migration"];
+    let migrations = ["create_migration_table", "keep_readers", "script_migration"];
     all.retain(|name, sql| !sql.contains("{TABLE}") && !migrations.contains(&name.as_str()));
     all.insert("read_bounded".into(), all["read_outbox"].replace("{rows}", &all["read_bounded"]));
     let returning =
@@ -198,14 +222,17 @@ fn postgres_statements() -> BTreeMap<String, String> {
         ("{anchor}", "check_anchor"),
         ("{kept}", "check_anchor_row"),
         ("{strays}", "check_strays"),
+        ("{ends}", "read_published_ends"),
     ];
+    // the save checks the stored cursor's rows, and dates the new cursor's
+    let ends = all["read_published_ends"].replace("{high}", "$4");
+    all.insert("save_cursor".into(), all["save_cursor"].replace("{ends}", &ends));
+    let instance = all["load_instance"].clone();
     for (word, name) in fragments {
         let fragment = all.remove(name).unwrap();
         all.values_mut().for_each(|sql| *sql = sql.replace(word, &fragment));
     }
     for (name, sql) in &mut all {
-        let (first, beyond) =
-            if name.contains("inbox") { ("2099-01-01", "2099-01-02") } else { ("9000001", "9100001") };
         let (server, seq, id) = match name.as_str() {
             "save_cursor" => ("$8", "$9", "$10"),
             "load_outbox_state" => ("NULL", "$1", "$2"),
@@ -215,16 +242,12 @@ fn postgres_statements() -> BTreeMap<String, String> {
             ("{server}", server),
             ("{seq}", seq),
             ("{id}", id),
-            ("{first}", first),
-            ("{beyond}", beyond),
-            ("{bounds}", "('9000001', '9100001')"),
-            ("{parent}", "outbox"),
-            ("{type}", "bigint"),
-            ("{nowait}", ""),
+            ("{high}", "r.high"),
+            ("{pruned}", if name == "save_cursor" { "$11" } else { "0" }),
+            ("{instance}", &instance),
             ("{table}", "inbox_rest"),
             ("{range}", "true"),
-            ("{margin}", "1000"),
-            ("{keep}", "1"),
+            ("{order}", "at"),
         ];
         *sql = words.iter().fold(sql.clone(), |sql, (word, by)| sql.replace(word, by));
     }
@@ -235,8 +258,9 @@ fn postgres_statements() -> BTreeMap<String, String> {
 fn log_statements() -> BTreeMap<String, String> {
     let mut all = statements("malote-postgres/sql/log");
     all.retain(|name, _| !name.starts_with('0'));
+    let identity = all["load_identity"].clone();
     for sql in all.values_mut() {
-        *sql = sql.replace("malote.", "malote_log.");
+        *sql = sql.replace("{identity}", &identity).replace("malote.", "malote_log.");
         for literal in ["{arguments}", "{closed}", "{microseconds}"] {
             *sql = sql.replace(literal, "$1");
         }
