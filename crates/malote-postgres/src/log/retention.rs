@@ -1,4 +1,4 @@
-//! Runs retention and compaction in the background; `sql/log/0002_retention.sql` has the rules.
+//! Runs retention and compaction in the background; `sql/current/log/internal/retention.sql` has the rules.
 
 use super::{Log, LogInner};
 use malote_core::{TransportError, chain};
