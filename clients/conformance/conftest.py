@@ -7,9 +7,36 @@ import pytest
 
 from harness.system import System
 
+# These test the sidecar, the SQL functions, or code that all adapters of a library share. For each commit, only a
+# language's first adapter runs them. Any other scenario, and so any new one, runs on every adapter.
+SHARED = {
+    "test_a_cancelled_saga_is_compensated",
+    "test_a_command_after_its_compensation_is_not_executed",
+    "test_a_deferral_uses_no_attempt",
+    "test_a_deferred_reply_is_sent_once",
+    "test_a_due_message_is_published_once",
+    "test_a_failed_batch_is_retried_singly",
+    "test_a_key_keeps_its_order_and_blocks_no_other",
+    "test_a_large_integer_is_exact_or_refused",
+    "test_a_late_request_changes_nothing",
+    "test_a_repeated_command_gets_the_stored_reply",
+    "test_an_effect_has_one_key_and_is_recorded_once",
+    "test_an_invalid_payload_is_rejected_without_its_values",
+    "test_schemas_describe_the_payloads_and_allow_added_fields",
+    "test_the_declaration_lists_emitted_types_and_required_outcomes",
+    "test_the_declaration_lists_the_handlers",
+    "test_without_a_secret_nothing_is_accepted",
+}
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--start", metavar="COMMAND", help="the command that starts the conformance application")
+    parser.addoption("--release", metavar="FOLDER", help="a release's files, for the tests in `upgrade`")
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    if item.name.partition("[")[0] in SHARED:
+        item.add_marker("shared")
 
 
 @pytest.fixture(scope="session")

@@ -58,6 +58,9 @@ def require_running(name: str, process: subprocess.Popen[bytes]) -> None:
 class Application:
     """The application under test."""
 
+    _process: subprocess.Popen[bytes]
+    _port: int
+
     def __init__(self, command: Sequence[str], variables: Mapping[str, str], output: Path) -> None:
         self._command, self._variables, self._output = command, variables, output
         self._stack = ExitStack()
@@ -72,12 +75,16 @@ class Application:
 
     @contextmanager
     def restarted(self, **variables: str) -> Iterator[None]:
+        """Another process gets the requests meanwhile. The present one stays, which saves starting it again."""
+        former = self._stack, self._process, self._port
+        self._stack = ExitStack()
         try:
             self.restart(**variables)
             yield
         finally:
-            # the next scenario starts it again
-            self.kill()
+            with self._starting:
+                self.kill()
+                self._stack, self._process, self._port = former
 
     def kill(self) -> None:
         self._stack.close()
