@@ -2,6 +2,7 @@
 # Shared by scripts/clients, scripts/released-clients and clients/*/check. Sourced after lib.sh.
 
 CLIENTS=$(target_dir)/clients
+# shellcheck disable=SC2034
 SUITE_BIN=$CLIENTS/conformance/venv/bin
 
 # Each module is compiled once, at its first import, and not into the checkout.
