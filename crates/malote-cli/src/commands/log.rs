@@ -2,7 +2,7 @@
 
 use crate::{
     connect::transport,
-    input::when,
+    input::{clock, when},
     output::{self, CommandError, Exit, count, counted, plain, print, say, table, text},
 };
 use clap::Subcommand;
@@ -206,6 +206,6 @@ async fn close(log: &Log, wait: Duration) -> Result<Exit, CommandError> {
             say(&format!("malote: the log is closed, but these groups still have a backlog: {}", behind.join(", ")));
             return Ok(Exit::Open);
         }
-        tokio::time::sleep(DRAIN_POLL).await;
+        tokio::time::sleep(clock::poll(DRAIN_POLL)).await;
     }
 }

@@ -195,7 +195,7 @@ impl Target {
                 return Err(Abort::Refused("its group still has members; stop them, or raise --wait".into()));
             }
             spinner.tick();
-            tokio::time::sleep(MEMBER_POLL).await;
+            tokio::time::sleep(clock::poll(MEMBER_POLL)).await;
         }
         Ok(())
     }

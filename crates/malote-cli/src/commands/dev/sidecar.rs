@@ -7,7 +7,7 @@ use crate::{
         store::{Server, Url},
         transport,
     },
-    input::files::Current,
+    input::{clock, files::Current},
     output::CommandError,
     settings::{Settings, declaration::Declared, sagas::label, sidecar, strict},
     shared::{application::Application, declaration, sidecar::Sidecar},
@@ -112,7 +112,7 @@ impl<'a> Supervisor<'a> {
                         Err(error) => {
                             let why = error.0.strip_prefix(&format!("{}: ", self.name)).unwrap_or(&error.0);
                             self.report(&mut problem, format!("cannot update {}: {why}", path.display()));
-                            sleep(RETRY).await;
+                            sleep(clock::poll(RETRY)).await;
                         }
                     }
                 }
@@ -122,7 +122,7 @@ impl<'a> Supervisor<'a> {
                 }
                 _ => {}
             }
-            sleep(POLL).await;
+            sleep(clock::poll(POLL)).await;
         }
     }
 
@@ -131,7 +131,7 @@ impl<'a> Supervisor<'a> {
         let read = || Vec::from_iter(files.iter().map(|file| std::fs::read(file).ok()));
         let mut known = read();
         loop {
-            sleep(POLL).await;
+            sleep(clock::poll(POLL)).await;
             if std::mem::replace(&mut known, read()) != known {
                 self.changes.send_replace(());
             }
@@ -145,7 +145,7 @@ impl<'a> Supervisor<'a> {
 
     /// Waits until the application has confirmed its file, or is late while the file is `usable`.
     async fn until_declared(&self, usable: fn(Declared) -> bool) {
-        while timeout(POLL, self.declared.cancelled()).await.is_err() {
+        while timeout(clock::poll(POLL), self.declared.cancelled()).await.is_err() {
             if self.began.elapsed() > PATIENCE && self.read().is_some_and(usable) {
                 return;
             }
@@ -192,7 +192,7 @@ impl<'a> Supervisor<'a> {
                 Ok(()) => problem.clear(),
                 Err(error) => {
                     self.report(&mut problem, format!("the sidecar cannot run: {error}"));
-                    stop.run_until_cancelled(timeout(RETRY, changes.changed())).await;
+                    stop.run_until_cancelled(timeout(clock::poll(RETRY), changes.changed())).await;
                 }
             }
         }

@@ -6,6 +6,7 @@ use crate::{
         store::Url,
         transport::OpenTransport,
     },
+    input::clock,
     output::CommandError,
     settings::relay::{KEEP, Settings},
 };
@@ -44,7 +45,7 @@ pub async fn service(
             (Url::Postgres(_), _) => Err(crate::connect::store::without_postgres().into()),
             #[cfg(not(files_only))]
             (Url::Postgres(server), table) => {
-                let timeout = crate::input::clock::timeout(Duration::from_secs(5));
+                let timeout = clock::timeout(Duration::from_secs(5));
                 let store = server
                     .connect(|builder| open.budget(builder, budget).keep_outbox(keep).acquire_timeout(timeout))
                     .await?;
@@ -85,7 +86,7 @@ async fn outbox<S: ServiceStore>(
             health.set(&database(name), State::Standby);
             tracing::info!(service = name, "standing by until the service or its first event appears");
         }
-        tokio::time::sleep(UNUSED).await;
+        tokio::time::sleep(clock::poll(UNUSED)).await;
     };
     tracing::info!(service = name, "publishes malote's outbox to {}", transport.system());
     let service = Service::new(&name, store, transport.clone()).only_relay();

@@ -13,6 +13,7 @@ use crate::{
         store::Url,
         transport::{self, OpenTransport},
     },
+    input::clock,
     output::{CommandError, Exit},
     settings::{self, process::Process, relay::Settings},
     shared::process::{serve, stop_on_signals},
@@ -100,7 +101,7 @@ impl ServiceRelay {
     ) -> Result<(), CommandError> {
         let opening = Box::pin(open::service(&self.name, &self.url, &self.settings, transport, health));
         let Some(mount) = stop.run_until_cancelled(opening).await.transpose()? else { return Ok(()) };
-        let runtime = mount(Runtime::new().with_health(health.clone()));
+        let runtime = mount(Runtime::new().timing(clock::timing()).with_health(health.clone()));
         runtime.run_until(stop.cancelled()).await.map_err(|error| CommandError::new("relay", error))
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{Application, parse};
 use crate::{
+    input::clock,
     settings::{declaration::Declared, declaration_file::changes},
     topology::delivery::Delivery,
 };
@@ -65,10 +66,11 @@ impl Monitor {
             // an outage is reported elsewhere
             if has_declaration && self.application.declaration_hash().await.is_ok() {
                 self.compare().await;
-                sleep(MIN_INTERVAL).await;
+                sleep(clock::poll(MIN_INTERVAL)).await;
             }
             let retries = self.state.lock().await.failures == 1;
-            let _ = timeout(if retries { MIN_INTERVAL } else { POLL_INTERVAL - MIN_INTERVAL }, hashes.changed()).await;
+            let interval = if retries { MIN_INTERVAL } else { POLL_INTERVAL - MIN_INTERVAL };
+            let _ = timeout(clock::poll(interval), hashes.changed()).await;
         }
     }
 

@@ -7,6 +7,7 @@ use crate::{
         store::Server,
         transport::{self, OpenTransport},
     },
+    input::clock,
     output::CommandError,
     settings::{self, declaration::Declared, limits::TypeLimits, relay::KEEP, sidecar::Settings},
     shared::{application::Application, declaration::Monitor},
@@ -97,7 +98,7 @@ impl<'a> Sidecar<'a> {
             if let Some(monitor) = monitor {
                 monitor.start(&mut service);
             }
-            let runtime = settings.grace.into_iter().fold(Runtime::new(), Runtime::grace);
+            let runtime = settings.grace.into_iter().fold(Runtime::new().timing(clock::timing()), Runtime::grace);
             let running = async {
                 health.set(&retry::database(name), State::Working);
                 stop.cancelled().await;
