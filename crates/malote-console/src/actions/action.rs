@@ -94,22 +94,88 @@ impl Action {
         }
     }
 
-    /// Whether it takes a filter or option, by its name on the command line.
-    pub(super) fn accepts(self, option: &str) -> bool {
+    pub(super) fn accepts(self, option: Parameter) -> bool {
+        use Parameter::*;
         let failures = matches!(self, Self::Redrive | Self::Discard | Self::Retry);
         match option {
-            "key" => failures || matches!(self, Self::Replay | Self::Erase),
-            "type" | "topic" | "since" | "until" => failures || matches!(self, Self::Replay | Self::Resolve),
-            "event" => failures || self == Self::Replay,
-            "by" | "class" => failures,
-            "cause" => failures || self.is_saga(),
-            "definition" | "version" | "status" | "older-than" | "at-step" => self.is_saga(),
-            "force-stale" => self == Self::Redrive,
-            "force-expired" | "to-topic" | "consumer" => self == Self::Replay,
-            "step" => matches!(self, Self::SagaRetry | Self::SagaSkip),
-            "reply" => self == Self::SagaSkip,
-            "signal" | "payload" => self == Self::SagaSignal,
-            _ => self != Self::Erase,
+            Key => failures || matches!(self, Self::Replay | Self::Erase),
+            Type | Topic | Since | Until => failures || matches!(self, Self::Replay | Self::Resolve),
+            Event => failures || self == Self::Replay,
+            By | Class => failures,
+            Cause => failures || self.is_saga(),
+            Definition | Version | Status | OlderThan | AtStep => self.is_saga(),
+            ForceStale => self == Self::Redrive,
+            ForceExpired | ToTopic | Consumer => self == Self::Replay,
+            Step => matches!(self, Self::SagaRetry | Self::SagaSkip),
+            Reply => self == Self::SagaSkip,
+            Signal | Payload => self == Self::SagaSignal,
+            // an erasure is one transaction, for one key
+            All | Rate | Limit | Continue => self != Self::Erase,
+        }
+    }
+}
+
+/// A filter or an option of a request.
+#[derive(Clone, Copy)]
+pub(super) enum Parameter {
+    All,
+    Type,
+    Topic,
+    Key,
+    Event,
+    By,
+    Class,
+    Cause,
+    Since,
+    Until,
+    Definition,
+    Version,
+    Status,
+    AtStep,
+    OlderThan,
+    ForceStale,
+    ForceExpired,
+    ToTopic,
+    Consumer,
+    Step,
+    Signal,
+    Reply,
+    Payload,
+    Rate,
+    Limit,
+    Continue,
+}
+
+impl Parameter {
+    /// Its name on the command line.
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::All => "all",
+            Self::Type => "type",
+            Self::Topic => "topic",
+            Self::Key => "key",
+            Self::Event => "event",
+            Self::By => "by",
+            Self::Class => "class",
+            Self::Cause => "cause",
+            Self::Since => "since",
+            Self::Until => "until",
+            Self::Definition => "definition",
+            Self::Version => "version",
+            Self::Status => "status",
+            Self::AtStep => "at-step",
+            Self::OlderThan => "older-than",
+            Self::ForceStale => "force-stale",
+            Self::ForceExpired => "force-expired",
+            Self::ToTopic => "to-topic",
+            Self::Consumer => "consumer",
+            Self::Step => "step",
+            Self::Signal => "signal",
+            Self::Reply => "reply",
+            Self::Payload => "payload",
+            Self::Rate => "rate",
+            Self::Limit => "limit",
+            Self::Continue => "continue",
         }
     }
 }

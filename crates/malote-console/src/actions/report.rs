@@ -95,6 +95,9 @@ pub struct Refusal {
     pub why: String,
     /// Whether `force_stale` overrides the refusal.
     pub stale: bool,
+    /// Whether a signal's saga has already ended.
+    #[serde(skip)]
+    pub too_late: bool,
 }
 
 /// A selected row, as a confirmation names it.

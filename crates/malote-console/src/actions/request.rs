@@ -1,6 +1,6 @@
 //! An action, its options, and the rows that it selects.
 
-use super::{Action, Continuation};
+use super::{Action, Continuation, action::Parameter};
 use crate::{
     failures::{CAUSE_DIGITS, cause, cause_id},
     text::quoted,
@@ -222,8 +222,9 @@ impl Request {
     /// The first mistake.
     pub fn check(&self) -> Result<(), String> {
         let Self { action, select, .. } = self;
-        for (name, value) in self.options() {
-            if !action.accepts(name) {
+        for (option, value) in self.options() {
+            let name = option.name();
+            if !action.accepts(option) {
                 return Err(format!("{name} does not apply to {}", action.name()));
             }
             if value.is_some_and(|value| value.contains('\0')) {
@@ -259,7 +260,8 @@ impl Request {
     pub fn arguments(&self) -> String {
         let mut words = vec![self.action.command().to_owned()];
         words.extend(self.select.ids.iter().map(Id::to_string));
-        words.extend(self.options().into_iter().map(|(name, value)| match value {
+        let options = self.options().into_iter().map(|(option, value)| (option.name(), value));
+        words.extend(options.map(|(name, value)| match value {
             None if self.action.is_saga() => "--stuck".to_owned(),
             None => format!("--{name}"),
             Some(key) if self.action == Action::Erase => quoted(&key),
@@ -269,42 +271,50 @@ impl Request {
         words.join(" ")
     }
 
-    /// The filters and options that are set, by their names on the command line.
-    fn options(&self) -> Vec<(&'static str, Option<String>)> {
+    /// The filters and options that are set. A flag has no value.
+    fn options(&self) -> Vec<(Parameter, Option<String>)> {
         let select = &self.select;
         let time = |at: DateTime<Utc>| at.to_rfc3339_opts(SecondsFormat::AutoSi, true);
-        let flags = [("all", select.all), ("force-stale", self.force_stale), ("force-expired", self.force_expired)];
-        let values = [
-            ("type", select.kind.clone()),
-            ("topic", select.topic.clone()),
-            ("key", select.key.clone()),
-            ("event", select.event.clone()),
-            ("by", select.filter().by),
-            ("class", select.class.clone()),
-            ("cause", select.cause.clone()),
-            ("since", select.since.map(time)),
-            ("until", select.until.map(time)),
-            ("definition", select.definition.clone()),
-            ("version", select.version.map(|version| version.to_string())),
-            ("at-step", select.at_step.clone()),
-            ("older-than", select.older_than_seconds.map(|seconds| format!("{seconds}s"))),
-            ("to-topic", self.to_topic.clone()),
-            ("consumer", self.consumer.clone()),
-            ("step", self.step.clone()),
-            ("signal", self.signal.clone()),
-            (self.reply_name(), self.reply.as_ref().map(|_| "JSON".to_owned())),
-            ("rate", self.rate.map(|rate| rate.to_string())),
-            ("limit", self.limit.map(|limit| limit.to_string())),
-            ("continue", self.continuation.as_ref().map(Continuation::to_string)),
+        let flags = [
+            (Parameter::All, select.all),
+            (Parameter::ForceStale, self.force_stale),
+            (Parameter::ForceExpired, self.force_expired),
         ];
-        let flags = flags.into_iter().filter(|(_, is_set)| *is_set).map(|(name, _)| (name, None));
-        let statuses = select.status.iter().map(|status| ("status", Some(status.as_str().to_owned())));
+        let values = [
+            (Parameter::Type, select.kind.clone()),
+            (Parameter::Topic, select.topic.clone()),
+            (Parameter::Key, select.key.clone()),
+            (Parameter::Event, select.event.clone()),
+            (Parameter::By, select.filter().by),
+            (Parameter::Class, select.class.clone()),
+            (Parameter::Cause, select.cause.clone()),
+            (Parameter::Since, select.since.map(time)),
+            (Parameter::Until, select.until.map(time)),
+            (Parameter::Definition, select.definition.clone()),
+            (Parameter::Version, select.version.map(|version| version.to_string())),
+            (Parameter::AtStep, select.at_step.clone()),
+            (Parameter::OlderThan, select.older_than_seconds.map(|seconds| format!("{seconds}s"))),
+            (Parameter::ToTopic, self.to_topic.clone()),
+            (Parameter::Consumer, self.consumer.clone()),
+            (Parameter::Step, self.step.clone()),
+            (Parameter::Signal, self.signal.clone()),
+            (self.reply_parameter(), self.reply.as_ref().map(|_| "JSON".to_owned())),
+            (Parameter::Rate, self.rate.map(|rate| rate.to_string())),
+            (Parameter::Limit, self.limit.map(|limit| limit.to_string())),
+            (Parameter::Continue, self.continuation.as_ref().map(Continuation::to_string)),
+        ];
+        let flags = flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| (flag, None));
+        let statuses = select.status.iter().map(|status| (Parameter::Status, Some(status.as_str().to_owned())));
         flags.chain(statuses).chain(values.into_iter().filter(|(_, value)| value.is_some())).collect()
     }
 
     /// What operators call the field `reply`.
     pub(crate) fn reply_name(&self) -> &'static str {
-        if self.action == Action::SagaSignal { "payload" } else { "reply" }
+        self.reply_parameter().name()
+    }
+
+    fn reply_parameter(&self) -> Parameter {
+        if self.action == Action::SagaSignal { Parameter::Payload } else { Parameter::Reply }
     }
 
     pub(super) fn replay(&self, dry: bool) -> Replay {

@@ -167,9 +167,13 @@ impl Run<'_> {
     }
 
     pub fn refuse(&mut self, id: Id, why: String, stale: bool) {
+        self.add_refusal(Refusal { service: self.source.request.service.clone(), id, why, stale, too_late: false });
+    }
+
+    pub fn add_refusal(&mut self, refusal: Refusal) {
         self.report.refused_total += 1;
         if self.report.refused.len() < self.options.max_refusals {
-            self.report.refused.push(Refusal { service: self.source.request.service.clone(), id, why, stale });
+            self.report.refused.push(refusal);
         }
     }
 }

@@ -4,7 +4,7 @@ use super::{Id, Item, Refusal, run::Run, saga_commands};
 use malote::{
     Envelope, StoreError, SystemClock,
     inspect::ScheduledRow,
-    saga::{Outline, Stored},
+    saga::{Outline, Status, Stored},
 };
 use malote_core::{
     Sealer,
@@ -14,15 +14,28 @@ use malote_core::{
         signals::Signal,
     },
 };
-use std::sync::Arc;
+use std::{fmt, sync::Arc};
 use uuid::Uuid;
 
-const TOO_LATE: &str = "too late";
+/// Why a signal is not sent.
+enum Denial {
+    TooLate(Status),
+    Invalid(String),
+}
+
+impl fmt::Display for Denial {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::TooLate(status) => write!(f, "too late: the saga is {}", status.as_str()),
+            Self::Invalid(why) => write!(f, "invalid: {why}"),
+        }
+    }
+}
 
 impl Refusal {
     /// The outcome of a signal that was not sent.
     pub fn signal_outcome(&self) -> SignalOutcome {
-        if self.why.starts_with(TOO_LATE) { SignalOutcome::TooLate } else { SignalOutcome::Invalid }
+        if self.too_late { SignalOutcome::TooLate } else { SignalOutcome::Invalid }
     }
 }
 
@@ -64,25 +77,33 @@ impl Run<'_> {
                     }
                     self.report.done += 1;
                 }
-                Err(why) => self.refuse(Id::Uuid(saga.id), why, false),
+                Err(denial) => self.add_refusal(Refusal {
+                    service: request.service.clone(),
+                    id: Id::Uuid(saga.id),
+                    why: denial.to_string(),
+                    stale: false,
+                    too_late: matches!(denial, Denial::TooLate(_)),
+                }),
             }
         }
         Ok(())
     }
 
-    fn seal_signal(&self, saga: &Stored, outline: Option<&Outline>, service: Option<&str>) -> Result<Envelope, String> {
+    fn seal_signal(&self, saga: &Stored, outline: Option<&Outline>, service: Option<&str>) -> Result<Envelope, Denial> {
         let request = self.source.request;
         let (kind, payload) = (request.signal.as_deref().unwrap_or_default(), request.reply.as_deref().unwrap_or("{}"));
-        let invalid = |why: String| format!("invalid: {why}");
-        let outline = outline.ok_or("invalid: the saga's version is not registered; start a process that has it")?;
+        let invalid = |why: &str| Denial::Invalid(why.to_owned());
+        let outline =
+            outline.ok_or_else(|| invalid("the saga's version is not registered; start a process that has it"))?;
         let signal =
-            Signal::new(outline, kind, payload.as_bytes(), Some(self.audit.actor.as_str())).map_err(invalid)?;
+            Signal::new(outline, kind, payload.as_bytes(), Some(self.audit.actor.as_str())).map_err(Denial::Invalid)?;
         if saga.status.is_final() {
-            return Err(format!("{TOO_LATE}: the saga is {}", saga.status.as_str()));
+            return Err(Denial::TooLate(saga.status));
         }
-        let service = service
-            .ok_or("invalid: the saga's coordinator is unknown; start it, and configure this store under its name")?;
-        signal.seal(&Sealer::new(service, Arc::new(SystemClock)), service, outline, saga.id).map_err(invalid)
+        let service = service.ok_or_else(|| {
+            invalid("the saga's coordinator is unknown; start it, and configure this store under its name")
+        })?;
+        signal.seal(&Sealer::new(service, Arc::new(SystemClock)), service, outline, saga.id).map_err(Denial::Invalid)
     }
 }
 

@@ -50,8 +50,13 @@ struct Unfinished {
 
 impl<'p> Summary<'p> {
     pub fn new(plan: &'p Plan<'p>) -> Self {
-        let missing =
-            |id: &Id| Refusal { service: "-".into(), id: *id, why: plan.action.not_found().into(), stale: false };
+        let missing = |id: &Id| Refusal {
+            service: "-".into(),
+            id: *id,
+            why: plan.action.not_found().into(),
+            stale: false,
+            too_late: false,
+        };
         Self {
             plan,
             act: plan.action.name(),
