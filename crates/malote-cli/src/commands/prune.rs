@@ -1,15 +1,22 @@
 //! `malote prune`: what the janitor does every minute, done by hand.
 
 use crate::{
-    connect::database::{DatabaseArgs, Service},
-    input::when,
-    output::{CommandError, Exit, age, count},
-    shared::confirm::{ActWords, ActionArgs},
+    connect::{
+        database::{DatabaseArgs, Service},
+        sources, transport,
+    },
+    input::{clock, when},
+    output::{CommandError, Exit, age, count, say},
+    settings,
+    shared::{
+        confirm::{ActWords, ActionArgs},
+        retention::{days, duplicate_window},
+    },
 };
 use clap::ValueEnum;
-use malote::inspect::AuditInfo;
-use malote_core::Prune;
-use std::time::Duration;
+use malote::{TransportUrl, chain, inspect::AuditInfo};
+use malote_core::{Prune, TopicRetention};
+use std::{collections::BTreeSet, slice, time::Duration};
 
 /// Rows removed in one transaction.
 const BATCH: u32 = 1_000;
@@ -18,8 +25,13 @@ const PAUSE: Duration = Duration::from_millis(20);
 /// The least age of rows that detect duplicates, without `--force-recent`: a topic's usual week, another
 /// until a segment of it is closed, and a day for the rounding to days.
 const MIN_AGE: Duration = Duration::from_secs(15 * 86_400);
+/// Longer than the transport's own timeouts, whose errors name the cause.
+const TRANSPORT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Delete old rows manually; services also do this automatically
+///
+/// Inbox, operations and tombstones detect duplicates. For them, it warns if the transport can redeliver older messages than
+/// --older-than, or if that cannot be checked. Neither changes the exit code.
 #[derive(clap::Args)]
 pub struct Args {
     /// Kind of rows to delete
@@ -28,9 +40,12 @@ pub struct Args {
     /// Only rows older than this
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     older_than: Duration,
-    /// Allow an age under 15 days for inbox, operations and tombstones; safe only if no duplicate can arrive later than that
+    /// Allow an age under 15 days for inbox, operations and tombstones, and skip the check of the transport; safe only if no duplicate can arrive later than that
     #[arg(long, alias = "although-short")]
     force_recent: bool,
+    /// The transport whose retention is checked: postgres://… or kafka://… [default: relay.transport in malote.toml]
+    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
+    transport: Option<String>,
     #[command(flatten)]
     action: ActionArgs,
     #[command(flatten)]
@@ -76,6 +91,9 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
              that late";
         return Err(CommandError::new("--older-than", why));
     }
+    if detects_duplicates && !args.force_recent {
+        warn_of_redeliveries(args).await;
+    }
     let words = ActWords { verb: "prune", done: "removed", what: "row" };
     let rows = format!("{} older than {}", what.name(), age(args.older_than.as_secs_f64()));
     let act = async |service: &Service, act: &AuditInfo, dry: bool| {
@@ -99,4 +117,59 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         Ok(done)
     };
     args.action.for_each_service(words, &args.database, act).await
+}
+
+/// Only warns, even in strict mode: a scheduled job must not begin to fail because of the transport.
+async fn warn_of_redeliveries(args: &Args) {
+    let read = tokio::time::timeout(clock::timeout(TRANSPORT_TIMEOUT), Box::pin(retention(args))).await;
+    let why = match read.unwrap_or_else(|_| Err(CommandError("it did not respond in time".into()))) {
+        Ok(TopicRetention::For(records)) if args.older_than < duplicate_window(records) => {
+            let (records, needed) = (days(records), days(duplicate_window(records)));
+            return say(&format!(
+                "malote: warning: the transport keeps messages for up to {}, and one that is redelivered after its row is \
+                 deleted takes effect twice; use --older-than {needed}d or more",
+                count(records, "day")
+            ));
+        }
+        // as in the janitor, unlimited retention sets no bound
+        Ok(TopicRetention::For(_) | TopicRetention::Always) => return,
+        Ok(TopicRetention::Unknown) => "the broker shows none for the consumed topics".to_owned(),
+        Err(error) => error.to_string(),
+    };
+    say(&format!("malote: the transport's retention was not checked: {why}"));
+}
+
+/// The longest retention of the topics that the selected services consume.
+async fn retention(args: &Args) -> Result<TopicRetention, CommandError> {
+    let unset = || CommandError("set --transport or MALOTE_TRANSPORT".into());
+    let url = settings::get()?.transport(args.transport.as_deref())?.ok_or_else(unset)?;
+    let topics = match TransportUrl::parse(&url) {
+        Some(TransportUrl::Embedded(_)) => {
+            return Err(CommandError("that of an embedded log is set in the service's code".into()));
+        }
+        Some(TransportUrl::Kafka(_)) => consumed_topics(&args.database).await?,
+        // the PostgreSQL log has one retention for all topics
+        _ => Vec::new(),
+    };
+    let transport = transport::open(Some(&url)).await?.ok_or_else(unset)?;
+    transport.keeps(&topics).await.map_err(|error| CommandError(chain(&error)))
+}
+
+/// From the services' flow documents, and the declarations in their databases.
+async fn consumed_topics(database: &DatabaseArgs) -> Result<Vec<String>, CommandError> {
+    let documents = sources::topology()?;
+    let sources::Services { list, opened } = sources::Services::of(database).await?;
+    let (mut topics, mut unknown) = (BTreeSet::new(), Vec::new());
+    for service in &list {
+        let mut own = documents.clone();
+        own.services.retain(|described| described.name == service.name);
+        let own = sources::with_declarations(own, slice::from_ref(service)).await;
+        unknown.extend(own.services.is_empty().then_some(service.name.as_str()));
+        topics.extend(own.services.iter().flat_map(|described| described.topics()));
+    }
+    opened.close().await;
+    match unknown.is_empty() {
+        true => Ok(Vec::from_iter(topics)),
+        false => Err(CommandError(format!("no declaration names the topics of {}", unknown.join(", ")))),
+    }
 }

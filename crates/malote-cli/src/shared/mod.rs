@@ -16,6 +16,7 @@ pub mod listing;
 pub mod outcome;
 pub mod prefixes;
 pub mod process;
+pub mod retention;
 #[cfg(not(files_only))]
 pub mod sidecar;
 #[cfg(not(files_only))]

@@ -29,6 +29,7 @@ mod migrate;
 mod on_call;
 mod operating;
 mod pooled;
+mod prune;
 mod relay_init;
 mod relay_page;
 mod relay_reset;

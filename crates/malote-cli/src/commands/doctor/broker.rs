@@ -4,12 +4,12 @@ use crate::{
     connect::{sources, transport},
     input::clock,
     output::{ServiceRow, say},
+    shared::retention::{days, duplicate_window},
 };
 use futures::future::join_all;
 use malote::{
     Retention, Transport, chain,
     inspect::{Finding, Severity},
-    retry::Policy,
     topology::ServiceTopology,
 };
 use malote_core::TopicRetention;
@@ -17,7 +17,6 @@ use std::time::Duration;
 
 /// Longer than the transport's own timeouts, whose errors name the cause.
 const TIMEOUT: Duration = Duration::from_secs(15);
-const DAY: Duration = Duration::from_secs(86_400);
 
 fn finding(grade: Severity, what: &str, says: impl Into<String>) -> Finding {
     Finding { grade, what: what.into(), says: says.into() }
@@ -85,7 +84,6 @@ async fn check_service(
 
 /// Compares with the defaults, because a service's own settings are in its code.
 fn check_retention(keeps: TopicRetention) -> Finding {
-    let days = |time: Duration| time.as_secs().div_ceil(DAY.as_secs());
     let records = match keeps {
         TopicRetention::For(records) => records,
         TopicRetention::Always => {
@@ -93,7 +91,7 @@ fn check_retention(keeps: TopicRetention) -> Finding {
         }
         TopicRetention::Unknown => return unknown("retention", "the broker shows none for the consumed topics"),
     };
-    let (needed, inbox) = (records.saturating_add(Policy::default().within + DAY), Retention::default().inbox);
+    let (needed, inbox) = (duplicate_window(records), Retention::default().inbox);
     let (grade, verdict) = match needed < inbox {
         true => (Severity::Fine, "is enough"),
         false => (

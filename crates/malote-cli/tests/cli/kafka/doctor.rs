@@ -1,4 +1,4 @@
-//! What `malote doctor` and `malote relay run` say about a broker's topics.
+//! What `malote doctor`, `malote prune` and `malote relay run` say about a broker's topics.
 
 use crate::common::{relay::*, *};
 use malote_testkit::{servers, wait::wait_until};
@@ -73,4 +73,18 @@ async fn a_relay_warns_once_of_a_topic_that_can_lose_events() {
         assert!(relay.logs(warning).contains(&topic));
         assert_eq!(relay.stop().matches(warning).count(), 1);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn prune_checks_the_retention_of_the_consumed_topics() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let long = create(&bootstrap, "retention.ms", "7776000000").await;
+    let cli = Cli::on_file().env("MALOTE_TRANSPORT", format!("kafka://{bootstrap}"));
+    let prune = |topic: &str, age: &str| {
+        cli.write("malote.toml", format!("services.a.consumes = [{{ type = 't', topic = '{topic}' }}]"));
+        cli.ends(0, &format!("prune inbox --older-than {age} --dry-run")).1
+    };
+    assert!(prune(&long, "15d").contains("up to 97 days"));
+    assert_eq!(prune(&long, "99d"), "");
+    assert!(prune("absent", "15d").contains("not checked"));
 }
