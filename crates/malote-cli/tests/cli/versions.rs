@@ -52,7 +52,10 @@ impl Versions for Postgres {
                          ALTER TABLE malote.dead RENAME TO letter";
 }
 
-async fn tables_that_are_old_or_not_there_are_told_before_anything_is_asked<S: Versions>(cli: Cli, store: S) {
+async fn tables_that_are_old_or_not_there_are_told_before_anything_is_asked<S: Versions>(
+    cli: Cli,
+    Empty(store): Empty<S>,
+) {
     for arguments in COMMANDS {
         cli.complains(2, arguments, &["no malote tables; run `malote migrate`"]);
     }

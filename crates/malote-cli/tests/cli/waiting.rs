@@ -51,7 +51,6 @@ async fn checkouts<S: TestStore>(store: &S, keys: &[&str]) -> Sagas<S> {
         })
         .step(sleep::<String>("cool off", 24 * HOUR))
         .step(wait_for::<String, Sent>("delivery", 48 * HOUR));
-    store.create_tables().await;
     let sagas = Sagas::new("order", store.clone()).define(saga);
     for key in keys {
         let mut tx = Outbox::new("order", store.clone()).begin().await.unwrap();
@@ -107,7 +106,8 @@ async fn each_outcome_of_a_signal_is_reported<S: TestStore>(cli: Cli, store: S) 
     assert_nothing_internal(&cli, "o-1");
 
     cli.ends(0, &format!("saga skip o-1 --step 'cool off' {WHY}"));
-    cli.prints(3, &format!("{} {WHY}", signal("o-1", "parcel.sent.v1")), &["too late: the saga is completed"]);
+    let late = cli.json_of(3, &format!("{} {WHY}", signal("o-1", "parcel.sent.v1")));
+    assert_eq!([&late["outcome"], &late["says"]], ["too_late", "too late: the saga is completed"]);
     assert_eq!(column(&cli.json("audit"), "act").iter().filter(|act| *act == "saga signal").count(), 9);
     running.stop().await;
 }
@@ -174,7 +174,6 @@ async fn a_document_saga_is_shown_before_its_start_and_with_a_malformed_state() 
     let document = r#"{"saga": "checkout", "version": 1, "key": "order", "state": {"order": "integer", "amount": "integer"},
                        "steps": [{"name": "approval", "wait": "approved.v1", "within": "2d"}]}"#;
     let documents = [Document::parse(document).unwrap()];
-    store.create_tables().await;
     store.store_saga_documents("order", &documents).await.unwrap();
     store.run(r#"SELECT malote.start_saga('order', 'checkout', '{"order": 1042, "amount": "canary"}')"#).await;
     cli.prints(0, "saga list --older-than 1ms", &["key 1042", "for a coordinator to start it"]);

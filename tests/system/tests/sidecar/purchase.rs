@@ -17,7 +17,7 @@ struct Dev {
 
 fn malote(project: &TempDir, arguments: &str) -> Command {
     let mut command = Command::new(system_tests::program("malote"));
-    command.args(arguments.split(' ')).current_dir(project);
+    command.args(arguments.split(' ')).current_dir(project).env("MALOTE_TEST_TIMING", "quick");
     command
 }
 

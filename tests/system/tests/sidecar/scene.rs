@@ -70,8 +70,7 @@ impl Scene {
 
     /// `settings` follow the service's store in `malote.toml`.
     pub async fn start_with(options: &[&str], settings: Option<&str>) -> Option<Self> {
-        let (url, logs, port) =
-            (servers::fresh_database("sidecar")?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
+        let (url, logs, port) = (migrated_database().await?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
         let (to, store) = (format!("http://127.0.0.1:{}/events", port.number()), url.clone());
         let mut options = Vec::from_iter(options.iter().map(|option| (*option).to_owned()));
         for (unless, more) in [("--at-least-once", "--command do --command undo"), ("--timeout", "--timeout 1h")] {
@@ -90,6 +89,7 @@ impl Scene {
             let mut command = Command::new(system_tests::program("malote"));
             command.args(["sidecar", "--service", "app", "--type", "ping", "--to", &to, "--http", http]);
             command.args(["--store", &store, "--transport", &store]).args(&options).current_dir(&folder);
+            command.env("MALOTE_TEST_TIMING", "quick");
             command
         });
         scene.fleet.ready(0).await;
@@ -195,6 +195,16 @@ impl Drop for Scene {
             eprintln!("{}", self.fleet.logs());
         }
     }
+}
+
+/// The sidecar adds the log's tables. In `connections.rs`, it starts on an empty database.
+async fn migrated_database() -> Option<String> {
+    let migrate = async |url: String| {
+        let store = malote::postgres::Postgres::connect(&url).await.unwrap();
+        store.migrate().await.unwrap();
+        store.pool().close().await;
+    };
+    Box::pin(servers::migrated_database("sidecar", migrate)).await
 }
 
 pub async fn run(tx: &mut Tx, sql: &str) -> Result<(), String> {

@@ -93,7 +93,7 @@ pub async fn expect(status: u16, request: RequestBuilder) -> Value {
 pub async fn troubled<S: TestStore>() -> Option<Cli> {
     let cli = Cli::new(&[("order/.keep", "")]);
     let ((ledger, ledger_url), (order, order_url)) =
-        (S::empty(cli.folder()).await?, S::empty(&cli.path("order")).await?);
+        (S::with_tables(cli.folder()).await?, S::with_tables(&cli.path("order")).await?);
     let settings =
         format!("services.ledger.store = {}\nservices.order.store = {}\n", json!(ledger_url), json!(order_url));
     cli.write("malote.toml", settings);

@@ -117,7 +117,7 @@ impl Cli {
             }
         }
         command.stdin(Stdio::null()).env("MALOTE_TEST_TIMEOUT_MS", STALL_LIMIT.as_millis().to_string());
-        command.envs(self.variables.iter().cloned());
+        command.env("MALOTE_TEST_TIMING", "quick").envs(self.variables.iter().cloned());
         command
     }
 

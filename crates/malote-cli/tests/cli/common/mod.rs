@@ -105,7 +105,6 @@ impl<S: TestStore> Fixture for Ledger<S> {
     type Store = S;
 
     async fn new(store: S, folder: &Path) -> Self {
-        store.create_tables().await;
         store.run("CREATE TABLE booked (key text, n bigint, position bigint)").await;
         Self { store, log: log(folder).await, books: Books::default() }
     }
@@ -184,6 +183,12 @@ impl Running {
 pub trait TestStore: ServiceStore {
     /// One without tables, and its URL; none if its server is missing, which counts as skipped.
     async fn empty(folder: &Path) -> Option<(Self, String)>;
+    /// The same with malote's tables.
+    async fn with_tables(folder: &Path) -> Option<(Self, String)> {
+        let (store, url) = Self::empty(folder).await?;
+        store.create_tables().await;
+        Some((store, url))
+    }
     async fn create_tables(&self);
     fn run_in(tx: &mut Self::Tx, statements: String) -> BoxFuture<'_, Result<(), sqlx::Error>>;
     async fn pairs(&self, query: &'static str) -> Vec<(String, i64)>;
@@ -225,9 +230,24 @@ pub fn sqlite_clock_at(milliseconds: i64) -> String {
     format!("DROP VIEW malote_clock; CREATE VIEW malote_clock AS SELECT {milliseconds} AS now")
 }
 
+/// The URL of a new PostgreSQL database with malote's tables. They are copied, which is quicker than migrating.
+pub async fn migrated_database(prefix: &str) -> Option<String> {
+    let migrate = async |url: String| {
+        let store = Postgres::connect(&url).await.expect("connected");
+        store.create_tables().await;
+        store.pool().close().await;
+    };
+    Box::pin(malote_testkit::servers::migrated_database(prefix, migrate)).await
+}
+
 impl TestStore for Postgres {
     async fn empty(_: &Path) -> Option<(Self, String)> {
         let url = malote_testkit::servers::fresh_database("ledger")?;
+        Some((Postgres::connect(&url).await.expect("connected"), url))
+    }
+
+    async fn with_tables(_: &Path) -> Option<(Self, String)> {
+        let url = migrated_database("ledger").await?;
         Some((Postgres::connect(&url).await.expect("connected"), url))
     }
 
@@ -250,13 +270,15 @@ impl TestStore for Postgres {
     }
 }
 
-/// What a test starts from, built on an empty store.
+/// What a test starts from, built on a store without rows.
 pub trait Fixture {
     type Store: TestStore;
+    /// Whether that store has malote's tables.
+    const HAS_TABLES: bool = true;
     async fn new(store: Self::Store, folder: &Path) -> Self;
 }
 
-/// The empty store itself.
+/// The store itself.
 impl<S: TestStore> Fixture for S {
     type Store = S;
 
@@ -265,10 +287,25 @@ impl<S: TestStore> Fixture for S {
     }
 }
 
+/// A store without tables.
+pub struct Empty<S>(pub S);
+
+impl<S: TestStore> Fixture for Empty<S> {
+    type Store = S;
+    const HAS_TABLES: bool = false;
+
+    async fn new(store: S, _: &Path) -> Self {
+        Self(store)
+    }
+}
+
 /// A fixture, and the command with its store in `MALOTE_STORE`.
 pub async fn set_up<F: Fixture>() -> Option<(Cli, F)> {
     let cli = Cli::new(&[]);
-    let (store, url) = F::Store::empty(cli.folder()).await?;
+    let (store, url) = match F::HAS_TABLES {
+        true => F::Store::with_tables(cli.folder()).await?,
+        false => F::Store::empty(cli.folder()).await?,
+    };
     Some((cli.env("MALOTE_STORE", url), F::new(store, cli.folder()).await))
 }
 

@@ -127,7 +127,6 @@ impl<S: TestStore> Fixture for Orders<S> {
     type Store = S;
 
     async fn new(store: S, folder: &Path) -> Self {
-        store.create_tables().await;
         let (log, refusals, sagas) = (log(folder).await, Refusals::default(), sagas(&store, 1));
         let running = order(&store, &log, &refusals, &sagas).await;
         Self { store, log, refusals, sagas, running }

@@ -79,8 +79,7 @@ pub struct Scene<S> {
 
 impl<S: TestStore> Scene<S> {
     pub async fn new(cli: Cli, (transport, url): (Arc<dyn Transport>, String)) -> Option<Self> {
-        let ((store, store_url), shop) = (S::empty(cli.folder()).await?, sqlite(cli.path("shop.db")).await);
-        store.create_tables().await;
+        let ((store, store_url), shop) = (S::with_tables(cli.folder()).await?, sqlite(cli.path("shop.db")).await);
         store.run("CREATE TABLE handled (type text, n bigint)").await;
         cli.write("malote.toml", format!("[services.shop]\nstore = 'shop.db'\n[services.mail]\nstore = '{store_url}'"));
         let relay = Service::new("shop", shop.clone(), transport.clone()).emits::<Placed>().emits::<Paid>();

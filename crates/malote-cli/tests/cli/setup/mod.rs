@@ -5,9 +5,9 @@ mod mistakes;
 mod positions;
 mod subscriptions;
 
-use crate::common::{Cli, relay::Relay};
+use crate::common::{Cli, migrated_database, relay::Relay};
 use axum::{Router, http::StatusCode, middleware::map_response, response::Response, routing::post};
-use malote_testkit::{servers, wait::wait_until};
+use malote_testkit::wait::wait_until;
 use serde_json::Value;
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::{
@@ -52,7 +52,7 @@ struct Application {
 
 impl System {
     async fn new() -> Option<Self> {
-        let (shop, stock) = (servers::fresh_database("shop")?, servers::fresh_database("stock")?);
+        let (shop, stock) = (migrated_database("shop").await?, migrated_database("stock").await?);
         let application = Arc::new(Mutex::new(Application::default()));
         let state = application.clone();
         let receive = async move |body: String| {
