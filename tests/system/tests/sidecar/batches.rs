@@ -3,7 +3,10 @@
 use crate::scene::{Call, Scene, Tx};
 use malote_testkit::wait::wait_until;
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::{
+    collections::BTreeSet,
+    time::{Duration, Instant},
+};
 
 const FAILED: &str = "SELECT what FROM malote.parked UNION ALL SELECT what FROM malote.dead";
 
@@ -29,7 +32,13 @@ impl Scene {
 
     /// Keeps the sidecar busy with a single request until it has queued all that `publish` publishes.
     async fn backlog(&mut self, publish: impl AsyncFnOnce(&Self)) {
-        self.ping([-1]).await;
+        let call = self.queue_behind("ping", publish).await;
+        self.accept(call).await;
+    }
+
+    /// The same with a request of this type, which is returned unanswered.
+    async fn queue_behind(&mut self, kind: &str, publish: impl AsyncFnOnce(&Self)) -> Call {
+        self.execute(&format!(r#"SELECT malote.publish('{kind}', '{{"n": -1}}', 'k', topic => 'ping')"#)).await;
         let call = self.next().await;
         assert_eq!(call.n(), -1, "an idle sidecar waits for no batch");
         publish(self).await;
@@ -37,7 +46,7 @@ impl Scene {
         // it is counted after the earlier fetches are queued
         self.execute("SELECT malote.publish('ignored', '{}', 'k', topic => 'ping')").await;
         self.until_received().await;
-        self.accept(call).await;
+        call
     }
 
     async fn until_received(&self) {
@@ -137,23 +146,35 @@ async fn a_batch_without_a_response_is_parked_without_an_attempt() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_that_times_out_is_sent_singly_and_cannot_commit() {
-    let Some(mut scene) = Scene::batching(3, &["--timeout", "1s"]).await else { return };
-    scene.ping_keys(0..3).await;
-    // if one event arrives first, the others queue behind its request
-    let first = scene.next().await;
-    let batch = if first.events().len() > 1 { first } else { scene.next().await };
-    // on a slow machine, it may have timed out already
-    let frozen = scene.admit_batch(&batch.events()).await;
-    let mut unsent = BTreeSet::from_iter(batch.numbers());
-    while !unsent.is_empty() {
-        let single = scene.next().await;
-        unsent.remove(&single.n());
-        single.answer(422, &[("malote-reject", "no")]);
+    // a slow machine needs a longer timeout to admit the batch within it
+    for seconds in [1, 4, 16] {
+        let settings = format!(
+            "consumes = [{{ type = 'ping', batch = 3 }}, {{ type = 'slow', topic = 'ping' }}]
+             sidecar.limits.ping.timeout = '{seconds}s'"
+        );
+        let options = ["--concurrency", "1", "--attempts", "1", "--type", "slow=ping"];
+        let Some(mut scene) = Scene::start_with(&options, Some(&settings)).await else { return };
+        let busy = scene.queue_behind("slow", async |scene| scene.ping_keys(0..3).await).await;
+        let earliest_timeout = Instant::now() + Duration::from_secs(seconds);
+        scene.accept(busy).await;
+        let batch = scene.next().await;
+        let mut unsent = BTreeSet::from_iter(batch.numbers());
+        assert_eq!(unsent, [0, 1, 2].into());
+        let frozen = scene.admit_batch(&batch.events()).await;
+        if Instant::now() >= earliest_timeout {
+            continue;
+        }
+        while !unsent.is_empty() {
+            let single = scene.next().await;
+            unsent.remove(&single.n());
+            single.answer(422, &[("malote-reject", "no")]);
+        }
+        assert!(frozen.expect("it is admitted").commit().await.is_err());
+        scene.until_rows("SELECT what FROM malote.dead", 3).await;
+        assert!(scene.admit_batch(&batch.events()).await.is_none());
+        return;
     }
-    if let Some(frozen) = frozen {
-        assert!(frozen.commit().await.is_err());
-    }
-    assert!(scene.admit_batch(&batch.events()).await.is_none());
+    panic!("no batch was admitted before its timeout");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -216,19 +237,18 @@ async fn a_batch_stays_within_4_mib() {
     assert_eq!([scene.accept_next().await.len(), scene.accept_next().await.len()], [11, 11]);
 }
 
-/// At most 100 ms of a rate start together.
+/// At most 100 ms of a rate start together. At this rate, a batch needs only 1 ms to pass while the backlog is queued.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rate_limit_counts_the_events_of_a_batch() {
     let settings =
-        "consumes = [{ type = 'ping', batch = 9 }]\nsidecar.limits.ping = { rate = '40/s', concurrency = 1 }";
+        "consumes = [{ type = 'ping', batch = 120 }]\nsidecar.limits.ping = { rate = '1000/s', concurrency = 1 }";
     let Some(mut scene) = Scene::start_with(&[], Some(settings)).await else { return };
-    scene.backlog(async |scene| scene.ping_keys(0..9).await).await;
-    let mut handled = 0;
-    while handled < 9 {
-        let batch = scene.accept_next().await;
-        assert!(batch.len() <= 4, "{batch:?}");
-        handled += batch.len();
+    scene.backlog(async |scene| scene.ping_keys(0..120).await).await;
+    let mut sizes = Vec::new();
+    while sizes.iter().sum::<usize>() < 120 {
+        sizes.push(scene.accept_next().await.len());
     }
+    assert!(sizes[0] > 1 && sizes.iter().all(|size| *size <= 100), "{sizes:?}");
 }
 
 /// The lock would block a transaction that admits the event.
