@@ -14,6 +14,7 @@ mod busy;
 mod claim;
 mod consumer;
 mod crashes;
+mod custom_store;
 mod declarations;
 mod dumps;
 mod edge;
