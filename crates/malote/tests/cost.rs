@@ -13,6 +13,7 @@ use malote::{
 };
 use malote_core::{ProcessId, Store};
 use malote_testkit::servers;
+use sqlx::{Executor as _, PgPool, postgres::PgPoolOptions};
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 use std::{
     alloc::System,
@@ -38,9 +39,10 @@ const ALONE: f64 = 17.0;
 const TOGETHER: f64 = 2.1;
 /// On PostgreSQL, of a transaction that writes a row and an event, with what makes its connection ready for the next one.
 const PUBLISHED: f64 = 4.0;
-/// On PostgreSQL, of a message that comes alone, changes a row and causes an event: 8 if the next one comes soon, else 13, as the
-/// connection goes back to the pool. The machine's speed decides, so both ends have a margin.
-const HANDLED: RangeInclusive<f64> = 6.0..=16.5;
+/// On PostgreSQL, of a message that comes alone, changes a row and causes an event, on the connection of the one before it.
+const HANDLED: i64 = 8;
+/// The same if its connection comes from the pool, and is cleaned on its way back.
+const HANDLED_AFTER_A_PAUSE: i64 = 10;
 /// Of each of two thousand such messages that came together.
 const HANDLED_TOGETHER: f64 = 1.15;
 /// On PostgreSQL, the most that a transaction runs for all its saga messages: three for commands, four for answers.
@@ -61,12 +63,15 @@ const QUIET: Timing = Timing {
     backlog_poll: HOUR,
     timer_poll: HOUR,
     saga_poll: HOUR,
+    pause_poll: HOUR,
     retry_poll: HOUR,
     outbox_poll: HOUR,
     release_cache: HOUR,
     cursor_save: HOUR,
     ack_interval: HOUR,
     offset_check: HOUR,
+    identity_poll: HOUR,
+    identity_lease: HOUR.saturating_mul(3),
     ..Timing::QUICK
 };
 
@@ -110,29 +115,31 @@ fn as_expected(what: &str, cost: f64, expected: f64) {
     assert!(is_expected, "{cost:.1} statements {what}, and {expected} were expected");
 }
 
-/// Statements for a message that comes alone; statements and allocations for each of many that come together.
-struct Cost {
-    alone: f64,
-    together: f64,
-    allocations: f64,
-}
-
-/// Sends pings, each of which ends in an entry of `done`. `statements` counts those run since it was last called.
-async fn measure<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>, statements: impl Fn() -> f64) -> Cost {
-    // each partition is taken into custody once
+/// Each partition is taken into custody once. Here and below, each ping ends in an entry of `done`.
+async fn warm_up<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>) {
     ask(asker, (0..100).map(|n| ping(&format!("k{n}"), n))).await;
     done.until(|all| all.len() == 100).await;
+}
+
+/// The statements for a ping that comes alone. `statements` counts those run since it was last called.
+async fn measure_alone<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>, statements: impl Fn() -> f64) -> f64 {
     statements();
     for n in 0..40 {
         ask(asker, [ping(&format!("k{n}"), n)]).await;
         done.until(|all| all.len() == 101 + n as usize).await;
     }
-    let alone = statements() / 40.0;
+    statements() / 40.0
+}
+
+/// The statements and the allocations for each of many pings that come together.
+async fn measure_together<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>, statements: impl Fn() -> f64) -> (f64, f64) {
+    let before = done.all().len();
+    statements();
     let since = Region::new(ALLOCATOR);
     ask(asker, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
-    done.until(|all| all.len() == 2_140).await;
+    done.until(|all| all.len() == before + 2_000).await;
     let allocations = (since.change().allocations + since.change().reallocations) as f64 / 2_000.0;
-    Cost { alone, together: statements() / 2_000.0, allocations }
+    (statements() / 2_000.0, allocations)
 }
 
 fn allocated_as_expected(cost: f64, expected: f64) {
@@ -150,11 +157,13 @@ async fn a_message_costs_as_many_statements_as_before() {
         .with(asker.on(with(heard.clone(), hear)))
         .with(Service::new("answerer", b, log).on(with(asked.clone(), answer)));
     let running = start_with(QUIET, runtime).await;
-    let cost = measure(&a, &heard, || statements.take_count()).await;
+    warm_up(&a, &heard).await;
+    let alone = measure_alone(&a, &heard, || statements.take_count()).await;
+    let (together, allocations) = measure_together(&a, &heard, || statements.take_count()).await;
     running.stop().await;
-    as_expected("for a question and its answer", cost.alone, ALONE);
-    as_expected("for each of many questions and its answer", cost.together, TOGETHER);
-    allocated_as_expected(cost.allocations, ALLOCATED_TOGETHER);
+    as_expected("for a question and its answer", alone, ALONE);
+    as_expected("for each of many questions and its answer", together, TOGETHER);
+    allocated_as_expected(allocations, ALLOCATED_TOGETHER);
 }
 
 /// A PostgreSQL server that counts its statements.
@@ -207,14 +216,49 @@ async fn a_message_costs_postgresql_as_many_statements_as_before() {
     let (log, asker, handled) = (log().await, Sqlite::fresh("asker").await.unwrap(), Log::default());
     let runtime = Runtime::new()
         .with(Service::new("asker", asker.clone(), log.clone()).emits::<Ping>())
-        .with(Service::new("bank", store, log).without_relay().on(with(handled.clone(), credit)));
+        .with(Service::new("bank", store.clone(), log).without_relay().on(with(handled.clone(), credit)));
     let running = start_with(QUIET, runtime).await;
-    let cost = measure(&asker, &handled, || server.take_count()).await;
+    warm_up(&asker, &handled).await;
+    let (in_a_row, after_a_pause) = count_single_messages(&server, &asker, store.pool()).await;
+    let (together, allocations) = measure_together(&asker, &handled, || server.take_count()).await;
     running.stop().await;
     as_expected("to publish an event", published, PUBLISHED);
-    assert!(HANDLED.contains(&cost.alone), "{:.1} statements to handle a message, not {HANDLED:?}", cost.alone);
-    as_expected("to handle each of many messages", cost.together, HANDLED_TOGETHER);
-    allocated_as_expected(cost.allocations, ALLOCATED_HANDLED);
+    assert_eq!((in_a_row, after_a_pause), (HANDLED, HANDLED_AFTER_A_PAUSE), "statements to handle a message");
+    as_expected("to handle each of many messages", together, HANDLED_TOGETHER);
+    allocated_as_expected(allocations, ALLOCATED_HANDLED);
+}
+
+/// The statements for a message that follows another, and for one whose connection comes from the pool and returns to it.
+async fn count_single_messages(server: &CountingServer, asker: &Sqlite, pool: &PgPool) -> (i64, i64) {
+    // the probe for failovers and the replanning follow the clock, not the messages
+    const COUNT: &str = "SELECT coalesce(sum(calls), 0)::int8 FROM pg_stat_statements
+                          WHERE query !~ 'pg_postmaster_start_time|^DISCARD PLANS'";
+    let setup = "SET pg_stat_statements.track = none; CREATE EXTENSION pg_stat_statements";
+    let options = PgPoolOptions::new().max_connections(1).idle_timeout(None).max_lifetime(None);
+    let observer = options.connect(&server.0.url("bank")).await.unwrap();
+    observer.execute(setup).await.unwrap();
+    let number = async |query: &'static str| sqlx::query_scalar::<_, i64>(query).fetch_one(&observer).await.unwrap();
+    let handle = async |n: i64| {
+        observer.execute("SELECT pg_stat_statements_reset()").await.unwrap();
+        ask(asker, [ping("single", n)]).await;
+        let replies = async || number("SELECT count(*) FROM malote.outbox WHERE key = 'single'").await;
+        wait_until("the handler has committed", replies, |replies| *replies > n).await;
+    };
+    let until_returned = async || {
+        let lent = async || i64::from(pool.size()) - pool.num_idle() as i64;
+        wait_until("all connections are in the pool", lent, |lent| *lent == 0).await;
+    };
+
+    let mut counts = Vec::new();
+    for n in 0..21 {
+        handle(n).await;
+        counts.push(number(COUNT).await);
+    }
+    counts.sort_unstable();
+    until_returned().await;
+    handle(21).await;
+    until_returned().await;
+    (counts[counts.len() / 2], number(COUNT).await)
 }
 
 async fn handle_command(Ping { key, n, .. }: Ping, _: &mut postgres::Tx, handled: &Log<()>) -> Outcome<Answer<Ping>> {
