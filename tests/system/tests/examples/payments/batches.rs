@@ -38,36 +38,56 @@ mod own_broker {
     };
 
     const CLIENTS: usize = 64;
-    const ROUNDS: usize = 11;
+    const ROUNDS: usize = 16;
+    const PAYMENTS: f64 = (CLIENTS * ROUNDS) as f64;
     const NOTIFIED: &str = "SELECT count(*) FROM notifications";
-    /// The statements of the services. Those of the test begin with `SELECT count`.
-    const STATEMENTS: &str = "SELECT sum(calls) FROM pg_stat_statements WHERE query NOT LIKE 'SELECT count(%'";
+    /// The statements of the services, the most frequent first. Those of the test begin with `SELECT count`.
+    const STATEMENTS: &str = r"SELECT calls, regexp_replace(query, '\s+', ' ', 'g') FROM pg_stat_statements
+                                WHERE query NOT LIKE 'SELECT count(%' ORDER BY calls DESC";
 
-    /// The median round counts. The test runs alone, because a busy machine splits batches and adds polls.
+    /// Returns the statements for a payment since the last call, and checks that none of them runs for each payment.
+    fn take_cost(postgres: &Postgres) -> f64 {
+        let statements = postgres.psql("postgres", STATEMENTS).unwrap();
+        postgres.psql("postgres", "SELECT pg_stat_statements_reset()").unwrap();
+        let calls = |line: &str| line.split('|').next().unwrap().parse::<f64>().unwrap();
+        let most_frequent = statements.lines().next().unwrap();
+        assert!(calls(most_frequent) <= PAYMENTS / 4.0, "for {PAYMENTS} payments: {most_frequent}");
+        statements.lines().map(calls).sum::<f64>() / PAYMENTS
+    }
+
+    /// The payments wait for `fraud` until all are accepted, so that how they arrive does not decide the consumers' batches.
     #[tokio::test(flavor = "multi_thread")]
-    async fn a_payment_takes_at_most_fifteen_statements_with_64_clients() {
+    async fn payments_share_their_statements_with_64_clients() {
         let postgres = Postgres::builder().setting("shared_preload_libraries", "pg_stat_statements");
         let (Some(postgres), Some(kafka)) = (postgres.start_or_skip(), Kafka::start_or_skip()) else { return };
         postgres.psql("postgres", "CREATE EXTENSION pg_stat_statements").unwrap();
         let url = postgres.url("");
         let backend =
             Backend::given(postgres.at(), url.trim_end_matches('/'), &format!("kafka://{}", kafka.bootstrap()));
-        let system = System::start(backend, SERVICES, &[BATCHES, APPROVE_ALL]).await;
+        let mut system = System::start(backend, SERVICES, &[BATCHES, APPROVE_ALL]).await;
         let client = system.client("payment");
         let (payment, notification) = (system.db("payment").await, system.db("notification").await);
-        let (mut ids, mut costs) = (Vec::new(), Vec::new());
-        for _ in 0..ROUNDS {
-            postgres.psql("postgres", "SELECT pg_stat_statements_reset()").unwrap();
-            ids.extend(join_all((0..CLIENTS).map(|_| client.pay(1, "alice", "bob"))).await);
+        let until_settled = async |payments: usize| {
             for (database, count) in [(&notification, NOTIFIED), (&payment, SETTLED)] {
-                wait_until(count, async || database.number(count).await, |count| *count == ids.len() as i64).await;
+                wait_until(count, async || database.number(count).await, |count| *count == payments as i64).await;
             }
-            let statements: f64 = postgres.psql("postgres", STATEMENTS).unwrap().trim().parse().unwrap();
-            costs.push(statements / CLIENTS as f64);
+        };
+        // after it, all consumers have joined their groups
+        let mut ids = vec![client.pay(1, "alice", "bob").await];
+        until_settled(1).await;
+        system.stop_process("fraud", "TERM").await;
+        postgres.psql("postgres", "SELECT pg_stat_statements_reset()").unwrap();
+
+        for _ in 0..ROUNDS {
+            ids.extend(join_all((0..CLIENTS).map(|_| client.pay(1, "alice", "bob"))).await);
         }
-        println!("statements for a payment: {costs:.1?}");
-        costs.sort_by(f64::total_cmp);
-        assert!(costs[ROUNDS / 2] <= 15.0, "statements for a payment: {costs:.1?}");
+        let accepting = take_cost(&postgres);
+        system.restart("fraud").await;
+        until_settled(ids.len()).await;
+        let settling = take_cost(&postgres);
+        println!("statements for a payment: {accepting:.2} to accept it, {settling:.2} to settle it");
+        // It is under 1. A slow machine shortens the batches, whose duration is limited.
+        assert!(settling <= 3.0, "{settling:.2} statements to settle a payment");
         assert_consistent(&system, &ids).await;
     }
 }
