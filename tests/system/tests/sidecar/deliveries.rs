@@ -11,7 +11,7 @@ const DEAD: &str = "SELECT reason FROM malote.dead ORDER BY reason";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_commit_is_a_success_whatever_the_response() {
-    let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&["--attempts", "2"]).await else { return };
     scene.ping(0..5).await;
     for (n, status) in [(0, 200), (1, 500), (2, 404)] {
         assert_eq!(scene.handle(status).await, n);
@@ -26,7 +26,7 @@ async fn a_commit_is_a_success_whatever_the_response() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_failure_that_has_committed_is_an_incident() {
     const INCIDENTS: &str = "SELECT kind FROM malote.incident";
-    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&[]).await else { return };
     let responses: [(u16, Headers); 4] =
         [(504, &[]), (503, &[]), (200, &[("malote-reject", "no")]), (429, &[("retry-after", "1")])];
     for ((status, headers), is_retry) in
@@ -51,7 +51,7 @@ async fn a_failure_that_has_committed_is_an_incident() {
 /// Another replica commits the event during a first attempt, and during a retry.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_commit_of_another_request_is_no_incident() {
-    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&[]).await else { return };
     scene.ping(0..3).await;
     let call = scene.next().await;
     let id = call.event()["id"].as_str().unwrap().to_owned();
@@ -74,10 +74,10 @@ async fn a_commit_of_another_request_is_no_incident() {
 /// They queue behind an event that becomes a dead letter, succeeds, or is retried.
 #[tokio::test(flavor = "multi_thread")]
 async fn duplicates_stay_handled_after_a_crash() {
-    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&[]).await else { return };
     scene.ping(0..2).await;
     assert_eq!([scene.handle(200).await, scene.handle(200).await], [0, 1]);
-    scene.fleet.kill9(0);
+    scene.kill().await;
     for n in 2..6 {
         scene.ping([n]).await;
         scene.resend(n + 1).await;
@@ -120,7 +120,7 @@ async fn no_response_discards_an_event() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_timed_out_is_not_admitted() {
-    let Some(mut scene) = Scene::start(&["--attempts", "3", "--timeout", "500ms"]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&["--attempts", "3", "--timeout", "500ms"]).await else { return };
     scene.ping(0..2).await;
     let mut earlier = Vec::new();
     while earlier.last().is_none_or(|call: &crate::scene::Call| call.n() == 0) {
@@ -165,7 +165,7 @@ async fn a_refused_request_cannot_write() {
 /// On a first attempt, and on a retry.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_waits_for_an_open_transaction() {
-    let Some(mut scene) = Scene::start(&["--attempts", "2"]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&["--attempts", "2"]).await else { return };
     scene.ping(0..3).await;
     for n in 0..2 {
         if n == 1 {
@@ -255,7 +255,7 @@ async fn published_events_follow_from_the_admitted_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn sources_that_share_an_id_are_admitted_once_each() {
-    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&[]).await else { return };
     let rows = r#"SELECT md5('')::uuid, 'ping', 'k', json_build_object('source', n / 2), convert_to('{"n":' || n || '}', 'UTF8')"#;
     scene
         .execute(&format!(
@@ -294,7 +294,7 @@ async fn a_misuse_of_admit_is_named() {
 /// In both query protocols, on a first attempt and on a retry.
 #[tokio::test(flavor = "multi_thread")]
 async fn autocommit_is_refused_unless_the_statement_does_the_work() {
-    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let Some(mut scene) = Scene::retrying_soon(&[]).await else { return };
     scene.execute("CREATE TABLE work (n int)").await;
     scene.ping(0..2).await;
     for _attempt in 0..2 {

@@ -5,7 +5,7 @@ use crate::scene::Scene;
 impl Scene {
     /// Ping 0 is a dead letter, and ping 1 follows it.
     async fn with_dead_letter() -> Option<Self> {
-        let mut scene = Self::start(&[]).await?;
+        let mut scene = Self::retrying_soon(&[]).await?;
         scene.ping(0..2).await;
         scene.next().await.answer(400, &[("malote-reject", "not yet")]);
         Some(scene)
@@ -67,7 +67,7 @@ async fn a_request_does_not_overtake_a_redrive() {
 async fn duplicates_after_a_crash_do_not_count() {
     let Some(mut scene) = Scene::with_dead_letter().await else { return };
     let _cut_off = scene.next().await;
-    scene.fleet.kill9(0);
+    scene.kill().await;
     scene.resend(1).await;
     scene.ping([2]).await;
     scene.fleet.restart(0);

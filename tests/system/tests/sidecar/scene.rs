@@ -68,6 +68,11 @@ impl Scene {
         Self::start_with(options, None).await
     }
 
+    /// Like [`Self::start`], for a test that needs retries of pings, but not their backoff.
+    pub async fn retrying_soon(options: &[&str]) -> Option<Self> {
+        Self::start_with(options, Some("sidecar.limits.ping.first_backoff = '20ms'")).await
+    }
+
     /// `settings` follow the service's store in `malote.toml`.
     pub async fn start_with(options: &[&str], settings: Option<&str>) -> Option<Self> {
         let (url, logs, port) = (migrated_database().await?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
@@ -94,6 +99,13 @@ impl Scene {
         });
         scene.fleet.ready(0).await;
         Some(scene)
+    }
+
+    /// Kills the sidecar, and expires its leases, so that a restart need not wait for them.
+    pub async fn kill(&mut self) {
+        self.fleet.kill9(0);
+        self.execute("UPDATE malote.relay SET expires_at = 'epoch'").await;
+        self.execute("UPDATE malote_log.heartbeat SET expires_at = 'epoch'").await;
     }
 
     pub async fn listen(&mut self) {
