@@ -230,10 +230,15 @@ fn the_manual_lists_exactly_the_public_functions() {
 /// It also covers SQLite's migrations, which `scripts/migration` lists in the same way.
 #[test]
 fn released_migrations_are_unchanged_and_at_most_one_is_open() {
-    for (root, folder) in [("", "migrations"), ("", "log"), ("../../malote-sqlite/sql/", "migrations")] {
+    let sqlite = ("../../malote-sqlite/sql/", "migrations", "store/");
+    for (root, folder, module) in [("", "migrations", ""), ("", "log", "log/"), sqlite] {
         let checksums = read(&format!("{root}current/released.sha256"));
         let mut open = files(&format!("{root}{folder}"));
         open.retain(|file| file.contains(&format!("{folder}/0")));
+        let list = read(&format!("{root}../src/{module}migrate.rs"));
+        for file in &open {
+            assert!(list.contains(&file[root.len()..]), "MIGRATIONS in migrate.rs does not list sql/{file}");
+        }
         let released = checksums.lines().map(|line| line.split_once("  ").unwrap());
         for (checksum, file) in released.filter(|(_, file)| file.starts_with(folder)) {
             let file = format!("{root}{file}");

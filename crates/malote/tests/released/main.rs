@@ -6,6 +6,7 @@
 
 extern crate fixtures as common;
 
+mod functions;
 mod open;
 mod release;
 mod rolling_upgrade;

@@ -3,10 +3,7 @@
 use crate::scene::{Call, Scene, Tx};
 use malote_testkit::wait::wait_until;
 use serde_json::Value;
-use std::{
-    collections::BTreeSet,
-    time::{Duration, Instant},
-};
+use std::collections::BTreeSet;
 
 const FAILED: &str = "SELECT what FROM malote.parked UNION ALL SELECT what FROM malote.dead";
 
@@ -146,35 +143,25 @@ async fn a_batch_without_a_response_is_parked_without_an_attempt() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_that_times_out_is_sent_singly_and_cannot_commit() {
-    // a slow machine needs a longer timeout to admit the batch within it
-    for seconds in [1, 4, 16] {
-        let settings = format!(
-            "consumes = [{{ type = 'ping', batch = 3 }}, {{ type = 'slow', topic = 'ping' }}]
-             sidecar.limits.ping.timeout = '{seconds}s'"
-        );
-        let options = ["--concurrency", "1", "--attempts", "1", "--type", "slow=ping"];
-        let Some(mut scene) = Scene::start_with(&options, Some(&settings)).await else { return };
-        let busy = scene.queue_behind("slow", async |scene| scene.ping_keys(0..3).await).await;
-        let earliest_timeout = Instant::now() + Duration::from_secs(seconds);
-        scene.accept(busy).await;
-        let batch = scene.next().await;
-        let mut unsent = BTreeSet::from_iter(batch.numbers());
-        assert_eq!(unsent, [0, 1, 2].into());
-        let frozen = scene.admit_batch(&batch.events()).await;
-        if Instant::now() >= earliest_timeout {
-            continue;
-        }
-        while !unsent.is_empty() {
-            let single = scene.next().await;
-            unsent.remove(&single.n());
-            single.answer(422, &[("malote-reject", "no")]);
-        }
-        assert!(frozen.expect("it is admitted").commit().await.is_err());
-        scene.until_rows("SELECT what FROM malote.dead", 3).await;
-        assert!(scene.admit_batch(&batch.events()).await.is_none());
-        return;
+    // long enough to admit the batch within it on a busy machine
+    let settings = "consumes = [{ type = 'ping', batch = 3 }, { type = 'slow', topic = 'ping' }]
+                    sidecar.limits.ping.timeout = '10s'";
+    let options = ["--concurrency", "1", "--attempts", "1", "--type", "slow=ping"];
+    let Some(mut scene) = Scene::start_with(&options, Some(settings)).await else { return };
+    let busy = scene.queue_behind("slow", async |scene| scene.ping_keys(0..3).await).await;
+    scene.accept(busy).await;
+    let batch = scene.next().await;
+    let mut unsent = BTreeSet::from_iter(batch.numbers());
+    assert_eq!(unsent, [0, 1, 2].into());
+    let frozen = scene.admit_batch(&batch.events()).await.expect("it is admitted");
+    while !unsent.is_empty() {
+        let single = scene.next().await;
+        unsent.remove(&single.n());
+        single.answer(422, &[("malote-reject", "no")]);
     }
-    panic!("no batch was admitted before its timeout");
+    assert!(frozen.commit().await.is_err());
+    scene.until_rows("SELECT what FROM malote.dead", 3).await;
+    assert!(scene.admit_batch(&batch.events()).await.is_none());
 }
 
 #[tokio::test(flavor = "multi_thread")]

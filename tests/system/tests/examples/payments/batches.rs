@@ -87,7 +87,7 @@ mod own_broker {
         let settling = take_cost(&postgres);
         println!("statements for a payment: {accepting:.2} to accept it, {settling:.2} to settle it");
         // It is under 1. A slow machine shortens the batches, whose duration is limited.
-        assert!(settling <= 3.0, "{settling:.2} statements to settle a payment");
+        assert!(settling <= 2.0, "{settling:.2} statements to settle a payment");
         assert_consistent(&system, &ids).await;
     }
 }
