@@ -41,6 +41,10 @@ on_exit() {
   for signal in HUP INT PIPE TERM; do trap "$ignore; exit $((128 + $(kill -l $signal)))" $signal; done
 }
 
+# side_build COMMAND…: for builds that are only checked. Optimising SQLite and librdkafka would take most of their time. They have
+# their own folder, because other flags for C would invalidate the main build.
+side_build() { CFLAGS=-O0 CARGO_TARGET_DIR=$(target_dir)/side "$@"; }
+
 # --- programs that the scripts install, into the target folder ---------------
 
 # conda_install FOLDER PACKAGE: fails where there is no micromamba, or it cannot get the package.
