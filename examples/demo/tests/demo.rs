@@ -24,7 +24,7 @@ async fn the_first_screens_payment_settles_and_its_order_is_confirmed() {
     let data = tempfile::tempdir().unwrap();
     let mut command = tokio::process::Command::new(env!("CARGO_BIN_EXE_demo"));
     command.env_clear().env("MALOTE_DATA", data.path()).args(["--command", "/not/built/malote"]);
-    command.envs([("MALOTE_HTTP", "127.0.0.1:0"), ("MALOTE_PROVIDER_HTTP", "127.0.0.1:0")]);
+    command.envs([("MALOTE_HTTP", "127.0.0.1:0"), ("MALOTE_PROVIDER_HTTP", "127.0.0.1:0"), ("RUST_LOG", "warn")]);
     let mut demo = command.stdout(Stdio::piped()).kill_on_drop(true).spawn().unwrap();
     let (mut lines, mut screen) = (BufReader::new(demo.stdout.take().unwrap()).lines(), Vec::new());
     while screen.len() < 5 {
