@@ -60,6 +60,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (36, "replies", include_str!("../sql/migrations/0036_replies.sql")),
     (37, "saga_functions", include_str!("../sql/migrations/0037_saga_functions.sql")),
     (38, "idle_sagas", include_str!("../sql/migrations/0038_idle_sagas.sql")),
+    (39, "v0_5_0", include_str!("../sql/migrations/0039_v0_5_0.sql")),
 ];
 
 /// The version of the tables that this library knows.

@@ -32,6 +32,7 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
     (21, "seeks", include_str!("../../sql/migrations/0021_seeks.sql")),
     (22, "replies", include_str!("../../sql/migrations/0022_replies.sql")),
     (23, "idle_sagas", include_str!("../../sql/migrations/0023_idle_sagas.sql")),
+    (24, "v0_5_0", include_str!("../../sql/migrations/0024_v0_5_0.sql")),
 ];
 
 /// The version of the tables that this library knows.
