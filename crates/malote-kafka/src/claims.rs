@@ -10,8 +10,6 @@ use rdkafka::{admin::AdminClient, error::KafkaResult};
 use std::{collections::HashMap, sync::Mutex, time::Duration};
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
-/// librdkafka's default.
-const SESSION_TIMEOUT: Duration = Duration::from_secs(45);
 /// How many of a store's groups are searched for claims.
 const MAX_GROUPS: usize = 16;
 const MAX_DESCRIPTION: usize = 200;
@@ -78,8 +76,7 @@ impl ClaimRegistry for KafkaShared {
     }
 
     fn membership(&self) -> Option<Duration> {
-        let millis = self.config.setting("session.timeout.ms").and_then(|millis| millis.parse().ok());
-        Some(millis.map_or(SESSION_TIMEOUT, Duration::from_millis))
+        Some(self.config.session_timeout())
     }
 }
 

@@ -341,6 +341,7 @@ statements!(Statements in "":
     remove_receipts,
     remove_skipped_rows,
     rename_consumer,
+    renew_claims,
     renew_inbox,
     request_action,
     request_actions,

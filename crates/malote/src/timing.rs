@@ -25,6 +25,8 @@ pub struct Timing {
     pub pause_poll: Duration,
     /// The longest interval between claims of parked messages. Parking in this process wakes the retry task sooner.
     pub retry_poll: Duration,
+    /// How long a claim on parked messages lasts without renewal.
+    pub claim_lease: Duration,
     /// The interval between checks of a record that another transaction has locked.
     pub lock_poll: Duration,
     /// The longest interval between polls of an idle outbox.
@@ -94,6 +96,7 @@ impl Timing {
         saga_poll: Duration::from_millis(100),
         pause_poll: Duration::from_millis(500),
         retry_poll: Duration::from_millis(200),
+        claim_lease: Duration::MAX,
         lock_poll: Duration::from_millis(50),
         outbox_poll: Duration::from_millis(200),
         fallback_poll: Duration::from_millis(200),
@@ -138,6 +141,7 @@ impl Default for Timing {
             saga_poll: Duration::from_secs(1),
             pause_poll: Duration::from_secs(3),
             retry_poll: Duration::from_secs(3),
+            claim_lease: Duration::from_secs(10),
             lock_poll: Duration::from_millis(500),
             outbox_poll: Duration::from_millis(50),
             fallback_poll: Duration::from_millis(950),

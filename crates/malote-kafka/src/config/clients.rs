@@ -8,9 +8,15 @@ use rdkafka::{
     config::{ClientConfig, RDKafkaLogLevel},
     error::KafkaError,
 };
+use std::time::Duration;
 
 /// How many times larger fetched data may get when it is unpacked. Repetitive JSON comes to that.
 const UNPACKED: u32 = 32;
+
+/// The default session timeout and heartbeat interval. With librdkafka's 45 s, a killed process would keep its partitions for
+/// longer than a saga's step waits.
+const SESSION: [(&str, &str); 2] = [("session.timeout.ms", "10000"), ("heartbeat.interval.ms", "2000")];
+const LIBRARY_SESSION: Duration = Duration::from_secs(45);
 
 impl Builder {
     /// Has librdkafka validate the settings of every kind of client.
@@ -24,6 +30,12 @@ impl Builder {
     /// A setting of the user's.
     pub(crate) fn setting(&self, key: &str) -> Option<&str> {
         self.settings.get(key).map(String::as_str)
+    }
+
+    /// The session timeout of a consumer.
+    pub(crate) fn session_timeout(&self) -> Duration {
+        let millis = self.consumer("", 1).get("session.timeout.ms").and_then(|millis| millis.parse().ok());
+        millis.map_or(LIBRARY_SESSION, Duration::from_millis)
     }
 
     /// Applies the user's settings, except those that begin with one of `not`.
@@ -108,6 +120,11 @@ impl Builder {
             .set("fetch.message.max.bytes", (half.min(1024) * 1024 / UNPACKED).to_string())
             // small queues are soon empty, and then the next records are wanted at once
             .set("fetch.queue.backoff.ms", "20");
+        // these were chosen to fit librdkafka's defaults; a static member needs its session for a restart
+        let tuning = ["session.timeout.ms", "heartbeat.interval.ms", "group.instance.id"];
+        if !tuning.iter().any(|key| self.settings.contains_key(*key)) {
+            config.extend(SESSION.map(|(key, value)| (key.to_owned(), value.to_owned())));
+        }
         self.apply_user_settings(&mut config, PRODUCER);
         config
     }
@@ -180,6 +197,20 @@ mod tests {
         let level = |url| Builder::from_url(url).unwrap().consumer("g", 1024).log_level;
         assert!(matches!(level("kafka://h:1"), RDKafkaLogLevel::Warning));
         assert!(matches!(level("kafka://h:1?debug=cgrp"), RDKafkaLogLevel::Debug));
+    }
+
+    #[test]
+    fn the_session_is_short_unless_the_user_has_tuned_it() {
+        for (query, seconds, heartbeat) in [
+            ("", 10, Some("2000")),
+            ("?session.timeout.ms=60000", 60, None),
+            ("?heartbeat.interval.ms=12000", 45, Some("12000")),
+            ("?group.instance.id=a", 45, None),
+        ] {
+            let builder = Builder::from_url(&format!("kafka://h:1{query}")).unwrap();
+            assert_eq!(builder.session_timeout(), Duration::from_secs(seconds), "{query}");
+            assert_eq!(builder.consumer("g", 1024).get("heartbeat.interval.ms"), heartbeat, "{query}");
+        }
     }
 
     #[test]

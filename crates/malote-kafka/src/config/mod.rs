@@ -266,8 +266,8 @@ impl Builder {
         self.set("group.instance.id", id)
     }
 
-    /// Sets the session timeout, after which an unresponsive member loses its partitions. Defaults to librdkafka's 45
-    /// s.
+    /// Sets the session timeout, after which an unresponsive member loses its partitions. Defaults to 10 s, or to
+    /// librdkafka's 45 s with static membership or a configured heartbeat interval. Keep it well below the deadlines of sagas.
     pub fn session(self, timeout: Duration) -> Self {
         let heartbeat = (timeout / 5).max(Duration::from_millis(100));
         self.set("session.timeout.ms", timeout.as_millis().to_string())

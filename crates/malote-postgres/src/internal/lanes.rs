@@ -4,12 +4,14 @@ use crate::{
     Postgres,
     parking::names,
     record::{self, text},
+    store::micros,
 };
 use malote_core::{
     ClaimDue, Due, Lane,
     inspect::InspectFuture,
     internal::{Lanes, StoredRecord, SuspendedType, delivery::Pick},
 };
+use std::time::Duration;
 
 impl Lanes for Postgres {
     fn suspended(&self, limit: u32) -> InspectFuture<'_, Vec<SuspendedType>> {
@@ -39,6 +41,24 @@ impl Lanes for Postgres {
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         let expire = self.inner.sql.expire_claim.query().bind(consumer).bind(&lane.topic).bind(&lane.key).bind(epoch);
         self.with_context("ending a claim", async { self.inner.execute(expire).await.map(drop) })
+    }
+
+    fn can_renew_claims(&self) -> bool {
+        true
+    }
+
+    /// Uses the control connection, so that no claim expires because the pool is busy.
+    fn renew_claims<'a>(
+        &'a self,
+        consumer: &'a str,
+        claims: &'a [(Lane, i64)],
+        lease: Duration,
+    ) -> InspectFuture<'a, ()> {
+        let topics = Vec::from_iter(claims.iter().map(|(lane, _)| lane.topic.clone()));
+        let (keys, epochs): (Vec<_>, Vec<_>) = claims.iter().map(|(lane, epoch)| (lane.key.clone(), *epoch)).unzip();
+        let renew = self.inner.sql.renew_claims.query().bind(consumer).bind(topics).bind(keys);
+        let renew = renew.bind(epochs).bind(micros(lease));
+        self.with_context("renewing claims", async { self.inner.control_query(renew).await.map(drop) })
     }
 
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()> {

@@ -303,3 +303,24 @@ async fn a_wait_lasts_of_which_nobody_heard() {
     let lane = Attempted { claimed: slice::from_ref(&head), endings: &[], most: 0 };
     assert!(store.settle(&mut back, CONSUMER, &[lane]).await.unwrap().is_none());
 }
+
+#[tokio::test]
+async fn a_renewal_extends_only_a_claim_that_has_not_ended() {
+    let Some(store) = open().await else { return };
+    let lanes = "INSERT INTO malote.lane (consumer, topic, key, due_at, epoch)
+        VALUES ('c', 't', 'running', now(), 1), ('c', 't', 'settled', now(), 1), ('c', 't', 'taken', now(), 2),
+               ('c', 't', 'held', NULL, 1), ('c', 't', 'settling', now(), 1);
+        INSERT INTO malote.parked (consumer, topic, key, what, header_names, header_values, begun)
+        SELECT consumer, topic, key, key, '{}', '{}', (key <> 'settled')::int FROM malote.lane";
+    execute(&store, lanes).await;
+    let mut settling = store.pool().begin().await.unwrap();
+    sqlx::query("UPDATE malote.lane SET due_at = now() WHERE key = 'settling'").execute(&mut *settling).await.unwrap();
+
+    let claim = |key: &str| (Lane { topic: "t".into(), key: key.into() }, 1);
+    let claims = ["running", "settled", "taken", "held", "settling", "gone"].map(claim);
+    let lease = Duration::from_secs(3600);
+    malote_core::internal::Lanes::renew_claims(&store, "c", &claims, lease).await.unwrap();
+    settling.commit().await.unwrap();
+    let renewed = "SELECT array_agg(key) FROM malote.lane WHERE due_at > now() + interval '30 minutes'";
+    assert_eq!(scalar::<Vec<String>>(&store, renewed).await, ["running"]);
+}

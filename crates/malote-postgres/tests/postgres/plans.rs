@@ -77,6 +77,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("lock_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("postpone_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS, WAIT]),
     ("end_empty_lanes", Pool, &[CONSUMER, TOPICS, KEYS]),
+    ("renew_claims", Relay, &[CONSUMER, TOPICS, KEYS, ONES, WAIT]),
     ("expire_claim", Pool, &[CONSUMER, TEXT, "'999'", "1::int8"]),
     ("hold_lane", Pool, &[CONSUMER, TEXT, "'999'"]),
     ("insert_dead_letter", Pool, &["'consumer c'", "'999'", ID, TEXT, TEXT, "0", "0", TEXT, "1", REQUEST, TEXTS, "'{}'",

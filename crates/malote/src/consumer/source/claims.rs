@@ -4,10 +4,10 @@ use crate::consumer::{Consumer, execute::ExecutionError, lock};
 use malote_core::{Attempted, Lane, Parked, ServiceStore, Transaction};
 use std::{
     collections::HashMap,
-    ops::ControlFlow,
+    ops::{ControlFlow, Range},
     slice,
     sync::{Arc, Mutex, atomic::Ordering::Relaxed},
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 /// The claimed messages of one lane: its head, and some of those behind it.
@@ -18,6 +18,8 @@ pub(in crate::consumer) struct Claim {
     pub since: Instant,
     /// Whether a crash suspect came before it. The cause of the crash may be behind that one.
     pub follows_suspect: bool,
+    /// When these messages were claimed.
+    created: Instant,
     state: Mutex<ClaimState>,
 }
 
@@ -33,7 +35,13 @@ pub(in crate::consumer) struct Claims(Mutex<HashMap<(Lane, i64), Arc<Claim>>>);
 
 impl Claim {
     fn new(messages: Vec<Parked>, since: Instant, follows_suspect: bool) -> Arc<Self> {
-        Arc::new(Self { messages, since, follows_suspect, state: Mutex::new(ClaimState::Held) })
+        Arc::new(Self {
+            messages,
+            since,
+            follows_suspect,
+            created: Instant::now(),
+            state: Mutex::new(ClaimState::Held),
+        })
     }
 
     /// Its lane and epoch, which stay the same while the lane continues.
@@ -74,6 +82,15 @@ impl Claims {
             None => lock(&self.0).remove(&claim.key()),
         };
         *lock(&claim.state) = ClaimState::Ended(next);
+    }
+
+    /// The lanes and epochs of the claims whose age is in this range.
+    pub(super) fn aged(&self, ages: Range<Duration>) -> Vec<(Lane, i64)> {
+        lock(&self.0)
+            .values()
+            .filter(|claim| ages.contains(&claim.created.elapsed()))
+            .map(|claim| claim.key())
+            .collect()
     }
 
     pub(super) fn all(&self) -> Vec<Arc<Claim>> {

@@ -3,7 +3,7 @@
 //! | source | files |
 //! |---|---|
 //! | the transport | `receive.rs` is the loop. `route.rs`, `positions.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
-//! | due lanes | `parked.rs` is the loop. `suspended.rs` and `limited.rs` resume what circuit breakers and limits have parked, and `claims.rs` keeps the claims |
+//! | due lanes | `parked.rs` is the loop. `suspended.rs` and `limited.rs` resume what circuit breakers and limits have parked, `claims.rs` keeps the claims, and `renewal.rs` renews them |
 
 mod claims;
 mod crash_tracking;
@@ -13,6 +13,7 @@ mod parked;
 mod positions;
 mod progress;
 mod receive;
+mod renewal;
 mod route;
 mod suspended;
 

@@ -1,6 +1,6 @@
 //! The retry task: claims lanes when they are due, and gives their heads to the scheduler.
 //!
-//! Any number of processes do this at once. A claim lasts longer than an attempt may take, and a process that outlives its claim
+//! Any number of processes do this at once. A claim is renewed or lasts longer than an attempt may take, and a process that outlives its claim
 //! is fenced when it settles. A claim counts the start of a run, and its end resets the count. A head with an unfinished run is a
 //! crash suspect and runs alone; after three it becomes a dead letter, as records do (crash_tracking.rs).
 
@@ -24,8 +24,6 @@ const CLAIM_LINGER: Duration = Duration::from_millis(20);
 /// The shortest wait between two claims while a crash suspect runs.
 const SUSPECT_LINGER: Duration = Duration::from_millis(100);
 const HEARTBEAT: Duration = Duration::from_millis(500);
-/// A claim outlasts an attempt by this.
-const CLAIM_MARGIN: Duration = Duration::from_secs(30);
 
 /// The kinds of claims, which take turns.
 enum Turn<'c, S: Store> {
@@ -58,7 +56,7 @@ impl<S: ServiceStore> Consumer<S> {
             return;
         }
         if self.release_previous().await.is_continue() {
-            let mut scheduler = Scheduler::new(self);
+            let (mut scheduler, _renewal) = (Scheduler::new(self), self.renew_claims());
             let running = async {
                 let _ = self.claim_until_stopped(&mut scheduler).await;
                 scheduler.close().await;
@@ -101,8 +99,7 @@ impl<S: ServiceStore> Consumer<S> {
                 let request = ClaimDue {
                     most: most as u32,
                     suspect: !scheduler.has(|class| matches!(class, Class::Isolated(_))),
-                    // an attempt may end with a statement that takes as long again
-                    holds: self.service.longest() * 2 + CLAIM_MARGIN,
+                    holds: self.claim_duration(),
                     budget: self.service.settings.budget,
                 };
                 state.turn = index + 1;

@@ -2,6 +2,7 @@
 
 mod dead_letters;
 mod fairness;
+mod renewal;
 
 use crate::common::*;
 use malote::{
