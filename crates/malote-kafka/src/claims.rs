@@ -60,6 +60,9 @@ impl ClaimRegistry for KafkaShared {
         let groups = Vec::from_iter(groups.take(MAX_GROUPS).cloned());
         Box::pin(async move {
             let claims = self.ask("listing the members of consumer groups", move |admin| list(admin, &groups)).await?;
+            // the broker does not show a member's last heartbeat
+            let age = self.config.session_timeout();
+            let claims = claims.into_iter().map(|claim| Claim { age, ..claim }).collect();
             let transport = self.identity().await?;
             let unchecked = self.obstacle(claim).or(transport.is_none().then_some("the brokers report no cluster ID"));
             Ok(Roster { claims, transport, unchecked: unchecked.map(str::to_owned) })
@@ -75,8 +78,8 @@ impl ClaimRegistry for KafkaShared {
         Box::pin(std::future::ready(Ok(())))
     }
 
-    fn membership(&self) -> Option<Duration> {
-        Some(self.config.session_timeout())
+    fn is_membership(&self) -> bool {
+        true
     }
 }
 
@@ -125,7 +128,17 @@ fn decode(group: &str, client_id: &str) -> Option<Claim> {
     let mut number = || Some(u64::from_str_radix(fields.next()?, 16).ok()?.cast_signed());
     let (id, store, instance, term) = (number()?, number()?, number()?, number()?);
     let database = fields.next()?.replace('+', " ");
-    Some(Claim { id, service: group.to_owned(), consumes: true, store, instance, term, is_active: true, database })
+    Some(Claim {
+        id,
+        service: group.to_owned(),
+        consumes: true,
+        store,
+        instance,
+        term,
+        is_active: true,
+        database,
+        age: Duration::ZERO,
+    })
 }
 
 #[cfg(test)]
@@ -138,8 +151,17 @@ mod tests {
         for _ in 0..1000 {
             let [id, store, instance, term] = [(); 4].map(|()| random.i64(..) >> random.u32(..64));
             let database = (0..random.usize(..30)).filter_map(|_| random.choice(['a', '-', ' ', ':', '/'])).collect();
-            let claim =
-                Claim { id, service: "g".into(), consumes: true, store, instance, term, is_active: true, database };
+            let claim = Claim {
+                id,
+                service: "g".into(),
+                consumes: true,
+                store,
+                instance,
+                term,
+                is_active: true,
+                database,
+                age: Duration::ZERO,
+            };
             assert_eq!(decode("g", &encode(&claim)), Some(claim));
         }
         for other in ["", "malote", "malote-ledger", "malote-1b4e28ba-2fa1-11d2-883f-0016d3cca427", "malote.claim-1-2"]

@@ -6,5 +6,7 @@ SELECT i.id, instance, n.original, n.successor,
        EXISTS (SELECT FROM malote.registration
                 WHERE earlier IS NOT NULL AND seen_at > malote.clock() - interval '30 seconds')
            OR EXISTS (SELECT FROM malote.registration WHERE service = $1 AND withdrawn AND seen_at > malote.clock() - interval '150 seconds') AS is_probed,
-       n.consumer IS NOT NULL OR EXISTS (SELECT FROM malote.release WHERE consumer = $1) AS is_known
+       n.consumer IS NOT NULL OR EXISTS (SELECT FROM malote.release WHERE consumer = $1) AS is_known,
+       to_json(ARRAY(SELECT json_build_object('transport', transport_id, 'rival', held_by, 'is_copy', is_copy) FROM malote.registration
+                      WHERE held_by IS NOT NULL AND (is_copy OR service = $1)))::text AS holds
   FROM ({instance}) AS server, malote.store_identity i LEFT JOIN malote.consumer_name n ON n.consumer = $1

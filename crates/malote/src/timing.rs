@@ -66,7 +66,7 @@ pub struct Timing {
     pub identity_poll: Duration,
     /// How long a claim lasts.
     pub identity_lease: Duration,
-    /// How long a rival's claim must last to prove that it is renewed, and then be gone before a takeover.
+    /// How long a rival must keep running to confirm a conflict.
     pub identity_grace: Duration,
     /// The default of [`Service::lease`](crate::Service::lease).
     pub lease: Duration,

@@ -23,6 +23,7 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 
 
 -- Identities.
+ALTER TABLE malote.registration ADD held_by text, ADD is_copy boolean;
 
 
 -- BEGIN GENERATED functions

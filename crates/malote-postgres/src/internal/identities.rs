@@ -9,7 +9,7 @@ use crate::{
 };
 use malote_core::{
     inspect::{AuditInfo, InspectFuture},
-    internal::identity::{ConsumerHistory, Identities, IdentityAction, Registration, StoreIdentity},
+    internal::identity::{ConsumerHistory, Hold, Identities, IdentityAction, Registration, StoreIdentity},
 };
 use std::sync::Arc;
 
@@ -28,8 +28,10 @@ impl Identities for Postgres {
     fn identity<'a>(&'a self, service: &'a str) -> InspectFuture<'a, Option<StoreIdentity>> {
         self.with_context("reading the store's identity", async move {
             match self.inner.identity(service).await {
-                // no such schema or table, or no privilege
-                Err(error) if matches!(sqlstate(&error).as_deref(), Some("3F000" | "42P01" | "42501")) => Ok(None),
+                // no such schema, table or column, or no privilege
+                Err(error) if matches!(sqlstate(&error).as_deref(), Some("3F000" | "42P01" | "42703" | "42501")) => {
+                    Ok(None)
+                }
                 identity => identity,
             }
         })
@@ -45,6 +47,13 @@ impl Identities for Postgres {
         let query =
             self.inner.sql.withdraw_registrations.query().bind(text(&registration.name)).bind(registration.consumes);
         self.with_context("deregistering the service", async { self.inner.control_query(query).await.map(drop) })
+    }
+
+    fn set_hold<'a>(&'a self, registration: &'a Registration, hold: Option<&'a Hold>) -> InspectFuture<'a, ()> {
+        let statement = if hold.is_some() { &self.inner.sql.save_hold } else { &self.inner.sql.remove_holds };
+        let query = statement.query().bind(text(&registration.name)).bind(registration.transport_id());
+        let query = hold.iter().fold(query, |query, hold| query.bind(text(&hold.rival)).bind(hold.is_copy));
+        self.with_context("recording an identity conflict", async { self.inner.control_query(query).await.map(drop) })
     }
 
     fn registrations(&self) -> InspectFuture<'_, Vec<Registration>> {

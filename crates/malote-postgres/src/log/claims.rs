@@ -35,7 +35,7 @@ impl LogInner {
         let query = sql.save_claim.nest("{identity}", &sql.load_identity).query().bind(micros(lease)).bind(claim.id);
         let query = query.bind(text(&claim.service)).bind(claim.consumes).bind(claim.store).bind(claim.instance);
         let query = query.bind(claim.term).bind(claim.is_active).bind(text(&claim.database)).bind(is_new);
-        let read = |row: &PgRow| Ok((self.read_identity(row)?, read_claim(row)?));
+        let read = |row: &PgRow| Ok((self.read_identity(row)?, read_claim(row, lease)?));
         let rows = self.database.control_query("claiming the store's identity in the log", query, read).await?;
         let transport = rows.first().map(|(identity, _)| identity.clone());
         Ok(Roster { claims: rows.into_iter().filter_map(|(_, claim)| claim).collect(), transport, unchecked: None })
@@ -47,7 +47,7 @@ impl LogInner {
     }
 }
 
-fn read_claim(row: &PgRow) -> Result<Option<Claim>, sqlx::Error> {
+fn read_claim(row: &PgRow, lease: Duration) -> Result<Option<Claim>, sqlx::Error> {
     let Some(id) = row.try_get("id")? else { return Ok(None) };
     Ok(Some(Claim {
         id,
@@ -58,5 +58,6 @@ fn read_claim(row: &PgRow) -> Result<Option<Claim>, sqlx::Error> {
         term: row.try_get("term")?,
         is_active: row.try_get("is_active")?,
         database: row.try_get("database")?,
+        age: lease.saturating_sub(Duration::try_from_secs_f64(row.try_get("seconds_left")?).unwrap_or_default()),
     }))
 }

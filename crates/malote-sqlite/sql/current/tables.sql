@@ -570,6 +570,9 @@ CREATE TABLE malote_registration (
     earlier      TEXT,
     seen_at      INTEGER NOT NULL,
     withdrawn    INTEGER NOT NULL DEFAULT false,
+    -- the other database of a confirmed conflict, and whether it has this one's store ID; kept until an operator decides
+    held_by      TEXT,
+    is_copy      INTEGER,
     PRIMARY KEY (service, consumes, transport_id)
 ) WITHOUT ROWID;
 

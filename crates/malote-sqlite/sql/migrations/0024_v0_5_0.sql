@@ -13,6 +13,5 @@
 
 
 -- Identities.
-
-
-SELECT 1;
+ALTER TABLE malote_registration ADD held_by TEXT;
+ALTER TABLE malote_registration ADD is_copy INTEGER;

@@ -26,8 +26,9 @@ impl ClaimRegistry for LogInner {
     ) -> BoxFuture<'a, Result<Roster, TransportError>> {
         let claim = claim.clone();
         Box::pin(async move {
-            let claims =
-                self.writer.ask(false, move |log| save(log, &claim, lease, false).and_then(|()| list(log, &claim)));
+            let claims = self
+                .writer
+                .ask(false, move |log| save(log, &claim, lease, false).and_then(|()| list(log, &claim, lease)));
             let claims = claims.await.map_err(|error| TransportError::transient(CLAIMING, error))?;
             Ok(Roster { claims, transport: self.identity().await?, unchecked: None })
         })
@@ -50,17 +51,18 @@ fn identify(log: &LogTx<'_>) -> rusqlite::Result<TransportIdentity> {
 }
 
 fn save(log: &LogTx<'_>, claim: &Claim, lease: Duration, is_new: bool) -> rusqlite::Result<()> {
-    let Claim { id, service, consumes, store, instance, term, is_active, database } = claim;
+    let Claim { id, service, consumes, store, instance, term, is_active, database, .. } = claim;
     let values =
         params![id, service, consumes, store, instance, term, is_active, database, lease.as_secs_f64(), is_new];
     log.run(include_str!("../../sql/embedded/save_claim.sql"), values).map(drop)
 }
 
-fn list(log: &LogTx<'_>, own: &Claim) -> rusqlite::Result<Vec<Claim>> {
+fn list(log: &LogTx<'_>, own: &Claim, lease: Duration) -> rusqlite::Result<Vec<Claim>> {
     let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_claims.sql"))?;
     let claims = statement.query_map(params![own.store, own.service], |row| {
-        let (id, service, consumes, store, instance, term, is_active, database) = row.try_into()?;
-        Ok(Claim { id, service, consumes, store, instance, term, is_active, database })
+        let (id, service, consumes, store, instance, term, is_active, database, seconds_left) = row.try_into()?;
+        let age = lease.saturating_sub(Duration::try_from_secs_f64(seconds_left).unwrap_or_default());
+        Ok(Claim { id, service, consumes, store, instance, term, is_active, database, age })
     })?;
     claims.collect()
 }

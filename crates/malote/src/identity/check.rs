@@ -7,7 +7,7 @@ use malote_core::{
     internal::{
         diagnosis::Kind,
         identity::{
-            Claim, ClaimRegistry, Claimant, Identities, NameCheck, Problem, Registration, StoreIdentity, renamed,
+            Claim, ClaimRegistry, Claimant, Hold, Identities, NameCheck, Problem, Registration, StoreIdentity, renamed,
         },
     },
 };
@@ -50,6 +50,8 @@ pub(crate) struct IdentityCheck {
     registered: Option<Instant>,
     /// Why the process is held back.
     hold: Option<Problem>,
+    /// The store's holds on this transport, as of this round's check.
+    stored_holds: Option<Vec<Hold>>,
 }
 
 /// What the claims on the transport mean for this process.
@@ -62,16 +64,16 @@ impl IdentityCheck {
     pub(crate) fn new(subject: Subject, gate: IdentityGate, timing: Timing) -> Self {
         let (name, consumes) = (subject.name.to_string(), !subject.types.is_empty());
         let claim = Claim { id: fastrand::i64(1..), service: name.clone(), consumes, ..Claim::default() };
-        let session = subject.transport.claims().and_then(ClaimRegistry::membership);
-        let grace = timing.identity_grace.saturating_add(session.unwrap_or_default());
+        let is_membership = subject.transport.claims().is_some_and(ClaimRegistry::is_membership);
         Self {
-            claimant: Claimant::new(claim, grace, session.is_none()),
+            claimant: Claimant::new(claim, timing.identity_grace, !is_membership),
             host: this_process().host,
             name_check: consumes.then(NameCheck::default),
             membership: Default::default(),
             registration: Registration { name, consumes, ..Registration::default() },
             registered: None,
             hold: None,
+            stored_holds: None,
             subject,
             gate,
             timing,
@@ -118,6 +120,7 @@ impl IdentityCheck {
         });
         if !matches!(access, Access::Unavailable(_)) {
             self.register(&before).await;
+            self.update_hold(&access).await;
         }
         let (name, problem) = (&self.subject.name, self.registration.problem.as_ref());
         match problem.filter(|problem| before.problem.as_ref().is_none_or(|before| before.kind != problem.kind)) {
@@ -143,7 +146,9 @@ impl IdentityCheck {
             None => (self.unchecked("the identity tables are missing or not accessible; run `malote migrate`"), None),
             Some(store) => {
                 let choice = self.check_name(&store).await.map_err(Access::Unavailable)?;
-                let failure = if choice.is_some() { Access::Unavailable } else { Access::NoTransport };
+                // a copy must not even retry messages or fire timers
+                let must_wait = choice.is_some() || !store.holds.is_empty();
+                let failure = if must_wait { Access::Unavailable } else { Access::NoTransport };
                 (self.check_transport(&store).await.map_err(failure)?, choice)
             }
         };
@@ -222,12 +227,28 @@ impl IdentityCheck {
         request(transport.ensure(&[])).await?;
         match self.claim(registry, store).await {
             Err(why) => {
+                if let Some(hold) = self.hold_without_claims(registry, store).await? {
+                    return Ok(Verdict::Wait(self.claimant.held_by(&hold)));
+                }
                 self.claimant.claim.is_active = true;
                 self.update_membership(registry).await?;
                 Ok(self.unchecked(&why))
             }
             verdict => verdict,
         }
+    }
+
+    /// A held database does not start unchecked.
+    async fn hold_without_claims(
+        &self,
+        registry: &dyn ClaimRegistry,
+        store: &StoreIdentity,
+    ) -> Result<Option<Hold>, String> {
+        if store.holds.is_empty() || store.takeover.is_some() || self.claimant.claim.is_active {
+            return Ok(None);
+        }
+        let id = request(registry.identity()).await?.map(|transport| transport.id);
+        Ok(store.holds.iter().find(|hold| id.as_ref().is_none_or(|id| hold.transport == *id)).cloned())
     }
 
     async fn claim(&mut self, registry: &dyn ClaimRegistry, store: &StoreIdentity) -> Result<Verdict, String> {
@@ -242,16 +263,19 @@ impl IdentityCheck {
             // the rival may be a peer that has followed a failover since the store was read
             let _ = self.read_store().await;
         }
-        let mut wait = self.claimant.decide(&roster.claims, Instant::now());
+        self.registration.transport = roster.transport.take();
+        let transport = self.registration.transport_id();
+        let holds = Vec::from_iter(store.holds.iter().filter(|hold| hold.transport == transport).cloned());
+        let mut wait = self.claimant.decide(&roster.claims, &holds, Instant::now());
         let stored = roster.claims.iter().find(|claim| claim.id == id).map(|claim| claim.is_active);
-        if self.claimant.claim.is_active && stored != Some(true) && registry.membership().is_none() {
+        if self.claimant.claim.is_active && stored != Some(true) && !registry.is_membership() {
             // of two databases that announce at once, at least one sees the other
             request(registry.announce(&self.claimant.claim, lease)).await?;
             roster = request(registry.renew(&self.claimant.claim, &store.groups, lease)).await?;
             roster.claims.retain(|claim| claim.id != id);
-            wait = self.claimant.decide(&roster.claims, Instant::now());
+            wait = self.claimant.decide(&roster.claims, &holds, Instant::now());
         }
-        self.registration.transport = roster.transport;
+        self.stored_holds = Some(holds);
         let Some(wait) = wait else {
             self.update_membership(registry).await?;
             let contender = self.claimant.contender(&roster.claims);
@@ -270,7 +294,7 @@ impl IdentityCheck {
     /// Makes the consumer rejoin if its membership carries an outdated claim.
     async fn update_membership(&mut self, registry: &dyn ClaimRegistry) -> Result<(), String> {
         let claim = &self.claimant.claim;
-        if registry.membership().is_some() {
+        if registry.is_membership() {
             request(registry.announce(claim, self.timing.identity_lease)).await?;
             if self.membership.0 != *claim {
                 self.membership = (claim.clone(), self.membership.1 + 1);
@@ -282,6 +306,22 @@ impl IdentityCheck {
     fn unchecked(&self, why: &str) -> Verdict {
         let summary = format!("identity of {:?} not checked: {why}", self.subject.name);
         Verdict::Run(Some(Problem::new(Kind::NotChecked, summary)))
+    }
+
+    /// Stores a confirmed conflict, or removes the holds of a database that is active. The next round repeats a failed write.
+    async fn update_hold(&mut self, access: &Access) {
+        let Some(stored) = self.stored_holds.take() else { return };
+        let hold = self.claimant.hold(self.registration.transport_id());
+        let is_due = match &hold {
+            Some(hold) => !stored.iter().any(|stored| stored.is_copy >= hold.is_copy),
+            None => !stored.is_empty() && *access != Access::HeldBack,
+        };
+        if is_due {
+            let write = timeout(WRITE_TIMEOUT, self.subject.store.set_hold(&self.registration, hold.as_ref()));
+            if !matches!(write.await, Ok(Ok(()))) {
+                tracing::warn!(service = %self.subject.name, "could not store the state of an identity conflict; retrying");
+            }
+        }
     }
 
     async fn register(&mut self, before: &Registration) {

@@ -62,12 +62,12 @@ impl Problem {
                 "It starts when the other database's claim ends, as after a restore. For a copy, see `malote identity --help`.",
             ),
             (Kind::IdentityConflict, _) => finding.advice(
-                "It starts when the other database's processes stop. To replace that database now, run `malote identity \
-                 takeover` on this one. To keep both, use another transport, or another service name and, for a copy, `malote \
-                 identity detach`.",
+                "After an overlap of 15 s, it does not start even if the other database's processes stop. To replace that \
+                 database, run `malote identity takeover` on this one. To keep both, use another transport, or another service \
+                 name and, for a copy, `malote identity detach`.",
             ),
             (Kind::IdentityContested, _) => finding.advice(
-                "That database takes over if this one's processes stop. Stop its processes, or give them another transport.",
+                "Stop its processes, or give them another transport. To move to that database, run `malote identity takeover` on it.",
             ),
             _ => finding,
         }

@@ -1,6 +1,6 @@
 //! Decides whether a process may run beside the processes of other databases.
 
-use super::{Claim, Problem, StoreIdentity};
+use super::{Claim, Hold, Problem, StoreIdentity};
 use crate::internal::diagnosis::Kind;
 use std::time::{Duration, Instant};
 
@@ -11,7 +11,7 @@ const MAX_FORMER: usize = 16;
 pub struct Claimant {
     /// The current claim.
     pub claim: Claim,
-    /// Longer than the claim of a dead process lasts.
+    /// How long a rival must keep running to confirm a conflict.
     grace: Duration,
     /// Whether a takeover can announce itself, and wait for its rivals to stop.
     can_evict: bool,
@@ -24,9 +24,8 @@ pub struct Claimant {
 struct Conflict {
     rival: Claim,
     since: Instant,
-    /// Whether the rival has outlived the grace period, and so was running.
+    /// Whether the rival has renewed its claim after the grace period.
     is_confirmed: bool,
-    vacant_since: Option<Instant>,
 }
 
 impl Claimant {
@@ -51,22 +50,21 @@ impl Claimant {
         self.is_forced = store.takeover.is_some();
     }
 
-    /// Records a failed check. A rival may have been unable to renew its claim, so the vacancy starts again.
+    /// Records a failed check. A transport that was down may have prolonged the claim of a dead process.
     pub fn interrupt(&mut self) {
-        if let Some(conflict) = &mut self.conflict {
-            conflict.vacant_since = None;
-        }
+        self.conflict.take_if(|conflict| !conflict.is_confirmed);
     }
 
-    /// Updates the claim, and returns why the process must wait.
-    pub fn decide(&mut self, claims: &[Claim], now: Instant) -> Option<Problem> {
+    /// Updates the claim, and returns why the process must wait. `holds` are the store's holds on this transport.
+    pub fn decide(&mut self, claims: &[Claim], holds: &[Hold], now: Instant) -> Option<Problem> {
         let allied_term = self.allies(claims).map(|ally| ally.term).max();
         self.claim.term = self.claim.term.max(allied_term.unwrap_or(0));
         if let Some(rival) = self.winner(claims) {
             self.record_conflict(rival, now);
             (self.claim.is_active, self.claim.term) = (false, 0);
             self.former.clear();
-            return self.problem();
+            let problem = self.problem().filter(|problem| problem.is(Kind::IdentityConflict) || holds.is_empty());
+            return problem.or_else(|| holds.first().map(|hold| self.held_by(hold)));
         }
         if self.is_forced {
             let must_evict = self.can_evict && (!self.claim.is_active || self.conflict.is_some());
@@ -77,16 +75,38 @@ impl Claimant {
                     format!("{} is taking over, and waits for {} to stop", self.claim.database, rival.database);
                 return Some(Problem::new(Kind::IdentityPending, summary));
             }
-        } else if let Some(conflict) = self.conflict.as_mut().filter(|it| it.is_confirmed && allied_term.is_none()) {
-            // a restart of the original must not hand its identity to a waiting copy
-            if now.saturating_duration_since(*conflict.vacant_since.get_or_insert(now)) < self.grace {
-                return self.problem();
-            }
+        } else if let Some(hold) = holds.iter().find(|hold| !self.is_overruled(hold, claims)) {
+            self.conflict = None;
+            return Some(self.held_by(hold));
         }
         (self.claim.is_active, self.conflict) = (true, None);
         // outranks a process that has started unchecked
         self.claim.term = self.claim.term.max(1);
         None
+    }
+
+    /// The hold to store for a confirmed conflict, so that it outlasts the rival's processes and this one.
+    pub fn hold(&self, transport: &str) -> Option<Hold> {
+        let Conflict { rival, .. } = self.conflict.as_ref().filter(|it| it.is_confirmed && !self.claim.is_active)?;
+        Some(Hold {
+            transport: transport.to_owned(),
+            rival: rival.database.clone(),
+            is_copy: rival.store == self.claim.store,
+        })
+    }
+
+    /// Describes a stored hold.
+    pub fn held_by(&self, hold: &Hold) -> Problem {
+        let Claim { service, database, .. } = &self.claim;
+        let summary = format!("{service:?} is held back on {database}: it has conflicted with {}", hold.rival);
+        Problem::new(Kind::IdentityConflict, summary)
+    }
+
+    /// Whether this database is the active one already. A failover may have carried the hold to it.
+    fn is_overruled(&self, hold: &Hold, claims: &[Claim]) -> bool {
+        let own = &self.claim;
+        let is_peer = |ally: &Claim| ally.term > 0 && (hold.is_copy || shares_group(own, ally));
+        (own.is_active && own.term > 0) || self.allies(claims).any(is_peer)
     }
 
     /// Returns the rival to which this process must yield. A newcomer yields to every rival.
@@ -124,8 +144,8 @@ impl Claimant {
     /// Returns whether the conflict is confirmed.
     fn record_conflict(&mut self, rival: &Claim, now: Instant) -> bool {
         let since = self.conflict.as_ref().map_or(now, |conflict| conflict.since);
-        let is_confirmed = now.saturating_duration_since(since) >= self.grace;
-        self.conflict = Some(Conflict { rival: rival.clone(), since, is_confirmed, vacant_since: None });
+        let is_confirmed = now.saturating_duration_since(since).saturating_sub(rival.age) >= self.grace;
+        self.conflict = Some(Conflict { rival: rival.clone(), since, is_confirmed });
         is_confirmed
     }
 

@@ -18,9 +18,9 @@ pub trait ClaimRegistry: Send + Sync {
     ) -> BoxFuture<'a, Result<Roster, TransportError>>;
     /// Stores a claim. A lease of zero withdraws it.
     fn announce<'a>(&'a self, claim: &'a Claim, lease: Duration) -> BoxFuture<'a, Result<(), TransportError>>;
-    /// The session timeout, if a claim is part of a group membership. It then appears or changes only when the consumer joins.
-    fn membership(&self) -> Option<Duration> {
-        None
+    /// Whether a claim is part of a group membership. It then appears or changes only when the consumer joins.
+    fn is_membership(&self) -> bool {
+        false
     }
 }
 
@@ -43,6 +43,8 @@ pub struct Claim {
     pub is_active: bool,
     /// The database and the process's host, without credentials.
     pub database: String,
+    /// In a roster, the longest time that may have passed since its last renewal.
+    pub age: Duration,
 }
 
 /// The result of [`ClaimRegistry::renew`].

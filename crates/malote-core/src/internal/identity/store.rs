@@ -6,7 +6,7 @@ use crate::{
     internal::{Failovers, diagnosis::Kind},
     rows::{Columns, FromRow, Unreadable},
 };
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -22,6 +22,8 @@ pub trait Identities: Failovers + Send + Sync {
     fn register<'a>(&'a self, registration: &'a Registration) -> InspectFuture<'a, ()>;
     /// Withdraws the registrations with this name and role. Processes that still run register again.
     fn deregister<'a>(&'a self, registration: &'a Registration) -> InspectFuture<'a, ()>;
+    /// Stores a hold with the registration, or with `None` removes the holds on its transport that apply to it.
+    fn set_hold<'a>(&'a self, registration: &'a Registration, hold: Option<&'a Hold>) -> InspectFuture<'a, ()>;
     /// Returns the registrations that were refreshed recently.
     fn registrations(&self) -> InspectFuture<'_, Vec<Registration>>;
     /// Returns the history of `name` and of every known consumer.
@@ -54,6 +56,19 @@ pub struct StoreIdentity {
     pub original: Option<String>,
     /// The name under which this consumer continues.
     pub successor: Option<String>,
+    /// The holds that apply to the service, on any transport.
+    pub holds: Vec<Hold>,
+}
+
+/// The record of a confirmed conflict. It holds processes back on one transport until an operator decides.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Hold {
+    /// The transport's ID; empty if it has none.
+    pub transport: String,
+    /// The other database.
+    pub rival: String,
+    /// Whether the two have the same store ID. The hold then applies to all services of the database.
+    pub is_copy: bool,
 }
 
 impl FromRow for StoreIdentity {
@@ -68,6 +83,7 @@ impl FromRow for StoreIdentity {
             is_known: row.get("is_known")?,
             original: row.get("original")?,
             successor: row.get("successor")?,
+            holds: row.json("holds")?,
         })
     }
 }
@@ -109,6 +125,11 @@ impl Problem {
 }
 
 impl Registration {
+    /// The ID of its transport; empty if that has none.
+    pub fn transport_id(&self) -> &str {
+        self.transport.as_ref().map_or("", |transport| &transport.id)
+    }
+
     /// The values of the columns `transport_id`, `transport`, `problem`, `summary` and `earlier`.
     pub fn columns(&self) -> [Option<String>; 5] {
         let (id, transport) = self.transport.clone().map(|transport| (transport.id, transport.description)).unzip();

@@ -17,7 +17,7 @@ fn process(service: &str, consumes: bool, identity: &StoreIdentity) -> Claimant 
 
 fn active(identity: &StoreIdentity) -> Claimant {
     let mut process = process("ledger", true, identity);
-    assert_eq!(process.decide(&[], Instant::now()), None);
+    assert_eq!(process.decide(&[], &[], Instant::now()), None);
     process
 }
 
@@ -41,7 +41,7 @@ fn a_newcomer_waits_only_for_another_instance_with_its_store_or_its_group() {
         ("ledger", true, store(1, 2), "identity_pending"),
         ("other", false, store(1, 2), "identity_pending"),
     ] {
-        let problem = process(name, consumes, &identity).decide(&original, Instant::now());
+        let problem = process(name, consumes, &identity).decide(&original, &[], Instant::now());
         assert_eq!(kind(problem), expected, "{name} {identity:?}");
     }
 }
@@ -50,51 +50,90 @@ fn a_newcomer_waits_only_for_another_instance_with_its_store_or_its_group() {
 fn another_service_of_the_database_gives_no_right_to_a_group() {
     let mut all = claims(&[&active(&store(1, 1)), &active(&store(2, 2))]);
     all[1].service = "other".into();
-    assert!(process("ledger", true, &store(2, 2)).decide(&all, Instant::now()).is_some());
+    assert!(process("ledger", true, &store(2, 2)).decide(&all, &[], Instant::now()).is_some());
+}
+
+/// The roster of an original that renewed its claim `age` ago.
+fn original(age: Duration) -> Vec<Claim> {
+    vec![Claim { age, ..active(&store(1, 1)).claim }]
 }
 
 #[test]
-fn a_restore_starts_when_a_dead_claim_expires_and_a_copy_outwaits_a_restart() {
-    let (original, start) = (claims(&[&active(&store(1, 1))]), Instant::now());
-    let [mut restored, mut copy] = [2, 3].map(|instance| process("ledger", true, &store(1, instance)));
-    assert!(restored.decide(&original, start).is_some() && copy.decide(&original, start).is_some());
-    assert_eq!(restored.decide(&[], start + GRACE), None);
+fn only_a_renewal_after_the_grace_period_confirms_a_conflict() {
+    let (second, start) = (Duration::from_secs(1), Instant::now());
+    for id in [1, 2] {
+        // killed after an overlap of 14 s, and its claim lasts for 12 s more
+        for (age, is_confirmed) in [(second * 12, false), (second * 11, true)] {
+            let mut newcomer = process("ledger", true, &store(id, 2));
+            assert!(newcomer.decide(&original(Duration::ZERO), &[], start).is_some());
+            assert!(newcomer.decide(&original(age), &[], start + second * 26).is_some());
+            assert_eq!(newcomer.hold("t").map(|hold| hold.is_copy), is_confirmed.then_some(id == 1));
+        }
+    }
+}
 
-    assert_eq!(kind(copy.decide(&original, start + GRACE)), "identity_conflict");
-    assert!(copy.decide(&[], start + GRACE * 2).is_some());
-    copy.interrupt();
-    assert!(copy.decide(&[], start + GRACE * 3).is_some());
-    assert_eq!(copy.decide(&[], start + GRACE * 4), None);
+#[test]
+fn a_failed_check_restarts_the_grace_period() {
+    let (mut restored, start) = (process("ledger", true, &store(1, 2)), Instant::now());
+    assert!(restored.decide(&original(Duration::ZERO), &[], start).is_some());
+    restored.interrupt();
+    assert_eq!(kind(restored.decide(&original(Duration::ZERO), &[], start + GRACE * 2)), "identity_pending");
+    assert_eq!(restored.decide(&[], &[], start + GRACE * 2), None);
+}
+
+#[test]
+fn a_hold_ends_only_by_a_takeover_or_beside_an_active_peer() {
+    let hold = |is_copy| [Hold { transport: "t".into(), rival: "db".into(), is_copy }];
+    let (identity, now) = (store(1, 2), Instant::now());
+    let peer = active(&identity).claim;
+    let other_service = Claim { service: "other".into(), ..peer.clone() };
+    let unchecked = Claim { term: 0, ..peer.clone() };
+    for (is_copy, roster, starts) in [
+        (true, vec![], false),
+        (false, vec![], false),
+        (true, vec![unchecked], false),
+        (false, vec![other_service.clone()], false),
+        (true, vec![other_service], true),
+        (false, vec![peer], true),
+    ] {
+        let mut held = process("ledger", true, &identity);
+        for now in [now, now + GRACE * 1000] {
+            let expected = if starts { "" } else { "identity_conflict" };
+            assert_eq!(kind(held.decide(&roster, &hold(is_copy), now)), expected, "{is_copy} {roster:?}");
+        }
+        held.observe(&StoreIdentity { takeover: Some(100), ..store(1, 2) });
+        assert_eq!(held.decide(&[], &hold(is_copy), now), None);
+    }
 }
 
 #[test]
 fn a_failover_delays_only_processes_that_remain_on_the_former_primary() {
     let (mut first, mut second, now) = (active(&store(1, 9)), active(&store(1, 9)), Instant::now());
     first.observe(&store(1, 2));
-    assert_eq!(first.decide(&claims(&[&second]), now), None);
+    assert_eq!(first.decide(&claims(&[&second]), &[], now), None);
     let both = claims(&[&first, &second]);
-    assert_eq!(process("ledger", true, &store(1, 2)).decide(&both, now), None);
-    assert!(second.decide(&both, now).is_some());
+    assert_eq!(process("ledger", true, &store(1, 2)).decide(&both, &[], now), None);
+    assert!(second.decide(&both, &[], now).is_some());
     second.observe(&store(1, 2));
-    assert_eq!(second.decide(&both, now), None);
+    assert_eq!(second.decide(&both, &[], now), None);
 }
 
 #[test]
 fn one_of_two_simultaneous_starts_yields_and_a_lapsed_claim_has_no_priority() {
     let (mut low, mut high, now) = (active(&store(1, 1)), active(&store(1, 2)), Instant::now());
     let both = claims(&[&low, &high]);
-    assert!(low.decide(&both, now).is_some() && high.decide(&both, now).is_none());
-    assert!(high.decide(&both[..1], now).is_some());
+    assert!(low.decide(&both, &[], now).is_some() && high.decide(&both, &[], now).is_none());
+    assert!(high.decide(&both[..1], &[], now).is_some());
 }
 
 #[test]
 fn the_latest_takeover_wins_and_waits_for_its_rival_to_stop() {
     let forced = |instance, at| StoreIdentity { takeover: Some(at), ..store(1, instance) };
     let (mut old, mut new, now) = (active(&forced(9, 100)), process("ledger", true, &forced(2, 200)), Instant::now());
-    assert!(new.decide(&claims(&[&old]), now).is_some() && new.claim.is_active);
-    assert!(new.decide(&claims(&[&old, &new]), now).is_some());
-    assert!(old.decide(&claims(&[&old, &new]), now).is_some());
-    assert_eq!(new.decide(&claims(&[&old, &new]), now), None);
+    assert!(new.decide(&claims(&[&old]), &[], now).is_some() && new.claim.is_active);
+    assert!(new.decide(&claims(&[&old, &new]), &[], now).is_some());
+    assert!(old.decide(&claims(&[&old, &new]), &[], now).is_some());
+    assert_eq!(new.decide(&claims(&[&old, &new]), &[], now), None);
     assert!(new.contender(&claims(&[&old])).is_some_and(|problem| problem.is(Kind::IdentityContested)));
 }
 
@@ -140,7 +179,7 @@ fn a_copy_that_has_started_unchecked_yields() {
     let (mut original, mut copy) = (active(&store(1, 1)), process("ledger", true, &store(1, 2)));
     copy.claim.is_active = true;
     let (both, now) = (claims(&[&original, &copy]), Instant::now());
-    assert!(original.decide(&both, now).is_none() && copy.decide(&both, now).is_some());
+    assert!(original.decide(&both, &[], now).is_none() && copy.decide(&both, &[], now).is_some());
 }
 
 #[test]

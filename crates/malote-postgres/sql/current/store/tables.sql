@@ -672,6 +672,9 @@ CREATE TABLE malote.registration (
     earlier      text,
     seen_at      timestamptz NOT NULL,
     withdrawn    boolean     NOT NULL DEFAULT false,
+    -- the other database of a confirmed conflict, and whether it has this one's store ID; kept until an operator decides
+    held_by      text,
+    is_copy      boolean,
     PRIMARY KEY (service, consumes, transport_id)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

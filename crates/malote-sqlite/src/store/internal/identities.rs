@@ -10,7 +10,7 @@ use crate::store::{
 use malote_core::{
     StoreError,
     inspect::{AuditInfo, InspectFuture},
-    internal::identity::{ConsumerHistory, Identities, IdentityAction, Registration, StoreIdentity},
+    internal::identity::{ConsumerHistory, Hold, Identities, IdentityAction, Registration, StoreIdentity},
 };
 use sqlx::query;
 use std::{path::Path, sync::Arc};
@@ -55,6 +55,15 @@ impl Identities for Sqlite {
             "deregistering the service",
             withdraw.bind(&registration.name).bind(registration.consumes),
         ))
+    }
+
+    fn set_hold<'a>(&'a self, registration: &'a Registration, hold: Option<&'a Hold>) -> InspectFuture<'a, ()> {
+        let (save, remove) =
+            (include_str!("../../../sql/save_hold.sql"), include_str!("../../../sql/remove_holds.sql"));
+        let statement = query(if hold.is_some() { save } else { remove });
+        let statement = statement.bind(&registration.name).bind(registration.transport_id());
+        let statement = hold.iter().fold(statement, |statement, hold| statement.bind(&hold.rival).bind(hold.is_copy));
+        Box::pin(write(self, "recording an identity conflict", statement))
     }
 
     fn registrations(&self) -> InspectFuture<'_, Vec<Registration>> {

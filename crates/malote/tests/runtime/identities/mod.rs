@@ -16,16 +16,21 @@ use takeover::*;
 
 on_each_store!(
     a_second_database_under_one_name_starts_when_the_first_stops,
+    a_confirmed_conflict_outlasts_both_sides_until_a_takeover,
     the_claim_of_a_killed_process_expires,
     replicas_on_different_transports_both_register,
     unrelated_databases_publish_under_one_name,
     a_store_without_identity_tables_starts,
 );
 
+/// No overlap is long enough to confirm a conflict.
+const BRIEF_OVERLAP: Timing = Timing { identity_grace: HOUR, ..TIMING };
+const HOLDS: &str = "SELECT count(held_by) FROM malote.registration";
+
 async fn a_second_database_under_one_name_starts_when_the_first_stops<S: TestStore>(a: S, b: S) {
     let (log, heard) = (log().await, Log::default());
     let first = serve_with(TIMING, listener("ledger", &a, &log, &heard)).await;
-    let second = spawn(listener("ledger", &b, &log, &heard));
+    let second = Running::spawn_with(BRIEF_OVERLAP, Runtime::new().with(listener("ledger", &b, &log, &heard)));
     second.until_failing("ledger identity", "consumes under the same name").await;
     a.until_count("SELECT count(*) FROM malote.registration WHERE problem = 'identity_contested'", 1).await;
     deliver(&log, (0..20).map(|n| ping(&n.to_string(), n))).await;
@@ -36,8 +41,36 @@ async fn a_second_database_under_one_name_starts_when_the_first_stops<S: TestSto
     second.stop().await;
 }
 
+async fn a_confirmed_conflict_outlasts_both_sides_until_a_takeover<S: TestStore>(a: S, b: S) {
+    let (log, own_log, heard) = (log().await, log().await, Log::default());
+    let original = serve_with(TIMING, listener("ledger", &a, &log, &heard)).await;
+    let id = a.count("SELECT id FROM malote.store_identity").await;
+    b.execute(&format!("INSERT INTO malote.store_identity (one, id) VALUES (true, {id})")).await;
+    let copy = spawn(listener("ledger", &b, &log, &heard));
+    b.until_count(HOLDS, 1).await;
+    original.stop().await;
+    copy.until_failing("ledger identity", "has conflicted with").await;
+    copy.stop().await;
+
+    // neither a run on another transport, a restart nor another name ends the hold
+    serve_with(TIMING, listener("ledger", &b, &own_log, &heard)).await.stop().await;
+    let restarted = [spawn(listener("ledger", &b, &log, &heard)), spawn(asker(&b, &log))];
+    for held in &restarted {
+        assert!(until_held_back(held).await.contains("malote identity takeover"));
+    }
+    serve_with(TIMING, listener("ledger", &a, &log, &heard)).await.stop().await;
+    assert_eq!(a.count(HOLDS).await, 0);
+
+    change(&b, "ledger", IdentityAction::Takeover).await;
+    for running in &restarted {
+        running.until_ready().await;
+    }
+    assert_eq!(b.count(HOLDS).await, 0);
+    stop_all(restarted).await;
+}
+
 async fn the_claim_of_a_killed_process_expires<S: TestStore>(a: S, b: S) {
-    let (log, timing) = (log().await, Timing { identity_lease: TIMING.identity_poll * 3, ..TIMING });
+    let (log, timing) = (log().await, Timing { identity_lease: TIMING.identity_poll * 3, ..BRIEF_OVERLAP });
     serve_with(timing, asker(&a, &log)).await.kill();
     let id = a.count("SELECT id FROM malote.store_identity").await;
     b.execute(&format!("INSERT INTO malote.store_identity (one, id) VALUES (true, {id})")).await;
