@@ -2,6 +2,9 @@
 -- fails on a single one that it may not read. Earlier releases withheld token_key and new partitions, so those do not count.
 DO $readers$
 DECLARE
+    -- views and defaults keep the functions that their names resolve to now
+    callers_path constant text := current_setting('search_path');
+    own_path constant text := set_config('search_path', 'pg_catalog, pg_temp', true);
     namespace constant oid := (SELECT relnamespace FROM pg_class WHERE oid = 'malote.migration'::regclass);
     existing constant oid[] := ARRAY(SELECT oid FROM pg_class WHERE relnamespace = namespace);
     tables constant oid[] := ARRAY(
@@ -24,4 +27,5 @@ $changes$;
     LOOP
         EXECUTE statement;
     END LOOP;
+    PERFORM set_config('search_path', callers_path, true);
 END $readers$;

@@ -1,7 +1,7 @@
 -- One migration of a script. As a single statement it is atomic with or without a transaction around it.
 DO $migration$
 BEGIN
-    PERFORM pg_advisory_xact_lock(hashtextextended('malote migration {schema}', 0));
+    PERFORM pg_advisory_xact_lock(pg_catalog.hashtextextended('malote migration {schema}', 0));
     IF EXISTS (SELECT FROM malote.migration WHERE version = {version}) THEN
         RETURN;
     END IF;

@@ -22,7 +22,8 @@ impl Inner {
     ) -> Result<PgRow, sqlx::Error> {
         let isolation =
             if self.needs_transaction() { "SET LOCAL TRANSACTION ISOLATION LEVEL READ COMMITTED;" } else { "" };
-        let message = format!("{isolation}{settings}{}", substitute(&statements.text().0, arguments));
+        let message =
+            format!("{isolation}{}{settings}{}", self.message_prefix(), substitute(&statements.text().0, arguments));
         let mut session = self.sessions.acquire_for_background().await?;
         let mut rows = session.fetch_all(AssertSqlSafe(message)).await?;
         session.done().await?;

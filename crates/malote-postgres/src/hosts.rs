@@ -123,7 +123,9 @@ impl Hosts {
 pub(crate) struct ServerRun(String);
 
 impl ServerRun {
-    pub(crate) const QUERY: &str = "SELECT extract(epoch FROM pg_postmaster_start_time()) || ' ' || current_database()";
+    /// It runs before the search path is set, so its operators must match the built-in ones exactly.
+    pub(crate) const QUERY: &str =
+        "SELECT extract(epoch FROM pg_postmaster_start_time())::text || ' ' || current_database()::text";
 
     pub(crate) fn from_rows(rows: &[PgRow]) -> Result<Self, sqlx::Error> {
         rows.first().ok_or(sqlx::Error::RowNotFound)?.try_get(0).map(Self)

@@ -196,7 +196,7 @@ impl Inner {
     /// One at a time: by a lock that ends with the transaction, however that ends.
     async fn lock_migrations(&self, tx: &mut PgConnection) -> Result<(), sqlx::Error> {
         let schema = self.schema.as_str();
-        let lock = format!("SELECT pg_advisory_xact_lock(hashtextextended('malote migration {schema}', 0))");
+        let lock = format!("SELECT pg_advisory_xact_lock(pg_catalog.hashtextextended('malote migration {schema}', 0))");
         tx.execute(AssertSqlSafe(lock)).await.map(drop)
     }
 

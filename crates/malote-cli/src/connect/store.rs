@@ -170,8 +170,13 @@ impl Server {
         list.split(',').map(|name| name.trim_matches([' ', '"']).to_owned()).filter(|name| !name.is_empty()).collect()
     }
 
-    /// Connects with these settings.
+    /// Connects with these settings, for malote's own tables.
     pub async fn connect(&self, settings: impl Fn(Builder) -> Builder) -> Result<Postgres, StoreError> {
+        self.connect_as_application(|builder| settings(builder).private()).await
+    }
+
+    /// Keeps the search path of role and URL, which an existing table, its filter and its triggers need.
+    pub async fn connect_as_application(&self, settings: impl Fn(Builder) -> Builder) -> Result<Postgres, StoreError> {
         match (self.connect_to(&self.url, &settings).await, &self.encoded_url) {
             (Err(error), Some(encoded_url)) if is(&error, Problem::refuses_login) => {
                 self.connect_to(encoded_url, &settings).await

@@ -30,6 +30,1084 @@ ALTER TABLE malote.registration ADD held_by text, ADD is_copy boolean;
 -- A function may call one that is created after it.
 SET LOCAL check_function_bodies = off;
 
+-- From current/store/internal/admit_batch.sql.
+-- admit_events.sql as a function, whose plans are kept although its call shares a message with BEGIN. For malote's own use.
+-- Returns the new rows, and a row of NULLs if the consumer has any lane. That query has its own snapshot, so it sees the lanes
+-- of a transaction for which the INSERT has waited. Days count from 1970, because the text of a date depends on DateStyle.
+CREATE OR REPLACE FUNCTION malote.admit_batch(text, uuid[], int4[], text[], OUT event_id uuid, OUT day int4)
+RETURNS SETOF record LANGUAGE plpgsql
+SET lock_timeout = '500ms' SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET enable_bitmapscan = off
+SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    -- one time for all rows, because each later one may rewrite an entry of the BRIN index
+    RETURN QUERY INSERT INTO malote.inbox (consumer, event_id, day, source, at)
+                 SELECT $1, unnest($2), date 'epoch' + unnest($3), unnest($4), (SELECT malote.clock())
+                 ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING event_id, day - date 'epoch';
+    RETURN QUERY SELECT NULL::uuid, NULL::int4 FROM malote.lane WHERE consumer = $1 LIMIT 1;
+END $$;
+
+-- From current/store/internal/can_hand_over.sql.
+-- Whether the relay may take the rows that the calling statement inserts from their writer's memory: its anchor holds, and the
+-- outbox stores rows as they are given. See docs/decisions/0068-commits-hand-their-rows-to-the-relay.md.
+--
+-- A function, because the transaction may have set a role that can only insert: a statement that names the table would fail.
+CREATE OR REPLACE FUNCTION malote.can_hand_over(server timestamptz, anchor_seq bigint, anchor_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF server = pg_postmaster_start_time()
+       AND has_table_privilege('malote.outbox'::regclass, 'SELECT')
+       AND has_sequence_privilege('malote.outbox_seq_seq'::regclass, 'SELECT')
+    THEN
+        PERFORM FROM pg_catalog.pg_class
+          WHERE oid = 'malote.outbox'::regclass AND NOT (relhastriggers OR relhasrules OR relrowsecurity)
+            AND (anchor_seq = 0 OR EXISTS (SELECT FROM malote.outbox WHERE seq = anchor_seq AND coalesce(id = anchor_id, true)));
+        RETURN FOUND;
+    END IF;
+    RETURN false;
+END
+$$;
+
+-- From current/store/internal/clear_uncalled.sql.
+-- See its trigger in triggers.sql.
+CREATE OR REPLACE FUNCTION malote.clear_uncalled() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.uncalled := false;
+    RETURN NEW;
+END $$;
+
+-- From current/store/internal/commit_guard.sql.
+-- While the setting malote_admission.awaits names a function, the transaction cannot commit. That function clears it. See
+-- docs/decisions/0069-the-guarantees-are-sql-functions.md.
+
+-- Call it before writing the row that fires the trigger: constraints may be immediate already.
+CREATE OR REPLACE FUNCTION malote.guard_commit(awaited text) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF concat(current_setting('malote_admission.awaits', true), current_setting('malote_admission.current', true)) <> '' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'this transaction has an unfinished handler or request',
+            HINT = 'Finish it or roll back first. A connection must not return to its pool with an open transaction.';
+    END IF;
+    RETURN set_config('malote_admission.awaits', awaited, true);
+END
+$$;
+
+-- Returns true.
+CREATE OR REPLACE FUNCTION malote.clear_admission() RETURNS boolean
+LANGUAGE sql VOLATILE AS $$
+    SELECT concat(set_config('malote_admission.awaits', '', true), set_config('malote_admission.requeued', '', true),
+                  set_config('malote_admission.current', '', true), set_config('malote_admission.statement', '', true)) = ''
+$$;
+
+-- In the extended query protocol, only the commit shows autocommit: an implicit one has no current query, whereas COMMIT is
+-- one.
+--
+-- SET CONSTRAINTS ALL IMMEDIATE fires this trigger too, and must neither fail nor remove the guard. So the trigger defers
+-- itself and updates its row. Only a commit then fires it for that row again within the same statement.
+CREATE OR REPLACE FUNCTION malote.require_transaction() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    awaited constant text := current_setting('malote_admission.awaits', true);
+    this_statement text;
+    this_row text;
+    requeued text;
+BEGIN
+    IF (awaited <> '') IS NOT TRUE THEN
+        -- see migration 17
+        IF current_query() IS NULL THEN
+            PERFORM malote.refuse_autocommit(current_setting('malote_admission.statement', true));
+        END IF;
+        RETURN NULL;
+    -- a row of a handler or request that has finished earlier in this transaction
+    ELSIF (TG_TABLE_NAME = 'idempotency') <> (awaited = 'finish_request') THEN
+        RETURN NULL;
+    END IF;
+
+    this_statement := extract(epoch FROM statement_timestamp()) || ' ';
+    this_row := this_statement || (to_jsonb(NEW) ->> CASE awaited WHEN 'finish_request' THEN 'request' ELSE 'event_id' END);
+    requeued := current_setting('malote_admission.requeued', true);
+    IF starts_with(requeued, this_statement) THEN
+        -- one row guards a whole batch
+        IF requeued <> this_row THEN
+            RETURN NULL;
+        END IF;
+    ELSIF current_setting('transaction_read_only') = 'off' THEN
+        SET CONSTRAINTS malote.require_transaction DEFERRED;
+        IF awaited = 'finish_request' THEN
+            UPDATE malote.idempotency r SET lease_until = r.lease_until WHERE r.request = NEW.request;
+        ELSE
+            UPDATE malote.inbox i SET request = i.request
+             WHERE i.consumer = NEW.consumer AND i.event_id = NEW.event_id AND i.day = NEW.day;
+        END IF;
+        IF FOUND THEN
+            PERFORM set_config('malote_admission.requeued', this_row, true);
+            RETURN NULL;
+        END IF;
+    END IF;
+    RAISE invalid_transaction_termination USING MESSAGE = format('cannot commit before %s()', awaited),
+        HINT = 'A handler runs in one transaction. Do not commit inside it, and do not use autocommit.';
+END
+$$;
+
+-- From current/store/internal/grant_like.sql.
+-- For privileges.sql: gives a new table the privileges of an existing one, so that restricted roles keep working.
+CREATE OR REPLACE FUNCTION malote.grant_like(new regclass, existing regclass) RETURNS void LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    privilege record;
+BEGIN
+    FOR privilege IN
+        SELECT privilege_type, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role
+          FROM pg_class, aclexplode(relacl) WHERE oid = existing AND grantee <> relowner
+    LOOP
+        EXECUTE format('GRANT %s ON %s TO %s', privilege.privilege_type, new, privilege.role);
+    END LOOP;
+END $$;
+
+-- From current/store/internal/publish_event.sql.
+-- The path of publish() and reply(). Error messages never quote the payload.
+--
+-- PL/pgSQL initializes an expression when a transaction first reaches it, and a query at every execution. That costs more than
+-- evaluating them, so the usual call must reach few, and small ones. Results are assigned to `ignored`, because PERFORM would
+-- start the executor.
+
+-- Validates an event, adds its ID and the attributes of the admission, and appends or schedules it. The errors mirror
+-- Envelope::check in malote-core.
+CREATE OR REPLACE FUNCTION malote.publish_event(type text, payload bytea, key text, topic text, headers json, due_at timestamptz, id_argument text)
+RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission_text constant text := nullif(current_setting('malote_admission.current', true), '');
+    admission constant jsonb := admission_text::jsonb;
+    inherited constant jsonb := admission -> 'headers';
+    destination text;
+    attributes record;
+    claim record;
+    id uuid;
+    correlation_id text;
+    is_correlated boolean;
+    size bigint;
+    ignored boolean;
+BEGIN
+    IF malote.is_blank(type) IS NOT FALSE THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the event type is NULL or blank';
+    ELSIF admission ? 'batch' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'publish() cannot tell which event of the batch is the cause',
+            HINT = 'Use publish_for().';
+    END IF;
+    destination := malote.declared_topic(type, topic);
+    IF destination ~ '[^a-zA-Z0-9._-]' OR octet_length(destination) > 249 OR destination = ANY ('{"",.,..}') THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('invalid topic name "%s"', destination),
+            HINT = 'Use 1 to 249 of the characters a-z A-Z 0-9 . _ - The topic defaults to the event type.';
+    END IF;
+    IF payload IS NULL THEN
+        RAISE not_null_violation USING MESSAGE = 'the payload is NULL', HINT = 'Pass ''{}'' for an event without data.';
+    END IF;
+    IF key IS NOT NULL AND malote.identifier_fault(key) IS NOT NULL THEN
+        -- the admitted event's key is its producer's mistake
+        IF key IS DISTINCT FROM coalesce(admission ->> 'key', admission ->> 'lane') THEN
+            PERFORM malote.report_mistake(type, 'the key ' || malote.identifier_fault(key),
+                'Pass it as a plain string, or NULL for an unordered event.');
+        END IF;
+        key := CASE WHEN NOT malote.is_blank(key) THEN key END;
+    END IF;
+    IF due_at IS NOT NULL THEN
+        IF NOT isfinite(due_at) THEN
+            RAISE invalid_parameter_value USING MESSAGE = 'due_at is infinite';
+        ELSIF due_at > '20000-01-01Z' OR due_at BETWEEN '1970-01-10Z' AND '1970-03-01Z' THEN
+            PERFORM malote.report_mistake(type, format('due_at is in the year %s', extract(year FROM due_at)),
+                'Check whether the Unix time counts seconds or milliseconds.');
+        END IF;
+    END IF;
+
+    -- No rule applies to the attributes that a sidecar passes on, so they need reading only near the size limit.
+    -- In the size, no text counts more than twice.
+    IF coalesce(headers::text, '{}') = '{}' AND id_argument IS NULL
+       AND (inherited - '{source,correlationid,causationid,traceparent,tracestate}'::text[] = '{}') IS NOT FALSE
+       AND octet_length(payload) < 900000 AND octet_length(concat(type, key, admission_text)) < 40000 AND getdatabaseencoding() = 'UTF8'
+    THEN
+        headers := coalesce(inherited::json, '{}');
+        is_correlated := inherited ->> 'correlationid' IS NOT NULL;
+        ignored := malote.check_payload(type, payload, 'application/json') IS NULL;
+    ELSE
+        IF json_typeof(headers) IS DISTINCT FROM 'object' THEN
+            IF json_typeof(headers) <> 'null' THEN
+                RAISE invalid_parameter_value USING MESSAGE = format('the headers are a JSON %s, not an object', json_typeof(headers)),
+                    HINT = 'If they are a string, they may have been encoded twice.';
+            END IF;
+            headers := '{}';
+        END IF;
+        IF id_argument IS NOT NULL THEN
+            headers := malote.add_id_header(headers, id_argument);
+        END IF;
+        IF admission IS NOT NULL THEN
+            headers := malote.inherit_headers(headers, admission);
+        END IF;
+        attributes := malote.read_headers(type, key, headers, inherited);
+        is_correlated := attributes.is_correlated;
+        size := 512 + attributes.size + octet_length(payload) + 2 * coalesce(octet_length(convert_to(key, 'UTF8')), 36)
+                + octet_length(convert_to(type || coalesce(attributes.source, current_database()::text), 'UTF8'));
+        IF attributes.given_id IS NOT NULL THEN
+            headers := malote.prepend_header(headers, 'malotegivenid', attributes.given_id);
+            size := size + octet_length(convert_to('malotegivenid' || attributes.given_id, 'UTF8')) + 4;
+            -- so that operators find the event by it
+            correlation_id := CASE WHEN length(attributes.given_id) <= 255 THEN attributes.given_id END;
+        END IF;
+        IF is_correlated IS NOT TRUE THEN
+            size := size + coalesce(octet_length(convert_to(correlation_id, 'UTF8')), 36);
+        END IF;
+        IF size > 1000000 THEN
+            RAISE program_limit_exceeded USING MESSAGE = format('the event takes %s bytes; the limit is 1000000', size),
+                HINT = 'Store the data elsewhere and publish a reference.';
+        END IF;
+        ignored := malote.check_payload(type, payload, coalesce(attributes.content_type, 'application/json')) IS NULL;
+
+        -- no id follows from the declared topic, which may change between two calls
+        IF attributes.given_id IS NOT NULL THEN
+            claim := malote.claim_id(
+                attributes.given_id, coalesce(attributes.source, current_database()::text), coalesce(topic, type), type, key, payload, due_at,
+                -- otherwise it may be the id of an earlier event, and consumers would drop this one
+                keeps_uuid => (admission IS NULL OR admission ? 'http_request')
+                              AND (attributes.given_id IN (headers ->> 'correlationid', headers ->> 'causationid')) IS NOT TRUE,
+                is_header => id_argument IS NULL, destination => destination);
+            IF claim.is_repeat THEN
+                RETURN claim.id;
+            END IF;
+            id := claim.id;
+        END IF;
+    END IF;
+
+    IF admission IS NULL OR admission ? 'http_request' THEN
+        id := coalesce(id, gen_random_uuid());
+    ELSE
+        id := coalesce(id, malote.derived_id(admission, json_build_array(coalesce(topic, type), type, key)::text));
+    END IF;
+    IF is_correlated IS NOT TRUE THEN
+        headers := malote.prepend_header(headers, 'correlationid', coalesce(correlation_id, id::text));
+    END IF;
+    IF due_at IS NULL THEN
+        RETURN malote.append_event(id, type, coalesce(topic, nullif(destination, type)), key, headers, payload);
+    END IF;
+    INSERT INTO malote.scheduled (id, due_at, type, topic, key, headers, payload)
+    VALUES (id, due_at, type, destination, coalesce(key, id::text), headers, payload);
+    RETURN id;
+END
+$$;
+
+-- The checks mirror Envelope::check and the reading of the headers in malote-core.
+CREATE OR REPLACE FUNCTION malote.publish_bytes(type text, payload bytea, key text, topic text, headers json, due_at timestamptz DEFAULT NULL)
+RETURNS uuid LANGUAGE plpgsql VOLATILE AS 'BEGIN RETURN malote.publish_event($1, $2, $3, $4, $5, $6, NULL); END';
+
+-- Converts the payload for publish_event. In bytea, a replacement character may be data; in text, it shows that bytes were lost.
+CREATE OR REPLACE FUNCTION malote.publish_payload(
+    type text, payload text, key text, topic text, headers json, due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
+) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF strpos(headers::text, '"datacontenttype"') > 0 THEN
+        IF malote.is_binary(headers ->> 'datacontenttype') AND position(decode('efbfbd', 'hex') IN convert_to(payload, 'UTF8')) > 0 THEN
+            PERFORM malote.report_mistake(type, 'the payload looks like bytes that were damaged by a conversion to text',
+                'Pass the bytes themselves, and cast the parameter to bytea.');
+        END IF;
+    END IF;
+    RETURN malote.publish_event(type, convert_to(payload, 'UTF8'), key, topic, headers, due_at, id);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_payload(text, json, text, text, json, timestamptz, text) RETURNS uuid
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_payload(text, jsonb, text, text, json, timestamptz, text) RETURNS uuid
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_payload(text, bytea, text, text, json, timestamptz, text) RETURNS uuid
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, $2, $3, $4, $5, $6, $7)$$;
+
+-- From current/store/internal/replies.sql.
+-- Publishes the reply to the admitted command, and stores it for the command's repeats.
+CREATE OR REPLACE FUNCTION malote.reply_bytes(type text, payload bytea, key text, topic text) RETURNS uuid
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    reply_key constant text := CASE WHEN NOT malote.is_blank(key) THEN btrim(key) ELSE admission ->> 'key' END;
+    reply_id uuid;
+BEGIN
+    IF admission IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() needs an admitted command',
+            HINT = 'Call admit() first, in the same transaction, and stop if it returns false.';
+    ELSIF admission ? 'has_reply' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() was called twice for one command';
+    ELSIF NOT admission ? 'address' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply(): the admitted event is not a command',
+            HINT = 'Name its type with the sidecar''s --command instead of --type.';
+    END IF;
+    IF key <> reply_key THEN
+        PERFORM malote.report_mistake(type, 'the key is blank, or has outer spaces that reply() removes',
+            'Omit it to use the command''s key.');
+    END IF;
+    reply_id := malote.publish_bytes(type, payload, reply_key, topic, (admission -> 'address')::json);
+    UPDATE malote.operation o
+       SET type = $1, topic = coalesce($4, malote.declared_topic($1, NULL)), key = reply_key,
+           content_type = 'application/json', payload = $2
+     WHERE o.consumer = admission ->> 'consumer' AND o.id = admission ->> 'operation';
+    PERFORM set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true);
+    RETURN reply_id;
+END
+$$;
+
+-- Without its reply, a command would have taken effect while its saga takes it for lost.
+CREATE OR REPLACE FUNCTION malote.require_reply() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- finish_handler checks the reply, and the transaction cannot commit without it
+    IF current_setting('malote_admission.awaits', true) = 'finish_handler' THEN
+        RETURN NULL;
+    END IF;
+    IF EXISTS (SELECT FROM malote.operation o WHERE o.consumer = NEW.consumer AND o.id = NEW.id AND o.topic = '') THEN
+        RAISE integrity_constraint_violation USING MESSAGE = 'a command was admitted, but reply() was not called before COMMIT';
+    END IF;
+    RETURN NULL;
+END
+$$;
+
+-- From current/store/internal/report_ignored_seek.sql.
+-- Records an incident when a release that knows no seeks claims a partition with an unfinished one.
+CREATE OR REPLACE FUNCTION malote.report_ignored_seek() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    INSERT INTO malote.incident (kind, service, topic, detail)
+    SELECT 'seek-ignored', consumer, topic,
+           'A process of an earlier release ignores the unfinished ' || coalesce('rebuild of ' || projection, 'seek') || '.'
+      FROM malote.consumer_seek s
+     WHERE consumer = NEW.consumer AND topic = NEW.topic AND "partition" = NEW."partition" AND until > OLD.next_offset
+       AND NOT EXISTS (SELECT 1 FROM malote.incident i WHERE kind = 'seek-ignored' AND service = s.consumer AND i.topic = s.topic);
+    RETURN NULL;
+END $$;
+
+-- From current/store/public/admit.sql.
+-- Writes the inbox row of a sidecar's request, and leaves the admission in the setting malote_admission.current, for publish
+-- and reply. A token is SIGNATURE.BASE64, and src/tokens.rs has its fields.
+--
+-- The inbox row is the lock on an event. The sidecar writes or updates it before it parks an event, gives it up or goes on to
+-- the next, so a late transaction either commits before that, or is not admitted.
+CREATE OR REPLACE FUNCTION malote.admit(token text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    fields text;
+    admission jsonb;
+    service text;
+    request_id bigint;
+    operation_id text;
+    is_admitted boolean;
+    ignored text;
+BEGIN
+    IF coalesce(token, '') = '' THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'admit() needs a token', HINT = 'Pass the request''s Malote-Attempt header.';
+    END IF;
+    -- returning false would skip work that no retry makes up for
+    IF current_setting('malote_admission.current', true) <> '' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'admit() was called twice in one transaction',
+            HINT = 'Call it once for each request. A connection must not return to its pool with an open transaction.';
+    END IF;
+    PERFORM FROM malote.token_key k
+     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'admit(): the token is not from a sidecar of this database',
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    -- in the simple query protocol, the first statement has the transaction's time
+    IF statement_timestamp() = transaction_timestamp() THEN
+        PERFORM malote.refuse_autocommit(current_query());
+    END IF;
+    -- unlike PERFORM, an assignment does not start the executor
+    ignored := set_config('malote_admission.statement', current_query(), true);
+    fields := convert_from(decode(body, 'base64'), 'UTF8');
+    admission := fields;
+    service := admission ->> 'consumer';
+    request_id := admission ->> 'request';
+    operation_id := admission ->> 'operation';
+
+    IF operation_id IS NOT NULL THEN
+        -- the lock of lock_operations.sql; the empty topic marks the row as awaiting its reply
+        PERFORM pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || service || ' ' || operation_id, 0));
+        INSERT INTO malote.operation (consumer, id, topic) VALUES (service, operation_id, '') ON CONFLICT (consumer, id) DO NOTHING;
+        IF NOT FOUND THEN
+            -- it is answered or compensated; the sidecar repeats the reply
+            RETURN malote.refuse_request();
+        END IF;
+    END IF;
+
+    INSERT INTO malote.inbox (consumer, event_id, day, source, request)
+    VALUES (service, (admission ->> 'id')::uuid, (admission ->> 'day')::date, admission ->> 'source', request_id)
+    ON CONFLICT (consumer, event_id, day) DO NOTHING;
+    is_admitted := FOUND;
+    IF NOT is_admitted AND admission ? 'own_id' THEN
+        -- another source may have used the id; see malote_core::inbox
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request)
+        SELECT service, (admission ->> 'own_id')::uuid, i.day, admission ->> 'source', request_id FROM malote.inbox i
+         WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
+           AND i.source <> admission ->> 'source'
+        ON CONFLICT (consumer, event_id, day) DO NOTHING;
+        is_admitted := FOUND;
+    ELSIF NOT is_admitted THEN
+        -- a retry; the sidecar revokes its token by changing `at`
+        UPDATE malote.inbox i SET state = 'done', at = malote.clock(), request = request_id
+         WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
+           AND i.state = 'parked' AND i.at = (admission ->> 'at')::timestamptz;
+        is_admitted := FOUND;
+    END IF;
+    IF NOT is_admitted THEN
+        IF operation_id IS NOT NULL THEN
+            DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
+        END IF;
+        PERFORM FROM malote.inbox i
+         WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
+           AND i.request = request_id;
+        IF FOUND THEN
+            RAISE WARNING 'admit() returns false, because an earlier transaction has committed this request'
+                USING HINT = 'All work for an event belongs in one transaction.';
+        END IF;
+        RETURN malote.refuse_request();
+    END IF;
+
+    -- an application that freezes must not hold its key for ever
+    IF current_setting('idle_in_transaction_session_timeout')::interval
+       NOT BETWEEN interval '1 millisecond' AND (admission ->> 'timeout_ms')::bigint * interval '1 millisecond'
+    THEN
+        ignored := set_config('idle_in_transaction_session_timeout', admission ->> 'timeout_ms', true);
+    END IF;
+    -- a redrive waits for this lock
+    PERFORM FROM malote.lane l
+     WHERE l.consumer = service AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane' FOR KEY SHARE;
+    IF FOUND THEN
+        PERFORM malote.enter_lane(admission);
+    END IF;
+    IF admission ? 'flows' THEN
+        PERFORM malote.end_flows(token);
+    END IF;
+    RETURN set_config('malote_admission.current', fields, true) IS NOT NULL;
+END
+$$;
+
+-- From current/store/public/batches.sql.
+-- Several events in one transaction of an application.
+--
+-- During a batch, malote_admission.current is {"batch": SIZE}. The events' admissions are the lines of 16 further settings, so
+-- that publish_for reads only a short one.
+
+-- After false, some inbox rows may be written. The guard stays, so they cannot commit.
+CREATE OR REPLACE FUNCTION malote.begin_batch(tokens json) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    secret constant bytea := (SELECT k.secret FROM malote.token_key k);
+    fields text[];
+    admissions jsonb[];
+    admission jsonb;
+    conflicts integer[];
+    number integer;
+    ignored text;
+BEGIN
+    ignored := malote.guard_commit('finish_handler');
+    IF json_typeof(tokens) = 'array' THEN
+        fields := ARRAY(
+            SELECT CASE WHEN encode(sha256(secret || sha256(secret || convert_to(t.body, 'UTF8'))), 'hex') = t.signature
+                        THEN convert_from(decode(t.body, 'base64'), 'UTF8') END
+              FROM (SELECT split_part(token, '.', 1), split_part(token, '.', 2) FROM json_array_elements_text(tokens) token OFFSET 0)
+                   AS t (signature, body));
+    END IF;
+    IF coalesce(cardinality(fields), 0) = 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'begin_batch() needs a JSON array of at least one token',
+            HINT = 'Pass the member "maloteattempt" of each event.';
+    ELSIF array_position(fields, NULL) IS NOT NULL THEN
+        RAISE invalid_parameter_value USING
+            MESSAGE = format('begin_batch(): token %s is not from a sidecar of this database', array_position(fields, NULL)),
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    admissions := fields::jsonb[];
+    IF EXISTS (SELECT FROM unnest(admissions) a WHERE a ? 'address') THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'begin_batch(): a command cannot be part of a batch';
+    END IF;
+
+    -- the trigger's condition
+    ignored := set_config('malote_admission.statement', 'begin_batch', true);
+    -- in the order of admit_events.sql, so that two batches do not deadlock
+    WITH event AS (
+        SELECT DISTINCT ON (1, 2, 3) a ->> 'consumer' AS consumer, (a ->> 'id')::uuid AS event_id, (a ->> 'day')::date AS day,
+               a ->> 'source' AS source, (a ->> 'request')::bigint AS request, n
+          FROM unnest(admissions) WITH ORDINALITY AS t (a, n) ORDER BY 1, 2, 3, n
+    ), inserted AS (
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request, at)
+        SELECT consumer, event_id, day, source, request, (SELECT malote.clock()) FROM event
+        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING consumer, event_id, day
+    )
+    SELECT ARRAY(SELECT generate_series(1, cardinality(admissions))
+                 EXCEPT SELECT n FROM event JOIN inserted USING (consumer, event_id, day) ORDER BY 1)
+      INTO conflicts;
+    -- a duplicate, a retry, or an id that another source has used
+    FOREACH number IN ARRAY conflicts LOOP
+        IF NOT malote.admit(tokens ->> (number - 1)) THEN
+            RETURN false;
+        END IF;
+        ignored := set_config('malote_admission.current', '', true);
+    END LOOP;
+
+    -- the timeout and the lanes: as in admit, in the order of pin_lanes.sql
+    IF current_setting('idle_in_transaction_session_timeout')::interval
+       NOT BETWEEN interval '1 millisecond' AND (admissions[1] ->> 'timeout_ms')::bigint * interval '1 millisecond'
+    THEN
+        ignored := set_config('idle_in_transaction_session_timeout', admissions[1] ->> 'timeout_ms', true);
+    END IF;
+    FOR admission IN
+        SELECT a FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
+         WHERE EXISTS (SELECT FROM malote.lane) AND n <> ALL (conflicts)
+         ORDER BY (a ->> 'topic') COLLATE "C", (a ->> 'lane') COLLATE "C"
+    LOOP
+        PERFORM FROM malote.lane l
+         WHERE l.consumer = admission ->> 'consumer' AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane' FOR KEY SHARE;
+        IF FOUND THEN
+            PERFORM malote.enter_lane(admission);
+        END IF;
+    END LOOP;
+
+    -- see migration 35
+    PERFORM malote.end_flows(t.token)
+       FROM ROWS FROM (unnest(admissions), json_array_elements_text(tokens)) AS t (a, token) WHERE t.a ? 'flows';
+
+    PERFORM set_config('malote_admission.batch_' || n % 16, string_agg(line, E'\n' ORDER BY n), true)
+       FROM unnest(fields) WITH ORDINALITY AS t (line, n) GROUP BY n % 16;
+    RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true) IS NOT NULL;
+END
+$$;
+
+-- derived_id counts by cause, so the ids are those of single deliveries, in whichever order the positions are used.
+CREATE OR REPLACE FUNCTION malote.publish_for(
+    "position" integer, type text, payload text, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
+    due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
+) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    batch constant text := nullif(current_setting('malote_admission.current', true), '');
+    size constant integer := (batch::jsonb -> 'batch')::integer;
+    event_id uuid;
+    ignored text;
+BEGIN
+    IF size IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'publish_for() needs a batch',
+            HINT = 'Call begin_batch() first, in the same transaction, or use publish().';
+    ELSIF ($1 BETWEEN 1 AND size) IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('publish_for(): the position must be between 1 and %s', size);
+    END IF;
+    ignored := set_config('malote_admission.current',
+        split_part(current_setting('malote_admission.batch_' || $1 % 16), E'\n', ($1 + 15) / 16), true);
+    event_id := malote.publish_payload(type, payload, key, topic, headers, due_at, id);
+    ignored := set_config('malote_admission.current', batch, true);
+    RETURN event_id;
+END
+$$;
+
+-- From current/store/public/cancel.sql.
+-- Cancels a scheduled message, as cancel_scheduled.sql does.
+CREATE OR REPLACE FUNCTION malote.cancel(id uuid) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    DELETE FROM malote.scheduled s WHERE s.id = $1;
+    RETURN FOUND;
+END
+$$;
+
+-- From current/store/public/deferred_replies.sql.
+-- See docs/decisions/0073-a-deferred-reply-is-a-pending-operation.md, and the table `operation`.
+
+CREATE OR REPLACE FUNCTION malote.reply_later(reference text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    service constant text := admission ->> 'consumer';
+    -- a test token has the type as its topic
+    command constant text := coalesce(admission ->> 'type', admission ->> 'topic');
+    operation_id constant text := coalesce(admission ->> 'operation', gen_random_uuid()::text);
+    fault constant text := CASE WHEN reference IS NULL THEN 'is NULL' WHEN octet_length(reference) > 255 THEN 'has more than 255 bytes'
+                                ELSE malote.identifier_fault(reference) END;
+BEGIN
+    IF (admission ? 'address') IS NOT TRUE THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply_later() needs an admitted command',
+            HINT = 'Call it in the handler of a command, instead of reply().';
+    ELSIF admission ? 'has_reply' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply_later(): the command''s reply is sent or deferred already';
+    ELSIF fault IS NOT NULL THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'reply_later(): the reference ' || fault,
+            HINT = 'Pass a plain string that identifies this operation, such as the provider''s ID for it.';
+    END IF;
+    -- Replaces the row that admit has written: only an INSERT detects a clash without a subtransaction.
+    DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
+    INSERT INTO malote.operation (consumer, id, at, reference, route)
+    VALUES (service, operation_id, malote.clock() + interval '8760000 hours', $1, jsonb_build_object(
+        'command', command, 'key', admission -> 'key', 'replies', malote.declared_replies(service, command),
+        'address', admission -> 'address', 'headers', admission -> 'headers'))
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RAISE unique_violation USING MESSAGE = 'reply_later(): another unanswered operation has this reference',
+            HINT = 'Use a reference for one operation at a time. A compensation needs its own.';
+    END IF;
+    RETURN set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true) IS NOT NULL;
+END
+$$;
+
+-- An application's connection would keep a generic plan from when the table was empty (decision 40).
+CREATE OR REPLACE FUNCTION malote.send_reply(service text, reference text, type text, payload text, topic text DEFAULT NULL) RETURNS text
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    own_admission constant text := coalesce(current_setting('malote_admission.current', true), '');
+    deferred record;
+    replies jsonb;
+    destination text;
+BEGIN
+    IF num_nulls(service, reference, type, payload) > 0 THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'send_reply() needs a service, a reference, a type and a payload';
+    END IF;
+    -- as find_deferred.sql
+    SELECT o.id, o.route, o.type, o.compensated INTO deferred FROM malote.operation o WHERE o.consumer = $1 AND o.reference = $2
+     ORDER BY (nullif(o.route -> 'replies', 'null') ? $3) IS FALSE, o.type IS NOT NULL LIMIT 1 FOR UPDATE;
+    IF NOT FOUND THEN
+        RAISE no_data_found USING MESSAGE = format('send_reply(): service "%s" has no operation with this reference', service),
+            HINT = 'The transaction that calls reply_later() may not have committed yet. Try again later.';
+    END IF;
+    replies := coalesce(nullif(deferred.route -> 'replies', 'null'), malote.declared_replies(service, deferred.route ->> 'command'));
+    IF NOT replies ? type THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('send_reply(): %s is not a reply to %s', type, deferred.route ->> 'command'),
+            HINT = format('Send %s.', (SELECT string_agg(name, ' or ' ORDER BY name) FROM jsonb_object_keys(replies) AS name));
+    ELSIF deferred.type IS NOT NULL THEN
+        RETURN 'duplicate';
+    END IF;
+
+    -- the reply's cause is its command, whatever this transaction handles
+    PERFORM set_config('malote_admission.current', jsonb_build_object(
+        'key', deferred.route -> 'key', 'headers', jsonb_strip_nulls(deferred.route -> 'headers') || jsonb_build_object('source', service),
+        'id_seed', gen_random_uuid(), 'id_millis', floor(extract(epoch FROM malote.clock()) * 1000))::text, true);
+    -- a deploy may have changed the topic since the deferral
+    destination := coalesce(topic, malote.declared_replies(service, deferred.route ->> 'command') ->> type, replies ->> type,
+                            malote.declared_topic(type, NULL));
+    PERFORM malote.publish_bytes(type, convert_to(payload, 'UTF8'), deferred.route ->> 'key', destination, (deferred.route -> 'address')::json);
+    PERFORM set_config('malote_admission.current', own_admission, true);
+
+    UPDATE malote.operation o
+       SET type = $3, topic = destination, key = o.route ->> 'key', content_type = 'application/json', payload = convert_to($4, 'UTF8'),
+           at = malote.clock()
+     WHERE o.consumer = $1 AND o.id = deferred.id;
+    RETURN CASE WHEN deferred.compensated THEN 'compensated' ELSE 'sent' END;
+END
+$$;
+
+-- From current/store/public/handlers.sql.
+-- A handler that cannot commit early: see internal/commit_guard.sql.
+
+CREATE OR REPLACE FUNCTION malote.begin_handler(token text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    ignored text;
+BEGIN
+    ignored := malote.guard_commit('finish_handler');
+    IF malote.admit(token) THEN
+        RETURN true;
+    END IF;
+    ignored := malote.clear_admission();
+    RETURN false;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.finish_handler() RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb;
+BEGIN
+    IF admission IS NULL OR current_setting('malote_admission.awaits', true) IS DISTINCT FROM 'finish_handler' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'finish_handler(): no handler is running in this transaction',
+            HINT = 'A handler must not commit or roll back. Stop if begin_handler() or begin_batch() returns false.';
+    ELSIF admission ? 'address' AND NOT admission ? 'has_reply' THEN
+        RAISE integrity_constraint_violation USING MESSAGE = 'finish_handler(): a command was admitted, but reply() was not called';
+    END IF;
+    RETURN malote.clear_admission();
+END
+$$;
+
+-- From current/store/public/publish.sql.
+-- Publishes an event in the caller's transaction, and returns its ID:
+--
+--   SELECT malote.publish('order.placed.v1', '{"order": "o1"}', key => 'o1')
+--
+-- The overloads accept the types that drivers send, and convert them for internal/publish_event.sql. The payload is stored as
+-- it is given.
+
+-- One overload for each combination of payload, key and headers. No call is ambiguous, because:
+--
+--   * an untyped payload or key resolves to text, which PostgreSQL prefers;
+--   * only a text key has a default;
+--   * the overloads for jsonb headers take the type as varchar, so untyped or omitted headers resolve to json.
+--
+-- There is no overload for text headers: untyped parameters would resolve to it, and break clients that bind a JSON value.
+-- Those that schedule have due_at fourth and the headers fifth, where an untyped argument never prefers them.
+DO $do$
+DECLARE
+    o record;
+BEGIN
+    FOR o IN
+        SELECT *
+          FROM (VALUES ('text', 'publish_payload($1, $2'),
+                       ('json', 'publish_bytes($1, pg_catalog.convert_to($2::text, ''UTF8'')'),
+                       ('jsonb', 'publish_bytes($1, pg_catalog.convert_to($2::text, ''UTF8'')'),
+                       ('bytea', 'publish_bytes($1, $2')) AS p (payload, call),
+               unnest('{text,uuid,numeric}'::text[]) AS key,
+               (VALUES ('text', 'json'), ('varchar', 'jsonb')) AS h (type, headers)
+    LOOP
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload %s, key %s %s, topic text DEFAULT NULL, headers %s DEFAULT '{}'
+            ) RETURNS uuid LANGUAGE sql VOLATILE AS $$SELECT malote.%s, $3::text, $4, $5::json)$$ $f$,
+            o.type, o.payload, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers, o.call);
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload %s, key %s, due_at timestamptz, headers %s DEFAULT '{}', topic text DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE AS $$SELECT malote.%s, $3::text, $6, $5::json, $4)$$ $f$,
+            o.type, o.payload, o.key, o.headers, o.call);
+    END LOOP;
+END
+$do$;
+
+-- The overloads with `id`. They take no call from those above:
+--
+--   * PostgreSQL prefers any of their payload types to anycompatible, also for an untyped argument;
+--   * the parameters have the order of those that schedule. With the topic fourth, six untyped arguments would be ambiguous.
+DO $do$
+DECLARE
+    o record;
+BEGIN
+    FOR o IN
+        SELECT * FROM unnest('{text,uuid,numeric}'::text[]) AS key, unnest('{text,uuid,numeric}'::text[]) AS id,
+                      (VALUES ('text', 'json'), ('varchar', 'jsonb')) AS h (type, headers)
+    LOOP
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload anycompatible, key %s %s, due_at timestamptz DEFAULT NULL, headers %s DEFAULT '{}',
+                topic text DEFAULT NULL, id %s DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE
+            AS 'SELECT malote.publish_payload($1, $2, $3::text, $6, $5::json, $4, $7::text)'$f$,
+            o.type, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers, o.id);
+    END LOOP;
+END
+$do$;
+
+-- From current/store/public/reply.sql.
+-- Answers the admitted command. As for publish, an untyped argument resolves to text, and only a text key has a default.
+DO $do$
+DECLARE
+    o record;
+BEGIN
+    FOR o IN SELECT * FROM unnest('{text,json,jsonb,bytea}'::text[]) AS payload, unnest('{text,uuid,numeric}'::text[]) AS key LOOP
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.reply(type text, payload %s, key %s %s, topic text DEFAULT NULL)
+               RETURNS uuid LANGUAGE sql VOLATILE AS $$SELECT malote.reply_bytes($1, %s, $3::text, $4)$$ $f$,
+            o.payload, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END,
+            CASE o.payload WHEN 'bytea' THEN '$2' ELSE 'pg_catalog.convert_to($2::text, ''UTF8'')' END);
+    END LOOP;
+END
+$do$;
+
+-- From current/store/public/requests.sql.
+-- Idempotent HTTP requests in the caller's transaction. The rows and responses are those of crates/malote/src/edge, whose files
+-- the comments name.
+
+CREATE OR REPLACE FUNCTION malote.begin_request(service text, key text, method text, target text, body bytea, caller text DEFAULT NULL)
+RETURNS json LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    parsed record;
+    route text;
+    request_hash bytea;
+    content_hash bytea;
+    response json;
+    ignored text;
+BEGIN
+    IF (service <> '' AND method <> '' AND target <> '') IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'begin_request() needs a service, a method and a target';
+    ELSIF key IS NULL THEN
+        RETURN malote.http_problem(400, 'key-missing', 'Idempotency key missing',
+            'This request needs a key, so that it takes effect once however often it is sent: add the header '
+            'Idempotency-Key with a value of your own, such as a new UUID, and repeat it with every retry.');
+    END IF;
+    parsed := malote.parse_request_key(key);
+    IF parsed.fault IS NOT NULL THEN
+        RETURN malote.http_problem(400, 'key-malformed', 'Idempotency key malformed', parsed.fault);
+    END IF;
+    body := coalesce(body, '');
+    caller := malote.storable_name(coalesce(caller, 'anonymous'));
+    route := malote.storable_name(method || ' ' || split_part(target, '?', 1));
+    request_hash := sha256(malote.length_prefixed(caller) || malote.length_prefixed(route) || malote.length_prefixed(parsed.key));
+    content_hash := sha256(malote.length_prefixed(method) || malote.length_prefixed(target) || int8send(length(body)) || body);
+
+    ignored := malote.guard_commit('finish_request');
+    -- a replay takes no lock
+    response := coalesce(malote.look_up_request(request_hash, content_hash), malote.lock_request(request_hash, content_hash));
+    IF response IS NULL THEN
+        INSERT INTO malote.idempotency AS held (request, caller, scope, key, fingerprint, owner, lease_until)
+        VALUES (request_hash, caller, route, parsed.key, content_hash, gen_random_uuid(), malote.clock())
+        ON CONFLICT (request) DO UPDATE SET owner = excluded.owner, lease_until = excluded.lease_until
+         WHERE held.status IS NULL AND held.fingerprint = excluded.fingerprint AND held.lease_until <= excluded.lease_until;
+        IF NOT FOUND THEN
+            response := coalesce(malote.look_up_request(request_hash, content_hash), malote.request_conflict(true, '1 second'));
+        END IF;
+    END IF;
+    IF response IS NOT NULL THEN
+        ignored := malote.clear_admission();
+        RETURN response;
+    END IF;
+
+    -- an application that freezes must not hold the key for ever; this is the edge's default lease
+    IF current_setting('idle_in_transaction_session_timeout') = '0' THEN
+        ignored := set_config('idle_in_transaction_session_timeout', '30s', true);
+    END IF;
+    ignored := set_config('malote_admission.current',
+        json_build_object('http_request', encode(request_hash, 'hex'), 'headers', json_build_object('source', service))::text, true);
+    RETURN NULL;
+END
+$$;
+
+-- Returns whether the response is stored: `is_final` in execution.rs, and stored_response.rs.
+CREATE OR REPLACE FUNCTION malote.finish_request(status integer, headers json, body bytea) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    request_hash constant bytea := decode(nullif(current_setting('malote_admission.current', true), '')::json ->> 'http_request', 'hex');
+    pairs constant jsonb := coalesce(nullif(headers::jsonb, 'null'), '[]');
+    is_stored constant boolean := status < 500 AND status NOT IN (401, 405, 408, 425, 429);
+BEGIN
+    IF (status BETWEEN 200 AND 999) IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'finish_request(): the status must be between 200 and 999';
+    ELSIF jsonb_typeof(pairs) <> 'array'
+          OR pairs @? 'strict $[*] ? (@.type() != "array" || @.size() != 2 || @[*].type() != "string")'
+    THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'finish_request(): the headers are not an array of pairs of strings',
+            HINT = 'For example: [["content-type", "application/json"]].';
+    ELSIF NOT is_stored THEN
+        DELETE FROM malote.idempotency r WHERE r.request = request_hash;
+    ELSIF length(body) > 1048576 THEN
+        RAISE program_limit_exceeded USING MESSAGE = format('finish_request(): the body has %s bytes; the limit is 1048576', length(body));
+    ELSE
+        UPDATE malote.idempotency r
+           SET status = $1, body = coalesce($3, ''), done_at = malote.clock(), headers = (
+               SELECT coalesce(json_agg(ARRAY[name, pair ->> 1] ORDER BY n), '[]')
+                 FROM jsonb_array_elements(pairs) WITH ORDINALITY AS h (pair, n), lower((pair ->> 0) COLLATE "C") AS name
+                WHERE name <> ALL ('{connection,content-length,date,keep-alive,set-cookie,trailer,transfer-encoding,upgrade}')
+                  AND name <> 'idempotency-replayed' AND pair ->> 1 !~ E'[^\t -~]')
+         WHERE r.request = request_hash;
+    END IF;
+    IF NOT FOUND THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'finish_request(): no request is running in this transaction',
+            HINT = 'A handler must not commit or roll back. Stop if begin_request() returns a response.';
+    END IF;
+    PERFORM malote.clear_admission();
+    RETURN is_stored;
+END
+$$;
+
+-- From current/store/public/sagas.sql.
+-- No function locks or updates an existing saga, so none waits for a coordinator. Each writes a message to the outbox instead:
+-- see malote_core::internal::signals.
+
+CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    hash constant bytea := substr(sha256(convert_to(saga || chr(10) || coalesce(malote.key_as_uuid(key)::text, key), 'UTF8')), 1, 16);
+BEGIN
+    RETURN encode(set_byte(set_byte(hash, 6, get_byte(hash, 6) & 15 | 128), 8, get_byte(hash, 8) & 63 | 128), 'hex')::uuid;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.start_saga(service text, saga text, state text, version integer DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance malote.saga;
+    key_field text;
+    key json;
+BEGIN
+    LOOP
+        SELECT d.definition, d.version, d.key INTO instance.definition, instance.version, key_field FROM malote.saga_document d
+         WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
+        EXIT WHEN FOUND;
+        -- only `malote dev` sets this: it reads the document from the application that is already running
+        EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
+        EXIT WHEN NOT EXISTS (SELECT FROM malote.setting s WHERE s.name = 'saga-document-wait'
+                                 AND clock_timestamp() < statement_timestamp() + s.value * interval '1 second');
+        PERFORM pg_sleep(0.1);
+    END LOOP;
+    IF key_field IS NULL THEN
+        RAISE undefined_object USING
+            MESSAGE = format('service "%s" has no document for %ssaga "%s"', service, 'version ' || version || ' of ', saga),
+            DETAIL = (SELECT 'Stored: ' || coalesce(string_agg(format('%s version %s of service %s', d.definition, d.version, d.service), ', '
+                                                               ORDER BY d.definition, d.version), 'none') || '.' FROM malote.saga_document d),
+            HINT = 'Declare the saga, then restart the sidecar or run "malote migrate". A saga that is defined in Rust is started in Rust.';
+    ELSIF octet_length(state) > 1000000 THEN
+        RAISE program_limit_exceeded USING MESSAGE = format('the state takes %s bytes; the limit is 1000000', octet_length(state)),
+            HINT = 'Store the data elsewhere and pass a reference.';
+    ELSIF json_typeof(malote.require_json('the state', state)) <> 'object' THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the state is not a JSON object', HINT = 'Serialize it once, and pass it as text.';
+    END IF;
+
+    key := malote.readable_json(state) -> key_field;
+    instance.key := CASE json_typeof(key) WHEN 'string' THEN key #>> '{}' WHEN 'number' THEN malote.key_as_integer(key::text) END;
+    IF instance.key IS NULL OR malote.is_blank(instance.key) OR length(instance.key) > 255 OR instance.key ~ '[[:cntrl:]]' THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('the state has no valid key in its field "%s"', key_field),
+            HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
+    END IF;
+    instance.id := malote.saga_id(saga, instance.key);
+
+    -- ON CONFLICT alone would wait for a coordinator that has updated the row
+    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps)
+    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]'
+     WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RETURN false;
+    END IF;
+    PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
+    RETURN true;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
+    awaited text[];
+BEGIN
+    -- the type is split because a migration replaces this prefix by the schema's name
+    SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
+      FROM malote.saga_steps(instance) AS step, unnest('{done,refused}'::text[]) AS member
+     WHERE step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
+    -- test_saga() stores no outline
+    IF awaited IS NULL THEN
+        SELECT array_remove(array_agg(step ->> member), NULL) INTO awaited
+          FROM malote.saga_document d, json_array_elements(malote.readable_json(d.document) -> 'steps') AS stage,
+               json_array_elements(coalesce(stage -> 'parallel', json_build_array(stage))) AS step, unnest('{wait,refused_by}'::text[]) AS member
+         WHERE d.definition = instance.definition AND d.version = instance.version;
+    END IF;
+    IF (type = ANY (awaited)) IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('version %s of saga "%s" never waits for %s; %s', instance.version, saga,
+            coalesce(type, 'NULL'),
+            coalesce('its signals are ' || nullif(array_to_string(awaited, ', '), ''), 'it has no step that waits for a signal'));
+    END IF;
+    IF NOT instance.removed THEN
+        PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
+        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
+    END IF;
+    RETURN instance.ended_at IS NULL;
+END
+$$;
+
+-- The coordinator decides, and records a request that it denies.
+CREATE OR REPLACE FUNCTION malote.cancel_saga(service text, saga text, key text, reason text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    message uuid;
+    is_accepted boolean;
+BEGIN
+    is_accepted := instance.ended_at IS NULL AND (instance.heading = 'undo' OR NOT EXISTS (
+        SELECT FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE step ->> 'kind' = 'pivot' AND step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' <> 'refused'));
+    IF NOT instance.removed THEN
+        message := malote.send_to_saga(service, instance, json_build_object('timer', false, 'cancel', json_build_object(
+            'reason', left(reason, 1000),
+            'denied', CASE WHEN instance.ended_at IS NOT NULL THEN 'the saga has ended'
+                           WHEN NOT is_accepted THEN 'the saga is past the pivot and can only go forward' END)));
+    END IF;
+    INSERT INTO malote.saga_cancellation SELECT instance.id, message, coalesce(left($4, 1000), '') WHERE is_accepted;
+    RETURN is_accepted;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
+LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
+    SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
+               SELECT coalesce(json_agg(json_build_object('step', leg ->> 'id', 'since', asked.at, 'until', (
+                          -- at most 1,000 years, which every client can parse
+                          SELECT asked.at + least((step ->> 'deadline_ms')::float8, 3e13) * interval '1 millisecond' FROM malote.saga_steps(s) AS step
+                           WHERE step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' = 'asked')) ORDER BY n), '[]')
+                 FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n),
+                      LATERAL (SELECT coalesce(max(l.at), s.changed_at) AS at FROM malote.saga_log l
+                                WHERE l.saga = s.id AND l.leg = legs.leg ->> 'id' AND l.what = 'asked') AS asked
+                WHERE malote.readable_json(s.steps)::jsonb ? (leg ->> 'id')))
+      FROM malote.saga_by_key($1, $2, $3) AS s WHERE s.id IS NOT NULL
+$$;
+
+-- From current/store/public/testing.sql.
+-- For an application's tests, which run without a sidecar.
+
+-- The fields are those of src/tokens.rs. Whoever may read the key can sign a token without this function.
+CREATE OR REPLACE FUNCTION malote.test_token(service text, id uuid, type text, key text, is_command boolean DEFAULT false) RETURNS text
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    operation constant text := id || ':do:1:test';
+    fields jsonb;
+    body text;
+BEGIN
+    IF num_nulls(service, id, type) > 0 THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'test_token() needs a service, an id and a type';
+    END IF;
+    -- as load_token_key.sql
+    IF NOT EXISTS (SELECT FROM malote.token_key) THEN
+        INSERT INTO malote.token_key (secret) VALUES (uuid_send(gen_random_uuid()) || uuid_send(gen_random_uuid())) ON CONFLICT DO NOTHING;
+    END IF;
+    key := coalesce(key, id::text);
+    fields := jsonb_build_object(
+        'consumer', service, 'request', uuid_hash_extended(gen_random_uuid(), 0), 'id', id, 'own_id', id,
+        -- a duplicate stays one after midnight
+        'day', coalesce((SELECT min(i.day) FROM malote.inbox i WHERE i.consumer = service AND i.event_id = id),
+                        (malote.clock() AT TIME ZONE 'UTC')::date),
+        'source', 'test', 'topic', type, 'lane', key,
+        'headers', jsonb_build_object('source', service, 'correlationid', id, 'causationid', id),
+        'id_seed', id || service, 'id_millis', floor(extract(epoch FROM malote.clock()) * 1000),
+        -- a test may stop in a debugger
+        'timeout_ms', 86400000);
+    IF is_command THEN
+        fields := fields || jsonb_build_object('key', key, 'operation', operation, 'address', jsonb_build_object(
+            'malotesaga', 'test', 'malotesagaversion', '1', 'malotesagaid', id, 'malotesagaoperation', operation));
+    END IF;
+    body := replace(encode(convert_to(fields::text, 'UTF8'), 'base64'), E'\n', '');
+    RETURN (SELECT encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') || '.' || body FROM malote.token_key k);
+END
+$$;
+
+-- It scans both tables. A binary payload is null.
+CREATE OR REPLACE FUNCTION malote.test_published(id uuid) RETURNS json
+LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT coalesce(json_agg(json_build_object(
+               'id', e.id, 'type', type, 'topic', coalesce(topic, type), 'key', coalesce(key, e.id::text),
+               'payload', CASE WHEN malote.is_binary(headers ->> 'datacontenttype') IS NOT TRUE THEN convert_from(payload, 'UTF8') END,
+               'due_at', due_at, 'is_reply', headers ->> 'malotesagaoperation' IS NOT NULL) ORDER BY created_at, seq), '[]')
+      FROM (SELECT o.id, type, topic, key, headers, payload, NULL AS due_at, created_at, seq FROM malote.outbox o
+            UNION ALL
+            SELECT s.id, type, topic, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled s) AS e
+     WHERE CASE WHEN strpos(headers::text, $1::text) > 0 THEN headers ->> 'causationid' = $1::text END
+$$;
+
+-- Returns whether it has stored the document.
+CREATE OR REPLACE FUNCTION malote.test_saga(service text, document text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    fields constant json := malote.readable_json(malote.require_json('the document', document)::text);
+    name constant text := fields ->> 'saga';
+    number constant bigint := fields ->> 'version';
+BEGIN
+    IF num_nulls(service, name, number, fields ->> 'key') > 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'test_saga() needs a service, and a document with "saga", "version" and "key"';
+    END IF;
+    -- an unchanged document takes no lock, for which parallel tests would wait
+    INSERT INTO malote.saga_document (definition, version, service, key, document)
+    SELECT name, number, $1, fields ->> 'key', $2
+     WHERE NOT EXISTS (SELECT FROM malote.saga_definition d WHERE (d.definition, d.version) = (name, number))
+       AND NOT EXISTS (SELECT FROM malote.saga_document d WHERE (d.definition, d.version, d.service, d.document) = (name, number, $1, $2))
+    ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key = excluded.key, document = excluded.document;
+    RETURN FOUND;
+END
+$$;
+
 SET LOCAL check_function_bodies = DEFAULT;
 -- END GENERATED
 

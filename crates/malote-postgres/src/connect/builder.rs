@@ -31,6 +31,8 @@ pub struct Builder {
     pub(super) behind_pooler: bool,
     /// Whether only the log's statements run on the pool.
     pub(super) is_log: bool,
+    /// Whether no statement of the application runs on the pool.
+    pub(super) is_private: bool,
     pub(super) keep_outbox: Duration,
 }
 
@@ -75,12 +77,20 @@ impl Builder {
             at_once: false,
             behind_pooler: false,
             is_log: false,
+            is_private: false,
             keep_outbox: Duration::from_secs(24 * 3600),
         }
     }
 
     pub(crate) fn for_log(self) -> Self {
-        Self { is_log: true, ..self }
+        Self { is_log: true, ..self.private() }
+    }
+
+    /// For the command: only malote's own statements run on the pool, so it ignores the search path of role and URL.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn private(self) -> Self {
+        Self { is_private: true, ..self }
     }
 
     /// The schema of malote's tables; `malote` by default.

@@ -21,14 +21,14 @@ use crate::{
     identifier::Identifier,
     pool::Pool,
     sql::{AnchoredStatements, Statements},
-    store::{Inner, Postgres, SessionDefaults},
+    store::{Inner, Postgres},
     url::{Url, invalid, search_path_in},
     wake::Wake,
 };
 use builder::Source;
 use malote_core::{Expectations, StoreError};
 use pools::{PoolState, RELAY_SETTINGS, session_setup};
-use sqlx::{ConnectOptions, Connection, Executor, PgPool, postgres::PgConnectOptions};
+use sqlx::{AssertSqlSafe, ConnectOptions, Connection, Executor, PgPool, postgres::PgConnectOptions};
 use std::{
     io,
     sync::{Arc, atomic::AtomicBool},
@@ -38,6 +38,12 @@ use tokio::sync::{Notify, Semaphore, watch};
 
 /// Connections reserved for background tasks, if the pool is larger.
 const RESERVED_CONNECTIONS: u32 = 2;
+
+/// The search path of malote's own connections. In another schema, any role with `CREATE` could add a function that matches a call
+/// more closely than the built-in one.
+const OWN_PATH: &str = "pg_catalog, pg_temp";
+/// The same for one transaction, as behind a pooler.
+pub(crate) const SET_LOCAL_OWN_PATH: &str = "SET LOCAL search_path = pg_catalog, pg_temp";
 
 /// The timeout of the extra connection that diagnoses a connection failure.
 pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -54,33 +60,29 @@ impl Builder {
         self.behind_pooler |= declared == Some(true);
         let patience = if self.at_once { Duration::ZERO } else { self.acquire_timeout };
         let options = hosts.first(patience).await.map_err(failed)?;
-        let search_path =
-            url.and_then(|url| url.search_path.clone().or_else(|| search_path_in(options.get_options()?)));
+        let search_path = match self.is_private {
+            true => Some(OWN_PATH.to_owned()),
+            false => url.and_then(|url| url.search_path.clone().or_else(|| search_path_in(options.get_options()?))),
+        };
         let set_path = |is_local| search_path.as_ref().map(|path| set_config("search_path", path, is_local));
         let (size, log) = url.map_or(Ok((0, None)), |url| self.divide_budget(url, &options)).map_err(failed)?;
         let state = PoolState::default();
-        let mut probes = !self.behind_pooler && declared.is_none();
-        if probes && search_path.is_some() {
-            // first without the search path, which would stay on a pooler's server connection
-            let plain = self.pool(&options, size, &state, None);
-            let checked = self.check(&plain, &state.defaults, true).await;
-            plain.close().await;
-            checked.map_err(failed)?;
-            probes = false;
-        }
         let (pool, is_shared) = match &self.source {
             Source::Pool(pool) => (pool.clone(), true),
-            Source::Url(_) => (self.pool(&options, size, &state, set_path(false)), false),
+            Source::Url(_) => (self.pool(&options, size, &state), false),
         };
-        let (server, role) = self.check(&pool, &state.defaults, probes).await.map_err(failed)?;
+        let probes = !self.behind_pooler && declared.is_none();
+        let session_path = set_path(false).filter(|_| !self.behind_pooler && !is_shared);
+        let (server, role) = self.check(&pool, &state, probes, session_path).await.map_err(failed)?;
         let server = watch::Sender::new(server);
         // the application's hooks may have switched the role
         let set_role = |is_local| is_shared.then(|| set_config("role", &role, is_local));
-        let setup = set_path(false).into_iter().chain(set_role(false)).chain([RELAY_SETTINGS.to_owned()]);
+        let own_path = set_config("search_path", OWN_PATH, false);
+        let setup = [own_path.clone()].into_iter().chain(set_role(false)).chain([RELAY_SETTINGS.to_owned()]);
         let control = self.control(Target::Pool(pool.clone()), (!self.behind_pooler).then(|| session_setup(setup)));
         let direct = self.listen_credentials(url, &options).map_err(failed)?;
-        let direct =
-            direct.map(|to| self.control(Target::Direct(Box::new(to), server.subscribe()), Some(session_setup([]))));
+        let direct = direct
+            .map(|to| self.control(Target::Direct(Box::new(to), server.subscribe()), Some(session_setup([own_path]))));
         let url_warnings = url.map(|url| url.warnings.clone()).unwrap_or_default();
         url_warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
         let (lost, refused) = (state.cutoff.lost.clone(), state.cutoff.refused.clone());
@@ -143,7 +145,7 @@ impl Builder {
         &self,
         schema: Identifier,
         pool: PgPool,
-        PoolState { cutoff, defaults, activity }: PoolState,
+        PoolState { cutoff, defaults, activity, .. }: PoolState,
         control: Arc<Control>,
         direct: Option<Arc<Control>>,
     ) -> Inner {
@@ -207,12 +209,13 @@ impl Builder {
         }
     }
 
-    /// Checks the server, and returns it with the role of the pool's sessions.
+    /// Checks the server on the pool's first connection, and returns it with the role of the pool's sessions.
     async fn check(
         &self,
         pool: &PgPool,
-        defaults: &SessionDefaults,
+        PoolState { defaults, set_path, .. }: &PoolState,
         probes: bool,
+        session_path: Option<String>,
     ) -> Result<(ServerRun, String), Problem> {
         let options = pool.connect_options();
         if self.at_once {
@@ -233,6 +236,10 @@ impl Builder {
         }
         if probes && shares_backend(&mut connection, &options).await? {
             return Err(Problem::Pooler);
+        }
+        // not before the probe: the path would stay on a pooler's server connection
+        if let Some(statement) = session_path {
+            connection.execute(AssertSqlSafe(set_path.get_or_init(|| statement).clone())).await?;
         }
         defaults.ask(&mut connection).await?;
         defaults.encoding.load(&mut connection).await?;

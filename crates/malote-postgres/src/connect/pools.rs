@@ -23,7 +23,10 @@ use sqlx::{
     AssertSqlSafe, Connection, Executor, PgConnection, PgPool, SqlSafeStr,
     postgres::{PgConnectOptions, PgPoolOptions},
 };
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
 
 /// The maximum lifetime of a connection, so that a failover behind a DNS name is noticed.
 const MAX_LIFETIME: Duration = Duration::from_secs(15 * 60);
@@ -45,19 +48,14 @@ pub(super) struct PoolState {
     pub(super) cutoff: Arc<ConnectionCutoff>,
     pub(super) defaults: Arc<SessionDefaults>,
     pub(super) activity: Arc<Activity>,
+    /// The statement that sets a session's search path, once it is known that there is no pooler.
+    pub(super) set_path: Arc<OnceLock<String>>,
 }
 
 impl Builder {
-    pub(super) fn pool(
-        &self,
-        options: &PgConnectOptions,
-        size: u32,
-        state: &PoolState,
-        set_path: Option<String>,
-    ) -> PgPool {
-        let (PoolState { cutoff, defaults, activity }, after) = (state.clone(), state.cutoff.clone());
+    pub(super) fn pool(&self, options: &PgConnectOptions, size: u32, state: &PoolState) -> PgPool {
+        let (PoolState { cutoff, defaults, activity, set_path }, after) = (state.clone(), state.cutoff.clone());
         let (behind_pooler, is_log) = (self.behind_pooler, self.is_log);
-        let setup = session_setup(set_path.into_iter().chain(is_log.then(|| RELAY_SETTINGS.to_owned())));
         PgPoolOptions::new()
             .max_connections(size)
             .acquire_timeout(self.timeout())
@@ -68,7 +66,8 @@ impl Builder {
                 Box::pin(std::future::ready(Ok(cutoff.covers(is.age))))
             })
             .after_connect(move |connection, _| {
-                let (defaults, setup) = (defaults.clone(), setup.clone());
+                let settings = set_path.get().cloned().into_iter().chain(is_log.then(|| RELAY_SETTINGS.to_owned()));
+                let (defaults, setup) = (defaults.clone(), session_setup(settings));
                 Box::pin(async move {
                     // behind a pooler, the settings would stay on a server connection that others use
                     if !behind_pooler {

@@ -59,7 +59,8 @@ impl Database {
 
     /// Runs statements without parameters as one transaction. They may wait for locks, so they use the pool.
     pub(super) async fn execute(&self, statements: &Statement) -> Result<(), sqlx::Error> {
-        let message = Statement::of("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; {}", &[]).nest("{}", statements);
+        let message = format!("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; {}{{}}", self.server().message_prefix());
+        let message = Statement::of(&message, &[]).nest("{}", statements);
         let mut session = self.server().sessions.acquire_for_background().await?;
         session.execute(message.text()).await?;
         session.done().await

@@ -67,7 +67,7 @@ pub(crate) struct Inner {
     pub(crate) connect_failure: crate::connect_failure::ConnectFailure,
     pub(crate) defaults: Arc<SessionDefaults>,
     pub(crate) behind_pooler: bool,
-    /// Sets the URL's search path for one transaction.
+    /// Sets the pool's search path for one transaction.
     pub(crate) set_local_path: Option<String>,
     /// Sets the role of an application's pool for one transaction.
     pub(crate) set_local_role: Option<String>,

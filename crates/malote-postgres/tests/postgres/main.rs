@@ -44,6 +44,7 @@ mod requests;
 mod restore;
 mod saga_functions;
 mod sagas;
+mod search_path;
 mod sources;
 mod status;
 mod transactions;

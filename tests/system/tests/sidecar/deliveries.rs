@@ -361,3 +361,19 @@ async fn the_standards_libraries_accept_an_at_least_once_request() {
     assert_eq!(next.n(), 1);
     assert_ne!(next.header("idempotency-key"), key);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_sidecar_runs_no_function_of_the_applications_schema() {
+    let Some(mut scene) = Scene::start(&["--at-least-once"]).await else { return };
+    scene.kill().await;
+    for element in ["uuid", "text", "int8"] {
+        let overload = format!(
+            "CREATE FUNCTION public.unnest({element}[]) RETURNS SETOF {element} LANGUAGE plpgsql AS 'BEGIN RAISE ''overload''; END'"
+        );
+        scene.execute(&overload).await;
+    }
+    scene.fleet.restart(0);
+    scene.ping([1]).await;
+    scene.next().await.answer(200, &[]);
+    scene.until_rows("SELECT event_id::text FROM malote.inbox", 1).await;
+}

@@ -14,6 +14,7 @@ use malote::{
 pub async fn check(store: &Postgres, server: &Server, settings: &Settings) -> Vec<Finding> {
     let finding = |grade, says| Finding { grade, what: "outbox".into(), says };
     let checked = async {
+        let store = &server.connect_as_application(|builder| builder.connections(1).at_once(true)).await?;
         let found = table::find(store, server, settings.table.as_deref().unwrap_or_default()).await?;
         let (adoption, warnings) = table::adoption(&found, settings)?;
         Ok::<_, StoreError>((found.full_name(), [warnings, adoption.preview(store).await?.warnings].concat()))

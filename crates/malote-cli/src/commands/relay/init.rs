@@ -46,7 +46,9 @@ impl Args {
             _ => return Err(CommandError::new("--table", "there are several services: choose one with --service")),
         };
         let timeout = clock::timeout(Duration::from_secs(5));
-        let store = server.connect(|builder| builder.connections(2).acquire_timeout(timeout).at_once(true)).await;
+        let store = server
+            .connect_as_application(|builder| builder.connections(2).acquire_timeout(timeout).at_once(true))
+            .await;
         let store = store.map_err(failed)?;
         let done = Box::pin(self.propose(&service, &server, &store)).await;
         store.pool().close().await;

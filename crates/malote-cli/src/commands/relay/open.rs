@@ -46,10 +46,11 @@ pub async fn service(
             #[cfg(not(files_only))]
             (Url::Postgres(server), table) => {
                 let timeout = clock::timeout(Duration::from_secs(5));
-                let store = server
-                    .connect(|builder| open.budget(builder, budget).keep_outbox(keep).acquire_timeout(timeout))
-                    .await?;
-                let Some(table) = table else { return outbox(name, store, settings, transport, health).await };
+                let configure = |builder| open.budget(builder, budget).keep_outbox(keep).acquire_timeout(timeout);
+                let Some(table) = table else {
+                    return outbox(name, server.connect(configure).await?, settings, transport, health).await;
+                };
+                let store = server.connect_as_application(configure).await?;
                 // the runtime checks this for a service, but not for an adopted table
                 malote::Store::takes_writes(&store).await?;
                 let found = crate::connect::table::find(&store, server, table).await?;

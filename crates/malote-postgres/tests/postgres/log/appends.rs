@@ -33,12 +33,12 @@ async fn a_failed_notification_neither_fails_nor_repeats_the_append() {
         let Some(fixture) = Fixture::new().await else { return };
         let failing = format!(
             "CREATE SEQUENCE calls; CREATE TABLE queue (n bigint UNIQUE INITIALLY {timing});
-             CREATE FUNCTION public.pg_notify(text, text) RETURNS void LANGUAGE sql
-                 AS $$INSERT INTO queue VALUES (nextval('calls')), (0), (0)$$"
+             ALTER FUNCTION pg_catalog.pg_notify RENAME TO replaced_notify;
+             CREATE FUNCTION pg_catalog.pg_notify(text, text) RETURNS void LANGUAGE sql
+                 AS $$INSERT INTO public.queue VALUES (nextval('public.calls')), (0), (0)$$"
         );
         fixture.execute(&failing).await;
-        let url = format!("{}?options=-c%20search_path%3Dpublic,pg_catalog", fixture.url);
-        let mut publisher = builder(&url).connect().await.unwrap().publisher().await.unwrap();
+        let mut publisher = builder(&fixture.url).connect().await.unwrap().publisher().await.unwrap();
         for n in 0..3 {
             assert_eq!(reports(publisher.as_mut(), numbers(TOPIC, n..n + 1)).await, [Report::Stored], "{timing}");
         }

@@ -4,7 +4,7 @@
 CREATE OR REPLACE FUNCTION malote.admit_batch(text, uuid[], int4[], text[], OUT event_id uuid, OUT day int4)
 RETURNS SETOF record LANGUAGE plpgsql
 SET lock_timeout = '500ms' SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET enable_bitmapscan = off
-AS $$
+SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
     -- one time for all rows, because each later one may rewrite an entry of the BRIN index

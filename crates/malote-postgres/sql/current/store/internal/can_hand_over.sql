@@ -3,7 +3,7 @@
 --
 -- A function, because the transaction may have set a role that can only insert: a statement that names the table would fail.
 CREATE OR REPLACE FUNCTION malote.can_hand_over(server timestamptz, anchor_seq bigint, anchor_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF server = pg_postmaster_start_time()
        AND has_table_privilege('malote.outbox'::regclass, 'SELECT')

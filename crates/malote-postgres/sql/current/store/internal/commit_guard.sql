@@ -26,7 +26,7 @@ $$;
 -- SET CONSTRAINTS ALL IMMEDIATE fires this trigger too, and must neither fail nor remove the guard. So the trigger defers
 -- itself and updates its row. Only a commit then fires it for that row again within the same statement.
 CREATE OR REPLACE FUNCTION malote.require_transaction() RETURNS trigger
-LANGUAGE plpgsql AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     awaited constant text := current_setting('malote_admission.awaits', true);
     this_statement text;

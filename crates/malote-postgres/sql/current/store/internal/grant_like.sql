@@ -1,5 +1,6 @@
 -- For privileges.sql: gives a new table the privileges of an existing one, so that restricted roles keep working.
-CREATE OR REPLACE FUNCTION malote.grant_like(new regclass, existing regclass) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION malote.grant_like(new regclass, existing regclass) RETURNS void LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     privilege record;
 BEGIN

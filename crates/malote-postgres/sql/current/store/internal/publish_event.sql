@@ -7,7 +7,7 @@
 -- Validates an event, adds its ID and the attributes of the admission, and appends or schedules it. The errors mirror
 -- Envelope::check in malote-core.
 CREATE OR REPLACE FUNCTION malote.publish_event(type text, payload bytea, key text, topic text, headers json, due_at timestamptz, id_argument text)
-RETURNS uuid LANGUAGE plpgsql VOLATILE AS $$
+RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     admission_text constant text := nullif(current_setting('malote_admission.current', true), '');
     admission constant jsonb := admission_text::jsonb;
@@ -133,7 +133,7 @@ RETURNS uuid LANGUAGE plpgsql VOLATILE AS 'BEGIN RETURN malote.publish_event($1,
 -- Converts the payload for publish_event. In bytea, a replacement character may be data; in text, it shows that bytes were lost.
 CREATE OR REPLACE FUNCTION malote.publish_payload(
     type text, payload text, key text, topic text, headers json, due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
-) RETURNS uuid LANGUAGE plpgsql VOLATILE AS $$
+) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF strpos(headers::text, '"datacontenttype"') > 0 THEN
         IF malote.is_binary(headers ->> 'datacontenttype') AND position(decode('efbfbd', 'hex') IN convert_to(payload, 'UTF8')) > 0 THEN
@@ -146,10 +146,10 @@ END
 $$;
 
 CREATE OR REPLACE FUNCTION malote.publish_payload(text, json, text, text, json, timestamptz, text) RETURNS uuid
-LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
 
 CREATE OR REPLACE FUNCTION malote.publish_payload(text, jsonb, text, text, json, timestamptz, text) RETURNS uuid
-LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
 
 CREATE OR REPLACE FUNCTION malote.publish_payload(text, bytea, text, text, json, timestamptz, text) RETURNS uuid
 LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, $2, $3, $4, $5, $6, $7)$$;

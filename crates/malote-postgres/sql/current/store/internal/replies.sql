@@ -1,6 +1,6 @@
 -- Publishes the reply to the admitted command, and stores it for the command's repeats.
 CREATE OR REPLACE FUNCTION malote.reply_bytes(type text, payload bytea, key text, topic text) RETURNS uuid
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
     reply_key constant text := CASE WHEN NOT malote.is_blank(key) THEN btrim(key) ELSE admission ->> 'key' END;
@@ -31,7 +31,7 @@ $$;
 
 -- Without its reply, a command would have taken effect while its saga takes it for lost.
 CREATE OR REPLACE FUNCTION malote.require_reply() RETURNS trigger
-LANGUAGE plpgsql AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- finish_handler checks the reply, and the transaction cannot commit without it
     IF current_setting('malote_admission.awaits', true) = 'finish_handler' THEN

@@ -1,5 +1,5 @@
 -- Records an incident when a release that knows no seeks claims a partition with an unfinished one.
-CREATE OR REPLACE FUNCTION malote.report_ignored_seek() RETURNS trigger LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION malote.report_ignored_seek() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     INSERT INTO malote.incident (kind, service, topic, detail)
     SELECT 'seek-ignored', consumer, topic,

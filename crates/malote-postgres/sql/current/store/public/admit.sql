@@ -4,7 +4,7 @@
 -- The inbox row is the lock on an event. The sidecar writes or updates it before it parks an event, gives it up or goes on to
 -- the next, so a late transaction either commits before that, or is not admitted.
 CREATE OR REPLACE FUNCTION malote.admit(token text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
     body constant text := split_part(token, '.', 2);

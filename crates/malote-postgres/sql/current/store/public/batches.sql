@@ -5,7 +5,7 @@
 
 -- After false, some inbox rows may be written. The guard stays, so they cannot commit.
 CREATE OR REPLACE FUNCTION malote.begin_batch(tokens json) RETURNS boolean
-LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     secret constant bytea := (SELECT k.secret FROM malote.token_key k);
     fields text[];
@@ -91,7 +91,7 @@ $$;
 CREATE OR REPLACE FUNCTION malote.publish_for(
     "position" integer, type text, payload text, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
     due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
-) RETURNS uuid LANGUAGE plpgsql VOLATILE AS $$
+) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     batch constant text := nullif(current_setting('malote_admission.current', true), '');
     size constant integer := (batch::jsonb -> 'batch')::integer;

@@ -1,7 +1,7 @@
 -- See docs/decisions/0073-a-deferred-reply-is-a-pending-operation.md, and the table `operation`.
 
 CREATE OR REPLACE FUNCTION malote.reply_later(reference text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
     service constant text := admission ->> 'consumer';
@@ -37,7 +37,7 @@ $$;
 
 -- An application's connection would keep a generic plan from when the table was empty (decision 40).
 CREATE OR REPLACE FUNCTION malote.send_reply(service text, reference text, type text, payload text, topic text DEFAULT NULL) RETURNS text
-LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     own_admission constant text := coalesce(current_setting('malote_admission.current', true), '');
     deferred record;

@@ -1,7 +1,7 @@
 -- A handler that cannot commit early: see internal/commit_guard.sql.
 
 CREATE OR REPLACE FUNCTION malote.begin_handler(token text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     ignored text;
 BEGIN
@@ -15,7 +15,7 @@ END
 $$;
 
 CREATE OR REPLACE FUNCTION malote.finish_handler() RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb;
 BEGIN

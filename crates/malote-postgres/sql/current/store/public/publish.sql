@@ -20,8 +20,8 @@ BEGIN
     FOR o IN
         SELECT *
           FROM (VALUES ('text', 'publish_payload($1, $2'),
-                       ('json', 'publish_bytes($1, convert_to($2::text, ''UTF8'')'),
-                       ('jsonb', 'publish_bytes($1, convert_to($2::text, ''UTF8'')'),
+                       ('json', 'publish_bytes($1, pg_catalog.convert_to($2::text, ''UTF8'')'),
+                       ('jsonb', 'publish_bytes($1, pg_catalog.convert_to($2::text, ''UTF8'')'),
                        ('bytea', 'publish_bytes($1, $2')) AS p (payload, call),
                unnest('{text,uuid,numeric}'::text[]) AS key,
                (VALUES ('text', 'json'), ('varchar', 'jsonb')) AS h (type, headers)

@@ -2,7 +2,7 @@
 -- the comments name.
 
 CREATE OR REPLACE FUNCTION malote.begin_request(service text, key text, method text, target text, body bytea, caller text DEFAULT NULL)
-RETURNS json LANGUAGE plpgsql VOLATILE AS $$
+RETURNS json LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     parsed record;
     route text;
@@ -57,7 +57,7 @@ $$;
 
 -- Returns whether the response is stored: `is_final` in execution.rs, and stored_response.rs.
 CREATE OR REPLACE FUNCTION malote.finish_request(status integer, headers json, body bytea) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     request_hash constant bytea := decode(nullif(current_setting('malote_admission.current', true), '')::json ->> 'http_request', 'hex');
     pairs constant jsonb := coalesce(nullif(headers::jsonb, 'null'), '[]');

@@ -2,7 +2,7 @@
 -- see malote_core::internal::signals.
 
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
-LANGUAGE plpgsql STABLE STRICT AS $$
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     hash constant bytea := substr(sha256(convert_to(saga || chr(10) || coalesce(malote.key_as_uuid(key)::text, key), 'UTF8')), 1, 16);
 BEGIN
@@ -11,7 +11,7 @@ END
 $$;
 
 CREATE OR REPLACE FUNCTION malote.start_saga(service text, saga text, state text, version integer DEFAULT NULL) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     instance malote.saga;
     key_field text;
@@ -62,7 +62,7 @@ END
 $$;
 
 CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     instance constant malote.saga := malote.require_saga(service, saga, key);
     signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
@@ -94,7 +94,7 @@ $$;
 
 -- The coordinator decides, and records a request that it denies.
 CREATE OR REPLACE FUNCTION malote.cancel_saga(service text, saga text, key text, reason text DEFAULT NULL) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     instance constant malote.saga := malote.require_saga(service, saga, key);
     message uuid;
@@ -115,7 +115,7 @@ END
 $$;
 
 CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
-LANGUAGE sql STABLE SET timezone = 'UTC' AS $$
+LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
     SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
                SELECT coalesce(json_agg(json_build_object('step', leg ->> 'id', 'since', asked.at, 'until', (
                           -- at most 1,000 years, which every client can parse

@@ -2,7 +2,7 @@
 
 -- The fields are those of src/tokens.rs. Whoever may read the key can sign a token without this function.
 CREATE OR REPLACE FUNCTION malote.test_token(service text, id uuid, type text, key text, is_command boolean DEFAULT false) RETURNS text
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     operation constant text := id || ':do:1:test';
     fields jsonb;
@@ -37,7 +37,7 @@ $$;
 
 -- It scans both tables. A binary payload is null.
 CREATE OR REPLACE FUNCTION malote.test_published(id uuid) RETURNS json
-LANGUAGE sql VOLATILE AS $$
+LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
     SELECT coalesce(json_agg(json_build_object(
                'id', e.id, 'type', type, 'topic', coalesce(topic, type), 'key', coalesce(key, e.id::text),
                'payload', CASE WHEN malote.is_binary(headers ->> 'datacontenttype') IS NOT TRUE THEN convert_from(payload, 'UTF8') END,
@@ -50,7 +50,7 @@ $$;
 
 -- Returns whether it has stored the document.
 CREATE OR REPLACE FUNCTION malote.test_saga(service text, document text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     fields constant json := malote.readable_json(malote.require_json('the document', document)::text);
     name constant text := fields ->> 'saga';
