@@ -70,7 +70,7 @@ impl Declared {
         if !sagas.is_empty() {
             // as entries that `changes` can compare exactly
             json["sagas"] =
-                sagas.iter().map(|of| json!({ "type": sagas::label(of), "document": of.canonical() })).collect();
+                sagas.iter().map(|of| json!({ "type": sagas::label(of), "document": of.comparable() })).collect();
         }
         Ok(Self { json, consumes, emits, answers, sagas, ..self.clone() })
     }

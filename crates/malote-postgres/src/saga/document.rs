@@ -27,6 +27,11 @@ impl Postgres {
 
     /// Returns every stored version of a service's sagas.
     pub async fn saga_documents(&self, service: &str) -> Result<Vec<Document>, StoreError> {
+        Ok(self.saga_documents_of(Some(service)).await?.into_iter().map(|(_, document)| document).collect())
+    }
+
+    /// Returns the stored versions of one service or of all, each with its service.
+    pub async fn saga_documents_of(&self, service: Option<&str>) -> Result<Vec<(String, Document)>, StoreError> {
         let stored = self.inner.fetch_all(self.inner.sql.list_saga_documents.query()).await.and_then(decode);
         let stored = stored.map_err(|error| self.inner.failed("reading saga documents", error))?;
         let parse = |StoredDocument { name, version, text, topics, .. }: &StoredDocument| {
@@ -36,7 +41,8 @@ impl Postgres {
                 refusal(doing, format!("{why}; a newer release may have stored it"))
             })
         };
-        stored.iter().filter(|stored| stored.service == service).map(parse).collect()
+        let selected = stored.iter().filter(|stored| service.is_none_or(|service| stored.service == service));
+        selected.map(|stored| Ok((stored.service.clone(), parse(stored)?))).collect()
     }
 
     async fn write_documents(&self, service: &str, documents: &[Document], replaces: bool) -> Result<(), StoreError> {
@@ -85,7 +91,7 @@ impl Postgres {
         }
         let stored = versions.iter().find(|stored| stored.version == version);
         // parsed again, since the canonical form may differ between releases
-        if stored.is_some_and(|stored| Document::parse(&stored.text).is_ok_and(|stored| stored.canonical() == text)) {
+        if stored.is_some_and(|stored| Document::parse(&stored.text).is_ok_and(|stored| stored == *document)) {
             return Ok(Ok(()));
         }
         let outline = serde_json::to_string(&document.saga().outline()).map_err(unwritable)?;

@@ -42,6 +42,7 @@ mod publish_ids;
 mod replication;
 mod requests;
 mod restore;
+mod saga_documents;
 mod saga_functions;
 mod sagas;
 mod search_path;

@@ -83,6 +83,20 @@ impl Condition {
         }
     }
 
+    pub fn sort_choices(&mut self) {
+        match self {
+            Self::All { all: inner } | Self::Any { any: inner } => inner.iter_mut().for_each(Self::sort_choices),
+            Self::One(Comparison { test: Test::In(Operand::Constant(choices)), .. }) => {
+                let mut items = json::items(choices).unwrap_or_default();
+                items.sort_by_key(|item| item.get());
+                if let Ok(sorted) = json::encode(&items) {
+                    *choices = sorted;
+                }
+            }
+            Self::One(_) => {}
+        }
+    }
+
     /// Stops at the first condition that decides, so `set` guards those after it.
     pub fn holds(&self, state: &State) -> Result<bool, String> {
         let (inner, decisive) = match self {

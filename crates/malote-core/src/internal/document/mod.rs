@@ -36,6 +36,7 @@ pub use scenario::{Scenario, ScenarioInput};
 pub use state::State;
 
 use crate::{retry::Policy, saga::Saga};
+use condition::Condition;
 use model::Model;
 use node::Node;
 use std::{
@@ -98,6 +99,20 @@ impl Document {
         self.canonical.to_string()
     }
 
+    /// Is equal for documents that may share a version: the canonical form, with the constants of each `in` sorted, since
+    /// builders often take them from a set. The stored form keeps their order, which 0.4.0 compares.
+    ///
+    /// The SQL function `canonical_saga` follows this definition.
+    pub fn comparable(&self) -> String {
+        let sorted = Node::root(&self.canonical).and_then(|root| parse::model(&root)).ok().and_then(|mut model| {
+            let steps = model.stages.iter_mut().flat_map(|stage| &mut stage.0);
+            let requests = steps.flat_map(|step| [&mut step.request].into_iter().chain(&mut step.undo));
+            requests.filter_map(|request| request.when.as_mut()).for_each(Condition::sort_choices);
+            serde_json::to_string(&model).ok()
+        });
+        sorted.unwrap_or_else(|| self.canonical())
+    }
+
     /// The mistakes that can be found without running it.
     pub fn problems(&self) -> Vec<String> {
         let mut problems = check::definition(&self.saga());
@@ -120,7 +135,7 @@ impl Document {
 
 impl PartialEq for Document {
     fn eq(&self, other: &Self) -> bool {
-        self.canonical == other.canonical
+        self.canonical == other.canonical || self.comparable() == other.comparable()
     }
 }
 

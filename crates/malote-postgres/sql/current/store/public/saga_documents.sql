@@ -1,0 +1,24 @@
+-- start_saga() for a caller that has the saga's document, and relies on its steps.
+--
+-- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any
+-- order, and a default that follows the clock. For these fields, the stored constant may be in another order, or absent here.
+CREATE OR REPLACE FUNCTION malote.start_checked_saga(service text, document text, state text, unstable text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    given constant jsonb := malote.readable_json(malote.require_json('the document', document)::text);
+    names constant jsonb := malote.require_json('the list of unstable fields', coalesce(unstable, '[]'));
+    is_checked boolean;
+    is_started boolean;
+BEGIN
+    IF num_nulls(given ->> 'saga', given ->> 'version') > 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'start_checked_saga() needs a document with "saga" and "version"';
+    END IF;
+    is_checked := malote.require_same_saga(service, given, names);
+    is_started := malote.start_saga(service, given ->> 'saga', state, (given ->> 'version')::integer);
+    -- the document was stored meanwhile
+    IF NOT is_checked THEN
+        PERFORM malote.require_same_saga(service, given, names);
+    END IF;
+    RETURN is_started;
+END
+$$;

@@ -1,0 +1,156 @@
+//! `start_checked_saga` refuses exactly the documents that the sidecar refuses.
+
+use crate::{common::open, session::Session};
+use malote_core::internal::document::Document;
+use malote_postgres::Postgres;
+use serde_json::{Value, json};
+
+const FEATURES: &str = include_str!("../../../../clients/conformance/features.saga.json");
+/// The spellings that no builder writes.
+const SHORTHANDS: &str = r#"{"saga": "short", "version": 1, "key": "n", "state": {"n": "integer", "note": "string?"},
+    "defaults": {"note": "é \"\\", "more": {"list": [2, 1.50], "none": null}},
+    "messages": {"work": {"done": "worked", "topic": null}, "unused": {}},
+    "steps": [{"parallel": [{"sleep": "1h 30m", "when": {"all": [{"any": [{"path": "state.n", "in": [10, 9, "a"]}]}]}}]},
+              {"send": "work", "fields": ["n", "note?"], "done": {"note": {"nullable": "reply.note"}, "more": {"fields": ["a"]}},
+               "retry": {"deadline": "60s"}, "pivot": false, "undo": [{"send": "work", "retry": {}, "fields": {"x": {"fields": {}}}}]},
+              {"wait": "go", "name": "go", "within": "48h", "done": [], "when": {"path": "state.n", "eq": {"path": "state.n"}}}],
+    "on_end": {"completed": {"publish": "ended", "fields": ["n"]}, "abandoned": null}}"#;
+
+/// Each document that one edit makes of `value`. Many are invalid.
+fn edits(value: &Value) -> Vec<Value> {
+    let mut found = vec![Value::Null];
+    match value {
+        Value::Null => {}
+        Value::Bool(flag) => found.push(json!(!flag)),
+        Value::Number(number) => found.extend([json!(20), json!(number.as_f64())]),
+        Value::String(text) => {
+            found.extend([format!("{text}?"), format!("{text}x"), format!("0s{text}")].map(Value::from));
+            found.extend(["30000ms", "24h", "200ms", "600s"].map(Value::from).into_iter().filter(|_| text.len() < 7));
+        }
+        Value::Array(items) => {
+            found.extend([items.iter().rev().cloned().collect(), items.iter().skip(1).cloned().collect()]);
+            for (index, item) in items.iter().enumerate() {
+                found.extend(edits(item).into_iter().map(|edit| with(value, index, edit)));
+            }
+        }
+        Value::Object(members) => {
+            found.extend([json!({}), json!({ "parallel": [value] }), json!({ "any": [value] })]);
+            let added = [
+                ("$comment", json!("why")),
+                ("within", json!("30s")),
+                ("retry", json!({})),
+                ("optional", json!(false)),
+            ];
+            found.extend(added.map(|(name, member)| with(value, name, member)));
+            for (name, member) in members {
+                found.push(Value::Object(members.clone().into_iter().filter(|(other, _)| other != name).collect()));
+                found.extend(edits(member).into_iter().map(|edit| with(value, name.as_str(), edit)));
+            }
+        }
+    }
+    found
+}
+
+fn with(value: &Value, index: impl serde_json::value::Index, member: Value) -> Value {
+    let mut value = value.clone();
+    value[index] = member;
+    value
+}
+
+#[tokio::test]
+async fn the_database_and_the_sidecar_agree_on_what_differs() {
+    const DIFFERS: &str = "
+        SELECT malote.saga_difference(stored, malote.canonical_saga(given::jsonb), '[]', '{}') IS NOT NULL
+          FROM malote.canonical_saga($1::jsonb) AS stored, unnest($2::text[]) WITH ORDINALITY AS edits (given, n) ORDER BY n";
+    let Some(store) = open().await else { return };
+    for text in [FEATURES, SHORTHANDS] {
+        let stored = Document::parse(text).unwrap();
+        let (comparable, texts) = (stored.comparable(), edits(&serde_json::from_str(text).unwrap()));
+        let texts =
+            texts.iter().map(|edit| edit.to_string().replace(",1.5]", ",1.50]")).chain([text.replace("1.50", "1.5")]);
+        let (texts, expected): (Vec<_>, Vec<_>) = texts
+            .filter_map(|text| Some((text.clone(), Document::parse(&text).ok()?.comparable() != comparable)))
+            .unzip();
+        let query = sqlx::query_scalar(DIFFERS).bind(stored.canonical()).bind(&texts);
+        let found: Vec<bool> = query.fetch_all(store.pool()).await.unwrap();
+        assert_eq!(found.len(), texts.len());
+        for ((text, expected), found) in texts.iter().zip(&expected).zip(found) {
+            assert_eq!(found, *expected, "{text}");
+        }
+        for outcome in [false, true] {
+            assert!(expected.iter().filter(|differs| **differs == outcome).count() > 30);
+        }
+    }
+}
+
+const JOB: &str = r#"{"saga": "job", "version": 1, "key": "n", "state": {"n": "integer", "tags": "object", "day": "string"},
+    "defaults": {"tags": {"all": ["b", "a"]}, "day": "monday"}, "messages": {"work": {"done": "worked"}},
+    "steps": [{"send": "work", "fields": {"day": {"value": "monday"}}, "when": {"path": "state.n", "in": [2, 1]}, "pivot": true}]}"#;
+
+fn start(document: &str, unstable: &str) -> String {
+    format!(r#"SELECT malote.start_checked_saga('shop', '{document}', '{{"n": 1}}', '{unstable}')"#)
+}
+
+async fn with_job() -> Option<(Postgres, Session)> {
+    let store = open().await?;
+    store.store_saga_documents("shop", &[Document::parse(JOB).unwrap()]).await.unwrap();
+    let session = Session::of(&store).await;
+    Some((store, session))
+}
+
+#[tokio::test]
+async fn a_start_is_refused_with_the_place_and_the_fix() {
+    let Some((store, mut db)) = with_job().await else { return };
+    let edited = start(&JOB.replace(r#""pivot""#, r#""within": "1m", "pivot""#), "[]");
+    db.fails(&edited, "at steps.0.within; give it a new version, such as 2").await;
+    db.fails(&start(&JOB.replace(": 1,", ": 2,"), "[]"), "has no document for version 2").await;
+    db.fails(&start("{}", "[]"), "needs a document").await;
+    assert_eq!(db.run("SELECT count(*) FROM malote.saga").await, "0");
+
+    // 0.4.0 compares the order of `in`, so the stored text keeps it
+    let reordered = JOB.replace("[2, 1]", "[1, 2]");
+    store.store_saga_documents("shop", &[Document::parse(&reordered).unwrap()]).await.unwrap();
+    assert!(db.run("SELECT document FROM malote.saga_document").await.contains("[2,1]"));
+    assert_eq!(db.run(&start(&reordered, "[]")).await, "t");
+    assert_eq!(db.run(&start(JOB, "[]")).await, "f");
+    db.fails(&edited, "differs").await;
+}
+
+#[tokio::test]
+async fn only_what_0_4_0_could_not_reproduce_may_differ_in_an_unstable_field() {
+    let Some((_store, mut db)) = with_job().await else { return };
+    let unstable = r#"["tags", "day"]"#;
+    for (old, new, is_accepted) in [
+        (r#"["b", "a"]"#, r#"["a", "b"]"#, true),
+        (r#", "day": "monday""#, "", true),
+        (r#""day": {"value": "monday"}"#, "", true),
+        (r#"["b", "a"]"#, r#"["a", "c"]"#, false),
+        (r#""all": ["b", "a"]"#, "", false),
+        (r#", "day": "string""#, "", false),
+        (r#"{"value": "monday"}"#, r#""state.day""#, false),
+    ] {
+        let edited = JOB.replace(old, new);
+        db.fails(&start(&edited, "[]"), "differs").await;
+        match is_accepted {
+            true => drop(db.run(&start(&edited, unstable)).await),
+            false => db.fails(&start(&edited, unstable), "differs").await,
+        }
+    }
+}
+
+#[tokio::test]
+async fn in_development_a_start_waits_for_its_edited_document() {
+    let Some((store, mut db)) = with_job().await else { return };
+    db.run("INSERT INTO malote.setting (name, value) VALUES ('saga-document-wait', 3600)").await;
+    let edited = JOB.replace("monday", "friday");
+    let replace = async {
+        let sleepers = "SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
+        let waiting = async || sqlx::query(sleepers).fetch_all(store.pool()).await.unwrap().len();
+        malote_testkit::wait::wait_until("the start waits", waiting, |rows| *rows > 0).await;
+        store.replace_saga_documents("shop", &[Document::parse(&edited).unwrap()]).await.unwrap();
+    };
+    let call = start(&edited, "[]");
+    assert_eq!(tokio::join!(db.run(&call), replace).0, "t");
+    // a version with an unfinished saga is not replaced, so there is nothing to wait for
+    db.fails(&start(JOB, "[]"), "differs").await;
+}
