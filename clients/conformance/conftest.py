@@ -20,6 +20,7 @@ SHARED = {
     "test_a_large_integer_is_exact_or_refused",
     "test_a_late_request_changes_nothing",
     "test_a_repeated_command_gets_the_stored_reply",
+    "test_a_saga_starts_before_the_schema_can_compare_it",
     "test_an_effect_has_one_key_and_is_recorded_once",
     "test_an_invalid_payload_is_rejected_without_its_values",
     "test_schemas_describe_the_payloads_and_allow_added_fields",

@@ -45,7 +45,8 @@ func (s Saga[S]) build() *sagaBuilder {
 	for name, field := range b.state {
 		state[name] = optionalIf(b.mayStartUnset(name), field.Kind)
 	}
-	for status, end := range s.OnEnd {
+	for _, status := range slices.Sorted(maps.Keys(s.OnEnd)) {
+		end := s.OnEnd[status]
 		fields := b.outgoing(end.Event, end.Fields, end.Key)
 		endEvents[string(status)] = object{}.with(object{"publish": end.Event.MessageType(), "fields": fields})
 	}

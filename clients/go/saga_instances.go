@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"malote.invalid/malote/internal/payload"
@@ -48,10 +50,13 @@ type Waiting struct {
 
 // Sagas gives access to a saga's instances, by business key. Each change takes effect if tx commits.
 type Sagas[Tx, S any] struct {
-	service *Service[Tx]
-	name    string
-	version int
-	key     payload.Field
+	service   *Service[Tx]
+	name      string
+	version   int
+	key       payload.Field
+	document  string
+	isChecked atomic.Bool
+	warning   sync.Once
 }
 
 // AddSaga declares a saga for the sidecar to coordinate.
@@ -68,10 +73,10 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 			return slices.Contains(built.omitted[kind], field)
 		})
 	}
-	return &Sagas[Tx, S]{s, saga.Name, saga.Version, built.state[saga.Key]}
+	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document)}
 }
 
-// Start returns false if a saga with the state's key exists.
+// Start returns false if a saga with the state's key exists. It fails if the stored document of this version differs.
 func (s *Sagas[Tx, S]) Start(ctx context.Context, tx Tx, state S) (bool, error) {
 	data, err := marshal(state)
 	if err == nil {
@@ -80,7 +85,28 @@ func (s *Sagas[Tx, S]) Start(ctx context.Context, tx Tx, state S) (bool, error) 
 	if err != nil {
 		return false, fail("InvalidState", "the state of %s: %v", s.name, err)
 	}
-	return s.call(ctx, tx, "malote.start_saga($1::text, $2::text, $3::text, $4::int)", string(data), s.version)
+	if canCheck, err := s.canCheck(ctx, tx); err != nil {
+		return false, err
+	} else if !canCheck {
+		return s.call(ctx, tx, "malote.start_saga($1::text, $2::text, $3::text, $4::int)", string(data), s.version)
+	}
+	result, err := s.service.call(ctx, tx, "malote.start_checked_saga($1::text, $2::text, $3::text)", s.service.name, s.document, string(data))
+	return result == "true", err
+}
+
+// canCheck is false on the schema of 0.4.0, where calling the missing function would abort the caller's transaction.
+func (s *Sagas[Tx, S]) canCheck(ctx context.Context, tx Tx) (bool, error) {
+	if s.isChecked.Load() {
+		return true, nil
+	}
+	exists, err := s.service.call(ctx, tx, "(to_regproc('malote.start_checked_saga') IS NOT NULL)")
+	if exists == "false" {
+		s.warning.Do(func() {
+			s.service.logger().WarnContext(ctx, "malote: the saga starts without a comparison with its stored document; upgrade malote, and run `malote migrate`", "saga", s.name)
+		})
+	}
+	s.isChecked.Store(exists == "true")
+	return exists == "true", err
 }
 
 // Signal returns false if the saga has ended. An unknown key is [ErrNotFound].

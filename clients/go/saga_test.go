@@ -48,6 +48,26 @@ func TestDocumentsEqualThoseOfTheOtherBuilders(t *testing.T) {
 	expect[any](t, schemaOfCharge["required"], []any{"total", "price", "currency", "order"})
 }
 
+func TestADocumentDoesNotDependOnTheOrderOfMaps(t *testing.T) {
+	type state struct {
+		Order string `json:"order"`
+		Bin   string `json:"bin"`
+	}
+	// only the first end event says that it wants the initial value, not that of the reply
+	saga := malote.Saga[state]{
+		Name: "ends", Version: 1, Key: "order",
+		Steps: []malote.Step{malote.WaitFor{Signal: picked{}, Within: time.Hour}},
+		OnEnd: map[malote.SagaStatus]malote.EndEvent{
+			malote.SagaAbandoned: {Event: picked{}, Fields: malote.Fields{"bin": path("state.bin")}},
+			malote.SagaCompleted: {Event: picked{}},
+		},
+	}
+	for range 100 {
+		expect(t, saga.Document(), saga.Document())
+		expect(t, features.Document(), features.Document())
+	}
+}
+
 func TestScenariosRunOnVirtualTime(t *testing.T) {
 	ctx, o1 := t.Context(), keyed{"o1"}
 	start := features.Scenario(basket{keyed: o1, Amount: 1<<53 + 1, Price: "10.10", Lines: []line{{"tea"}}}).ReplyTo("pick", picked{o1, "b7"})

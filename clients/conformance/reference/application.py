@@ -17,7 +17,7 @@ from psycopg.rows import TupleRow
 from standardwebhooks import Webhook, WebhookVerificationError
 
 from harness.web import Request, Response, serving
-from reference.declaration import COMMANDS, DECLARATION, EVENTS
+from reference.declaration import COMMANDS, DECLARATION, EVENTS, SAGA
 
 DEFECT = os.environ.get("CONFORMANCE_DEFECT")
 Connection = psycopg.Connection[TupleRow]
@@ -76,6 +76,12 @@ class Handler:
     def saga(self, function: str, *arguments: object) -> Any:
         return call(self.db, function, "conformance", "job", *arguments)
 
+    def start_saga(self) -> Any:
+        [(function,)] = self.db.execute("SELECT to_regproc('malote.start_checked_saga')").fetchall()
+        if function and DEFECT != "starts_unchecked":
+            return call(self.db, "start_checked_saga", "conformance", json.dumps(SAGA), self.result())
+        return self.saga("start_saga", self.result())
+
     def run(self, steps: list[str]) -> None:
         for step in steps:
             self.run_step(*step.split(":", 1))
@@ -98,7 +104,7 @@ class Handler:
             case "send_reply":
                 self.write(call(self.db, name, "conformance", self.job["key"], "job.accepted.v1", self.result()))
             case "start_saga":
-                self.write(json.dumps(self.saga(name, self.result())))
+                self.write(json.dumps(self.start_saga()))
             case "signal_saga":
                 self.write(json.dumps(self.saga(name, self.job["key"], "job.signal.v1", self.result())))
             case "cancel_saga":

@@ -47,6 +47,7 @@ DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
     "random_key": [partial(test_effects.test_an_effect_has_one_key_and_is_recorded_once, kind="effect")],
     "no_reply": [test_commands.test_a_repeated_command_gets_the_stored_reply],
     "never_pending": [partial(test_sagas.test_a_deferred_reply_is_sent_once, kind="command")],
+    "starts_unchecked": [test_sagas.test_a_definition_that_differs_from_the_stored_one_does_not_start],
     "one_cause": [test_batches.test_a_batch_can_schedule],
     "drops_trace": [test_traces.test_a_handler_continues_the_trace_of_its_event],
     "commits_refusals": [

@@ -44,6 +44,32 @@ def test_a_saga_starts_once_and_completes_after_its_signal(system: System) -> No
     assert (end["topic"], end["key"], end["payload"]) == ("results", job.key, job.result | {"number": 2**53 + 1})
 
 
+def test_a_definition_that_differs_from_the_stored_one_does_not_start(system: System) -> None:
+    job, edit = Job("write", "start_saga"), "UPDATE malote.saga_document SET document = replace(document, %s, %s)"
+    # a library must not rely on an earlier comparison
+    assert system.post("/plain", Job("start_saga")).status == 204
+    system.db.execute(edit, ['"1h"', '"2h"'])
+    try:
+        assert system.post("/plain", job).status == 500
+    finally:
+        system.db.execute(edit, ['"2h"', '"1h"'])
+    assert system.changes(job) == NOTHING
+    assert system.post("/plain", job).status == 204
+    assert results(system, job) == [job.key, "true"]
+
+
+def test_a_saga_starts_before_the_schema_can_compare_it(system: System) -> None:
+    job = Job("start_saga")
+    system.db.execute("ALTER FUNCTION malote.start_checked_saga RENAME TO absent")
+    try:
+        system.application.restart()
+        assert system.post("/plain", job).status == 204
+    finally:
+        system.db.execute("ALTER FUNCTION malote.absent RENAME TO start_checked_saga")
+    assert results(system, job) == ["true"]
+    test_a_definition_that_differs_from_the_stored_one_does_not_start(system)
+
+
 def test_a_cancelled_saga_is_compensated(system: System) -> None:
     job = Job("start_saga", "cancel_saga")
     system.post("/plain", job)

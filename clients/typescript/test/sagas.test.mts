@@ -203,3 +203,27 @@ test("a signal for another saga is refused", async () => {
     assert.ok((await Promise.all(same.map(send))).every(Boolean));
   }
 });
+
+test("a default that follows the clock stays out of the document, and a stored one is no difference", async (t) => {
+  const saga = (day: z.ZodDefault<z.ZodString>) => {
+    const Send = command("send.v1", Keyed.extend({ sent: day }), { key, done });
+    return new Saga("dated", 1, Keyed.extend({ day }), { key }).step(Send, { pivot: true });
+  };
+  const dated = () => saga(text.default(() => new Date().toISOString().slice(0, 10)));
+  const today = dated().document();
+  t.mock.timers.enable({ apis: ["Date"], now: 0 });
+  assert.equal(dated().document(), today);
+  t.mock.timers.reset();
+
+  // as 0.4.0 stored it
+  const stored = new Service("shop", driver.database);
+  stored.saga(saga(text.default(() => "2026-01-01")));
+  await storeSagas(stored);
+  const start = (definition: ReturnType<typeof saga>) => {
+    const service = new Service("shop", driver.database);
+    const sagas = service.saga(definition);
+    return service.transaction((tx) => sagas.start(tx, { order: "o1" }));
+  };
+  assert.equal(await start(dated()), true);
+  await assert.rejects(start(saga(text.default("2026-01-02"))), /give it a new version/);
+});

@@ -9,10 +9,11 @@ from decimal import Decimal
 from typing import Any, ClassVar, TypeAlias, TypeVar
 
 from pydantic import BaseModel, ValidationError
-from pydantic.json_schema import GenerateJsonSchema, JsonSchemaMode
+from pydantic.json_schema import JsonSchemaMode
 from pydantic_core import to_jsonable_python
 
 from ._errors import Reject, UsageError
+from ._sets import StableSchema
 
 MASK = "**********"
 """What Pydantic writes for a secret."""
@@ -125,7 +126,7 @@ def parse_float(text: str) -> float | int | str:
     return int(exact) if exact == int(exact) else text
 
 
-class _Schema(GenerateJsonSchema):
+class _Schema(StableSchema):
     def field_is_required(self, field: Any, total: bool) -> bool:
         is_always_written = field["type"] != "typed-dict-field" and not field.get("serialization_exclude_if")
         return (self.mode == "serialization" and is_always_written) or super().field_is_required(field, total)

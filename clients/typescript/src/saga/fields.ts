@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { UsageError } from "../errors.js";
 import { type MessageType, toJsonSchema } from "../message.js";
 
@@ -16,6 +17,8 @@ export interface Field {
   default: unknown;
   /** The default is a function whose result varies. */
   isComputed: boolean;
+  /** The default changes slowly, as today's date does. It is no constant, but otherwise treated like one. */
+  followsClock: boolean;
   /** The values of an enum. */
   choices: unknown[] | undefined;
   time: "date" | "timestamp" | undefined;
@@ -62,6 +65,7 @@ export function fieldsOf(type: MessageType): Map<string, Field> {
     const [kinds, isRequired] = [new Set(kindsOf(schema)), required.includes(name)];
     const [isNullable, isComputed, given] = [kinds.delete("null"), computed.includes(name), resolve(schema).default];
     const hasDefault = given === undefined ? filled.includes(name) : given !== null;
+    const followsClock = !isComputed && given !== undefined && defaultFollowsClock(type, name);
     if (kinds.has("number")) kinds.delete("integer");
     const kind = kinds.size === 1 ? [...kinds].join() : "any";
     const { enum: choices, format } = withoutNull(schema);
@@ -72,8 +76,9 @@ export function fieldsOf(type: MessageType): Map<string, Field> {
       isNullable,
       needsNull: isNullable && (isRequired || hasDefault),
       isClearable: isNullable || !(isRequired || hasDefault),
-      default: isComputed ? undefined : (given ?? undefined),
+      default: isComputed || followsClock ? undefined : (given ?? undefined),
       isComputed,
+      followsClock,
       choices,
       time: format === "date" ? "date" : format === "date-time" ? "timestamp" : undefined,
     });
@@ -82,7 +87,7 @@ export function fieldsOf(type: MessageType): Map<string, Field> {
 }
 
 export const mayStartUnset = (field: Field): boolean =>
-  field.isNullable || (!field.isRequired && !field.isComputed && field.default === undefined);
+  field.isNullable || (!field.isRequired && !field.isComputed && !field.followsClock && field.default === undefined);
 
 /** False if no value of the source fits the target. */
 export function mayFit(source: Field, target: Field): boolean {
@@ -96,14 +101,40 @@ function zodSchema({ schema }: MessageType, side: "input" | "output"): Schema {
   return root.$defs?.[root.$ref?.replace("#/$defs/", "") ?? ""] ?? root;
 }
 
-/** Zod does not reveal whether a default is a function, so this compares two results. */
+/** Zod does not reveal whether a default is a function, so this compares three results: a second may end between two. */
 function computedDefaults(type: MessageType): string[] {
-  const first = Object.entries(zodSchema(type, "input").properties ?? {}).filter(([, field]) => "default" in field);
-  if (first.length === 0) return [];
-  // Lets the clock advance, for defaults such as Date.now.
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
-  const second = zodSchema(type, "input").properties;
-  return first
-    .filter(([name, field]) => !isDeepStrictEqual(field.default, second?.[name]?.default))
-    .map(([name]) => name);
+  let earlier = zodSchema(type, "input").properties ?? {};
+  let names = Object.keys(earlier).filter((name) => earlier[name]?.default !== undefined);
+  for (let round = 0; round < 2 && names.length > 0; round++) {
+    // Lets the clock advance, for defaults such as Date.now.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+    const later = zodSchema(type, "input").properties ?? {};
+    names = names.filter((name) => !isDeepStrictEqual(earlier[name]?.default, later[name]?.default));
+    earlier = later;
+  }
+  return names;
+}
+
+/** Changes the year, the month, the day, the weekday and each part of the time. */
+const LONG_AGO = ((403 * 24 + 1) * 3600 + 61) * 1000;
+
+/** Evaluates only this field with the clock set back, since a generator of IDs may not tolerate that. */
+function defaultFollowsClock({ schema }: MessageType, name: string): boolean {
+  type Fields = { shape?: Record<string, StandardSchemaV1>; in?: Fields };
+  const { shape, in: beforeTransform } = schema as Fields;
+  const field = (shape ?? beforeTransform?.shape)?.[name];
+  if (field?.["~standard"].vendor !== "zod") return false;
+  const evaluate = () => toJsonSchema(field)?.default;
+  const [today, RealDate] = [evaluate(), Date];
+  const now = () => RealDate.now() - LONG_AGO;
+  const earlier = new Proxy(RealDate, {
+    construct: (target, given, subclass) => Reflect.construct(target, given.length > 0 ? given : [now()], subclass),
+    get: (target, member) => (member === "now" ? now : Reflect.get(target, member)),
+  });
+  Reflect.set(globalThis, "Date", earlier);
+  try {
+    return !isDeepStrictEqual(evaluate(), today);
+  } finally {
+    Reflect.set(globalThis, "Date", RealDate);
+  }
 }

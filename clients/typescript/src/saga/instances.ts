@@ -1,5 +1,5 @@
 import { InvalidMessage } from "../errors.js";
-import { parse } from "../json.js";
+import { parse, stringify } from "../json.js";
 import { encodeState, isKey, type Key, type Message } from "../message.js";
 import type { Service } from "../service.js";
 import type { Saga } from "./builder.js";
@@ -23,6 +23,8 @@ interface Row extends Pick<SagaInstance<unknown>, "id" | "version" | "status"> {
   waiting: { step: string; since: string | null; until: string | null }[];
 }
 
+const UNCHECKED = "starts without a comparison with its stored document; upgrade malote, and run `malote migrate`";
+
 const isTrue = (text: string) => text === "true";
 const dateOf = (text: string | null) => (text ? new Date(text) : undefined);
 
@@ -44,16 +46,37 @@ function identityOf(key: string, isInteger: boolean): string {
 
 /** The instances of a saga, by business key. Each change takes effect if `tx` commits. */
 export class Sagas<Tx extends object, Input, State> {
+  readonly #document: string;
+  #isChecked: boolean | undefined;
+
   constructor(
     private readonly service: Service<Tx>,
     private readonly saga: Saga<Input, State>,
-  ) {}
+  ) {
+    this.#document = saga.document();
+  }
 
-  /** Returns false if a saga with the state's key exists. */
+  /** Returns false if a saga with the state's key exists. Throws if the stored document of this version differs. */
   start(tx: Tx, state: Input): Promise<boolean> {
-    const sql = "malote.start_saga($1::text, $2::text, $3::text, $4::text::int)";
-    const { saga } = this;
-    return this.#call(tx, sql, isTrue, async () => [await encodeState(saga.state, state), String(saga.version)]);
+    const { saga, service } = this;
+    return service.transactions.call(tx, isTrue, async () => {
+      const text = await encodeState(saga.state, state);
+      if (await this.#canCheck(tx)) {
+        const sql = "malote.start_checked_saga($1::text, $2::text, $3::text, $4::text)";
+        return [sql, service.name, this.#document, text, stringify([...saga.messages.unstable])];
+      }
+      const sql = "malote.start_saga($1::text, $2::text, $3::text, $4::text::int)";
+      return [sql, service.name, saga.name, text, String(saga.version)];
+    });
+  }
+
+  /** The schema of 0.4.0 lacks the function, and calling it would abort the caller's transaction. */
+  async #canCheck(tx: Tx): Promise<boolean> {
+    if (this.#isChecked) return true;
+    const { transactions, log } = this.service;
+    const exists = (await transactions.select(tx, "to_regproc('malote.start_checked_saga') IS NOT NULL")) === "true";
+    if (!exists && this.#isChecked === undefined) log(`saga ${this.saga.name} ${UNCHECKED}`);
+    return (this.#isChecked = exists);
   }
 
   /** Returns false if the saga has ended. Throws `NotFound` for an unknown key. */

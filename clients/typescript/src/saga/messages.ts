@@ -19,10 +19,12 @@ export class Messages {
   readonly sent = new Map<string, MessageType>();
   readonly received = new Map<string, MessageType>();
   readonly stateFields: Map<string, Field>;
+  /** The fields whose default follows the clock. A stored document may have a constant for them. */
+  readonly unstable = new Set<string>();
   readonly #entries = new Map<string, AnyData>();
 
   constructor(readonly state: MessageType) {
-    this.stateFields = fieldsOf(state);
+    this.stateFields = this.#writtenFields(state);
   }
 
   command(type: CommandType, { when, done, refused, within, retry, ...rest }: Options, hasParts: boolean): AnyData {
@@ -46,7 +48,7 @@ export class Messages {
     refuseUnknown(rest);
     if ((this.sent.get(type.type) ?? type) !== type) throw new UsageError(`${type.type} has two definitions`);
     this.sent.set(type.type, type);
-    const [fields, explicit] = [fieldsOf(type), new Map<string, unknown>(Object.entries(given))];
+    const [fields, explicit] = [this.#writtenFields(type), new Map<string, unknown>(Object.entries(given))];
     for (const [name, value] of explicit) {
       if (!fields.has(name)) throw new UsageError(`${type.type} has no field "${name}"`);
       if (value === null) throw new UsageError(`write { value: null } for the field "${name}" of ${type.type}`);
@@ -91,6 +93,12 @@ export class Messages {
 
   entries(): AnyData {
     return compact(Object.fromEntries([...this.#entries].map(([name, entry]) => [name, compact(entry)])));
+  }
+
+  #writtenFields(type: MessageType): Map<string, Field> {
+    const fields = fieldsOf(type);
+    for (const [name, { followsClock }] of fields) if (followsClock) this.unstable.add(name);
+    return fields;
   }
 
   #checkCopy({ type }: MessageType, fields: [string, Field][], name: string, value: unknown): void {

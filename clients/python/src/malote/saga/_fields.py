@@ -12,6 +12,7 @@ from pydantic.json_schema import JsonSchemaMode
 from typing_extensions import is_typeddict
 
 from .._errors import UsageError
+from .._sets import StableSchema
 from ._kinds import CONVERTED, CONVERTERS
 
 # Any other factory, such as uuid4, could change the document at each start.
@@ -38,7 +39,7 @@ class Field:
 
 
 def fields_of(model: type[BaseModel], mode: JsonSchemaMode) -> dict[str, Field]:
-    root = model.model_json_schema(mode=mode)
+    root = model.model_json_schema(mode=mode, schema_generator=StableSchema)
     attributes = {member(model, name, mode)[0]: name for name in model.model_fields}
     fields = {}
     for name, schema in _resolve(root, root).get("properties", {}).items():

@@ -1,6 +1,7 @@
 """Starts, signals, cancels and reads sagas in the caller's transaction."""
 
 import json
+import logging
 import re
 from collections.abc import Coroutine
 from dataclasses import dataclass
@@ -46,6 +47,8 @@ class Instance(Generic[S]):
     waiting: list[Waiting]
 
 
+_CAN_CHECK = "SELECT (to_regproc('malote.start_checked_saga') IS NOT NULL)::text"
+_UNCHECKED = "saga %s starts without a comparison with its stored document; upgrade malote, and run `malote migrate`"
 _WAITING = TypeAdapter(list[Waiting])
 _UUID = "[0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U".replace("U", "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 
@@ -88,13 +91,29 @@ def _identity(key: str, kind: str) -> object:
 class _Sagas(Generic[Tx, S]):
     def __init__(self, service: "BaseService[Tx]", saga: Saga[S]) -> None:
         self._service, self._saga = service, saga
+        self._document = json.dumps(saga.document(), ensure_ascii=False, separators=(",", ":"))
+        self._unstable = json.dumps(sorted(saga._messages.unstable), ensure_ascii=False)
+        self._is_checked: bool | None = None
 
     async def _call(self, tx: Tx, function: str, *args: str | None) -> str | None:
         return await self._service._call(tx, function, self._saga.name, *args)
 
     async def _start(self, tx: Tx, state: S) -> bool:
-        args = encode_state(self._saga.state, state), str(self._saga.version)
-        return await self._call(tx, "start_saga(%s, %s, %s, %s::int)", *args) == "true"
+        text = encode_state(self._saga.state, state)
+        if not await self._can_check(tx):
+            return await self._call(tx, "start_saga(%s, %s, %s, %s::int)", text, str(self._saga.version)) == "true"
+        args = self._document, text, self._unstable
+        return await self._service._call(tx, "start_checked_saga(%s, %s, %s, %s)", *args) == "true"
+
+    async def _can_check(self, tx: Tx) -> bool:
+        """The schema of 0.4.0 lacks the function, and calling it would abort the caller's transaction."""
+        if not self._is_checked:
+            await self._service._check_transaction(tx)
+            exists = await self._service._database.query(tx, _CAN_CHECK) == "true"
+            if not exists and self._is_checked is None:
+                logging.getLogger("malote").warning(_UNCHECKED, self._saga.name)
+            self._is_checked = exists
+        return self._is_checked
 
     async def _signal(self, tx: Tx, key: Key, signal: Message) -> bool:
         text, kind, payload = _text_of(key), routing(type(signal)).type, encode(signal)
@@ -129,7 +148,7 @@ class Sagas(_Sagas[Tx, S]):
     """The instances of a saga, by business key. Each change takes effect if `tx` commits."""
 
     def start(self, tx: Tx, state: S) -> bool:
-        """Returns False if a saga with the state's key exists."""
+        """Returns False if a saga with the state's key exists. Fails if the stored document of this version differs."""
         return run(self._start(tx, state))
 
     def signal(self, tx: Tx, key: Key, signal: Message) -> bool:

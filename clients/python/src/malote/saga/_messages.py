@@ -6,6 +6,7 @@ from pydantic import BaseModel
 
 from .._errors import UsageError
 from .._message import Message, refuse_loss, routing, without_defaults
+from .._sets import has_set
 from ._fields import Field, fields_of, member
 from ._kinds import check_copy, kinds_of
 from ._options import CommandOptions, Values, compact, duration, policy
@@ -19,6 +20,9 @@ class Messages:
         self.models: dict[str, type[Message]] = {}
         self.omitted: dict[type[Message], set[str]] = {}
         """The types that the saga sends, with the fields that they may lack."""
+        self.unstable: set[str] = set()
+        """The fields whose constants have sets, which a stored document may have in any order."""
+        self._note_sets(state, _defaults(state))
         self._entries: dict[str, dict[str, Any]] = {}
         self._keys: list[tuple[str, str, object]] = []
         """For each use of a type: its key field, and that field's source unless the key is explicit."""
@@ -42,6 +46,7 @@ class Messages:
     def outgoing(self, model: type[Message], given: Values, key: str | None, scope: Scope) -> dict[str, Any]:
         kind, explicit, values = self._add(model), scope.mapping(given, model), {}
         omitted = self.omitted.setdefault(model, set())
+        self._note_sets(model, {**_defaults(model), **given})
         for name, field in fields_of(model, "serialization").items():
             if name in explicit:
                 values[name] = self._keeping_null(explicit[name], field)
@@ -69,6 +74,7 @@ class Messages:
         values: dict[str, Any] = {}
         scope = Scope(**scope.roots, reply=model)
         fields, explicit = fields_of(model, "validation"), scope.mapping(given, self.state)
+        self._note_sets(self.state, given)
         for name, value in given.items():
             self._check_assignment(model, name, value, scope)
         nullable = [f"reply.{name}" for name, field in fields.items() if field.is_nullable]
@@ -102,6 +108,11 @@ class Messages:
                 raise UsageError(f"{kind} has two keys, {keys[kind]} and {name}")
         entries = {kind: without_defaults(**entry, key=keys.get(kind)) for kind, entry in self._entries.items()}
         return without_defaults(**entries)
+
+    def _note_sets(self, model: type[BaseModel], values: Values) -> None:
+        for target in (target for target, value in values.items() if has_set(value)):
+            name = target.removesuffix("[part]")
+            self.unstable.add(member(model, name, "serialization")[0] + target.removeprefix(name))
 
     def _check_assignment(self, model: type[Message], target: str, value: object, scope: Scope) -> None:
         if not (source := scope.source(value)):
@@ -142,3 +153,7 @@ class Messages:
             raise UsageError(f"{known.__name__} and {model.__name__} have the same type")
         self._entries.setdefault(route.type, {"topic": route.topic})
         return route.type
+
+
+def _defaults(model: type[BaseModel]) -> Values:
+    return {name: field.default for name, field in model.model_fields.items()}

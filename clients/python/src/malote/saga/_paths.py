@@ -12,6 +12,7 @@ from pydantic_core import PydanticSerializationError, to_jsonable_python
 
 from .._errors import UsageError
 from .._message import refuse_loss
+from .._sets import in_stable_order
 from ._fields import choices_of, member
 from ._kinds import check_comparison, is_number, is_scalar, kind_of_text, kinds_of
 
@@ -250,7 +251,7 @@ def _constant(value: object) -> object:
     if isinstance(value, str) and value.startswith(("state.", "reply.", "part.")):
         raise UsageError(f"{value!r} would be taken as text; write the path without quotes, from malote.saga")
     try:
-        written = to_jsonable_python(value, by_alias=True)
+        written = to_jsonable_python(in_stable_order(value), by_alias=True)
     except PydanticSerializationError:
         raise UsageError(f"this {type(value).__name__} is neither a path nor a JSON constant") from None
     refuse_loss(value, written, "a constant")
