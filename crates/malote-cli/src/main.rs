@@ -8,7 +8,7 @@
 //! | folder | content |
 //! |---|---|
 //! | `commands/` | one module for each subcommand (`man` is in `completions.rs`, `resume` in `pause.rs`) |
-//! | `shared/` | what listings, actions and long-running processes have in common |
+//! | `shared/` | what listings, checks, actions and long-running processes have in common |
 //! | `connect/` | finds and opens stores and transports |
 //! | `topology/` | loads flow documents, declarations and schema files |
 //! | `settings/` | `malote.toml`, the environment and options |
@@ -57,7 +57,7 @@ struct Cli {
 const HELP: &str = "\
 Exit codes:
   0  success
-  1  a check failed (map, contracts, doctor, verify, --check)
+  1  a check failed (check, map, contracts, doctor, verify, --check)
   2  usage error, or something could not be read
   3  action refused (even in part), not confirmed, or nothing matched
   4  action recorded but not yet executed, or --wait or --follow timed out
@@ -115,6 +115,7 @@ enum Command {
     #[cfg(all(unix, not(files_only)))]
     Dev(dev::Args),
     Publish(publish::Args),
+    Check(check::Args),
     Map(map::Args),
     Contracts(contracts::Args),
     Demo(demo::Args),
@@ -201,6 +202,7 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             #[cfg(all(unix, not(files_only)))]
             Command::Dev(args) => Box::pin(args.run()).await,
             Command::Publish(args) => Box::pin(args.run()).await,
+            Command::Check(args) => Box::pin(args.run()).await,
             Command::Map(args) => map::run(&args),
             Command::Contracts(args) => args.run().await,
             Command::Completions(args) => args.run(),

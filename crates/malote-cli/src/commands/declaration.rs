@@ -15,8 +15,8 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 /// Write each service's declaration file from its running application
 ///
 /// Fetches the types and schemas that the application declares, and writes them to the file that `declaration` names in
-/// malote.toml. Uses the endpoint, secrets, headers and CA of the service's sidecar. Commit the file: the sidecar, `malote map`
-/// and `malote contracts` read it.
+/// malote.toml. Uses the endpoint, secrets, headers and CA of the service's sidecar. Commit the file: the sidecar and
+/// `malote check` read it.
 #[derive(clap::Args)]
 pub struct Args {
     /// Only this service [default: all that have `declaration`]

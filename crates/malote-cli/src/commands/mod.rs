@@ -1,6 +1,7 @@
 //! One module for each subcommand. None imports another.
 
 pub mod audit;
+pub mod check;
 pub mod completions;
 pub mod console;
 pub mod consumer;

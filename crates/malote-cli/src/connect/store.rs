@@ -9,7 +9,7 @@ use malote::{
     sqlite::Sqlite,
     store_url::{StoreUrl, UnreadableUrl, bare},
 };
-use malote_core::{Prune, Pruned, RetentionStore};
+use malote_core::{Prune, Pruned, RetentionStore, internal::document::Document, saga::SagaStore};
 use std::{fs, path::Path, time::Duration};
 
 /// How long to wait for a connection, or for the write lock of a SQLite file.
@@ -233,6 +233,24 @@ impl Store {
             Self::Sqlite(store) => store.prune(what, most, dry).await,
             #[cfg(not(files_only))]
             Self::Postgres(store) => store.prune(what, most, dry).await,
+        }
+    }
+
+    /// The name and version of each saga definition that has unfinished instances, with their number.
+    pub async fn unfinished_sagas(&self) -> Result<Vec<(String, u32, u64)>, StoreError> {
+        match self {
+            Self::Sqlite(store) => store.sagas_under_way().await,
+            #[cfg(not(files_only))]
+            Self::Postgres(store) => store.sagas_under_way().await,
+        }
+    }
+
+    /// The stored saga documents, each with its service.
+    pub async fn saga_documents(&self) -> Result<Vec<(String, Document)>, StoreError> {
+        match self {
+            Self::Sqlite(_) => Ok(Vec::new()),
+            #[cfg(not(files_only))]
+            Self::Postgres(store) => store.saga_documents_of(None).await,
         }
     }
 

@@ -8,7 +8,7 @@ pub const GROUPS: [(&str, &[&str]); 6] = [
     ("Repair", &["dead", "retry", "replay", "saga", "resolve", "pause", "resume", "consumer", "identity"]),
     ("Run", &["sidecar", "relay", "console"]),
     ("Administer", &["migrate", "doctor", "log", "prune", "erase", "token"]),
-    ("Develop", &["init", "dev", "publish", "declaration", "map", "contracts", "demo"]),
+    ("Develop", &["init", "dev", "publish", "check", "declaration", "map", "contracts", "demo"]),
     ("Help", &["help", "completions", "man"]),
 ];
 

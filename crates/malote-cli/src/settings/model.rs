@@ -33,7 +33,7 @@ pub struct Settings {
     pub(super) strict_mode: bool,
     /// Flow documents of the Rust services, relative to this file.
     pub(super) flows: Vec<PathBuf>,
-    /// Make `malote map` fail on a flow without a failure path or a deadline, like `--strict`.
+    /// Make `malote check` and `malote map` fail on a flow without a failure path or a deadline, like `--strict`.
     pub strict: bool,
     /// A service. Its name is also its consumer group.
     pub services: BTreeMap<String, Service>,
@@ -80,7 +80,7 @@ impl Service {
         self.declaration.is_some() || self.lists_types() || !self.sagas.is_empty()
     }
 
-    pub(super) fn lists_types(&self) -> bool {
+    pub fn lists_types(&self) -> bool {
         !(self.consumes.is_empty() && self.emits.is_empty() && self.answers.is_empty())
     }
 }

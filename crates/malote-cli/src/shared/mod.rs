@@ -1,4 +1,4 @@
-//! What several subcommands share: listings and their filters, confirmed actions, and long-running processes.
+//! What several subcommands share: listings and their filters, checks, confirmed actions, and long-running processes.
 
 #[cfg(not(files_only))]
 pub mod application;
@@ -8,6 +8,8 @@ pub mod confirm;
 pub mod console;
 pub mod consumer_state;
 pub mod consumers;
+#[cfg(feature = "contracts")]
+pub mod contracts;
 #[cfg(not(files_only))]
 pub mod declaration;
 pub mod filters;
@@ -17,6 +19,8 @@ pub mod outcome;
 pub mod prefixes;
 pub mod process;
 pub mod retention;
+pub mod routing;
+pub mod saga_check;
 #[cfg(not(files_only))]
 pub mod sidecar;
 #[cfg(not(files_only))]

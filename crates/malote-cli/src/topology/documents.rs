@@ -4,16 +4,17 @@ use super::declared;
 use crate::{
     input::files::{Current, Files, canonical},
     output::{CommandError, say},
-    settings::{self, TopologySettings, demo},
+    settings::{self, TopologySettings, declaration::Declared, demo},
 };
 use malote::topology::Map;
+use malote_core::internal::document::Document;
 use std::path::{Path, PathBuf};
 
 /// The sources of a map.
 pub struct Documents {
     /// The `malote.toml` that lists them, if they come from one.
     pub settings: Option<PathBuf>,
-    flows: Vec<PathBuf>,
+    pub flows: Vec<PathBuf>,
 }
 
 impl Documents {
@@ -67,21 +68,32 @@ impl Documents {
         })
     }
 
+    /// Reads one version of the declared services' saga documents.
+    pub fn sagas(&self, files: &dyn Files) -> Result<Vec<Document>, CommandError> {
+        let mut sagas = Vec::new();
+        for service in &self.listed(files)?.declared {
+            sagas.extend(service.read(files)?.iter().flat_map(Declared::documents).cloned());
+        }
+        Ok(sagas)
+    }
+
+    fn listed(&self, files: &dyn Files) -> Result<TopologySettings, CommandError> {
+        if let Some(file) = &self.settings
+            && let Some(text) = text(files, file)?
+        {
+            return Ok(settings::parse(file, &text)?.topology());
+        }
+        Ok(TopologySettings { flows: self.flows.clone(), declared: Vec::new() })
+    }
+
     fn load_with(
         &self,
         files: &dyn Files,
         on_unreadable: fn(CommandError) -> Result<(), CommandError>,
     ) -> Result<Map, CommandError> {
-        let text = |file: &Path| files.text(file).map_err(|error| CommandError::new(file.display(), error));
-        let mut listed = TopologySettings { flows: self.flows.clone(), declared: Vec::new() };
-        if let Some(file) = &self.settings
-            && let Some(text) = text(file)?
-        {
-            listed = settings::parse(file, &text)?.topology();
-        }
-        let mut map = Map::default();
+        let (listed, mut map) = (self.listed(files)?, Map::default());
         for file in &listed.flows {
-            map.extend(text(file)?.map(|text| parse(file, &text)).transpose()?.unwrap_or_default());
+            map.extend(text(files, file)?.map(|text| parse(file, &text)).transpose()?.unwrap_or_default());
         }
         let mut services = Vec::new();
         for service in &listed.declared {
@@ -93,6 +105,10 @@ impl Documents {
         declared::add(&mut map, &services, files)?;
         Ok(map)
     }
+}
+
+fn text(files: &dyn Files, file: &Path) -> Result<Option<String>, CommandError> {
+    files.text(file).map_err(|error| CommandError::new(file.display(), error))
 }
 
 fn parse(file: &Path, text: &str) -> Result<Map, CommandError> {

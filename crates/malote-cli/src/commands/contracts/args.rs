@@ -30,7 +30,7 @@ pub struct Check {
     /// Ignore versions that were replaced before this time or age, such as 30d
     #[arg(long, value_name = "TIME", value_parser = when::since, requires = "against")]
     pub since: Option<Moment>,
-    /// Also check the scheduled, parked and dead messages in this database; may be repeated
+    /// Also check the unfinished sagas and the scheduled, parked and dead messages in this database; may be repeated
     ///
     /// Without a URL: the database in MALOTE_STORE, or those of the services in malote.toml. If the role may write, errors are
     /// stored as a finding of `malote status` for a day, or until a check passes.

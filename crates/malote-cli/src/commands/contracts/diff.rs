@@ -1,14 +1,14 @@
 //! `malote contracts diff`: two versions of one schema, each as writer and as reader.
 
-use super::{
-    args::Diff,
-    finding::{Finding, Severity, Subject},
-    report::paragraph,
-};
+use super::args::Diff;
 use crate::{
     input::files::Current,
     output::{self, CommandError, Exit},
     schema::{Schema, compare_versions},
+    shared::contracts::{
+        finding::{Finding, Severity, Subject},
+        report::paragraph,
+    },
     topology::schema_file,
 };
 use serde_json::json;

@@ -1,32 +1,18 @@
-//! `malote contracts`: whether consumers can read what producers write, wrote earlier, or left in a database.
-//!
-//! ```text
-//!   flow documents ─▶ routes.rs ─┐
-//!   history.rs (Git) ─▶ pairs.rs ┼─▶ finding.rs ─▶ report.rs: waivers, text or JSON
-//!   databases ─▶ stored.rs ──────┘
-//! ```
-//!
-//! `crate::schema` compares two schemas, and knows nothing of services.
+//! `malote contracts`. The check itself is in `shared/contracts`.
 
 mod args;
 mod diff;
-mod finding;
-mod history;
-mod pairs;
-mod report;
-mod routes;
-mod stored;
 
 use crate::{
     connect::database::DatabaseArgs,
+    input::files::Current,
     output::{CommandError, Exit},
     settings,
+    shared::contracts::{Project, stored},
     topology::Documents,
 };
 pub use args::Args;
 use args::{Check, Command};
-use history::Tracked;
-use pairs::Checker;
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
@@ -39,22 +25,26 @@ impl Args {
 
 impl Check {
     async fn run(&self) -> Result<Exit, CommandError> {
-        let (documents, files) = (Documents::select(&self.files)?, Tracked::default());
-        let (map, waivers) = (documents.load(&files)?, &settings::get()?.waivers);
-        let (mut versions, mut notes) = (Vec::new(), Vec::new());
-        for reference in &self.against {
-            let since = self.since.map(|since| since.at);
-            versions.extend(history::versions(&documents, &files, reference, since, &mut notes)?);
-        }
-        let mut checker = Checker::new(&map, &versions)?;
-        checker.report.notes = notes;
-        checker.run();
+        let documents = Documents::select(&self.files)?;
+        let project = Project::load(&documents, &self.against, self.since)?;
+        let (mut checker, waivers) = (project.check()?, &settings::get()?.waivers);
+        let declared = documents.sagas(&Current)?;
         for store in &self.store {
             let database = DatabaseArgs::at(Some(store.clone()).filter(|url| !url.is_empty()), self.schema.clone());
-            stored::check(&mut checker, &database, waivers).await?;
+            for (name, url) in database.services().await? {
+                let store = url.open_any().await.map_err(|why| CommandError::new(&name, why))?;
+                let scanned = stored::scan(&mut checker, &declared, &name, &url, &store).await;
+                store.close().await;
+                let scanned = scanned?;
+                scanned.remember(&name, &url, waivers).await;
+                checker.report.findings.extend(scanned.findings);
+                // only a note, since a role that sufficed for 0.4.0 may not read saga documents
+                checker.report.notes.extend(scanned.notes.into_iter().chain(scanned.unreadable));
+            }
         }
         let mut report = checker.report;
-        report.waive(waivers);
+        let unused = report.waive(waivers);
+        report.notes.extend(unused);
         report.print(self.json)
     }
 }

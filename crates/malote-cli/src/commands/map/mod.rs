@@ -4,13 +4,13 @@
 //! it as a document. Only together do they show whether an event is emitted that nobody consumes.
 
 mod asyncapi;
-mod wording;
 
 use crate::{
     input::files::Current,
     output::{CommandError, Exit, plain_lines, print, say},
     settings,
-    topology::{Documents, delivery::Delivery},
+    shared::routing::Review,
+    topology::Documents,
 };
 use clap::ValueEnum;
 use malote::topology::{Map, Topology};
@@ -65,27 +65,11 @@ pub fn run(args: &Args) -> Result<Exit, CommandError> {
         (None, Some(service)) => render_service(&map, service, args.format)?,
         (None, None) => render(&map, args.format)?,
     })?;
-    let (faults, advice) = (map.check(), wording::advice(&map));
-    faults.iter().for_each(|fault| say(&format!("malote: {}", wording::error(fault))));
-    advice.iter().for_each(|advice| say(&format!("malote: advice: {advice}")));
-    let contradictions = if documents.settings.is_some() { contradictions(settings::get()?) } else { Vec::new() };
-    contradictions.iter().for_each(|contradiction| say(&format!("malote: warning: {contradiction}")));
-    let is_refused = !advice.is_empty() && (args.strict || (args.files.is_empty() && settings::get()?.strict));
-    let is_fine = faults.is_empty() && !is_refused && (contradictions.is_empty() || !settings::is_strict_mode());
-    Ok(if is_fine { Exit::Fine } else { Exit::Wrong })
-}
-
-/// Compares each sidecar's section with its service's declaration.
-fn contradictions(settings: &settings::Settings) -> Vec<String> {
-    let sidecars = settings.services.iter().filter_map(|(name, service)| Some((name, service.sidecar.as_ref()?)));
-    let found = sidecars.flat_map(|(name, sidecar)| match Delivery::resolve(settings, name, sidecar) {
-        Ok(delivery) => {
-            let all = delivery.omissions().chain(delivery.contradictions.clone());
-            all.map(|why| format!("{}: services.{name}: {why}", settings::FILE)).collect()
-        }
-        Err(error) => vec![error.to_string()],
-    });
-    found.collect()
+    let review = Review::of(&documents, &map, args.strict || (args.files.is_empty() && settings::get()?.strict))?;
+    review.errors.iter().for_each(|error| say(&format!("malote: {error}")));
+    review.advice.iter().for_each(|remark| say(&format!("malote: advice: {}", remark.text)));
+    review.warnings.iter().for_each(|remark| say(&format!("malote: warning: {}", remark.text)));
+    Ok(if review.passes() { Exit::Fine } else { Exit::Wrong })
 }
 
 fn render(map: &Map, format: Format) -> Result<String, CommandError> {

@@ -1,6 +1,7 @@
 //! `malote contracts`, on the examples and on documents that real services export.
 
 mod changes;
+mod check;
 mod declaration_file;
 mod declared;
 mod files;

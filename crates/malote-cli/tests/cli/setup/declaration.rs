@@ -57,11 +57,13 @@ async fn the_file_is_written_only_from_a_valid_declaration_that_differs() {
     }
     system.deploy(json!([{ "type": PLACED, "schema": {} }, { "type": PAID }]));
     cli.prints(1, "declaration --check", &["now consumes order.paid.v1", "no longer consumes a", "different `schema`"]);
+    cli.prints(1, "check", &["stock.malote.json is out of date", "now consumes order.paid.v1"]);
     assert_eq!(content(), Some(reformatted));
 
     cli.write(FILE, "<<<<<<< HEAD");
     cli.ends(0, "declaration --service stock");
     cli.ends(0, "declaration --check");
+    assert_eq!(cli.json_of(1, "check")["checks"][0]["checked"], json!(["stock/stock.malote.json is current"]));
     cli.complains(2, "declaration --service shop", &["add declaration ="]);
     cli.complains(2, "declaration --service stok", &["available: stock"]);
 }

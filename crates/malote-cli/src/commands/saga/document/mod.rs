@@ -1,9 +1,6 @@
 //! `malote saga check` and `malote saga test`, which work on saga documents without a server.
 
 pub mod check;
-mod participants;
-#[cfg(feature = "contracts")]
-mod schemas;
 pub mod test;
 
 use crate::{input::files, output::CommandError};

@@ -152,7 +152,7 @@ impl<'m> Checker<'m> {
                 let subject = Subject::new(event, consumer, producer);
                 if is_sent_by_document(map, producer, event) {
                     let advice =
-                        "If a saga document sends it, run `malote saga check`, which compares its fields.".to_owned();
+                        "If a saga document sends it, run `malote check`, which compares its fields.".to_owned();
                     let finding =
                         Finding::error("no-schema", subject, format!("{producer} declares no schema for it"), advice);
                     self.report.findings.push(Finding { severity: Severity::Note, ..finding });

@@ -5,9 +5,10 @@ use super::{
     pairs::{Checker, consumes},
     report::Report,
     routes::is_internal,
+    unfinished::Sagas,
 };
 use crate::{
-    connect::database::DatabaseArgs,
+    connect::store::{Store, Url},
     output::{CommandError, count},
     settings::model::Waiver,
     shared::findings,
@@ -15,7 +16,7 @@ use crate::{
 use malote::StoreError;
 use malote_core::{
     GivenUpBy, from_json,
-    internal::{InternalStore, StoredRecord, diagnosis::Kind},
+    internal::{InternalStore, StoredRecord, diagnosis::Kind, document::Document},
     wire,
 };
 use serde_json::Value;
@@ -51,32 +52,56 @@ struct Scan<'c, 'm> {
     not_events: u64,
 }
 
-pub async fn check(checker: &mut Checker<'_>, database: &DatabaseArgs, waivers: &[Waiver]) -> Result<(), CommandError> {
-    for (name, url) in database.services().await? {
-        // before a deployment, the tables may be those of the earlier release
-        let store = url.open_any().await.map_err(|why| CommandError::new(&name, why))?;
-        let mut scan = Scan { checker, groups: BTreeMap::new(), not_events: 0 };
-        let scanned = match store.inspect().internal() {
-            Some(internal) => scan.all(internal).await.map_err(|error| url.explained(&error)),
-            None => Err("its messages cannot be read".to_owned()),
-        };
-        store.close().await;
-        scanned.map_err(|why| CommandError::new(&name, why))?;
-        let Scan { groups, not_events, .. } = scan;
-        let report = &mut checker.report;
-        report.checked.databases += 1;
-        let found =
-            Vec::from_iter(groups.into_iter().map(|(group, (count, names))| group.finding(&name, count, &names)));
-        Box::pin(findings::store(&name, &url, Kind::ContractViolation, &summaries(&found, waivers), &|_| true)).await;
-        report.findings.extend(found);
-        if not_events > 0 {
-            report.notes.push(format!(
-                "not checked in {name}, because erased or not an event: {}",
-                count(not_events, "stored record")
-            ));
-        }
+/// What a database has, and what is wrong with it.
+#[derive(Default)]
+pub struct Scanned {
+    pub findings: Vec<Finding>,
+    /// What was not checked, and why.
+    pub notes: Vec<String>,
+    /// Why its sagas could not be read.
+    pub unreadable: Option<String>,
+    pub sagas: Sagas,
+}
+
+/// `declared` has the saga documents that are about to be deployed. The tables may be those of the earlier release.
+pub async fn scan(
+    checker: &mut Checker<'_>,
+    declared: &[Document],
+    name: &str,
+    url: &Url,
+    store: &Store,
+) -> Result<Scanned, CommandError> {
+    let mut scan = Scan { checker, groups: BTreeMap::new(), not_events: 0 };
+    let scanned = match store.inspect().internal() {
+        Some(internal) => scan.all(internal).await.map_err(|error| url.explained(&error)),
+        None => Err("its messages cannot be read".to_owned()),
+    };
+    scanned.map_err(|why| CommandError::new(name, why))?;
+    let Scan { groups, not_events, .. } = scan;
+    let findings = groups.into_iter().map(|(group, (count, names))| group.finding(name, count, &names)).collect();
+    let mut scanned = Scanned { findings, ..Scanned::default() };
+    if not_events > 0 {
+        let records = count(not_events, "stored record");
+        scanned.notes.push(format!("not checked in {name}, because erased or not an event: {records}"));
     }
-    Ok(())
+    match Box::pin(Sagas::read(store)).await {
+        Ok(sagas) => {
+            sagas.check(checker.map, declared, name, &mut scanned);
+            scanned.sagas = sagas;
+        }
+        Err(why) => scanned.unreadable = Some(format!("the sagas in {name} cannot be read: {why}")),
+    }
+    checker.report.checked.databases += 1;
+    checker.report.checked.saga_versions += scanned.sagas.unfinished.len() as u64;
+    Ok(scanned)
+}
+
+impl Scanned {
+    /// Stores the result for `malote status`, if the role may write.
+    pub async fn remember(&self, name: &str, url: &Url, waivers: &[Waiver]) {
+        let (found, is_complete) = (summaries(&self.findings, waivers), self.unreadable.is_none());
+        Box::pin(findings::store(name, url, Kind::ContractViolation, &found, &|_| is_complete)).await;
+    }
 }
 
 /// For `malote status`: the first error that is not waived, and the number of all.

@@ -7,6 +7,7 @@ use crate::{
 };
 use chrono::{DateTime, Utc};
 use malote::topology::Map;
+use malote_core::internal::document::Document;
 use std::{
     cell::RefCell,
     collections::BTreeSet,
@@ -19,6 +20,8 @@ pub struct Version {
     /// The reference as it was given, or an abbreviated commit.
     pub name: String,
     pub map: Map,
+    /// Its saga documents; only for the reference itself.
+    pub sagas: Vec<Document>,
 }
 
 /// The current files, remembering which were read.
@@ -55,6 +58,7 @@ pub fn versions(
 
     let at_head = repository.at(&head);
     let map = documents.load(&at_head).map_err(|error| failed(error.to_string()))?;
+    let sagas = documents.sagas(&at_head).map_err(|error| failed(error.to_string()))?;
     let mut paths = BTreeSet::new();
     for path in current.0.borrow().union(&at_head.read.borrow()) {
         match repository.relative(path) {
@@ -75,11 +79,11 @@ pub fn versions(
     {
         return Err(failed("this clone is shallow and lacks earlier versions; run `git fetch --unshallow`".into()));
     }
-    let mut versions = vec![Version { name: reference.to_owned(), map }];
+    let mut versions = vec![Version { name: reference.to_owned(), map, sagas }];
     for (commit, map) in repository.earlier_maps(documents, &head, paths, since).map_err(failed)? {
         match map {
             Ok(map) if versions.last().is_some_and(|later| later.map == map) => {}
-            Ok(map) => versions.push(Version { name: commit, map }),
+            Ok(map) => versions.push(Version { name: commit, map, sagas: Vec::new() }),
             Err(error) => notes.push(format!("commit {commit} was not checked: {error}")),
         }
     }

@@ -1,15 +1,17 @@
 //! Compares a document's commands, replies and topics with what the services declare.
 
-use super::check::Report;
+use super::Report;
 use crate::output::count;
 use malote::topology::{Map, Route};
 use malote_core::{internal::document::Document, saga::CommandType};
 use std::collections::{BTreeMap, BTreeSet};
 
-type Topics = BTreeMap<String, Option<String>>;
+/// The topics to compare, by type.
+pub type Topics = BTreeMap<String, Option<String>>;
 
-pub(super) fn check(document: &Document, map: &Map, report: &mut Report) {
-    let (topics, mut compared) = (document.stated_topics(), BTreeSet::new());
+/// Returns the commands that no service handles.
+pub(super) fn check(document: &Document, topics: &Topics, map: &Map, report: &mut Report) -> Vec<String> {
+    let (mut compared, mut unhandled) = (BTreeSet::new(), Vec::new());
     for types in document.commands() {
         let command = &types.command.name;
         let handlers = consumers(map, command);
@@ -18,22 +20,23 @@ pub(super) fn check(document: &Document, map: &Map, report: &mut Report) {
             handlers.iter().filter(|(_, route)| route.emits.iter().any(|it| it.name == types.done.name)),
         );
         let Some((service, route)) = replying.first().copied().or(handlers.first()) else {
-            report.warning(format!("no declared service handles {command}, so it was not compared with a participant"));
+            super::add(&mut unhandled, command.clone());
             continue;
         };
         if let Some((other, _)) =
             replying.iter().find(|(other, its)| other != service && its.consumes == route.consumes)
         {
-            report.error(format!("both {service} and {other} answer {command}, so it would be executed twice"));
+            report.error(
+                command,
+                other,
+                format!("both {service} and {other} answer {command}, so it would be executed twice"),
+            );
         }
-        compare(&types, &topics, service, route, report);
+        compare(&types, topics, service, route, report);
         compared.insert(command.clone());
     }
     report.checked(format!("participants of {}", count(compared.len() as u64, "command")));
-    #[cfg(feature = "contracts")]
-    super::schemas::check(document, map, report);
-    #[cfg(not(feature = "contracts"))]
-    report.skipped("schemas: this build lacks the feature `contracts`".into());
+    unhandled
 }
 
 pub(super) fn consumers<'m>(map: &'m Map, kind: &str) -> Vec<(&'m str, &'m Route)> {
@@ -47,7 +50,8 @@ fn compare(types: &CommandType, topics: &Topics, service: &str, route: &Route, r
     for event in route.emits.iter().chain([&route.consumes]) {
         if let Some(stated) = topics.get(&event.name).and_then(Option::as_ref).filter(|stated| **stated != event.topic)
         {
-            report.error(format!("{} has the topic {stated} here, but {} in {service}", event.name, event.topic));
+            let text = format!("{} has the topic {stated} here, but {} in {service}", event.name, event.topic);
+            report.error(&event.name, service, text);
         }
     }
     let declared = Vec::from_iter(route.emits.iter().map(|event| event.name.as_str()));
@@ -57,9 +61,10 @@ fn compare(types: &CommandType, topics: &Topics, service: &str, route: &Route, r
         (declared.contains(&expected[0]), declared.iter().all(|kind| expected.contains(kind)));
     let mismatch = format!("{service} answers {command} with {actual}, but the saga expects {}", expected.join(" or "));
     if !is_done_declared || !is_all_handled {
-        report.error(mismatch);
+        report.error(command, service, mismatch);
     } else if declared[0] != expected[0] {
-        report.error(format!("`done` and `refused` of {command} are swapped: {service} succeeds with {}", declared[0]));
+        let text = format!("`done` and `refused` of {command} are swapped: {service} succeeds with {}", declared[0]);
+        report.error(command, service, text);
     } else if declared.len() < expected.len() {
         report.warning(mismatch);
     }

@@ -1,6 +1,6 @@
 //! Compares the fields that a document writes and reads with the services' JSON Schemas.
 
-use super::{check::Report, participants::consumers};
+use super::{Report, participants::consumers};
 use crate::{
     output::count,
     schema::{Property, Schema},
@@ -28,7 +28,7 @@ pub(super) fn check(document: &Document, map: &Map, report: &mut Report) {
             let schema = match Schema::new(schema) {
                 Ok(schema) => schema,
                 Err(why) => {
-                    report.error(format!("{service}'s schema of {kind}: {why}"));
+                    report.error(kind, service, format!("{service}'s schema of {kind}: {why}"));
                     continue;
                 }
             };
@@ -36,7 +36,7 @@ pub(super) fn check(document: &Document, map: &Map, report: &mut Report) {
             let compare = if is_written { written_field } else { read_field };
             for finding in fields.iter().filter_map(|field| compare(field, &schema)) {
                 match finding {
-                    Finding::Error(why) => report.error(format!("{place}: in {kind}, {service} {why}")),
+                    Finding::Error(why) => report.error(kind, service, format!("{place}: in {kind}, {service} {why}")),
                     Finding::Warning(why) => report.warning(format!("{place}: in {kind}, {service} {why}")),
                     Finding::Undecided => report.skipped(format!("{service}'s schema of {kind}: too complex")),
                 }

@@ -77,7 +77,7 @@ impl Finding {
 
     /// Whether only a person can tell if it matters.
     pub fn needs_judgement(&self) -> bool {
-        ["renamed", "dropped", "catch-all", "rounded", "undecided", "not-handled"].contains(&self.problem)
+        ["renamed", "dropped", "catch-all", "rounded", "undecided", "not-handled", "unfinished"].contains(&self.problem)
     }
 
     /// What a waiver names.

@@ -7,7 +7,7 @@ use crate::{
 };
 use serde::Serialize;
 use serde_json::json;
-use std::{collections::BTreeSet, fmt::Write as _};
+use std::collections::BTreeSet;
 
 /// The longest example in the text, in characters.
 const MAX_EXAMPLE: usize = 2000;
@@ -30,6 +30,8 @@ pub struct Checked {
     pub earlier_versions: u64,
     pub databases: u64,
     pub stored_messages: u64,
+    /// Those that have unfinished sagas.
+    pub saga_versions: u64,
 }
 
 impl Report {
@@ -40,7 +42,9 @@ impl Report {
         }
     }
 
-    pub fn waive(&mut self, waivers: &[Waiver]) {
+    /// Returns a note for each waiver that is not needed.
+    pub fn waive(&mut self, waivers: &[Waiver]) -> Vec<String> {
+        let mut unused = Vec::new();
         for waiver in waivers {
             let key = (&*waiver.problem, &*waiver.event, &*waiver.consumer, &*waiver.field);
             let mut is_used = false;
@@ -51,11 +55,11 @@ impl Report {
             }
             let was_checked = match (waiver.earlier, &*waiver.problem) {
                 (true, _) => self.checked.earlier_versions > 0,
-                (_, "stored") => self.checked.databases > 0,
+                (_, "stored" | "unfinished") => self.checked.databases > 0,
                 _ => true,
             };
             if !is_used && was_checked {
-                self.notes.push(format!("the waiver `{}` for {} matches no finding", waiver.problem, waiver.event));
+                unused.push(format!("the waiver `{}` for {} matches no finding", waiver.problem, waiver.event));
             }
         }
         // an earlier version that fails like the current one adds nothing, unless only the current one is waived
@@ -65,9 +69,11 @@ impl Report {
         self.findings.retain(|finding| {
             finding.subject.revision.is_empty() || failing.iter().all(|now| now.key() != finding.key())
         });
+        unused
     }
 
-    pub fn print(mut self, as_json: bool) -> Result<Exit, CommandError> {
+    /// Completes the notes, and puts errors first.
+    pub fn finish(&mut self) {
         if !self.unchecked_earlier.is_empty() {
             let (all, events) = (self.unchecked_earlier.len(), self.unchecked_earlier.iter().take(NAMED_EVENTS));
             let more = if all > NAMED_EVENTS { format!(" and {} more", all - NAMED_EVENTS) } else { String::new() };
@@ -75,6 +81,10 @@ impl Report {
             self.notes.push(format!("earlier versions without a valid schema were not checked: {events}{more}"));
         }
         self.findings.sort_by_key(|finding| finding.severity);
+    }
+
+    pub fn print(mut self, as_json: bool) -> Result<Exit, CommandError> {
+        self.finish();
         let is_compatible = self.count(Severity::Error) == 0;
         match as_json {
             true => output::json(&json!({
@@ -89,18 +99,22 @@ impl Report {
         self.findings.iter().filter(|finding| finding.severity == severity).count() as u64
     }
 
+    /// How to waive the first error that only a person can judge.
+    pub fn waiver_example(&self) -> Option<String> {
+        let needs_judgement = |finding: &&Finding| finding.severity == Severity::Error && finding.needs_judgement();
+        self.findings.iter().find(needs_judgement).map(waiver)
+    }
+
     fn text(&self) -> String {
         let mut text: String =
             self.findings.iter().map(|finding| paragraph(finding, &heading(&finding.subject))).collect();
         self.notes.iter().for_each(|note| text += &format!("note: {}\n\n", plain(note)));
-        let needs_judgement = |finding: &&Finding| finding.severity == Severity::Error && finding.needs_judgement();
-        if let Some(finding) = self.findings.iter().find(needs_judgement) {
-            text += &plain_lines(&waiver(finding));
-        }
-        let Checked { pairs, earlier_versions, databases, stored_messages } = self.checked;
+        text.extend(self.waiver_example().map(|example| plain_lines(&example)));
+        let Checked { pairs, earlier_versions, databases, stored_messages, saga_versions } = self.checked;
         let mut checked = vec![count(pairs, "producer-consumer pair")];
         checked.extend((earlier_versions > 0).then(|| count(earlier_versions, "earlier version")));
         checked.extend((databases > 0).then(|| count(stored_messages, "stored message")));
+        checked.extend((saga_versions > 0).then(|| count(saga_versions, "unfinished saga version")));
         let errors = match self.count(Severity::Error) {
             0 => "no errors".to_owned(),
             errors => count(errors, "error"),
@@ -111,7 +125,7 @@ impl Report {
     }
 }
 
-fn heading(Subject { event, consumer, producer, revision }: &Subject) -> String {
+pub fn heading(Subject { event, consumer, producer, revision }: &Subject) -> String {
     let part = |word: &str, name: &str| if name.is_empty() { String::new() } else { format!(" {word} {name}") };
     format!("{event}{}{}{}", part("from", producer), part("at", revision), part("to", consumer))
 }
@@ -122,18 +136,23 @@ pub fn paragraph(finding: &Finding, heading: &str) -> String {
         Severity::Waived => "waived",
         Severity::Note => "note",
     };
-    let mut text = format!("{severity}[{}]: {}\n  {}\n", finding.problem, plain(heading), plain(&finding.message));
+    let details = String::from_iter(details(finding).iter().map(|line| format!("  {}\n", plain(line))));
+    format!("{severity}[{}]: {}\n{details}\n", finding.problem, plain(heading))
+}
+
+/// The lines below a finding's heading.
+pub fn details(finding: &Finding) -> Vec<String> {
+    let mut lines = vec![finding.message.clone()];
     if let Some(reason) = &finding.reason {
-        return text + &format!("  reason: {}\n\n", plain(reason));
+        lines.push(format!("reason: {reason}"));
+        return lines;
     }
     if let Some(example) = finding.example.as_ref().map(ToString::to_string) {
         let example = if example.len() > MAX_EXAMPLE { "too long to show; use --json" } else { &example };
-        let _ = writeln!(text, "  example: {}", plain(example));
+        lines.push(format!("example: {example}"));
     }
-    if !finding.advice.is_empty() {
-        let _ = writeln!(text, "  {}", plain(&finding.advice));
-    }
-    text + "\n"
+    lines.extend((!finding.advice.is_empty()).then(|| finding.advice.clone()));
+    lines
 }
 
 fn waiver(finding: &Finding) -> String {

@@ -1,0 +1,94 @@
+//! `malote check`: the checks of `declaration --check`, `map`, `contracts check` and `saga check`, in one report.
+
+#[cfg(feature = "contracts")]
+mod contracts;
+mod declarations;
+mod report;
+mod sagas;
+#[cfg(feature = "contracts")]
+mod stores;
+
+use crate::{
+    input::{
+        files::Current,
+        when::{self, Moment},
+    },
+    output::{CommandError, Exit, count},
+    settings::{self, FILE},
+    shared::routing::Review,
+    topology::Documents,
+};
+use malote::topology::Map;
+use report::{Report, Section};
+
+/// Check declarations, routing, contracts and sagas, in CI and before a deploy
+///
+/// Reads the services in malote.toml, and needs no server. It also compares each declaration file with its application, and
+/// reads each store, if those can be reached. The report says what was not checked. Exits with 1 if it finds an error, and with 2
+/// if something that is required cannot be read.
+#[derive(clap::Args)]
+pub struct Args {
+    /// Also compare with the payloads and sagas at this Git reference, and the payloads in its history; may be repeated
+    #[arg(long, value_name = "REF")]
+    against: Vec<String>,
+    /// Ignore versions that were replaced before this time or age, such as 30d
+    #[arg(long, value_name = "TIME", value_parser = when::since, requires = "against")]
+    since: Option<Moment>,
+    /// Require this database, and check its unfinished sagas and waiting messages; may be repeated
+    ///
+    /// Without a URL: the database in MALOTE_STORE, or those of the services in malote.toml. If the role may write, errors in
+    /// those sagas and messages are stored as a finding of `malote status` for a day, or until a check passes.
+    #[arg(long, value_name = "URL", num_args = 0..=1, default_missing_value = "")]
+    store: Vec<String>,
+    /// PostgreSQL schema of malote's tables [default: malote]
+    #[arg(long, value_name = "NAME")]
+    schema: Option<String>,
+    /// Require the application at this endpoint, if one service has a declaration file [default: `to` of each sidecar]
+    #[arg(long, value_name = "URL", env = "MALOTE_TO", hide_env_values = true)]
+    to: Option<String>,
+    /// Secrets that sign the request for a declaration, as for the sidecar. Prefer the environment variable
+    #[arg(long, value_name = "SECRETS", env = "MALOTE_WEBHOOK_SECRETS", hide_env_values = true)]
+    secrets: Option<String>,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let documents = Documents::find()?.ok_or_else(|| {
+            CommandError::new(FILE, "no service is described; add `declaration` under [services.NAME], or list `flows`")
+        })?;
+        let (map, declared) = (documents.load(&Current)?, documents.sagas(&Current)?);
+        let mut report = Report::new();
+        declarations::check(self, &documents, &mut report.declarations).await?;
+        sagas::check(&map, &declared, &mut report.sagas);
+        routing(&documents, &map, &report.sagas, &mut report.routing)?;
+        #[cfg(feature = "contracts")]
+        Box::pin(contracts::check(self, &documents, &declared, &mut report)).await?;
+        #[cfg(not(feature = "contracts"))]
+        for (section, is_required) in [(&mut report.contracts, &self.against), (&mut report.stores, &self.store)] {
+            section.skip("this build lacks the feature `contracts`", !is_required.is_empty());
+        }
+        report.print(self.json)
+    }
+}
+
+fn routing(documents: &Documents, map: &Map, sagas: &Section, section: &mut Section) -> Result<(), CommandError> {
+    let Review { mut errors, advice, warnings } = Review::of(documents, map, settings::get()?.strict)?;
+    // a mistake in a document also keeps its service from starting
+    errors.retain(|error| !sagas.errors.iter().any(|reported| error.ends_with(reported)));
+    section.errors = errors;
+    for (remarks, list, setting) in
+        [(advice, &mut section.advice, "`strict`"), (warnings, &mut section.warnings, "strict mode")]
+    {
+        for remark in remarks {
+            match remark.is_refused {
+                true => section.errors.push(format!("{} (refused by {setting})", remark.text)),
+                false => list.push(remark.text),
+            }
+        }
+    }
+    section.checked.push(count(map.flow.services.len() as u64, "service"));
+    Ok(())
+}

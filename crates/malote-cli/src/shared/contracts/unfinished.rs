@@ -1,0 +1,139 @@
+//! Checks each saga version that has unfinished instances against the services that are about to run.
+
+use super::{
+    finding::{Finding, Severity, Subject},
+    pairs::consumes,
+    stored::Scanned,
+};
+use crate::{connect::store::Store, output::count, shared::saga_check::Report};
+use malote::{StoreError, chain, saga::Outline, topology::Map};
+use malote_core::internal::document::Document;
+use std::collections::BTreeSet;
+
+const KEEP_PARTICIPANT: &str = "Let the participant serve this version too, or deploy after these sagas have ended.";
+const KEEP_DEFINITION: &str = "Keep this version as it is until these sagas have ended, and make changes in a new one.";
+
+/// The saga definitions in a database.
+#[derive(Default)]
+pub struct Sagas {
+    pub outlines: Vec<Outline>,
+    /// Each with its coordinator.
+    pub documents: Vec<(String, Document)>,
+    /// The name, the version and the number of instances.
+    pub unfinished: Vec<(String, u32, u64)>,
+}
+
+/// One version with unfinished instances.
+struct Version<'v> {
+    map: &'v Map,
+    database: &'v str,
+    saga: &'v str,
+    number: u32,
+    instances: u64,
+    scanned: &'v mut Scanned,
+}
+
+impl Sagas {
+    pub(super) async fn read(store: &Store) -> Result<Self, String> {
+        let read = async {
+            let outlines = store.inspect().saga_definitions().await?;
+            if outlines.is_empty() {
+                return Ok(Self::default());
+            }
+            let (unfinished, documents) = (store.unfinished_sagas().await?, store.saga_documents().await?);
+            Ok::<_, StoreError>(Self { outlines, documents, unfinished })
+        };
+        read.await.map_err(|error| match chain(&error) {
+            why if why.contains("permission denied") => why + "; grant SELECT on that table",
+            why => why,
+        })
+    }
+
+    pub(super) fn check(&self, map: &Map, declared: &[Document], database: &str, scanned: &mut Scanned) {
+        for (saga, number, instances) in &self.unfinished {
+            let mut version = Version { map, database, saga, number: *number, instances: *instances, scanned };
+            match self.documents.iter().find(|(_, it)| (it.name(), it.version()) == (saga, *number)) {
+                Some((coordinator, document)) => version.check_document(coordinator, document, declared),
+                None => {
+                    version.check_outline(self.outlines.iter().find(|it| (&it.saga, &it.version) == (saga, number)))
+                }
+            }
+        }
+    }
+}
+
+impl Version<'_> {
+    /// The sidecar runs the stored document, whatever the files have.
+    fn check_document(&mut self, coordinator: &str, document: &Document, declared: &[Document]) {
+        // a deploy updates an omitted topic only if a declared version omits it too
+        let declared = Vec::from_iter(declared.iter().filter(|it| it.name() == self.saga).map(Document::stated_topics));
+        let mut topics = document.stated_topics();
+        for (kind, topic) in &mut topics {
+            if topic.is_none() && !declared.iter().any(|stated| stated.get(kind) == Some(&None)) {
+                *topic = Some(document.default_topics().get(kind).unwrap_or(kind).clone());
+            }
+        }
+        let (report, unhandled) = Report::of_participants(document, &topics, self.map);
+        for mistake in &report.errors {
+            let (event, service) = &mistake.subject;
+            self.report(Severity::Error, Subject::new(event, service, ""), &mistake.text, KEEP_PARTICIPANT);
+        }
+        for warning in &report.warnings {
+            self.report(Severity::Note, Subject::new(self.saga, "", ""), warning, "");
+        }
+        report.not_checked.iter().for_each(|what| self.skip(what));
+        for command in unhandled {
+            match self.describes(coordinator) {
+                true => self.unhandled(&command),
+                // a participant's repository need not describe the saga's other participants
+                false => self.skip(&format!("{command}: neither {coordinator} nor its participant is described")),
+            }
+        }
+    }
+
+    /// A version in Rust runs only while its code is deployed. The flow documents have its schemas, which the pairs cover.
+    fn check_outline(&mut self, stored: Option<&Outline>) {
+        let (map, saga, number) = (self.map, self.saga, self.number);
+        let subject = || Subject::new(saga, "", "");
+        let versions = Vec::from_iter(map.flow.sagas().map(|(_, it)| it).filter(|it| it.saga == saga));
+        let Some(outline) = versions.iter().find(|it| it.version == number) else {
+            return match versions.is_empty() && !self.describes(self.database) {
+                true => self.skip("no flow document describes its coordinator"),
+                false => self.report(Severity::Error, subject(), "no service defines it any more", KEEP_DEFINITION),
+            };
+        };
+        for change in stored.map(|stored| stored.differences(outline)).unwrap_or_default() {
+            self.report(Severity::Error, subject(), &change, KEEP_DEFINITION);
+        }
+        let steps = outline.steps.iter().filter(|step| step.is_remote()).map(|step| &step.asks);
+        let undos = outline.steps.iter().flat_map(|step| &step.undone_by).filter(|undo| !undo.local);
+        let commands = BTreeSet::from_iter(steps.chain(undos.map(|undo| &undo.asks)).map(|asks| &asks.command.name));
+        for command in commands {
+            if !map.flow.services.iter().any(|service| consumes(service, command)) {
+                self.unhandled(command);
+            }
+        }
+    }
+
+    fn describes(&self, service: &str) -> bool {
+        self.map.flow.services.iter().any(|described| described.name == service)
+    }
+
+    fn unhandled(&mut self, command: &str) {
+        let why = format!("no service handles {command}");
+        self.report(Severity::Error, Subject::new(command, "", ""), &why, KEEP_PARTICIPANT);
+    }
+
+    fn report(&mut self, severity: Severity, subject: Subject, why: &str, advice: &str) {
+        let Self { saga, number, database, .. } = self;
+        let instances = count(self.instances, "unfinished saga");
+        let message = format!("{saga} version {number} has {instances} in {database}: {why}");
+        let finding = Finding::error("unfinished", subject, message, advice.to_owned());
+        self.scanned.findings.push(Finding { severity, ..finding });
+    }
+
+    fn skip(&mut self, what: &str) {
+        let Self { saga, number, database, .. } = self;
+        self.scanned.notes.push(format!("not checked in {database}, for {saga} version {number}: {what}"));
+    }
+}
