@@ -3,7 +3,7 @@
 -- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any
 -- order, and a default that follows the clock. For these fields, the stored constant may be in another order, or absent here.
 CREATE OR REPLACE FUNCTION malote.start_checked_saga(service text, document text, state text, unstable text DEFAULT NULL) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     given constant jsonb := malote.readable_json(malote.require_json('the document', document)::text);
     names constant jsonb := malote.require_json('the list of unstable fields', coalesce(unstable, '[]'));
