@@ -60,7 +60,8 @@ def test_the_declaration_does_not_depend_on_the_hash_seed() -> None:
 
 def test_a_set_of_numbers_keeps_the_order_of_stored_documents() -> None:
     defaults = build().document()["defaults"]
-    assert (defaults["numbers"], defaults["nested_numbers"]) == ([1, 8], [[8, 1]])
+    unchanged = State.model_json_schema()["properties"]["numbers"]["default"]
+    assert (defaults["numbers"], defaults["nested_numbers"]) == (unchanged, [[8, 1]])
 
 
 def test_a_stored_set_may_have_any_order_but_no_other_elements(service: Service[Tx], db: Tx) -> None:

@@ -60,8 +60,8 @@ impl ClaimRegistry for KafkaShared {
         let groups = Vec::from_iter(groups.take(MAX_GROUPS).cloned());
         Box::pin(async move {
             let claims = self.ask("listing the members of consumer groups", move |admin| list(admin, &groups)).await?;
-            // the broker does not show a member's last heartbeat
-            let age = self.config.session_timeout();
+            // the broker shows neither a member's last heartbeat nor its session timeout, which is librdkafka's in 0.4.0
+            let age = self.config.session_timeout().max(crate::config::clients::LIBRARY_SESSION);
             let claims = claims.into_iter().map(|claim| Claim { age, ..claim }).collect();
             let transport = self.identity().await?;
             let unchecked = self.obstacle(claim).or(transport.is_none().then_some("the brokers report no cluster ID"));

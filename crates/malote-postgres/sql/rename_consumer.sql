@@ -19,7 +19,7 @@ WITH inbox AS (UPDATE malote.inbox SET consumer = $2 WHERE consumer = $1),
      -- the owner is StoredOffset::INHERITED
      offsets AS (UPDATE malote.consumer_offset SET consumer = $2, owner = 0 WHERE consumer = $1),
      budget AS (DELETE FROM malote.budget WHERE consumer = $1),
-     registration AS (DELETE FROM malote.registration WHERE service = $1),
+     registration AS (DELETE FROM malote.registration WHERE service = $1 AND is_copy IS NOT TRUE),
      declaration AS (DELETE FROM malote.declaration WHERE service = $1),
      traffic AS (DELETE FROM malote.traffic WHERE service = $1),
      setting AS (DELETE FROM malote.setting WHERE name IN ('backlog:' || $1, 'backlog-since:' || $1)

@@ -15,7 +15,7 @@ WITH inbox AS (DELETE FROM malote.inbox WHERE consumer = $1 AND event_id || ' fr
      type_limit AS (DELETE FROM malote.type_limit WHERE consumer = $1),
      consumer_start AS (DELETE FROM malote.consumer_start WHERE consumer = $1),
      dead AS (DELETE FROM malote.dead WHERE by = 'consumer ' || $1),
-     registration AS (DELETE FROM malote.registration WHERE service = $1 AND consumes),
+     registration AS (DELETE FROM malote.registration WHERE service = $1 AND consumes AND is_copy IS NOT TRUE),
      declaration AS (DELETE FROM malote.declaration WHERE service = $1 AND id <> $2),
      traffic AS (DELETE FROM malote.traffic WHERE service = $1 AND activity NOT IN ('published', 'replayed')),
      setting AS (DELETE FROM malote.setting WHERE name IN ('backlog:' || $1, 'backlog-since:' || $1)

@@ -5,6 +5,5 @@ SELECT i.id, $2 AS instance, n.original, n.successor,
        EXISTS (SELECT 1 FROM malote_registration WHERE earlier IS NOT NULL AND seen_at > now - 30000)
            OR EXISTS (SELECT 1 FROM malote_registration WHERE service = +$1 AND withdrawn AND seen_at > now - 150000) AS is_probed,
        n.consumer IS NOT NULL OR EXISTS (SELECT 1 FROM malote_release WHERE consumer = +$1) AS is_known,
-       (SELECT json_group_array(json_object('transport', transport_id, 'rival', held_by, 'is_copy', json(iif(is_copy, 'true', 'false'))))
-          FROM malote_registration WHERE held_by IS NOT NULL AND (is_copy OR service = +$1)) AS holds
+       '[]' AS holds
   FROM malote_clock, malote_store_identity i LEFT JOIN malote_consumer_name n ON n.consumer = +$1

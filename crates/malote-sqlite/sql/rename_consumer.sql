@@ -18,7 +18,7 @@ UPDATE OR IGNORE malote_type_limit SET consumer = $2 WHERE consumer = $1;
 -- the owner is StoredOffset::INHERITED
 UPDATE malote_consumer_offset SET consumer = $2, owner = 0 WHERE consumer = $1;
 DELETE FROM malote_budget WHERE consumer = $1;
-DELETE FROM malote_registration WHERE service = $1;
+DELETE FROM malote_registration WHERE service = $1 AND is_copy IS NOT TRUE;
 DELETE FROM malote_declaration WHERE service = $1;
 DELETE FROM malote_traffic WHERE service = $1;
 DELETE FROM malote_setting WHERE name IN ('backlog:' || $1, 'backlog-since:' || $1)

@@ -15,7 +15,7 @@ DELETE FROM malote_pause WHERE consumer = $1;
 DELETE FROM malote_type_limit WHERE consumer = $1;
 DELETE FROM malote_consumer_start WHERE consumer = $1;
 DELETE FROM malote_dead WHERE by = 'consumer ' || $1;
-DELETE FROM malote_registration WHERE service = $1 AND consumes;
+DELETE FROM malote_registration WHERE service = $1 AND consumes AND is_copy IS NOT TRUE;
 DELETE FROM malote_declaration WHERE service = $1 AND id <> $2;
 DELETE FROM malote_traffic WHERE service = $1 AND activity NOT IN ('published', 'replayed');
 DELETE FROM malote_setting WHERE name IN ('backlog:' || $1, 'backlog-since:' || $1)

@@ -22,8 +22,8 @@ class StableSchema(GenerateJsonSchema):
         return in_stable_order(super().get_default_value(schema))
 
     def encode_default(self, dft: Any) -> Any:
-        # later versions of Pydantic do this themselves
-        if isinstance(dft, set | frozenset):
+        # later versions of Pydantic sort every set; in earlier ones, a set of numbers keeps its stored order
+        if isinstance(dft, set | frozenset) and _is_seeded(dft):
             dft = list(dft)
             with suppress(TypeError):
                 dft = sorted(dft)

@@ -16,7 +16,7 @@ const UNPACKED: u32 = 32;
 /// The default session timeout and heartbeat interval. With librdkafka's 45 s, a killed process would keep its partitions for
 /// longer than a saga's step waits.
 const SESSION: [(&str, &str); 2] = [("session.timeout.ms", "10000"), ("heartbeat.interval.ms", "2000")];
-const LIBRARY_SESSION: Duration = Duration::from_secs(45);
+pub(crate) const LIBRARY_SESSION: Duration = Duration::from_secs(45);
 
 impl Builder {
     /// Has librdkafka validate the settings of every kind of client.

@@ -3,7 +3,7 @@
 //! Any librdkafka setting can be passed through, notably TLS and SASL. The few that malote's guarantees depend on are
 //! fixed; overriding one is an error that names the guarantee it would break.
 
-mod clients;
+pub(crate) mod clients;
 mod credentials;
 mod security;
 mod settings;

@@ -28,10 +28,8 @@ impl Identities for Postgres {
     fn identity<'a>(&'a self, service: &'a str) -> InspectFuture<'a, Option<StoreIdentity>> {
         self.with_context("reading the store's identity", async move {
             match self.inner.identity(service).await {
-                // no such schema, table or column, or no privilege
-                Err(error) if matches!(sqlstate(&error).as_deref(), Some("3F000" | "42P01" | "42703" | "42501")) => {
-                    Ok(None)
-                }
+                // no such schema or table, or no privilege
+                Err(error) if matches!(sqlstate(&error).as_deref(), Some("3F000" | "42P01" | "42501")) => Ok(None),
                 identity => identity,
             }
         })

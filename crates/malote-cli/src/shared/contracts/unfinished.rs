@@ -21,12 +21,15 @@ pub struct Sagas {
     pub documents: Vec<(String, Document)>,
     /// The name, the version and the number of instances.
     pub unfinished: Vec<(String, u32, u64)>,
+    /// The services that run on the database.
+    services: Vec<String>,
 }
 
 /// One version with unfinished instances.
 struct Version<'v> {
     map: &'v Map,
     database: &'v str,
+    services: &'v [String],
     saga: &'v str,
     number: u32,
     instances: u64,
@@ -41,7 +44,12 @@ impl Sagas {
                 return Ok(Self::default());
             }
             let (unfinished, documents) = (store.unfinished_sagas().await?, store.saga_documents().await?);
-            Ok::<_, StoreError>(Self { outlines, documents, unfinished })
+            let mut services = Vec::new();
+            if let Some(internal) = store.inspect().internal() {
+                // a read-only role may lack the privilege; the database's name then stands for its service
+                services.extend(internal.registrations().await.unwrap_or_default().into_iter().map(|it| it.name));
+            }
+            Ok::<_, StoreError>(Self { outlines, documents, unfinished, services })
         };
         read.await.map_err(|error| match chain(&error) {
             why if why.contains("permission denied") => why + "; grant SELECT on that table",
@@ -51,7 +59,15 @@ impl Sagas {
 
     pub(super) fn check(&self, map: &Map, declared: &[Document], database: &str, scanned: &mut Scanned) {
         for (saga, number, instances) in &self.unfinished {
-            let mut version = Version { map, database, saga, number: *number, instances: *instances, scanned };
+            let mut version = Version {
+                map,
+                database,
+                services: &self.services,
+                saga,
+                number: *number,
+                instances: *instances,
+                scanned,
+            };
             match self.documents.iter().find(|(_, it)| (it.name(), it.version()) == (saga, *number)) {
                 Some((coordinator, document)) => version.check_document(coordinator, document, declared),
                 None => {
@@ -97,7 +113,7 @@ impl Version<'_> {
         let subject = || Subject::new(saga, "", "");
         let versions = Vec::from_iter(map.flow.sagas().map(|(_, it)| it).filter(|it| it.saga == saga));
         let Some(outline) = versions.iter().find(|it| it.version == number) else {
-            return match versions.is_empty() && !self.describes(self.database) {
+            return match versions.is_empty() && !self.describes_database() {
                 true => self.skip("no flow document describes its coordinator"),
                 false => self.report(Severity::Error, subject(), "no service defines it any more", KEEP_DEFINITION),
             };
@@ -117,6 +133,12 @@ impl Version<'_> {
 
     fn describes(&self, service: &str) -> bool {
         self.map.flow.services.iter().any(|described| described.name == service)
+    }
+
+    /// A database that is given by its URL need not have its service's name.
+    fn describes_database(&self) -> bool {
+        self.describes(self.database)
+            || (!self.services.is_empty() && self.services.iter().all(|name| self.describes(name)))
     }
 
     fn unhandled(&mut self, command: &str) {

@@ -138,7 +138,7 @@ async fn a_join_that_fails_halfway_leaves_no_second_member() {
     let Some(fixture) = Fixture::new().await else { return };
     let mut member = join(&fixture.log, "g", &[TOPIC]).await;
     let fail_once = "CREATE SEQUENCE calls MINVALUE 0;
-        CREATE FUNCTION fail_once() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN PERFORM 1 / nextval('calls'); RETURN NULL; END$$;
+        CREATE FUNCTION fail_once() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN PERFORM 1 / nextval('public.calls'); RETURN NULL; END$$;
         CREATE TRIGGER fail_once BEFORE UPDATE ON log.assignment EXECUTE FUNCTION fail_once()";
     fixture.execute(fail_once).await;
     fixture.execute("REINDEX TABLE log.topic").await;

@@ -34,7 +34,8 @@ impl Identities for Sqlite {
                 row => row.map_err(failed(doing))?,
             };
             if let Some(row) = row {
-                return read(&row).map(Some).map_err(failed(doing));
+                let holds = self.holds(service).await.map_err(failed(doing))?;
+                return Ok(Some(StoreIdentity { holds, ..read(&row).map_err(failed(doing))? }));
             }
             write(self, doing, create()).await?;
             Ok(self.find(doing, load()).await?.pop())
@@ -102,6 +103,15 @@ impl Identities for Sqlite {
 }
 
 impl Sqlite {
+    async fn holds(&self, service: &str) -> Result<Vec<Hold>, sqlx::Error> {
+        let list = sqlx::query_scalar::<_, String>(include_str!("../../../sql/list_holds.sql")).bind(service);
+        match list.fetch_one(&self.0.readers).await {
+            // no such column
+            Err(error) if is_generic_error(&error) => Ok(Vec::new()),
+            json => serde_json::from_str(&json?).map_err(|error| sqlx::Error::Decode(error.into())),
+        }
+    }
+
     /// Read once, because open connections keep their file if its path is renamed or replaced.
     fn instance(&self) -> &str {
         self.0.instance.get_or_init(|| file_id(&self.0.path))

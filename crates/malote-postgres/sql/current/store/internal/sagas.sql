@@ -2,7 +2,7 @@
 
 -- json's operators fail on a text with \u0000 or half a surrogate pair anywhere in it. This replaces those by \u0001.
 CREATE OR REPLACE FUNCTION malote.readable_json(value text) RETURNS json
-LANGUAGE plpgsql IMMUTABLE AS $$
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF value ~* $e$\\u(0000|d)$e$ THEN
         -- whole pairs are marked meanwhile; a lookbehind would take quadratic time
