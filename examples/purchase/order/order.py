@@ -12,7 +12,7 @@ from psycopg_pool import NullConnectionPool
 from pydantic import BaseModel, Field
 
 import messages as m
-from malote import NotFound, Service
+from malote import NotFound, Reject, Service
 from malote.fastapi import idempotent, mount
 from malote.psycopg import Database
 from saga import Purchase, purchase
@@ -105,6 +105,9 @@ def change_status(tx: Connection, order: str, old: str, new: str, reason: str | 
 
 @service.answer(m.Confirm)
 def confirm(command: m.Confirm, tx: Connection) -> m.OrderConfirmed:
+    # After a restore, the command of a lost order arrives again. A reply would be stored, and repeated if the order returns.
+    if not tx.execute("SELECT FROM orders WHERE id = %s", [command.order]).rowcount:
+        raise Reject("no such order")
     change_status(tx, command.order, "PENDING", "CONFIRMED")
     return m.OrderConfirmed(order=command.order)
 

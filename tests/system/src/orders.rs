@@ -2,7 +2,7 @@
 
 use crate::{Client, Edge, Load, System, redelivery};
 use checker::{
-    orders::{Arrival, Decision, Expected, LARGE_AMOUNT, Lines, Locations, Placed, Snapshot, check},
+    orders::{Arrival, Decision, Expected, LARGE_AMOUNT, Lines, Locations, Lost, Placed, Snapshot, check},
     topics::Topics,
 };
 use malote_testkit::wait::wait_until;
@@ -17,6 +17,8 @@ pub const SERVICES: &[&str] = &["order", "inventory", "billing", "shipping"];
 const ITEMS: usize = 50;
 /// One of it is exactly enough to need approval.
 const LARGE_ITEM: &str = "item-large";
+/// The price of every other item.
+pub const PRICE: i64 = 100;
 const ADDRESS: &str = "Rua das Flores 1, Porto";
 
 /// The request for one item.
@@ -66,7 +68,7 @@ pub async fn fill_stock(system: &System, orders: usize) -> Lines {
     let items = Vec::from_iter(stock.iter().map(|(sku, n)| format!("('{sku}', {n}, {n})"))).join(", ");
     let insert = format!("INSERT INTO items (sku, total, available) VALUES {items}");
     system.db("inventory").await.execute(&insert).await.expect("written");
-    let price = |sku: &str| if sku == LARGE_ITEM { LARGE_AMOUNT } else { 100 };
+    let price = |sku: &str| if sku == LARGE_ITEM { LARGE_AMOUNT } else { PRICE };
     let products = Vec::from_iter(stock.keys().map(|sku| format!("('{sku}', {})", price(sku)))).join(", ");
     let insert = format!("INSERT INTO products (sku, price) VALUES {products}");
     system.db("order").await.execute(&insert).await.expect("written");
@@ -94,6 +96,21 @@ impl Order {
         let (key, sku) = (uuid::Uuid::now_v7().to_string(), if is_large { LARGE_ITEM.into() } else { item(1) });
         let id = edge.post("/orders", Some(&key), &one(&sku, "tok_ok").to_string(), &[202]).await.id();
         Self { key, placed: Placed { id, lines: [(sku, 1)].into(), decisions: Vec::new() }, is_unwanted: false }
+    }
+
+    /// Places a small order in the purchase by SQL, because its API chooses the ID itself.
+    pub async fn place_with_id(system: &System, id: &str, item_number: usize, quantity: i64) -> Self {
+        let (sku, amount) = (item(item_number), quantity * PRICE);
+        let lines = json!([{"sku": sku, "quantity": quantity}]);
+        let state = json!({"order": id, "lines": lines, "amount": amount, "card": "tok_ok", "address": ADDRESS});
+        let place = format!(
+            "INSERT INTO orders (id, amount) VALUES ('{id}', {amount});
+             INSERT INTO order_lines VALUES ('{id}', '{sku}', {quantity});
+             SELECT malote.start_saga('order', 'purchase', '{state}')"
+        );
+        system.db("order").await.execute(&place).await.expect("placed");
+        let placed = Placed { id: id.to_owned(), lines: [(sku, quantity)].into(), decisions: Vec::new() };
+        Self { key: id.to_owned(), placed, is_unwanted: false }
     }
 
     /// Approves or rejects it, whether or not that is in time.
@@ -199,15 +216,27 @@ pub async fn pending_work(system: &System) -> Vec<String> {
 /// What the checker finds in an idle system that began with `stock`, where customers saw exactly these orders accepted.
 pub async fn violations(system: &System, accepted: &[Order], stock: Lines) -> Vec<String> {
     let topics = system.backend.topics().await;
-    [violations_among(system, accepted, stock, &topics).await, system.topic_violations(&topics).await].concat()
+    let of_orders = violations_among(system, accepted, BTreeMap::new(), stock, &topics).await;
+    [of_orders, system.topic_violations(&topics).await].concat()
 }
 
-/// The same with these events, and without comparing them with the outboxes.
-pub async fn violations_among(system: &System, accepted: &[Order], stock: Lines, topics: &Topics) -> Vec<String> {
+/// The completed orders that differ from their participants' rows. The system need not be idle.
+pub async fn wrong_outcomes(system: &System) -> Vec<String> {
+    checker::orders::wrong_outcomes(&Snapshot::read(&locations(system)).await.expect("the databases are there"))
+}
+
+/// Like [`violations`], with lost orders and these events, and without comparing the events with the outboxes.
+pub async fn violations_among(
+    system: &System,
+    accepted: &[Order],
+    lost: BTreeMap<String, Lost>,
+    stock: Lines,
+    topics: &Topics,
+) -> Vec<String> {
     let snapshot = Snapshot::read(&locations(system)).await.expect("the databases are there");
     println!("{} orders, {} duplicates: {}", accepted.len(), topics.duplicates, snapshot.summary());
     let accepted = accepted.iter().map(|order| (order.key.clone(), order.placed.clone())).collect();
-    check(&Expected { accepted, stock }, &snapshot, topics)
+    check(&Expected { accepted, stock, lost }, &snapshot, topics)
 }
 
 /// Waits until the services are idle, and asserts that there are no [`violations`].

@@ -1,11 +1,12 @@
 //! The example programs as processes.
 
-use crate::{Backend, Client, Database, Edge, orders, payments, polyglot, program};
+use crate::{Backend, Client, Database, Edge, Fault, orders, payments, polyglot, program};
 use malote_testkit::{fleet::Fleet, wait::wait_until};
 use std::{
     collections::{BTreeMap, BTreeSet},
     path::Path,
     process::Command,
+    sync::{Arc, Mutex},
 };
 use tempfile::TempDir;
 
@@ -42,10 +43,14 @@ pub struct System {
     /// The services that have been started.
     services: BTreeSet<&'static str>,
     settings: Vec<(String, String)>,
+    /// The further variables of each application's current release.
+    releases: Arc<Mutex<BTreeMap<&'static str, Variables>>>,
     /// The databases and the transport.
     pub backend: Backend,
     _logs: TempDir,
 }
+
+type Variables = Vec<(&'static str, String)>;
 
 /// What a role runs.
 struct Role {
@@ -83,7 +88,8 @@ impl System {
         let logs = tempfile::tempdir().expect("a folder");
         let settings = settings.iter().map(|&(name, value)| (name.to_owned(), value.to_owned())).collect();
         let fleet = Fleet::new(logs.path());
-        Self { fleet, roles: Vec::new(), services: BTreeSet::new(), settings, backend, _logs: logs }
+        let (roles, services, releases) = Default::default();
+        Self { fleet, roles, services, settings, releases, backend, _logs: logs }
     }
 
     /// A system with a ready process for each of `roles`.
@@ -137,11 +143,30 @@ impl System {
         self.add_applications(polyglot::PURCHASE, orders::SERVICES, &variables).await;
         // the deadlines are part of the declaration
         polyglot::PURCHASE.copy_project(&project);
-        let mut declare = command("malote", &[]);
-        declare.args(["declaration", "--service", "order", "--to", &self.endpoint("order")]);
-        let output = declare.current_dir(&project).envs([polyglot::SECRET]).output().expect("it runs");
-        assert!(output.status.success(), "{output:?}");
+        self.write_declaration("order");
         self.add_sidecars(&project, orders::SERVICES, options).await;
+    }
+
+    fn write_declaration(&self, service: &str) {
+        let mut declare = command("malote", &[]);
+        declare.args(["declaration", "--service", service, "--to", &self.endpoint(service)]);
+        declare.current_dir(self.backend.path("purchase")).envs([polyglot::SECRET]);
+        let output = declare.output().expect("it runs");
+        assert!(output.status.success(), "{output:?}");
+    }
+
+    /// Stops a service of the purchase for a deploy: its sidecar gracefully, and then its application.
+    pub async fn stop_release(&mut self, service: &str) {
+        self.stop_process(&format!("{service}{}", polyglot::SIDECAR), "TERM").await;
+        self.inject(Fault::Kill(service));
+    }
+
+    /// Starts its application with these further variables, and its sidecar with the declaration that results.
+    pub async fn start_release(&mut self, service: &'static str, variables: Vec<(&'static str, String)>) {
+        self.releases.lock().expect("no panic").insert(service, variables);
+        self.restart(service).await;
+        self.write_declaration(service);
+        self.restart(&format!("{service}{}", polyglot::SIDECAR)).await;
     }
 
     async fn add_applications(
@@ -153,9 +178,11 @@ impl System {
         for &service in services {
             let (name, database, variables) =
                 (self.register(service), self.backend.location(service), variables.to_vec());
+            let releases = self.releases.clone();
             self.fleet.add(name, "/health", move |address| {
                 let mut command = example.application(service, &database, address);
-                command.envs(variables.clone());
+                let release = releases.lock().expect("no panic").get(service).cloned();
+                command.envs(variables.clone()).envs(release.unwrap_or_default());
                 command
             });
         }
@@ -167,6 +194,12 @@ impl System {
             let (to, project) = (self.endpoint(service), project.to_owned());
             let (name, mut settings) = (self.register(&format!("{service}{}", polyglot::SIDECAR)), self.environment());
             settings.push(("MALOTE_STORE".into(), self.backend.location(service)));
+            // a sidecar takes Kafka's settings from the URL
+            let kafka = self.backend.transport.as_ref().filter(|url| url.starts_with("kafka://"));
+            let session = self.settings.iter().rfind(|(name, _)| name == "MALOTE_KAFKA_SESSION_MS");
+            if let Some((url, (_, session))) = kafka.zip(session) {
+                settings.push(("MALOTE_TRANSPORT".into(), format!("{url}?session.timeout.ms={session}")));
+            }
             self.fleet.add(name, "/ready", move |address| {
                 let mut command = command("malote", &settings);
                 command.args(["sidecar", "--service", service, "--to", &to, "--http", address]).args(options);

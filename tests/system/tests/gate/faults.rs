@@ -1,6 +1,6 @@
 //! The faults. Each meets work in flight, lasts a random time, and has ended when its function returns.
 //!
-//! No fault takes back a commit that a customer has seen: no repair could restore it.
+//! Only `ReusedKeys` takes back commits that customers have seen: no repair could restore them.
 
 use crate::{gate::Gate, transport::Setup};
 use malote_testkit::wait::wait_until;
@@ -57,9 +57,16 @@ pub enum Kind {
     RepeatedSignal,
     SignalInOutage,
     LateWebhook,
+    ReusedKeys,
+    MissingHandler,
+    Rollback,
+    RollbackGivenUp,
 }
 
 impl Kind {
+    /// The restore of the coordinator, and the deploys.
+    pub const OF_PURCHASE: [Self; 4] = [Self::ReusedKeys, Self::MissingHandler, Self::Rollback, Self::RollbackGivenUp];
+
     /// The kinds that can happen in a setup.
     fn all(setup: Setup) -> Vec<Self> {
         use Kind::*;
@@ -82,14 +89,19 @@ impl Kind {
             LateWebhook,
         ];
         let of_transport: &[Self] = match setup {
-            Setup::Kafka => &[KillBroker, FreezeBroker, BrokerOutage, RecreateTopic, DeleteRecords, ExpireOffsets],
-            Setup::SharedLog => &[RestoreLog, ForgetGroup],
-            Setup::SeparateLog => &[RestoreLog, ForgetGroup, LogFailover, KillLog],
-            Setup::Polyglot | Setup::Purchase => {
-                &[RestoreLog, ForgetGroup, KillSidecar, FreezeSidecar, KillAdmitted, FreezeAdmitted, LateCommit]
+            Setup::Kafka | Setup::PurchaseOnKafka => {
+                &[KillBroker, FreezeBroker, BrokerOutage, RecreateTopic, DeleteRecords, ExpireOffsets]
             }
+            Setup::SharedLog | Setup::Polyglot | Setup::Purchase => &[RestoreLog, ForgetGroup],
+            Setup::SeparateLog => &[RestoreLog, ForgetGroup, LogFailover, KillLog],
         };
-        [&everywhere, of_transport].concat()
+        let of_sidecars = [KillSidecar, FreezeSidecar, KillAdmitted, FreezeAdmitted, LateCommit];
+        let of_example = match setup {
+            Setup::Kafka | Setup::SharedLog | Setup::SeparateLog => Vec::new(),
+            Setup::Polyglot => of_sidecars.to_vec(),
+            Setup::Purchase | Setup::PurchaseOnKafka => [&of_sidecars[..], &Self::OF_PURCHASE].concat(),
+        };
+        [&everywhere, of_transport, &of_example].concat()
     }
 
     /// Whether it removes commits or records. No repair restores an acknowledged webhook, or the order of a signal and its
@@ -98,7 +110,14 @@ impl Kind {
         use Kind::*;
         matches!(
             self,
-            AsyncFailover | LostSequence | Restore | RecreateTopic | DeleteRecords | RestoreLog | LogFailover
+            AsyncFailover
+                | LostSequence
+                | Restore
+                | RecreateTopic
+                | DeleteRecords
+                | RestoreLog
+                | LogFailover
+                | ReusedKeys
         )
     }
 
@@ -135,6 +154,9 @@ impl Gate {
             Kind::EarlySignal | Kind::LateSignal | Kind::RepeatedSignal | Kind::SignalInOutage | Kind::LateWebhook => {
                 return self.inflict_on_wait(kind).await;
             }
+            Kind::ReusedKeys => return Box::pin(self.reuse_keys()).await,
+            Kind::MissingHandler => return Box::pin(self.deploy_without_handler()).await,
+            Kind::Rollback | Kind::RollbackGivenUp => return Box::pin(self.roll_back(kind)).await,
             Kind::KillLog => self.kill_log().await,
             Kind::CutConnections | Kind::KillPostgres => self.interrupt_postgres(kind).await,
             Kind::AsyncFailover => self.fail_over_asynchronously().await,
@@ -263,8 +285,8 @@ impl Gate {
 
     /// Removes records that their reader, which is frozen or down, has not read.
     async fn lose_records(&mut self, kind: Kind, topic: &'static str, reader: &'static str) -> &'static str {
-        let fault = if self.dice.bool() { Fault::Freeze(reader) } else { Fault::Kill(reader) };
-        self.system.inject(fault);
+        let freezes = self.dice.bool();
+        let faults = self.stop_service(reader, freezes);
         // the first may still reach a frozen reader's socket
         for _ in 0..2 {
             let before = self.brokers().written(topic).await;
@@ -278,15 +300,15 @@ impl Gate {
             _ => self.brokers().delete_records(topic).await,
         }
         self.burst().await;
-        self.system.repair(fault).await;
+        self.repair(faults).await;
         topic
     }
 
     async fn expire_offsets(&mut self, service: &'static str) -> &'static str {
         self.burst().await;
-        self.system.inject(Fault::Kill(service));
+        let killed = self.stop_service(service, false);
         self.brokers().delete_group(service).await;
-        self.system.repair(Fault::Kill(service)).await;
+        self.repair(killed).await;
         service
     }
 }

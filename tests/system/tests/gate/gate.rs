@@ -2,16 +2,22 @@
 
 use crate::{
     faults::Kind,
-    operator::Operator,
+    operator::{self, Operator},
     postgres::Cluster,
     report::Report,
     sidecars,
     transport::{Setup, Transport},
     waits,
 };
-use checker::{orders::Lines, topics::Topics};
+use checker::{
+    orders::{Lines, Lost},
+    topics::Topics,
+};
 use malote_testkit::servers::Postgres;
-use std::time::{Duration, Instant};
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
 use system_tests::{Backend, Fault, Load, System, orders, payments, polyglot};
 use tokio::{task::block_in_place, time::sleep};
 
@@ -29,6 +35,8 @@ const LARGE_ORDERS_PER_BURST: usize = 2;
 const LOOK_AFTER: Duration = Duration::from_secs(3);
 /// Longer than any claim of a dead process lasts.
 const STALL_LIMIT: Duration = Duration::from_secs(120);
+/// How long `status --check` may take to report harm that is already done.
+const ALARM_LIMIT: Duration = Duration::from_secs(15);
 const POLL: Duration = Duration::from_millis(700);
 
 pub struct Gate {
@@ -37,6 +45,10 @@ pub struct Gate {
     large_orders: Load<orders::Order>,
     /// The orders that a fault has placed itself.
     pub scripted_orders: Vec<orders::Order>,
+    /// The orders that only their participants know, by their IDs.
+    pub lost_orders: BTreeMap<String, Lost>,
+    /// The parcels that the rollbacks have announced.
+    pub parcels: Vec<String>,
     /// False for an earlier release.
     pub has_approval: bool,
     /// Whether this round has approvals and refunds.
@@ -52,8 +64,8 @@ pub struct Gate {
     stock: Lines,
     /// The events that were in the outboxes before a fault emptied one.
     events: Topics,
-    operator: Operator,
-    report: Report,
+    pub operator: Operator,
+    pub report: Report,
 }
 
 fn services() -> Vec<&'static str> {
@@ -69,7 +81,7 @@ impl Gate {
         let backend = Backend::given(postgres.primary.at(), &postgres.url(), &url);
         let (foreign, replicas) = match setup {
             Setup::Polyglot => (polyglot::POLYGLOT.services, 1),
-            Setup::Purchase => (polyglot::PURCHASE.services, 1),
+            Setup::Purchase | Setup::PurchaseOnKafka => (polyglot::PURCHASE.services, 1),
             Setup::Kafka => (&[][..], 1),
             Setup::SharedLog | Setup::SeparateLog => (&[][..], 2),
         };
@@ -84,7 +96,7 @@ impl Gate {
         settings.extend(SETTINGS);
         let mut system = System::start(backend, &[&["provider"], &processes[..]].concat(), &settings).await;
         match setup {
-            Setup::Purchase => system.add_purchase(sidecars::OPTIONS).await,
+            Setup::Purchase | Setup::PurchaseOnKafka => system.add_purchase(sidecars::OPTIONS).await,
             _ => system.add_polyglot(foreign, sidecars::OPTIONS).await,
         }
         let with_waits = "SELECT count(*) FROM malote.saga_definition WHERE outline LIKE '%malote.saga.wait.v1%'";
@@ -97,6 +109,8 @@ impl Gate {
             stock: orders::fill_stock(&system, 1_000_000).await,
             large_orders: orders::large_load(&system),
             scripted_orders: Vec::new(),
+            lost_orders: BTreeMap::new(),
+            parcels: Vec::new(),
             has_approval,
             has_waits: false,
             foreign,
@@ -119,7 +133,7 @@ impl Gate {
         }
         let target = Box::pin(self.inflict(kind)).await;
         let ended = Instant::now();
-        match Box::pin(self.recover()).await {
+        match Box::pin(self.recover(kind)).await {
             Ok(whole) => self.report.recovered(kind, target, whole - ended),
             Err(open) => self.report.violations.push(format!("no recovery from {kind:?} {target}: {open:#?}")),
         }
@@ -131,8 +145,10 @@ impl Gate {
     }
 
     /// Waits until no work is left and the operator has nothing to do. Returns since when no work is left.
-    async fn recover(&mut self) -> Result<Instant, Vec<String>> {
+    async fn recover(&mut self, kind: Kind) -> Result<Instant, Vec<String>> {
         let (mut before, mut changed) = (None, Instant::now());
+        // a run that has failed already only completes its report
+        let limit = if self.report.violations.is_empty() { STALL_LIMIT } else { ALARM_LIMIT };
         loop {
             let pending = self.pending_work().await;
             if before.as_ref() != Some(&pending) {
@@ -140,13 +156,47 @@ impl Gate {
             }
             if pending.is_empty() || changed.elapsed() > LOOK_AFTER {
                 let open = [block_in_place(|| self.operator.attend(&self.system)), pending.clone()].concat();
+                if self.operator.saw_green && Kind::OF_PURCHASE.contains(&kind) {
+                    let wrong = orders::wrong_outcomes(&self.system).await;
+                    if !wrong.is_empty() {
+                        return Err([vec!["status --check exits with 0".to_owned()], wrong].concat());
+                    }
+                }
                 if open.is_empty() {
                     return Ok(changed);
-                } else if changed.elapsed() > STALL_LIMIT {
+                } else if changed.elapsed() > limit {
                     return Err(open);
                 }
             }
             before = Some(pending);
+            sleep(POLL).await;
+        }
+    }
+
+    /// It is a violation unless `status --check` fails with a critical finding of this kind.
+    pub async fn expect_alarm(&mut self, kind: &str, harm: &str) {
+        let since = Instant::now();
+        loop {
+            let is_last = since.elapsed() > ALARM_LIMIT;
+            match block_in_place(|| operator::alarm(&self.system, kind)) {
+                Ok(()) => return,
+                Err(seen) if is_last => return self.report.violations.push(format!("{harm}, but {seen}")),
+                Err(_) => sleep(POLL).await,
+            }
+        }
+    }
+
+    /// Waits until a query in a service's database counts `expected` or more. If it never does, that is a violation.
+    pub async fn expect_count(&mut self, service: &str, rows: &str, expected: usize) -> bool {
+        let (database, since) = (self.system.backend.database(service), Instant::now());
+        loop {
+            let count = self.postgres.number(&database, &format!("SELECT count(*) FROM {rows}"));
+            if count >= expected as i64 {
+                return true;
+            } else if since.elapsed() > STALL_LIMIT {
+                self.report.violations.push(format!("{service} has {count} instead of {expected} of {rows}"));
+                return false;
+            }
             sleep(POLL).await;
         }
     }
@@ -228,6 +278,7 @@ impl Gate {
     /// Checks what the services have left behind, prints the report, and fails on a violation.
     pub async fn finish(mut self) {
         self.remember_events().await;
+        self.check_parcels();
         let published = self.system.backend.topics().await;
         self.events.duplicates = published.duplicates;
         self.events.first.extend(published.first);
@@ -236,7 +287,7 @@ impl Gate {
         let books = checker::payments::Snapshot::read(&system.backend.databases()).await.expect("databases");
         let violations = &mut self.report.violations;
         violations.extend(checker::payments::check(&payments, &books, &self.events));
-        violations.extend(orders::violations_among(system, &orders, self.stock, &self.events).await);
+        violations.extend(orders::violations_among(system, &orders, self.lost_orders, self.stock, &self.events).await);
         // the orders' notices are in the same folder
         let mails = std::fs::read_dir(system.backend.path("mailbox")).into_iter().flatten().flatten();
         let mails = mails.filter_map(|mail| std::fs::read_to_string(mail.path()).ok());

@@ -8,7 +8,9 @@ mod handlers;
 mod kafka;
 mod operator;
 mod postgres;
+mod releases;
 mod report;
+mod reused_keys;
 mod sidecars;
 mod transport;
 mod waits;
@@ -55,7 +57,7 @@ mod own_broker {
         Box::pin(run(Setup::Purchase, 4, |_| kinds.next())).await;
     }
 
-    /// Draws without replacement, so that each kind occurs before any is repeated.
+    /// Draws without replacement, so that each kind occurs before any is repeated. With 0 minutes, each occurs once.
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "make gate"]
     async fn the_gate_finds_no_violation() {
@@ -69,17 +71,20 @@ mod own_broker {
             ("" | "orders", other) => panic!("TRANSPORT is postgres, separate or kafka, not {other}"),
             ("polyglot", "" | "postgres") => Setup::Polyglot,
             ("purchase", "" | "postgres") => Setup::Purchase,
-            _ => panic!("EXAMPLE is orders; with TRANSPORT=postgres also polyglot or purchase"),
+            ("purchase", "kafka") => Setup::PurchaseOnKafka,
+            _ => {
+                panic!("EXAMPLE is orders; with TRANSPORT=postgres or kafka also purchase; with postgres also polyglot")
+            }
         };
         let (kinds, mut deck) = (Kind::named(&setting("MALOTE_GATE_FAULTS"), setup), Vec::new());
         let mut end = None;
         let next = |dice: &mut fastrand::Rng| {
-            if deck.is_empty() {
+            if deck.is_empty() && (minutes > 0 || end.is_none()) {
                 deck.clone_from(&kinds);
                 dice.shuffle(&mut deck);
             }
             let end = *end.get_or_insert_with(|| Instant::now() + Duration::from_secs(minutes * 60));
-            deck.pop().filter(|_| Instant::now() < end)
+            deck.pop().filter(|_| minutes == 0 || Instant::now() < end)
         };
         Box::pin(run(setup, seed, next)).await;
     }

@@ -19,6 +19,8 @@ pub enum Setup {
     Polyglot,
     /// The same with `examples/purchase`.
     Purchase,
+    /// `examples/purchase` on Kafka.
+    PurchaseOnKafka,
 }
 
 pub enum Transport {
@@ -35,7 +37,7 @@ impl Transport {
             format!("{}/{DATABASE}", cluster.url())
         };
         Some(match setup {
-            Setup::Kafka => {
+            Setup::Kafka | Setup::PurchaseOnKafka => {
                 let brokers = Brokers::start()?;
                 let url = format!("kafka://{}", brokers.bootstrap());
                 (Self::Kafka(brokers), url)

@@ -5,6 +5,8 @@
 //! up for unknown (the pivot only when it was refused), or when a person says so; then every step that
 //! may have been done is undone, the last one first, and nothing is done any more.
 //!
+//! After a restore, messages may precede the start, and a saga with the ID of a lost one is stuck instead of starting.
+//!
 //! A wait is a step whose reply is a signal. Only a wait may be omitted; `approvals` checks when.
 
 use super::outline::{Exchange, Outline, Step};
@@ -90,15 +92,22 @@ impl<'a> Model<'a> {
     fn apply(&mut self, entry: &Entry) -> Result<(), String> {
         let by_person = !entry.actor.is_empty();
         match (self.status, entry.what.as_str()) {
-            ("", "started") => self.status = "running",
-            ("", _) => return Err("comes before the start".into()),
+            ("", "started") => {
+                self.status = "running";
+                return Ok(());
+            }
+            ("", "stuck") if entry.reason.starts_with("@origin") => {
+                self.status = "stuck";
+                return Ok(());
+            }
             (_, "ignored") => {}
+            ("", _) => return Err("comes before the start".into()),
             ("completed", "turned_back") if by_person => {}
             ("completed" | "compensated" | "abandoned", _) => return Err("comes after the end".into()),
             _ => {}
         }
         match entry.what.as_str() {
-            "started" => require(entry.n == 1, "is a second start"),
+            "started" => Err("is a second start".into()),
             "ignored" | "kept" => Ok(()),
             "turned_back" => self.turns_back(by_person),
             "completed" => self.completes(),

@@ -3,6 +3,7 @@
 use super::{
     Expected, Lines, Placed, Snapshot,
     history::{message_types, replay},
+    participants::{lost_orders, wrong_outcomes},
     snapshot::{Authorisation, Saga},
 };
 use crate::{Violations, topics::Topics};
@@ -10,15 +11,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The invariants that do not hold, in words.
 pub fn check(expected: &Expected, db: &Snapshot, topics: &Topics) -> Vec<String> {
-    let mut out = Violations::default();
+    let mut out = Violations(wrong_outcomes(db));
+    lost_orders(expected, db, &mut out);
     accepted(expected, db, &mut out);
     approvals(expected, db, &mut out);
     stock(expected, db, &mut out);
     for (id, saga) in &db.sagas {
-        outcome(id, saga, db, &mut out);
+        if !expected.lost.contains_key(id) {
+            outcome(id, saga, db, &mut out);
+        }
         history(id, saga, db, topics, &mut out);
     }
-    provider(db, &mut out);
+    provider(expected, db, &mut out);
     for (key, what) in &db.left {
         let order = db.order_of(key);
         out.check(is_stuck(order, db), || format!("{what}, of {order}, which is not stuck"));
@@ -187,11 +191,12 @@ fn history(id: &str, saga: &Saga, db: &Snapshot, topics: &Topics, out: &mut Viol
 }
 
 /// What the provider did is what billing has written down, each once, for the right amount.
-fn provider(db: &Snapshot, out: &mut Violations) {
+fn provider(expected: &Expected, db: &Snapshot, out: &mut Violations) {
     let mut captured = BTreeMap::new();
     let mut refunded = BTreeMap::new();
     for (order, authorisations) in &db.provider.authorisations {
-        let amount = db.orders.get(order).map(|order| order.amount);
+        let lost = expected.lost.get(order).map(|lost| lost.amount);
+        let amount = lost.or(db.orders.get(order).map(|order| order.amount));
         let holds = authorisations.iter().filter(|hold| hold.status != "VOIDED").count();
         out.check(holds <= 1, || format!("{holds} authorisations hold for order {order}"));
         for hold in authorisations {

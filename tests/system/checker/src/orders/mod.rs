@@ -6,12 +6,14 @@ mod approvals;
 mod history;
 mod invariants;
 mod outline;
+mod participants;
 mod snapshot;
 
 use std::{collections::BTreeMap, time::UNIX_EPOCH};
 
 pub use approvals::{Arrival, LARGE_AMOUNT};
 pub use invariants::check;
+pub use participants::wrong_outcomes;
 pub use snapshot::{Locations, Snapshot};
 
 /// What each line of an order, a reservation or a parcel holds: how many of which item.
@@ -24,6 +26,17 @@ pub struct Expected {
     pub accepted: BTreeMap<String, Placed>,
     /// How many there were of each item.
     pub stock: Lines,
+    /// The completed orders that a restore has lost, by their IDs, unless they were placed again with equal content.
+    pub lost: BTreeMap<String, Lost>,
+}
+
+/// An order that only its participants know.
+#[derive(Clone, Debug)]
+pub struct Lost {
+    /// What was asked for.
+    pub lines: Lines,
+    /// What was charged.
+    pub amount: i64,
 }
 
 /// An accepted order.
