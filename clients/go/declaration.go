@@ -13,9 +13,10 @@ import (
 )
 
 type messageType struct {
-	Type   string         `json:"type"`
-	Topic  string         `json:"topic,omitempty"`
-	Schema map[string]any `json:"schema"`
+	Type    string         `json:"type"`
+	Topic   string         `json:"topic,omitempty"`
+	KeyedBy string         `json:"keyed_by,omitempty"`
+	Schema  map[string]any `json:"schema"`
 
 	goType reflect.Type
 	codec  *payload.Codec
@@ -150,6 +151,9 @@ func (s *Service[Tx]) describe(message Message, direction payload.Direction) mes
 	require(reflect.ValueOf(message).Kind() == reflect.Struct, "a message must be a struct value, not %T", message)
 	t := messageType{Type: message.MessageType(), Topic: topicOf(message), goType: reflect.TypeOf(message)}
 	require(t.Type != "", "MessageType of %T must return a constant that is not empty", message)
+	if keyed, ok := reflect.New(t.goType).Interface().(interface{ MessageKeyedBy() string }); ok {
+		t.KeyedBy = keyed.MessageKeyedBy()
+	}
 	codec, err := payload.For(t.goType)
 	require(err == nil, "%T: %v", message, err)
 	t.codec, t.Schema = codec, codec.Schema(direction)

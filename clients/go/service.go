@@ -14,7 +14,7 @@ import (
 )
 
 // A Message is an event, a command or a reply: a struct whose JSON is the payload, with value receivers.
-// It may also have the method MessageTopic() string.
+// It may also have the methods MessageTopic() string, and MessageKeyedBy() string, which says what its key stands for.
 type Message interface {
 	// MessageType returns a constant, such as "order.placed.v1".
 	MessageType() string

@@ -14,11 +14,11 @@ import pytest
 from opentelemetry import trace
 from opentelemetry.sdk.trace import TracerProvider
 from psycopg.rows import dict_row
-from psycopg_pool import AsyncConnectionPool
+from psycopg_pool import AsyncConnectionPool, ConnectionPool
 from shop import Confirmed, Placed, Tx, orders, store
 
-from malote import AsyncService, Service, UsageError, delivery
-from malote.psycopg import AsyncDatabase
+from malote import AsyncService, Message, Service, UsageError, delivery
+from malote.psycopg import AsyncDatabase, Database
 from malote.testing import Outcome, deliver
 
 ROOT = Path(__file__).parents[3]
@@ -129,6 +129,22 @@ def test_the_examples_declarations_are_current(name: str, url: str, monkeypatch:
     path = ROOT / "examples/polyglot" / name / name
     declaration = runpy.run_path(f"{path}.py")["service"].declaration()
     assert declaration == json.loads(path.with_suffix(".malote.json").read_text())
+
+
+def test_keyed_by_is_declared_and_inherited_with_the_key() -> None:
+    class OfOrder(Message, key="order", keyed_by="order"):
+        order: str
+        customer: str
+
+    class Paid(OfOrder, type="paid.v1"): ...
+
+    class Billed(OfOrder, type="billed.v1", key="customer"): ...
+
+    service = Service("shop", Database(ConnectionPool(open=False)))
+    service.emits(Paid)
+    service.emits(Billed)
+    keys = {entry["type"]: entry.get("keyed_by") for entry in service.declaration()["emits"]}
+    assert keys == {"paid.v1": "order", "billed.v1": None}
 
 
 def test_the_template_passes_its_test(url: str, tmp_path: Path) -> None:

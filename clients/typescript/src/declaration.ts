@@ -33,6 +33,7 @@ export interface CommandOptions<Done extends string = string, Refused extends st
 interface Entry {
   type: string;
   topic?: string;
+  keyed_by?: string;
   schema?: JsonSchema;
 }
 
@@ -137,7 +138,12 @@ export class Registry<Route extends Subscription> {
   }
 }
 
-const entry = ({ type, topic, jsonSchema }: MessageType): Entry => ({ type, topic, schema: jsonSchema });
+const entry = ({ type, topic, keyedBy, jsonSchema }: MessageType): Entry => ({
+  type,
+  topic,
+  ...(keyedBy ? { keyed_by: keyedBy } : {}),
+  schema: jsonSchema,
+});
 const nameOf = (type: MessageType | string): string => (typeof type === "string" ? type : type.type);
 
 /** The order of imports must not change the declaration. */

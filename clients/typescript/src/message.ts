@@ -21,6 +21,7 @@ export interface MessageType<Name extends string = string, Input = never, Data =
   readonly jsonSchema: JsonSchema | undefined;
   /** Undefined if the key is a function. */
   readonly keyField?: string;
+  readonly keyedBy?: string;
   key(data: Data): unknown;
 }
 
@@ -35,6 +36,8 @@ export type Payload<Type extends MessageType> = StandardSchemaV1.InferOutput<Typ
 export interface MessageOptions<Data> {
   /** The ordering key: a field's name, or a function of the payload. */
   key: KeyField<Data> | ((data: Data) => Key);
+  /** What the key stands for, such as "order". Types whose keys differ need no shared topic. */
+  keyedBy?: string;
   /** Defaults to the topic that other services declare for the type, or else the type. */
   topic?: string;
   /** For a schema library that does not implement Standard JSON Schema. */
@@ -45,7 +48,7 @@ export interface MessageOptions<Data> {
 export function message<Name extends string, Input, Data>(
   type: Name,
   schema: StandardSchemaV1<Input, Data>,
-  { key, topic, jsonSchema, ...rest }: MessageOptions<NoInfer<Data>>,
+  { key, keyedBy, topic, jsonSchema, ...rest }: MessageOptions<NoInfer<Data>>,
 ): MessageType<Name, Input, Data> {
   refuseUnknown(rest);
   if (!type || type.includes("*")) throw new UsageError("a message type needs a name without wildcards");
@@ -56,6 +59,7 @@ export function message<Name extends string, Input, Data>(
     schema,
     jsonSchema: jsonSchema ?? toJsonSchema(schema),
     keyField: typeof key === "string" ? key : undefined,
+    keyedBy,
     key: typeof key === "function" ? key : (data: Data) => data[key],
   });
 }

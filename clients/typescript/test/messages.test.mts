@@ -4,7 +4,9 @@ import { createRequire } from "node:module";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
 import fc from "fast-check";
-import { InvalidMessage, message } from "malote";
+import { InvalidMessage, message, Service } from "malote";
+import { pgDatabase } from "malote/pg";
+import { Pool } from "pg";
 import { Webhook } from "standardwebhooks";
 import { z } from "zod";
 
@@ -96,4 +98,12 @@ test("ESM and CommonJS share every export", async () => {
     const imported = (await import(`malote${path}`)) as Record<string, unknown>;
     for (const [name, value] of Object.entries(require(`malote${path}`) as object)) assert.equal(imported[name], value);
   }
+});
+
+test("keyedBy is declared only where it is given", () => {
+  const [service, Order] = [new Service("shop", pgDatabase(new Pool())), z.object({ id: z.string() })];
+  service.emits(message("a.v1", Order, { key: "id", keyedBy: "order" }));
+  service.emits(message("b.v1", Order, { key: "id" }));
+  const keys = service.declaration().emits?.map((entry) => entry.keyed_by);
+  assert.deepEqual(keys, ["order", undefined]);
 });

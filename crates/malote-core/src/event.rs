@@ -21,7 +21,8 @@ pub trait Event: Serialize + DeserializeOwned + Send + Sync + 'static {
     /// refused when the event is published.
     fn key(&self) -> String;
 
-    /// What the key stands for, such as `payment`. `malote map` reports services that mean different things by it.
+    /// What the key stands for, such as `payment`. `malote map` reports services that mean different things by it, and
+    /// does not advise a shared topic for types whose keys differ.
     fn keyed_by() -> Option<&'static str> {
         None
     }

@@ -191,7 +191,8 @@ pub enum Class {
     Unknown,
     /// Another attempt cannot help.
     Final,
-    /// Only another release of the service has a handler for it: it waits for a process of that release.
+    /// Only another release of the service has a handler for it: it waits for a process of that release, or is a dead letter
+    /// if none is awaited.
     Unhandled,
     /// Its handler's circuit breaker has opened: it waits until the handler works again.
     Suspended,

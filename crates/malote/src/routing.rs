@@ -77,6 +77,15 @@ impl TrafficMeter {
     }
 }
 
+/// A sidecar's coordinator runs all stored versions, so only its sidecar declares some.
+fn declared_sagas<S: ServiceStore>(service: &Service<S>) -> Vec<(String, u32)> {
+    let defined = service.topology().sagas.iter().filter(|_| service.parent.is_none());
+    let mut sagas = Vec::from_iter(defined.map(|outline| (outline.saga.clone(), outline.version)));
+    sagas.extend_from_slice(&service.declared_sagas);
+    sagas.sort_unstable();
+    sagas
+}
+
 /// Writes both tables for one process. A failure is logged, and does not stop the service.
 pub(crate) struct RoutingWriter<'s> {
     store: &'s dyn InternalStore,
@@ -100,6 +109,8 @@ impl<'s> RoutingWriter<'s> {
             projections: service.projections(),
             is_retired: false,
             drift: service.drift.as_ref().map(|drift| drift.borrow().clone()).unwrap_or_default(),
+            sagas: declared_sagas(service),
+            keys: service.contracts.iter().filter_map(|(kind, of)| Some((kind.to_owned(), of.key.clone()?))).collect(),
         });
         let mut writer =
             Self { store, meter: &service.traffic, declaration, drift: service.drift.as_ref(), is_failing: false };

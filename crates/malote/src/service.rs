@@ -73,6 +73,10 @@ pub struct Service<S: Store> {
     pub(crate) warnings: Vec<String>,
     /// Types that a sidecar's settings declare as consumed, but leave out of those to deliver.
     pub(crate) undelivered: Vec<EventType>,
+    /// The saga versions that a sidecar's settings declare.
+    pub(crate) declared_sagas: Vec<(String, u32)>,
+    /// The commands that other services answer, according to a sidecar's settings.
+    pub(crate) foreign_commands: Vec<EventType>,
     /// Whether it is a sidecar with a declaration. That describes the whole service, even if this process only publishes.
     pub(crate) is_declared: bool,
     pub(crate) drift: Option<tokio::sync::watch::Receiver<Drift>>,
@@ -139,6 +143,8 @@ impl<S: Store> Service<S> {
             traffic: TrafficMeter::new(name),
             warnings: Vec::new(),
             undelivered: Vec::new(),
+            declared_sagas: Vec::new(),
+            foreign_commands: Vec::new(),
             is_declared: false,
             drift: None,
             load_documents: None,

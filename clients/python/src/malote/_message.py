@@ -29,12 +29,14 @@ class Routing:
     key: Key = ""
     done: _Reply = None
     refused: _Reply = None
+    keyed_by: str | None = None
 
 
 class Message(BaseModel):
     """An event, command or reply: `class Placed(Message, type="order.placed.v1", key="order")`.
 
     `key` names the field that orders messages, or is a function of the message. Subclasses inherit `key` and `topic`.
+    `keyed_by` says what the key stands for, and is inherited with it.
     A saga's command names its replies with `done` and `refused`.
     """
 
@@ -46,12 +48,15 @@ class Message(BaseModel):
         type: str = "",
         topic: str | None = None,
         key: Key = "",
+        keyed_by: str | None = None,
         done: _Reply = None,
         refused: _Reply = None,
         **kwargs: Any,
     ) -> None:
         super().__init_subclass__(**kwargs)
-        cls.__malote__ = Routing(type, topic or cls.__malote__.topic, key or cls.__malote__.key, done, refused)
+        base = cls.__malote__
+        keyed_by = keyed_by or (None if key else base.keyed_by)
+        cls.__malote__ = Routing(type, topic or base.topic, key or base.key, done, refused, keyed_by)
 
     @classmethod
     def __pydantic_init_subclass__(cls, **kwargs: Any) -> None:

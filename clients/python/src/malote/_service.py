@@ -305,7 +305,8 @@ class AsyncService(BaseService[Tx]):
 
 
 def _entry(model: type[Message], **members: object) -> dict[str, Any]:
-    return without_defaults(type=routing(model).type, topic=routing(model).topic, **members)
+    route = routing(model)
+    return without_defaults(type=route.type, topic=route.topic, keyed_by=route.keyed_by, **members)
 
 
 def _duration(length: timedelta) -> str:

@@ -43,6 +43,8 @@ pub struct Consumed {
     pub topic: Option<String>,
     /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file, or the schema itself.
     pub schema: Option<Schema>,
+    /// What its key stands for, such as `order`. Types whose keys differ need no shared topic.
+    pub keyed_by: Option<String>,
     /// The types that the service may emit in response.
     #[serde(default)]
     pub emits: Vec<String>,
@@ -69,6 +71,8 @@ pub struct Emitted {
     pub topic: Option<String>,
     /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file, or the schema itself.
     pub schema: Option<Schema>,
+    /// What its key stands for, such as `order`. Types whose keys differ need no shared topic.
+    pub keyed_by: Option<String>,
     /// Whether it needs no consumer.
     #[serde(default)]
     pub terminal: bool,
@@ -109,6 +113,8 @@ pub struct Answer {
     pub topic: Option<String>,
     /// The payload's JSON Schema: FILE or FILE#/POINTER, relative to this file, or the schema itself.
     pub schema: Option<Schema>,
+    /// What its key stands for, such as `order`. Types whose keys differ need no shared topic.
+    pub keyed_by: Option<String>,
     /// The type of the reply on success.
     pub done: String,
     /// The type of the reply on refusal.

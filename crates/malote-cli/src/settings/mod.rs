@@ -25,6 +25,7 @@ pub use model::{Settings, TopologySettings};
 pub use strict::{GlobalOptions, is_strict_mode, warn_or_refuse};
 
 use crate::{input::files, output::CommandError};
+use malote_core::internal::routing::OrderWaiver;
 use std::{
     env,
     path::Path,
@@ -74,4 +75,11 @@ pub fn init(options: &GlobalOptions, subcommand: &clap::Command) -> Result<(), C
     };
     environment::check(settings, subcommand)?;
     mistakes::check_file(settings)
+}
+
+/// The waivers of the advice about order; none if the settings are unreadable, which the caller reports.
+pub fn order_waivers() -> Vec<OrderWaiver> {
+    let waivers =
+        get().into_iter().flat_map(|settings| &settings.waivers).filter(|of| of.problem == OrderWaiver::PROBLEM);
+    waivers.map(|of| OrderWaiver { consumer: of.consumer.clone(), event: of.event.clone() }).collect()
 }

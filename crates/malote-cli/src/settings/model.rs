@@ -39,7 +39,7 @@ pub struct Settings {
     pub services: BTreeMap<String, Service>,
     /// Settings for all relays and sidecars. Other commands use the transport too.
     pub relay: Process,
-    /// A finding of `malote contracts check` that is accepted, for all producers.
+    /// A finding of `malote contracts check`, or the advice `unordered`, that is accepted, for all producers.
     pub waivers: Vec<Waiver>,
 }
 
@@ -91,7 +91,7 @@ impl Service {
 pub struct Waiver {
     /// The finding's problem, such as `undecided`.
     pub problem: String,
-    /// The event type.
+    /// The event type. For `unordered`, it may be a pattern with `*`.
     pub event: String,
     /// The consuming service, if the finding has one.
     #[serde(default)]

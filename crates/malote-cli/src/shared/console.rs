@@ -72,6 +72,7 @@ pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Cons
         .with_command(command)
         .with_transport(transport)
         .with_strict_mode(settings::is_strict_mode())
+        .with_order_waivers(settings::order_waivers())
         .with_verification(verification);
     if let Some(timeout) = clock::test_timeout() {
         console = console.with_timeout(timeout);

@@ -109,6 +109,14 @@ impl Declared {
             .chain(self.saga_types.iter().map(|(kind, topic)| (kind, topic.as_ref())))
     }
 
+    /// The types for which it says what their key stands for.
+    pub fn keys(&self) -> impl Iterator<Item = (&String, &String)> {
+        let consumed = self.consumes.iter().map(|it| (&it.r#type, &it.keyed_by));
+        let emitted = self.emits.iter().map(|it| (&it.r#type, &it.keyed_by));
+        let entries = emitted.chain(consumed).chain(self.answers.iter().map(|it| (&it.r#type, &it.keyed_by)));
+        entries.flat_map(|(types, key)| types.iter().zip(key.iter().cycle()))
+    }
+
     /// The topics that it names, with their types.
     pub(super) fn topics(&self) -> impl Iterator<Item = (&String, &String)> {
         self.types().filter(|(kind, _)| !pattern::is_pattern(kind)).filter_map(|(kind, topic)| Some((kind, topic?)))
@@ -192,6 +200,11 @@ impl Declared {
             let mut contract = Contract::default();
             contract.writes = load(&entry.schema)?;
             entry.r#type.iter().for_each(|kind| contracts.declare(kind, contract.clone()));
+        }
+        for (kind, key) in self.keys() {
+            let mut contract = Contract::default();
+            contract.key = Some(key.clone());
+            contracts.declare(kind, contract);
         }
         Ok(contracts)
     }

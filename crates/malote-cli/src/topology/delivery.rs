@@ -65,6 +65,12 @@ impl Delivery {
         topology
     }
 
+    /// The types that other services answer, as far as their declarations are readable.
+    pub fn foreign_commands(&self) -> Vec<EventType> {
+        let routes = self.others.services.iter().flat_map(|service| &service.routes);
+        routes.filter(|route| !route.emits.is_empty()).map(|route| route.consumes.clone()).collect()
+    }
+
     /// The subscriptions of an application's own declaration that the sidecar's settings lack.
     pub fn lacking(&self, live: &Declared) -> Vec<EventType> {
         let is_known = |event: &EventType| {

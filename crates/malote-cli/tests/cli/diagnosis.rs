@@ -87,8 +87,11 @@ fn the_printed_verification_covers_all_services_and_repeats_the_transport() {
 #[test]
 fn a_pause_that_no_process_follows_hides_nothing() {
     let cli = Cli::on_file();
-    cli.sql("a.db", "INSERT INTO malote_release VALUES ('former', 'x', '[]', 0, 0)");
-    cli.sql("a.db", "INSERT INTO malote_release SELECT 'books', 'x', '[]', now, now + 3600000 FROM malote_clock");
+    cli.sql(
+        "a.db",
+        "INSERT INTO malote_release (consumer, id, types, since, seen_at) VALUES ('former', 'x', '[]', 0, 0)",
+    );
+    cli.sql("a.db", "INSERT INTO malote_release (consumer, id, types, since, seen_at) SELECT 'books', 'x', '[]', now, now + 3600000 FROM malote_clock");
     cli.ends(0, &format!("pause former {WHY}"));
     cli.prints(0, "status", &["the pause has no effect"]);
 }

@@ -12,6 +12,8 @@ on_each_store!(
     an_undeclared_type_fails_the_check_in_strict_mode,
     an_event_from_before_its_topic_and_its_consumer_were_declared_is_missing,
     sagas_raise_no_finding,
+    types_on_different_topics_get_advice_that_fails_nothing_and_can_be_waived,
+    a_handler_is_given_up_only_once_a_release_runs_without_it,
 );
 
 #[derive(Serialize, Deserialize)]
@@ -130,4 +132,59 @@ async fn sagas_raise_no_finding<S: TestStore>(cli: Cli, orders: Orders<S>) {
     cli.until("status", |status| types.iter().all(|kind| is_counted(status, kind))).await;
     until_findings(&cli, &[]).await;
     orders.running.stop().await;
+}
+
+#[derive(Serialize, Deserialize)]
+struct Closed {}
+malote::event!(Closed = "closed.v1"; key = |_| "a");
+
+async fn types_on_different_topics_get_advice_that_fails_nothing_and_can_be_waived<S: TestStore>(
+    cli: Cli,
+    ledger: Ledger<S>,
+) {
+    let service = ledger.service(attempts(1)).emits::<Closed>().on(ignore::<Closed, S::Tx>).strict_mode();
+    let (cli, runtime) = (with_log(&cli), Runtime::new().with(service));
+    cli.write("flow.json", runtime.map().json());
+    let running = start(runtime).await;
+    until_findings(&cli, &["unordered_types"]).await;
+    let waiver =
+        |consumer| format!("[[waivers]]\nproblem = 'unordered'\nevent = 'clo*'\nconsumer = '{consumer}'\nreason = 'r'");
+    for (waiver, lines) in [(String::new(), 1), (waiver("other"), 1), (waiver("ledger"), 0)] {
+        cli.write("malote.toml", format!("flows = ['flow.json']\nstrict = true\nstrict_mode = true\n{waiver}"));
+        for command in ["map --strict", "status --check"] {
+            let printed = cli.both(0, command);
+            let is_advice = |line: &&str| line.contains("moved.v1 and closed.v1") && line.contains("a shared topic");
+            assert_eq!(printed.lines().filter(is_advice).count(), lines, "{printed}");
+        }
+    }
+    running.stop().await;
+}
+
+#[test]
+fn declared_types_need_no_shared_topic_if_their_keys_differ() {
+    for (key, is_advised) in [("order", true), ("customer", false)] {
+        let emits = format!("emits = [{{ type = 'a', keyed_by = 'order' }}, {{ type = 'b', keyed_by = '{key}' }}]");
+        let settings = format!("[services.shop]\n{emits}\n[services.mail]\nconsumes = [{{ type = ['a', 'b'] }}]");
+        for command in ["map", "check"] {
+            let printed = Cli::new(&[("malote.toml", &settings)]).both(0, command);
+            assert_eq!(printed.contains("mail consumes a and b of shop"), is_advised, "{printed}");
+        }
+    }
+}
+
+async fn a_handler_is_given_up_only_once_a_release_runs_without_it<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let give_up = "consumer give-up ledger --type moved.v1 --skip --reason gone";
+    ledger.start(attempts(1)).await.stop().await;
+    cli.complains(3, "consumer give-up ledger --type other.v1 --dry-run", &["no known release"]);
+    cli.complains(3, &format!("{give_up} --yes"), &["still has the handler"]);
+    ledger.store.note_release("ledger", &["other.v1".into()]).await.expect("noted");
+    let store = ledger.store.internal().expect("malote's own");
+    let is_given_up =
+        async || store.stored_releases(None).await.expect("read").iter().any(|of| !of.given_up.is_empty());
+    cli.prints(0, &format!("{give_up} --dry-run"), &["are skipped", "malote 0.4 or earlier"]);
+    assert!(!is_given_up().await);
+    cli.ends(0, &format!("{give_up} --yes"));
+    assert!(is_given_up().await);
+    ledger.start(attempts(1)).await.stop().await;
+    assert!(!is_given_up().await, "a process with the handler revokes it");
 }

@@ -197,7 +197,7 @@ async fn shop(events: u32) -> Cli {
     cli
 }
 
-const HANDLES: &str = r#"INSERT INTO malote_release SELECT 'ledger', 'x', '["paid"]', 0, now FROM malote_clock"#;
+const HANDLES: &str = r#"INSERT INTO malote_release (consumer, id, types, since, seen_at) SELECT 'ledger', 'x', '["paid"]', 0, now FROM malote_clock"#;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_cannot_be_read_is_unknown() {

@@ -47,7 +47,7 @@ pub(super) type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 pub(super) async fn snapshot(console: &Console) -> Snapshot {
     let services = each(console, |name, store| Box::pin(read_service(name, store)));
     let snapshot = gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await;
-    Snapshot { strict_mode: console.strict_mode, ..snapshot }
+    Snapshot { strict_mode: console.strict_mode, order_waivers: console.order_waivers.clone(), ..snapshot }
 }
 
 /// Asks all services for what stands still, `limit` of each kind.

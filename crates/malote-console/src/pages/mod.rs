@@ -60,6 +60,7 @@ use axum::{
     routing::{MethodRouter, any, get, post},
 };
 use malote::{Transport, inspect::Permission, snapshot::BrokerAccess, topology::Topology};
+use malote_core::internal::routing::OrderWaiver;
 use maud::Markup;
 use std::{sync::Arc, time::Duration};
 
@@ -75,6 +76,7 @@ pub struct Console {
     access: Access,
     notifier: Option<Notifier>,
     strict_mode: bool,
+    order_waivers: Vec<OrderWaiver>,
     base_path: BasePath,
     command: Command,
     masks: Masks,
@@ -98,6 +100,7 @@ impl Console {
             access,
             notifier: None,
             strict_mode: false,
+            order_waivers: Vec::new(),
             base_path: BasePath::default(),
             command,
             masks,
@@ -126,6 +129,12 @@ impl Console {
     #[must_use]
     pub fn with_strict_mode(self, strict_mode: bool) -> Self {
         Self { strict_mode, ..self }
+    }
+
+    /// Gives no advice about the order of these types.
+    #[doc(hidden)]
+    pub fn with_order_waivers(self, order_waivers: Vec<OrderWaiver>) -> Self {
+        Self { order_waivers, ..self }
     }
 
     /// Sets how suggested commands are written.

@@ -5,6 +5,7 @@ use super::{
     progress::{Progress, REMEASURE_AFTER},
 };
 use crate::{facts::Service, secrets::redacted};
+use chrono::TimeDelta;
 use futures::future::join_all;
 use malote::inspect::Inspect;
 use malote_core::{
@@ -12,8 +13,9 @@ use malote_core::{
         Extent, InternalStore, ReleaseRow,
         operator::Operator,
         positions::TypeStart,
-        routing::{Routing, deployed_topology},
+        routing::{Participant, Routing, SagaFacts, StoredRelease, deployed_topology, unanswered_commands},
     },
+    saga::{Outline, SagaCount},
     topology::Topology,
     verify::{CatchUp, Comparison, Consumer, ConsumerStore, Coverage, Lookup, RoutingCheck, Unknown, consumers},
 };
@@ -34,6 +36,9 @@ struct OpenStore<'v> {
     releases: Vec<ReleaseRow>,
     starts: Vec<TypeStart>,
     routing: Routing,
+    stored_releases: Vec<StoredRelease>,
+    outlines: Vec<Outline>,
+    sagas: Vec<SagaCount>,
     /// New names that wait for a decision whether they continue another consumer.
     held_back: Vec<String>,
     relays: Vec<String>,
@@ -61,16 +66,54 @@ pub(super) async fn run(verifier: &Verifier, on_step: &(dyn Fn(Step) + Sync)) ->
         }
     }
     let deployed = deployed_topology(&verifier.topology, stores.iter().map(|store| &store.routing));
-    let consumers = find_consumers(&deployed, &stores);
-    let routing = RoutingCheck::new(stores.iter().map(|store| (store.service, &store.routing)).collect());
+    let mut consumers = find_consumers(&deployed, &stores);
+    let mut routing = RoutingCheck::new(stores.iter().map(|store| (store.service, &store.routing)).collect());
+    // the service that answers a command may be the unreadable one
+    let notes = if errors.is_empty() { add_unanswered(&stores, &mut consumers, &mut routing) } else { Vec::new() };
     let comparison = Comparison::new(consumers.clone(), verifier.listed).with_routing(routing);
     let (progress, failed) = (Progress::new(verifier), BTreeSet::new());
     let mut run = Run { verifier, stores: &stores, comparison, progress, errors, failed };
     run.scan_all(on_step).await;
     run.await_pending(on_step).await;
     let mut report = run.finish();
+    report.notes.extend(notes);
     coverage(verifier, &deployed, &stores, &consumers).complete(&mut report);
     report
+}
+
+/// Expects each command that no service answers at its former participant. Returns a note for each of those.
+fn add_unanswered<'a>(
+    stores: &'a [OpenStore<'_>],
+    consumers: &mut [Consumer],
+    routing: &mut RoutingCheck<'a>,
+) -> Vec<String> {
+    let facts = stores.iter().map(|OpenStore { routing, stored_releases, outlines, sagas, .. }| SagaFacts {
+        routing,
+        releases: stored_releases,
+        outlines,
+        sagas,
+    });
+    let mut notes = Vec::new();
+    for unanswered in unanswered_commands(&Vec::from_iter(facts)) {
+        match unanswered.participant {
+            Participant::Former { store, consumer, age } => {
+                let since =
+                    TimeDelta::from_std(age).ok().and_then(|age| stores[store].extent.now.checked_sub_signed(age));
+                match consumers.iter_mut().find(|of| of.name == consumer) {
+                    Some(consumer) => consumer.add_unanswered(unanswered.command, since),
+                    None => routing.add_unanswered(&unanswered),
+                }
+                notes.push(format!(
+                    "The {}. Deploy the handler first: parked commands then continue, dead letters need a redrive, and only \
+                     skipped ones a replay.",
+                    unanswered.describe()
+                ));
+            }
+            Participant::Unknown { .. } => routing.add_unanswered(&unanswered),
+            Participant::Unlisted => {}
+        }
+    }
+    notes
 }
 
 fn coverage<'a>(
@@ -94,6 +137,8 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
     let mut registrations = verifier.query(internal.registrations()).await?;
     registrations.retain(|it| it.problem.as_ref().is_some_and(|problem| problem.earlier.is_some()));
     let held_back = Vec::from_iter(registrations.into_iter().map(|it| it.name));
+    let outlines = verifier.query(inspect.saga_definitions()).await?;
+    let sagas = if outlines.is_empty() { Vec::new() } else { verifier.query(inspect.status()).await?.sagas };
     Ok(OpenStore {
         service: &service.name,
         inspect,
@@ -102,6 +147,9 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
         releases: verifier.query(internal.all_releases()).await?,
         starts: verifier.query(Box::pin(Operator::new(internal).type_starts())).await?,
         routing: verifier.query(internal.routing()).await?,
+        stored_releases: verifier.query(internal.stored_releases(None)).await?,
+        outlines,
+        sagas,
         held_back,
         relays: verifier.query(inspect.relays()).await?.into_iter().map(|relay| relay.name).collect(),
         has_adopted_tables: !verifier.query(inspect.table_relays()).await?.is_empty(),
@@ -119,6 +167,7 @@ fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer
     for consumer in &mut found {
         if let Some(index) = consumer.store {
             consumer.add_starts(&stores[index].starts);
+            consumer.add_skips(&stores[index].stored_releases);
         }
     }
     // without any consumer, the outcome would be unknown

@@ -19,7 +19,7 @@ async fn the_page_shows_a_loss_with_its_repair_and_then_that_it_is_repaired() {
     let lost = r#"
         INSERT INTO malote_outbox (type, topic, key, payload) VALUES ('<b>paid', 'things', 'order-17', '{}');
         INSERT INTO malote_relay (name, incarnation, high, expires_at) VALUES ('shop', 'running', 1, 1e15);
-        INSERT INTO malote_release SELECT 'shop', 'x', '["<b>paid"]', 0, now FROM malote_clock"#;
+        INSERT INTO malote_release (consumer, id, types, since, seen_at) SELECT 'shop', 'x', '["<b>paid"]', 0, now FROM malote_clock"#;
     shop.file().execute_batch(lost).unwrap();
     let verifier = Verifier::new(vec![shop.service()], Topology::default(), None);
     let stop = CancellationToken::new();
@@ -59,7 +59,7 @@ async fn the_events_of_a_paused_consumer_are_pending() {
     let waiting = r#"
         INSERT INTO malote_outbox (type, topic, key, payload) VALUES ('paid', 'things', 'order-17', '{}');
         INSERT INTO malote_relay (name, incarnation, high, expires_at) VALUES ('shop', 'running', 1, 1e15);
-        INSERT INTO malote_release SELECT 'shop', 'x', '["paid"]', 0, now FROM malote_clock"#;
+        INSERT INTO malote_release (consumer, id, types, since, seen_at) SELECT 'shop', 'x', '["paid"]', 0, now FROM malote_clock"#;
     shop.file().execute_batch(waiting).unwrap();
     let audit = AuditInfo { actor: "ana".into(), reason: "repair".into() };
     shop.store.pause(&audit, "shop", false).await.unwrap();

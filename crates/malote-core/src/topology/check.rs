@@ -128,7 +128,7 @@ impl Topology {
                 |what: &String| TopologyError::Mistaken { service: service.name.clone(), what: what.clone() };
             found.extend(service.mistakes.iter().map(mistaken));
             found.extend(self.saga_faults(service));
-            let asked: BTreeSet<_> = commands(service).map(|(_, _, asks)| &asks.command.name).collect();
+            let asked: BTreeSet<_> = remote_commands(&service.sagas).map(|(_, _, asks)| &asks.command.name).collect();
             let events = service.all_emitted().filter(|e| !asked.contains(&e.name));
             for event in events.filter(|e| !consumed.contains(&e.name) && !terminal.contains(&e.name)) {
                 found.push(TopologyError::Unconsumed { service: service.name.clone(), event: event.name.clone() });
@@ -156,7 +156,7 @@ impl Topology {
     /// Finds saga commands that have no handler, or mismatched answers.
     fn saga_faults(&self, service: &ServiceTopology) -> Vec<TopologyError> {
         let mut faults = Vec::new();
-        for (outline, step, asks) in commands(service) {
+        for (outline, step, asks) in remote_commands(&service.sagas) {
             let handlers = self.services.iter().flat_map(|s| s.routes.iter().map(move |route| (&s.name, route)));
             let handlers: Vec<_> = handlers.filter(|(_, route)| route.consumes.name == asks.command.name).collect();
             let saga = format!("{} version {}", outline.saga, outline.version);
@@ -252,9 +252,9 @@ impl Map {
     }
 }
 
-/// The non-local commands of a service's sagas, each with its saga and step.
-fn commands(service: &ServiceTopology) -> impl Iterator<Item = (&Outline, &str, &CommandType)> {
-    service.sagas.iter().flat_map(|saga| {
+/// The non-local commands of sagas, each with its saga and step.
+pub(crate) fn remote_commands(sagas: &[Outline]) -> impl Iterator<Item = (&Outline, &str, &CommandType)> {
+    sagas.iter().flat_map(|saga| {
         saga.steps.iter().flat_map(move |step| {
             let own = step.is_remote().then_some(&step.asks);
             let undos = step.undone_by.iter().filter(|undo| !undo.local).map(|undo| &undo.asks);

@@ -10,6 +10,7 @@ mod draw;
 
 pub use advice::Advice;
 pub use check::TopologyError;
+pub(crate) use check::remote_commands;
 pub use contract::{Contract, Contracts, Map};
 
 use crate::{EventType, saga::Outline};

@@ -151,8 +151,9 @@ impl<'a> Comparison<'a> {
             match event.find(&inbox) {
                 Some(verdict) => self.record_found(&event, lookup.consumer, verdict),
                 None => {
-                    // a misrouted event is in no backlog
-                    let progress = if event.expected_on.is_some() { CatchUp::Done } else { catch_up(&event.topic) };
+                    // a misrouted event is in no backlog, and no backlog ends in an answer without a handler
+                    let is_lost = event.expected_on.is_some() || self.is_unanswered(&event, lookup.consumer);
+                    let progress = if is_lost { CatchUp::Done } else { catch_up(&event.topic) };
                     let mut verdict = event.explain_absence(&self.consumers[lookup.consumer], progress);
                     // after a seek back or a replay, it is pending again
                     if verdict != Verdict::Pending
@@ -182,8 +183,17 @@ impl<'a> Comparison<'a> {
         let was_absent = !self.absent.is_empty() && self.absent.remove(&(consumer, event.identity.clone())).is_some();
         // an addressed copy was counted with its original
         if was_absent || event.only_for.is_none() {
-            self.tally.add(event, consumer, verdict);
+            match verdict {
+                Verdict::Parked | Verdict::Dead if self.is_unanswered(event, consumer) => {
+                    self.tally.add_unanswered(event, consumer);
+                }
+                _ => self.tally.add(event, consumer, verdict),
+            }
         }
+    }
+
+    fn is_unanswered(&self, event: &Event, consumer: usize) -> bool {
+        self.consumers[consumer].unanswered.contains(&event.kind)
     }
 
     fn record_absent(&mut self, event: Arc<Event>, consumer: usize, verdict: Verdict) {

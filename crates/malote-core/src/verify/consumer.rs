@@ -9,7 +9,10 @@ use crate::{
     internal::{
         Extent, ReleaseRow, pattern,
         positions::TypeStart,
-        routing::similarity::{almost_matches, is_version},
+        routing::{
+            Releases, StoredRelease,
+            similarity::{almost_matches, is_version},
+        },
     },
     topology::{ServiceTopology, Topology},
 };
@@ -45,6 +48,10 @@ pub struct Consumer {
     pub(super) horizon: DateTime<Utc>,
     handlers: BTreeMap<String, Handler>,
     starts: Vec<TypeStart>,
+    /// The commands that it no longer answers, although a saga needs them.
+    pub(super) unanswered: BTreeSet<String>,
+    /// The types that it skips on an operator's order.
+    skipped: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -167,6 +174,8 @@ impl Consumer {
             horizon: store.map_or(DateTime::<Utc>::MIN_UTC, ConsumerStore::horizon),
             handlers,
             starts: Vec::new(),
+            unanswered: BTreeSet::new(),
+            skipped: BTreeSet::new(),
         }
     }
 
@@ -185,6 +194,17 @@ impl Consumer {
         }
     }
 
+    /// Stops expecting the types that an operator has told it to skip.
+    pub fn add_skips(&mut self, releases: &[StoredRelease]) {
+        self.skipped.extend(Releases::of(releases, &self.name).skipped().cloned());
+    }
+
+    /// Expects a command that it answered from `since` on, and no longer does. One that it has only stored is missing, too.
+    pub fn add_unanswered(&mut self, command: &str, since: Option<DateTime<Utc>>) {
+        self.handlers.insert(command.to_owned(), Handler { since, topics: None });
+        self.unanswered.insert(command.to_owned());
+    }
+
     /// Whether a start time skips an event. As in the consumer, an exact subscription decides, or else the longest pattern.
     pub(super) fn starts_after(&self, kind: &str, topic: &str, time: DateTime<Utc>) -> bool {
         let keys = self.handlers.keys().filter(|key| pattern::covers(key, Some(topic), kind));
@@ -198,7 +218,8 @@ impl Consumer {
 
     /// Whether it handles this type on this topic.
     pub(super) fn receives(&self, kind: &str, topic: &str) -> bool {
-        self.handlers_of(kind, topic).any(|handler| handler.topics.as_ref().is_none_or(|topics| topics.contains(topic)))
+        let reads = |handler: &Handler| handler.topics.as_ref().is_none_or(|topics| topics.contains(topic));
+        !self.skipped.contains(kind) && self.handlers_of(kind, topic).any(reads)
     }
 
     /// Whether it got its handler for this type only after `at`.

@@ -24,7 +24,7 @@ pub enum Verdict {
     BeforeHandler,
     /// A start position or a seek has skipped it.
     Skipped,
-    /// It was published, the consumer has passed it, and the inbox has no row for it.
+    /// It was published, the consumer has passed it, and the inbox has no row for it. Or it is a command that nobody answers.
     Missing,
     /// The inbox or the consumer's progress could not be read, or the event's source may have changed.
     Unknown,

@@ -4,7 +4,7 @@ use super::{Outcome, Report, Unknown};
 use crate::{
     EventType,
     internal::{
-        routing::{Cause, Routing, System, Traffic, similarity::is_misspelling},
+        routing::{Cause, Routing, System, Traffic, Unanswered, similarity::is_misspelling},
         text::count,
     },
 };
@@ -16,6 +16,8 @@ pub struct RoutingCheck<'a> {
     system: System<'a>,
     stores: BTreeMap<&'a str, &'a Routing>,
     checked: BTreeMap<&'a str, BTreeMap<EventType, Checked<'a>>>,
+    /// The description of each command whose participant is unknown.
+    unanswered: BTreeMap<&'a str, String>,
 }
 
 #[derive(Default)]
@@ -34,7 +36,12 @@ struct Checked<'a> {
 impl<'a> RoutingCheck<'a> {
     /// Takes the name and the routing of each store.
     pub fn new(stores: BTreeMap<&'a str, &'a Routing>) -> Self {
-        Self { system: System::new(stores.values().copied()), stores, checked: BTreeMap::new() }
+        Self { system: System::new(stores.values().copied()), stores, ..Self::default() }
+    }
+
+    /// Makes the outcome unknown if this command was sent.
+    pub fn add_unanswered(&mut self, unanswered: &Unanswered<'a>) {
+        self.unanswered.insert(unanswered.command, unanswered.describe());
     }
 
     /// Counts an event of a service's outbox. Returns the consumers that expect it on another topic, with that topic.
@@ -44,7 +51,10 @@ impl<'a> RoutingCheck<'a> {
         if all.len() >= Traffic::MAX_ROWS && !all.contains_key(&event) {
             return &[];
         }
-        let checked = all.entry(event).or_insert_with_key(|event| check(&self.system, store, event, has_consumer));
+        let checked = all.entry(event).or_insert_with_key(|event| match self.unanswered.get(&*event.name) {
+            Some(doubt) => Checked { doubts: vec![doubt.clone()], is_serious: true, ..Checked::default() },
+            None => check(&self.system, store, event, has_consumer),
+        });
         checked.events += 1;
         &checked.misrouted
     }

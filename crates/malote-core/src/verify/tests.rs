@@ -117,6 +117,19 @@ fn an_event_is_found_by_source_and_id() {
 }
 
 #[test]
+fn an_unanswered_command_is_missing_even_if_it_is_stored_or_unread() {
+    let mut consumers = found(&Topology::default(), &[release("ledger", &["x"], 9, 0)]);
+    consumers[0].add_unanswered("paid", Some(hours_ago(9)));
+    for (state, missing) in
+        [(None, 1), (Some("parked"), 1), (Some("dead"), 1), (Some("done"), 0), (Some("discarded"), 0)]
+    {
+        let inbox = Vec::from_iter(state.map(|state| admitted(&entry(1, 1), true, state)));
+        let report = compare(consumers.clone(), 1, vec![entry(1, 1)], &inbox, CatchUp::Behind);
+        assert_eq!((report.total.missing, report.repairs.len()), (missing, usize::from(state.is_none())), "{state:?}");
+    }
+}
+
+#[test]
 fn handlers_count_from_their_first_release_until_they_are_retired() {
     let total = |topology: &Topology, releases: &[ReleaseRow]| {
         let report = compare(found(topology, releases), 1, vec![entry(1, 1)], &[], CatchUp::Done);

@@ -14,6 +14,8 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 
 
 -- Releases and their handlers.
+ALTER TABLE malote.release
+    ADD COLUMN commands text[], ADD COLUMN resumed_at timestamptz, ADD COLUMN given_up jsonb, ADD COLUMN given_up_at timestamptz;
 
 
 -- Saga documents.

@@ -1,12 +1,18 @@
-//! The tables `declaration` and `traffic`.
+//! The tables `declaration`, `traffic` and `release`.
 
-use crate::{Postgres, record::column, store::micros};
+use crate::{
+    Postgres,
+    record::{self, column},
+    store::micros,
+};
 use malote_core::{
+    Release,
     inspect::InspectFuture,
-    internal::routing::{Declaration, Routing, RoutingStore, Traffic},
+    internal::routing::{Declaration, Routing, RoutingStore, StoredRelease, Traffic},
 };
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
+use uuid::Uuid;
 
 impl RoutingStore for Postgres {
     fn save_declaration<'a>(&'a self, declaration: &'a Declaration, is_start: bool) -> InspectFuture<'a, ()> {
@@ -44,5 +50,15 @@ impl RoutingStore for Postgres {
 
     fn routing(&self) -> InspectFuture<'_, Routing> {
         self.with_context("reading declarations and event counts", self.inner.routing())
+    }
+
+    fn stored_releases<'a>(&'a self, consumer: Option<&'a str>) -> InspectFuture<'a, Vec<StoredRelease>> {
+        let query = self.inner.sql.list_stored_releases.query().bind(consumer).bind(micros(Release::REMEMBERED));
+        self.with_context("reading releases", async { record::read_all(&self.inner.fetch_all(query).await?) })
+    }
+
+    fn save_commands<'a>(&'a self, consumer: &'a str, release: Uuid, commands: &'a [String]) -> InspectFuture<'a, ()> {
+        let query = self.inner.sql.save_release_commands.query().bind(consumer).bind(release).bind(commands);
+        self.with_context("storing the commands of a release", async { self.inner.execute(query).await.map(drop) })
     }
 }

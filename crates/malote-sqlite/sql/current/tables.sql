@@ -295,6 +295,13 @@ CREATE TABLE malote_release (
     since    INTEGER NOT NULL,
     -- when one of them last said that it is at work
     seen_at  INTEGER NOT NULL,
+    -- those of its types that it answers as a participant; NULL until malote 0.5 or later has run it
+    commands TEXT,
+    -- when it last ended an outage of its consumer
+    resumed_at INTEGER,
+    -- {"TYPE": "dead" or "skip"}, from `malote consumer give-up`; valid until the next heartbeat
+    given_up TEXT,
+    given_up_at INTEGER,
     PRIMARY KEY (consumer, id)
 ) WITHOUT ROWID;
 

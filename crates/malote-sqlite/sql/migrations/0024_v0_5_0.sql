@@ -4,6 +4,10 @@
 
 
 -- Releases and their handlers.
+ALTER TABLE malote_release ADD COLUMN commands TEXT;
+ALTER TABLE malote_release ADD COLUMN resumed_at INTEGER;
+ALTER TABLE malote_release ADD COLUMN given_up TEXT;
+ALTER TABLE malote_release ADD COLUMN given_up_at INTEGER;
 
 
 -- Saga documents.

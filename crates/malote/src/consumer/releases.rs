@@ -3,11 +3,12 @@
 //!
 //! ```text
 //!   handled here ──────────────────────────────▶ handled
-//!   another release of the service handles it ─▶ parked, and claimed by a process that has the handler
-//!   none does ─────────────────────────────────▶ skipped (retired.rs); or given up, if it was parked
+//!   another release of the service is awaited ─▶ parked, and claimed by a process that has the handler
+//!   that release is given up ──────────────────▶ a dead letter, which does not hold its key
+//!   none is awaited ───────────────────────────▶ skipped (retired.rs); or a dead letter, if it was parked
 //! ```
 //!
-//! Each process announces its types before it takes its first message. The types of other releases are looked up when
+//! [`routing::Releases::fate`] decides. Each process announces its types before it takes its first message. The types of other releases are looked up when
 //! an unknown one arrives, and cached briefly, so that skipping foreign messages is cheap. A new release waits for
 //! those caches to expire.
 
@@ -16,11 +17,15 @@ use super::{
     execute::{ExecutionError, HandlerError},
     message::RoutedMessage,
 };
-use crate::relay::this_process;
+use crate::{relay::this_process, saga::FIRST};
 use malote_core::{
-    ClaimDue, Class, Due, Parked, Release, ServiceStore, StoreError, chain,
+    ClaimDue, Due, Parked, Release, ServiceStore, StoreError, chain,
     inspect::{ConsumerProcess, RetryLimits, UnhandledType},
-    internal::applies_limits,
+    internal::{
+        applies_limits,
+        routing::{self, Fate, Role, StoredRelease, UnhandledMessage},
+    },
+    saga::Address,
     wire,
 };
 use std::{
@@ -31,8 +36,8 @@ use std::{
 
 /// How often this process announces its types.
 pub(crate) const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
-/// When a message that waits for another release is checked again: that release may be gone by then.
-pub(super) const RECHECK_AFTER: Duration = Duration::from_secs(600);
+/// An older cache, as after a failed read, makes no dead letter.
+const MAX_CACHE_AGE: Duration = Duration::from_secs(10);
 
 /// What this process knows of the releases of its service.
 #[derive(Default)]
@@ -40,7 +45,7 @@ pub(super) struct Releases(Mutex<ReleaseCache>);
 
 #[derive(Default)]
 struct ReleaseCache {
-    releases: Vec<Release>,
+    releases: Vec<StoredRelease>,
     fetched: Option<Instant>,
     /// When this process last announced its types.
     announced: Option<Instant>,
@@ -78,11 +83,15 @@ impl<S: ServiceStore> Consumer<S> {
             let why = chain(&error);
             tracing::warn!(service = %self.service.name, "skipped messages of retired types may go unreported: {why}");
         }
+        if let Err(error) = Box::pin(self.record_commands()).await {
+            let why = chain(&error);
+            tracing::warn!(service = %self.service.name, "a later release may skip commands that it has no handler for: {why}");
+        }
         self.record_retry_limits().await;
         // after this time, all processes know of a release
         let propagation = self.timing().release_cache * 2;
         let (own, mut age, mut others) = (Release::id(&self.service.types()), propagation, false);
-        for release in &self.releases.known().releases {
+        for StoredRelease { release, .. } in &self.releases.known().releases {
             match Release::id(&release.types) == own {
                 true => age = release.age,
                 false => others |= release.silent < Release::AT_WORK,
@@ -101,6 +110,21 @@ impl<S: ServiceStore> Consumer<S> {
             tracing::debug!(service = %self.service.name, "could not record this process's host and pid: {}", chain(&error));
         }
         Ok(())
+    }
+
+    /// Stores which of this release's types are commands, unless that is known.
+    async fn record_commands(&self) -> Result<(), StoreError> {
+        let own = Release::id(&self.service.types());
+        let commands = self.service.routes.iter().filter(|(_, registration)| registration.is_command());
+        let mut commands = Vec::from_iter(commands.map(|(key, _)| key.clone()));
+        commands.sort_unstable();
+        let is_own =
+            |of: &StoredRelease| Release::id(&of.release.types) == own && of.commands.as_ref() == Some(&commands);
+        let is_stored = self.releases.known().releases.iter().any(is_own);
+        match self.service.store.internal() {
+            Some(store) if !is_stored => store.save_commands(&self.service.name, own, &commands).await,
+            _ => Ok(()),
+        }
     }
 
     /// Lists this process for operators, and removes those that have stopped reporting.
@@ -131,29 +155,55 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(());
         }
         let fetched = Some(Instant::now());
-        let releases = self.service.store.releases(&self.service.name).await?;
+        let releases = self.read_releases().await?;
         self.former_types.add(&releases);
         let mut known = self.releases.known();
         (known.releases, known.fetched) = (releases, fetched);
         Ok(())
     }
 
-    /// Whether some release of this service handles the message, according to the cache.
-    pub(super) fn is_ours(&self, message: &RoutedMessage<'_, S>) -> bool {
-        let Some(kind) = message.unhandled() else { return true };
-        Release::handle_on(&self.releases.known().releases, Some(&message.lane.topic), kind)
+    async fn read_releases(&self) -> Result<Vec<StoredRelease>, StoreError> {
+        let (store, name) = (&self.service.store, &*self.service.name);
+        if let Some(store) = store.internal() {
+            return store.stored_releases(Some(name)).await;
+        }
+        let stored = |release| StoredRelease {
+            consumer: name.to_owned(),
+            release,
+            commands: None,
+            resumed: None,
+            given_up: Default::default(),
+        };
+        Ok(store.releases(name).await?.into_iter().map(stored).collect())
     }
 
-    /// The failure of a parked message that has no handler here. It becomes a dead letter only if a fresh cache shows
-    /// that no release handles it.
+    /// What becomes of a message without a handler here, according to the cache.
+    fn fate(&self, message: &RoutedMessage<'_, S>) -> Option<Fate> {
+        let (kind, event, topic) = (message.unhandled()?, message.envelope()?, &*message.lane.topic);
+        let has_moved = || self.service.foreign_commands.iter().any(|of| of.name == kind && of.topic == topic);
+        let role = match Address::of(event) {
+            Ok(Some(_)) if has_moved() => Role::Event,
+            Ok(Some(_)) if event.headers.iter().any(|(name, _)| name == FIRST) => Role::Command,
+            Ok(Some(_)) => Role::OfSaga,
+            _ => Role::Event,
+        };
+        let message = UnhandledMessage { topic, kind, role, is_parked: message.parked().is_some() };
+        Some(routing::Releases::of(&self.releases.known().releases, &self.service.name).fate(message))
+    }
+
+    /// Whether the message is meant for some release of this service.
+    pub(super) fn is_ours(&self, message: &RoutedMessage<'_, S>) -> bool {
+        self.fate(message) != Some(Fate::Skip)
+    }
+
+    /// The failure of a message that is not skipped, and has no handler here.
     pub(super) fn lacks_handler(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
-        let kind = message.unhandled()?;
-        let known = self.releases.known();
-        let given_up = known.is_fresh(self.timing().release_cache)
-            && !Release::handle_on(&known.releases, Some(&message.lane.topic), kind);
-        Some(match given_up {
-            true => HandlerError::new(Class::Final, &format!("{} has no handler for {kind}", self.service.name)),
-            false => HandlerError::unhandled(kind),
+        let (kind, fate) = (message.unhandled()?, self.fate(message)?);
+        let is_fresh = self.releases.known().is_fresh(self.timing().release_cache.max(MAX_CACHE_AGE));
+        Some(match fate {
+            Fate::Park(wait) => HandlerError::unhandled(kind, wait),
+            _ if !is_fresh => HandlerError::unhandled(kind, MAX_CACHE_AGE),
+            Fate::DeadLetter | Fate::Skip => HandlerError::no_handler(&self.service.name, kind),
         })
     }
 

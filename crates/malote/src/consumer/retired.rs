@@ -1,10 +1,13 @@
 //! Reports messages of a type that the service once handled, and now skips.
 //!
-//! Other skipped types are meant for other consumers of the topic. Releases are forgotten after a week, so each type is
+//! Other skipped types are meant for other consumers of the topic. A release may be forgotten, so each type is
 //! also stored as a setting, which stays.
 
 use super::{Consumer, message::RoutedMessage};
-use malote_core::{Release, ServiceStore, StoreError, internal::pattern};
+use malote_core::{
+    ServiceStore, StoreError,
+    internal::{pattern, routing::StoredRelease},
+};
 use std::{
     collections::{BTreeSet, HashMap},
     sync::{Mutex, MutexGuard, PoisonError},
@@ -23,9 +26,9 @@ impl FormerTypes {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn add(&self, releases: &[Release]) {
+    pub(super) fn add(&self, releases: &[StoredRelease]) {
         let mut known = self.known();
-        for kind in releases.iter().flat_map(Release::event_types) {
+        for kind in releases.iter().flat_map(|stored| stored.release.event_types()) {
             if !known.contains_key(kind) {
                 known.insert(kind.to_owned(), None);
             }

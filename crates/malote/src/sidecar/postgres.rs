@@ -11,7 +11,7 @@ use malote_core::{
     internal::{Incident, delivery::Load},
     retry::Policy,
     saga::Address,
-    topology::ServiceTopology,
+    topology::{Contract, ServiceTopology},
 };
 use malote_postgres::{
     Postgres, Tx,
@@ -102,11 +102,17 @@ pub struct Declaration {
     pub undelivered: Vec<EventType>,
     /// Warnings about the settings, each with its fix.
     pub warnings: Vec<String>,
+    /// The name and version of each of its sagas.
+    pub sagas: Vec<(String, u32)>,
+    /// The commands that other services answer.
+    pub foreign_commands: Vec<EventType>,
+    /// Types, each with what its key stands for.
+    pub keys: Vec<(String, String)>,
 }
 
 /// Adds a declaration to a mounted sidecar, which stores it. The subscriptions stay those of [`mount`].
 pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Service<Postgres> {
-    let Declaration { topology: declared, undelivered, warnings } = declaration;
+    let Declaration { topology: declared, undelivered, warnings, sagas, foreign_commands, keys } = declaration;
     service.is_declared = declared != ServiceTopology::default();
     let topology = &mut service.topology;
     (topology.emits, topology.terminal) = (declared.emits, declared.terminal);
@@ -115,6 +121,12 @@ pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Serv
         own.map_or(&mut topology.emits, |own| &mut own.emits).extend(route.emits);
     }
     (service.undelivered, service.warnings) = (undelivered, warnings);
+    (service.declared_sagas, service.foreign_commands) = (sagas, foreign_commands);
+    for (kind, key) in keys {
+        let mut contract = Contract::default();
+        contract.key = Some(key);
+        service.contracts.declare(&kind, contract);
+    }
     service
 }
 

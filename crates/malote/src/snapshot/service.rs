@@ -34,6 +34,10 @@ pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnap
     if service.sum(|consumer| consumer.parked_messages) > 0 {
         add_waits(store, &mut service).await;
     }
+    if service.knows(Part::Routing) {
+        let added = Box::pin(add_handlers(store, &mut service)).await;
+        known(&mut service.unknown, Part::Routing, added);
+    }
     if let Some(store) = store.internal().filter(|_| !service.pauses.is_empty()) {
         let seeks = Operator::new(store).pending_seeks().await;
         service.pending_seeks = known(&mut service.unknown, Part::Pauses, seeks).unwrap_or_default();
@@ -45,6 +49,19 @@ pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnap
         service.ignoring_limits = earlier.iter().map(|of| format!("pid {} on {}", of.pid, of.host)).collect();
     }
     Ok(service)
+}
+
+/// Adds what shows that a handler is missing.
+async fn add_handlers(inspect: &dyn Inspect, service: &mut ServiceSnapshot) -> Result<(), StoreError> {
+    let Some(store) = inspect.internal() else { return Ok(()) };
+    if service.sum(|consumer| consumer.dead) > 0 {
+        service.unhandled_letters = Operator::new(store).unhandled_letters().await?;
+    }
+    service.releases = store.stored_releases(None).await?;
+    if !service.status.saga_versions.is_empty() {
+        service.outlines = inspect.saga_definitions().await?;
+    }
+    Ok(())
 }
 
 async fn add_waits(store: &dyn Inspect, service: &mut ServiceSnapshot) {

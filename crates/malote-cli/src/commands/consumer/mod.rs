@@ -1,5 +1,6 @@
 //! `malote consumer`.
 
+mod give_up;
 mod limit;
 mod list;
 mod rename;
@@ -9,7 +10,7 @@ mod steps;
 
 use crate::output::{CommandError, Exit};
 
-/// List, move, rebuild, limit, rename or retire consumers
+/// List, move, rebuild, limit, rename or retire consumers, or give up a handler
 #[derive(clap::Args)]
 pub struct Args {
     #[command(subcommand)]
@@ -22,6 +23,7 @@ enum Command {
     Seek(seek::SeekArgs),
     Rebuild(seek::RebuildArgs),
     Limit(limit::Args),
+    GiveUp(give_up::Args),
     Rename(rename::Args),
     Retire(retire::Args),
 }
@@ -33,6 +35,7 @@ impl Args {
             Command::Seek(args) => Box::pin(args.run()).await,
             Command::Rebuild(args) => Box::pin(args.run()).await,
             Command::Limit(args) => Box::pin(args.run()).await,
+            Command::GiveUp(args) => Box::pin(args.run()).await,
             Command::Rename(args) => Box::pin(args.run()).await,
             Command::Retire(args) => Box::pin(args.run()).await,
         }

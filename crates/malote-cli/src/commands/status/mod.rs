@@ -99,7 +99,8 @@ impl Args {
         let snapshot = gather(async { (services, unreachable) }, &broker, &topology, clock::timeout(BROKER_TIMEOUT));
         let (age, is_age_explicit) = (self.max_age.unwrap_or(Limits::default().age), self.max_age.is_some());
         let limits = Limits { age, is_age_explicit, dead: self.max_dead, stuck: self.max_stuck };
-        Ok(Snapshot { limits, strict_mode: settings::is_strict_mode(), ..snapshot.await })
+        let (strict_mode, order_waivers) = (settings::is_strict_mode(), settings::order_waivers());
+        Ok(Snapshot { limits, strict_mode, order_waivers, ..snapshot.await })
     }
 
     async fn read(&self, store: &Store) -> Result<ServiceSnapshot, StoreError> {
@@ -120,7 +121,7 @@ impl Args {
             // the query has reported it
             Kind::DatabaseUnreadable => false,
             Kind::BrokerUnreachable | Kind::Unreadable => self.check || self.json,
-            _ => self.check && finding.severity == Severity::Critical,
+            _ => self.check && finding.severity >= Severity::Unknown,
         }
     }
 }

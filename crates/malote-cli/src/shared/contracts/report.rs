@@ -5,6 +5,7 @@ use crate::{
     output::{self, CommandError, Exit, count, plain, plain_lines},
     settings::{self, model::Waiver},
 };
+use malote_core::internal::routing::OrderWaiver;
 use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -54,6 +55,7 @@ impl Report {
                 }
             }
             let was_checked = match (waiver.earlier, &*waiver.problem) {
+                (_, OrderWaiver::PROBLEM) => false,
                 (true, _) => self.checked.earlier_versions > 0,
                 (_, "stored" | "unfinished") => self.checked.databases > 0,
                 _ => true,

@@ -29,7 +29,10 @@ impl Review {
         let contradictions = if documents.settings.is_some() { contradictions(settings::get()?) } else { Vec::new() };
         Ok(Self {
             errors: map.check().iter().map(wording::error).collect(),
-            advice: remarks(wording::advice(map), is_strict),
+            advice: remarks(wording::advice(map), is_strict)
+                .into_iter()
+                .chain(remarks(wording::order_advice(map), false))
+                .collect(),
             warnings: remarks(contradictions, settings::is_strict_mode()),
         })
     }

@@ -2,6 +2,7 @@
 
 use crate::settings::{self, model::Service};
 use malote::topology::{Advice, Map, TopologyError};
+use malote_core::internal::routing::unordered_types;
 
 /// The section of a service that `malote.toml` declares.
 fn declared(name: &str) -> Option<&'static Service> {
@@ -51,6 +52,11 @@ pub fn advice(map: &Map) -> Vec<String> {
         Some(reworded.unwrap_or_else(|| advice.to_string()))
     };
     map.advice().iter().filter_map(describe).collect()
+}
+
+/// Unlike [`advice`], it fails no check, whatever is strict.
+pub fn order_advice(map: &Map) -> Vec<String> {
+    unordered_types(map, &settings::order_waivers()).iter().map(ToString::to_string).collect()
 }
 
 /// Unlike in Rust, the `emits` of a declared handler include the events that it schedules.

@@ -122,7 +122,14 @@ fn declaration(name: &str, settings: &Settings, delivery: &mut Delivery) -> Resu
     // omissions have a finding of their own
     let warnings = settings::strict::warnings();
     delivery.omissions().try_for_each(|why| report(&why))?;
-    Ok(Declaration { topology: delivery.declared.clone(), undelivered: delivery.undelivered.clone(), warnings })
+    Ok(Declaration {
+        topology: delivery.declared.clone(),
+        undelivered: delivery.undelivered.clone(),
+        warnings,
+        sagas: delivery.sagas.iter().map(|document| (document.name().to_owned(), document.version())).collect(),
+        foreign_commands: delivery.foreign_commands(),
+        keys: delivery.source.keys().map(|(kind, key)| (kind.clone(), key.clone())).collect(),
+    })
 }
 
 fn subscriptions(settings: &Settings, delivery: Delivery) -> Result<Subscriptions, CommandError> {

@@ -45,7 +45,8 @@ INSERT INTO malote_setting (name, value) VALUES
     ('leader:3333@web-1', 2), ('replayable', 1036800),
     ('retry:"ledger":attempts:moved.v1', 2), ('retry:"ledger":seconds:moved.v1', 86400);
 INSERT INTO malote_release (consumer, id, types, since, seen_at)
-SELECT 'ledger', '37eb3585-211a-5773-9bab-b93a08e1b462', '["moved.v1"]', now - 300000, now - 60000 FROM malote_clock;
+SELECT 'ledger', '37eb3585-211a-5773-9bab-b93a08e1b462',
+       '["moved.v1", "stock.reserve.v1", "stock.release.v1", "card.charge.v1", "parcel.send.v1"]', now - 300000, now - 60000 FROM malote_clock;
 INSERT INTO malote_incident (at, kind, service, topic, detail)
 SELECT now - 270000, 'records-lost', 'ledger', 'moved.v1', '2 records of partition 1 were removed before they were read'
   FROM malote_clock;

@@ -57,7 +57,7 @@ pub struct Fault {
 impl Fault {
     /// Whether it uses an attempt and may be retried. Only such failures can show an outage.
     pub fn is_retryable(&self) -> bool {
-        self.class != Class::Final && self.defer.is_none()
+        !matches!(self.class, Class::Final | Class::Unhandled) && self.defer.is_none()
     }
 }
 
@@ -135,6 +135,10 @@ fn after_failure(facts: &Facts, fault: Fault, policy: &Policy, jitter: f64) -> V
         return Verdict::Suspend { attempts: facts.number.saturating_sub(1) };
     }
     let attempts = facts.number.saturating_sub(u32::from(fault.defer.is_some()));
+    // its key must not wait for a handler that may never return
+    if fault.class == Class::Unhandled && fault.defer.is_none() {
+        return Verdict::DeadLetter { attempts, hold: false };
+    }
     // it does not age while no process can handle it
     let age = if fault.is_lacking { Duration::ZERO } else { facts.age };
     match policy.next(fault.class, attempts, age, fault.defer, jitter) {
@@ -230,11 +234,14 @@ mod tests {
             let is_dead = fault(facts).is_some_and(|fault| match fault.defer {
                 _ if fault.class == Class::Final => true,
                 Some(_) => facts.age > LIMIT && !fault.is_lacking,
+                None if fault.class == Class::Unhandled => true,
                 None => !facts.is_outage && (facts.age > LIMIT || facts.number == LAST),
             });
             assert_eq!(matches!(verdict, Verdict::DeadLetter { .. }), is_dead, "{facts:?}");
             if is_dead {
-                assert_eq!(verdict.blocks_lane(), holds && (facts.has_key || facts.origin == Origin::Parked));
+                let is_given_up = fault(facts).is_some_and(|of| of.class == Class::Unhandled && of.defer.is_none());
+                let has_key = facts.has_key || facts.origin == Origin::Parked;
+                assert_eq!(verdict.blocks_lane(), holds && has_key && !is_given_up);
             }
         });
     }

@@ -43,7 +43,7 @@ pub struct Command {
 /// The severity of a finding, the lowest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
-    /// Something cannot be checked in this setup.
+    /// Advice, or something that cannot be checked in this setup.
     Info,
     /// It needs attention, but does not fail `status --check`.
     Warning,
@@ -115,6 +115,8 @@ kinds! {
     MisroutedEvent = "misrouted_event", Critical;
     /// A sidecar does not deliver a type that its service declares.
     UndeliveredType = "undelivered_type", Critical;
+    /// A saga can send a command that no service answers.
+    UnansweredCommand = "unanswered_command", Critical;
     /// Events are not published in time.
     OutboxLag = "outbox_lag", Critical;
     /// Scheduled messages are not sent in time.
@@ -183,6 +185,8 @@ kinds! {
     LargeWal = "large_wal", Warning;
     /// The tables are newer than this program.
     NewerTables = "newer_tables", Warning;
+    /// A consumer gets two types of one publisher in any order.
+    UnorderedTypes = "unordered_types", Info;
     /// Something cannot be checked in this setup.
     NotChecked = "not_checked", Info;
 }

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::internal::{
     Incident, IncidentRow, Pause, TypeLimit,
+    routing::UnhandledLetters,
     text::{age, count},
 };
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -60,6 +61,7 @@ pub(super) fn service(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fin
         .chain(service.pauses.iter().map(|pause| paused(service, pause)))
         .chain(service.type_limits.iter().map(|limit| type_limit(service, limit)))
         .chain(more_incidents(service))
+        .chain(service.unhandled_letters.iter().map(|letters| unhandled_letters(service, letters, limits)))
         .chain(waits::findings(service, snapshot))
         .chain(stored::findings(service, snapshot))
         .chain(no_saga_code(service))
@@ -200,6 +202,9 @@ fn undecided(n: u64, what: &str) -> String {
 
 fn dead_letters(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let (dead, held) = (service.dead_letters(), service.sum(|consumer| consumer.held_keys));
+    if held == 0 && service.unhandled_letters.iter().map(|of| of.letters).sum::<u64>() == dead {
+        return None;
+    }
     let held = if held > 0 { format!("; {} held until then", at_least(held, "key")) } else { String::new() };
     let finding = Finding::new(Kind::DeadLetters, undecided(dead, "dead letter") + &held);
     let finding = match dead {
@@ -208,6 +213,21 @@ fn dead_letters(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
         _ => finding.command(&["dead", "list", "--group"]).command(&["dead", "redrive", "--all", "--dry-run"]),
     };
     Some(finding.warning_if(is_within(dead, limits.dead)))
+}
+
+/// Their keys have gone on, so a redrive comes after newer messages.
+fn unhandled_letters(service: &ServiceSnapshot, of: &UnhandledLetters, limits: &Limits) -> Finding {
+    let UnhandledLetters { consumer, kind, letters } = of;
+    let summary = format!("{}: {consumer} had no handler for {kind}", undecided(*letters, "dead letter"));
+    let advice = format!(
+        "Deploy the handler, then redrive them; they will follow newer messages of their keys. If it is gone for good, \
+         discard them, and run `malote consumer give-up {consumer} --type {kind} --skip`."
+    );
+    let selection = ["--by", consumer, "--type", kind, "--class", "unhandled"];
+    Finding::new(Kind::DeadLetters, summary)
+        .advice(advice)
+        .command(&[&["dead", "redrive"][..], &selection, &["--force-stale", "--reason", "TEXT"]].concat())
+        .warning_if(is_within(service.dead_letters(), limits.dead))
 }
 
 fn stuck_sagas(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {

@@ -7,7 +7,7 @@ use crate::{
         IncidentRow, ParkedWait, PartitionOwner, Pause, StoredFinding, SuspendedType, TypeLimit,
         identity::{Registration, TransportIdentity},
         positions::PendingSeek,
-        routing::Routing,
+        routing::{OrderWaiver, Routing, StoredRelease, UnhandledLetters},
     },
     saga,
 };
@@ -31,6 +31,8 @@ pub struct Snapshot {
     pub limits: Limits,
     /// Whether suspected mistakes are critical, whatever the services declare.
     pub strict_mode: bool,
+    /// The types whose order needs no advice.
+    pub order_waivers: Vec<OrderWaiver>,
 }
 
 impl Snapshot {
@@ -108,6 +110,12 @@ pub struct ServiceSnapshot {
     pub stuck_flows: Vec<FlowRow>,
     /// The declarations and the traffic in its database.
     pub routing: Routing,
+    /// The releases of its consumers; empty unless they were read.
+    pub releases: Vec<StoredRelease>,
+    /// The saga versions that have run on its database; empty unless they were read.
+    pub outlines: Vec<saga::Outline>,
+    /// Its dead letters that lacked a handler; empty unless they were read.
+    pub unhandled_letters: Vec<UnhandledLetters>,
     /// Its open incidents.
     pub incidents: Vec<IncidentRow>,
     /// Whether more incidents are open than are listed.
@@ -145,7 +153,7 @@ pub enum Part {
     Backlogs,
     /// [`ServiceSnapshot::flows`] and [`ServiceSnapshot::stuck_flows`].
     Flows,
-    /// [`ServiceSnapshot::routing`].
+    /// [`ServiceSnapshot::routing`], and what is read about releases and their handlers.
     Routing,
     /// [`ServiceSnapshot::registrations`].
     Identities,

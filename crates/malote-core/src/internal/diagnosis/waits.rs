@@ -173,8 +173,12 @@ impl Waits<'_> {
             let (keys, oldest) = (at_least(of.keys, "key"), age(seconds));
             let summary = format!("no process handles {}: {keys} parked, the oldest for {oldest}", of.kind);
             Finding::new(Kind::NoHandler, summary)
-                .advice("Start a release that has the handler.")
+                .advice(
+                    "Start a release that has the handler. After an hour without one, the messages become dead letters and \
+                     their keys continue. The second command does that now; add --skip if the handler is gone for good.",
+                )
                 .command(&["parked", "--class", "unhandled"])
+                .command(&["consumer", "give-up", &of.consumer, "--type", &of.kind, "--reason", "TEXT"])
                 .critical_if(self.is_too_old(seconds) && !self.is_exempt(&of.consumer, Some(&of.kind)))
         })
     }

@@ -33,6 +33,12 @@ pub struct Declaration {
     /// How a sidecar's application differs from it.
     #[serde(skip_serializing_if = "Drift::is_empty")]
     pub drift: Drift,
+    /// The saga versions in its code or settings. A sidecar also runs stored ones that are no longer declared.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub sagas: Vec<(String, u32)>,
+    /// What the key of a type stands for, where that is declared.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub keys: BTreeMap<String, String>,
 }
 
 /// How the declaration that an application serves differs from that of its sidecar.

@@ -5,27 +5,42 @@
 //!                                    ├─▶ System ─▶ Mismatch ┤
 //!   relay, consumer ──▶ Traffic ─────┘                     └─▶ verify
 //! ```
+//!
+//! `releases.rs` and `commands.rs` deal with handlers that are gone, and `order.rs` with types on different topics.
 
+mod commands;
 mod declaration;
+mod give_up;
+mod order;
+mod releases;
 pub(crate) mod similarity;
 mod system;
 mod traffic;
 
+pub use commands::*;
 pub use declaration::*;
+pub use give_up::*;
+pub use order::*;
+pub use releases::*;
 pub use system::*;
 pub use traffic::*;
 
 use crate::{EventType, inspect::InspectFuture};
+use uuid::Uuid;
 
-/// The tables `declaration` and `traffic`.
+/// The tables `declaration`, `traffic` and `release`.
 pub trait RoutingStore {
     /// Stores or renews a declaration, and deletes those of its service that are no longer renewed. A start also clears
     /// [`Traffic::is_undeclared`].
     fn save_declaration<'a>(&'a self, declaration: &'a Declaration, is_start: bool) -> InspectFuture<'a, ()>;
     /// Adds to the counts of a service.
     fn save_traffic<'a>(&'a self, service: &'a str, counts: &'a [Traffic]) -> InspectFuture<'a, ()>;
-    /// Reads both tables.
+    /// Reads the declarations and the traffic.
     fn routing(&self) -> InspectFuture<'_, Routing>;
+    /// Reads the releases of one consumer, or of all. Those without known commands are [forgotten](crate::Release::REMEMBERED).
+    fn stored_releases<'a>(&'a self, consumer: Option<&'a str>) -> InspectFuture<'a, Vec<StoredRelease>>;
+    /// Stores which of a recorded release's types are commands.
+    fn save_commands<'a>(&'a self, consumer: &'a str, release: Uuid, commands: &'a [String]) -> InspectFuture<'a, ()>;
 }
 
 /// The declarations and the traffic of all services of one database.

@@ -43,12 +43,22 @@ impl Tally {
     }
 
     pub fn add(&mut self, event: &Event, consumer: usize, verdict: Verdict) {
-        self.total.add(verdict);
-        self.routes.entry((event.outbox, consumer)).or_default().add(verdict);
+        self.count(event, consumer, verdict);
         if verdict == Verdict::Missing {
             self.add_loss(event, consumer);
             self.list(event, consumer);
         }
+    }
+
+    /// Counts a command that its consumer has stored, and does not answer. A replay would be a duplicate.
+    pub fn add_unanswered(&mut self, event: &Event, consumer: usize) {
+        self.count(event, consumer, Verdict::Missing);
+        self.list(event, consumer);
+    }
+
+    fn count(&mut self, event: &Event, consumer: usize, verdict: Verdict) {
+        self.total.add(verdict);
+        self.routes.entry((event.outbox, consumer)).or_default().add(verdict);
     }
 
     fn add_loss(&mut self, event: &Event, consumer: usize) {

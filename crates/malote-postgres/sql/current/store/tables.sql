@@ -357,6 +357,13 @@ CREATE TABLE malote.release (
     since    timestamptz NOT NULL DEFAULT malote.clock(),
     -- when one of them last said that it is at work
     seen_at  timestamptz NOT NULL DEFAULT malote.clock(),
+    -- those of its types that it answers as a participant; NULL until malote 0.5 or later has run it
+    commands text[],
+    -- when it last ended an outage of its consumer
+    resumed_at timestamptz,
+    -- {"TYPE": "dead" or "skip"}, from `malote consumer give-up`; valid until the next heartbeat
+    given_up jsonb,
+    given_up_at timestamptz,
     PRIMARY KEY (consumer, id)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

@@ -1,4 +1,4 @@
-//! The tables `malote_declaration` and `malote_traffic`.
+//! The tables `malote_declaration`, `malote_traffic` and `malote_release`.
 
 use crate::store::{
     Sqlite, WriterKind, failed,
@@ -6,13 +6,14 @@ use crate::store::{
     relay::millis,
 };
 use malote_core::{
-    StoreError,
+    Release, StoreError,
     inspect::InspectFuture,
-    internal::routing::{Declaration, Routing, RoutingStore, Traffic},
+    internal::routing::{Declaration, Routing, RoutingStore, StoredRelease, Traffic},
 };
 use serde_json::{Value, json};
 use sqlx::query;
 use std::time::Duration;
+use uuid::Uuid;
 
 impl RoutingStore for Sqlite {
     fn save_declaration<'a>(&'a self, declaration: &'a Declaration, is_start: bool) -> InspectFuture<'a, ()> {
@@ -43,6 +44,17 @@ impl RoutingStore for Sqlite {
                 traffic: self.find(doing, query(include_str!("../../../sql/list_traffic.sql"))).await?,
             })
         }))
+    }
+
+    fn stored_releases<'a>(&'a self, consumer: Option<&'a str>) -> InspectFuture<'a, Vec<StoredRelease>> {
+        let list = query(include_str!("../../../sql/list_stored_releases.sql")).bind(consumer.map(text));
+        Box::pin(self.find("reading releases", list.bind(millis(Release::REMEMBERED))))
+    }
+
+    fn save_commands<'a>(&'a self, consumer: &'a str, release: Uuid, commands: &'a [String]) -> InspectFuture<'a, ()> {
+        let save = query(include_str!("../../../sql/save_release_commands.sql")).bind(text(consumer));
+        let save = save.bind(release.to_string()).bind(json!(commands).to_string());
+        Box::pin(write(self, "storing the commands of a release", vec![save]))
     }
 }
 

@@ -1,6 +1,6 @@
 //! Why a transaction did not commit, and how an attempt failed.
 
-use crate::{consumer::releases, no_connection};
+use crate::no_connection;
 use malote_core::{Class, Failure, Store, StoreError, cut_reason, internal::delivery::Fault};
 use std::time::Duration;
 
@@ -121,9 +121,14 @@ impl HandlerError {
     }
 
     /// This process has no handler for the message, and another one of the service has.
-    pub fn unhandled(kind: &str) -> Self {
-        let fault = Fault { class: Class::Unhandled, defer: Some(releases::RECHECK_AFTER), is_lacking: true };
+    pub fn unhandled(kind: &str, recheck_after: Duration) -> Self {
+        let fault = Fault { class: Class::Unhandled, defer: Some(recheck_after), is_lacking: true };
         Self { fault, ..Self::new(fault.class, &format!("waits for a process that handles {kind}")) }
+    }
+
+    /// No process with the handler is awaited any longer.
+    pub fn no_handler(service: &str, kind: &str) -> Self {
+        Self::new(Class::Unhandled, &format!("{service} has no handler for {kind}"))
     }
 
     /// The error for a message past the crash limit. `runs` counts its unfinished runs, including the next one.

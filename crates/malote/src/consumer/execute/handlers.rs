@@ -7,7 +7,7 @@ use super::{
     transaction::{Member, Plan},
 };
 use crate::{
-    consumer::targets::Applied,
+    consumer::{ANNOUNCE_INTERVAL, targets::Applied},
     saga::{Prefetch, UnitOfWork},
 };
 use malote_core::{
@@ -86,7 +86,9 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> Applied {
         let messages = members.iter().filter_map(|member| Some((member.message, member.message.envelope()?)));
         let (messages, first) = (Vec::from_iter(messages), members[0].message);
-        let Some(route) = first.route else { return Err(HandlerError::unhandled(first.kind().unwrap_or_default())) };
+        let Some(route) = first.route else {
+            return Err(HandlerError::unhandled(first.kind().unwrap_or_default(), ANNOUNCE_INTERVAL));
+        };
         let applied = route.target.apply(self, tx, &messages, unit).await;
         // many slow handlers in one transaction are no stall
         self.heartbeat.advanced();

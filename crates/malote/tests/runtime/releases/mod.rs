@@ -5,7 +5,7 @@ mod versions;
 use self::rollout::{note, *};
 use crate::common::{scenarios::rollout, *};
 use malote::{
-    Failure, Outcome, Timing, Transaction,
+    Event, Failure, Outcome, Timing, Transaction,
     inspect::{Filter, Inspect},
     retry::Policy,
     with,
@@ -25,6 +25,8 @@ on_each_store!(
     what_no_release_handles_is_passed_over,
     what_a_release_that_was_rolled_back_handled_waits_for_it,
     what_the_next_release_does_without_is_given_up,
+    an_old_process_that_restarts_gives_nothing_up,
+    a_rollback_frees_its_keys_after_an_hour_and_skips_nothing,
 );
 
 /// Refuses all things until it is mended.
@@ -117,5 +119,63 @@ async fn what_the_next_release_does_without_is_given_up<S: TestStore>(rollout: R
     rollout.handled.until(|handled| handled.len() >= 20).await;
     running.stop().await;
     assert_eq!(rollout.store.count("SELECT count(*) FROM malote.parked").await, 0);
+    rollout.writing.stop().await;
+}
+
+/// Lets this time pass, with the heartbeats of the older release.
+async fn run_older_for<S: TestStore>(rollout: &Rollout<S>, minutes: u64) {
+    for _ in 0..minutes.div_ceil(4) {
+        rollout.store.advance_clock(Duration::from_secs(4 * 60)).await;
+        rollout.store.note_release("worker", &[Known::TYPE.into()]).await.unwrap();
+    }
+}
+
+/// While the new release is down for ten minutes, and after both were down for two hours.
+async fn an_old_process_that_restarts_gives_nothing_up<S: TestStore>(rollout: Rollout<S>) {
+    serve(rollout.older()).await.stop().await;
+    for (first, is_outage) in [(0, false), (20, true)] {
+        serve(rollout.newer()).await.stop().await;
+        match is_outage {
+            true => rollout.store.advance_clock(2 * HOUR).await,
+            false => run_older_for(&rollout, 10).await,
+        }
+        let old = serve(rollout.older()).await;
+        rollout.publish(first..first + 20, added).await;
+        rollout.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
+        let new = serve(rollout.newer()).await;
+        rollout.until_done(first + 20).await;
+        stop_all([old, new]).await;
+    }
+    in_order(&rollout.handled.all(), 0..40);
+    rollout.nothing_is_left().await;
+}
+
+async fn a_rollback_frees_its_keys_after_an_hour_and_skips_nothing<S: TestStore>(rollout: Rollout<S>) {
+    let older = || serve(rollout.older().retry(Policy::default().hold()));
+    let dead = "SELECT count(*) FROM malote.dead WHERE class = 'unhandled' AND NOT holds_key";
+    older().await.stop().await;
+    serve(rollout.newer()).await.stop().await;
+    let old = older().await;
+    rollout.publish(0..40, added).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.parked", 30).await;
+    old.stop().await;
+    run_older_for(&rollout, 60).await;
+    let old = older().await;
+    rollout.store.until_count(dead, 20).await;
+    rollout.until_done(20).await;
+    old.stop().await;
+
+    // beyond the week after which a release is forgotten
+    for _ in 0..2 {
+        rollout.store.advance_clock(4 * 24 * HOUR).await;
+        rollout.store.note_release("worker", &[Known::TYPE.into()]).await.unwrap();
+    }
+    run_older_for(&rollout, 60).await;
+    let old = older().await;
+    rollout.publish(40..60, added).await;
+    rollout.store.until_count(dead, 30).await;
+    rollout.until_done(30).await;
+    old.stop().await;
+    in_order(&rollout.handled.all(), (0..60).step_by(2));
     rollout.writing.stop().await;
 }

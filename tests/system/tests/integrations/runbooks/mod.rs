@@ -2,6 +2,7 @@
 
 mod consumers;
 mod manual;
+mod releases;
 mod repairs;
 mod scene;
 mod services;
@@ -17,9 +18,11 @@ use system_tests::Transport;
 const SCENARIOS_AT_ONCE: usize = 3;
 
 async fn run_all(transport: Transport) {
-    let setup = Setup { transport, manual: Manual::read(&["consumers.md", "repairs.md"]) };
+    let setup = Setup { transport, manual: Manual::read(&["consumers.md", "releases.md", "repairs.md"]) };
     let scenarios: Vec<LocalBoxFuture<'_, ()>> = vec![
         repairs::replay(&setup).boxed_local(),
+        releases::rollback(&setup).boxed_local(),
+        releases::unanswered_command(&setup).boxed_local(),
         consumers::start(&setup).boxed_local(),
         consumers::seek(&setup).boxed_local(),
         consumers::rename_and_retire(&setup).boxed_local(),

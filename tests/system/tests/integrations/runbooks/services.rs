@@ -38,10 +38,13 @@ pub enum Role {
     Publisher,
     Coordinator,
     Participant,
+    ParticipantWithoutInvoice,
     /// Records both types in `handled`.
     Consumer,
     /// The same, but fails for some events.
     Faulty,
+    /// Handles only [`Placed`].
+    OldConsumer,
     /// Starts from now, and handles only [`Placed`].
     NewConsumer,
     /// Records [`Placed`] in the projection `totals`, and [`Paid`] in `handled`.
@@ -119,6 +122,8 @@ async fn run<S: TestStore>(store: S, Settings { role, name, transport, .. }: &Se
         Role::Publisher => service.emits::<Placed>().emits::<Paid>(),
         Role::Coordinator => service.sagas(sagas.clone()),
         Role::Participant => service.command(charge::<S::Tx>).command(invoice::<S::Tx>).command(refund::<S::Tx>),
+        Role::ParticipantWithoutInvoice => service.command(charge::<S::Tx>).command(refund::<S::Tx>),
+        Role::OldConsumer => service.on(placed::<S::Tx>),
         Role::Consumer => service.on(placed::<S::Tx>).on(paid::<S::Tx>),
         Role::Faulty => service.on(faulty::<S::Tx>).on(paid::<S::Tx>).retry(policy),
         Role::NewConsumer => service.on(placed::<S::Tx>).start_from(StartPosition::Now),

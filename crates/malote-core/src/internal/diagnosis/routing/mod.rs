@@ -1,5 +1,7 @@
 //! Findings about events that miss their consumers, or contradict a declaration.
 
+mod commands;
+mod order;
 #[cfg(test)]
 mod tests;
 
@@ -41,6 +43,8 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
         let all = undeclared(&service.routing).into_iter().chain(overflow(&service.routing));
         all.for_each(|finding| add(&service.name, snapshot.is_strict(service), finding));
     }
+    findings.extend(commands::findings(snapshot));
+    findings.extend(order::findings(snapshot));
     findings
 }
 

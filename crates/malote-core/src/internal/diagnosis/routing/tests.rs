@@ -1,13 +1,15 @@
 //! Tables of set-ups, and the findings that each must give.
 
 use crate::{
-    EventType,
+    EventType, Release,
     internal::{
         diagnosis::{Broker, Finding, Kind, ServiceSnapshot, Severity, Snapshot, diagnose},
-        routing::{Activity, Declaration, Routing, StoredDeclaration, Traffic},
+        routing::{Activity, Declaration, Routing, StoredDeclaration, StoredRelease, Traffic},
     },
+    saga::{self, SagaCount},
     topology::{Reaction, Route},
 };
+use serde_json::json;
 use std::time::Duration;
 
 /// Databases are separated by `|`, declarations by `;`. A declaration is a service's name and facts of the form
@@ -40,6 +42,8 @@ fn add_declaration(routing: &mut Routing, facts: &str) {
                 let consumes = EventType { name: "reply".into(), topic: "reply".into() };
                 declaration.topology.routes.push(Route { consumes, by: Reaction::Saga, emits: vec![event] })
             }
+            "returns" => declaration.topology.routes.last_mut().unwrap().emits.push(event),
+            "key" => _ = declaration.keys.insert(event.name, event.topic),
             "omits" => declaration.undelivered.push(event),
             "lacks" => declaration.drift.undelivered.push(event),
             "warns" => declaration.warnings.push(event.name),
@@ -161,6 +165,123 @@ fn a_type_that_may_be_rare_is_only_a_note() {
     {
         assert_eq!(Vec::from_iter(findings(setup, true).iter().map(|of| of.severity)), [Severity::Info], "{setup}");
     }
+}
+
+#[test]
+fn types_of_one_publisher_on_different_topics_are_a_note_even_in_strict_mode() {
+    for (setup, pairs) in [
+        ("c on:a on:b | p emits:a emits:b", &["a and b"][..]),
+        ("c on:a on:b emits:a emits:b", &["a and b"]),
+        ("c on:*=t on:b | p emits:a=t emits:b", &["a and b"]),
+        ("c on:a on:b | p published:a published:b", &["a and b"]),
+        ("c on:a on:b | p on:x returns:a on:y returns:b", &["a and b"]),
+        ("c on:a on:b | p emits:a emits:b key:a=order key:b=order", &["a and b"]),
+        ("c on:a on:b | p emits:a emits:b key:a=order", &["a and b"]),
+        ("c on:a on:b on:d on:e | p emits:a emits:b emits:d emits:e", &["a and b", "a and d", "a and e"]),
+        ("c on:a on:b; p emits:a emits:b | p emits:a emits:b; c on:a on:b", &["a and b"]),
+        ("c on:a=t on:b=t | p emits:a=t emits:b=t", &[]),
+        ("c on:a on:b | p emits:a | q emits:b", &[]),
+        ("c on:a on:b | p on:x returns:a returns:b", &[]),
+        ("c on:a on:b | p emits:a emits:b key:a=order key:b=customer", &[]),
+        ("c on:a on:b key:b=customer | p emits:a emits:b key:a=order", &[]),
+        ("c on:*=eu on:*=us | p emits:a=eu emits:a=us emits:b=eu emits:b=us", &[]),
+        // a saga's reply, and its end events
+        ("c on:a on:reply | p emits:a emits:reply | s sends:x", &[]),
+        ("c on:done on:undone | s sends:done sends:undone", &[]),
+    ] {
+        let found = findings(setup, true);
+        assert_eq!(found.len(), pairs.len(), "{setup}: {found:?}");
+        for (Finding { service, severity, summary, .. }, pair) in found.iter().zip(pairs) {
+            assert_eq!((service.as_deref(), *severity), (Some("c"), Severity::Info), "{setup}");
+            assert!(summary.contains(pair) && summary.contains("a shared topic"), "{setup}: {summary}");
+        }
+    }
+}
+
+/// The coordinator of a saga that sends `do`, which it declares, and a participant.
+fn saga_system(participant: &str, releases: &[(&str, u64)]) -> Snapshot {
+    let event = |name: &str| json!({ "type": name, "topic": "t" });
+    let step = json!({
+        "stage": 0, "name": "s", "kind": "pivot", "per_part": false, "conditional": false, "deadline_ms": 1, "attempts": 1,
+        "undone_by": [], "asks": { "command": event("do"), "done": event("done"), "refused": null },
+    });
+    let outlines = vec![serde_json::from_value(json!({ "saga": "buy", "version": 1, "steps": [step] })).unwrap()];
+    let mut services = ["s", "p"].map(|name| ServiceSnapshot { name: name.into(), ..ServiceSnapshot::default() });
+    add_declaration(&mut services[0].routing, "s");
+    add_declaration(&mut services[1].routing, participant);
+    services[0].routing.declarations[0].declaration.sagas = vec![("buy".into(), 1)];
+    services[0].outlines = outlines;
+    let release = |(text, minutes): &(&str, u64)| {
+        let (consumer, kind) = text.split_once(':').unwrap();
+        let (types, silent) = (vec![kind.to_owned()], Duration::from_secs(60 * minutes));
+        let (commands, release) = (Some(types.clone()), Release { types, age: silent * 2, silent });
+        StoredRelease { consumer: consumer.into(), release, commands, resumed: None, given_up: Default::default() }
+    };
+    services[1].releases = releases.iter().map(release).collect();
+    Snapshot { services: services.into(), broker: Broker::Reachable, ..Snapshot::default() }
+}
+
+fn severities(snapshot: &Snapshot) -> Vec<Severity> {
+    let found =
+        diagnose(snapshot).into_iter().filter(|of| matches!(of.kind, Kind::UnansweredCommand | Kind::NotChecked));
+    found.map(|of| of.severity).collect()
+}
+
+#[test]
+fn a_command_is_critical_if_its_participant_has_stopped_answering_and_no_other_does() {
+    for (participant, releases, expected) in [
+        ("p on:do=t", &[("p:do", 0)][..], &[][..]),
+        ("p on:do=t", &[("p:do", 9000)], &[]),
+        ("p on:*=t", &[("p:*=t", 0)], &[]),
+        ("p on:do=t", &[], &[]),
+        ("p on:do=t", &[("p:do", 4), ("p:x", 0)], &[]),
+        ("p on:do=t", &[("p:do", 6), ("p:x", 0)], &[Severity::Critical]),
+        ("p on:x=t", &[("p:do", 2), ("p:x", 0)], &[Severity::Critical]),
+        ("p", &[("p:do", 2)], &[Severity::Critical]),
+        ("p on:x=t", &[("p:do", 6), ("p:x", 0), ("q:do", 0)], &[]),
+        ("p on:x=t", &[("p:x", 0)], &[Severity::Unknown]),
+    ] {
+        assert_eq!(severities(&saga_system(participant, releases)), expected, "{participant} {releases:?}");
+    }
+    let mut listener = saga_system("p on:x=t", &[("p:do", 6), ("p:x", 0), ("q:do", 0)]);
+    listener.services[1].releases[2].commands = Some(Vec::new());
+    assert_eq!(severities(&listener), [Severity::Critical]);
+    listener.unreachable.push(("r".into(), "down".into()));
+    assert_eq!(severities(&listener), [Severity::Unknown]);
+}
+
+#[test]
+fn of_a_sagas_commands_only_a_compensation_can_overtake() {
+    let mut snapshot = saga_system("p on:do=t on:undo on:next", &[]);
+    add_declaration(&mut snapshot.services[0].routing, "o sends:do=t sends:undo sends:next");
+    let step = &mut snapshot.services[0].outlines[0].steps[0];
+    let mut asks = step.asks.clone();
+    asks.command.name = "undo".into();
+    step.undone_by.push(saga::UndoOutline { asks, conditional: false, on_request: false, local: false });
+    let found = diagnose(&snapshot);
+    assert!(matches!(&found[..], [only] if only.summary.contains("do and undo")), "{found:?}");
+}
+
+#[test]
+fn a_version_that_is_not_declared_needs_its_commands_until_its_sagas_have_ended() {
+    let mut snapshot = saga_system("p on:x=t", &[("p:do", 6), ("p:x", 0)]);
+    snapshot.services[0].routing.declarations[0].declaration.sagas = vec![("buy".into(), 2)];
+    for (status, expected) in [(saga::Status::Completed, &[][..]), (saga::Status::Stuck, &[Severity::Critical])] {
+        let sagas = SagaCount { definition: "buy".into(), version: 1, status, count: 1, oldest_seconds: 0.0 };
+        snapshot.services[0].status.sagas = vec![sagas];
+        assert_eq!(severities(&snapshot), expected);
+    }
+}
+
+#[test]
+fn a_participant_that_may_just_be_unlisted_fails_no_check() {
+    let mut snapshot = saga_system("p", &[]);
+    snapshot.services.pop();
+    assert_eq!(severities(&snapshot), [Severity::Info]);
+    add_declaration(&mut snapshot.services[0].routing, "s published:do=t@60");
+    assert_eq!(severities(&snapshot), [Severity::Unknown]);
+    add_declaration(&mut snapshot.services[0].routing, "s received:done=t");
+    assert_eq!(severities(&snapshot), [Severity::Info]);
 }
 
 #[test]

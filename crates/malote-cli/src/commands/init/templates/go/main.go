@@ -16,11 +16,15 @@ import (
 	"malote.invalid/malote/malotepgx"
 )
 
+// Messages with the same topic and key are handled in order.
+const topic = "greetings"
+
 type GreetingRequested struct {
 	Name string `json:"name"`
 }
 
 func (GreetingRequested) MessageType() string  { return "greeting.requested.v1" }
+func (GreetingRequested) MessageTopic() string { return topic }
 func (e GreetingRequested) MessageKey() string { return e.Name }
 
 type GreetingSent struct {
@@ -29,6 +33,7 @@ type GreetingSent struct {
 }
 
 func (GreetingSent) MessageType() string  { return "greeting.sent.v1" }
+func (GreetingSent) MessageTopic() string { return topic }
 func (e GreetingSent) MessageKey() string { return e.Name }
 
 type app struct{ *malote.Service[pgx.Tx] }

@@ -13,12 +13,16 @@ from psycopg import Connection
 from psycopg_pool import ConnectionPool
 
 
-class GreetingRequested(Message, type="greeting.requested.v1", key="name"):
+# Messages with the same topic and key are handled in order.
+class Greeting(Message, topic="greetings", key="name"):
     name: str
 
 
-class GreetingSent(Message, type="greeting.sent.v1", key="name"):
-    name: str
+class GreetingRequested(Greeting, type="greeting.requested.v1"):
+    pass
+
+
+class GreetingSent(Greeting, type="greeting.sent.v1"):
     text: str
 
 

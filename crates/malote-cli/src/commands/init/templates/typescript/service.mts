@@ -5,9 +5,10 @@ import { z } from "zod";
 
 export const Person = z.object({ name: z.string().trim().min(1) });
 
-// Messages with the same key are handled in order.
-export const GreetingRequested = message("greeting.requested.v1", Person, { key: "name" });
-export const GreetingSent = message("greeting.sent.v1", Person.extend({ text: z.string() }), { key: "name" });
+// Messages with the same topic and key are handled in order.
+const byName = { topic: "greetings", key: "name" } as const;
+export const GreetingRequested = message("greeting.requested.v1", Person, byName);
+export const GreetingSent = message("greeting.sent.v1", Person.extend({ text: z.string() }), byName);
 
 const connectionString = process.env.DATABASE_URL;
 if (!connectionString) throw new Error("DATABASE_URL is not set; run `malote dev`, or `malote dev -- npm test`");

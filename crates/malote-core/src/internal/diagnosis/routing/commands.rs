@@ -1,0 +1,46 @@
+//! Findings about commands that no service answers.
+
+use crate::internal::{
+    diagnosis::{Finding, Kind, Part, ServiceSnapshot, Severity, Snapshot},
+    routing::{Participant, SagaFacts, unanswered_commands},
+};
+use std::collections::BTreeMap;
+
+pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
+    let stores = Vec::from_iter(snapshot.services.iter().map(facts));
+    let has_read_all = snapshot.unreachable.is_empty() && snapshot.services.iter().all(|of| of.knows(Part::Routing));
+    let of_store = |store: usize, finding| Finding { service: Some(snapshot.services[store].name.clone()), ..finding };
+    let (mut findings, mut unchecked) = (Vec::new(), BTreeMap::<usize, Vec<&str>>::new());
+    for unanswered in unanswered_commands(&stores) {
+        let finding = Finding::new(Kind::UnansweredCommand, unanswered.describe());
+        match unanswered.participant {
+            Participant::Former { store, consumer, .. } => {
+                let advice = format!(
+                    "Deploy {consumer} with the handler, and keep it until this version is removed and its sagas have ended. \
+                     Then verify. If an unlisted service answers it now, list that service's database."
+                );
+                // the service that answers it now may be the unreadable one
+                let severity = if has_read_all { Severity::Critical } else { Severity::Unknown };
+                findings
+                    .push(of_store(store, Finding { severity, ..finding.advice(advice).global_command(&["verify"]) }));
+            }
+            // what is unreadable has its own finding
+            _ if !has_read_all => {}
+            // a single database is not expected to show the participants
+            Participant::Unknown { is_sent } if is_sent || stores.len() > 1 => {
+                let finding = finding.advice("Deploy its handler, or list its participant's database in malote.toml.");
+                findings.push(of_store(unanswered.store, Finding { severity: Severity::Unknown, ..finding }));
+            }
+            _ => unchecked.entry(unanswered.store).or_default().push(unanswered.command),
+        }
+    }
+    findings.extend(unchecked.into_iter().map(|(store, commands)| {
+        let summary = format!("the participants of {} are unknown: their databases were not read", commands.join(", "));
+        of_store(store, Finding::new(Kind::NotChecked, summary))
+    }));
+    findings
+}
+
+fn facts(ServiceSnapshot { routing, releases, outlines, status, .. }: &ServiceSnapshot) -> SagaFacts<'_> {
+    SagaFacts { routing, releases, outlines, sagas: &status.sagas }
+}
