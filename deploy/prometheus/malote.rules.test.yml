@@ -617,6 +617,21 @@ tests:
               summary: 'The log of ledger keeps expired records, and may fill its disk.'
               runbook: docs/operating/alarms.md#maloteretentionblocked
 
+  - name: a finding of the kind unknown_sagas that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="unknown_sagas", severity="critical"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="unknown_sagas", severity="critical"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MaloteUnknownSagas, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: MaloteUnknownSagas
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'Messages for ledger wait for sagas that do not exist.'
+              runbook: docs/operating/alarms.md#maloteunknownsagas
+
   - name: a finding of the kind no_saga_code that lasts, and one that has cleared
     interval: 1m
     input_series:

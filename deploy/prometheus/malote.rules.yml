@@ -350,6 +350,15 @@ groups:
           summary: 'The log of {{ $labels.service }} keeps expired records, and may fill its disk.'
           runbook: docs/operating/alarms.md#maloteretentionblocked
 
+      - alert: MaloteUnknownSagas
+        expr: max by (service) (malote_findings{kind="unknown_sagas"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Messages for {{ $labels.service }} wait for sagas that do not exist.'
+          runbook: docs/operating/alarms.md#maloteunknownsagas
+
       - alert: MaloteNoSagaCode
         expr: max by (service) (malote_findings{kind="no_saga_code"}) > 0
         for: 5m

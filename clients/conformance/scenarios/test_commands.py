@@ -27,7 +27,8 @@ def test_a_repeated_command_gets_the_stored_reply(system: System) -> None:
     # until the sidecar has settled the retry, a repeat would merge with it
     parked = "SELECT 1 FROM malote.parked WHERE event_id = %s"
     wait_for("the end of the retry", lambda: not system.values(parked, job.id))
-    repeat = Job("write", key=job.key)
+    repeat = Job(key=job.key)
+    repeat.payload = job.payload
     address = {"malotesagaid": job.id, "malotesagaoperation": f"{job.id}:do:1:step"}
     assert system.deliver(repeat, "command", **address) == ("done", NOTHING)
     assert system.changes(job) == Changes(1, ["job.accepted.v1"] * 2)

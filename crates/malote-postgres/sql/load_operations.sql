@@ -2,5 +2,5 @@
 -- younger. The outer LIMIT is as in load_saga.sql; the inner one keeps the planner from reading all of a consumer's rows.
 SELECT o.*
   FROM (SELECT * FROM unnest($2::text[]) AS id LIMIT (SELECT cardinality($2))) AS wanted,
-       LATERAL (SELECT id, type, topic, key, content_type, payload FROM malote.operation
+       LATERAL (SELECT id, type, topic, key, content_type, payload, fingerprint FROM malote.operation
                  WHERE consumer = $1 AND id = wanted.id LIMIT 1) AS o

@@ -1,8 +1,14 @@
 -- Locks and reads instances, or their tombstones, in the order of their ids so that two batches do not deadlock.
 -- LIMIT cuts nothing off: it makes the planner expect one row, so it looks each id up in the index and keeps that plan.
 -- Otherwise it would plan anew for each short array, and scan the table for long ones.
-SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed,
-       (SELECT c.reason FROM malote.saga_cancellation c WHERE c.saga = s.id ORDER BY c.envelope LIMIT 1) AS cancellation
+-- A restored cancellation applies only if its origin shares a hash with that of the instance.
+SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
+       (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
+       (SELECT c.reason FROM malote.saga_cancellation c
+         WHERE c.saga = s.id AND c.unproven_at IS NULL
+           AND ((string_to_array(c.origin, '.'))[3:] && (string_to_array(s.origin, '.'))[3:]) IS NOT FALSE
+         ORDER BY c.envelope LIMIT 1) AS cancellation,
+       (SELECT true FROM malote.saga_cancellation c WHERE c.saga = s.id AND c.unproven_at IS NOT NULL ORDER BY c.envelope LIMIT 1) AS unproven
   FROM (SELECT * FROM unnest($1::uuid[]) AS id LIMIT (SELECT cardinality($1))) AS wanted
   JOIN malote.saga s USING (id)
  ORDER BY id FOR NO KEY UPDATE OF s

@@ -13,7 +13,8 @@ WITH old AS MATERIALIZED (
 ), asked AS (
     DELETE FROM malote.saga_act a USING old WHERE a.saga = old.id AND a.done_at IS NOT NULL
 ), gone AS (
-    UPDATE malote.saga s SET removed = true, state = '', legs = '[]', steps = '[]', reason = NULL, key = NULL
+    UPDATE malote.saga s SET removed = true, state = '', legs = '[]', steps = '[]', reason = NULL, key = NULL,
+                             origin = split_part(s.origin, '.', 1)
       FROM old WHERE s.id = old.id
     RETURNING s.ended_at AS at
 )

@@ -2,9 +2,10 @@
 //!
 //! The connection is not the store's, so an error on it invalidates none of the store's connections.
 
-use crate::{Postgres, Problem, sql::Query};
-use malote_core::{StoreError, saga::Stored};
+use crate::{Postgres, Problem, record, sql::Query};
+use malote_core::{StoreError, internal::saga_origins::Provenance, saga::Stored};
 use sqlx::{AssertSqlSafe, PgConnection};
+use uuid::Uuid;
 
 #[doc(hidden)]
 impl Postgres {
@@ -17,18 +18,26 @@ impl Postgres {
         params: &[String],
     ) -> Result<u64, StoreError> {
         let query = params.iter().fold(sqlx::query(AssertSqlSafe(sql.to_owned())), |query, param| query.bind(param));
-        self.run_in(tx, query).await.map_err(|error| Problem::from(error).while_doing(doing))
+        let done = self.unnamed_if_pooled(query).execute(tx).await;
+        done.map(|done| done.rows_affected()).map_err(|error| Problem::from(error).while_doing(doing))
     }
 
-    /// Returns `false` if the id is taken.
-    pub async fn insert_saga_in(&self, tx: &mut PgConnection, instance: &Stored) -> Result<bool, StoreError> {
-        let inserted = async { self.run_in(tx, self.inner.new_saga(instance)?).await };
-        let failed = |error| Problem::from(error).while_doing(format!("inserting saga {}", instance.id));
-        Ok(inserted.await.map_err(failed)? == 1)
+    /// Returns `None` if the id is taken.
+    pub async fn insert_saga_in(
+        &self,
+        tx: &mut PgConnection,
+        instance: &Stored,
+        cause: Option<Uuid>,
+    ) -> Result<Option<Provenance>, StoreError> {
+        let inserted = async {
+            let row = self.unnamed_if_pooled(self.inner.new_saga(instance, cause)?).fetch_optional(tx).await?;
+            row.as_ref().map(record::read).transpose()
+        };
+        inserted.await.map_err(|error| Problem::from(error).while_doing(format!("inserting saga {}", instance.id)))
     }
 
-    async fn run_in(&self, tx: &mut PgConnection, query: Query) -> Result<u64, sqlx::Error> {
-        // behind a pooler, a named statement would outlive the transaction on a shared connection
-        Ok(query.persistent(!self.inner.behind_pooler).execute(tx).await?.rows_affected())
+    /// Behind a pooler, a named statement would outlive the transaction on a shared connection.
+    fn unnamed_if_pooled(&self, query: Query) -> Query {
+        query.persistent(!self.inner.behind_pooler)
     }
 }

@@ -10,7 +10,7 @@ use chrono::{DateTime, NaiveDate, Utc};
 use malote_core::{
     Admission, Causation, Envelope, Identity, Lane, StoreError,
     inbox::Arrival,
-    internal::{Incident, id_seed},
+    internal::{Incident, id_seed, reply_attributes, saga_origins::Origin, saga_repeats::Fingerprint},
     saga::Address,
 };
 use serde::Serialize;
@@ -112,6 +112,7 @@ struct Command {
     key: String,
     address: BTreeMap<String, String>,
     operation: Option<String>,
+    fingerprint: Option<String>,
 }
 
 impl Attempt<'_> {
@@ -132,8 +133,13 @@ impl Attempt<'_> {
         let command = || Command {
             kind: text(&event.kind),
             key: text(&event.key),
-            address: address.iter().flat_map(|to| to.headers()).map(|(name, value)| (name, text(&value))).collect(),
+            address: address
+                .iter()
+                .flat_map(|to| reply_attributes(to, Origin::of(event).as_ref()))
+                .map(|(name, value)| (name, text(&value)))
+                .collect(),
             operation: address.map(|address| crate::saga::operation_id(&address.operation)),
+            fingerprint: address.map(|address| Fingerprint::of(event, &address.operation).to_string()),
         };
         let (id_seed, id_millis) = id_seed(event, consumer);
         Fields {

@@ -20,7 +20,7 @@ use crate::{
     pool::Session,
     store::{Inner, TxTimeouts},
 };
-use malote_core::{Class, Envelope, Event, Message, Sealer, StoreError, Transaction, When};
+use malote_core::{Class, Envelope, Event, Message, Sealer, StoreError, Transaction, When, internal::SagaNotes};
 use sqlx::{
     Connection, Executor, PgConnection,
     postgres::{PgQueryResult, PgRow},
@@ -47,8 +47,7 @@ pub struct Tx {
     inserted: Option<Inserted>,
     /// The events with which flows begin here: what is handled here cannot be their end.
     pub(crate) begun: Vec<Uuid>,
-    /// The loaded sagas that have an accepted cancellation, with its reason.
-    pub(crate) cancellations: Vec<(Uuid, String)>,
+    pub(crate) saga_notes: Box<SagaNotes>,
     /// Attempts that have begun and not ended.
     attempts: u32,
     /// How many those were at the savepoint, once there is one.
@@ -117,7 +116,7 @@ impl Tx {
             is_alive: false,
             inserted: Some(Inserted::default()),
             begun: Vec::new(),
-            cancellations: Vec::new(),
+            saga_notes: Box::default(),
             attempts: 0,
             at_savepoint: None,
             only_by: None,

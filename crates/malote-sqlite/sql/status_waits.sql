@@ -2,6 +2,7 @@
 -- A redriven message (n < 0) is parked ahead of older ones, so its key's age also covers those up to the first ordinary one.
 SELECT l.consumer, p.type, p.class, count(*) AS keys,
        p.attempts = 0 AND p.class IS NOT NULL AND NOT l.held AS is_deferred,
+       coalesce(p.error LIKE 'saga % not found: its start has not committed%', false) AS lacks_saga,
        (SELECT now FROM malote_clock) - min(CASE WHEN p.n > 0 THEN p.parked_at ELSE (
            SELECT min(+q.parked_at) FROM malote_parked AS q
             WHERE q.consumer = l.consumer AND q.topic = l.topic AND q.key = l.key
@@ -17,4 +18,4 @@ SELECT l.consumer, p.type, p.class, count(*) AS keys,
          LIMIT +$1) AS l
  CROSS JOIN malote_parked AS p ON p.n = (SELECT min(h.n) FROM malote_parked AS h
                                           WHERE h.consumer = l.consumer AND h.topic = l.topic AND h.key = l.key)
- GROUP BY 1, 2, 3, 5
+ GROUP BY 1, 2, 3, 5, 6

@@ -114,7 +114,7 @@ impl<S: ServiceStore> Observer<S> {
         while !self.stop.is_cancelled() {
             let mut service = snapshot::observe(&self.service.name, &self.service.store, &heartbeat).await?;
             heartbeat();
-            parked_age.exclude_limited(&self.service.store, &mut service).await;
+            parked_age.refine(&self.service.store, &mut service).await;
             if service.knows(Part::Routing) {
                 routing.send_replace(service.routing.clone());
                 self.service.routing.send_replace(service.routing.clone());

@@ -10,6 +10,7 @@ use malote_core::{
     Sealer,
     internal::{
         operator::{SignalOutcome, coordinator_of},
+        saga_origins::Origin,
         saga_timers::SagaTimers,
         signals::Signal,
     },
@@ -46,11 +47,13 @@ impl Run<'_> {
         let timers: Vec<Uuid> = sagas.iter().flat_map(SagaTimers::ids).collect();
         let timers = store.scheduled_of(&timers).await?;
         let (outlines, coordinators) = (store.saga_definitions().await?, operator.coordinators().await?);
+        let origins = operator.saga_origins(&Vec::from_iter(sagas.iter().map(|saga| saga.id))).await?;
         let mut tx = if self.options.dry { None } else { Some(operator.begin(self.audit, "sending signals").await?) };
         let mut results = Vec::new();
         for saga in &sagas {
             let outline = outlines.iter().find(|of| of.saga == saga.definition && of.version == saga.version);
-            let sealed = self.seal_signal(saga, outline, coordinator(saga, &timers, &coordinators, &request.service));
+            let service = coordinator(saga, &timers, &coordinators, &request.service);
+            let sealed = self.seal_signal(saga, origins.get(&saga.id), outline, service);
             if let Some(tx) = &mut tx {
                 let outcome = match &sealed {
                     Ok(envelope) => {
@@ -89,7 +92,13 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn seal_signal(&self, saga: &Stored, outline: Option<&Outline>, service: Option<&str>) -> Result<Envelope, Denial> {
+    fn seal_signal(
+        &self,
+        saga: &Stored,
+        origin: Option<&Origin>,
+        outline: Option<&Outline>,
+        service: Option<&str>,
+    ) -> Result<Envelope, Denial> {
         let request = self.source.request;
         let (kind, payload) = (request.signal.as_deref().unwrap_or_default(), request.reply.as_deref().unwrap_or("{}"));
         let invalid = |why: &str| Denial::Invalid(why.to_owned());
@@ -103,7 +112,9 @@ impl Run<'_> {
         let service = service.ok_or_else(|| {
             invalid("the saga's coordinator is unknown; start it, and configure this store under its name")
         })?;
-        signal.seal(&Sealer::new(service, Arc::new(SystemClock)), service, outline, saga.id).map_err(Denial::Invalid)
+        signal
+            .seal(&Sealer::new(service, Arc::new(SystemClock)), service, outline, saga.id, origin)
+            .map_err(Denial::Invalid)
     }
 }
 

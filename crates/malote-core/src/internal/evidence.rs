@@ -99,6 +99,8 @@ pub struct ParkedWait {
     pub class: Option<String>,
     /// Whether they were deferred or throttled, and have never failed.
     pub is_deferred: bool,
+    /// Whether they wait for sagas that do not exist.
+    pub lacks_saga: bool,
     /// The number of keys.
     pub keys: u64,
     /// How long the oldest message of these keys has been parked.
@@ -129,6 +131,7 @@ impl FromRow for ParkedWait {
             kind: row.get("type")?,
             class: row.get("class")?,
             is_deferred: row.get("is_deferred")?,
+            lacks_saga: row.get("lacks_saga")?,
             keys: row.get("keys")?,
             age: row.get("age")?,
             overdue: row.get::<Option<Duration>>("overdue")?.unwrap_or_default(),

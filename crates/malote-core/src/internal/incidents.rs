@@ -55,6 +55,8 @@ impl Incident {
     pub const MISSING_EXPIRED: &str = "missing-expired";
     /// An earlier release has claimed a partition with an unfinished seek or rebuild. A trigger records it.
     pub const SEEK_IGNORED: &str = "seek-ignored";
+    /// A saga has started with the ID of another one, which a restore has lost.
+    pub const SAGA_ID_REUSED: &str = "saga-id-reused";
 
     /// Whether only `malote relay reset` may resolve it.
     pub fn needs_reset(&self) -> bool {

@@ -1,5 +1,6 @@
 //! Deferred replies in the table `operation` (docs/decisions/0073-a-deferred-reply-is-a-pending-operation.md).
 
+use super::saga_origins::Origin;
 use crate::{
     Causation, Class, Envelope, Event, Message, ReplyOutcome, Sealer, StoreError, TraceContext,
     inspect::InspectFuture,
@@ -41,6 +42,8 @@ pub struct Deferral<'a> {
     pub reference: &'a str,
     /// A [`ReplyRoute`] as JSON.
     pub route: &'a str,
+    /// That of its command, if it belongs to a saga.
+    pub fingerprint: Option<&'a str>,
 }
 
 /// Checks a reference as the SQL function `reply_later` does.
@@ -51,6 +54,11 @@ pub fn check_reference(reference: &str) -> Result<(), String> {
         ));
     }
     Ok(())
+}
+
+/// The attributes that a reply copies from its command.
+pub fn reply_attributes(address: &Address, origin: Option<&Origin>) -> Vec<(String, String)> {
+    address.headers().into_iter().chain(origin.map(Origin::attribute)).collect()
 }
 
 /// What a reply needs of its command. The SQL functions use the same JSON.
@@ -75,11 +83,12 @@ struct Inherited {
 impl ReplyRoute {
     /// `cause` is what an immediate reply would have.
     pub fn new(command: &Envelope, types: &CommandType, address: Option<&Address>, cause: &Causation) -> Self {
+        let address = address.map(|address| reply_attributes(address, Origin::of(command).as_ref()));
         Self {
             command: text(&command.kind),
             key: text(&command.key),
             replies: Some(types.answers().map(|reply| (reply.name.clone(), reply.topic.clone())).collect()),
-            address: address.into_iter().flat_map(Address::headers).map(|(name, value)| (name, text(&value))).collect(),
+            address: address.into_iter().flatten().map(|(name, value)| (name, text(&value))).collect(),
             headers: Inherited {
                 correlationid: cause.correlation_id.as_deref().map(text),
                 causationid: cause.causation_id,

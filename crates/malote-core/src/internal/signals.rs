@@ -1,4 +1,4 @@
-//! Signals and cancellations on their way to a saga's coordinator. Migration 37 builds the same messages in SQL.
+//! Signals and cancellations on their way to a saga's coordinator. `send_to_saga` builds the same messages in SQL.
 //!
 //! They have the type, topic and key of the saga's timers, so they stay in order with its start and its deadlines.
 //! An earlier release reads only the member `timer`:
@@ -8,6 +8,7 @@
 //! | `{"timer": "signal TYPE", "signal": {"type": …, "payload": …}}` | parks it, since it has no definition that waits |
 //! | `{"timer": false, "cancel": {"reason": …}}` | makes a dead letter |
 
+use super::saga_origins::Origin;
 use crate::{
     Envelope, EventType, Message, Sealer,
     saga::{DEFINITION, INSTANCE, Outline, VERSION},
@@ -16,6 +17,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use uuid::Uuid;
 
+/// Marks the last delivery of a dead-lettered answer, timer or notice. Its value is the reason.
+pub const LAST_DELIVERY: &str = "malotesagalast";
+
 /// The type of a coordinator's timers, which is also their topic.
 pub fn timer_type(service: &str) -> EventType {
     let name = format!("{service}.saga-timer.v1");
@@ -23,9 +27,9 @@ pub fn timer_type(service: &str) -> EventType {
 }
 
 /// The attributes that address a message of that type to an instance.
-pub fn attributes(definition: &str, version: u32, saga: Uuid) -> Vec<(String, String)> {
+pub fn attributes(definition: &str, version: u32, saga: Uuid, origin: Option<&Origin>) -> Vec<(String, String)> {
     let all = [(DEFINITION, definition.to_owned()), (VERSION, version.to_string()), (INSTANCE, saga.to_string())];
-    all.map(|(name, value)| (name.to_owned(), value)).to_vec()
+    all.map(|(name, value)| (name.to_owned(), value)).into_iter().chain(origin.map(Origin::attribute)).collect()
 }
 
 /// The signal types that a definition waits for.
@@ -65,7 +69,14 @@ impl Signal {
     }
 
     /// Returns the envelope for the outbox of the coordinating `service`. Fails if it could never be delivered.
-    pub fn seal(&self, sealer: &Sealer, service: &str, outline: &Outline, saga: Uuid) -> Result<Envelope, String> {
+    pub fn seal(
+        &self,
+        sealer: &Sealer,
+        service: &str,
+        outline: &Outline,
+        saga: Uuid,
+        origin: Option<&Origin>,
+    ) -> Result<Envelope, String> {
         #[derive(Serialize)]
         struct Payload<'s> {
             timer: String,
@@ -76,7 +87,7 @@ impl Signal {
         let EventType { name: kind, topic } = timer_type(service);
         let message = Message { kind, topic, key: saga.to_string(), content_type: "application/json".into(), payload };
         let sealed = sealer.seal(message).map_err(|invalid| invalid.to_string())?;
-        let envelope = Envelope { headers: attributes(&outline.saga, outline.version, saga), ..sealed };
+        let envelope = Envelope { headers: attributes(&outline.saga, outline.version, saga, origin), ..sealed };
         envelope.check().map_err(|invalid| invalid.to_string())?;
         Ok(envelope)
     }

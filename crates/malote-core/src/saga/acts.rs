@@ -3,6 +3,7 @@
 use super::{
     Answered, Direction, EntryKind, Instance, SagaAction, Status, StepState,
     exchange::DecodedReply,
+    hold::is_held,
     working_state::{LegIndex, Transition},
 };
 use crate::inspect::AuditInfo;
@@ -18,6 +19,7 @@ impl<S> Transition<'_, S> {
         }
         self.by = Some(act);
         match action {
+            SagaAction::Retry { .. } | SagaAction::Skip { .. } if is_held(self.instance) => self.resume_held(&action),
             SagaAction::Retry { step } => self.retry(step.as_deref()),
             SagaAction::Skip { step, answer } => self.skip(&step, answer.as_deref().map(str::as_bytes)),
             SagaAction::Compensate => self.compensate(true),

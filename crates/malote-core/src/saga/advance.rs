@@ -12,6 +12,7 @@ use super::{
 };
 use crate::{
     Class,
+    internal::saga_repeats::is_refused_repeat,
     retry::{Next, Policy},
 };
 use std::cmp::Ordering;
@@ -233,6 +234,11 @@ impl<'a, S> Transition<'a, S> {
 
     fn on_given_up(&mut self, operation: &OperationId, reason: String) {
         match self.reply_target(operation) {
+            // an earlier sending has taken effect, so compensating is an operator's decision
+            Ok((at, Direction::Do)) if self.awaits(at, Direction::Do) && is_refused_repeat(&reason) => {
+                self.fail_reply(at, &reason);
+                self.proceed();
+            }
             Ok((at, direction)) if self.awaits(at, direction) => self.on_reply_lost(at, direction, reason),
             Ok((at, direction)) => self.log_ignored(Some((at, direction)), IgnoredReason::NotAwaited, &reason),
             Err((at, why)) => self.log_ignored(at.map(|at| (at, operation.direction)), why, &reason),

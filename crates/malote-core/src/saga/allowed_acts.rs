@@ -1,7 +1,10 @@
 //! Which operator actions an instance allows, derived from its outline for tools without the service's code.
 //! [`Saga::advance`](super::Saga::advance) has the final say.
 
-use super::{Direction, Instance, Leg, Outline, SagaAction, Status, StepKind, StepState};
+use super::{
+    Direction, Instance, Leg, Outline, SagaAction, Status, StepKind, StepState,
+    hold::{ORIGIN_STEP, is_held},
+};
 
 impl Outline {
     /// Returns the actions that would not be denied. A forward [`SagaAction::Skip`] also needs an answer; see
@@ -9,7 +12,9 @@ impl Outline {
     pub fn possible<S>(&self, instance: &Instance<S>) -> Vec<SagaAction> {
         let mut actions = Vec::new();
         let steps: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
-        if !instance.status.is_final() {
+        if is_held(instance) {
+            actions.push(SagaAction::Skip { step: ORIGIN_STEP.into(), answer: None });
+        } else if !instance.status.is_final() {
             let is_passive =
                 |leg: &Leg| self.steps.iter().any(|step| step.name == leg.id.step && step.asks.is_passive());
             if steps.len() > 1 && (instance.open().next().is_some() || !instance.pending().all(is_passive)) {

@@ -30,6 +30,7 @@ mod erased;
 mod exchange;
 mod faults;
 mod fields;
+pub(crate) mod hold;
 mod input;
 mod instance;
 mod key;

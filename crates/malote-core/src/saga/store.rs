@@ -13,6 +13,7 @@
 //! | `steps` | JSON as text: the names of the steps that wait or are open, for lists |
 //! | `started_at`, `changed_at`, `ended_at` | by the database's clock; `ended_at` when a final status is reached, cleared when it is left |
 //! | `waits_until` | the deadline of a long wait; the saga is idle from the later of this and `changed_at` |
+//! | `origin` | its initial state, cause and time, which tell it from other instances that have had its id |
 //! | `removed` | true for a tombstone: `state`, `legs` and `steps` are empty |
 //!
 //! An index on `(definition, version, status, changed_at) WHERE NOT removed` serves lists, counts and alarms; it has
@@ -44,6 +45,7 @@
 //! | `consumer`, `id` | primary key; `id` is an [`OperationId`] as text |
 //! | `type`, `topic`, `key`, `content_type`, `payload` | its answer; all null: it was cancelled before it came, or its reply is deferred |
 //! | `at` | by the database's clock; a thousand years ahead while a deferred reply is pending |
+//! | `fingerprint` | its command's content and origin, which a repeat must match |
 //! | `reference`, `route`, `compensated` | of a [deferred reply](crate::Deferrable) |
 //!
 //! One turn of a coordinator is one transaction: admit the message (inbox), [`load_saga`](SagaStore::load_saga),

@@ -11,6 +11,13 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 -- Changes to tables and indexes, and dropped functions.
 
 -- Origins of sagas and operations.
+ALTER TABLE malote.saga ADD COLUMN origin text;
+ALTER TABLE malote.operation ADD COLUMN fingerprint text;
+CREATE TABLE malote.saga_lost (
+    saga   uuid        PRIMARY KEY,
+    origin text        NOT NULL,
+    at     timestamptz NOT NULL
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 
 -- Releases and their handlers.
@@ -22,6 +29,8 @@ ALTER TABLE malote.release
 
 
 -- Proofs of starts, signals and cancellations.
+ALTER TABLE malote.saga_cancellation ADD COLUMN origin text, ADD COLUMN unproven_at timestamptz;
+ALTER TABLE malote.store_identity ADD COLUMN saga_key bytea NOT NULL DEFAULT uuid_send(gen_random_uuid()) || uuid_send(gen_random_uuid());
 
 
 -- Identities.
@@ -571,6 +580,38 @@ BEGIN
 END
 $$;
 
+-- From current/store/internal/saga_origins.sql.
+-- The origin of a new saga: see malote_core::internal::saga_origins.
+
+-- The hashes of the initial state and, in a handler, of the event. A saga is started either in SQL or in Rust, so the two need not agree.
+CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, state text) RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
+BEGIN
+    -- jsonb ignores spacing and the order of members, but would write out all digits of a large exponent
+    IF state !~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
+        BEGIN
+            state := malote.readable_json(state)::jsonb::text;
+        EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
+            NULL;
+        END;
+    END IF;
+    RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || state, 'UTF8')), 'hex'), 16),
+                     left(encode(sha256(convert_to(saga::text || 'cause' || cause, 'UTF8')), 'hex'), 16));
+END
+$$;
+
+-- Prepends the time and the horizon, which prune_tombstones.sql writes. An application's role cannot read the settings.
+CREATE OR REPLACE FUNCTION malote.new_origin(hashes text) RETURNS text
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    horizon constant bigint := coalesce((SELECT s.value FROM malote.setting s WHERE s.name = 'saga-horizon'), 0);
+BEGIN
+    RETURN concat_ws('.', greatest(floor(extract(epoch FROM malote.clock()) * 1000)::bigint, horizon + 1), horizon, hashes);
+END
+$$;
+
 -- From current/store/internal/sagas.sql.
 -- Parts of public/sagas.sql.
 
@@ -677,7 +718,8 @@ DECLARE
         jsonb_build_object('source', service,
                            'correlationid', CASE WHEN instance.key ~ '^[!-~]+$' THEN instance.key ELSE instance.id::text END)
         || coalesce(jsonb_strip_nulls(inherited), '{}')
-        || jsonb_build_object('malotesaga', instance.definition, 'malotesagaversion', instance.version::text, 'malotesagaid', instance.id);
+        || jsonb_build_object('malotesaga', instance.definition, 'malotesagaversion', instance.version::text, 'malotesagaid', instance.id)
+        || jsonb_strip_nulls(jsonb_build_object('malotesagaorigin', instance.origin));
 BEGIN
     IF octet_length(bytes) > 900000 THEN
         RAISE program_limit_exceeded USING MESSAGE = format('the message takes %s bytes; the limit is 900000', octet_length(bytes)),
@@ -735,7 +777,8 @@ BEGIN
     IF operation_id IS NOT NULL THEN
         -- the lock of lock_operations.sql; the empty topic marks the row as awaiting its reply
         PERFORM pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || service || ' ' || operation_id, 0));
-        INSERT INTO malote.operation (consumer, id, topic) VALUES (service, operation_id, '') ON CONFLICT (consumer, id) DO NOTHING;
+        INSERT INTO malote.operation (consumer, id, topic, fingerprint) VALUES (service, operation_id, '', admission ->> 'fingerprint')
+        ON CONFLICT (consumer, id) DO NOTHING;
         IF NOT FOUND THEN
             -- it is answered or compensated; the sidecar repeats the reply
             RETURN malote.refuse_request();
@@ -944,8 +987,8 @@ BEGIN
     END IF;
     -- Replaces the row that admit has written: only an INSERT detects a clash without a subtransaction.
     DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
-    INSERT INTO malote.operation (consumer, id, at, reference, route)
-    VALUES (service, operation_id, malote.clock() + interval '8760000 hours', $1, jsonb_build_object(
+    INSERT INTO malote.operation (consumer, id, fingerprint, at, reference, route)
+    VALUES (service, operation_id, admission ->> 'fingerprint', malote.clock() + interval '8760000 hours', $1, jsonb_build_object(
         'command', command, 'key', admission -> 'key', 'replies', malote.declared_replies(service, command),
         'address', admission -> 'address', 'headers', admission -> 'headers'))
     ON CONFLICT DO NOTHING;
@@ -1287,10 +1330,11 @@ BEGIN
             HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
+    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, state));
 
     -- ON CONFLICT alone would wait for a coordinator that has updated the row
-    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps)
-    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]'
+    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)
+    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]', instance.origin
      WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
     ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN

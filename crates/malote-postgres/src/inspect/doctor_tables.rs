@@ -33,6 +33,7 @@ const TABLES: &[&str] = &[
     "audit",
     "saga",
     "saga_log",
+    "saga_lost",
     "saga_definition",
     "saga_document",
     "saga_act",

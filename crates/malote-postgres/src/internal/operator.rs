@@ -84,7 +84,7 @@ impl Transaction for ActionTx {
 }
 
 impl Inner {
-    fn bind_query(&self, query: Query) -> Result<sql::Query, sqlx::Error> {
+    pub(super) fn bind_query(&self, query: Query) -> Result<sql::Query, sqlx::Error> {
         let unknown = || sqlx::Error::InvalidArgument(format!("unknown statement {}", query.name));
         let statement = self.sql.named(query.name).ok_or_else(unknown)?;
         let mut text = query.sql(&statement.text().0);
@@ -110,6 +110,6 @@ impl Inner {
     }
 }
 
-fn decode(rows: &[PgRow], sink: &mut dyn RowSink) -> Result<(), sqlx::Error> {
+pub(super) fn decode(rows: &[PgRow], sink: &mut dyn RowSink) -> Result<(), sqlx::Error> {
     rows.iter().try_for_each(|row| sink.accept(&record::Columns(row))).map_err(sqlx::Error::Decode)
 }

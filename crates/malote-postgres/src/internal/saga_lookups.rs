@@ -1,10 +1,15 @@
 //! See [`SagaLookups`].
 
-use crate::{Postgres, Problem, Tx, error::sqlstate};
+use super::operator::decode;
+use crate::{Postgres, Problem, Tx, error::sqlstate, record::column, saga::connection};
 use malote_core::{
     StoreError,
     inspect::InspectFuture,
-    internal::{AcceptedCancellation, SagaLookups, SignalTarget},
+    internal::{
+        AcceptedCancellation, AnyTx, SagaLookups, SagaNotes, SignalTarget,
+        operator::{Query, RowSink},
+        saga_origins::Origin,
+    },
 };
 use sqlx::{PgConnection, Row, postgres::PgRow};
 use std::any::Any;
@@ -16,8 +21,22 @@ impl SagaLookups for Postgres {
         Some(Box::pin(self.signal_target_in(tx, saga)))
     }
 
-    fn cancellation(&self, tx: &dyn Any, saga: Uuid) -> Option<String> {
-        tx.downcast_ref::<Tx>()?.cancellations.iter().find(|(id, _)| *id == saga).map(|(_, reason)| reason.clone())
+    fn saga_notes<'a>(&self, tx: &'a mut dyn Any) -> Option<&'a mut SagaNotes> {
+        Some(&mut tx.downcast_mut::<Tx>()?.saga_notes)
+    }
+
+    fn query_in<'a>(
+        &'a self,
+        tx: &'a mut AnyTx,
+        doing: &'a str,
+        query: Query,
+        rows: &'a mut dyn RowSink,
+    ) -> InspectFuture<'a, ()> {
+        let query = self.inner.bind_query(query);
+        self.with_context(doing, async move {
+            let (query, tx) = (query?, connection(tx)?);
+            decode(&query.fetch_all(tx).await?, rows)
+        })
     }
 
     fn has_cancellations(&self) -> bool {
@@ -28,6 +47,9 @@ impl SagaLookups for Postgres {
         let (sagas, envelopes): (Vec<_>, Vec<_>) = all.iter().map(|row| (row.saga, row.envelope)).unzip();
         let reasons = Vec::from_iter(all.iter().map(|row| row.reason.replace('\0', "\u{fffd}")));
         let query = self.inner.sql.restore_cancellations.query().bind(sagas).bind(envelopes).bind(reasons);
+        let query = query
+            .bind(column(all, |row| row.origin.as_ref().map(Origin::to_string)))
+            .bind(column(all, |row| row.is_proven));
         self.with_context("restoring cancellations", async move { Ok(self.inner.fetch_all(query).await?.len() as u64) })
     }
 
@@ -64,5 +86,6 @@ fn definition(row: &PgRow) -> Result<(String, u32), sqlx::Error> {
 fn target(row: &PgRow) -> Result<SignalTarget, sqlx::Error> {
     let (definition, version) = definition(row)?;
     let (has_ended, is_removed) = (row.try_get("has_ended")?, row.try_get("removed")?);
-    Ok(SignalTarget { definition, version, has_ended, is_removed, outline: row.try_get("outline")? })
+    let origin = row.try_get::<Option<&str>, _>("origin")?.and_then(Origin::parse);
+    Ok(SignalTarget { definition, version, has_ended, is_removed, outline: row.try_get("outline")?, origin })
 }

@@ -88,11 +88,11 @@ impl Inner {
 
 impl DeferredReplies for Postgres {
     fn defer_reply<'a>(&'a self, tx: &'a mut AnyTx, deferral: Deferral<'a>) -> InspectFuture<'a, bool> {
-        let Deferral { consumer, operation, reference, route } = deferral;
+        let Deferral { consumer, operation, reference, route, fingerprint } = deferral;
         let query = self.inner.sql.defer_reply.query().bind(consumer).bind(record::key(operation).into_owned());
         self.with_context("deferring a reply", async move {
             let tx = connection(tx)?;
-            match query.bind(reference).bind(route).execute(tx).await {
+            match query.bind(reference).bind(route).bind(fingerprint).execute(tx).await {
                 Err(sqlx::Error::Database(error)) if error.is_unique_violation() => Ok(false),
                 stored => stored.map(|_| true),
             }
@@ -118,7 +118,7 @@ impl DeferredReplies for Postgres {
     }
 }
 
-fn connection(tx: &mut AnyTx) -> Result<&mut PgConnection, sqlx::Error> {
+pub(crate) fn connection(tx: &mut AnyTx) -> Result<&mut PgConnection, sqlx::Error> {
     let own = tx.downcast_mut::<Tx>().map(|tx| &mut **tx);
     own.ok_or_else(|| sqlx::Error::InvalidArgument("the transaction belongs to another store".into()))
 }

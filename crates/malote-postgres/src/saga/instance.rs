@@ -9,7 +9,7 @@ use crate::{
 };
 use malote_core::{
     TraceContext, cut_reason,
-    internal::saga_timers::SagaTimers,
+    internal::{saga_origins::Origin, saga_timers::SagaTimers},
     rows::{SagaLogColumns, saga_steps},
     saga::{Entry, Loaded, Outline, Stored},
 };
@@ -26,25 +26,25 @@ impl Inner {
         tx: &mut Tx,
         new @ (instance, log, _): Write<'_>,
     ) -> Result<bool, sqlx::Error> {
-        let is_new = self.new_saga(instance)?.execute(&mut **tx).await?.rows_affected() == 1;
-        if is_new && !log.is_empty() {
+        let insert = self.new_saga(instance, tx.sealer().cause.causation_id)?;
+        let Some(row) = insert.fetch_optional(&mut **tx).await? else { return Ok(false) };
+        tx.saga_notes.sagas.insert(instance.id, record::read(&row)?);
+        if !log.is_empty() {
             with_entries(self.sql.append_saga_log.query(), &[new])?.execute(&mut **tx).await?;
         }
-        Ok(is_new)
+        Ok(true)
     }
 
     /// The statement that inserts an instance, without its history.
-    pub(crate) fn new_saga(&self, instance: &Stored) -> Result<Query, sqlx::Error> {
+    pub(crate) fn new_saga(&self, instance: &Stored, cause: Option<Uuid>) -> Result<Query, sqlx::Error> {
         let insert = with_instances(&self.sql.insert_saga, &[(instance, &[], None)])?;
-        Ok(insert.bind(&instance.definition).bind(i64::from(instance.version)))
+        Ok(insert.bind(&instance.definition).bind(i64::from(instance.version)).bind(Origin::hashes(instance, cause)))
     }
 
     pub(super) async fn load_sagas(&self, tx: &mut Tx, ids: &[Uuid]) -> Result<Vec<Loaded>, sqlx::Error> {
         let rows = self.sql.load_saga.query().bind(ids).fetch_all(&mut **tx).await?;
         for row in &rows {
-            if let Some(reason) = row.try_get::<Option<String>, _>("cancellation")? {
-                tx.cancellations.push((row.try_get("id")?, reason));
-            }
+            tx.saga_notes.sagas.insert(row.try_get("id")?, record::read(row)?);
         }
         let found = rows.iter().map(|row| Ok((row.try_get("id")?, record::read(row)?)));
         let mut found = found.collect::<Result<HashMap<Uuid, Loaded>, sqlx::Error>>()?;

@@ -6,6 +6,7 @@ mod document;
 mod instance;
 mod operation;
 
+pub(crate) use deferred::connection;
 pub(crate) use operation::id as operation_id;
 
 use crate::{Postgres, Tx, record::column};

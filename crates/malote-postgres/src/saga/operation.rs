@@ -27,9 +27,14 @@ impl Inner {
         let ids = column(operations, id);
         self.lock_operations(tx, consumer, &ids).await?;
         let rows = self.sql.load_operations.query().bind(consumer).bind(&ids).fetch_all(&mut **tx).await?;
-        let found = rows.iter().map(|row| Ok((row.try_get("id")?, record::read(row)?)));
-        let found = found.collect::<Result<HashMap<&str, OperationState>, sqlx::Error>>()?;
-        Ok(column(&ids, |id| found.get(&**id).cloned().unwrap_or(OperationState::Unknown)))
+        let found = rows.iter().map(|row| Ok((row.try_get("id")?, row)));
+        let found = found.collect::<Result<HashMap<&str, _>, sqlx::Error>>()?;
+        let states = operations.iter().zip(&ids).map(|(operation, id)| {
+            let row = found.get(&**id).copied();
+            tx.saga_notes.recall(operation, row.map_or(Ok(None), |row| row.try_get("fingerprint"))?);
+            row.map_or(Ok(OperationState::Unknown), record::read)
+        });
+        states.collect()
     }
 
     /// Serialises transactions on the same operation, so that a cancellation sees the answer of a concurrent execution.
@@ -53,6 +58,7 @@ impl Inner {
             .bind(texts(|answer| &answer.key));
         let query =
             query.bind(texts(|answer| &answer.content_type)).bind(column(answers, |(_, answer)| &*answer.payload));
+        let query = query.bind(column(answers, |(operation, _)| tx.saga_notes.to_store.get(operation).cloned()));
         query.execute(&mut **tx).await.map(drop)
     }
 
@@ -64,6 +70,7 @@ impl Inner {
     ) -> Result<(), sqlx::Error> {
         self.lock_operations(tx, consumer, &[id(operation)]).await?;
         let query = self.sql.cancel_operation.query().bind(consumer).bind(id(operation));
+        let query = query.bind(tx.saga_notes.to_store.get(operation).cloned());
         query.execute(&mut **tx).await.map(drop)
     }
 }

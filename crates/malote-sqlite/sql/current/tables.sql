@@ -355,7 +355,9 @@ CREATE TABLE malote_saga (
     -- only the tombstone is left: state, legs and steps are empty, and the history is gone
     removed     INTEGER NOT NULL DEFAULT 0,
     -- its earliest timer (see SagaTimers): a saga that waits within its deadline is not idle
-    waits_until INTEGER NOT NULL DEFAULT 0
+    waits_until INTEGER NOT NULL DEFAULT 0,
+    -- tells it from other instances with this id (see Origin); a tombstone keeps only its time
+    origin      TEXT
 );
 -- Lists, counts and alarms: the prefixes are few, and each is scanned separately.
 CREATE INDEX malote_saga_standing ON malote_saga (definition, version, status, changed_at) WHERE NOT removed;
@@ -364,6 +366,13 @@ CREATE INDEX malote_saga_ended ON malote_saga (ended_at) WHERE NOT removed AND e
 CREATE INDEX malote_saga_tombstone ON malote_saga (ended_at) WHERE removed;
 CREATE INDEX malote_saga_idle ON malote_saga (definition, version, status, max(changed_at, waits_until))
  WHERE ended_at IS NULL;
+
+-- The sagas that a restore has lost, as far as their messages show. A start with such an ID continues the saga, or is held.
+CREATE TABLE malote_saga_lost (
+    saga   TEXT NOT NULL PRIMARY KEY,
+    origin TEXT NOT NULL,
+    at     INTEGER NOT NULL
+) WITHOUT ROWID;
 
 -- Each saga's history.
 CREATE TABLE malote_saga_log (
@@ -436,6 +445,8 @@ CREATE TABLE malote_operation (
     route        TEXT,
     -- whether its compensation arrived before its deferred reply
     compensated  INTEGER NOT NULL DEFAULT 0,
+    -- the content and origin of its command, which a repeat must match
+    fingerprint  TEXT,
     PRIMARY KEY (consumer, id)
 ) WITHOUT ROWID;
 CREATE INDEX malote_operation_age ON malote_operation (at);
@@ -563,7 +574,9 @@ CREATE TABLE malote_store_identity (
     id                INTEGER NOT NULL,
     -- a takeover names its instance, so that no copy inherits it
     takeover_instance TEXT,
-    takeover_at       INTEGER
+    takeover_at       INTEGER,
+    -- a secret, with which the relay signs the starts, signals and deadlines of sagas
+    saga_key          BLOB
 );
 
 -- The latest result of each service's identity check.
@@ -644,4 +657,10 @@ BEGIN
       FROM malote_consumer_seek s
      WHERE consumer = NEW.consumer AND topic = NEW.topic AND "partition" = NEW."partition" AND until > OLD.next_offset
        AND NOT EXISTS (SELECT 1 FROM malote_incident i WHERE kind = 'seek-ignored' AND service = s.consumer AND i.topic = s.topic);
+END;
+
+-- A column that is added later cannot have a random default.
+CREATE TRIGGER malote_create_saga_key AFTER INSERT ON malote_store_identity WHEN NEW.saga_key IS NULL
+BEGIN
+    UPDATE malote_store_identity SET saga_key = randomblob(32);
 END;

@@ -1,6 +1,13 @@
 -- The migration of release 0.5.0.
 
 -- Origins of sagas and operations.
+ALTER TABLE malote_saga ADD COLUMN origin TEXT;
+ALTER TABLE malote_operation ADD COLUMN fingerprint TEXT;
+CREATE TABLE malote_saga_lost (
+    saga   TEXT NOT NULL PRIMARY KEY,
+    origin TEXT NOT NULL,
+    at     INTEGER NOT NULL
+) WITHOUT ROWID;
 
 
 -- Releases and their handlers.
@@ -14,6 +21,12 @@ ALTER TABLE malote_release ADD COLUMN given_up_at INTEGER;
 
 
 -- Proofs of starts, signals and cancellations.
+ALTER TABLE malote_store_identity ADD COLUMN saga_key BLOB;
+UPDATE malote_store_identity SET saga_key = randomblob(32);
+CREATE TRIGGER malote_create_saga_key AFTER INSERT ON malote_store_identity WHEN NEW.saga_key IS NULL
+BEGIN
+    UPDATE malote_store_identity SET saga_key = randomblob(32);
+END;
 
 
 -- Identities.

@@ -3,7 +3,7 @@
 //! The relay finds such a commit by polling, and syncs the write-ahead log before it sends the rows.
 
 use super::{Sqlite, outbox, saga, timer};
-use malote_core::{Envelope, StoreError, When, saga::Stored};
+use malote_core::{Envelope, StoreError, When, internal::saga_origins::Provenance, saga::Stored};
 use sqlx::SqliteConnection;
 use std::slice;
 use uuid::Uuid;
@@ -27,8 +27,13 @@ impl Sqlite {
         Ok(timer::cancel(tx, &[id]).await? > 0)
     }
 
-    /// Returns `false` if the id is taken.
-    pub async fn insert_saga_in(&self, tx: &mut SqliteConnection, instance: &Stored) -> Result<bool, StoreError> {
-        saga::insert_row(tx, instance).await
+    /// Returns `None` if the id is taken.
+    pub async fn insert_saga_in(
+        &self,
+        tx: &mut SqliteConnection,
+        instance: &Stored,
+        cause: Option<Uuid>,
+    ) -> Result<Option<Provenance>, StoreError> {
+        saga::insert_row(tx, instance, cause).await
     }
 }

@@ -61,6 +61,9 @@ impl RetentionStore for Sqlite {
             return Ok(Pruned { rows: count.min(u64::from(most)), more: count > u64::from(most) });
         }
         let mut tx = self.lock(WriterKind::Task).await?;
+        if matches!(what, Prune::Tombstones(_)) {
+            saga::forget_origins(&mut tx, keep, most).await?;
+        }
         let rows = match what {
             Prune::Dead(_) => dead_letters::prune(&mut tx, keep, most).await?,
             Prune::Sagas(_) => saga::leave_tombstones(&mut tx, keep, most).await?,

@@ -4,7 +4,9 @@
 //! waiting.
 
 use super::{Sqlite, WriterKind, classify, failed, lock::Locked};
-use malote_core::{Class, Envelope, Event, InvalidEvent, Message, Sealer, StoreError, Transaction, When};
+use malote_core::{
+    Class, Envelope, Event, InvalidEvent, Message, Sealer, StoreError, Transaction, When, internal::SagaNotes,
+};
 use sqlx::{Executor, SqliteConnection};
 use std::{
     fmt,
@@ -25,6 +27,7 @@ pub struct Tx {
     appended: Option<i64>,
     /// The events with which flows begin here: what is handled here cannot be their end.
     pub(super) begun: Vec<Uuid>,
+    pub(super) saga_notes: Box<SagaNotes>,
     /// Attempts that have begun and not ended.
     attempts: u32,
     /// How many those were at the savepoint, once there is one.
@@ -43,6 +46,7 @@ pub(super) async fn begin(store: &Sqlite, sealer: Sealer, who: WriterKind) -> Re
         sealer,
         appended: None,
         begun: Vec::new(),
+        saga_notes: Box::default(),
         attempts: 0,
         at_savepoint: None,
         lanes_are_free: false,

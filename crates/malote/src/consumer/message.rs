@@ -168,6 +168,11 @@ impl<S: Store> RoutedMessage<'_, S> {
         if let Source::Parked(claim, index) = &self.source { claim.messages.get(*index) } else { None }
     }
 
+    /// Whether an operator has returned it from the dead letters, which puts it ahead of its lane.
+    pub(super) fn is_redriven(&self) -> bool {
+        self.parked().is_some_and(|parked| parked.n < 0)
+    }
+
     /// The inbox row of a parked message.
     pub(super) fn admission(&self) -> Option<Admission> {
         self.parked()?.admission

@@ -84,12 +84,12 @@ impl Sagas<Sqlite> {
         state: &T,
     ) -> Result<bool, StoreError> {
         let outbox = self.outbox();
-        let (instance, start) = self.deferred_start(&outbox.origin.current_sealer(), saga, id, state)?;
-        let is_new = outbox.store.insert_saga_in(tx, &instance).await?;
-        if is_new {
-            outbox.store.append_in(tx, &start).await?;
-        }
-        Ok(is_new)
+        let (instance, sealer) = (self.new_instance(saga, id, state)?, outbox.origin.current_sealer());
+        let Some(inserted) = outbox.store.insert_saga_in(tx, &instance, sealer.cause.causation_id).await? else {
+            return Ok(false);
+        };
+        let start = self.seal_start(&sealer, &instance, &inserted)?;
+        outbox.store.append_in(tx, &start).await.map(|()| true)
     }
 
     /// Like [`signal`](Self::signal), in your own transaction.

@@ -36,6 +36,7 @@ mod position;
 mod reads;
 mod sender;
 mod settings;
+mod signer;
 mod store_task;
 #[cfg(all(test, feature = "sqlite"))]
 mod tests;

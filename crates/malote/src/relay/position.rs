@@ -1,6 +1,6 @@
 //! Checks the relay's position against the database; see [`malote_core::internal::Anchor`].
 
-use super::RelayError;
+use super::{RelayError, signer::Signer};
 use malote_core::{
     Lease, Read, Row, SaveOutcome, Store, StoreError, chain,
     inspect::Inspect,
@@ -23,12 +23,13 @@ pub(crate) struct Position<S> {
     anchor: Arc<Mutex<Anchor>>,
     /// The stored cursor's position when this process last reported lost commits.
     reported: Arc<Mutex<Option<i64>>>,
+    signer: Signer,
 }
 
 impl<S: Store> Position<S> {
     /// Without an internal store, only the sequence is checked, when a lease begins.
     pub(crate) fn new(store: S, inspect: fn(&S) -> Option<&dyn Inspect>) -> Self {
-        Self { store, inspect, anchor: Arc::default(), reported: Arc::default() }
+        Self { store, inspect, anchor: Arc::default(), reported: Arc::default(), signer: Signer::default() }
     }
 
     pub(super) fn internal(&self) -> Option<&dyn InternalStore> {
@@ -65,6 +66,7 @@ impl<S: Store> Position<S> {
     /// Anchors a new lease at its cursor, with the sequence at `last`. False if the cursor is out of date already.
     pub(super) async fn resume(&self, service: &str, cursor: &Cursor, last: i64) -> Result<bool, RelayError> {
         let high = cursor.high;
+        self.signer.forget_key();
         let Some(store) = self.internal() else {
             let fault = format!("the outbox's sequence is at {last}, behind the relay's cursor at {high}");
             return if last < high { Err(RelayError::PositionsWentBack(fault)) } else { Ok(true) };
@@ -119,6 +121,13 @@ impl<S: Store> Position<S> {
         match self.internal() {
             Some(store) => store.read_anchored(window, anchor).await,
             None => self.store.read(window).await.map(Some),
+        }
+    }
+
+    /// See [`Signer::sign`].
+    pub(super) async fn sign(&self, rows: &mut [Row]) {
+        if let Some(store) = self.internal() {
+            self.signer.sign(store, rows).await;
         }
     }
 

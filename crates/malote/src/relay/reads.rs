@@ -236,7 +236,9 @@ impl Reads {
                 if is_requesting {
                     range = position.request_notifications().await;
                 }
-                position.read(&window).await
+                let mut read = position.read(&window).await?;
+                position.sign(read.as_mut().map(|read| &mut read.rows[..]).unwrap_or_default()).await;
+                Ok(read)
             };
             let read = with_deadline("reading the outbox", STORE_TIMEOUT, read).await;
             // a read cut short by size counts as one that reached its limit
@@ -260,11 +262,18 @@ impl Reads {
         // a wake-up has no rows if the previous hand-over took them, but a poll must read
         let rows = rows.filter(|rows| !self.has_backlog && (self.pace.announced || !rows.is_empty()));
         self.is_handover = rows.is_some();
-        let Some(rows) = rows else { return false };
+        let Some(mut rows) = rows else { return false };
         (self.pace.announced, self.is_requesting) = (true, false);
         // like a read that reached its limit, it says nothing about later positions; and it closes no gap
         let window = Window { limit: rows.len(), ..window.clone() };
-        self.reading.begin(std::future::ready((window, Ok(Some(Read { ended_below: 0, rows, cut: true })), None)));
+        let position = position.clone();
+        self.reading.begin(async move {
+            let signed = async {
+                position.sign(&mut rows).await;
+                Ok(Some(Read { ended_below: 0, rows, cut: true }))
+            };
+            (window, with_deadline("reading the saga key", STORE_TIMEOUT, signed).await, None)
+        });
         true
     }
 

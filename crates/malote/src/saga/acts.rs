@@ -12,6 +12,7 @@ use crate::{supervise::Heartbeat, telemetry, timeout::with_timeout, work_poll::W
 use malote_core::{
     Causation, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
     inspect::AuditInfo,
+    internal::saga_origins::{ORIGIN_STEP, is_held},
     retry::Policy,
     saga::{ActionOutcome, Input, Loaded, SagaAction, Stored, Verdict},
 };
@@ -83,8 +84,15 @@ impl<S: ServiceStore> Coordinator<S> {
                 let input = Input::Act(request.act.clone(), request.deed.clone());
                 tx.set_savepoint().await?;
                 let act = async {
-                    match self.overtaken_cancellation((&tx, begun), machine, &instance, &input)? {
-                        Some(Overtaken::Unknown) if matches!(request.deed, SagaAction::Abandon) => {}
+                    if is_held(&instance) && request.deed.step() == Some(ORIGIN_STEP) {
+                        let lost = self.provenance(&mut tx, request.saga).lost;
+                        self.continue_lost(&mut tx, request.saga, lost.iter().collect()).await?;
+                        // the lost saga's cancellation is now this one's
+                        store.load_saga(&mut tx, request.saga).await?;
+                    }
+                    match self.overtaken_cancellation((&mut tx, begun), machine, &instance, &input).await? {
+                        Some(Overtaken::Unknown | Overtaken::Unproven)
+                            if matches!(request.deed, SagaAction::Abandon) => {}
                         Some(overtaken) => return Ok(Err(overtaken)),
                         None => {}
                     }
@@ -95,7 +103,7 @@ impl<S: ServiceStore> Coordinator<S> {
                 if done.as_ref().is_err_and(|failure| self.class(failure) == Class::Conflict) {
                     return done.map(|_| None);
                 }
-                if done.is_err() {
+                if !matches!(&done, Ok(Ok(turn)) if !matches!(turn.verdict, Verdict::Denied(_))) {
                     tx.undo_to_savepoint().await?;
                 }
                 match done {
@@ -107,6 +115,9 @@ impl<S: ServiceStore> Coordinator<S> {
                     }
                     Ok(Err(Overtaken::Stored(_))) => {
                         denied("the saga has a pending cancellation; wait for it, or compensate the saga")
+                    }
+                    Ok(Err(Overtaken::Unproven)) => {
+                        denied("the saga has an unproven cancellation; redrive or discard that dead letter first")
                     }
                     Ok(Ok(TurnOutput { verdict: Verdict::Denied(why), .. })) => denied(&why),
                     Ok(Ok(turn)) => {

@@ -1,10 +1,11 @@
 //! A cancellation and a reply have different topics, so a later reply can arrive first. The store therefore has a copy
 //! of each accepted cancellation, which is applied before any input that would make it too late.
 
-use super::coordinator::Coordinator;
+use super::{coordinator::Coordinator, notes::execute};
 use malote_core::{
     Outcome, ServiceStore,
     inspect::AuditInfo,
+    internal::{operator::Query, saga_origins::Provenance},
     saga::{Direction, ErasedSaga, Input, SagaAction, Stored, Verdict},
 };
 use std::time::Instant;
@@ -19,20 +20,22 @@ pub(super) enum Overtaken {
     Stored(Input),
     /// The saga may have one that the database has lost; see `cancellation_scan.rs`.
     Unknown,
+    /// A scan has found one without a proof, and no operator has redriven or discarded it.
+    Unproven,
 }
 
 impl<S: ServiceStore> Coordinator<S> {
     /// Returns the saga's cancellation, if it is possible now but may not be after `next`. The saga was loaded after `begun`.
-    pub(super) fn overtaken_cancellation(
+    pub(super) async fn overtaken_cancellation(
         &self,
-        (tx, begun): (&S::Tx, Instant),
+        (tx, begun): (&mut S::Tx, Instant),
         machine: &dyn ErasedSaga,
         instance: &Stored,
         next: &Input,
     ) -> Outcome<Option<Overtaken>> {
-        let reason = self.outbox.store().internal().and_then(|store| store.cancellation(tx, instance.id));
-        let is_stored = reason.is_some();
-        if !is_stored && self.scan.covers(begun) {
+        let Provenance { cancellation: reason, has_unproven_cancellation, .. } = self.provenance(tx, instance.id);
+        let (is_stored, is_scanned) = (reason.is_some(), self.scan.covers(begun));
+        if !is_stored && !has_unproven_cancellation && is_scanned {
             return Ok(None);
         }
         let cancellation = input(&self.service, reason);
@@ -46,6 +49,18 @@ impl<S: ServiceStore> Coordinator<S> {
         // a local step continues within the same turn
         let continues = machine.advance_stored(&mut later, next.clone())?.sends.iter().any(|send| send.local);
         let is_last_chance = later.heading == Direction::Do && (continues || !is_possible(later)?);
-        Ok(is_last_chance.then_some(if is_stored { Overtaken::Stored(cancellation) } else { Overtaken::Unknown }))
+        if !is_last_chance {
+            return Ok(None);
+        }
+        if is_stored {
+            return Ok(Some(Overtaken::Stored(cancellation)));
+        }
+        if has_unproven_cancellation {
+            let query = Query::new("check_unproven_cancellations").bind(&*self.consumer).bind(instance.id);
+            if Box::pin(execute(self.store(), tx, "checking an unproven cancellation", query)).await? {
+                return Ok(Some(Overtaken::Unproven));
+            }
+        }
+        Ok((!is_scanned).then_some(Overtaken::Unknown))
     }
 }

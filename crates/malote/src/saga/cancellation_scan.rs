@@ -1,11 +1,11 @@
 //! Stores the cancellations in a coordinator's backlog again, because a restore or a failover may have lost their rows.
 //! docs/decisions/0076-a-coordinator-scans-for-cancellations.md has the reasons.
 
-use super::{incoming::saga_of, notice::FiredTimer, timer_type};
+use super::{coordinator::Coordinator, incoming::saga_of, notice, timer_type};
 use crate::Service;
 use malote_core::{
-    RawRecord, ServiceStore, chain, from_json,
-    internal::{AcceptedCancellation, InternalStore, positions::GroupAdmin},
+    Envelope, RawRecord, ServiceStore, StoreError, Transaction, chain,
+    internal::{AcceptedCancellation, InternalStore, positions::GroupAdmin, saga_origins::Origin},
     wire,
 };
 use std::{
@@ -81,6 +81,7 @@ impl<S: ServiceStore> Service<S> {
     /// Reads all partitions of the timer topic, because a saga's replies may go to another process than its timers.
     pub(crate) async fn scan_cancellations(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
         let Some((state, store, admin)) = self.scanner() else { return Ok(()) };
+        let Some(coordinator) = self.sagas.as_ref().map(|sagas| sagas.coordinator()) else { return Ok(()) };
         let (made, topics) = (state.0.borrow().made, [timer_type(self.source()).topic]);
         let stored = store.offsets(&self.name).await?;
         let mut bounds = admin.bounds(&self.name, &topics, SystemTime::now()).await?;
@@ -88,8 +89,8 @@ impl<S: ServiceStore> Service<S> {
         let ranges = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
         if !ranges.iter().all(Range::is_empty) {
             let records = admin.scan(&topics[0], &ranges, |record| accepted_cancellation(record).is_some()).await?;
-            for batch in Vec::from_iter(records.iter().filter_map(accepted_cancellation)).chunks(BATCH) {
-                let count = store.restore_cancellations(batch).await?;
+            for batch in records.chunks(BATCH) {
+                let count = store.restore_cancellations(&coordinator.check_cancellations(batch).await?).await?;
                 if count > 0 {
                     tracing::warn!(service = %self.name, count, "restored cancellations that the database had lost");
                 }
@@ -104,13 +105,28 @@ impl<S: ServiceStore> Service<S> {
     }
 }
 
-/// Decodes a record of the timer topic, if it is a cancellation that `cancel_saga` has accepted.
-fn accepted_cancellation(record: &RawRecord) -> Option<AcceptedCancellation> {
-    let cancel = from_json::<FiredTimer>(record.payload.as_ref()?).ok()?.cancel.filter(|it| it.denied.is_none())?;
+impl<S: ServiceStore> Coordinator<S> {
+    /// Returns the rows for these records.
+    async fn check_cancellations(&self, records: &[RawRecord]) -> Result<Vec<AcceptedCancellation>, StoreError> {
+        let (mut tx, mut rows) = (self.outbox.begin().await?, Vec::new());
+        for (envelope, row) in Vec::from_iter(records.iter().filter_map(accepted_cancellation)) {
+            let is_proven = self.is_proven(&mut tx, &envelope).await?;
+            // a forged text that the database cannot store would fail every scan
+            rows.push(AcceptedCancellation {
+                is_proven,
+                reason: if is_proven { row.reason } else { String::new() },
+                ..row
+            });
+        }
+        tx.rollback().await.map(|()| rows)
+    }
+}
+
+/// Decodes a record of the timer topic, if it claims to be a cancellation that `cancel_saga` has accepted.
+fn accepted_cancellation(record: &RawRecord) -> Option<(Envelope, AcceptedCancellation)> {
     let envelope = wire::decode("", record).ok()?;
-    Some(AcceptedCancellation {
-        saga: saga_of(&envelope)?,
-        envelope: envelope.id,
-        reason: cancel.reason.unwrap_or_default(),
-    })
+    let reason = notice::cancellation(&envelope).filter(|cancel| cancel.denied.is_none())?.reason.unwrap_or_default();
+    let (saga, origin) = (saga_of(&envelope)?, Origin::of(&envelope));
+    let row = AcceptedCancellation { saga, envelope: envelope.id, reason, origin, is_proven: false };
+    Some((envelope, row))
 }

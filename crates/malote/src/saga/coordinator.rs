@@ -17,7 +17,9 @@ use super::{
     early_timer, history,
     incoming::{read, saga_of},
     local::LocalMode,
-    notice, seal,
+    notice,
+    proofs::CachedKey,
+    seal,
     strays::StrayReplies,
     unit_of_work::save_sagas,
     versions::UnknownVersions,
@@ -25,6 +27,7 @@ use super::{
 use crate::{Outbox, any_handler::Handle};
 use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
+    internal::saga_origins::Origin,
     saga::{
         Decision, Disposition, Entry, EntryKind, ErasedSaga, IgnoredReason, Input, Loaded, Outline, SagaChange, Send,
         Stored, Timer, Verdict, timer_id,
@@ -35,7 +38,6 @@ use std::{
     collections::{BTreeMap, BTreeSet, HashMap, VecDeque},
     sync::Arc,
 };
-use uuid::Uuid;
 
 /// The sagas of one service.
 pub(crate) struct Coordinator<S: Store> {
@@ -52,6 +54,7 @@ pub(crate) struct Coordinator<S: Store> {
     pub(super) timers: EventType,
     pub(super) unknown_versions: UnknownVersions,
     pub(super) scan: ScanState,
+    pub(super) key: CachedKey,
     strays: StrayReplies,
 }
 
@@ -87,6 +90,7 @@ impl<S: ServiceStore> Coordinator<S> {
             timers,
             unknown_versions,
             scan: ScanState::default(),
+            key: CachedKey::default(),
             strays: StrayReplies::default(),
         }
     }
@@ -171,7 +175,7 @@ impl<S: ServiceStore> Coordinator<S> {
         emits
     }
 
-    fn store(&self) -> &S {
+    pub(super) fn store(&self) -> &S {
         self.outbox.store()
     }
 
@@ -193,34 +197,6 @@ impl<S: ServiceStore> Coordinator<S> {
         StoreError { doing, class, source }
     }
 
-    pub(super) async fn start(&self, tx: &mut S::Tx, saga: &str, id: Uuid, state: String) -> Result<bool, StoreError> {
-        let started = self.try_start(tx, saga, id, state).await;
-        started.map_err(|failure| self.error(format!("starting saga {saga} {id}"), failure))
-    }
-
-    /// The newest version of a definition.
-    pub(super) fn machine_to_start(&self, saga: &str) -> Outcome<&dyn ErasedSaga> {
-        if let Some(fault) = self.faults.first() {
-            return Err(Failure::reject(fault.clone()));
-        }
-        let Some(machine) = self.newest(saga).and_then(|version| self.machine(saga, version)) else {
-            return Err(Failure::reject(format!("{} has no saga definition {saga:?}", self.service)));
-        };
-        Ok(machine)
-    }
-
-    async fn try_start(&self, tx: &mut S::Tx, saga: &str, id: Uuid, state: String) -> Outcome<bool> {
-        let machine = self.machine_to_start(saga)?;
-        let instance = Box::new(machine.begin_stored(id, state)?);
-        // insert first, so that of two concurrent starts one waits here
-        if !self.store().insert_saga(tx, &instance, &[]).await? {
-            return Ok(false);
-        }
-        let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
-        self.write(tx, turn).await?;
-        Ok(true)
-    }
-
     /// Applies a message to its instance. Returns the messages to publish.
     async fn receive(
         &self,
@@ -228,20 +204,22 @@ impl<S: ServiceStore> Coordinator<S> {
         unit: &mut UnitOfWork<'_, S>,
         envelope: &Envelope,
     ) -> Outcome<Vec<Envelope>> {
-        let Some((to, input)) = read(&self.timers, envelope)? else {
+        let Some((mut to, input)) = read(&self.timers, envelope)? else {
             self.strays.report(&self.service, envelope);
             return Ok(Vec::new());
         };
+        if !self.is_proven(tx, envelope).await? {
+            if !unit.is_redriven {
+                return Err(to.unproven());
+            }
+            to.sender.iter_mut().flat_map(|sender| &mut sender.actor).for_each(|actor| *actor += " (unproven)");
+        }
         let versions = self.versions(&to.definition);
         let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unreadable(error))?;
-        let mut instance = match (to.disposition(&versions, &loaded), loaded) {
+        let instance = match (to.disposition(&versions, &loaded), loaded) {
             (Disposition::NotMine, _) => {
                 tracing::debug!(service = %self.service, saga = %to.saga, "skipped a reply for another coordinator");
                 return Ok(Vec::new());
-            }
-            // its sender saw the saga, so a restore has lost that
-            (Disposition::Ended, Loaded::Absent) if to.sender.is_some() && to.given_up.is_none() => {
-                return Err(Failure::reject(format!("saga {} of this signal or cancellation does not exist", to.saga)));
             }
             (Disposition::Ended, Loaded::Tombstone(_)) if to.sender.is_some() => {
                 tracing::warn!(service = %self.service, saga = %to.saga, "skipped a signal or cancellation: the saga has ended and was removed");
@@ -257,6 +235,8 @@ impl<S: ServiceStore> Coordinator<S> {
             (Disposition::Early | Disposition::Advance, _) if to.given_up.is_some() => return Ok(Vec::new()),
             (Disposition::Early | Disposition::Advance, _) => return Err(to.early()),
         };
+        let checked = Box::pin(self.check_origin((tx, unit), instance, (&to, envelope, &input))).await?;
+        let Some(mut instance) = checked else { return Ok(Vec::new()) };
         if let Some(sender @ history::Sender { denied: Some(why), .. }) = &to.sender {
             unit.save_at_flush(history::denied(SagaChange::of(instance, None), sender, why));
             return Ok(Vec::new());
@@ -276,7 +256,7 @@ impl<S: ServiceStore> Coordinator<S> {
         match &input {
             _ if to.sender.is_some() => {}
             Input::Deadline(timer) if early_timer::is_early(&instance, timer) => {
-                Box::pin(early_timer::postpone(tx, &self.timers, &instance, (&to, envelope, &**timer))).await?;
+                Box::pin(self.postpone(tx, &instance, (&to, envelope, &**timer))).await?;
                 return Ok(Vec::new());
             }
             Input::Deadline(timer) => match Recheck::of_timer(timer) {
@@ -289,10 +269,12 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         let locals = to.given_up.as_deref().map_or(LocalMode::Isolated, LocalMode::GivenUp);
         let mut commands = Vec::new();
-        let overtaken = self.overtaken_cancellation((tx, unit.begun), machine, &instance, &input)?;
-        // a last delivery must not fail
-        if matches!(overtaken, Some(Overtaken::Unknown)) && to.given_up.is_none() {
-            return Err(to.scan_pending());
+        let overtaken = self.overtaken_cancellation((tx, unit.begun), machine, &instance, &input).await?;
+        match overtaken {
+            // a last delivery must not fail
+            Some(Overtaken::Unknown) if to.given_up.is_none() => return Err(to.scan_pending()),
+            Some(Overtaken::Unproven) => return Err(to.cancellation_unproven()),
+            _ => {}
         }
         if let Some(Overtaken::Stored(cancellation)) = overtaken {
             let turn = Box::pin(self.run_turn(tx, machine, instance, cancellation, locals)).await?;
@@ -325,6 +307,7 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Outcome<TurnOutput> {
         let mut change = SagaChange::of(instance, tx.sealer().cause.trace.clone());
         let (mut commands, mut inputs, mut verdict) = (Vec::new(), VecDeque::from([input]), None);
+        let known = self.provenance(tx, change.instance.id);
         while let Some(input) = inputs.pop_front() {
             let decision = machine.advance_stored(&mut change.instance, input)?;
             let Decision { sends, timers, mut log, verdict: this, ended } = decision;
@@ -334,15 +317,16 @@ impl<S: ServiceStore> Coordinator<S> {
             for send in sends {
                 match send.local {
                     true => inputs.push_back(self.run_local(tx, send, locals).await?),
-                    false => commands.push(seal_command(tx, send, &change.instance, &mut log)?),
+                    false => {
+                        commands.push(seal_command(tx, send, (&change.instance, known.origin.as_ref()), &mut log)?)
+                    }
                 }
             }
             change.log.extend(log);
             if let Some(status) = ended {
                 tracing::debug!(service = %self.service, saga = %change.instance.id, "{}", status.as_str());
                 if let Some(event) = machine.end_event(&change.instance).map_err(Failure::reject)? {
-                    // not derived from its cause: after a restore, another message may end the saga
-                    let id = Uuid::new_v5(&change.instance.id, format!("end:{}", status.as_str()).as_bytes());
+                    let id = known.end_event_id(change.instance.id, status);
                     commands.push(Envelope { id, ..seal(tx, event, Vec::new())? });
                 }
             }
@@ -356,13 +340,17 @@ impl<S: ServiceStore> Coordinator<S> {
         match timer {
             Timer::Cancel { name } => change.cancel(timer_id(instance.id, &name)),
             Timer::Set { name, after } => {
-                let version = (&*instance.definition, instance.version);
-                let (message, attributes) = notice::timer(&self.timers, version, instance.id, &name);
-                let sealed = seal(tx, message, attributes)?;
+                let sealed = self.seal_timer(tx, instance, &name)?;
                 change.scheduled.push((after, Envelope { id: timer_id(instance.id, &name), ..sealed }));
             }
         }
         Ok(())
+    }
+
+    pub(super) fn seal_timer(&self, tx: &mut S::Tx, instance: &Stored, name: &str) -> Outcome<Envelope> {
+        let origin = self.provenance(tx, instance.id).origin;
+        let (message, attributes) = notice::timer(&self.timers, instance, origin.as_ref(), name);
+        seal(tx, message, attributes)
     }
 
     /// Writes a turn that no message has caused, and that therefore has no unit of work.
@@ -376,13 +364,19 @@ impl<S: ServiceStore> Coordinator<S> {
 ///
 /// The id is random. A restored coordinator may have read the reply before it sends the command again, and only a command
 /// that passes the participant's inbox gets the stored reply once more.
-fn seal_command<T: Transaction>(tx: &mut T, send: Send, instance: &Stored, log: &mut [Entry]) -> Outcome<Envelope> {
+fn seal_command<T: Transaction>(
+    tx: &mut T,
+    send: Send,
+    (instance, origin): (&Stored, Option<&Origin>),
+    log: &mut [Entry],
+) -> Outcome<Envelope> {
     let operation = send.address.operation.clone();
     let clock = tx.sealer().clock.clone();
     tx.sealer().derive_ids_from(None);
     let is_first = send.address.undoes.is_none()
         && instance.legs.iter().rfind(|leg| leg.id == operation.leg).is_some_and(|leg| leg.doing.asks == 1);
-    let attributes = send.address.headers().into_iter().chain(is_first.then(|| (super::FIRST.into(), "true".into())));
+    let attributes = send.address.headers().into_iter().chain(origin.map(Origin::attribute));
+    let attributes = attributes.chain(is_first.then(|| (super::FIRST.into(), "true".into())));
     let envelope = seal(tx, send.message, attributes.collect());
     tx.sealer().clock = clock;
     let envelope = envelope?;

@@ -4,7 +4,9 @@
 
 use super::{Sagas, notice};
 use crate::{Outbox, any_handler::rejected};
-use malote_core::{Envelope, Outcome, Sealer, ServiceStore, StoreError, saga::Stored};
+use malote_core::{
+    Envelope, Outcome, Sealer, ServiceStore, StoreError, internal::saga_origins::Provenance, saga::Stored,
+};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -13,20 +15,24 @@ impl<S: ServiceStore> Sagas<S> {
         &self.0.outbox
     }
 
-    /// Returns the new instance, and the message that starts it.
-    pub(crate) fn deferred_start(
-        &self,
-        sealer: &Sealer,
-        saga: &str,
-        id: Uuid,
-        state: &impl Serialize,
-    ) -> Result<(Stored, Envelope), StoreError> {
+    pub(crate) fn new_instance(&self, saga: &str, id: Uuid, state: &impl Serialize) -> Result<Stored, StoreError> {
         let build = || -> Outcome<_> {
             let state = serde_json::to_string(state).map_err(rejected)?;
-            let instance = self.0.machine_to_start(saga)?.begin_stored(id, state)?;
-            let (message, headers) = notice::start(&self.0.timers, &instance);
-            Ok((instance, Envelope { headers, ..sealer.seal(message).map_err(rejected)? }))
+            Ok(self.0.machine_to_start(saga)?.begin_stored(id, state)?)
         };
         build().map_err(|failure| self.0.error(format!("starting saga {saga} {id}"), failure))
+    }
+
+    /// Returns the message that starts an inserted instance.
+    pub(crate) fn seal_start(
+        &self,
+        sealer: &Sealer,
+        instance: &Stored,
+        inserted: &Provenance,
+    ) -> Result<Envelope, StoreError> {
+        let (message, headers) = notice::start(&self.0.timers, instance, inserted.origin.as_ref());
+        let failed =
+            |invalid| self.0.error(format!("starting saga {} {}", instance.definition, instance.id), rejected(invalid));
+        Ok(Envelope { headers, ..sealer.seal(message).map_err(failed)? })
     }
 }

@@ -4,7 +4,7 @@
 //! A reply to a command that the saga has not sent may only be early: a restored coordinator reads its topics in any
 //! order. So a timer checks it again, until the saga has sent the command or has come to rest without it.
 
-use super::{coordinator::Coordinator, notice, seal};
+use super::coordinator::Coordinator;
 use malote_core::{
     Failure, Outcome, ServiceStore, Transaction, When,
     saga::{Answered, Direction, ErasedSaga, OperationId, Reply, Status, StepState, Stored},
@@ -116,9 +116,7 @@ impl<S: ServiceStore> Coordinator<S> {
         if instance.status.is_final() || instance.status == Status::Stuck {
             return Err(diverged(instance, &operation, "answers a request that the saga never sent"));
         }
-        let (version, name) = ((&*instance.definition, instance.version), Recheck { operation, delay_seconds }.timer());
-        let (message, attributes) = notice::timer(&self.timers, version, instance.id, &name);
-        let timer = seal(tx, message, attributes)?;
+        let timer = self.seal_timer(tx, instance, &Recheck { operation, delay_seconds }.timer())?;
         Ok(tx.schedule(When::After(Duration::from_secs(delay_seconds)), timer).await?)
     }
 }

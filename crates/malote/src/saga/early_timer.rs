@@ -1,9 +1,9 @@
 //! A restored coordinator can read a timer before the reply that sets it. Ignoring it would lose the deadline: the
 //! timer that is set later has the same ID, so the inbox drops it.
 
-use super::{incoming::Recipient, notice, seal};
+use super::{coordinator::Coordinator, incoming::Recipient};
 use malote_core::{
-    Envelope, EventType, Outcome, Transaction, When,
+    Envelope, Outcome, ServiceStore, Transaction, When,
     saga::{Answered, Direction, StepState, Stored, timer_id},
 };
 use std::time::Duration;
@@ -30,20 +30,21 @@ fn awaits_reply(instance: &Stored) -> bool {
     legs.filter_map(|leg| leg.asking(leg.direction())).any(|request| request.sent.is_some() && request.answer.is_none())
 }
 
-/// Parks the timer while a reply may set it, so that signals which were too late stay behind it.
-///
-/// Otherwise the saga has taken another path, and needs the messages behind this one. The timer is then repeated under
-/// a new ID, until it is set or the saga has ended.
-pub(super) async fn postpone(
-    tx: &mut impl Transaction,
-    timers: &EventType,
-    instance: &Stored,
-    (to, envelope, name): (&Recipient, &Envelope, &str),
-) -> Outcome {
-    if envelope.id == timer_id(instance.id, name) && awaits_reply(instance) {
-        return Err(to.timer_not_set());
+impl<S: ServiceStore> Coordinator<S> {
+    /// Parks the timer while a reply may set it, so that signals which were too late stay behind it.
+    ///
+    /// Otherwise the saga has taken another path, and needs the messages behind this one. The timer is then repeated under
+    /// a new ID, until it is set or the saga has ended.
+    pub(super) async fn postpone(
+        &self,
+        tx: &mut S::Tx,
+        instance: &Stored,
+        (to, envelope, name): (&Recipient, &Envelope, &str),
+    ) -> Outcome {
+        if envelope.id == timer_id(instance.id, name) && awaits_reply(instance) {
+            return Err(to.timer_not_set());
+        }
+        let repeat = self.seal_timer(tx, instance, name)?;
+        Ok(tx.schedule(When::After(REPEAT_DELAY), repeat).await?)
     }
-    let (message, attributes) = notice::timer(timers, (&*instance.definition, instance.version), instance.id, name);
-    let repeat = seal(tx, message, attributes)?;
-    Ok(tx.schedule(When::After(REPEAT_DELAY), repeat).await?)
 }

@@ -1,7 +1,10 @@
 //! What the coordinator adds to a saga's history, besides the decisions of the state machine.
 
 use super::coordinator::TurnOutput;
-use malote_core::saga::{Direction, Entry, EntryKind, SagaChange, Verdict};
+use malote_core::{
+    Envelope,
+    saga::{Direction, Entry, EntryKind, SagaChange, Verdict},
+};
 use uuid::Uuid;
 
 /// Who has sent a signal or a cancellation.
@@ -42,6 +45,13 @@ pub(super) fn too_late(mut change: SagaChange, sender: &Sender) -> SagaChange {
 pub(super) fn denied(mut change: SagaChange, sender: &Sender, why: &str) -> SagaChange {
     append(&mut change, EntryKind::Ignored, format!("cancellation denied: {why}"));
     name_sender(&mut change, sender);
+    change
+}
+
+/// Records a message that belongs to another instance with this ID.
+pub(super) fn foreign(mut change: SagaChange, envelope: &Envelope, whose: &str) -> SagaChange {
+    append(&mut change, EntryKind::Ignored, format!("{}: it belongs to {whose}", envelope.kind));
+    name_sender(&mut change, &Sender { envelope: envelope.id, actor: None, denied: None });
     change
 }
 

@@ -9,12 +9,17 @@ use crate::any_handler::rejected;
 use chrono::{DateTime, Utc};
 use malote_core::{
     Class, Envelope, EventType, Failure, Outcome, StoreError, chain, from_json,
+    internal::saga_origins::NOT_FOUND,
     saga::{Address, DEFINITION, Disposition, INSTANCE, Input, Loaded, Reply, VERSION},
 };
 use serde_json::Value;
 use std::time::Duration;
 use uuid::Uuid;
 
+/// Part of the error of a message that waits while its saga is held.
+pub(super) const HELD: &str = "a restore has lost another saga with this ID";
+
+// The first delays. They grow while a message waits for the same reason.
 /// How long an answer waits whose instance is not stored yet.
 const EARLY_DELAY: Duration = Duration::from_millis(500);
 /// How long a deadline waits for an answer that is parked.
@@ -39,13 +44,26 @@ pub(super) struct Recipient {
 impl Recipient {
     pub fn early(&self) -> Failure {
         let Self { definition, saga, .. } = self;
-        Failure::defer(
-            EARLY_DELAY,
-            format!(
-                "saga {saga} of {definition} not found: its start has not committed yet, or it is in another database, or \
-                 lost. Retrying every {EARLY_DELAY:?}; messages with the same key wait meanwhile"
-            ),
-        )
+        let why = format!("saga {saga} of {definition}{NOT_FOUND} yet, or it is in another database, or lost");
+        Failure::defer(EARLY_DELAY, why)
+    }
+
+    /// Like the next one, it has no time limit: the last delivery of a dead letter would decide for the operator.
+    pub fn held(&self) -> Failure {
+        Failure::unsupported(PARKED_DELAY, format!("saga {}: {HELD}; see `malote saga show`", self.saga))
+    }
+
+    pub fn cancellation_unproven(&self) -> Failure {
+        let why = "its pivot waits for an unproven cancellation; redrive or discard that dead letter";
+        Failure::unsupported(PARKED_DELAY, format!("saga {}: {why}", self.saga))
+    }
+
+    pub fn unproven(&self) -> Failure {
+        Failure::reject(format!(
+            "saga {}: nothing proves that this database has written this start, signal, cancellation or deadline. It is \
+             forged, or from an earlier release and no longer in the outbox. Redrive it only if it is genuine",
+            self.saga
+        ))
     }
 
     pub fn answer_parked(&self) -> Failure {
@@ -90,8 +108,8 @@ impl Recipient {
                 Loaded::Present(_) if versions.contains(&self.version) => Disposition::Advance,
                 Loaded::Present(_) => Disposition::Lacking,
                 // a restore has lost the saga, and the handler that started it may run again
-                Loaded::Absent if self.sender.is_none() => Disposition::Early,
-                Loaded::Absent | Loaded::Tombstone(_) => Disposition::Ended,
+                Loaded::Absent => Disposition::Early,
+                Loaded::Tombstone(_) => Disposition::Ended,
             },
         }
     }
@@ -117,6 +135,11 @@ pub(super) fn read(timers: &EventType, envelope: &Envelope) -> Outcome<Option<(R
     };
     let (definition, version, saga) = (address.definition.clone(), address.version, address.operation.saga);
     let (sent, given_up) = (envelope.time, find(envelope, LAST_DELIVERY));
+    // the state machine would take it for a signal, which needs a proof
+    if matches!(&input, Input::Reply(reply) if reply.is_signal()) {
+        let why = format!("saga {saga}: this reply poses as a signal; discard it, and find its sender");
+        return if given_up.is_some() { Ok(None) } else { Err(Failure::reject(why)) };
+    }
     Ok(Some((Recipient { definition, version, saga, address: Some(address), sent, given_up, sender: None }, input)))
 }
 
@@ -141,6 +164,11 @@ fn read_timer(envelope: &Envelope) -> Outcome<(Recipient, Input)> {
 /// The instance that an answer, a timer or a notice names.
 pub(super) fn saga_of(envelope: &Envelope) -> Option<Uuid> {
     find(envelope, INSTANCE)?.parse().ok()
+}
+
+/// Whether this reason for a deferral is one of [`Recipient`]'s.
+pub(crate) fn is_wait(envelope: &Envelope, why: &str) -> bool {
+    saga_of(envelope).is_some_and(|saga| why.starts_with(&format!("saga {saga}")))
 }
 
 fn timer_of(envelope: &Envelope) -> Outcome<Recipient> {

@@ -23,20 +23,27 @@ mod early_timer;
 mod history;
 mod incoming;
 mod local;
+mod notes;
 mod notice;
+mod origins;
 mod parked;
 mod participant;
+mod proofs;
+mod repeats;
 mod signal;
+mod start;
 mod strays;
 mod unit_of_work;
 mod versions;
 
 pub(crate) use acts::ActionWorker;
 pub(crate) use coordinator::CoordinatorHandler;
+pub(crate) use incoming::is_wait;
 pub(crate) use notice::{GIVEN_UP, ReplyTo, given_up, refused, timer_type};
 #[cfg(feature = "postgres")]
 pub(crate) use participant::begin_external;
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
+pub(crate) use repeats::is_repeat;
 pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
 use crate::any_handler::rejected;
@@ -140,7 +147,8 @@ impl<S: ServiceStore> Sagas<S> {
     /// first commands commit with that transaction.
     ///
     /// Returns `false` and writes nothing if a saga with this id was started before, even if it has ended and been
-    /// removed.
+    /// removed. If a restore has lost a saga with this id, an equal state or the same causing event continues it. Any other
+    /// instance becomes stuck, without taking its first step if the coordinator has seen a message of the lost one.
     ///
     /// # Errors
     /// Fails on a store error, an unknown definition, a state that does not serialize, or a failing local step. The
@@ -201,6 +209,10 @@ const MAX_LANE_KEY_BYTES: usize = 512;
 /// Sagas that share a key need no order among each other: each sends a service one command at a time, and a
 /// compensation that arrives first cancels its command. So a saga that keeps failing blocks only its own messages.
 pub(crate) fn lane_key(envelope: &Envelope) -> Option<String> {
+    // a cancellation must not queue behind a signal or a deadline that waits for it
+    if let Some(saga) = notice::cancellation(envelope).and_then(|_| incoming::saga_of(envelope)) {
+        return Some(format!("{saga} (saga {saga})"));
+    }
     let saga = Address::of(envelope).ok()??.operation.saga;
     lane_key_of(&envelope.key, saga)
 }

@@ -2,22 +2,18 @@
 //! own dead letters.
 
 use super::Attributes;
-pub(crate) use malote_core::internal::signals::timer_type;
+pub(crate) use malote_core::internal::signals::{LAST_DELIVERY, timer_type};
 use malote_core::{
-    Class, DeadLetter, Envelope, EventType, Message,
-    internal::signals,
-    saga::{Address, DEFINITION},
+    Class, DeadLetter, Envelope, EventType, Message, from_json,
+    internal::{reply_attributes, saga_origins::Origin, saga_proofs::SagaKey, saga_repeats::rival_in, signals},
+    saga::{Address, DEFINITION, Stored},
     wire,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use uuid::Uuid;
 
 /// The notice that a command is a dead letter. No answer will come unless an operator redrives it.
 pub(crate) const GIVEN_UP: &str = "malote.saga.given-up.v1";
-
-/// Marks the last delivery of a dead-lettered answer, timer or notice. Its value is the reason.
-pub(crate) const LAST_DELIVERY: &str = "malotesagalast";
 
 /// A message for a coordinator, with the attributes that name its saga.
 type Notice = (Message, Attributes);
@@ -51,16 +47,21 @@ pub(crate) struct FiredTimer {
 }
 
 /// The message of an instance's timer.
-pub(crate) fn timer(timers: &EventType, (definition, version): (&str, u32), saga: Uuid, name: &str) -> Notice {
-    let message = json_message(&timers.name, &timers.topic, saga.to_string(), json!({ "timer": name }));
-    (message, signals::attributes(definition, version, saga))
+pub(crate) fn timer(timers: &EventType, instance: &Stored, origin: Option<&Origin>, name: &str) -> Notice {
+    let message = json_message(&timers.name, &timers.topic, instance.id.to_string(), json!({ "timer": name }));
+    (message, signals::attributes(&instance.definition, instance.version, instance.id, origin))
 }
 
 /// The message that starts a stored instance: a timer without a name.
 #[cfg(any(feature = "postgres", feature = "sqlite"))]
-pub(crate) fn start(timers: &EventType, instance: &malote_core::saga::Stored) -> Notice {
-    let (message, attributes) = timer(timers, (&instance.definition, instance.version), instance.id, "");
+pub(crate) fn start(timers: &EventType, instance: &Stored, origin: Option<&Origin>) -> Notice {
+    let (message, attributes) = timer(timers, instance, origin, "");
     (Message { payload: json!({ "timer": null }).to_string().into(), ..message }, attributes)
+}
+
+/// Decodes a message, if it is a cancellation.
+pub(super) fn cancellation(envelope: &Envelope) -> Option<signals::Cancellation> {
+    SagaKey::applies_to(envelope).then(|| from_json::<FiredTimer>(&envelope.payload).ok()?.cancel)?
 }
 
 /// The notice for a dead letter; `None` if it belongs to no saga.
@@ -99,7 +100,10 @@ fn last_delivery(envelope: &Envelope, topic: &str, why: &str) -> Option<Notice> 
 fn command_given_up(envelope: &Envelope, topic: &str, class: Class, why: &str) -> Option<Notice> {
     let address = Address::of(envelope).ok().flatten()?;
     let reason = format!("{} was given up ({}): {why}", envelope.kind, class.as_str());
-    Some((json_message(GIVEN_UP, topic, envelope.key.clone(), json!(GivenUp { reason })), address.headers()))
+    // with the origin of the saga that has the operation, the notice makes the coordinator hold this one
+    let origin = rival_in(why).filter(|_| address.undoes.is_none()).or_else(|| Origin::of(envelope));
+    let notice = json_message(GIVEN_UP, topic, envelope.key.clone(), json!(GivenUp { reason }));
+    Some((notice, reply_attributes(&address, origin.as_ref())))
 }
 
 fn json_message(kind: &str, topic: &str, key: String, payload: Value) -> Message {

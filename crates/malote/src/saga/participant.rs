@@ -2,13 +2,14 @@
 //! not at all if its compensation arrived first.
 //!
 //! ```text
-//!   command ─▶ answered before? ──▶ the same answer
+//!   command ─▶ stored for another saga, or with other content? ──▶ a dead letter
+//!              answered before? ──▶ the same answer
 //!              called off?      ──▶ nothing: its undoing came first; a dead letter if it is replayed
 //!              pending?         ──▶ nothing: a later transaction sends the reply
 //!              otherwise        ──▶ (an undoing calls off what it undoes) ─▶ handler ─▶ answer or deferral, stored
 //! ```
 
-use super::{Prefetch, UnitOfWork, seal};
+use super::{Prefetch, UnitOfWork, repeats::repeat_reply, seal};
 use crate::{
     Outbox,
     any_handler::{Call, CallResult, Handle, RecordResult, rejected},
@@ -19,7 +20,9 @@ use malote_core::{
     BoxFuture, Causation, Deferrable, Effect, EffectResultHandler, Envelope, Failure, Handler, IdempotencyKey, Message,
     Outcome, ServiceStore, Store, Transaction,
     inspect::ONLY_FOR,
-    internal::{Deferral, ReplyRoute, check_reference},
+    internal::{
+        Deferral, ReplyRoute, check_reference, reply_attributes, saga_origins::Origin, saga_repeats::Fingerprint,
+    },
     saga::{Address, Answer, Command, CommandType, OperationState},
 };
 use std::{marker::PhantomData, sync::Arc, time::Duration};
@@ -79,6 +82,16 @@ where
     }
 }
 
+fn seal_reply(
+    tx: &mut impl Transaction,
+    reply: Message,
+    command: &Envelope,
+    address: Option<&Address>,
+) -> Outcome<Envelope> {
+    let attributes = address.map(|address| reply_attributes(address, Origin::of(command).as_ref()));
+    seal(tx, reply, attributes.unwrap_or_default())
+}
+
 /// A reply that a later transaction sends.
 pub(crate) struct PendingReply {
     reference: String,
@@ -94,8 +107,10 @@ impl PendingReply {
         let address = Address::of(command).map_err(rejected)?;
         let route = ReplyRoute::new(command, &self.types, address.as_ref(), &tx.sealer().cause);
         let route = serde_json::to_string(&route).map_err(rejected)?;
+        let fingerprint = address.as_ref().map(|to| Fingerprint::of(command, &to.operation).to_string());
         let operation = address.map_or_else(|| tx.sealer().clock.new_id().to_string(), |to| to.operation.to_string());
-        let deferral = Deferral { consumer, operation: &operation, reference: &self.reference, route: &route };
+        let (reference, fingerprint) = (&self.reference, fingerprint.as_deref());
+        let deferral = Deferral { consumer, operation: &operation, reference, route: &route, fingerprint };
         if !internal.defer_reply(tx, deferral).await? {
             return Err(Failure::reject("cannot defer the reply: another unanswered operation has this reference"));
         }
@@ -118,8 +133,13 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         command: &Envelope,
         address: &Address,
     ) -> Outcome<Result<(), Vec<Envelope>>> {
-        match self.recall(tx, &address.operation).await? {
-            OperationState::Answered(known) => Ok(Err(vec![seal(tx, known, address.headers())?])),
+        if let Some(undone) = &address.undoes {
+            Box::pin(self.prefetch_pair(tx, [&address.operation, undone])).await?;
+            // it must not undo what another saga has done
+            Box::pin(self.recall_for(tx, undone, Fingerprint::undone_by(command))).await?;
+        }
+        match self.recall_for(tx, &address.operation, Fingerprint::of(command, &address.operation)).await? {
+            OperationState::Answered(known) => Ok(Err(vec![repeat_reply(self.store, tx, (command, address), known)?])),
             // it may have been executed in commits that a restore has lost
             OperationState::CalledOff if command.headers.iter().any(|(name, _)| name == ONLY_FOR) => {
                 if is_deferred(self.store, tx, self.service, address).await? {
@@ -150,7 +170,9 @@ pub(crate) struct CommandHandler<S: Store>(pub(crate) Box<dyn HandleCommand<S, H
 
 impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
     fn prefetch(&self, envelope: &Envelope, rows: &mut Prefetch) {
-        rows.operations.extend(Address::of(envelope).ok().flatten().map(|address| address.operation));
+        if let Ok(Some(Address { operation, undoes, .. })) = Address::of(envelope) {
+            rows.operations.extend([operation].into_iter().chain(undoes));
+        }
     }
 
     fn handle<'t>(
@@ -178,7 +200,7 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
             if let Some(address) = &address {
                 unit.remember(address.operation.clone(), answer.clone());
             }
-            Ok(vec![seal(tx, answer, address.as_ref().map(Address::headers).unwrap_or_default())?])
+            Ok(vec![seal_reply(tx, answer, &envelope, address.as_ref())?])
         })
     }
 }
@@ -249,9 +271,11 @@ where
                 Box::pin(async move {
                     if let Some(address) = &address {
                         // another process may have made the same call under the same key, and recorded it first
-                        let state = store.recall(tx, &service, &address.operation).await?;
+                        let fingerprint = Fingerprint::of(&envelope, &address.operation);
+                        let state =
+                            UnitOfWork::new(&store, &service).recall_for(tx, &address.operation, fingerprint).await?;
                         if let OperationState::Answered(known) = state {
-                            return Ok(vec![seal(tx, known, address.headers())?]);
+                            return Ok(vec![repeat_reply(&store, tx, (&envelope, address), known)?]);
                         }
                         if state == OperationState::CalledOff && is_deferred(&store, tx, &service, address).await? {
                             return Ok(Vec::new());
@@ -267,7 +291,7 @@ where
                     if let Some(address) = &address {
                         store.remember(tx, &service, &address.operation, &answer).await?;
                     }
-                    Ok(vec![seal(tx, answer, address.as_ref().map(Address::headers).unwrap_or_default())?])
+                    Ok(vec![seal_reply(tx, answer, &envelope, address.as_ref())?])
                 })
             });
             Ok(CallResult::Single(record_result))

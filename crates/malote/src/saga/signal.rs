@@ -55,7 +55,7 @@ impl<S: ServiceStore> Sagas<S> {
             Loaded::Tombstone(_) => (String::new(), 0, true, true),
             Loaded::Present(saga) => (saga.definition, saga.version, saga.status.is_final(), false),
         };
-        Ok(Some(SignalTarget { definition, version, has_ended, is_removed, outline: None }))
+        Ok(Some(SignalTarget { definition, version, has_ended, is_removed, outline: None, origin: None }))
     }
 
     pub(crate) fn seal_signal<E: Event>(
@@ -74,7 +74,8 @@ impl<S: ServiceStore> Sagas<S> {
             let outline = self.outline_of(&target)?;
             let payload = malote_core::Message::of(signal).map_err(rejected)?.payload;
             let signal = Signal::new(&outline, E::TYPE, &payload, None).map_err(Failure::reject)?;
-            let envelope = signal.seal(sealer, &self.0.service, &outline, id).map_err(Failure::reject)?;
+            let envelope =
+                signal.seal(sealer, &self.0.service, &outline, id, target.origin.as_ref()).map_err(Failure::reject)?;
             Ok(SealedSignal { envelope: Some(envelope), has_ended: target.has_ended })
         };
         seal().map_err(|failure| self.0.error(format!("sending {} to saga {id}", E::TYPE), failure))

@@ -30,6 +30,8 @@ pub(crate) struct UnitOfWork<'s, S> {
     pub(super) store: &'s S,
     pub(super) service: &'s str,
     pub(super) begun: Instant,
+    /// Whether an operator has redriven the message that is being handled.
+    pub(super) is_redriven: bool,
     sagas: HashMap<Uuid, Loaded>,
     operations: HashMap<OperationId, OperationState>,
     changes: Vec<SagaChange>,
@@ -39,7 +41,20 @@ pub(crate) struct UnitOfWork<'s, S> {
 impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
     pub(crate) fn new(store: &'s S, service: &'s str) -> Self {
         let (sagas, operations, changes, answers) = Default::default();
-        Self { store, service, begun: Instant::now(), sagas, operations, changes, answers }
+        Self { store, service, begun: Instant::now(), is_redriven: false, sagas, operations, changes, answers }
+    }
+
+    pub(crate) fn for_message(&mut self, is_redriven: bool) -> &mut Self {
+        self.is_redriven = is_redriven;
+        self
+    }
+
+    /// Reads a compensation's operation and the one that it undoes together, unless that could return a stale row.
+    pub(super) async fn prefetch_pair(&mut self, tx: &mut S::Tx, pair: [&OperationId; 2]) -> Result<(), StoreError> {
+        if !self.answers.is_empty() || pair.iter().any(|operation| self.operations.contains_key(operation)) {
+            return Ok(());
+        }
+        self.prefetch(tx, Prefetch { operations: pair.into_iter().cloned().collect(), ..Prefetch::default() }).await
     }
 
     pub(crate) async fn prefetch(&mut self, tx: &mut S::Tx, rows: Prefetch) -> Result<(), StoreError> {

@@ -89,7 +89,9 @@ async fn end_unfinished_sagas<S: TestStore>(store: S, log: Arc<dyn Transport>) {
     let mut message = sealed(&ping(&new.to_string(), 0));
     (message.kind, message.topic) = ("desk.saga-timer.v1".into(), "desk.saga-timer.v1".into());
     (message.headers, message.payload) = (headers.to_vec(), r#"{"timer":null}"#.into());
-    deliver_envelopes(&log, [message]).await;
+    let mut tx = malote::Outbox::new("desk", store.clone()).begin().await.unwrap();
+    malote::Transaction::append(&mut tx, vec![message]).await.unwrap();
+    malote::Transaction::commit(tx).await.unwrap();
 
     let compensation = Filter { kind: Some(Free::TYPE.into()), ..Filter::default() };
     assert_eq!(store.redrive(&act(), &compensation, REDRIVE).await.unwrap().done, 1);

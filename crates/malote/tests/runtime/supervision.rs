@@ -20,6 +20,7 @@ on_each_store!(
     a_relay_that_panics_once_goes_on_and_is_counted,
     a_relay_that_always_panics_is_not_ready,
     an_incident_is_a_metric_until_it_is_resolved,
+    a_message_for_a_saga_that_does_not_exist_is_a_metric,
     a_relay_that_was_fenced_moves_no_cursor_and_is_counted,
 );
 
@@ -85,6 +86,23 @@ async fn an_unreadable_database_is_a_metric_until_it_answers() {
     until_metric("malote_findings", &labels, 1.0).await;
     TestStore::execute(&store, "ALTER TABLE hidden RENAME TO malote_scheduled").await;
     wait_until("it is read again", async || metric_sum("malote_findings", &labels), |sum| *sum == 0.0).await;
+    running.stop().await;
+}
+
+async fn a_message_for_a_saga_that_does_not_exist_is_a_metric<S: TestStore>(store: S) {
+    use malote::{Transaction, saga};
+    install().expect("a recorder");
+    let name = format!("lost-{}", std::any::type_name::<S>().rsplit("::").next().unwrap());
+    let approval = saga::Saga::named("purchase", 1).step(saga::wait_for::<u8, Ping>("approval", HOUR));
+    let (sagas, id) = (saga::Sagas::new(&name, store.clone()).define(approval), uuid::Uuid::now_v7());
+    let mut tx = malote::Outbox::new(&name, store.clone()).begin().await.unwrap();
+    sagas.start(&mut tx, "purchase", id, &0).await.unwrap();
+    sagas.signal(&mut tx, id, &ping("k", 1)).await.unwrap();
+    tx.commit().await.unwrap();
+    store.execute("DELETE FROM malote.saga").await;
+    let running = serve(Service::new(&name, store, log().await).sagas(sagas)).await;
+    until_metric("malote_findings", &format!("service=\"{name}\",kind=\"unknown_sagas\",severity=\"critical\""), 1.0)
+        .await;
     running.stop().await;
 }
 

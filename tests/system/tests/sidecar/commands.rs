@@ -47,6 +47,35 @@ async fn a_command_commits_with_one_reply_which_its_repeat_gets_too() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_stored_operation_answers_neither_other_content_nor_another_saga() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let origin = |hash: &str| format!("1.0.{}", hash.repeat(16));
+    let publish = |step: &str, payload: &str, hash: &str| {
+        let headers = json!({
+            "malotesaga": "s", "malotesagaversion": "1", "malotesagaid": Uuid::nil(),
+            "malotesagaoperation": operation("do") + step, "malotesagaorigin": origin(hash),
+        });
+        format!("SELECT malote.publish('do', '{payload}', 'k', headers => '{headers}')")
+    };
+    scene.execute(&publish("", "[1]", "a")).await;
+    let call = scene.next().await;
+    scene.reply(call, "done").await;
+    scene.execute(&publish(" deferred", "[1]", "a")).await;
+    let call = scene.next().await;
+    let mut tx = scene.admit(&call).await.unwrap();
+    run(&mut tx, "SELECT malote.reply_later('r')").await.unwrap();
+    tx.commit().await.unwrap();
+    call.answer(200, &[]);
+    for step in ["", " deferred"] {
+        scene.execute(&publish(step, "[2]", "a")).await;
+        scene.execute(&publish(step, "[1]", "b")).await;
+    }
+    scene.until_rows("SELECT reason FROM malote.dead WHERE reason LIKE '%neither executed nor answered%'", 4).await;
+    let origins = "SELECT headers ->> 'malotesagaorigin' FROM malote.outbox WHERE type = 'done'";
+    assert_eq!(scene.until_rows(origins, 1).await, [origin("a")]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_command_is_not_admitted_after_its_compensation() {
     let Some(mut scene) = Scene::start(&["--attempts", "1"]).await else { return };
     scene.command("do").await;

@@ -127,6 +127,8 @@ kinds! {
     DeadLetters = "dead_letters", Critical;
     /// There are stuck sagas.
     StuckSagas = "stuck_sagas", Critical;
+    /// Messages wait for sagas that do not exist.
+    UnknownSagas = "unknown_sagas", Critical;
     /// There are overdue flows.
     StuckFlows = "stuck_flows", Critical;
     /// A service's database could not be read.

@@ -15,6 +15,7 @@ mod identity;
 mod log;
 mod routing;
 mod rules;
+mod sagas;
 mod snapshot;
 mod stored;
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use super::{
     Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown, at_least,
-    bounds::is_within, stored, waits,
+    bounds::is_within, sagas, stored, waits,
 };
 use crate::internal::{
     Incident, IncidentRow, Pause, TypeLimit,
@@ -51,6 +51,7 @@ pub(super) fn service(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fin
         scheduled_late(service, limits),
         dead_letters(service, limits),
         stuck_sagas(service, limits),
+        sagas::unknown_sagas(service),
         stuck_flows(service, limits),
         unowned_partitions(service),
         pending_actions(service),
@@ -96,6 +97,7 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let finding = match kind.as_str() {
         Incident::FAILURE_COMMITTED | Incident::MISSING_EXPIRED => finding
             .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
+        Incident::SAGA_ID_REUSED => sagas::id_reused(finding),
         Incident::SEEK_IGNORED => finding.advice(
             "A projection may be incomplete, or events were handled that should not be. Upgrade all processes, repeat the \
              operation, then resolve the incident.",

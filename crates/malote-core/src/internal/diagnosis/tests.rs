@@ -186,6 +186,13 @@ fn an_explicit_age_or_strict_mode_limits_every_wait_except_in_a_pause() {
 }
 
 #[test]
+fn a_message_for_a_saga_that_does_not_exist_is_critical_at_once() {
+    let lost: Change = |s| s.services[0].waits[0] = ParkedWait { lacks_saga: true, keys: 1, ..ParkedWait::default() };
+    let first = findings(&[RETRYING, lost]).remove(0);
+    assert_eq!((first.kind, first.severity), (Kind::UnknownSagas, Severity::Critical));
+}
+
+#[test]
 fn a_deferral_is_exempt_unless_it_is_overdue_or_caused_by_overload() {
     let deferred: Change = |s| s.services[0].waits[0].is_deferred = true;
     assert!(!fails(&[EXPLICIT, RETRYING, deferred]));

@@ -3,6 +3,8 @@
 use super::{Operator, Query, saga_details::HISTORY_BATCH};
 use crate::{
     StoreError,
+    internal::saga_origins::Origin,
+    rows::{Columns, FromRow, Unreadable},
     saga::{Entry, EntryKind, IgnoredReason},
 };
 use serde::Serialize;
@@ -57,7 +59,21 @@ impl SignalOutcome {
     }
 }
 
+struct OriginRow(Uuid, Option<Origin>);
+
+impl FromRow for OriginRow {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self(row.get("id")?, row.get("origin")?))
+    }
+}
+
 impl Operator<'_> {
+    /// Returns the origins of those of these sagas that have one.
+    pub async fn saga_origins(self, sagas: &[Uuid]) -> Result<HashMap<Uuid, Origin>, StoreError> {
+        let rows = self.fetch("reading the origins of sagas", Query::new("list_saga_origins").bind(sagas)).await?;
+        Ok(rows.into_iter().filter_map(|OriginRow(saga, origin)| Some((saga, origin?))).collect())
+    }
+
     /// Returns the services that coordinate sagas in this store. An operator's name for the store may be none of them.
     pub async fn coordinators(self) -> Result<Vec<String>, StoreError> {
         let types = self.column::<String>("listing coordinators", "type", Query::new("list_saga_timer_types")).await?;

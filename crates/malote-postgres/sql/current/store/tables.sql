@@ -428,7 +428,9 @@ CREATE TABLE malote.saga (
     -- the business key of a saga that start_saga() started; NULL in a tombstone
     key         text,
     -- its earliest timer (see SagaTimers): a saga that waits within its deadline is not idle
-    waits_until timestamptz
+    waits_until timestamptz,
+    -- tells it from other instances with this id (see Origin); a tombstone keeps only its time
+    origin      text
 ) WITH (fillfactor = 80, vacuum_truncate = off, toast.vacuum_truncate = off);
 -- Lists, counts and alarms: the prefixes are few, and each is scanned separately.
 CREATE INDEX saga_standing ON malote.saga (definition, version, status, changed_at) WHERE NOT removed;
@@ -437,6 +439,13 @@ CREATE INDEX saga_ended ON malote.saga (ended_at) WHERE NOT removed AND ended_at
 CREATE INDEX saga_tombstone ON malote.saga (ended_at) WHERE removed;
 CREATE INDEX saga_idle ON malote.saga (definition, version, status, greatest(changed_at, waits_until))
  WHERE ended_at IS NULL;
+
+-- The sagas that a restore has lost, as far as their messages show. A start with such an ID continues the saga, or is held.
+CREATE TABLE malote.saga_lost (
+    saga   uuid        PRIMARY KEY,
+    origin text        NOT NULL,
+    at     timestamptz NOT NULL
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- Each saga's history.
 CREATE TABLE malote.saga_log (
@@ -486,10 +495,14 @@ CREATE TABLE malote.saga_document (
 
 -- The cancellations that cancel_saga() has accepted. A reply can overtake their messages, so a coordinator reads this with the saga.
 CREATE TABLE malote.saga_cancellation (
-    saga     uuid NOT NULL,
+    saga        uuid NOT NULL,
     -- in the key, so that concurrent requests do not wait for each other
-    envelope uuid NOT NULL,
-    reason   text NOT NULL,
+    envelope    uuid NOT NULL,
+    reason      text NOT NULL,
+    -- of one that a scan has restored: the instance for which it was requested
+    origin      text,
+    -- when a scan last found it without a proof; it then only holds the pivot
+    unproven_at timestamptz,
     PRIMARY KEY (saga, envelope)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
@@ -531,6 +544,8 @@ CREATE TABLE malote.operation (
     route        jsonb,
     -- whether its compensation arrived before its deferred reply
     compensated  boolean     NOT NULL DEFAULT false,
+    -- the content and origin of its command, which a repeat must match
+    fingerprint  text,
     PRIMARY KEY (consumer, id)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 CREATE INDEX operation_at ON malote.operation (at);
@@ -665,7 +680,9 @@ CREATE TABLE malote.store_identity (
     id                bigint      NOT NULL,
     -- a takeover names its instance, so that no copy inherits it
     takeover_instance text,
-    takeover_at       timestamptz
+    takeover_at       timestamptz,
+    -- a secret, with which the relay signs the starts, signals, cancellations and deadlines of sagas
+    saga_key          bytea       NOT NULL DEFAULT uuid_send(gen_random_uuid()) || uuid_send(gen_random_uuid())
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- The latest result of each service's identity check.

@@ -75,7 +75,7 @@ impl Transaction for ActionTx {
 }
 
 /// Returns `None` for a statement that SQLite does not need.
-fn bind(query: Query) -> Result<Option<record::Query<'static>>, sqlx::Error> {
+pub(super) fn bind(query: Query) -> Result<Option<record::Query<'static>>, sqlx::Error> {
     let text = match statements::named(query.name) {
         Some(text) => text,
         None if statements::is_unneeded(query.name) => return Ok(None),
@@ -111,7 +111,7 @@ fn specialize(text: &str, query: &Query) -> String {
 }
 
 /// Decodes each row while the connection's thread reads the next ones.
-async fn decode(
+pub(super) async fn decode(
     mut rows: BoxStream<'_, Result<SqliteRow, sqlx::Error>>,
     sink: &mut dyn RowSink,
 ) -> Result<(), sqlx::Error> {

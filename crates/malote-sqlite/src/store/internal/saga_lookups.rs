@@ -1,19 +1,46 @@
-//! Reads for signals.
+//! See [`SagaLookups`].
 
-use super::super::{Sqlite, Tx, failed};
+use super::{
+    super::{Sqlite, Tx, failed, saga::connection},
+    operator::{bind, decode},
+};
 use malote_core::{
     StoreError,
     inspect::InspectFuture,
-    internal::{SagaLookups, SignalTarget},
+    internal::{
+        AnyTx, SagaLookups, SagaNotes, SignalTarget,
+        operator::{Query, RowSink},
+        saga_origins::Origin,
+    },
 };
 use sqlx::SqliteConnection;
 use std::any::Any;
 use uuid::Uuid;
 
+type TargetRow = (String, u32, bool, bool, Option<String>, Option<String>);
+
 impl SagaLookups for Sqlite {
     fn signal_target<'a>(&'a self, tx: &'a mut dyn Any, saga: Uuid) -> Option<InspectFuture<'a, Option<SignalTarget>>> {
         let tx = tx.downcast_mut::<Tx>()?;
         Some(Box::pin(self.signal_target_in(tx, saga)))
+    }
+
+    fn saga_notes<'a>(&self, tx: &'a mut dyn Any) -> Option<&'a mut SagaNotes> {
+        Some(&mut tx.downcast_mut::<Tx>()?.saga_notes)
+    }
+
+    fn query_in<'a>(
+        &'a self,
+        tx: &'a mut AnyTx,
+        doing: &'a str,
+        query: Query,
+        rows: &'a mut dyn RowSink,
+    ) -> InspectFuture<'a, ()> {
+        Box::pin(async move {
+            let Some(query) = bind(query).map_err(failed(doing))? else { return Ok(()) };
+            let tx = connection(tx).map_err(failed(doing))?;
+            decode(query.fetch(tx), rows).await.map_err(failed(doing))
+        })
     }
 }
 
@@ -25,14 +52,14 @@ impl Sqlite {
         saga: Uuid,
     ) -> Result<Option<SignalTarget>, StoreError> {
         let query = sqlx::query_as(include_str!("../../../sql/find_signal_target.sql")).bind(saga.to_string());
-        let row: Option<(String, u32, bool, bool, Option<String>)> =
-            query.fetch_optional(tx).await.map_err(failed(format!("reading saga {saga}")))?;
-        Ok(row.map(|(definition, version, has_ended, is_removed, outline)| SignalTarget {
+        let row: Option<TargetRow> = query.fetch_optional(tx).await.map_err(failed(format!("reading saga {saga}")))?;
+        Ok(row.map(|(definition, version, has_ended, is_removed, outline, origin)| SignalTarget {
             definition,
             version,
             has_ended,
             is_removed,
             outline,
+            origin: origin.as_deref().and_then(Origin::parse),
         }))
     }
 }

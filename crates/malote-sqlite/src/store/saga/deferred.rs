@@ -62,11 +62,11 @@ impl Sqlite {
 impl DeferredReplies for Sqlite {
     fn defer_reply<'a>(&'a self, tx: &'a mut AnyTx, deferral: Deferral<'a>) -> InspectFuture<'a, bool> {
         const DOING: &str = "deferring a reply";
-        let Deferral { consumer, operation, reference, route } = deferral;
+        let Deferral { consumer, operation, reference, route, fingerprint } = deferral;
         Box::pin(async move {
             let tx = connection(tx).map_err(failed(DOING))?;
             let defer = query(include_str!("../../../sql/defer_reply.sql")).bind(consumer).bind(text(operation));
-            match defer.bind(reference).bind(route).execute(tx).await {
+            match defer.bind(reference).bind(route).bind(fingerprint).execute(tx).await {
                 Err(sqlx::Error::Database(error)) if error.is_unique_violation() => Ok(false),
                 stored => stored.map(|_| true).map_err(failed(DOING)),
             }
@@ -94,7 +94,7 @@ impl DeferredReplies for Sqlite {
     }
 }
 
-fn connection(tx: &mut AnyTx) -> Result<&mut SqliteConnection, sqlx::Error> {
+pub(in super::super) fn connection(tx: &mut AnyTx) -> Result<&mut SqliteConnection, sqlx::Error> {
     let own = tx.downcast_mut::<Tx>().map(|tx| &mut **tx);
     own.ok_or_else(|| sqlx::Error::InvalidArgument("the transaction belongs to another store".into()))
 }

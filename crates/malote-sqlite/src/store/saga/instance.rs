@@ -7,7 +7,10 @@ use super::super::{
 };
 use malote_core::{
     StoreError, Transaction, cut_reason,
-    internal::saga_timers::SagaTimers,
+    internal::{
+        saga_origins::{Origin, Provenance},
+        saga_timers::SagaTimers,
+    },
     rows::{SagaLogColumns, saga_steps},
     saga::{Entry, Loaded, Outline, SagaChange, Stored},
 };
@@ -16,28 +19,35 @@ use sqlx::{SqliteConnection, query};
 use uuid::Uuid;
 
 pub(super) async fn insert(tx: &mut Tx, instance: &Stored, log: &[Entry]) -> Result<bool, StoreError> {
-    if !insert_row(tx, instance).await? {
-        return Ok(false);
-    }
+    let cause = tx.sealer().cause.causation_id;
+    let Some(provenance) = insert_row(tx, instance, cause).await? else { return Ok(false) };
+    tx.saga_notes.sagas.insert(instance.id, provenance);
     append_log(tx, instance.id, log).await.map(|()| true)
 }
 
-pub(in super::super) async fn insert_row(tx: &mut SqliteConnection, instance: &Stored) -> Result<bool, StoreError> {
+pub(in super::super) async fn insert_row(
+    tx: &mut SqliteConnection,
+    instance: &Stored,
+    cause: Option<Uuid>,
+) -> Result<Option<Provenance>, StoreError> {
     let doing = || format!("writing the new saga {}", instance.id);
     let made =
         instance_query(query(include_str!("../../../sql/insert_saga.sql")), instance).map_err(failed(doing()))?;
-    let made = made.bind(&instance.definition).bind(instance.version);
-    Ok(made.execute(tx).await.map_err(failed(doing()))?.rows_affected() > 0)
+    let made = made.bind(&instance.definition).bind(instance.version).bind(Origin::hashes(instance, cause));
+    let rows = made.fetch_all(tx).await.map_err(failed(doing()))?;
+    rows.first().map(record::read).transpose().map_err(failed(doing()))
 }
 
-pub(in super::super) async fn load(connection: &mut SqliteConnection, id: Uuid) -> Result<Loaded, StoreError> {
+pub(super) async fn load(tx: &mut Tx, id: Uuid) -> Result<Loaded, StoreError> {
     let doing = || format!("reading saga {id}");
     let row = query(include_str!("../../../sql/load_saga.sql"))
         .bind(id.to_string())
-        .fetch_optional(connection)
+        .fetch_optional(&mut **tx)
         .await
         .map_err(failed(doing()))?;
-    row.map_or(Ok(Loaded::Absent), |row| record::read(&row)).map_err(failed(doing()))
+    let Some(row) = row else { return Ok(Loaded::Absent) };
+    tx.saga_notes.sagas.insert(id, record::read(&row).map_err(failed(doing()))?);
+    record::read(&row).map_err(failed(doing()))
 }
 
 pub(super) async fn save(
@@ -130,6 +140,19 @@ pub(in super::super) async fn leave_tombstones(
         query(statement).bind(&these).execute(&mut *tx).await.map_err(failed(doing))?;
     }
     Ok(ids.len() as u64)
+}
+
+/// Precedes the removal of tombstones: notes their horizon, and removes the notes of lost sagas of their age.
+pub(in super::super) async fn forget_origins(
+    tx: &mut SqliteConnection,
+    keep: i64,
+    most: u32,
+) -> Result<(), StoreError> {
+    let doing = "removing old tombstones";
+    let horizon = query(include_str!("../../../sql/save_saga_horizon.sql")).bind(keep).bind(i64::from(most));
+    horizon.execute(&mut *tx).await.map_err(failed(doing))?;
+    query(include_str!("../../../sql/prune_lost_sagas.sql")).bind(keep).execute(tx).await.map_err(failed(doing))?;
+    Ok(())
 }
 
 /// What is written of an instance, new or changed.

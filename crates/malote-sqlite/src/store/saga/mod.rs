@@ -8,7 +8,8 @@ mod deferred;
 mod instance;
 mod operation;
 
-pub(super) use instance::{insert_row, leave_tombstones};
+pub(super) use deferred::connection;
+pub(super) use instance::{forget_origins, insert_row, leave_tombstones};
 
 use super::{Sqlite, Tx, inspect};
 use malote_core::{

@@ -8,7 +8,7 @@ use malote_core::{
     Message, StoreError,
     saga::{OperationId, OperationState},
 };
-use sqlx::query;
+use sqlx::{Row as _, query};
 
 fn doing(what: &str, operation: &OperationId) -> String {
     format!("{what} operation {operation}")
@@ -22,6 +22,8 @@ pub(super) async fn recall(tx: &mut Tx, consumer: &str, operation: &OperationId)
         .fetch_optional(&mut **tx)
         .await
         .map_err(failed(doing()))?;
+    let fingerprint = row.as_ref().map_or(Ok(None), |row| row.try_get("fingerprint")).map_err(failed(doing()))?;
+    tx.saga_notes.recall(operation, fingerprint);
     row.map_or(Ok(OperationState::Unknown), |row| record::read(&row)).map_err(failed(doing()))
 }
 
@@ -39,6 +41,7 @@ pub(super) async fn remember(
         .bind(&answer.key)
         .bind(&answer.content_type)
         .bind(answer.payload.as_ref())
+        .bind(tx.saga_notes.to_store.get(operation).cloned())
         .execute(&mut **tx)
         .await
         .map_err(failed(doing("storing the reply to", operation)))?;
@@ -49,6 +52,7 @@ pub(super) async fn call_off(tx: &mut Tx, consumer: &str, operation: &OperationI
     query(include_str!("../../../sql/cancel_operation.sql"))
         .bind(consumer)
         .bind(text(&operation.to_string()))
+        .bind(tx.saga_notes.to_store.get(operation).cloned())
         .execute(&mut **tx)
         .await
         .map_err(failed(doing("calling off", operation)))?;

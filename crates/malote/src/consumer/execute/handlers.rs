@@ -75,7 +75,11 @@ impl<S: ServiceStore> Consumer<S> {
             unit.flush(tx).await.map_err(|error| ExecutionError::Handler(error.into()))?;
         }
         report.in_targets += begun.elapsed();
-        Ok(sequencer.into_outcomes())
+        let mut outcomes = sequencer.into_outcomes();
+        if outcomes.iter().any(|outcome| outcome.error.is_some()) {
+            Box::pin(self.follow_saga_failures(tx, members, &mut outcomes)).await?;
+        }
+        Ok(outcomes)
     }
 
     async fn apply(

@@ -19,6 +19,7 @@
 //! | `first_attempts.rs`, `retries.rs` | the statements for records from the transport, and for parked messages |
 //! | `report.rs` | what follows a commit: metrics and circuit breakers |
 //! | `operations.rs` | merges, skips and closes the commands of sagas |
+//! | `saga_failures.rs` | what a coordinator stores and checks when its message is deferred or given up |
 
 mod admission;
 mod call;
@@ -33,6 +34,7 @@ mod report;
 mod results;
 mod retries;
 mod reused_ids;
+mod saga_failures;
 mod settlement;
 mod transaction;
 

@@ -5,7 +5,10 @@
 //! waits for an operator.
 
 use super::{Consumer, ExecutionError, RoutedMessage};
-use crate::{any_handler::RecordResult, saga::FIRST};
+use crate::{
+    any_handler::RecordResult,
+    saga::{FIRST, is_repeat},
+};
 use malote_core::{
     Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
     inspect::{AuditInfo, Filter, ONLY_FOR},
@@ -67,13 +70,16 @@ impl<S: ServiceStore> Consumer<S> {
     async fn close_dead_letters(&self, internal: &dyn InternalStore, lanes: &[Lane]) -> Result<(), StoreError> {
         let (store, service) = (&self.service.store, &self.service.name);
         for letter in internal.dead_in_lanes(service, lanes).await? {
-            let Some(operation) = self.operation_of(&letter) else { continue };
+            let Some((command, operation)) = self.operation_of(&letter) else { continue };
             let mut tx = self.begin().await?;
             let state = store.recall(&mut tx, service, &operation).await?;
             let is_deferred =
                 state == OperationState::CalledOff && internal.is_deferred(&mut tx, service, &operation).await?;
+            let is_repeat = is_repeat(store, &mut tx, &command, &operation);
             tx.rollback().await?;
             let reason = match state {
+                // it was refused, which an operator must see
+                _ if !is_repeat => continue,
                 OperationState::Answered(_) => "its operation has a stored reply",
                 OperationState::CalledOff if is_deferred => "its operation was executed, and its reply is deferred",
                 OperationState::CalledOff => "its operation is skipped, because its compensation was handled",
@@ -87,10 +93,11 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// `None` unless it is a command. A replayed one may report a conflict after a restore, which an operator must resolve.
-    fn operation_of(&self, letter: &StoredRecord) -> Option<OperationId> {
+    fn operation_of(&self, letter: &StoredRecord) -> Option<(Envelope, OperationId)> {
         let event = wire::decode(&letter.topic, &letter.record).ok()?;
         let is_replayed = event.headers.iter().any(|(name, _)| name == ONLY_FOR);
         self.engine.route(Some(&letter.topic), &event.kind).filter(|route| route.is_command && !is_replayed)?;
-        Some(Address::of(&event).ok()??.operation)
+        let operation = Address::of(&event).ok()??.operation;
+        Some((event, operation))
     }
 }

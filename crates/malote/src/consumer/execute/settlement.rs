@@ -29,12 +29,14 @@ pub(super) struct Outcome {
     pub(super) verdict: Verdict,
     /// The failure that led to the verdict.
     pub(super) error: Option<HandlerError>,
+    /// Whether it is a coordinator's dead letter without a proof. A last delivery would pass through the outbox, and get one.
+    pub(super) is_unproven: bool,
     events: Vec<Envelope>,
 }
 
 impl Outcome {
     pub(super) fn handled(events: Vec<Envelope>) -> Self {
-        Self { verdict: Verdict::Handled, error: None, events }
+        Self { verdict: Verdict::Handled, error: None, is_unproven: false, events }
     }
 }
 
@@ -79,7 +81,7 @@ impl<S: ServiceStore> Consumer<S> {
             is_outage: error.is_some() && message.route.is_some_and(|route| route.gate.is_outage()),
         };
         let verdict = settle(&facts, &self.service.policy(message.kind()), fastrand::f64());
-        Outcome { verdict, error, events: Vec::new() }
+        Outcome { verdict, error, is_unproven: false, events: Vec::new() }
     }
 
     /// Adds an outcome to `emitted` and `report`, and returns what the store records. `None` if the message only queues.
@@ -92,7 +94,7 @@ impl<S: ServiceStore> Consumer<S> {
         report: &mut Report,
     ) -> Option<AttemptOutcome> {
         report.add(member, &outcome, self.now());
-        let (message, Outcome { verdict, error, events }) = (member.message, outcome);
+        let (message, Outcome { verdict, error, is_unproven, events }) = (member.message, outcome);
         self.log(message, verdict, error.as_ref());
         let failure = |attempts, wait| self.retry_state(message, error.as_ref(), attempts, wait);
         match verdict {
@@ -119,7 +121,9 @@ impl<S: ServiceStore> Consumer<S> {
                 // crashed runs count here, though not for the policy
                 let failure = failure(attempts.max(message.runs.saturating_sub(1)).max(1), Duration::ZERO);
                 let dead = message.dead_letter(&self.service.name, member.admitted, failure);
-                emitted.events.extend(self.saga_notice(tx, message, &dead));
+                if !is_unproven {
+                    emitted.events.extend(self.saga_notice(tx, message, &dead));
+                }
                 Some(AttemptOutcome::Dead { dead: Box::new(dead), hold })
             }
         }

@@ -26,13 +26,14 @@ impl<S: ServiceStore> Target<S> for HandlerTarget<S> {
         messages: &'t Messages<'_, '_, S>,
         unit: Option<&'t mut UnitOfWork<'_, S>>,
     ) -> BoxFuture<'t, Applied> {
-        let (_, event) = messages[0];
+        let (message, event) = messages[0];
+        let is_redriven = message.is_redriven();
         let handled = async move {
             set_cause(tx, event);
             let mut own = UnitOfWork::new(&consumer.service.store, &consumer.service.name);
             let events = match unit {
-                Some(unit) => self.0.handle(event, tx, unit).await?,
-                None => self.0.handle(event, tx, &mut own).await?,
+                Some(unit) => self.0.handle(event, tx, unit.for_message(is_redriven)).await?,
+                None => self.0.handle(event, tx, own.for_message(is_redriven)).await?,
             };
             // if the handler has ended the transaction, the next one's statements would autocommit
             tx.check().map_err(Failure::from)?;

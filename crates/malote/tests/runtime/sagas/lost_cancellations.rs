@@ -4,7 +4,7 @@ use super::documents::{call, coordinate, stored_sagas, until};
 use crate::common::*;
 use malote::{
     Runtime, Service, Transport,
-    inspect::Inspect as _,
+    inspect::{Filter, Inspect as _, Redrive},
     postgres::Postgres,
     saga::{Saga, SagaAction, Sagas, id_for_key, sleep},
 };
@@ -22,7 +22,8 @@ use tokio::sync::watch;
 
 on_postgres!(
     no_message_overtakes_a_cancellation_that_a_restore_has_lost,
-    parked_messages_and_actions_wait_for_the_scan
+    parked_messages_and_actions_wait_for_the_scan,
+    an_unproven_cancellation_holds_the_pivot_until_an_operator_decides,
 );
 
 const APPROVAL: &str = r#"{"by": "ana"}"#;
@@ -105,8 +106,8 @@ async fn start_sagas(store: &Postgres, log: &Arc<dyn Transport>, keys: &[&str]) 
     running.stop().await;
 }
 
-/// Cancels these sagas, publishes the outbox, and starts the coordinator without the cancellations' rows.
-async fn cancel_and_restore(store: &Postgres, log: Arc<dyn Transport>, keys: &[&str]) -> (Running, Arc<Gated>) {
+/// Cancels these sagas, publishes the outbox, and loses it and the cancellations' rows.
+async fn cancel_and_lose(store: &Postgres, log: &Arc<dyn Transport>, keys: &[&str]) {
     for key in keys {
         assert_eq!(call(store, "cancel", &[*key, "a mistake"]).await, true);
     }
@@ -115,6 +116,12 @@ async fn cancel_and_restore(store: &Postgres, log: Arc<dyn Transport>, keys: &[&
     store.until_count("SELECT max(high) FROM malote.relay", last).await;
     relay.stop().await;
     store.execute("DELETE FROM malote.saga_cancellation").await;
+    store.execute("DELETE FROM malote.outbox").await;
+}
+
+/// The same, and starts the coordinator.
+async fn cancel_and_restore(store: &Postgres, log: Arc<dyn Transport>, keys: &[&str]) -> (Running, Arc<Gated>) {
+    cancel_and_lose(store, &log, keys).await;
     let gated =
         Arc::new(Gated { inner: log, may_join: watch::Sender::new(false), may_scan: watch::Sender::new(false) });
     let service = Service::new("shop", store.clone(), gated.clone()).sagas(stored_sagas(store).await);
@@ -173,4 +180,33 @@ async fn parked_messages_and_actions_wait_for_the_scan(store: Postgres) {
     assert!(outcome.is_some_and(|outcome| outcome.denied));
     running.stop().await;
     assert_eq!(charges(&store).await, 0);
+}
+
+/// As if the backup were older than the key. The signals precede the cancellations, and the outbox has only them.
+async fn an_unproven_cancellation_holds_the_pivot_until_an_operator_decides(store: Postgres) {
+    let (log, keys) = (log().await, ["genuine", "forged"]);
+    start_sagas(&store, &log, &keys).await;
+    for key in keys {
+        call(&store, "signal", &[key, "approved.v1", APPROVAL]).await;
+    }
+    store.execute("CREATE TABLE backup AS TABLE malote.outbox").await;
+    cancel_and_lose(&store, &log, &keys).await;
+    store.execute("INSERT INTO malote.outbox OVERRIDING SYSTEM VALUE TABLE backup").await;
+    store.execute("UPDATE malote.store_identity SET saga_key = DEFAULT").await;
+    let (running, sagas) = coordinate(&store, log).await;
+    store.until_count("SELECT count(*) FROM malote.dead", 2).await;
+    store.until_count("SELECT count(*) FROM malote.parked WHERE error LIKE '%unproven cancellation%'", 2).await;
+    let skip = SagaAction::Skip { step: "approval".into(), answer: Some(APPROVAL.into()) };
+    assert!(sagas.act(&act(), id_for_key("purchase", "forged"), &skip).await.unwrap().denied);
+    assert_eq!(charges(&store).await, 0);
+
+    let letter =
+        |key| Filter { key: Some(format!("{0} (saga {0})", id_for_key("purchase", key))), ..Filter::default() };
+    let redrive = Redrive { dry: false, per_second: 0, although_newer: false };
+    assert_eq!(store.redrive(&act(), &letter("genuine"), redrive).await.unwrap().done, 1);
+    assert_eq!(store.discard(&act(), &letter("forged"), false).await.unwrap().done, 1);
+    until(&store, "genuine", "/status", "compensated").await;
+    until(&store, "forged", "/waiting/0/step", "charge").await;
+    running.stop().await;
+    assert_eq!(charges(&store).await, 1);
 }

@@ -24,7 +24,7 @@ async fn repeat<S: TestStore>(shop: &Shop<S>, saga: Uuid, payload: Value) {
     let message = Message { kind: timers.name, topic: timers.topic, key, content_type, payload };
     let mut tx = Outbox::new("order", shop.order.clone()).begin().await.unwrap();
     let sealed = tx.sealer().seal(message).unwrap();
-    tx.append(vec![Envelope { id, headers: signals::attributes("purchase", 4, saga), ..sealed }]).await.unwrap();
+    tx.append(vec![Envelope { id, headers: signals::attributes("purchase", 4, saga, None), ..sealed }]).await.unwrap();
     tx.commit().await.unwrap();
 }
 

@@ -108,7 +108,7 @@ async fn a_process_without_the_version_parks_a_signal_before_its_deadline<S: Tes
     let (running, id) = (serve(shop.coordinator(&old)).await, shop.buy(&new).await);
     let mut tx = Outbox::new("order", shop.order.clone()).begin().await.unwrap();
     let signal = Signal::new(&outline, Ping::TYPE, br#"{"key": "k", "n": 1}"#, Some("ana")).unwrap();
-    let envelope = signal.seal(tx.sealer(), "order", &outline, id).unwrap();
+    let envelope = signal.seal(tx.sealer(), "order", &outline, id, None).unwrap();
     assert!(serde_json::from_slice::<ReleasedTimer>(&envelope.payload).unwrap().timer.is_some());
     tx.append(vec![envelope.clone()]).await.unwrap();
     tx.commit().await.unwrap();
@@ -137,7 +137,7 @@ async fn a_dead_lettered_signal_still_decides_its_step<S: TestStore>(shop: Shop<
     shop.order.execute(&format!("delete from malote.saga where id = '{lost}'")).await;
     let running = serve(shop.coordinator(&sagas).retry(quick())).await;
     assert_eq!(step_of(&ended(&sagas, id, Status::Stuck).await, "approval"), "done");
-    shop.order.until_count("select count(*) from malote.dead where reason like '%does not exist'", 1).await;
+    shop.order.until_count("select count(*) from malote.parked where error like '%not found%'", 1).await;
 
     let letter = Filter { key: Some(id.to_string()), ..Filter::default() };
     let redrive = Redrive { dry: false, per_second: 0, although_newer: true };

@@ -103,7 +103,8 @@ DECLARE
         jsonb_build_object('source', service,
                            'correlationid', CASE WHEN instance.key ~ '^[!-~]+$' THEN instance.key ELSE instance.id::text END)
         || coalesce(jsonb_strip_nulls(inherited), '{}')
-        || jsonb_build_object('malotesaga', instance.definition, 'malotesagaversion', instance.version::text, 'malotesagaid', instance.id);
+        || jsonb_build_object('malotesaga', instance.definition, 'malotesagaversion', instance.version::text, 'malotesagaid', instance.id)
+        || jsonb_strip_nulls(jsonb_build_object('malotesagaorigin', instance.origin));
 BEGIN
     IF octet_length(bytes) > 900000 THEN
         RAISE program_limit_exceeded USING MESSAGE = format('the message takes %s bytes; the limit is 900000', octet_length(bytes)),

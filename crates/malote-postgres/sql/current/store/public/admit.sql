@@ -45,7 +45,8 @@ BEGIN
     IF operation_id IS NOT NULL THEN
         -- the lock of lock_operations.sql; the empty topic marks the row as awaiting its reply
         PERFORM pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || service || ' ' || operation_id, 0));
-        INSERT INTO malote.operation (consumer, id, topic) VALUES (service, operation_id, '') ON CONFLICT (consumer, id) DO NOTHING;
+        INSERT INTO malote.operation (consumer, id, topic, fingerprint) VALUES (service, operation_id, '', admission ->> 'fingerprint')
+        ON CONFLICT (consumer, id) DO NOTHING;
         IF NOT FOUND THEN
             -- it is answered or compensated; the sidecar repeats the reply
             RETURN malote.refuse_request();

@@ -22,8 +22,8 @@ BEGIN
     END IF;
     -- Replaces the row that admit has written: only an INSERT detects a clash without a subtransaction.
     DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
-    INSERT INTO malote.operation (consumer, id, at, reference, route)
-    VALUES (service, operation_id, malote.clock() + interval '8760000 hours', $1, jsonb_build_object(
+    INSERT INTO malote.operation (consumer, id, fingerprint, at, reference, route)
+    VALUES (service, operation_id, admission ->> 'fingerprint', malote.clock() + interval '8760000 hours', $1, jsonb_build_object(
         'command', command, 'key', admission -> 'key', 'replies', malote.declared_replies(service, command),
         'address', admission -> 'address', 'headers', admission -> 'headers'))
     ON CONFLICT DO NOTHING;

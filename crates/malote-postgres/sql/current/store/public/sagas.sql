@@ -47,10 +47,11 @@ BEGIN
             HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
+    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, state));
 
     -- ON CONFLICT alone would wait for a coordinator that has updated the row
-    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps)
-    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]'
+    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)
+    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]', instance.origin
      WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
     ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN

@@ -1,0 +1,36 @@
+//! What a coordinator does after one of its messages has failed, in the transaction that records the failure.
+
+use super::{Consumer, ExecutionError, settlement::Outcome, transaction::Member};
+use malote_core::{
+    ServiceStore,
+    internal::{delivery::Verdict, saga_waits::back_off},
+};
+
+impl<S: ServiceStore> Consumer<S> {
+    pub(super) async fn follow_saga_failures(
+        &self,
+        tx: &mut S::Tx,
+        members: &[Member<'_, '_, S>],
+        outcomes: &mut [Outcome],
+    ) -> Result<(), ExecutionError> {
+        let Some(coordinator) = self.service.sagas.as_ref().map(|sagas| sagas.coordinator()) else { return Ok(()) };
+        for (Member { message, .. }, outcome) in members.iter().zip(outcomes) {
+            let Some((event, error)) = message.envelope().zip(outcome.error.as_ref()) else { continue };
+            match &mut outcome.verdict {
+                Verdict::Retry { wait, .. }
+                    if error.fault.defer.is_some() && crate::saga::is_wait(event, &error.why) =>
+                {
+                    *wait = message.history().map_or(*wait, |history| back_off(*wait, &error.why, history));
+                    coordinator.after_deferral(tx, event, &error.why).await.map_err(ExecutionError::after_handler)?;
+                }
+                // whatever the failure was: it may have preceded the coordinator's own check
+                Verdict::DeadLetter { .. } if !message.is_redriven() => {
+                    outcome.is_unproven =
+                        !coordinator.is_proven(tx, event).await.map_err(ExecutionError::after_handler)?;
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,124 @@
+//! Keeps the messages of one instance from another with the same ID (docs/decisions/0078-an-instance-has-an-origin.md).
+
+use super::{
+    UnitOfWork,
+    coordinator::Coordinator,
+    history,
+    incoming::{HELD, Recipient, saga_of},
+    notes::{execute, notes},
+    unit_of_work::save_sagas,
+};
+use malote_core::{
+    Envelope, Outcome, ServiceStore, StoreError,
+    internal::{
+        Incident,
+        operator::Query,
+        saga_origins::{NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
+    },
+    saga::{Direction, Input, Loaded, SagaChange, Stored},
+};
+use uuid::Uuid;
+
+impl<S: ServiceStore> Coordinator<S> {
+    /// That of a saga which `tx` has inserted or loaded.
+    pub(super) fn provenance(&self, tx: &mut S::Tx, saga: Uuid) -> Provenance {
+        notes(self.store(), tx).and_then(|notes| notes.sagas.get(&saga).cloned()).unwrap_or_default()
+    }
+
+    /// Returns the instance if the message may advance it. While an operator has to choose, the message waits.
+    pub(super) async fn check_origin(
+        &self,
+        (tx, unit): (&mut S::Tx, &mut UnitOfWork<'_, S>),
+        instance: Box<Stored>,
+        (to, envelope, input): (&Recipient, &Envelope, &Input),
+    ) -> Outcome<Option<Box<Stored>>> {
+        let (known, sent_by) = (self.provenance(tx, to.saga), Origin::of(envelope));
+        let goes_forward = !instance.status.is_final() && instance.heading == Direction::Do;
+        let is_contested = goes_forward && (is_held(&instance) || known.rival().is_some());
+        let whose = match (known.relation(sent_by.as_ref()), &sent_by) {
+            (Relation::Expired, _) => "an earlier saga with this ID",
+            (Relation::Rival, _) if goes_forward => return Err(to.held()),
+            (Relation::Rival, Some(rival)) => {
+                if known.rival().is_none_or(|noted| noted.relation(rival) != Relation::Same) {
+                    self.note_lost(tx, to.saga, rival).await?;
+                    let detail = format!(
+                        "saga {} has the ID of another saga, which a restore has lost, and was already {}",
+                        to.saga,
+                        instance.status.as_str()
+                    );
+                    self.report(tx, detail).await?;
+                }
+                "a saga with this ID that a restore has lost"
+            }
+            // its own cancellation is a choice too
+            _ if is_contested && !matches!(input, Input::Act(..)) => return Err(to.held()),
+            _ => {
+                let lost = known.lost.as_ref().filter(|lost| known.relation(Some(lost)) == Relation::Same);
+                self.continue_lost(tx, to.saga, sent_by.iter().chain(lost).collect()).await?;
+                return Ok(Some(instance));
+            }
+        };
+        unit.save_at_flush(history::foreign(SagaChange::of(instance, None), envelope, whose));
+        Ok(None)
+    }
+
+    /// Makes a saga the continuation of those with these origins. It writes only if that changes its own.
+    pub(super) async fn continue_lost(&self, tx: &mut S::Tx, saga: Uuid, lost: Vec<&Origin>) -> Result<(), StoreError> {
+        let known = notes(self.store(), tx).and_then(|notes| notes.sagas.get_mut(&saga)?.origin.as_mut());
+        let Some(own) = known else { return Ok(()) };
+        let continued = lost.into_iter().fold(own.clone(), |own, lost| own.continuing(lost));
+        if continued == *own {
+            return Ok(());
+        }
+        let query = Query::new("save_saga_origin").bind(saga).bind(continued.to_string());
+        *own = continued;
+        tracing::info!(service = %self.service, %saga, "continues a saga that a restore has lost");
+        execute(self.store(), tx, "continuing a lost saga", query).await.map(drop)
+    }
+
+    /// Stores what a deferred message shows of a lost saga. The deferral itself has rolled back the handler's writes.
+    pub(crate) async fn after_deferral(
+        &self,
+        tx: &mut S::Tx,
+        envelope: &Envelope,
+        why: &str,
+    ) -> Result<(), StoreError> {
+        let Some(saga) = saga_of(envelope).filter(|_| why.contains(NOT_FOUND) || why.contains(HELD)) else {
+            return Ok(());
+        };
+        let (loaded, sent_by) = (self.store().load_saga(tx, saga).await?, Origin::of(envelope));
+        let known = self.provenance(tx, saga);
+        let lost = sent_by.filter(|it| loaded == Loaded::Absent || known.relation(Some(it)) == Relation::Rival);
+        if let Some(lost) = &lost {
+            self.note_lost(tx, saga, lost).await?;
+        }
+        match loaded {
+            Loaded::Present(instance) if lost.is_some() || known.rival().is_some() => self.hold(tx, instance).await,
+            _ => Ok(()),
+        }
+    }
+
+    /// Makes an instance stuck, with an incident.
+    pub(super) async fn hold(&self, tx: &mut S::Tx, mut instance: Box<Stored>) -> Result<(), StoreError> {
+        let Some(entry) = hold(&mut instance) else { return Ok(()) };
+        tracing::error!(service = %self.service, saga = %instance.id, "stuck: a restore has lost another saga with this ID");
+        let detail = format!(
+            "sagas of {} have started with the IDs of other sagas, which a restore has lost. They are stuck",
+            instance.definition
+        );
+        let mut change = SagaChange::of(instance, None);
+        change.log.push(entry);
+        save_sagas(self.store(), tx, &[change]).await?;
+        self.report(tx, detail).await
+    }
+
+    async fn note_lost(&self, tx: &mut S::Tx, saga: Uuid, origin: &Origin) -> Result<(), StoreError> {
+        let query = Query::new("save_lost_saga").bind(saga).bind(origin.to_string());
+        execute(self.store(), tx, "noting a lost saga", query).await.map(drop)
+    }
+
+    async fn report(&self, tx: &mut S::Tx, detail: String) -> Result<(), StoreError> {
+        let query = Query::new("insert_incident").bind(Incident::SAGA_ID_REUSED).bind(&*self.service);
+        execute(self.store(), tx, "recording an incident", query.bind(None::<&str>).bind(detail)).await.map(drop)
+    }
+}

@@ -1,0 +1,45 @@
+//! Starts a saga in one of malote's transactions, with its first turn.
+
+use super::{coordinator::Coordinator, local::LocalMode};
+use malote_core::{
+    Failure, Outcome, ServiceStore, StoreError,
+    internal::saga_origins::Relation,
+    saga::{ErasedSaga, Input},
+};
+use uuid::Uuid;
+
+impl<S: ServiceStore> Coordinator<S> {
+    pub(super) async fn start(&self, tx: &mut S::Tx, saga: &str, id: Uuid, state: String) -> Result<bool, StoreError> {
+        let started = self.try_start(tx, saga, id, state).await;
+        started.map_err(|failure| self.error(format!("starting saga {saga} {id}"), failure))
+    }
+
+    /// The newest version of a definition.
+    pub(super) fn machine_to_start(&self, saga: &str) -> Outcome<&dyn ErasedSaga> {
+        if let Some(fault) = self.faults.first() {
+            return Err(Failure::reject(fault.clone()));
+        }
+        let Some(machine) = self.newest(saga).and_then(|version| self.machine(saga, version)) else {
+            return Err(Failure::reject(format!("{} has no saga definition {saga:?}", self.service)));
+        };
+        Ok(machine)
+    }
+
+    async fn try_start(&self, tx: &mut S::Tx, saga: &str, id: Uuid, state: String) -> Outcome<bool> {
+        let machine = self.machine_to_start(saga)?;
+        let instance = Box::new(machine.begin_stored(id, state)?);
+        // insert first, so that of two concurrent starts one waits here
+        if !self.store().insert_saga(tx, &instance, &[]).await? {
+            return Ok(false);
+        }
+        let known = self.provenance(tx, id);
+        match (&known.lost, known.relation(known.lost.as_ref())) {
+            (_, Relation::Rival) => return Ok(Box::pin(self.hold(tx, instance)).await.map(|()| true)?),
+            (Some(lost), Relation::Same) => Box::pin(self.continue_lost(tx, id, vec![lost])).await?,
+            _ => {}
+        }
+        let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
+        self.write(tx, turn).await?;
+        Ok(true)
+    }
+}
