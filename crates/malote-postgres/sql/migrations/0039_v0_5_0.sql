@@ -19,23 +19,16 @@ CREATE TABLE malote.saga_lost (
     at     timestamptz NOT NULL
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
-
 -- Releases and their handlers.
 ALTER TABLE malote.release
     ADD COLUMN commands text[], ADD COLUMN resumed_at timestamptz, ADD COLUMN given_up jsonb, ADD COLUMN given_up_at timestamptz;
-
-
--- Saga documents.
-
 
 -- Proofs of starts, signals and cancellations.
 ALTER TABLE malote.saga_cancellation ADD COLUMN origin text, ADD COLUMN unproven_at timestamptz;
 ALTER TABLE malote.store_identity ADD COLUMN saga_key bytea NOT NULL DEFAULT uuid_send(gen_random_uuid()) || uuid_send(gen_random_uuid());
 
-
 -- Identities.
 ALTER TABLE malote.registration ADD held_by text, ADD is_copy boolean;
-
 
 -- BEGIN GENERATED functions
 -- A function may call one that is created after it.

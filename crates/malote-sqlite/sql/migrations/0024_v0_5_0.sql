@@ -9,16 +9,11 @@ CREATE TABLE malote_saga_lost (
     at     INTEGER NOT NULL
 ) WITHOUT ROWID;
 
-
 -- Releases and their handlers.
 ALTER TABLE malote_release ADD COLUMN commands TEXT;
 ALTER TABLE malote_release ADD COLUMN resumed_at INTEGER;
 ALTER TABLE malote_release ADD COLUMN given_up TEXT;
 ALTER TABLE malote_release ADD COLUMN given_up_at INTEGER;
-
-
--- Saga documents.
-
 
 -- Proofs of starts, signals and cancellations.
 ALTER TABLE malote_store_identity ADD COLUMN saga_key BLOB;
@@ -27,7 +22,6 @@ CREATE TRIGGER malote_create_saga_key AFTER INSERT ON malote_store_identity WHEN
 BEGIN
     UPDATE malote_store_identity SET saga_key = randomblob(32);
 END;
-
 
 -- Identities.
 ALTER TABLE malote_registration ADD held_by TEXT;
