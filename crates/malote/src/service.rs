@@ -430,10 +430,12 @@ impl<S: Store> Service<S> {
         self.routes.keys().flat_map(limits).collect()
     }
 
-    /// The key of the lane in which a failed message waits. With [`OnDeadLetter::Hold`] it is always the message's whole key.
+    /// The key of the lane in which a failed message waits. With [`OnDeadLetter::Hold`] it is the message's whole key, except for a cancellation.
     pub(crate) fn lane_key(&self, envelope: &Envelope) -> String {
         let goes_on = self.policy(Some(&envelope.kind)).then == OnDeadLetter::GoOn;
-        saga::lane_key(envelope).filter(|_| goes_on).unwrap_or_else(|| envelope.key.clone())
+        saga::lane_key(envelope)
+            .filter(|_| goes_on || saga::is_cancellation(envelope))
+            .unwrap_or_else(|| envelope.key.clone())
     }
 
     /// Whether the service has effects.

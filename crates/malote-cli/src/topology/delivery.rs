@@ -33,6 +33,8 @@ pub struct Delivery {
     pub contradictions: Vec<String>,
     /// The other services, which give types their default topics.
     others: Topology,
+    /// The types that the other services answer, as far as their declarations are readable.
+    pub foreign_commands: Vec<EventType>,
 }
 
 impl Delivery {
@@ -63,12 +65,6 @@ impl Delivery {
         let mut topology = ServiceTopology { name: self.source.name.clone(), ..ServiceTopology::default() };
         sagas::add(&mut topology, &self.sagas);
         topology
-    }
-
-    /// The types that other services answer, as far as their declarations are readable.
-    pub fn foreign_commands(&self) -> Vec<EventType> {
-        let routes = self.others.services.iter().flat_map(|service| &service.routes);
-        routes.filter(|route| !route.emits.is_empty()).map(|route| route.consumes.clone()).collect()
     }
 
     /// The subscriptions of an application's own declaration that the sidecar's settings lack.
@@ -129,6 +125,15 @@ impl Delivery {
         delivery.check_default_topics(own, &services);
         if is_complete {
             delivery.check_topics(&services);
+        }
+        for service in &services {
+            // a flow document does not tell a participant from a handler that emits
+            let declared = listed.declared.iter().find(|declared| declared.name == service.name);
+            let routes = service.routes.iter().filter(|route| match declared {
+                Some(declared) => declared.answers.iter().any(|command| command.r#type == route.consumes.name),
+                None => !route.emits.is_empty(),
+            });
+            delivery.foreign_commands.extend(routes.map(|route| route.consumes.clone()));
         }
         delivery.others = Topology { services };
         Ok(delivery)

@@ -71,7 +71,9 @@ impl Tracker {
             }
             self.open.insert(id, (finding.clone(), data));
         }
-        let is_outage = |one: &&Finding| one.severity == Severity::Unknown || one.kind == Kind::BrokerUnreachable;
+        // an unknown participant hides no other finding
+        let is_unread = |one: &Finding| one.severity == Severity::Unknown && one.kind != Kind::UnansweredCommand;
+        let is_outage = |one: &&Finding| is_unread(one) || one.kind == Kind::BrokerUnreachable;
         let outages: Vec<_> = findings.iter().map(|(finding, _)| finding).filter(is_outage).collect();
         self.checked = if outages.is_empty() { Coverage::Complete } else { Coverage::Partial };
         for (id, (finding, data)) in std::mem::take(&mut self.open) {

@@ -84,11 +84,6 @@ impl Origin {
         }
     }
 
-    /// Whether both began with equal states.
-    pub(super) fn has_state_of(&self, other: &Self) -> bool {
-        self.hashes.first() == other.hashes.first()
-    }
-
     /// The origin of this instance once it continues `other`. The older one's times determine the end event's ID.
     pub fn continuing(&self, other: &Self) -> Self {
         let Self { born, horizon, .. } = *if other.born < self.born { other } else { self };

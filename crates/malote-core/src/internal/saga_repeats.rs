@@ -51,8 +51,6 @@ impl Fingerprint {
             match own.relation(first) {
                 Relation::Expired => return Repeat::Expired,
                 Relation::Rival => return Repeat::Refused(format!("{OTHER_SAGA}{first})")),
-                // one event has caused both starts, and their states differ, as by a timestamp
-                Relation::Same if !own.has_state_of(first) => return Repeat::Same,
                 Relation::Same => {}
             }
         }
@@ -85,13 +83,14 @@ mod tests {
     use super::{super::saga_origins::tests::origin, *};
 
     #[test]
-    fn content_may_differ_only_if_one_cause_has_led_to_two_states() {
+    fn only_equal_content_of_the_same_saga_is_a_repeat() {
         let print = |content: &str, origin| Fingerprint { content: Some(content.into()), origin };
         let first = origin(10, 0, "ac");
         let (stored, other_content) = (print("x", Some(first.clone())), || Repeat::Refused(OTHER_CONTENT.into()));
         for (command, expected) in [
             (print("x", Some(origin(20, 0, "a"))), Repeat::Same),
-            (print("y", Some(origin(20, 0, "bc"))), Repeat::Same),
+            (print("x", Some(origin(20, 0, "bc"))), Repeat::Same),
+            (print("y", Some(origin(20, 0, "bc"))), other_content()),
             (print("x", None), Repeat::Same),
             (print("y", Some(first.clone())), other_content()),
             (print("y", None), other_content()),

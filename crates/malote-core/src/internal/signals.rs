@@ -1,6 +1,6 @@
 //! Signals and cancellations on their way to a saga's coordinator. `send_to_saga` builds the same messages in SQL.
 //!
-//! They have the type, topic and key of the saga's timers, so they stay in order with its start and its deadlines.
+//! They have the type, topic and key of the saga's timers, so they arrive in order with its start and its deadlines.
 //! An earlier release reads only the member `timer`:
 //!
 //! | payload | an earlier release |

@@ -187,7 +187,7 @@ impl<S: ServiceStore> Consumer<S> {
             Ok(Some(_)) => Role::OfSaga,
             _ => Role::Event,
         };
-        let message = UnhandledMessage { topic, kind, role, is_parked: message.parked().is_some() };
+        let message = UnhandledMessage { topic, kind, role };
         Some(routing::Releases::of(&self.releases.known().releases, &self.service.name).fate(message))
     }
 

@@ -27,6 +27,14 @@ const PARKED_DELAY: Duration = Duration::from_secs(1);
 /// How long a message waits for a process that has code for its version.
 const MISSING_CODE_DELAY: Duration = Duration::from_secs(5);
 
+/// Defers a message whose instance is not stored.
+pub(super) fn not_found(saga: Uuid, definition: &str) -> Failure {
+    Failure::defer(
+        EARLY_DELAY,
+        format!("saga {saga} of {definition}{NOT_FOUND} yet, or it is in another database, or lost"),
+    )
+}
+
 /// The instance that a message is addressed to.
 pub(super) struct Recipient {
     pub definition: String,
@@ -43,9 +51,7 @@ pub(super) struct Recipient {
 
 impl Recipient {
     pub fn early(&self) -> Failure {
-        let Self { definition, saga, .. } = self;
-        let why = format!("saga {saga} of {definition}{NOT_FOUND} yet, or it is in another database, or lost");
-        Failure::defer(EARLY_DELAY, why)
+        not_found(self.saga, &self.definition)
     }
 
     /// Like the next one, it has no time limit: the last delivery of a dead letter would decide for the operator.
@@ -61,7 +67,8 @@ impl Recipient {
     pub fn unproven(&self) -> Failure {
         Failure::reject(format!(
             "saga {}: nothing proves that this database has written this start, signal, cancellation or deadline. It is \
-             forged, or from an earlier release and no longer in the outbox. Redrive it only if it is genuine",
+             forged, or from an earlier release and no longer in the outbox. Redrive it only if it is genuine. \
+             A deadline with its ID does not fire again: check the saga",
             self.saga
         ))
     }

@@ -217,6 +217,10 @@ pub(crate) fn lane_key(envelope: &Envelope) -> Option<String> {
     lane_key_of(&envelope.key, saga)
 }
 
+pub(crate) fn is_cancellation(envelope: &Envelope) -> bool {
+    notice::cancellation(envelope).is_some()
+}
+
 fn lane_key_of(key: &str, saga: Uuid) -> Option<String> {
     (key.len() <= MAX_LANE_KEY_BYTES && key != saga.to_string()).then(|| format!("{key} (saga {saga})"))
 }

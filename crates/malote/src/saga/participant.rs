@@ -9,7 +9,11 @@
 //!              otherwise        ──▶ (an undoing calls off what it undoes) ─▶ handler ─▶ answer or deferral, stored
 //! ```
 
-use super::{Prefetch, UnitOfWork, repeats::repeat_reply, seal};
+use super::{
+    Prefetch, UnitOfWork,
+    repeats::{repeat_reply, require_own_saga},
+    seal,
+};
 use crate::{
     Outbox,
     any_handler::{Call, CallResult, Handle, RecordResult, rejected},
@@ -156,6 +160,9 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
                 Ok(Err(Vec::new()))
             }
             OperationState::Unknown => {
+                if command.source == self.service {
+                    Box::pin(require_own_saga(self.store, tx, command, address)).await?;
+                }
                 if let Some(undone) = &address.undoes {
                     self.call_off(tx, undone).await?;
                 }

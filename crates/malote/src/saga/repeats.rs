@@ -10,7 +10,7 @@ use malote_core::{
     internal::{
         operator::Query,
         reply_attributes,
-        saga_origins::Origin,
+        saga_origins::{Origin, Relation},
         saga_repeats::{Fingerprint, Repeat},
     },
     saga::{Address, OperationId, OperationState},
@@ -72,5 +72,23 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
             notes.to_store.insert(operation.clone(), fingerprint.to_string());
         }
         Ok(state)
+    }
+}
+
+/// Checks a service's command to itself. A restore loses its operation with its saga, so the saga's row has to decide.
+pub(super) async fn require_own_saga<S: ServiceStore>(
+    store: &S,
+    tx: &mut S::Tx,
+    command: &Envelope,
+    address: &Address,
+) -> Outcome {
+    let (saga, Some(sent_by)) = (address.operation.saga, Origin::of(command)) else { return Ok(()) };
+    let Some(target) = store.internal().and_then(|store| store.signal_target(&mut *tx, saga)) else { return Ok(()) };
+    match target.await?.map(|target| target.origin) {
+        None => Err(super::incoming::not_found(saga, &address.definition)),
+        Some(Some(own)) if own.relation(&sent_by) != Relation::Same => Err(Failure::reject(format!(
+            "this command belongs to a lost saga with the ID {saga}; reconcile that saga, then discard this"
+        ))),
+        Some(_) => Ok(()),
     }
 }

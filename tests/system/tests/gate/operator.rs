@@ -14,6 +14,7 @@ const SETUP_FINDINGS: &[&str] = &[
     "identity_contested",
     "consumer_choice",
     "different_transports",
+    "unordered_types",
     "misrouted_event",
     "undelivered_type",
     "unmatched_subscription",

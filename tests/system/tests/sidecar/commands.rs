@@ -53,7 +53,7 @@ async fn a_stored_operation_answers_neither_other_content_nor_another_saga() {
     let publish = |step: &str, payload: &str, hash: &str| {
         let headers = json!({
             "malotesaga": "s", "malotesagaversion": "1", "malotesagaid": Uuid::nil(),
-            "malotesagaoperation": operation("do") + step, "malotesagaorigin": origin(hash),
+            "malotesagaoperation": operation("do") + step, "malotesagaorigin": origin(hash), "source": "order",
         });
         format!("SELECT malote.publish('do', '{payload}', 'k', headers => '{headers}')")
     };
@@ -73,6 +73,26 @@ async fn a_stored_operation_answers_neither_other_content_nor_another_saga() {
     scene.until_rows("SELECT reason FROM malote.dead WHERE reason LIKE '%neither executed nor answered%'", 4).await;
     let origins = "SELECT headers ->> 'malotesagaorigin' FROM malote.outbox WHERE type = 'done'";
     assert_eq!(scene.until_rows(origins, 1).await, [origin("a")]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_services_command_to_itself_needs_the_saga_that_sent_it() {
+    let Some(scene) = Scene::start(&[]).await else { return };
+    let [lost, new] = ["a", "b"].map(|hash| format!("1.0.{}", hash.repeat(16)));
+    let headers = json!({
+        "malotesaga": "s", "malotesagaversion": "1", "malotesagaid": Uuid::nil(), "malotesagaoperation": operation("do"),
+        "malotesagaorigin": lost, "source": "app",
+    });
+    scene.execute(&format!("SELECT malote.publish('do', '[1]', 'k', headers => '{headers}')")).await;
+    scene.until_rows("SELECT error FROM malote.parked WHERE error LIKE '%not found%'", 1).await;
+    let start = format!(
+        "INSERT INTO malote.saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)
+         VALUES ('{}', 's', 1, 'running', 'do', false, '{{}}', '[]', 0, 1, '[]', '{new}')",
+        Uuid::nil()
+    );
+    scene.execute(&start).await;
+    scene.until_rows("SELECT reason FROM malote.dead WHERE reason LIKE '%belongs to a lost saga%'", 1).await;
+    assert!(!scene.has_request());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -127,7 +127,7 @@ fn declaration(name: &str, settings: &Settings, delivery: &mut Delivery) -> Resu
         undelivered: delivery.undelivered.clone(),
         warnings,
         sagas: delivery.sagas.iter().map(|document| (document.name().to_owned(), document.version())).collect(),
-        foreign_commands: delivery.foreign_commands(),
+        foreign_commands: delivery.foreign_commands.clone(),
         keys: delivery.source.keys().map(|(kind, key)| (kind.clone(), key.clone())).collect(),
     })
 }

@@ -175,7 +175,8 @@ impl Waits<'_> {
             Finding::new(Kind::NoHandler, summary)
                 .advice(
                     "Start a release that has the handler. After an hour without one, the messages become dead letters and \
-                     their keys continue. The second command does that now; add --skip if the handler is gone for good.",
+                     their keys continue. The second command does that now; add --skip if the handler is gone for good, or has \
+                     moved to another service.",
                 )
                 .command(&["parked", "--class", "unhandled"])
                 .command(&["consumer", "give-up", &of.consumer, "--type", &of.kind, "--reason", "TEXT"])

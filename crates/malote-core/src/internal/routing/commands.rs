@@ -84,8 +84,10 @@ pub fn unanswered_commands<'a>(stores: &[SagaFacts<'a>]) -> Vec<Unanswered<'a>> 
     }
     commands.retain(|command, _| !stores.iter().any(|facts| facts.answers(command)));
     let formers = BTreeMap::from_iter(commands.keys().filter_map(|of| Some((*of, former_participant(stores, of)?))));
-    let replied =
-        commands.iter().filter(|(of, (store, _, asks))| !formers.contains_key(*of) && stores[*store].has_reply(asks));
+    let replied = commands.iter().filter(|(of, (store, _, asks))| {
+        let may_be_dropped = stores.iter().any(|facts| facts.may_have_dropped(of));
+        !formers.contains_key(*of) && stores[*store].has_reply(asks, may_be_dropped)
+    });
     let replied = BTreeSet::from_iter(replied.map(|(_, (.., asks))| &asks.command.topic));
     let unanswered = commands.iter().map(|(&command, &(store, saga, asks))| {
         let participant = match formers.get(command) {
@@ -138,9 +140,20 @@ impl<'a> SagaFacts<'a> {
         self.participants(command).any(is_current) || starting.any(|of| of.name == command)
     }
 
-    fn has_reply(&self, asks: &CommandType) -> bool {
-        let mut received = self.routing.traffic.iter().filter(|row| row.activity == Activity::Received);
-        received.any(|row| asks.answers().any(|reply| reply.name == row.event.name))
+    /// Whether an operator has told a service here to skip the command, or has retired one, which removes its releases.
+    fn may_have_dropped(&self, command: &str) -> bool {
+        self.releases.iter().any(|of| of.given_up.get(command) == Some(&GiveUp::Skip))
+            || self.routing.latest().any(|of| of.is_retired)
+    }
+
+    /// With `must_be_recent`, a reply counts only if it did not come long before the last command.
+    fn has_reply(&self, asks: &CommandType, must_be_recent: bool) -> bool {
+        let rows = |activity| self.routing.traffic.iter().filter(move |row| row.activity == activity);
+        let sent = rows(Activity::Published).filter(|row| row.event == asks.command).map(|row| row.last).min();
+        let oldest =
+            sent.filter(|_| must_be_recent).map_or(Duration::MAX, |sent| sent.saturating_add(Release::AT_WORK));
+        rows(Activity::Received)
+            .any(|row| row.last < oldest && asks.answers().any(|reply| reply.name == row.event.name))
     }
 
     fn has_sent(&self, asks: &CommandType) -> bool {

@@ -60,8 +60,6 @@ pub struct UnhandledMessage<'a> {
     pub kind: &'a str,
     /// What its attributes say about it.
     pub role: Role,
-    /// Whether it has been parked.
-    pub is_parked: bool,
 }
 
 /// Whether a saga may be waiting for the answer to a message.
@@ -138,7 +136,7 @@ impl<'a> Releases<'a> {
     }
 
     /// Decides about a message. A release is awaited while it runs, if it is the newest, or if it answered this command.
-    pub fn fate(self, UnhandledMessage { topic, kind, role, is_parked }: UnhandledMessage<'_>) -> Fate {
+    pub fn fate(self, UnhandledMessage { topic, kind, role }: UnhandledMessage<'_>) -> Fate {
         let handles = |of: &StoredRelease| covers(&of.release.types, Some(topic), kind);
         let Some(last) = self.last(handles) else { return Fate::Skip };
         match last.given_up.get(kind) {
@@ -157,8 +155,6 @@ impl<'a> Releases<'a> {
         match () {
             () if !is_newest && !is_command => Fate::Skip,
             () if !remaining.is_zero() => Fate::Park(remaining.clamp(MIN_RECHECK, MAX_RECHECK)),
-            // a rare command may be the first sign of a missing handler, which can still be deployed
-            () if is_command && !is_parked => Fate::Park(MAX_RECHECK),
             () => Fate::DeadLetter,
         }
     }
@@ -194,8 +190,8 @@ mod tests {
         StoredRelease { consumer: "c".into(), release, commands, resumed: None, given_up: BTreeMap::new() }
     }
 
-    fn fate(releases: &[StoredRelease], kind: &str, role: Role, is_parked: bool) -> Fate {
-        Releases::of(releases, "c").fate(UnhandledMessage { topic: "t", kind, role, is_parked })
+    fn fate(releases: &[StoredRelease], kind: &str, role: Role) -> Fate {
+        Releases::of(releases, "c").fate(UnhandledMessage { topic: "t", kind, role })
     }
 
     #[test]
@@ -214,8 +210,8 @@ mod tests {
         ] {
             let old = StoredRelease { resumed: resumed.map(minutes), ..release("a", 90 * DAY, old) };
             let releases = [old, release("a b", 60 * DAY, new)];
-            assert_eq!(fate(&releases, "b", Role::Event, false), expected, "{releases:?}");
-            assert_eq!(fate(&releases, "c", Role::Command, false), Fate::Skip);
+            assert_eq!(fate(&releases, "b", Role::Event), expected, "{releases:?}");
+            assert_eq!(fate(&releases, "c", Role::Command), Fate::Skip);
         }
     }
 
@@ -223,17 +219,17 @@ mod tests {
     fn a_removed_handler_is_awaited_only_for_a_command() {
         let after = |silent| [release("a b do", 90 * DAY, silent), release("a", silent + 1, 0)];
         let parked = Fate::Park(minutes(10));
-        assert_eq!(fate(&after(4), "b", Role::Event, false), parked);
-        assert_eq!(fate(&after(6), "b", Role::Command, false), Fate::Skip, "it only listened");
-        assert_eq!(fate(&after(6), "do", Role::Event, false), Fate::Skip);
-        assert_eq!(fate(&after(6), "do", Role::OfSaga, true), parked);
-        assert_eq!(fate(&after(30 * DAY), "do", Role::OfSaga, false), parked);
-        assert_eq!(fate(&after(60), "do", Role::OfSaga, true), Fate::DeadLetter);
+        assert_eq!(fate(&after(4), "b", Role::Event), parked);
+        assert_eq!(fate(&after(6), "b", Role::Command), Fate::Skip, "it only listened");
+        assert_eq!(fate(&after(6), "do", Role::Event), Fate::Skip);
+        assert_eq!(fate(&after(6), "do", Role::OfSaga), parked);
+        assert_eq!(fate(&after(30 * DAY), "do", Role::OfSaga), Fate::DeadLetter);
+        assert_eq!(fate(&after(60), "do", Role::OfSaga), Fate::DeadLetter);
 
         let mut earlier = after(6);
         earlier[0].commands = None;
-        assert_eq!(fate(&earlier, "do", Role::Command, false), parked);
-        assert_eq!(fate(&earlier, "b", Role::OfSaga, false), Fate::Skip, "it may be a reply");
+        assert_eq!(fate(&earlier, "do", Role::Command), parked);
+        assert_eq!(fate(&earlier, "b", Role::OfSaga), Fate::Skip, "it may be a reply");
     }
 
     #[test]
@@ -241,11 +237,11 @@ mod tests {
         for (choice, expected) in [(GiveUp::Dead, Fate::DeadLetter), (GiveUp::Skip, Fate::Skip)] {
             let given_up = StoredRelease { given_up: [("b".into(), choice)].into(), ..release("b c", 9, 2) };
             let mut releases = vec![release("a", DAY, 0), given_up];
-            assert_eq!(fate(&releases, "b", Role::Event, false), expected);
-            assert_eq!(fate(&releases, "c", Role::Event, false), Fate::Park(minutes(10)));
+            assert_eq!(fate(&releases, "b", Role::Event), expected);
+            assert_eq!(fate(&releases, "c", Role::Event), Fate::Park(minutes(10)));
             assert_eq!(Releases::of(&releases, "c").skipped().count(), usize::from(choice == GiveUp::Skip));
             releases.push(release("b", 1, 1));
-            assert_eq!(fate(&releases, "b", Role::Event, false), Fate::Park(minutes(10)));
+            assert_eq!(fate(&releases, "b", Role::Event), Fate::Park(minutes(10)));
             assert_eq!(Releases::of(&releases, "c").skipped().count(), 0);
         }
     }

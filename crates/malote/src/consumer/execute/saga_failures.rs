@@ -13,18 +13,24 @@ impl<S: ServiceStore> Consumer<S> {
         members: &[Member<'_, '_, S>],
         outcomes: &mut [Outcome],
     ) -> Result<(), ExecutionError> {
-        let Some(coordinator) = self.service.sagas.as_ref().map(|sagas| sagas.coordinator()) else { return Ok(()) };
+        let coordinator = self.service.sagas.as_ref().map(|sagas| sagas.coordinator());
         for (Member { message, .. }, outcome) in members.iter().zip(outcomes) {
             let Some((event, error)) = message.envelope().zip(outcome.error.as_ref()) else { continue };
-            match &mut outcome.verdict {
-                Verdict::Retry { wait, .. }
+            match (&mut outcome.verdict, &coordinator) {
+                // a sidecar's participant has no coordinator, but also waits for its service's sagas
+                (Verdict::Retry { wait, .. }, _)
                     if error.fault.defer.is_some() && crate::saga::is_wait(event, &error.why) =>
                 {
                     *wait = message.history().map_or(*wait, |history| back_off(*wait, &error.why, history));
-                    coordinator.after_deferral(tx, event, &error.why).await.map_err(ExecutionError::after_handler)?;
+                    if let Some(coordinator) = &coordinator {
+                        coordinator
+                            .after_deferral(tx, event, &error.why)
+                            .await
+                            .map_err(ExecutionError::after_handler)?;
+                    }
                 }
                 // whatever the failure was: it may have preceded the coordinator's own check
-                Verdict::DeadLetter { .. } if !message.is_redriven() => {
+                (Verdict::DeadLetter { .. }, Some(coordinator)) if !message.is_redriven() => {
                     outcome.is_unproven =
                         !coordinator.is_proven(tx, event).await.map_err(ExecutionError::after_handler)?;
                 }

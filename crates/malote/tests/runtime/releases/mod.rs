@@ -27,6 +27,7 @@ on_each_store!(
     what_the_next_release_does_without_is_given_up,
     an_old_process_that_restarts_gives_nothing_up,
     a_rollback_frees_its_keys_after_an_hour_and_skips_nothing,
+    a_rollback_after_more_than_a_week_skips_nothing,
 );
 
 /// Refuses all things until it is mended.
@@ -178,4 +179,15 @@ async fn a_rollback_frees_its_keys_after_an_hour_and_skips_nothing<S: TestStore>
     old.stop().await;
     in_order(&rollout.handled.all(), (0..60).step_by(2));
     rollout.writing.stop().await;
+}
+
+async fn a_rollback_after_more_than_a_week_skips_nothing<S: TestStore>(rollout: Rollout<S>) {
+    serve(rollout.older()).await.stop().await;
+    rollout.store.advance_clock(8 * 24 * HOUR).await;
+    serve(rollout.newer()).await.stop().await;
+    run_older_for(&rollout, 10).await;
+    let old = serve(rollout.older()).await;
+    rollout.publish(0..20, added).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'unhandled'", 10).await;
+    stop_all([old, rollout.writing]).await;
 }
