@@ -130,7 +130,10 @@ impl Delivery {
             // a flow document does not tell a participant from a handler that emits
             let declared = listed.declared.iter().find(|declared| declared.name == service.name);
             let routes = service.routes.iter().filter(|route| match declared {
-                Some(declared) => declared.answers.iter().any(|command| command.r#type == route.consumes.name),
+                Some(declared) => declared
+                    .answers
+                    .iter()
+                    .any(|command| command.r#type.iter().any(|kind| *kind == route.consumes.name)),
                 None => !route.emits.is_empty(),
             });
             delivery.foreign_commands.extend(routes.map(|route| route.consumes.clone()));
