@@ -165,8 +165,10 @@ fn declared_types_need_no_shared_topic_if_their_keys_differ() {
     for (key, is_advised) in [("order", true), ("customer", false)] {
         let emits = format!("emits = [{{ type = 'a', keyed_by = 'order' }}, {{ type = 'b', keyed_by = '{key}' }}]");
         let settings = format!("[services.shop]\n{emits}\n[services.mail]\nconsumes = [{{ type = ['a', 'b'] }}]");
-        for command in ["map", "check"] {
-            let printed = Cli::new(&[("malote.toml", &settings)]).both(0, command);
+        // `check` also needs schemas
+        for (code, command, verdict) in [(0, "map", ""), (1, "check", "routing: no errors")] {
+            let printed = Cli::new(&[("malote.toml", &settings)]).both(code, command);
+            assert!(printed.contains(verdict), "{printed}");
             assert_eq!(printed.contains("mail consumes a and b of shop"), is_advised, "{printed}");
         }
     }

@@ -22,6 +22,7 @@ const SCRIPTS: &[&str] = &[
     "rename_consumer.sql",
     "retire_consumer.sql",
     "detach_store.sql",
+    "request_takeover.sql",
 ];
 
 /// The statements of a folder that are compiled again when their values change.

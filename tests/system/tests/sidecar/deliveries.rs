@@ -375,5 +375,5 @@ async fn the_sidecar_runs_no_function_of_the_applications_schema() {
     scene.fleet.restart(0);
     scene.ping([1]).await;
     scene.next().await.answer(200, &[]);
-    scene.until_rows("SELECT event_id::text FROM malote.inbox", 1).await;
+    scene.until_rows("SELECT DISTINCT event_id::text FROM malote.inbox", 1).await;
 }

@@ -33,8 +33,8 @@ async fn a_failed_notification_neither_fails_nor_repeats_the_append() {
         let Some(fixture) = Fixture::new().await else { return };
         let failing = format!(
             "CREATE SEQUENCE calls; CREATE TABLE queue (n bigint UNIQUE INITIALLY {timing});
-             ALTER FUNCTION \"pg_catalog\".pg_notify RENAME TO replaced_notify;
-             CREATE FUNCTION \"pg_catalog\".pg_notify(text, text) RETURNS void LANGUAGE sql
+             ALTER FUNCTION pg_catalog.pg_notify RENAME TO replaced_notify;
+             CREATE FUNCTION pg_catalog.pg_notify(text, text) RETURNS void LANGUAGE sql
                  AS $$INSERT INTO public.queue VALUES (nextval('public.calls')), (0), (0)$$"
         );
         fixture.execute(&failing).await;

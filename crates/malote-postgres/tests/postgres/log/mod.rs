@@ -42,7 +42,8 @@ impl Fixture {
     }
 
     async fn execute(&self, sql: &str) {
-        sqlx::raw_sql(AssertSqlSafe(sql.replace("log.", "malote_log."))).execute(&self.admin).await.unwrap();
+        let parts = Vec::from_iter(sql.split("pg_catalog.").map(|part| part.replace("log.", "malote_log.")));
+        sqlx::raw_sql(AssertSqlSafe(parts.join("pg_catalog."))).execute(&self.admin).await.unwrap();
     }
 
     async fn count(&self, sql: &str) -> i64 {

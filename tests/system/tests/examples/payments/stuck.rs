@@ -43,7 +43,9 @@ async fn a_payment_without_an_outcome_in_time_is_under_review_and_a_late_outcome
         let client = system.client("payment");
         let id = client.pay(1500, "alice", "bob").await;
         let shown = client.until_json(&format!("/payment/{id}"), |shown| shown["status"] == "UNDER_REVIEW").await;
-        assert!(shown["reason"].is_null() && shown["changed_at"] != shown["created_at"], "{shown}");
+        // SQLite's CURRENT_TIMESTAMP has whole seconds, so both times may be equal
+        let is_sqlite = matches!(system.db("payment").await, system_tests::Database::Sqlite(_));
+        assert!(shown["reason"].is_null() && (is_sqlite || shown["changed_at"] != shown["created_at"]), "{shown}");
         system.add(&["fraud", "ledger"]).await;
         assert_eq!(client.ended_payment(&id).await["status"], "SETTLED");
         system.stop().await;
