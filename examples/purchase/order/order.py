@@ -105,7 +105,7 @@ def change_status(tx: Connection, order: str, old: str, new: str, reason: str | 
 
 @service.answer(m.Confirm)
 def confirm(command: m.Confirm, tx: Connection) -> m.OrderConfirmed:
-    # After a restore, the command of a lost order arrives again. A reply would be stored, and repeated if the order returns.
+    # A reply would be stored, and repeated even if the order is placed later.
     if not tx.execute("SELECT FROM orders WHERE id = %s", [command.order]).rowcount:
         raise Reject("no such order")
     change_status(tx, command.order, "PENDING", "CONFIRMED")
