@@ -22,8 +22,14 @@ impl Postgres {
         done.map(|done| done.rows_affected()).map_err(|error| Problem::from(error).while_doing(doing))
     }
 
-    /// Returns `None` if the id is taken.
-    pub async fn insert_saga_in(
+    /// Returns `false` if the id is taken.
+    pub async fn insert_saga_in(&self, tx: &mut PgConnection, instance: &Stored) -> Result<bool, StoreError> {
+        Ok(self.insert_caused_saga_in(tx, instance, None).await?.is_some())
+    }
+
+    /// The same with the event that caused the start. Returns `None` if the id is taken.
+    #[doc(hidden)]
+    pub async fn insert_caused_saga_in(
         &self,
         tx: &mut PgConnection,
         instance: &Stored,

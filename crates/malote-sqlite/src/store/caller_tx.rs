@@ -27,8 +27,14 @@ impl Sqlite {
         Ok(timer::cancel(tx, &[id]).await? > 0)
     }
 
-    /// Returns `None` if the id is taken.
-    pub async fn insert_saga_in(
+    /// Returns `false` if the id is taken.
+    pub async fn insert_saga_in(&self, tx: &mut SqliteConnection, instance: &Stored) -> Result<bool, StoreError> {
+        Ok(self.insert_caused_saga_in(tx, instance, None).await?.is_some())
+    }
+
+    /// The same with the event that caused the start. Returns `None` if the id is taken.
+    #[doc(hidden)]
+    pub async fn insert_caused_saga_in(
         &self,
         tx: &mut SqliteConnection,
         instance: &Stored,

@@ -118,7 +118,7 @@ impl Sagas<Postgres> {
     ) -> Result<bool, StoreError> {
         let outbox = self.outbox();
         let (instance, sealer) = (self.new_instance(saga, id, state)?, outbox.origin.current_sealer());
-        let Some(inserted) = outbox.store.insert_saga_in(tx, &instance, sealer.cause.causation_id).await? else {
+        let Some(inserted) = outbox.store.insert_caused_saga_in(tx, &instance, sealer.cause.causation_id).await? else {
             return Ok(false);
         };
         let start = self.seal_start(&sealer, &instance, &inserted)?;

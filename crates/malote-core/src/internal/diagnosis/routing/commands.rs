@@ -9,6 +9,10 @@ use std::collections::BTreeMap;
 pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     let stores = Vec::from_iter(snapshot.services.iter().map(facts));
     let has_read_all = snapshot.unreachable.is_empty() && snapshot.services.iter().all(|of| of.knows(Part::Routing));
+    // before its first start, a listed service has not said what it answers
+    let is_new =
+        |of: &SagaFacts<'_>| of.releases.is_empty() && of.outlines.is_empty() && of.routing.declarations.is_empty();
+    let has_new_service = stores.iter().any(is_new);
     let of_store = |store: usize, finding| Finding { service: Some(snapshot.services[store].name.clone()), ..finding };
     let (mut findings, mut unchecked) = (Vec::new(), BTreeMap::<usize, Vec<&str>>::new());
     for unanswered in unanswered_commands(&stores) {
@@ -27,7 +31,7 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
             // what is unreadable has its own finding
             _ if !has_read_all => {}
             // a single database is not expected to show the participants
-            Participant::Unknown { is_sent } if is_sent || stores.len() > 1 => {
+            Participant::Unknown { is_sent } if is_sent || (stores.len() > 1 && !has_new_service) => {
                 let finding = finding.advice("Deploy its handler, or list its participant's database in malote.toml.");
                 findings.push(of_store(unanswered.store, Finding { severity: Severity::Unknown, ..finding }));
             }
@@ -35,7 +39,8 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
         }
     }
     findings.extend(unchecked.into_iter().map(|(store, commands)| {
-        let summary = format!("the participants of {} are unknown: their databases were not read", commands.join(", "));
+        let why = if has_new_service { "a listed service has never run" } else { "their databases were not read" };
+        let summary = format!("the participants of {} are unknown: {why}", commands.join(", "));
         of_store(store, Finding::new(Kind::NotChecked, summary))
     }));
     findings

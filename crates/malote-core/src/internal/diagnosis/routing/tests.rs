@@ -274,6 +274,15 @@ fn a_version_that_is_not_declared_needs_its_commands_until_its_sagas_have_ended(
 }
 
 #[test]
+fn a_listed_service_that_has_never_run_may_be_the_participant() {
+    let mut snapshot = saga_system("p", &[]);
+    snapshot.services[1].routing = Default::default();
+    assert_eq!(severities(&snapshot), [Severity::Info]);
+    add_declaration(&mut snapshot.services[0].routing, "s published:do=t@60");
+    assert_eq!(severities(&snapshot), [Severity::Unknown]);
+}
+
+#[test]
 fn a_participant_that_may_just_be_unlisted_fails_no_check() {
     let mut snapshot = saga_system("p", &[]);
     snapshot.services.pop();
