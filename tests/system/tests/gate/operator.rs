@@ -92,7 +92,7 @@ impl Operator {
         let rows = |listing: &[&str]| json(system, &[listing, &["--service", "order"]].concat()).1;
         let has = |row: &Value, field: &str, part: &str| row[field].as_str().is_some_and(|text| text.contains(part));
         let (dead, stuck, parked) = (rows(&["dead", "list"]), rows(&["saga", "list", "--stuck"]), rows(&["parked"]));
-        let of_lost_orders = list(&dead).filter(|letter| has(letter, "reason", "no such order"));
+        let of_lost_orders = list(&dead).filter(|letter| has(letter, "reason", "belongs to a lost saga"));
         let held = list(&stuck).filter(|saga| has(saga, "reason", "@origin"));
         let without_saga = list(&parked).filter(|message| has(message, "error", "not found"));
         let reconciled = without_saga.filter(|of| {

@@ -13,9 +13,9 @@ const AFTERWARDS: [Option<Content>; 5] = [Some(LOST), Some(LOST), Some((1, 2)), 
 
 /// That of a parked message. A reply is stored under `KEY (saga ID)`.
 const ORDERING_KEY: &str = "split_part(key, ' ', 1)";
-/// The messages of a lost saga that come last on their topics: its start, its last reply, and the notice that the order
-/// service has rejected its command.
-const LAST_MESSAGES: &str = "'order.saga-timer.v1', 'shipment.requested.v1', 'malote.saga.given-up.v1'";
+/// The messages of a lost saga that come last on their topics: its start, its last reply, and its command to the order
+/// service itself.
+const LAST_MESSAGES: &str = "'order.saga-timer.v1', 'shipment.requested.v1', 'order.confirm.v1'";
 
 impl Gate {
     pub async fn reuse_keys(&mut self) -> &'static str {
