@@ -9,9 +9,9 @@ use crate::{
     sql::Query,
     store::{Inner, Session, TxTimeouts, micros},
 };
-use malote_core::{ClaimDue, Class, Due, Parked};
+use malote_core::{ClaimDue, Class, Due, Parked, internal::delivery::Takeover};
 use sqlx::{PgConnection, Row, postgres::PgRow};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// How many lanes are scanned for one that needs no token, when the retry budget is empty.
 const SCAN_LIMIT: i64 = 2_000;
@@ -22,6 +22,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Inner {
     pub(crate) async fn claim_due(&self, consumer: &str, ask: &ClaimDue) -> Result<Due, sqlx::Error> {
+        let begun = Instant::now();
         let mut session = self.session().await?;
         let (overdue, next) = self.due(&mut session, consumer).await?;
         session.done().await?;
@@ -30,6 +31,7 @@ impl Inner {
         }
         let mut tx = self.begin_claim().await?;
         let tokens = self.tokens(&mut tx, consumer, ask).await?;
+        let ask = &Takeover::after_wait(ask, begun.elapsed());
         let lanes = self.lanes_due(&mut tx, consumer, ask, tokens).await?;
         let heads = self.claim_heads(&mut tx, consumer, ask, tokens, &lanes).await?;
         let (overdue, next) = self.due(&mut tx, consumer).await?;

@@ -25,19 +25,13 @@ pub trait Lanes {
     fn claim_limited<'a>(&'a self, consumer: &'a str, kind: &'a str, request: &'a ClaimDue) -> InspectFuture<'a, Due>;
     /// Ends a claim as if its process had crashed.
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()>;
-    /// Whether claims can be renewed while a handler runs. On SQLite, its transaction blocks every other write.
-    fn can_renew_claims(&self) -> bool {
-        false
-    }
     /// Makes the claims with these lanes and epochs last for `lease` from now. Skips those that have ended.
     fn renew_claims<'a>(
         &'a self,
-        _consumer: &'a str,
-        _claims: &'a [(Lane, i64)],
-        _lease: Duration,
-    ) -> InspectFuture<'a, ()> {
-        Box::pin(std::future::ready(Ok(())))
-    }
+        consumer: &'a str,
+        claims: &'a [(Lane, i64)],
+        lease: Duration,
+    ) -> InspectFuture<'a, ()>;
     /// Returns tokens to the retry budget.
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()>;
     /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,

@@ -43,10 +43,6 @@ impl Lanes for Postgres {
         self.with_context("ending a claim", async { self.inner.execute(expire).await.map(drop) })
     }
 
-    fn can_renew_claims(&self) -> bool {
-        true
-    }
-
     /// Uses the control connection, so that no claim expires because the pool is busy.
     fn renew_claims<'a>(
         &'a self,

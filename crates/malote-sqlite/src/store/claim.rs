@@ -9,10 +9,13 @@ use super::{
     relay::millis,
     timer::{remaining, still_ahead},
 };
-use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError};
+use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError, internal::delivery::Takeover};
 use serde_json::{Value, json};
 use sqlx::{Row, SqliteConnection, SqliteExecutor, sqlite::SqliteRow};
-use std::{collections::HashMap, time::Duration};
+use std::{
+    collections::HashMap,
+    time::{Duration, Instant},
+};
 
 /// How many extra lanes are scanned for one that needs no token, when the retry budget is empty.
 const EXTRA_CANDIDATES: u32 = 256;
@@ -33,7 +36,9 @@ pub(super) async fn claim_due(store: &Sqlite, consumer: &str, ask: &ClaimDue) ->
     if next.is_none_or(|wait| !wait.is_zero()) {
         return Ok(Due { next, ..Due::default() });
     }
+    let begun = Instant::now();
     let mut tx = store.lock_unsynced(WriterKind::Task).await?;
+    let ask = &Takeover::after_wait(ask, begun.elapsed());
     let candidates = candidates(&mut tx, consumer, ask.most).await?;
     let (heads, lacking) = claim_some(&mut tx, consumer, ask, candidates).await?;
     tx.commit(&doing(), || ()).await?;

@@ -10,6 +10,7 @@
 //! | `batch_size.rs` | how many events a sidecar sends in one request |
 //! | `rate.rs` | when a rate limit allows the next message |
 //! | `breaker.rs` | whether a handler is called at all |
+//! | `takeover.rs` | when an expired claim may be taken over |
 
 mod batch_size;
 mod breaker;
@@ -19,6 +20,7 @@ mod queues;
 mod rate;
 mod settle;
 mod state;
+mod takeover;
 
 pub use batch_size::BatchSize;
 pub use breaker::{Breaker, FailedAttempt, Pick, Resume};
@@ -28,3 +30,4 @@ pub use queues::{Batch, BatchLimits, KeyQueues, Queued};
 pub use rate::Rate;
 pub use settle::{Attempt, Facts, Fault, Verdict, settle};
 pub use state::{Inbox, Origin, State, Withheld};
+pub use takeover::{RENEWALS, Takeover};

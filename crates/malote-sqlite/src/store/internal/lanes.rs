@@ -3,6 +3,7 @@
 use crate::store::{
     Sqlite, WriterKind, claim, failed, inbox,
     record::{self, Query},
+    relay::millis,
 };
 use malote_core::{
     Admission, ClaimDue, Due, Lane,
@@ -12,6 +13,7 @@ use malote_core::{
 };
 use serde_json::{Value, json};
 use sqlx::{query, sqlite::SqliteRow};
+use std::time::Duration;
 
 impl Lanes for Sqlite {
     fn suspended(&self, limit: u32) -> InspectFuture<'_, Vec<SuspendedType>> {
@@ -46,6 +48,22 @@ impl Lanes for Sqlite {
             let expire = query(include_str!("../../../sql/expire_claim.sql")).bind(record::text(consumer));
             let expire = expire.bind(&lane.topic).bind(&lane.key).bind(epoch);
             expire.execute(&mut *tx).await.map_err(failed(DOING))?;
+            tx.commit(DOING, || ()).await
+        })
+    }
+
+    fn renew_claims<'a>(
+        &'a self,
+        consumer: &'a str,
+        claims: &'a [(Lane, i64)],
+        lease: Duration,
+    ) -> InspectFuture<'a, ()> {
+        const DOING: &str = "renewing claims";
+        let claims = Value::from_iter(claims.iter().map(|(lane, epoch)| json!([lane.topic, lane.key, epoch])));
+        Box::pin(async move {
+            let mut tx = self.lock_unsynced(WriterKind::Task).await?;
+            let renew = query(include_str!("../../../sql/renew_claims.sql")).bind(record::text(consumer));
+            renew.bind(claims.to_string()).bind(millis(lease)).execute(&mut *tx).await.map_err(failed(DOING))?;
             tx.commit(DOING, || ()).await
         })
     }

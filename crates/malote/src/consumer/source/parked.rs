@@ -12,7 +12,7 @@ use crate::consumer::{
     routes::Route,
     schedule::{Class, Scheduler},
 };
-use malote_core::{BoxFuture, ClaimDue, Due, Parked, ServiceStore, Store};
+use malote_core::{BoxFuture, ClaimDue, Due, Parked, ServiceStore, Store, internal::delivery::Takeover};
 use std::{
     ops::ControlFlow,
     sync::atomic::Ordering::Relaxed,
@@ -23,6 +23,8 @@ use std::{
 const CLAIM_LINGER: Duration = Duration::from_millis(20);
 /// The shortest wait between two claims while a crash suspect runs.
 const SUSPECT_LINGER: Duration = Duration::from_millis(100);
+/// The longest wait that a store reports while it has a due lane that it could not claim.
+const BUSY_LANE_WAIT: Duration = Duration::from_secs(1);
 const HEARTBEAT: Duration = Duration::from_millis(500);
 
 /// The kinds of claims, which take turns.
@@ -46,6 +48,7 @@ struct Claiming {
     /// The average size of the messages of the last claim.
     message_bytes: usize,
     resumer: Resumer,
+    takeover: Takeover,
 }
 
 impl<S: ServiceStore> Consumer<S> {
@@ -76,8 +79,9 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     async fn claim_until_stopped<'c>(&'c self, scheduler: &mut Scheduler<'c, S>) -> ControlFlow<()> {
-        let (next, resumer) = (Instant::now(), Resumer::default());
-        let mut state = Claiming { next, is_idle: false, turn: 0, limited_turn: 0, message_bytes: 1, resumer };
+        let (next, resumer, takeover) = (Instant::now(), Resumer::default(), self.takeover());
+        let mut state =
+            Claiming { next, is_idle: false, turn: 0, limited_turn: 0, message_bytes: 1, resumer, takeover };
         while !self.stop.is_cancelled() {
             let now = Instant::now();
             if !scheduler.is_stuck(now) {
@@ -98,7 +102,8 @@ impl<S: ServiceStore> Consumer<S> {
             if let Some((index, turn)) = turn.filter(|_| most > 0) {
                 let request = ClaimDue {
                     most: most as u32,
-                    suspect: !scheduler.has(|class| matches!(class, Class::Isolated(_))),
+                    suspect: state.takeover.is_allowed(now)
+                        && !scheduler.has(|class| matches!(class, Class::Isolated(_))),
                     holds: self.claim_duration(),
                     budget: self.service.settings.budget,
                 };
@@ -135,9 +140,11 @@ impl<S: ServiceStore> Consumer<S> {
     async fn claim_due(&self, state: &mut Claiming, request: &ClaimDue) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
         let (begun, retry_poll) = (Instant::now(), self.timing().retry_poll);
         let mut messages = self.find_suspended(&mut state.resumer, request).await?;
-        let claim = || Box::pin(self.try_claim_due(request)) as BoxFuture<'_, Result<Due, _>>;
+        let claim = || Box::pin(self.try_claim_due(request, begun)) as BoxFuture<'_, Result<Due, _>>;
         let due = self.retry_store(claim).await?;
         self.heartbeat.working();
+        let has_due_lanes = !due.heads.is_empty() || due.next.is_some_and(|next| next <= BUSY_LANE_WAIT);
+        state.takeover.claimed(has_due_lanes, Instant::now());
         state.is_idle = due.heads.is_empty() && due.next.is_none_or(|next| next > retry_poll);
         state.next = begun
             + match due.heads.len() {
@@ -153,12 +160,13 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(messages)
     }
 
-    async fn try_claim_due(&self, request: &ClaimDue) -> Result<Due, ExecutionError> {
+    async fn try_claim_due(&self, request: &ClaimDue, begun: Instant) -> Result<Due, ExecutionError> {
         self.refund_retries().await?;
-        match self.claim_unhandled(request).await? {
-            Some(due) => Ok(due),
-            None => Ok(self.service.store.claim_due(&self.service.name, request).await?),
+        if let Some(due) = self.claim_unhandled(request).await? {
+            return Ok(due);
         }
+        let request = Takeover::after_wait(request, begun.elapsed());
+        Ok(self.service.store.claim_due(&self.service.name, &request).await?)
     }
 
     /// Returns the tokens of retries that did not fail, so that the budget slows no recovery.

@@ -1,7 +1,10 @@
 //! Renews this process's claims on lanes, so that they can be short: a killed process must not block a saga's command past its deadline.
 
 use crate::consumer::{Consumer, Engine};
-use malote_core::{ServiceStore, chain};
+use malote_core::{
+    ServiceStore, chain,
+    internal::delivery::{RENEWALS, Takeover},
+};
 use std::{sync::Arc, time::Duration};
 use tokio::{
     task::JoinSet,
@@ -10,8 +13,6 @@ use tokio::{
 
 /// A claim may outlast an attempt by this.
 const CLAIM_MARGIN: Duration = Duration::from_secs(30);
-/// How many renewals fit into a lease.
-const RENEWALS: u32 = 5;
 
 impl<S: ServiceStore> Consumer<S> {
     /// How long a new claim lasts.
@@ -25,6 +26,10 @@ impl<S: ServiceStore> Consumer<S> {
         JoinSet::from_iter(renewal)
     }
 
+    pub(super) fn takeover(&self) -> Takeover {
+        Takeover::new(self.claim_lease(), self.claim_limit())
+    }
+
     /// An older claim belongs to a task that hangs. An attempt may end with a statement that takes as long again.
     fn claim_limit(&self) -> Duration {
         self.service.longest() * 2 + CLAIM_MARGIN
@@ -32,7 +37,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// `None` if claims are not renewed.
     fn claim_lease(&self) -> Option<Duration> {
-        let can_renew = self.service.store.internal().is_some_and(|store| store.can_renew_claims());
+        let can_renew = self.service.store.internal().is_some();
         Some(self.timing().claim_lease).filter(|lease| can_renew && *lease < self.claim_limit())
     }
 }
