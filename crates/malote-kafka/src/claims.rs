@@ -1,7 +1,7 @@
 //! Carries a process's claim in the client ID of its group member. Reading it needs only the permission to describe the group,
 //! which `Read` implies.
 
-use crate::{KafkaShared, lock, log::LoggingContext};
+use crate::{KafkaShared, config::clients::LIBRARY_SESSION, lock, log::LoggingContext};
 use malote_core::{
     BoxFuture, TransportError,
     internal::identity::{Claim, ClaimRegistry, Roster, TransportIdentity},
@@ -13,6 +13,7 @@ const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// How many of a store's groups are searched for claims.
 const MAX_GROUPS: usize = 16;
 const MAX_DESCRIPTION: usize = 200;
+const SESSION: &str = "+session-ms:";
 
 #[derive(Default)]
 pub(crate) struct Claims {
@@ -60,9 +61,6 @@ impl ClaimRegistry for KafkaShared {
         let groups = Vec::from_iter(groups.take(MAX_GROUPS).cloned());
         Box::pin(async move {
             let claims = self.ask("listing the members of consumer groups", move |admin| list(admin, &groups)).await?;
-            // the broker shows neither a member's last heartbeat nor its session timeout, which is librdkafka's in 0.4.0
-            let age = self.config.session_timeout().max(crate::config::clients::LIBRARY_SESSION);
-            let claims = claims.into_iter().map(|claim| Claim { age, ..claim }).collect();
             let transport = self.identity().await?;
             let unchecked = self.obstacle(claim).or(transport.is_none().then_some("the brokers report no cluster ID"));
             Ok(Roster { claims, transport, unchecked: unchecked.map(str::to_owned) })
@@ -73,7 +71,7 @@ impl ClaimRegistry for KafkaShared {
         let mut by_group = lock(&self.claims.by_group);
         by_group.retain(|_, other| other.id != claim.id);
         if claim.is_active && !lease.is_zero() && self.obstacle(claim).is_none() {
-            by_group.insert(claim.service.clone(), claim.clone());
+            by_group.insert(claim.service.clone(), Claim { age: self.config.session_timeout(), ..claim.clone() });
         }
         Box::pin(std::future::ready(Ok(())))
     }
@@ -117,17 +115,21 @@ fn list(admin: &AdminClient<LoggingContext>, groups: &[String]) -> KafkaResult<V
 }
 
 /// Has no spaces, which would shift the columns of Kafka's tools.
-fn encode(Claim { id, store, instance, term, database, .. }: &Claim) -> String {
+///
+/// The broker shows no heartbeats, so a claim's age is its member's session timeout. 0.4.0 reads that as part of the database.
+fn encode(Claim { id, store, instance, term, database, age, .. }: &Claim) -> String {
     let printable = |c: char| if c.is_ascii_graphic() { c } else { '+' };
     let database: String = database.chars().take(MAX_DESCRIPTION).map(printable).collect();
-    format!("malote.claim-{id:x}-{store:x}-{instance:x}-{term:x}-{database}")
+    format!("malote.claim-{id:x}-{store:x}-{instance:x}-{term:x}-{database}{SESSION}{}", age.as_millis())
 }
 
 fn decode(group: &str, client_id: &str) -> Option<Claim> {
     let mut fields = client_id.strip_prefix("malote.claim-")?.splitn(5, '-');
     let mut number = || Some(u64::from_str_radix(fields.next()?, 16).ok()?.cast_signed());
     let (id, store, instance, term) = (number()?, number()?, number()?, number()?);
-    let database = fields.next()?.replace('+', " ");
+    let rest = fields.next()?;
+    let session = |(database, millis)| Some((database, Duration::from_millis(str::parse(millis).ok()?)));
+    let (database, age) = rest.rsplit_once(SESSION).and_then(session).unwrap_or((rest, LIBRARY_SESSION));
     Some(Claim {
         id,
         service: group.to_owned(),
@@ -136,8 +138,8 @@ fn decode(group: &str, client_id: &str) -> Option<Claim> {
         instance,
         term,
         is_active: true,
-        database,
-        age: Duration::ZERO,
+        database: database.replace('+', " "),
+        age,
     })
 }
 
@@ -160,10 +162,11 @@ mod tests {
                 term,
                 is_active: true,
                 database,
-                age: Duration::ZERO,
+                age: Duration::from_millis(random.u64(..)),
             };
             assert_eq!(decode("g", &encode(&claim)), Some(claim));
         }
+        assert_eq!(decode("g", "malote.claim-1-2-3-4-of+0.4.0").unwrap().age, LIBRARY_SESSION);
         for other in ["", "malote", "malote-ledger", "malote-1b4e28ba-2fa1-11d2-883f-0016d3cca427", "malote.claim-1-2"]
         {
             assert_eq!(decode("g", other), None);
