@@ -84,11 +84,28 @@ impl Origin {
         }
     }
 
-    /// The origin of this instance once it continues `other`. The older one's times determine the end event's ID.
+    /// The origin of this instance once it continues `other`. It keeps the older one's [name](Self::name).
     pub fn continuing(&self, other: &Self) -> Self {
-        let Self { born, horizon, .. } = *if other.born < self.born { other } else { self };
-        let added = other.hashes.iter().filter(|hash| !self.hashes.contains(hash));
-        Self { born, horizon, hashes: self.hashes.iter().chain(added).take(MAX_HASHES).cloned().collect() }
+        let mut continued = if other.born < self.born { other } else { self }.clone();
+        continued.hashes.truncate(2);
+        for hash in self.hashes.iter().chain(&other.hashes) {
+            if !continued.hashes.contains(hash) && continued.hashes.len() < MAX_HASHES {
+                // the second place is that of the cause
+                if let [state] = &continued.hashes[..] {
+                    continued.hashes.push(state.clone());
+                }
+                continued.hashes.push(hash.clone());
+            }
+        }
+        continued
+    }
+
+    /// Names the instance in its end event. Unlike the time, a cause is the same when a restored handler starts it again.
+    fn name(&self) -> String {
+        match &self.hashes[..] {
+            [state, cause, ..] if cause != state => cause.clone(),
+            _ => self.born.to_string(),
+        }
     }
 }
 
@@ -166,7 +183,7 @@ impl Provenance {
     /// Consumers may remember the end of another instance with this ID, and would skip an event with the same ID.
     pub fn end_event_id(&self, saga: Uuid, status: Status) -> Uuid {
         let name = match self.origin.as_ref().filter(|origin| origin.horizon > 0 || self.rival().is_some()) {
-            Some(origin) => format!("end:{}:{}", status.as_str(), origin.born),
+            Some(origin) => format!("end:{}:{}", status.as_str(), origin.name()),
             None => format!("end:{}", status.as_str()),
         };
         Uuid::new_v5(&saga, name.as_bytes())
@@ -205,7 +222,11 @@ pub(super) mod tests {
             assert_eq!(own.relation(&other), expected, "{other}");
             assert_eq!(Origin::parse(&other.to_string()), Some(other));
         }
-        assert_eq!(own.continuing(&origin(10, 0, "bc")), origin(10, 0, "acb"));
+        assert_eq!(own.continuing(&origin(10, 0, "bc")), origin(10, 0, "bca"));
+        for older in [origin(10, 0, "a"), origin(10, 0, "ad")] {
+            assert_eq!([own.continuing(&older).name(), older.continuing(&own).name()], [older.name(), older.name()]);
+            assert_eq!(older.continuing(&older), older);
+        }
         assert_eq!(own.continuing(&origin(30, 6, "a")), own);
     }
 

@@ -7,6 +7,8 @@ use std::fmt;
 /// Parts of a participant's refusals. The coordinator finds them in the notice of the dead letter, so they must not change.
 const OTHER_SAGA: &str = "the operation belongs to another saga with this ID (origin ";
 const OTHER_CONTENT: &str = "the operation was first sent with other content";
+/// Part of a service's refusal of its own command.
+pub const LOST_SAGA: &str = "this command belongs to a lost saga";
 
 /// What a participant stores of a command. Its text is `CONTENT/ORIGIN`, and either may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -68,9 +70,9 @@ impl fmt::Display for Fingerprint {
     }
 }
 
-/// Whether a dead letter's reason is a [`Repeat::Refused`].
+/// Whether a dead letter's reason is a [`Repeat::Refused`] or [`LOST_SAGA`], and so no failure of the step.
 pub fn is_refused_repeat(reason: &str) -> bool {
-    reason.contains(OTHER_SAGA) || reason.contains(OTHER_CONTENT)
+    [OTHER_SAGA, OTHER_CONTENT, LOST_SAGA].iter().any(|part| reason.contains(part))
 }
 
 /// The other saga that such a reason names.

@@ -77,6 +77,10 @@ impl Recipient {
         Failure::defer(PARKED_DELAY, format!("saga {}: a reply arrived before this deadline and is parked", self.saga))
     }
 
+    pub fn start_pending(&self) -> Failure {
+        Failure::defer(PARKED_DELAY, format!("saga {}: this cancellation waits for its start", self.saga))
+    }
+
     pub fn timer_not_set(&self) -> Failure {
         let why =
             format!("saga {}: this timer fired before a restore, and waits for the reply that sets it", self.saga);

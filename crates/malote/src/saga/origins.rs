@@ -15,7 +15,7 @@ use malote_core::{
         operator::Query,
         saga_origins::{NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
     },
-    saga::{Direction, Input, Loaded, SagaChange, Stored},
+    saga::{Direction, Input, Loaded, SagaChange, Status, Stored},
 };
 use uuid::Uuid;
 
@@ -54,6 +54,11 @@ impl<S: ServiceStore> Coordinator<S> {
             _ if is_contested && !matches!(input, Input::Act(..)) => return Err(to.held()),
             _ => {
                 let lost = known.lost.as_ref().filter(|lost| known.relation(Some(lost)) == Relation::Same);
+                // a cancellation has its own lane, and before the start it would find nothing to compensate
+                let is_unstarted = instance.status == Status::Running && instance.legs.is_empty();
+                if lost.is_some() && is_unstarted && matches!(input, Input::Act(..)) && to.given_up.is_none() {
+                    return Err(to.start_pending());
+                }
                 self.continue_lost(tx, to.saga, sent_by.iter().chain(lost).collect()).await?;
                 return Ok(Some(instance));
             }

@@ -11,7 +11,7 @@ use malote_core::{
         operator::Query,
         reply_attributes,
         saga_origins::{Origin, Relation},
-        saga_repeats::{Fingerprint, Repeat},
+        saga_repeats::{Fingerprint, LOST_SAGA, Repeat},
     },
     saga::{Address, OperationId, OperationState},
 };
@@ -86,9 +86,9 @@ pub(super) async fn require_own_saga<S: ServiceStore>(
     let Some(target) = store.internal().and_then(|store| store.signal_target(&mut *tx, saga)) else { return Ok(()) };
     match target.await?.map(|target| target.origin) {
         None => Err(super::incoming::not_found(saga, &address.definition)),
-        Some(Some(own)) if own.relation(&sent_by) != Relation::Same => Err(Failure::reject(format!(
-            "this command belongs to a lost saga with the ID {saga}; reconcile that saga, then discard this"
-        ))),
+        Some(Some(own)) if own.relation(&sent_by) != Relation::Same => {
+            Err(Failure::reject(format!("{LOST_SAGA} with the ID {saga}; reconcile that saga, then discard this")))
+        }
         Some(_) => Ok(()),
     }
 }

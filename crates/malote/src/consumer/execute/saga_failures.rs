@@ -5,6 +5,10 @@ use malote_core::{
     ServiceStore,
     internal::{delivery::Verdict, saga_waits::back_off},
 };
+use std::time::Duration;
+
+/// The command of a continuation queues behind that of the lost saga, while its deadline runs.
+const MAX_COMMAND_DELAY: Duration = Duration::from_secs(10);
 
 impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn follow_saga_failures(
@@ -22,6 +26,9 @@ impl<S: ServiceStore> Consumer<S> {
                     if error.fault.defer.is_some() && crate::saga::is_wait(event, &error.why) =>
                 {
                     *wait = message.history().map_or(*wait, |history| back_off(*wait, &error.why, history));
+                    if message.route.is_some_and(|route| route.is_command) {
+                        *wait = MAX_COMMAND_DELAY.min(*wait);
+                    }
                     if let Some(coordinator) = &coordinator {
                         coordinator
                             .after_deferral(tx, event, &error.why)

@@ -24,11 +24,15 @@ on_each_store!(
     an_operation_with_other_content_is_not_answered_from_storage,
     a_compensation_never_undoes_the_step_of_another_saga,
     a_key_starts_a_new_saga_after_its_tombstone_has_expired,
+    a_repeated_cause_ends_with_the_same_event_although_no_message_shows_the_lost_saga,
 );
 mod in_sql {
     use super::*;
 
-    on_postgres!(a_start_in_sql_takes_no_lost_signal_or_cancellation_unless_its_state_is_equal);
+    on_postgres!(
+        a_start_in_sql_takes_no_lost_signal_or_cancellation_unless_its_state_is_equal,
+        a_lost_cancellation_waits_for_the_start_of_its_continuation
+    );
 }
 
 const DEAD: &str = "SELECT count(*) FROM malote.dead";
@@ -209,6 +213,26 @@ async fn a_key_starts_a_new_saga_after_its_tombstone_has_expired<S: TestStore>(s
     running.stop().await;
 }
 
+async fn a_repeated_cause_ends_with_the_same_event_although_no_message_shows_the_lost_saga<S: TestStore>(
+    shop: Shop<S>,
+) {
+    let end = |order: &Order| Pong { key: order.id.to_string(), n: 1 };
+    let sagas = shop.sagas([Saga::named("purchase", 1).step(open_order()).on_end(Status::Completed, end)]);
+    let (id, cause) = (Uuid::now_v7(), Some(Uuid::now_v7()));
+    begin(&shop, &sagas, id, false, None).await;
+    for what in [Prune::Sagas(Duration::ZERO), Prune::Tombstones(Duration::ZERO)] {
+        assert_eq!(shop.order.prune(what, 9, false).await.unwrap().rows, 1);
+    }
+    shop.order.execute("CREATE TABLE ends AS SELECT id FROM malote.outbox").await;
+    for is_repeat in [false, true] {
+        restore(&shop.order, false).await;
+        shop.order.advance_clock(HOUR).await;
+        begin(&shop, &sagas, id, false, cause).await;
+        assert_eq!(published(&shop.order, "id IN (SELECT id FROM ends)").await, i64::from(is_repeat));
+        shop.order.execute("INSERT INTO ends SELECT id FROM malote.outbox").await;
+    }
+}
+
 async fn a_start_in_sql_takes_no_lost_signal_or_cancellation_unless_its_state_is_equal(store: Postgres) {
     let (log, keys) = (log().await, ["approved", "cancelled", "approved again", "cancelled again"]);
     let (running, _) = coordinate(&store, log.clone()).await;
@@ -244,4 +268,26 @@ async fn a_start_in_sql_takes_no_lost_signal_or_cancellation_unless_its_state_is
     store.until_count(PARKED, 0).await;
     running.stop().await;
     assert_eq!((published(&store, "type = 'charge.v1'").await, store.count(DEAD).await), (1, 0));
+}
+
+/// Otherwise the saga would end without compensating the lost one's first step.
+async fn a_lost_cancellation_waits_for_the_start_of_its_continuation(store: Postgres) {
+    let (log, state) = (log().await, r#"{"order": "a", "amount": 1}"#);
+    let (running, _) = coordinate(&store, log.clone()).await;
+    call(&store, "start", &[state]).await;
+    call(&store, "cancel", &["a"]).await;
+    documents::until(&store, "a", "/status", "compensated").await;
+    running.stop().await;
+    restore(&store, true).await;
+    let (running, _) = coordinate(&store, log.clone()).await;
+    store.until_count(PARKED, 2).await;
+    running.stop().await;
+
+    store.execute("UPDATE malote.lane SET due_at = now() + interval '10 minutes' WHERE key NOT LIKE '%(saga%'").await;
+    call(&store, "start", &[state]).await;
+    let (running, _) = coordinate(&store, log).await;
+    store.until_count(&format!("{PARKED} WHERE error LIKE '%waits for its start%'"), 1).await;
+    store.execute("UPDATE malote.lane SET due_at = now() WHERE key NOT LIKE '%(saga%'").await;
+    documents::until(&store, "a", "/status", "compensated").await;
+    running.stop().await;
 }
