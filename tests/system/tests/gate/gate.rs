@@ -34,7 +34,7 @@ const LARGE_ORDERS_PER_BURST: usize = 2;
 /// The operator looks once the services have been idle, or have stood still, for this long.
 const LOOK_AFTER: Duration = Duration::from_secs(3);
 /// Longer than any claim of a dead process lasts.
-const STALL_LIMIT: Duration = Duration::from_secs(120);
+pub const STALL_LIMIT: Duration = Duration::from_secs(120);
 /// How long `status --check` may take to report harm that is already done.
 const ALARM_LIMIT: Duration = Duration::from_secs(15);
 const POLL: Duration = Duration::from_millis(700);

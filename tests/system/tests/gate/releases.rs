@@ -2,7 +2,12 @@
 //!
 //! `release.cjs` varies the example's participants. Minutes and hours pass by moving stored times back.
 
-use crate::{faults::Kind, gate::Gate, operator};
+use crate::{
+    faults::Kind,
+    gate::{Gate, STALL_LIMIT},
+    operator,
+};
+use std::time::Instant;
 use tokio::task::block_in_place;
 
 const PRELOAD: &str = concat!("--require \"", env!("CARGO_MANIFEST_DIR"), "/tests/gate/release.cjs\"");
@@ -10,8 +15,6 @@ const PRELOAD: &str = concat!("--require \"", env!("CARGO_MANIFEST_DIR"), "/test
 const NOTE: &str = "parcel.note.v1";
 const LABEL: &str = "parcel.label.v1";
 const PARCELS: usize = 3;
-/// Each lets the parked notes be judged again. A process caches the releases briefly, so one may not be enough.
-const RECHECKS: usize = 10;
 
 /// How a release differs from the example.
 #[derive(Clone, Copy)]
@@ -62,7 +65,7 @@ impl Gate {
         self.expect_alarm("no_handler", "labels have waited for ten minutes behind their notes").await;
 
         let is_freed =
-            if kind == Kind::Rollback { self.let_an_hour_pass().await } else { self.follow("no_handler", "give-up") };
+            if kind == Kind::Rollback { self.let_an_hour_pass() } else { self.follow("no_handler", "give-up") };
         if is_freed {
             self.expect_count("shipping", &format!("parcel_events WHERE type = '{LABEL}'"), self.parcels.len()).await;
             self.expect_alarm("dead_letters", "notes were not handled").await;
@@ -75,12 +78,13 @@ impl Gate {
     }
 
     /// False if that makes no dead letters of the notes.
-    async fn let_an_hour_pass(&mut self) -> bool {
+    fn let_an_hour_pass(&mut self) -> bool {
         self.backdate("shipping", "release", "seen_at", 65, &format!("array_to_string(types, ' ') LIKE '%{NOTE}%'"));
         let parked = format!("SELECT count(*) FROM malote.parked WHERE type = '{NOTE}'");
-        for _ in 0..RECHECKS {
+        let since = Instant::now();
+        // a process caches the releases briefly, so one decision may not be enough
+        while since.elapsed() < STALL_LIMIT {
             block_in_place(|| operator::judge_unhandled_again(&self.system, "shipping"));
-            tokio::time::sleep(std::time::Duration::from_secs(2)).await;
             if self.postgres.number(&self.system.backend.database("shipping"), &parked) == 0 {
                 return true;
             }
