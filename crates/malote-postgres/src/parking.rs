@@ -81,7 +81,7 @@ impl ParkingStore for Postgres {
 
     async fn note_release(&self, consumer: &str, types: &[String]) -> Result<(), StoreError> {
         let query = self.inner.sql.record_release.query().bind(consumer).bind(Release::id(types));
-        let query = query.bind(texts(types)).bind(micros(Release::REMEMBERED)).bind(micros(Release::AT_WORK));
+        let query = query.bind(texts(types)).bind(micros(Release::AT_WORK));
         let noted = self.inner.execute(query).await.map(drop);
         noted.map_err(|error| self.inner.failed(format!("registering the handlers of {consumer}"), error))
     }

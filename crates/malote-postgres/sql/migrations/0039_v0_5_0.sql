@@ -21,7 +21,8 @@ CREATE TABLE malote.saga_lost (
 
 -- Releases and their handlers.
 ALTER TABLE malote.release
-    ADD COLUMN commands text[], ADD COLUMN resumed_at timestamptz, ADD COLUMN given_up jsonb, ADD COLUMN given_up_at timestamptz;
+    ADD COLUMN commands text[], ADD COLUMN resumed_at timestamptz, ADD COLUMN returned_at timestamptz,
+    ADD COLUMN given_up jsonb, ADD COLUMN given_up_at timestamptz;
 
 -- Proofs of starts, signals and cancellations.
 ALTER TABLE malote.saga_cancellation ADD COLUMN origin text, ADD COLUMN unproven_at timestamptz;
@@ -1482,18 +1483,35 @@ SET LOCAL check_function_bodies = DEFAULT;
 
 -- Changes that need the new functions, such as views and triggers.
 
--- The functions now fix their search path, which a user's trigger on one of the tables inherits.
+-- The functions now fix their search path, which a user's trigger on one of the tables would inherit. So its function gets the
+-- session's default path, unless other tables use it too: their callers may rely on paths of their own.
 DO $$
 DECLARE
+    namespace constant oid := (SELECT relnamespace FROM pg_class WHERE oid = 'malote.outbox'::regclass);
+    own_path constant text := current_setting('search_path');
+    default_path constant text := (SELECT reset_val FROM pg_settings WHERE name = 'search_path');
     routine regprocedure;
+    may_alter boolean;
+    statement text;
 BEGIN
-    FOR routine IN
-        SELECT DISTINCT p.oid FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc p ON p.oid = t.tgfoid
-         WHERE c.relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'malote.outbox'::regclass)
-           AND NOT t.tgisinternal AND p.pronamespace <> c.relnamespace AND p.proconfig::text LIKE '%search_path=%' IS NOT TRUE
+    FOR routine, may_alter IN
+        SELECT p.oid, bool_and(c.relnamespace = namespace AND pg_has_role(p.proowner, 'USAGE')
+                               AND has_schema_privilege(p.pronamespace, 'USAGE'))
+          FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc p ON p.oid = t.tgfoid
+         WHERE NOT t.tgisinternal AND p.pronamespace NOT IN (namespace, 'pg_catalog'::regnamespace)
+           AND p.proconfig::text LIKE '%search_path=%' IS NOT TRUE
+         GROUP BY p.oid HAVING bool_or(c.relnamespace = namespace)
     LOOP
-        RAISE WARNING 'trigger function % now runs with the search path pg_catalog; if it has unqualified names, run ALTER FUNCTION % SET search_path = public',
-            routine, routine;
+        IF may_alter THEN
+            statement := format('ALTER FUNCTION %s SET search_path FROM CURRENT', routine);
+            PERFORM set_config('search_path', default_path, true);
+            EXECUTE statement;
+            PERFORM pg_catalog.set_config('search_path', own_path, true);
+            RAISE WARNING 'trigger function % now has the fixed search path %', routine, default_path;
+        ELSE
+            RAISE WARNING 'trigger function % now runs with the search path pg_catalog; if it has unqualified names, run ALTER FUNCTION % SET search_path = public',
+                routine, routine;
+        END IF;
     END LOOP;
 END $$;
 

@@ -74,6 +74,20 @@ async fn a_private_pool_ignores_the_path_of_its_url() {
     assert!(!scalar::<bool>(&owner, WAS_CALLED).await);
 }
 
+#[tokio::test]
+async fn an_existing_trigger_keeps_its_path_through_the_upgrade() {
+    let Some(url) = servers::fresh_database("path") else { return };
+    let store = Postgres::connect(&url).await.unwrap();
+    let mut db = Session::of(&store).await;
+    let script = Postgres::migration_sql("malote", 0).unwrap();
+    let trigger = "CREATE TABLE audit (type text);
+        CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO audit VALUES (NEW.type); RETURN NEW; END';
+        CREATE TRIGGER audit AFTER INSERT ON malote.outbox FOR EACH ROW EXECUTE FUNCTION audit()";
+    db.run(&format!("{}{trigger}", script.split_once("\n-- 39: ").unwrap().0)).await;
+    migrated(Postgres::builder(&url).private()).await;
+    assert_eq!(db.run("SELECT malote.publish('a.v1', '{}'::json, 'k'); SELECT type FROM audit").await, "a.v1");
+}
+
 /// A function that only other functions call inherits their path, which saves time.
 #[tokio::test]
 async fn every_entry_point_fixes_its_path() {

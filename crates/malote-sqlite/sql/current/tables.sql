@@ -299,6 +299,8 @@ CREATE TABLE malote_release (
     commands TEXT,
     -- when it last ended an outage of its consumer
     resumed_at INTEGER,
+    -- when it last started after a silence
+    returned_at INTEGER,
     -- {"TYPE": "dead" or "skip"}, from `malote consumer give-up`; valid until the next heartbeat
     given_up TEXT,
     given_up_at INTEGER,

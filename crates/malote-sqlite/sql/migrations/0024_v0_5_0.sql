@@ -12,6 +12,7 @@ CREATE TABLE malote_saga_lost (
 -- Releases and their handlers.
 ALTER TABLE malote_release ADD COLUMN commands TEXT;
 ALTER TABLE malote_release ADD COLUMN resumed_at INTEGER;
+ALTER TABLE malote_release ADD COLUMN returned_at INTEGER;
 ALTER TABLE malote_release ADD COLUMN given_up TEXT;
 ALTER TABLE malote_release ADD COLUMN given_up_at INTEGER;
 

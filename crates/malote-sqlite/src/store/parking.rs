@@ -76,7 +76,6 @@ impl ParkingStore for Sqlite {
                 .bind(record::text(consumer))
                 .bind(Release::id(types).to_string())
                 .bind(json!(types).to_string())
-                .bind(millis(Release::REMEMBERED))
                 .bind(millis(Release::AT_WORK))
         };
         self.write(WriterKind::Task, &doing, note).await.map(drop)

@@ -172,6 +172,7 @@ impl<S: ServiceStore> Consumer<S> {
             release,
             commands: None,
             resumed: None,
+            returned: None,
             given_up: Default::default(),
         };
         Ok(store.releases(name).await?.into_iter().map(stored).collect())
@@ -182,7 +183,7 @@ impl<S: ServiceStore> Consumer<S> {
         let (kind, event, topic) = (message.unhandled()?, message.envelope()?, &*message.lane.topic);
         let has_moved = || self.service.foreign_commands.iter().any(|of| of.name == kind && of.topic == topic);
         let role = match Address::of(event) {
-            Ok(Some(_)) if has_moved() => Role::Event,
+            Ok(Some(_)) if has_moved() => Role::Moved,
             Ok(Some(_)) if event.headers.iter().any(|(name, _)| name == FIRST) => Role::Command,
             Ok(Some(_)) => Role::OfSaga,
             _ => Role::Event,

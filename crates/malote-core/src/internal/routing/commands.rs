@@ -100,6 +100,17 @@ pub fn unanswered_commands<'a>(stores: &[SagaFacts<'a>]) -> Vec<Unanswered<'a>> 
     unanswered.collect()
 }
 
+/// The consumer that answers a command in place of `former`.
+pub fn moved_to<'a>(stores: &[SagaFacts<'a>], former: &str, command: &str) -> Option<&'a str> {
+    stores.iter().flat_map(|of| remote_commands(of.outlines)).find(|(.., asks)| asks.command.name == command)?;
+    let all = stores
+        .iter()
+        .flat_map(|of| of.participants(command).map(|last| (&*last.consumer, of.is_current(last, command))));
+    let all = Vec::from_iter(all);
+    let (current, _) = all.iter().find(|(_, is_current)| *is_current)?;
+    all.contains(&(former, false)).then_some(current)
+}
+
 /// The consumer that answered last, unless an operator has said that the command is no longer meant for it.
 fn former_participant<'a>(stores: &[SagaFacts<'a>], command: &str) -> Option<Participant<'a>> {
     let all = stores.iter().enumerate().flat_map(|(store, of)| of.participants(command).map(move |last| (store, last)));
@@ -123,21 +134,22 @@ impl<'a> SagaFacts<'a> {
         Vec::from_iter(consumers.into_iter().filter_map(last)).into_iter()
     }
 
-    /// A stopped service still answers: its commands wait for it.
     fn answers(&self, command: &str) -> bool {
-        let is_current = |last: &StoredRelease| {
-            let mut declarations = self.routing.declared().filter(|of| of.service() == last.consumer).peekable();
-            // a declaration expires sooner than a release, and a service without handlers records no release
-            let is_declared = declarations.peek().is_none()
-                || declarations.flat_map(|of| of.subscriptions()).any(|of| pattern::matches(&of.name, command));
-            is_declared
-                && !last.given_up.contains_key(command)
-                && Releases::of(self.releases, &last.consumer).outlived(last) < Release::AT_WORK
-        };
         // a sidecar records no release until its application is up
         let starting = self.routing.latest().filter(|of| self.releases.iter().all(|row| row.consumer != of.service()));
         let mut starting = starting.flat_map(|of| of.subscriptions());
-        self.participants(command).any(is_current) || starting.any(|of| of.name == command)
+        self.participants(command).any(|last| self.is_current(last, command)) || starting.any(|of| of.name == command)
+    }
+
+    /// Whether the last release with a command's handler is still deployed. A stopped one is: its commands wait for it.
+    fn is_current(&self, last: &StoredRelease, command: &str) -> bool {
+        let mut declarations = self.routing.declared().filter(|of| of.service() == last.consumer).peekable();
+        // a declaration expires sooner than a release, and a service without handlers records no release
+        let is_declared = declarations.peek().is_none()
+            || declarations.flat_map(|of| of.subscriptions()).any(|of| pattern::matches(&of.name, command));
+        is_declared
+            && !last.given_up.contains_key(command)
+            && Releases::of(self.releases, &last.consumer).outlived(last) < Release::AT_WORK
     }
 
     /// Whether an operator has told a service here to skip the command, or has retired one, which removes its releases.

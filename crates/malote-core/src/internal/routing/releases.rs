@@ -26,6 +26,8 @@ pub struct StoredRelease {
     pub commands: Option<Vec<String>>,
     /// The time since it last ended an outage of its consumer.
     pub resumed: Option<Duration>,
+    /// The time since it last started after a silence.
+    pub returned: Option<Duration>,
     /// The types that an operator has given up since its last heartbeat.
     pub given_up: BTreeMap<String, GiveUp>,
 }
@@ -65,8 +67,10 @@ pub struct UnhandledMessage<'a> {
 /// Whether a saga may be waiting for the answer to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// No: it belongs to no saga, or another service answers it.
+    /// No: it belongs to no saga.
     Event,
+    /// Another service answers it.
+    Moved,
     /// It is a command or a reply.
     OfSaga,
     /// It is certainly a command.
@@ -142,17 +146,20 @@ impl<'a> Releases<'a> {
         match last.given_up.get(kind) {
             Some(GiveUp::Dead) => return Fate::DeadLetter,
             Some(GiveUp::Skip) => return Fate::Skip,
-            None if last.release.silent < Release::AT_WORK => return Fate::Park(MAX_RECHECK),
             None => {}
         }
         let newest = self.iter().map(|of| of.release.age).min();
-        let is_newest = self.iter().any(|of| Some(of.release.age) == newest && handles(of));
+        // a handler that is added again may bring back an earlier set of types
+        let is_newest = self.iter().any(|of| Some(of.returned.unwrap_or(of.release.age)) <= newest && handles(of));
         let is_command = match &last.commands {
             Some(commands) => role != Role::Event && covers(commands, Some(topic), kind),
             None => role == Role::Command,
         };
         let remaining = HANDLER_PATIENCE.saturating_sub(self.ran_without(last));
         match () {
+            // the saga's later commands would wait behind it
+            () if !is_newest && is_command && role == Role::Moved => Fate::Skip,
+            () if last.release.silent < Release::AT_WORK => Fate::Park(MAX_RECHECK),
             () if !is_newest && !is_command => Fate::Skip,
             () if !remaining.is_zero() => Fate::Park(remaining.clamp(MIN_RECHECK, MAX_RECHECK)),
             () => Fate::DeadLetter,
@@ -167,6 +174,7 @@ impl FromRow for StoredRelease {
             release: Release::from_row(row)?,
             commands: row.json("commands")?,
             resumed: row.get("resumed")?,
+            returned: row.get("returned")?,
             given_up: row.json("given_up")?,
         })
     }
@@ -187,7 +195,14 @@ mod tests {
         let types = Vec::from_iter(types.split(' ').map(String::from));
         let commands = Some(types.iter().filter(|kind| kind.starts_with("do")).cloned().collect());
         let release = Release { types, age: minutes(age), silent: minutes(silent) };
-        StoredRelease { consumer: "c".into(), release, commands, resumed: None, given_up: BTreeMap::new() }
+        StoredRelease {
+            consumer: "c".into(),
+            release,
+            commands,
+            resumed: None,
+            returned: None,
+            given_up: BTreeMap::new(),
+        }
     }
 
     fn fate(releases: &[StoredRelease], kind: &str, role: Role) -> Fate {
@@ -222,6 +237,7 @@ mod tests {
         assert_eq!(fate(&after(4), "b", Role::Event), parked);
         assert_eq!(fate(&after(6), "b", Role::Command), Fate::Skip, "it only listened");
         assert_eq!(fate(&after(6), "do", Role::Event), Fate::Skip);
+        assert_eq!([fate(&after(0), "do", Role::Moved), fate(&after(0), "b", Role::Moved)], [Fate::Skip, parked]);
         assert_eq!(fate(&after(6), "do", Role::OfSaga), parked);
         assert_eq!(fate(&after(30 * DAY), "do", Role::OfSaga), Fate::DeadLetter);
         assert_eq!(fate(&after(60), "do", Role::OfSaga), Fate::DeadLetter);

@@ -26,6 +26,12 @@ pub(crate) fn is_version(one: &str, other: &str) -> bool {
     normalized(unversioned(one)) == normalized(unversioned(other))
 }
 
+/// Whether either type is the other with a final `d`, as in `stock.reserve.v1` and `stock.reserved.v1`.
+pub(super) fn is_past_tense(one: &str, other: &str) -> bool {
+    let (one, other) = (normalized(unversioned(one)), normalized(unversioned(other)));
+    one.strip_suffix('d') == Some(&other) || other.strip_suffix('d') == Some(&one)
+}
+
 fn unversioned(name: &str) -> &str {
     let rest = name.trim_end_matches(|c: char| c.is_ascii_digit());
     rest.strip_suffix(['v', 'V']).filter(|_| rest.len() < name.len()).unwrap_or(name)

@@ -2,7 +2,7 @@
 
 use super::{
     Activity, Declaration, Routing, Traffic, is_reserved,
-    similarity::{almost_matches, is_misspelling, is_version},
+    similarity::{almost_matches, is_misspelling, is_past_tense, is_version},
 };
 use crate::{
     EventType,
@@ -145,6 +145,11 @@ impl<'a> System<'a> {
         event: &EventType,
     ) -> Option<Cause> {
         if pattern::matches(&subscription.name, &event.name) {
+            return None;
+        }
+        // a command and its reply often differ in one letter
+        let is_own = || consumer.declarations.iter().flat_map(|of| of.emitted()).any(|own| own == event);
+        if is_past_tense(&subscription.name, &event.name) && is_own() {
             return None;
         }
         if last.is_none() && almost_matches(&subscription.name, &event.name) {

@@ -361,6 +361,8 @@ CREATE TABLE malote.release (
     commands text[],
     -- when it last ended an outage of its consumer
     resumed_at timestamptz,
+    -- when it last started after a silence
+    returned_at timestamptz,
     -- {"TYPE": "dead" or "skip"}, from `malote consumer give-up`; valid until the next heartbeat
     given_up jsonb,
     given_up_at timestamptz,

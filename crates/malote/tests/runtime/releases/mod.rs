@@ -28,6 +28,7 @@ on_each_store!(
     an_old_process_that_restarts_gives_nothing_up,
     a_rollback_frees_its_keys_after_an_hour_and_skips_nothing,
     a_rollback_after_more_than_a_week_skips_nothing,
+    the_rollback_of_a_handler_that_has_returned_skips_nothing,
 );
 
 /// Refuses all things until it is mended.
@@ -183,7 +184,19 @@ async fn a_rollback_frees_its_keys_after_an_hour_and_skips_nothing<S: TestStore>
 
 async fn a_rollback_after_more_than_a_week_skips_nothing<S: TestStore>(rollout: Rollout<S>) {
     serve(rollout.older()).await.stop().await;
+    // as if only 0.4.0 had run it
+    rollout.store.execute("UPDATE malote.release SET commands = NULL").await;
     rollout.store.advance_clock(8 * 24 * HOUR).await;
+    deploy_and_roll_back(rollout).await;
+}
+
+async fn the_rollback_of_a_handler_that_has_returned_skips_nothing<S: TestStore>(rollout: Rollout<S>) {
+    serve(rollout.newer()).await.stop().await;
+    run_older_for(&rollout, 10).await;
+    deploy_and_roll_back(rollout).await;
+}
+
+async fn deploy_and_roll_back<S: TestStore>(rollout: Rollout<S>) {
     serve(rollout.newer()).await.stop().await;
     run_older_for(&rollout, 10).await;
     let old = serve(rollout.older()).await;

@@ -1,8 +1,11 @@
 //! Findings about commands that no service answers.
 
-use crate::internal::{
-    diagnosis::{Finding, Kind, Part, ServiceSnapshot, Severity, Snapshot},
-    routing::{Participant, SagaFacts, unanswered_commands},
+use crate::{
+    inspect::UnhandledType,
+    internal::{
+        diagnosis::{Finding, Kind, Part, ServiceSnapshot, Severity, Snapshot},
+        routing::{Participant, SagaFacts, moved_to, unanswered_commands},
+    },
 };
 use std::collections::BTreeMap;
 
@@ -43,7 +46,19 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
         let summary = format!("the participants of {} are unknown: {why}", commands.join(", "));
         of_store(store, Finding::new(Kind::NotChecked, summary))
     }));
+    for (store, service) in snapshot.services.iter().enumerate() {
+        findings.extend(service.unhandled.iter().filter_map(|parked| Some(of_store(store, moved(&stores, parked)?))));
+    }
     findings
+}
+
+/// The former participant cannot see the new one's database, so it waits for the handler's return.
+fn moved(stores: &[SagaFacts<'_>], UnhandledType { consumer, kind, .. }: &UnhandledType) -> Option<Finding> {
+    let summary = format!("{consumer} parks {kind}, which {} answers now", moved_to(stores, consumer, kind)?);
+    let finding = Finding::new(Kind::NoHandler, summary)
+        .advice(format!("Skip the type. Until then, each saga's later commands to {consumer} wait, and may time out."))
+        .command(&["consumer", "give-up", consumer, "--type", kind, "--skip", "--reason", "TEXT"]);
+    Some(finding.critical_if(true))
 }
 
 fn facts(ServiceSnapshot { routing, releases, outlines, status, .. }: &ServiceSnapshot) -> SagaFacts<'_> {

@@ -2,6 +2,7 @@
 
 use crate::{
     EventType, Release,
+    inspect::UnhandledType,
     internal::{
         diagnosis::{Broker, Finding, Kind, ServiceSnapshot, Severity, Snapshot, diagnose},
         routing::{Activity, Declaration, Routing, StoredDeclaration, StoredRelease, Traffic},
@@ -135,6 +136,9 @@ fn a_healthy_or_corrected_system_has_no_finding() {
         "c on:*=audit | p published:a published:b=t",
         // two versions at once, and a consumer that is ready for the next
         "c on:a.v1=t on:a.v3=t received:a.v1=t skipped:a.v2=t",
+        // a command and its reply, while the other side is not listed
+        "c on:reserve=commands returns:reserved=replies published:reserved=replies",
+        "c on:reserved=replies emits:reserve=commands published:reserve=commands",
         // one type on two topics
         "c on:a=eu | p emits:a=eu emits:a=us published:a=us",
         "c on:a=eu | d on:a=us | p published:a=eu published:a=us",
@@ -215,7 +219,14 @@ fn saga_system(participant: &str, releases: &[(&str, u64)]) -> Snapshot {
         let (consumer, kind) = text.split_once(':').unwrap();
         let (types, silent) = (vec![kind.to_owned()], Duration::from_secs(60 * minutes));
         let (commands, release) = (Some(types.clone()), Release { types, age: silent * 2, silent });
-        StoredRelease { consumer: consumer.into(), release, commands, resumed: None, given_up: Default::default() }
+        StoredRelease {
+            consumer: consumer.into(),
+            release,
+            commands,
+            resumed: None,
+            returned: None,
+            given_up: Default::default(),
+        }
     };
     services[1].releases = releases.iter().map(release).collect();
     Snapshot { services: services.into(), broker: Broker::Reachable, ..Snapshot::default() }
@@ -248,6 +259,17 @@ fn a_command_is_critical_if_its_participant_has_stopped_answering_and_no_other_d
     assert_eq!(severities(&listener), [Severity::Critical]);
     listener.unreachable.push(("r".into(), "down".into()));
     assert_eq!(severities(&listener), [Severity::Unknown]);
+}
+
+#[test]
+fn a_moved_command_is_critical_while_its_former_participant_parks_it() {
+    let mut snapshot = saga_system("p on:x=t", &[("p:do", 2), ("p:x", 0), ("q:do", 0)]);
+    let critical = |snapshot: &Snapshot| diagnose(snapshot).into_iter().find(|of| of.severity == Severity::Critical);
+    assert!(critical(&snapshot).is_none());
+    let parked = UnhandledType { consumer: "p".into(), kind: "do".into(), keys: 1, oldest_seconds: 1.0 };
+    snapshot.services[1].unhandled.push(parked);
+    let found = format!("{:?}", critical(&snapshot));
+    assert!(found.contains("which q answers now") && found.contains("--skip"), "{found}");
 }
 
 #[test]
