@@ -6,6 +6,8 @@ use std::time::{Duration, Instant};
 
 /// How many former instances a process remembers.
 const MAX_FORMER: usize = 16;
+/// A larger lead in terms comes from a takeover, which sets the term to the time in milliseconds. A failover adds one.
+const MAX_FAILOVER_LEAD: i64 = 1000;
 
 /// One process's claim, and what it has seen of its rivals.
 pub struct Claimant {
@@ -17,21 +19,38 @@ pub struct Claimant {
     can_evict: bool,
     /// Instances that this process has seen replaced. Its peers may not have noticed yet.
     former: Vec<i64>,
+    /// The store's takeover request, as last read.
+    takeover: Option<i64>,
+    /// Whether that request applies. It ends when a later one wins.
     is_forced: bool,
     conflict: Option<Conflict>,
+    /// Kept in memory too, because refreshing a copy erases its stored hold.
+    hold: Option<Hold>,
+    /// The instance to which this process last yielded.
+    yielded_to: Option<i64>,
 }
 
 struct Conflict {
     rival: Claim,
     since: Instant,
-    /// Whether the rival has renewed its claim after the grace period.
+    /// Whether the rival has renewed its claim after the grace period, or has taken over.
     is_confirmed: bool,
 }
 
 impl Claimant {
     /// Creates an inactive claimant.
     pub fn new(claim: Claim, grace: Duration, can_evict: bool) -> Self {
-        Self { claim, grace, can_evict, former: Vec::new(), is_forced: false, conflict: None }
+        Self {
+            claim,
+            grace,
+            can_evict,
+            former: Vec::new(),
+            takeover: None,
+            is_forced: false,
+            conflict: None,
+            hold: None,
+            yielded_to: None,
+        }
     }
 
     /// Follows the store. If the instance changes under an active process, the new one succeeds the old one.
@@ -42,12 +61,16 @@ impl Claimant {
             self.former.truncate(MAX_FORMER);
             claim.term = claim.term.saturating_add(1);
         }
-        if claim.store != store.id || (store.takeover.is_some() && !self.is_forced) {
+        let is_forced = store.takeover.is_some() && (self.is_forced || store.takeover != self.takeover);
+        let is_detached = claim.store != store.id;
+        if is_detached || (is_forced && !self.is_forced) {
             self.conflict = None;
         }
+        let is_on_winner = self.yielded_to == Some(store.instance);
+        self.hold.take_if(|hold| is_forced || is_on_winner || (is_detached && hold.is_copy));
         (claim.store, claim.instance) = (store.id, store.instance);
-        claim.term = claim.term.max(store.takeover.unwrap_or(0));
-        self.is_forced = store.takeover.is_some();
+        claim.term = claim.term.max(store.takeover.filter(|_| is_forced).unwrap_or(0));
+        (self.takeover, self.is_forced) = (store.takeover, is_forced);
     }
 
     /// Records a failed check. A transport that was down may have prolonged the claim of a dead process.
@@ -59,8 +82,12 @@ impl Claimant {
     pub fn decide(&mut self, claims: &[Claim], holds: &[Hold], now: Instant) -> Option<Problem> {
         let allied_term = self.allies(claims).map(|ally| ally.term).max();
         self.claim.term = self.claim.term.max(allied_term.unwrap_or(0));
+        let holds = Vec::from_iter(holds.iter().cloned().chain(self.hold.take()));
         if let Some(rival) = self.winner(claims) {
-            self.record_conflict(rival, now);
+            let is_copy = rival.store == self.claim.store;
+            let new = Hold { transport: String::new(), rival: rival.database.clone(), is_copy };
+            self.hold = self.record_conflict(rival, now).then_some(new).or_else(|| holds.first().cloned());
+            (self.is_forced, self.yielded_to) = (false, Some(rival.instance));
             (self.claim.is_active, self.claim.term) = (false, 0);
             self.former.clear();
             let problem = self.problem().filter(|problem| problem.is(Kind::IdentityConflict) || holds.is_empty());
@@ -76,7 +103,7 @@ impl Claimant {
                 return Some(Problem::new(Kind::IdentityPending, summary));
             }
         } else if let Some(hold) = holds.iter().find(|hold| !self.is_overruled(hold, claims)) {
-            self.conflict = None;
+            (self.conflict, self.hold) = (None, Some(hold.clone()));
             return Some(self.held_by(hold));
         }
         (self.claim.is_active, self.conflict) = (true, None);
@@ -87,12 +114,8 @@ impl Claimant {
 
     /// The hold to store for a confirmed conflict, so that it outlasts the rival's processes and this one.
     pub fn hold(&self, transport: &str) -> Option<Hold> {
-        let Conflict { rival, .. } = self.conflict.as_ref().filter(|it| it.is_confirmed && !self.claim.is_active)?;
-        Some(Hold {
-            transport: transport.to_owned(),
-            rival: rival.database.clone(),
-            is_copy: rival.store == self.claim.store,
-        })
+        let hold = self.hold.clone().filter(|_| !self.claim.is_active)?;
+        Some(Hold { transport: transport.to_owned(), ..hold })
     }
 
     /// Describes a stored hold.
@@ -144,7 +167,9 @@ impl Claimant {
     /// Returns whether the conflict is confirmed.
     fn record_conflict(&mut self, rival: &Claim, now: Instant) -> bool {
         let since = self.conflict.as_ref().map_or(now, |conflict| conflict.since);
-        let is_confirmed = now.saturating_duration_since(since).saturating_sub(rival.age) >= self.grace;
+        let own = &self.claim;
+        let is_replaced = own.is_active && own.term > 0 && rival.term.saturating_sub(own.term) > MAX_FAILOVER_LEAD;
+        let is_confirmed = is_replaced || now.saturating_duration_since(since).saturating_sub(rival.age) >= self.grace;
         self.conflict = Some(Conflict { rival: rival.clone(), since, is_confirmed });
         is_confirmed
     }

@@ -137,6 +137,41 @@ fn the_latest_takeover_wins_and_waits_for_its_rival_to_stop() {
     assert!(new.contender(&claims(&[&old])).is_some_and(|problem| problem.is(Kind::IdentityContested)));
 }
 
+#[test]
+fn a_refreshed_copy_stays_held_unless_it_is_chosen_detached_or_the_original() {
+    let chosen = StoreIdentity { takeover: Some(100), ..store(1, 3) };
+    for (next, is_held) in
+        [(store(1, 3), true), (store(1, 2), true), (chosen, false), (store(2, 2), false), (store(1, 1), false)]
+    {
+        let (mut copy, start) = (process("ledger", true, &store(1, 2)), Instant::now());
+        for now in [start, start + GRACE] {
+            assert!(copy.decide(&original(Duration::ZERO), &[], now).is_some());
+        }
+        copy.observe(&next);
+        assert_eq!(copy.decide(&[], &[], start + GRACE).is_some(), is_held, "{next:?}");
+        assert_eq!(copy.hold("t").is_some(), is_held);
+    }
+}
+
+#[test]
+fn a_takeover_holds_the_replaced_database_at_once_but_a_failover_does_not() {
+    let forced = |instance, minute: i64| StoreIdentity { takeover: Some(minute * 60_000), ..store(1, instance) };
+    for identity in [store(1, 1), forced(1, 1)] {
+        let (mut old, new, now) = (active(&identity), active(&forced(2, 2)), Instant::now());
+        assert_eq!(kind(old.decide(&claims(&[&old, &new]), &[], now)), "identity_conflict");
+        assert!(old.hold("t").is_some());
+        old.observe(&identity);
+        assert_eq!(kind(old.decide(&[], &[], now)), "identity_conflict");
+        old.observe(&forced(1, 3));
+        assert_eq!(old.decide(&[], &[], now), None);
+
+        let (mut late, mut peer) = (active(&identity), active(&identity));
+        peer.observe(&store(1, 2));
+        assert_eq!(kind(late.decide(&claims(&[&late, &peer]), &[], now)), "identity_pending");
+        assert_eq!(late.hold("t"), None);
+    }
+}
+
 fn mail(kind: &str) -> ConsumerHistory {
     ConsumerHistory { name: "mail".into(), types: vec![kind.into()], has_handled: true, ..Default::default() }
 }

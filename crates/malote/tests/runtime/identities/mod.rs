@@ -50,6 +50,9 @@ async fn a_confirmed_conflict_outlasts_both_sides_until_a_takeover<S: TestStore>
     b.until_count(HOLDS, 1).await;
     original.stop().await;
     copy.until_failing("ledger identity", "has conflicted with").await;
+    // as when the copy is refreshed from the original
+    b.execute("UPDATE malote.registration SET held_by = NULL, is_copy = NULL").await;
+    b.until_count(HOLDS, 1).await;
     copy.stop().await;
 
     // neither a run on another transport, a restart nor another name ends the hold
