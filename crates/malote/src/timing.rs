@@ -68,6 +68,8 @@ pub struct Timing {
     pub identity_lease: Duration,
     /// How long a rival must keep running to confirm a conflict.
     pub identity_grace: Duration,
+    /// How long the store may be unreachable before the consumer leaves its group. Longer than `identity_poll`.
+    pub store_timeout: Duration,
     /// The default of [`Service::lease`](crate::Service::lease).
     pub lease: Duration,
     /// How long tasks have to stop once running handlers and calls have ended, unless [`Runtime::grace`](crate::Runtime::grace)
@@ -117,6 +119,7 @@ impl Timing {
         identity_poll: Duration::from_secs(1),
         identity_lease: Duration::from_secs(3),
         identity_grace: Duration::from_secs(4),
+        store_timeout: HOUR,
         lease: HOUR,
         grace: Duration::from_secs(60),
         handler_grace: Duration::MAX,
@@ -162,6 +165,7 @@ impl Default for Timing {
             identity_poll: Duration::from_secs(5),
             identity_lease: Duration::from_secs(12),
             identity_grace: Duration::from_secs(15),
+            store_timeout: Duration::from_secs(6),
             lease: Duration::from_secs(5),
             grace: Duration::from_secs(5),
             handler_grace: Duration::MAX,

@@ -1,6 +1,9 @@
 //! The task that renews a service's claim, and opens or closes its gate.
 
-use super::{Access, IdentityGate};
+use super::{
+    Access, IdentityGate,
+    outage::{OutageMonitor, Read},
+};
 use crate::{State, Timing, relay::this_process, supervise::Heartbeat};
 use malote_core::{
     Transport, chain,
@@ -16,7 +19,10 @@ use std::{
     sync::{Arc, OnceLock},
     time::{Duration, Instant},
 };
-use tokio::time::{sleep, timeout};
+use tokio::{
+    sync::watch,
+    time::{sleep, timeout},
+};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 /// The time limit of optional writes. On SQLite, a handler may hold the write lock.
@@ -52,6 +58,7 @@ pub(crate) struct IdentityCheck {
     hold: Option<Problem>,
     /// The store's holds on this transport, as of this round's check.
     stored_holds: Option<Vec<Hold>>,
+    read: watch::Sender<Read>,
 }
 
 /// What the claims on the transport mean for this process.
@@ -74,6 +81,7 @@ impl IdentityCheck {
             registered: None,
             hold: None,
             stored_holds: None,
+            read: watch::Sender::new(Read::Answered),
             subject,
             gate,
             timing,
@@ -83,6 +91,15 @@ impl IdentityCheck {
     /// Runs until the shutdown, and then withdraws the claim, so that a move or a restore need not wait for it.
     pub(crate) async fn run(&mut self, heartbeat: &Heartbeat) {
         let store = self.subject.store.clone();
+        let monitor = OutageMonitor {
+            store: store.clone(),
+            transport: self.subject.transport.clone(),
+            gate: self.gate.clone(),
+            claim: self.claimant.claim.clone(),
+            read: self.read.clone(),
+            limit: self.timing.store_timeout,
+            lease: self.timing.identity_lease,
+        };
         let checking = async {
             loop {
                 let round = async {
@@ -92,6 +109,7 @@ impl IdentityCheck {
                 tokio::select! { () = round => {}, () = store.failed_over() => {} }
             }
         };
+        let checking = futures::future::join(checking, Box::pin(monitor.run()));
         heartbeat.idle(heartbeat.stop().run_until_cancelled(checking)).await;
         self.gate.drained().await;
         let withdraw =
@@ -102,7 +120,7 @@ impl IdentityCheck {
     /// A process that may start soon checks more often. The jitter separates two databases that have yielded to each other.
     fn interval(&self) -> Duration {
         match self.gate.access() {
-            Access::Granted(_) => self.timing.identity_poll,
+            Access::Granted(_) if !self.gate.is_cut_off() => self.timing.identity_poll,
             _ if self.reports(Kind::IdentityConflict) => self.timing.identity_poll,
             _ => self.timing.identity_poll.mul_f64(0.1 + fastrand::f64() / 5.0),
         }
@@ -138,6 +156,10 @@ impl IdentityCheck {
         };
         heartbeat.set_held_back(state, self.hold.as_ref().map(|hold| hold.message(name)));
         self.gate.set(access);
+        // only after the verdict: another database may have taken over during the outage
+        if *self.read.borrow() == Read::Answered {
+            self.gate.set_cut_off(false);
+        }
     }
 
     async fn check(&mut self) -> Result<Access, Access> {
@@ -182,7 +204,13 @@ impl IdentityCheck {
 
     async fn read_store(&mut self) -> Result<Option<StoreIdentity>, String> {
         let Subject { name, store, original_name, .. } = &self.subject;
-        let Some(identity) = request(store.identity(name)).await? else { return Ok(None) };
+        self.read.send_modify(|read| *read = Read::Pending.max(*read));
+        let read = async {
+            let result = store.identity(name).await;
+            self.read.send_replace(if result.is_ok() { Read::Answered } else { Read::Failed });
+            result
+        };
+        let Some(identity) = request(read).await? else { return Ok(None) };
         if let Some(original) = &identity.original {
             original_name.get_or_init(|| original.clone());
         }

@@ -1,9 +1,10 @@
 //! Holds a service back while another database uses its identity, or while its new name needs an operator's choice.
 //!
 //! `check.rs` is the task that asks store and transport, and [`malote_core::internal::identity`] decides. The other tasks run
-//! behind the [`IdentityGate`].
+//! behind the [`IdentityGate`]. `outage.rs` closes it for a consumer that cannot reach its store.
 
 mod check;
+mod outage;
 
 pub(crate) use check::{IdentityCheck, Subject};
 
@@ -53,6 +54,8 @@ impl Access {
 #[derive(Clone, Default)]
 pub(crate) struct IdentityGate {
     access: watch::Sender<Access>,
+    /// Whether the consumer must stay out of its group, because the store is unreachable.
+    cut_off: watch::Sender<bool>,
     /// Each running task holds a read lock.
     running: Arc<RwLock<()>>,
 }
@@ -65,7 +68,7 @@ impl IdentityGate {
 
     /// Runs the task that `start` creates whenever its role is permitted. It is stopped as at a shutdown.
     pub(crate) async fn run(self, role: Role, heartbeat: Heartbeat, start: StartTask) -> Ended {
-        let mut changes = self.access.subscribe();
+        let (mut changes, mut cut_off) = (self.access.subscribe(), self.cut_off.subscribe());
         while !heartbeat.stop().is_cancelled() {
             let access = changes.borrow_and_update().clone();
             let Some(permit) = access.permit(role) else {
@@ -76,11 +79,19 @@ impl IdentityGate {
                 heartbeat.idle(heartbeat.stop().run_until_cancelled(changes.changed())).await;
                 continue;
             };
+            if role == Role::Consumer && self.is_cut_off() {
+                heartbeat.failing("the database is unreachable, so the consumer has left its group");
+                let is_back = async { cut_off.wait_for(|is_cut_off| !*is_cut_off).await.is_ok() };
+                heartbeat.idle(heartbeat.stop().run_until_cancelled(is_back)).await;
+                continue;
+            }
             let (_running, stop) = (self.running.read().await, heartbeat.stop().child_token());
             let mut task = start(heartbeat.stopped_by(stop.clone()));
             tokio::select! {
                 ended = &mut task => return ended,
                 _ = changes.wait_for(|access| access.permit(role) != Some(permit)) => stop.cancel(),
+                // dropped as at a failover, because an orderly stop waits for the store
+                _ = cut_off.wait_for(|is_cut_off| *is_cut_off), if role == Role::Consumer => continue,
             }
             task.await?;
         }
@@ -93,6 +104,14 @@ impl IdentityGate {
 
     fn set(&self, access: Access) {
         self.access.send_if_modified(|current| std::mem::replace(current, access.clone()) != access);
+    }
+
+    fn is_cut_off(&self) -> bool {
+        *self.cut_off.borrow()
+    }
+
+    fn set_cut_off(&self, is_cut_off: bool) {
+        self.cut_off.send_if_modified(|current| std::mem::replace(current, is_cut_off) != is_cut_off);
     }
 
     /// Waits until no task runs.

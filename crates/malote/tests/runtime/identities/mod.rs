@@ -110,6 +110,35 @@ async fn a_contested_claim_is_renewed_while_its_database_is_down() {
     second.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_replica_leaves_its_group_while_it_cannot_reach_the_database() {
+    let Some(server) = servers::Postgres::start_or_skip() else { return };
+    let (url, log, heard) = (server.url("postgres"), log().await, Log::default());
+    let sql = |statement: &str| server.psql("postgres", statement).unwrap();
+    sql("CREATE ROLE remote SUPERUSER LOGIN");
+    let store = migrated(&url).await;
+    let remote = migrated(&format!("postgres://remote@127.0.0.1:{}/postgres", server.port())).await;
+    let healthy = serve_with(TIMING, listener("ledger", &store, &log, &heard)).await;
+    let timing = Timing { store_timeout: TIMING.identity_poll * 5, ..TIMING };
+    let cut_off = serve_with(timing, listener("ledger", &remote, &log, &heard)).await;
+
+    sql("ALTER ROLE remote NOLOGIN");
+    let state = async || {
+        // repeated, because a login may have been under way
+        sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'remote'");
+        format!("{:?}", cut_off.health.parts().remove("ledger consumer"))
+    };
+    wait_until("the consumer leaves", state, |state| state.contains("has left its group")).await;
+    deliver(&log, (0..20).map(|n| ping(&n.to_string(), n))).await;
+    store.until_count("SELECT count(*) FROM malote.inbox", 20).await;
+
+    healthy.stop().await;
+    sql("ALTER ROLE remote LOGIN");
+    deliver(&log, (20..40).map(|n| ping(&n.to_string(), n))).await;
+    store.until_count("SELECT count(*) FROM malote.inbox", 40).await;
+    cut_off.stop().await;
+}
+
 async fn unrelated_databases_publish_under_one_name<S: TestStore>(a: S, b: S) {
     let log = log().await;
     stop_all([serve_with(TIMING, asker(&a, &log)).await, serve_with(TIMING, asker(&b, &log)).await]).await;
