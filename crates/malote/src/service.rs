@@ -75,6 +75,8 @@ pub struct Service<S: Store> {
     pub(crate) undelivered: Vec<EventType>,
     /// The saga versions that a sidecar's settings declare.
     pub(crate) declared_sagas: Vec<(String, u32)>,
+    /// Whether a sidecar's settings list saga documents.
+    pub(crate) has_saga_files: bool,
     /// The commands that other services answer, according to a sidecar's settings.
     pub(crate) foreign_commands: Vec<EventType>,
     /// Whether it is a sidecar with a declaration. That describes the whole service, even if this process only publishes.
@@ -144,6 +146,7 @@ impl<S: Store> Service<S> {
             warnings: Vec::new(),
             undelivered: Vec::new(),
             declared_sagas: Vec::new(),
+            has_saga_files: false,
             foreign_commands: Vec::new(),
             is_declared: false,
             drift: None,

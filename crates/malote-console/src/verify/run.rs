@@ -109,7 +109,7 @@ fn add_unanswered<'a>(
                     unanswered.describe()
                 ));
             }
-            Participant::Unknown { .. } => routing.add_unanswered(&unanswered),
+            Participant::Unknown { .. } | Participant::OtherReply { .. } => routing.add_unanswered(&unanswered),
             Participant::Unlisted => {}
         }
     }

@@ -104,6 +104,8 @@ pub struct Declaration {
     pub warnings: Vec<String>,
     /// The name and version of each of its sagas.
     pub sagas: Vec<(String, u32)>,
+    /// Whether the settings list saga documents.
+    pub has_saga_files: bool,
     /// The commands that other services answer.
     pub foreign_commands: Vec<EventType>,
     /// Types, each with what its key stands for.
@@ -112,7 +114,8 @@ pub struct Declaration {
 
 /// Adds a declaration to a mounted sidecar, which stores it. The subscriptions stay those of [`mount`].
 pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Service<Postgres> {
-    let Declaration { topology: declared, undelivered, warnings, sagas, foreign_commands, keys } = declaration;
+    let Declaration { topology: declared, undelivered, warnings, sagas, has_saga_files, foreign_commands, keys } =
+        declaration;
     service.is_declared = declared != ServiceTopology::default();
     let topology = &mut service.topology;
     (topology.emits, topology.terminal) = (declared.emits, declared.terminal);
@@ -122,6 +125,7 @@ pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Serv
     }
     (service.undelivered, service.warnings) = (undelivered, warnings);
     (service.declared_sagas, service.foreign_commands) = (sagas, foreign_commands);
+    service.has_saga_files = has_saga_files;
     for (kind, key) in keys {
         let mut contract = Contract::default();
         contract.key = Some(key);

@@ -127,6 +127,7 @@ fn declaration(name: &str, settings: &Settings, delivery: &mut Delivery) -> Resu
         undelivered: delivery.undelivered.clone(),
         warnings,
         sagas: delivery.sagas.iter().map(|document| (document.name().to_owned(), document.version())).collect(),
+        has_saga_files: !delivery.source.saga_files.is_empty(),
         foreign_commands: delivery.foreign_commands.clone(),
         keys: delivery.source.keys().map(|(kind, key)| (kind.clone(), key.clone())).collect(),
     })

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::internal::{
     Incident, IncidentRow, Pause, TypeLimit,
-    routing::UnhandledLetters,
+    routing::{Releases, UnhandledLetters},
     text::{age, count},
 };
 use chrono::{DateTime, SecondsFormat, Utc};
@@ -221,10 +221,13 @@ fn dead_letters(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
 fn unhandled_letters(service: &ServiceSnapshot, of: &UnhandledLetters, limits: &Limits) -> Finding {
     let UnhandledLetters { consumer, kind, letters } = of;
     let summary = format!("{}: {consumer} had no handler for {kind}", undecided(*letters, "dead letter"));
-    let advice = format!(
+    let mut advice = format!(
         "Deploy the handler, then redrive them; they will follow newer messages of their keys. If it is gone for good, \
          discard them, and run `malote consumer give-up {consumer} --type {kind} --skip`."
     );
+    if Releases::of(&service.releases, consumer).is_command(kind) {
+        advice += " A redrive also executes the commands of abandoned sagas and skipped steps; discard those first.";
+    }
     let selection = ["--by", consumer, "--type", kind, "--class", "unhandled"];
     Finding::new(Kind::DeadLetters, summary)
         .advice(advice)

@@ -6,9 +6,13 @@ use crate::{
     inspect::Backlog,
     internal::{
         ParkedWait, PartitionOwner, StoredFinding, TypeLimit,
+        routing::Releases,
         text::{age, count},
     },
 };
+
+/// A process with the handler takes a parked command within seconds, and its saga's step soon times out.
+const UNHANDLED_COMMAND_SECONDS: f64 = 15.0;
 
 pub(super) fn findings(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Finding> {
     let max_age = snapshot.limits_all_waits(service).then_some(snapshot.limits.age.as_secs_f64());
@@ -172,6 +176,8 @@ impl Waits<'_> {
             let seconds = self.oldest(Class::Unhandled, &of.consumer, &of.kind, of.oldest_seconds);
             let (keys, oldest) = (at_least(of.keys, "key"), age(seconds));
             let summary = format!("no process handles {}: {keys} parked, the oldest for {oldest}", of.kind);
+            let is_command = Releases::of(&self.service.releases, &of.consumer).is_command(&of.kind);
+            let is_late = self.is_too_old(seconds) || (is_command && of.oldest_seconds > UNHANDLED_COMMAND_SECONDS);
             Finding::new(Kind::NoHandler, summary)
                 .advice(
                     "Start a release that has the handler. After an hour without one, the messages become dead letters and \
@@ -180,7 +186,7 @@ impl Waits<'_> {
                 )
                 .command(&["parked", "--class", "unhandled"])
                 .command(&["consumer", "give-up", &of.consumer, "--type", &of.kind, "--reason", "TEXT"])
-                .critical_if(self.is_too_old(seconds) && !self.is_exempt(&of.consumer, Some(&of.kind)))
+                .critical_if(is_late && !self.is_exempt(&of.consumer, Some(&of.kind)))
         })
     }
 }

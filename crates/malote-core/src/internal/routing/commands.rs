@@ -2,10 +2,10 @@
 
 use super::{Activity, GiveUp, Releases, Routing, StoredRelease};
 use crate::{
-    Release,
+    EventType, Release,
     internal::pattern,
     saga::{CommandType, Outline, SagaCount},
-    topology::remote_commands,
+    topology::{Route, remote_commands},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -36,6 +36,8 @@ pub struct Unanswered<'a> {
     pub saga: &'a Outline,
     /// The index of that version's database.
     pub store: usize,
+    /// Whether only a start without a version needs it, as after a rollback.
+    pub is_only_latest: bool,
     /// Who is expected to answer.
     pub participant: Participant<'a>,
 }
@@ -51,6 +53,15 @@ pub enum Participant<'a> {
         consumer: &'a str,
         /// How long ago it first had the handler.
         age: Duration,
+    },
+    /// This consumer executes it, but the saga would not get the reply.
+    OtherReply {
+        /// The index of its database.
+        store: usize,
+        /// Its name.
+        consumer: &'a str,
+        /// The reply that it declares.
+        reply: &'a EventType,
     },
     /// Its database was not read: commands on this topic do get replies.
     Unlisted,
@@ -69,35 +80,76 @@ impl Unanswered<'_> {
             Participant::Former { consumer, .. } => {
                 format!("{sends}, which {consumer} no longer answers, and no other service does")
             }
+            Participant::OtherReply { consumer, reply: EventType { name, topic }, .. } => {
+                format!("{sends}, but does not await the reply of {consumer}: {name} on topic {topic}")
+            }
             _ => format!("{sends}, which has no known participant"),
         }
     }
 }
 
-/// Examines the commands of every version that is declared or has unfinished instances.
+/// Examines the commands of every version that can be started or has unfinished instances.
 pub fn unanswered_commands<'a>(stores: &[SagaFacts<'a>]) -> Vec<Unanswered<'a>> {
-    let mut commands = BTreeMap::new();
+    let (mut commands, mut found) = (BTreeMap::new(), BTreeMap::new());
     for (store, facts) in stores.iter().enumerate() {
-        for (saga, _, asks) in remote_commands(facts.outlines).filter(|(saga, ..)| facts.needs(saga)) {
-            commands.insert(&*asks.command.name, (store, saga, asks));
+        // the last version of each command is reported
+        let latest = remote_commands(facts.outlines).filter(|(saga, ..)| facts.starts_by_default(saga));
+        for (saga, _, asks) in latest.chain(remote_commands(facts.outlines).filter(|(saga, ..)| facts.needs(saga))) {
+            let command = asks.command.name.as_str();
+            if !stores.iter().any(|of| of.answers(command)) {
+                commands.insert(command, (store, saga, asks));
+            } else if let Some(participant) = other_reply(stores, facts, asks) {
+                found.insert(command, (store, saga, participant));
+            }
         }
     }
-    commands.retain(|command, _| !stores.iter().any(|facts| facts.answers(command)));
     let formers = BTreeMap::from_iter(commands.keys().filter_map(|of| Some((*of, former_participant(stores, of)?))));
-    let replied = commands.iter().filter(|(of, (store, _, asks))| {
-        let may_be_dropped = stores.iter().any(|facts| facts.may_have_dropped(of));
-        !formers.contains_key(*of) && stores[*store].has_reply(asks, may_be_dropped)
-    });
-    let replied = BTreeSet::from_iter(replied.map(|(_, (.., asks))| &asks.command.topic));
-    let unanswered = commands.iter().map(|(&command, &(store, saga, asks))| {
+    let replied = commands
+        .iter()
+        .filter(|(of, (store, _, asks))| !formers.contains_key(*of) && stores[*store].has_reply(stores, asks));
+    let replied = Vec::from_iter(replied.map(|(_, (.., asks))| &asks.command));
+    for (&command, &(store, saga, asks)) in &commands {
+        // the topic's other commands speak for this one only until its own reply is overdue
+        let deadline = saga.steps.iter().find(|step| step.asks == *asks).and_then(|step| step.deadline_ms).unwrap_or(0);
+        let is_overdue = stores[store].has_sent(asks, REPLY_DELAY.max(Duration::from_millis(deadline)));
+        let is_proof = |of: &&EventType| of.name == command || (of.topic == asks.command.topic && !is_overdue);
         let participant = match formers.get(command) {
             Some(former) => *former,
-            None if replied.contains(&asks.command.topic) => Participant::Unlisted,
-            None => Participant::Unknown { is_sent: stores[store].has_sent(asks) },
+            None if replied.iter().any(is_proof) => Participant::Unlisted,
+            None => Participant::Unknown { is_sent: stores[store].has_sent(asks, REPLY_DELAY) },
         };
-        Unanswered { command, saga, store, participant }
+        found.insert(command, (store, saga, participant));
+    }
+    let unanswered = found.into_iter().map(|(command, (store, saga, participant))| Unanswered {
+        command,
+        saga,
+        store,
+        is_only_latest: !stores[store].needs(saga),
+        participant,
     });
     unanswered.collect()
+}
+
+/// A participant with a reply that the saga does not await, unless any declaration fits, as in a rolling deploy.
+fn other_reply<'a>(
+    stores: &[SagaFacts<'a>],
+    coordinator: &SagaFacts<'a>,
+    asks: &CommandType,
+) -> Option<Participant<'a>> {
+    let (command, mut found) = (asks.command.name.as_str(), None);
+    for (store, &facts) in stores.iter().enumerate() {
+        for last in facts.participants(command).filter(|last| facts.is_current(last, command)) {
+            // a release without known commands may only listen
+            last.commands.as_ref()?;
+            let declarations = facts.routing.declared().filter(|of| of.service() == last.consumer);
+            let routes = declarations.flat_map(|of| &of.topology.routes);
+            for route in routes.filter(|route| pattern::matches(&route.consumes.name, command)) {
+                let reply = coordinator.unawaited(asks, route)?;
+                found = found.or(Some(Participant::OtherReply { store, consumer: &last.consumer, reply }));
+            }
+        }
+    }
+    found
 }
 
 /// The consumer that answers a command in place of `former`.
@@ -125,6 +177,25 @@ impl<'a> SagaFacts<'a> {
         let mut declared = self.routing.declared().filter(|of| !of.is_retired).flat_map(|of| &of.sagas);
         declared.any(|(name, number)| (name, number) == (saga, version))
             || self.sagas.iter().any(|of| (&of.definition, &of.version) == (saga, version) && !of.status.is_final())
+    }
+
+    /// Whether `start_saga` without a version starts this one.
+    fn starts_by_default(&self, Outline { saga, version, .. }: &Outline) -> bool {
+        let coordinators = self.routing.declared().filter(|of| of.has_saga_files && !of.is_retired);
+        coordinators.flat_map(|of| &of.sagas).any(|(name, _)| name == saga)
+            && self.outlines.iter().all(|of| of.saga != *saga || of.version <= *version)
+    }
+
+    /// The reply that a participant's route has in place of one that this coordinator awaits.
+    fn unawaited<'r>(&self, asks: &CommandType, route: &'r Route) -> Option<&'r EventType> {
+        // an outline's topics may be out of date, so the subscriptions decide
+        let is_read = |reply: &EventType| {
+            self.routing.declared().any(|of| of.handles(reply))
+                || self.routing.declared().flat_map(|of| of.subscriptions()).all(|of| of.name != reply.name)
+        };
+        let fits = |awaited: &EventType, reply: &EventType| awaited.name == reply.name && is_read(reply);
+        let lacks_one = asks.answers().any(|awaited| !route.emits.iter().any(|reply| fits(awaited, reply)));
+        route.emits.iter().find(|reply| lacks_one && !asks.answers().any(|awaited| fits(awaited, reply)))
     }
 
     /// For each consumer that has answered a command, the last release that did.
@@ -158,18 +229,30 @@ impl<'a> SagaFacts<'a> {
             || self.routing.latest().any(|of| of.is_retired)
     }
 
-    /// With `must_be_recent`, a reply counts only if it did not come long before the last command.
-    fn has_reply(&self, asks: &CommandType, must_be_recent: bool) -> bool {
+    /// Whether a listed service gives or gave this reply to another command.
+    fn is_shared(&self, stores: &[SagaFacts<'a>], asks: &CommandType, reply: &EventType) -> bool {
+        remote_commands(self.outlines).any(|(.., other)| {
+            other.command.name != asks.command.name
+                && other.answers().any(|of| of.name == reply.name)
+                && stores.iter().any(|of| of.participants(&other.command.name).next().is_some())
+        })
+    }
+
+    /// Whether a reply shows that an unlisted service answers the command.
+    fn has_reply(&self, stores: &[SagaFacts<'a>], asks: &CommandType) -> bool {
+        // a reply from long before the last command may be that of a former participant
+        let must_be_recent = stores.iter().any(|of| of.may_have_dropped(&asks.command.name));
+        let replies = Vec::from_iter(asks.answers().filter(|reply| !self.is_shared(stores, asks, reply)));
         let rows = |activity| self.routing.traffic.iter().filter(move |row| row.activity == activity);
         let sent = rows(Activity::Published).filter(|row| row.event == asks.command).map(|row| row.last).min();
         let oldest =
             sent.filter(|_| must_be_recent).map_or(Duration::MAX, |sent| sent.saturating_add(Release::AT_WORK));
         rows(Activity::Received)
-            .any(|row| row.last < oldest && asks.answers().any(|reply| reply.name == row.event.name))
+            .any(|row| row.last < oldest && replies.iter().any(|reply| reply.name == row.event.name))
     }
 
-    fn has_sent(&self, asks: &CommandType) -> bool {
+    fn has_sent(&self, asks: &CommandType, ago: Duration) -> bool {
         let mut published = self.routing.traffic.iter().filter(|row| row.activity == Activity::Published);
-        published.any(|row| row.event == asks.command && row.first > REPLY_DELAY)
+        published.any(|row| row.event == asks.command && row.first > ago)
     }
 }

@@ -36,6 +36,9 @@ pub struct Declaration {
     /// The saga versions in its code or settings. A sidecar also runs stored ones that are no longer declared.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub sagas: Vec<(String, u32)>,
+    /// Whether its settings list saga documents. Unlike a library's sagas, those may be started without a version.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_saga_files: bool,
     /// What the key of a type stands for, where that is declared.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub keys: BTreeMap<String, String>,

@@ -131,6 +131,11 @@ impl<'a> Releases<'a> {
         self.outlived(release).min(resumed.saturating_sub(self.silent()))
     }
 
+    /// Whether the last release that handled this type answered it as a saga's command.
+    pub(crate) fn is_command(self, kind: &str) -> bool {
+        self.last(|of| of.handles(kind)).is_some_and(|last| last.commands.is_some() && last.answers(kind))
+    }
+
     /// The types that are skipped on an operator's order.
     pub fn skipped(self) -> impl Iterator<Item = &'a String> {
         let is_skipped = move |kind: &&String| {

@@ -9,6 +9,9 @@ use crate::{
 };
 use std::collections::BTreeMap;
 
+const REPLACE_LATEST: &str = " `start_saga` without a version starts this one, the highest that is stored. To replace it after a \
+                              rollback, deploy the earlier document under a higher version.";
+
 pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     let stores = Vec::from_iter(snapshot.services.iter().map(facts));
     let has_read_all = snapshot.unreachable.is_empty() && snapshot.services.iter().all(|of| of.knows(Part::Routing));
@@ -20,11 +23,19 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     let (mut findings, mut unchecked) = (Vec::new(), BTreeMap::<usize, Vec<&str>>::new());
     for unanswered in unanswered_commands(&stores) {
         let finding = Finding::new(Kind::UnansweredCommand, unanswered.describe());
+        let latest = if unanswered.is_only_latest { REPLACE_LATEST } else { "" };
         match unanswered.participant {
+            Participant::OtherReply { store, consumer, .. } => {
+                let advice = format!(
+                    "The command takes effect, but its step times out. Deploy {consumer} with the reply types and topics of \
+                     this version.{latest}"
+                );
+                findings.push(of_store(store, finding.advice(advice).global_command(&["check", "--store"])));
+            }
             Participant::Former { store, consumer, .. } => {
                 let advice = format!(
                     "Deploy {consumer} with the handler, and keep it until this version is removed and its sagas have ended. \
-                     Then verify. If an unlisted service answers it now, list that service's database."
+                     Then verify. If an unlisted service answers it now, list that service's database.{latest}"
                 );
                 // the service that answers it now may be the unreadable one
                 let severity = if has_read_all { Severity::Critical } else { Severity::Unknown };
@@ -35,7 +46,8 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
             _ if !has_read_all => {}
             // a single database is not expected to show the participants
             Participant::Unknown { is_sent } if is_sent || (stores.len() > 1 && !has_new_service) => {
-                let finding = finding.advice("Deploy its handler, or list its participant's database in malote.toml.");
+                let advice = format!("Deploy its handler, or list its participant's database in malote.toml.{latest}");
+                let finding = finding.advice(advice);
                 findings.push(of_store(unanswered.store, Finding { severity: Severity::Unknown, ..finding }));
             }
             _ => unchecked.entry(unanswered.store).or_default().push(unanswered.command),

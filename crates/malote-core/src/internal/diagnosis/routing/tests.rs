@@ -5,7 +5,7 @@ use crate::{
     inspect::UnhandledType,
     internal::{
         diagnosis::{Broker, Finding, Kind, ServiceSnapshot, Severity, Snapshot, diagnose},
-        routing::{Activity, Declaration, Routing, StoredDeclaration, StoredRelease, Traffic},
+        routing::{Activity, Declaration, Routing, StoredDeclaration, StoredRelease, Traffic, UnhandledLetters},
     },
     saga::{self, SagaCount},
     topology::{Reaction, Route},
@@ -313,6 +313,73 @@ fn a_participant_that_may_just_be_unlisted_fails_no_check() {
     assert_eq!(severities(&snapshot), [Severity::Unknown]);
     add_declaration(&mut snapshot.services[0].routing, "s received:done=t");
     assert_eq!(severities(&snapshot), [Severity::Info]);
+}
+
+/// Stores version 2, which sends `new` instead of `do`.
+fn add_version(snapshot: &mut Snapshot, reply: &str) {
+    let mut outline = snapshot.services[0].outlines[0].clone();
+    outline.version = 2;
+    outline.steps[0].asks.command.name = "new".into();
+    outline.steps[0].asks.done.name = reply.into();
+    snapshot.services[0].outlines.push(outline);
+}
+
+#[test]
+fn the_replies_to_another_command_prove_no_participant() {
+    for (is_listed, reply, traffic, expected) in [
+        (true, "done", "published:new=t@60", &[Severity::Unknown][..]),
+        (true, "made", "published:new=t@60 received:made=t", &[Severity::Info]),
+        (false, "made", "", &[Severity::Info]),
+        (false, "made", "published:new=t@60", &[Severity::Unknown, Severity::Info]),
+    ] {
+        let mut snapshot = saga_system("p on:do=t", &[("p:do", 0)]);
+        snapshot.services.truncate(1 + usize::from(is_listed));
+        add_version(&mut snapshot, reply);
+        snapshot.services[0].routing.declarations[0].declaration.sagas.push(("buy".into(), 2));
+        add_declaration(&mut snapshot.services[0].routing, &format!("s received:done=t {traffic}"));
+        assert_eq!(severities(&snapshot), expected, "{reply} {traffic}");
+    }
+}
+
+#[test]
+fn a_reply_that_the_saga_does_not_await_is_critical() {
+    for (replies, expected) in [
+        ("returns:done=t", &[][..]),
+        ("returns:done=t returns:other=t", &[]),
+        ("returns:other=t", &[Severity::Critical]),
+        ("returns:done=elsewhere", &[Severity::Critical]),
+    ] {
+        let mut snapshot = saga_system(&format!("p on:do=t {replies}"), &[("p:do", 0)]);
+        add_declaration(&mut snapshot.services[0].routing, "s on:done=t");
+        assert_eq!(severities(&snapshot), expected, "{replies}");
+        add_declaration(&mut snapshot.services[1].routing, "p on:do=t returns:done=t");
+        assert!(severities(&snapshot).is_empty(), "a rolling deploy of {replies}");
+    }
+}
+
+#[test]
+fn a_rolled_back_version_is_needed_if_a_start_without_a_version_would_use_it() {
+    let mut snapshot = saga_system("p on:do=t", &[("p:do", 0), ("p:new", 6)]);
+    add_version(&mut snapshot, "made");
+    assert!(severities(&snapshot).is_empty());
+    snapshot.services[0].routing.declarations[0].declaration.has_saga_files = true;
+    assert_eq!(severities(&snapshot), [Severity::Critical]);
+    assert!(format!("{:?}", diagnose(&snapshot)).contains("under a higher version"));
+}
+
+#[test]
+fn an_unhandled_command_is_soon_critical_and_its_redrive_has_a_warning() {
+    for (kind, oldest_seconds, expected) in
+        [("do", 5.0, Severity::Warning), ("do", 16.0, Severity::Critical), ("event", 16.0, Severity::Warning)]
+    {
+        let mut snapshot = saga_system("p on:do=t", &[("p:do", 1), ("p:x", 0)]);
+        let service = &mut snapshot.services[1];
+        service.unhandled.push(UnhandledType { consumer: "p".into(), kind: kind.into(), keys: 1, oldest_seconds });
+        service.unhandled_letters.push(UnhandledLetters { consumer: "p".into(), kind: kind.into(), letters: 1 });
+        let found = diagnose(&snapshot);
+        assert_eq!(found.iter().find(|of| of.kind == Kind::NoHandler).map(|of| of.severity), Some(expected));
+        assert_eq!(format!("{found:?}").contains("abandoned sagas"), kind == "do");
+    }
 }
 
 #[test]
