@@ -202,12 +202,20 @@ impl Delivery {
                 ));
             }
         }
+        let services = Vec::from_iter(others.iter().chain([&coordinator, &self.declared]));
+        let lacks_handler = |event: &EventType| {
+            let mut routes = services.iter().flat_map(|of| &of.routes);
+            !routes.any(|route| route.consumes == *event) && !services.iter().any(|of| of.terminal.contains(event))
+        };
         let replies = coordinator.routes.iter().map(|route| &route.consumes);
         for own in self.events.iter().chain(&self.commands).chain(replies).filter(|own| own.name != "*") {
             if emitted().map(|(_, event)| event).chain(self.declared.all_emitted()).any(|event| covers(own, event)) {
                 continue;
             }
             let on_topic = emitted().map(|(_, event)| event).filter(|event| event.topic == own.topic);
+            // a command is answered before and after a saga sends it, whereas a typo leaves another type without a handler
+            let is_command = self.commands.contains(own);
+            let on_topic = on_topic.filter(|event| !is_command || lacks_handler(event));
             if let Some((service, event)) = emitted().find(|(_, event)| pattern::matches(&own.name, &event.name)) {
                 self.contradictions.push(format!(
                     "{} is consumed from topic {}, but {service} emits {} on {}; use one topic",

@@ -75,7 +75,8 @@ impl Args {
 }
 
 fn routing(documents: &Documents, map: &Map, sagas: &Section, section: &mut Section) -> Result<(), CommandError> {
-    let Review { mut errors, advice, warnings } = Review::of(documents, map, settings::get()?.strict)?;
+    let Review { mut errors, advice, warnings } =
+        Review::of(documents, map, settings::get()?.strict)?.allow_unsent_commands(map)?;
     // a mistake in a document also keeps its service from starting
     errors.retain(|error| !sagas.errors.iter().any(|reported| error.ends_with(reported)));
     section.errors = errors;

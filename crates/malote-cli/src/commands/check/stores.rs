@@ -43,13 +43,16 @@ pub async fn check(
         let before = checker.report.checked.stored_messages;
         let scanned = Box::pin(stored::scan(checker, declared, name, url, &store)).await;
         store.close().await;
-        let scanned = match scanned {
+        let mut scanned = match scanned {
             Ok(scanned) => scanned,
             Err(why) => {
                 section.skip(redacted(&why.0), is_required);
                 continue;
             }
         };
+        let latest = scanned.sagas.check_latest(checker.map, declared, name);
+        scanned.findings.extend(latest.findings);
+        scanned.notes.extend(latest.notes);
         // a check that only came across the database leaves it as it is
         if is_required {
             scanned.remember(name, url, waivers).await;

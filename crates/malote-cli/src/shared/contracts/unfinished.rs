@@ -5,13 +5,14 @@ use super::{
     pairs::consumes,
     stored::Scanned,
 };
-use crate::{connect::store::Store, output::count, shared::saga_check::Report};
+use crate::{connect::store::Store, output::count, settings, shared::saga_check::Report};
 use malote::{StoreError, chain, saga::Outline, topology::Map};
 use malote_core::internal::document::Document;
 use std::collections::BTreeSet;
 
 const KEEP_PARTICIPANT: &str = "Let the participant serve this version too, or deploy after these sagas have ended.";
 const KEEP_DEFINITION: &str = "Keep this version as it is until these sagas have ended, and make changes in a new one.";
+const REPLACE_LATEST: &str = "Let the participant serve it too, or give the declared document a higher version.";
 
 /// The saga definitions in a database.
 #[derive(Default)]
@@ -25,7 +26,7 @@ pub struct Sagas {
     services: Vec<String>,
 }
 
-/// One version with unfinished instances.
+/// One version that is still needed.
 struct Version<'v> {
     map: &'v Map,
     database: &'v str,
@@ -75,6 +76,34 @@ impl Sagas {
                 }
             }
         }
+    }
+
+    /// Checks the versions that `start_saga` without a version would start in place of the declared ones, as after a rollback.
+    pub fn check_latest(&self, map: &Map, declared: &[Document], database: &str) -> Scanned {
+        let mut scanned = Scanned::default();
+        for (coordinator, document) in &self.documents {
+            let (saga, number) = (document.name(), document.version());
+            // a library starts its own version
+            let service = settings::get().ok().and_then(|settings| settings.services.get(coordinator));
+            let has_files = service.is_some_and(|service| !service.sagas.is_empty());
+            let highest = declared.iter().filter(|it| it.name() == saga).map(|it| it.version()).max();
+            let is_latest = highest.is_some_and(|highest| highest < number)
+                && self.documents.iter().all(|(_, it)| it.name() != saga || it.version() <= number);
+            let is_checked = self.unfinished.iter().any(|(name, version, _)| name == saga && *version == number);
+            if has_files && is_latest && !is_checked {
+                let mut version = Version {
+                    map,
+                    database,
+                    services: &self.services,
+                    saga,
+                    number,
+                    instances: 0,
+                    scanned: &mut scanned,
+                };
+                version.check_document(coordinator, document, declared);
+            }
+        }
+        scanned
     }
 }
 
@@ -148,8 +177,11 @@ impl Version<'_> {
 
     fn report(&mut self, severity: Severity, subject: Subject, why: &str, advice: &str) {
         let Self { saga, number, database, .. } = self;
-        let instances = count(self.instances, "unfinished saga");
-        let message = format!("{saga} version {number} has {instances} in {database}: {why}");
+        let (need, advice) = match self.instances {
+            0 => ("is what `start_saga` without a version starts".to_owned(), REPLACE_LATEST),
+            instances => (format!("has {}", count(instances, "unfinished saga")), advice),
+        };
+        let message = format!("{saga} version {number} {need} in {database}: {why}");
         let finding = Finding::error("unfinished", subject, message, advice.to_owned());
         self.scanned.findings.push(Finding { severity, ..finding });
     }

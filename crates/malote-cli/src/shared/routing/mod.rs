@@ -3,11 +3,12 @@
 mod wording;
 
 use crate::{
+    input::files::Current,
     output::CommandError,
     settings,
     topology::{Documents, delivery::Delivery},
 };
-use malote::topology::Map;
+use malote::topology::{Map, Reaction, Route, ServiceTopology, TopologyError};
 
 pub struct Review {
     pub errors: Vec<String>,
@@ -37,9 +38,49 @@ impl Review {
         })
     }
 
+    /// Makes a warning of each command that no declared saga sends: its handler is deployed before a version, and removed after
+    /// it. A typo still leaves the saga's command without a handler.
+    pub fn allow_unsent_commands(mut self, map: &Map) -> Result<Self, CommandError> {
+        for service in &map.flow.services {
+            let (name, unsent) = (&service.name, unsent_commands(map, service)?);
+            for route in &unsent {
+                let command = &route.consumes.name;
+                let mut allowed = vec![TopologyError::Unemitted { service: name.clone(), event: command.clone() }];
+                for reply in &route.emits {
+                    if service.routes.iter().all(|other| unsent.contains(&other) || !other.emits.contains(reply)) {
+                        allowed.push(TopologyError::Unconsumed { service: name.clone(), event: reply.name.clone() });
+                    }
+                }
+                self.errors.retain(|error| allowed.iter().all(|it| wording::error(it) != *error));
+                let text = format!("{name} answers {command}, which no declared saga sends");
+                self.warnings.push(Remark { text, is_refused: false });
+            }
+        }
+        Ok(self)
+    }
+
     pub fn passes(&self) -> bool {
         self.errors.is_empty() && self.advice.iter().chain(&self.warnings).all(|remark| !remark.is_refused)
     }
+}
+
+fn unsent_commands<'m>(map: &Map, service: &'m ServiceTopology) -> Result<Vec<&'m Route>, CommandError> {
+    let declared = match settings::get()?.topology().declared.into_iter().find(|it| it.name == service.name) {
+        Some(declared) => declared.read(&Current)?,
+        None => None,
+    };
+    let is_command = |route: &Route| match &declared {
+        Some(declared) => declared.answers.iter().any(|it| it.r#type.iter().any(|kind| *kind == route.consumes.name)),
+        // a flow document does not tell a participant from a handler that emits, so the topic decides
+        None => {
+            let mut steps = map.flow.sagas().flat_map(|(_, saga)| &saga.steps);
+            route.by != Reaction::Saga
+                && !route.emits.is_empty()
+                && steps.any(|step| step.is_remote() && step.asks.command.topic == route.consumes.topic)
+        }
+    };
+    let unsent = service.routes.iter().filter(|route| !map.has_publisher(&service.name, &route.consumes.name));
+    Ok(unsent.filter(|route| is_command(route)).collect())
 }
 
 /// Compares each sidecar's section with its service's declaration.

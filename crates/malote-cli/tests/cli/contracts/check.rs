@@ -9,6 +9,8 @@ on_each_store!(a_version_in_rust_must_stay_until_its_sagas_have_ended);
 
 const SETTINGS: &str =
     "strict_mode = true\nservices.trips.declaration = 'trips.json'\nservices.pay.declaration = 'pay.json'\n";
+const WITH_FILE: &str =
+    "strict_mode = true\nservices.trips.sagas = ['trip.json']\nservices.pay.declaration = 'pay.json'\n";
 const START: &str = r#"SELECT malote.start_saga('trips', 'trip', '{"id": "t1", "cents": 5}')"#;
 
 /// Writes a release whose saga sends the amount as `field`, which the participant requires.
@@ -79,6 +81,46 @@ fn each_mistake_is_reported_once_by_its_check() {
     let cli = project("id memo?", "id note?");
     assert_eq!(checks_with(&cli.json_of(1, "check"), "errors"), ["contracts"]);
     cli.prints(1, "check", &["error: [renamed] paid.v1 from fraud to ledger", "[[waivers]]", "Failed: 1 error."]);
+}
+
+/// Writes a release whose saga is a file and sends one command.
+fn release_with_file(cli: &Cli, version: u32, sends: &str, answers: &[&str]) {
+    let saga = json!({
+        "saga": "trip", "version": version, "key": "id", "state": { "id": "string" },
+        "messages": { sends: { "topic": "commands", "done": format!("done.{sends}") } },
+        "steps": [{ "send": sends, "pivot": true, "fields": ["id"] }],
+    });
+    cli.write("trip.json", saga.to_string());
+    let answer = |kind: &&str| json!({ "type": kind, "topic": "commands", "done": format!("done.{kind}") });
+    let answers = Vec::from_iter(answers.iter().map(answer));
+    cli.write("pay.json", json!({ "service": "pay", "answers": answers }).to_string());
+}
+
+#[test]
+fn a_participant_may_answer_a_command_that_no_declared_saga_sends() {
+    let port = ClosedPort::new();
+    let sidecar =
+        port.fill("services.pay.store = 'postgres://u@ADDRESS/pay'\nservices.pay.sidecar.to = 'http://ADDRESS/'");
+    let cli = Cli::new(&[("malote.toml", &format!("{WITH_FILE}{sidecar}"))]);
+    release_with_file(&cli, 1, "charge.v1", &["charge.v1", "debit.v1"]);
+    cli.prints(0, "check", &["warning: pay answers debit.v1, which no declared saga sends"]);
+    release_with_file(&cli, 1, "charge.v1", &["chrage.v1"]);
+    cli.prints(1, "check", &["which has no handler", "did you mean charge.v1?"]);
+}
+
+#[tokio::test]
+async fn a_rollback_must_serve_the_version_that_starts_by_default() {
+    let Some(url) = migrated_database("trips").await else { return };
+    let settings = format!("{WITH_FILE}services.trips.store = '${{TRIPS}}'");
+    let cli = Cli::new(&[("malote.toml", &settings)]).env("TRIPS", &url);
+    release_with_file(&cli, 2, "debit.v1", &["debit.v1"]);
+    cli.ends(0, "migrate");
+    release_with_file(&cli, 1, "charge.v1", &["charge.v1"]);
+    cli.prints(1, "check --store", &["trip version 2 is what `start_saga`", "no service handles debit.v1"]);
+    release_with_file(&cli, 1, "charge.v1", &["charge.v1", "debit.v1"]);
+    cli.ends(0, "check --store");
+    release_with_file(&cli, 3, "charge.v1", &["charge.v1"]);
+    cli.ends(0, "check --store");
 }
 
 #[test]
