@@ -8,4 +8,9 @@ SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $12, $13, now, now, CASE WHEN $1
   FROM malote_clock, (SELECT coalesce((SELECT value FROM malote_setting WHERE name = 'saga-horizon'), 0) AS horizon)
  WHERE true
 ON CONFLICT (id) DO NOTHING
-RETURNING origin, (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost, NULL AS cancellation, NULL AS unproven
+RETURNING origin, (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost,
+       coalesce((SELECT l.compensated_after FROM malote_saga_lost l WHERE l.saga = $1), 'null') AS compensated_after,
+       (SELECT l.saga FROM malote_saga_lost l
+         WHERE l.cause = substr($14, -16) AND l.saga <> $1
+           AND coalesce((SELECT instr(o.origin, l.cause) FROM malote_saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
+       NULL AS cancellation, NULL AS unproven

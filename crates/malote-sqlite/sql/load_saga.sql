@@ -1,4 +1,9 @@
--- An instance, or its tombstone.
+-- An instance, or its tombstone. One event may start several sagas, so one that has been started again is no twin.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
-       (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost, NULL AS cancellation, NULL AS unproven
-  FROM malote_saga WHERE id = $1
+       (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost,
+       coalesce((SELECT l.compensated_after FROM malote_saga_lost l WHERE l.saga = $1), 'null') AS compensated_after,
+       (SELECT l.saga FROM malote_saga_lost l
+         WHERE s.legs = '[]' AND l.cause = substr(s.origin, -16) AND l.saga <> $1
+           AND coalesce((SELECT instr(o.origin, l.cause) FROM malote_saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
+       NULL AS cancellation, NULL AS unproven
+  FROM malote_saga AS s WHERE id = $1

@@ -35,6 +35,7 @@ mod replies;
 mod requests;
 pub mod routing;
 mod saga_lookups;
+pub mod saga_losses;
 pub mod saga_origins;
 pub mod saga_proofs;
 pub mod saga_repeats;

@@ -28,7 +28,7 @@ const MAX_DEPTH: u8 = 16;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Origin {
     /// When it started, in milliseconds. Always above `horizon`.
-    born: u64,
+    pub(super) born: u64,
     /// The latest `born` among the tombstones that had expired by then, or 0.
     horizon: u64,
     /// The hash of its initial state, then those of its cause and of the sagas that it continues.
@@ -50,7 +50,8 @@ impl Origin {
     /// Returns the hashes of a new instance. The store prepends the times.
     pub fn hashes(instance: &Stored, cause: Option<Uuid>) -> String {
         let of_state = hash(instance.id, "state", instance.state.as_bytes());
-        let of_cause = cause.map(|cause| hash(instance.id, "cause", cause.to_string().as_bytes()));
+        // without the ID: a restored handler may assign another key
+        let of_cause = cause.map(|cause| hash(cause, "cause", instance.definition.as_bytes()));
         Vec::from_iter(iter::once(of_state).chain(of_cause)).join(".")
     }
 
@@ -102,10 +103,16 @@ impl Origin {
 
     /// Names the instance in its end event. Unlike the time, a cause is the same when a restored handler starts it again.
     fn name(&self) -> String {
-        match &self.hashes[..] {
-            [state, cause, ..] if cause != state => cause.clone(),
-            _ => self.born.to_string(),
-        }
+        self.cause().map_or_else(|| self.born.to_string(), str::to_owned)
+    }
+
+    pub(super) fn cause(&self) -> Option<&str> {
+        self.hashes.get(1).filter(|cause| **cause != self.hashes[0]).map(String::as_str)
+    }
+
+    /// Whether it has started after `other`, and does not know that it continues it.
+    pub fn is_later_than(&self, other: &Self) -> bool {
+        self.born > other.born
     }
 }
 
@@ -159,8 +166,12 @@ fn hash_json(hasher: &mut Sha256, json: &RawValue, depth: u8) {
 pub struct Provenance {
     /// `None` if an earlier release has started it.
     pub origin: Option<Origin>,
-    /// That of a message which arrived for this ID, and found no instance or another one.
+    /// The oldest among the lost instances with this ID.
     pub lost: Option<Origin>,
+    /// If that one was compensated, the steps that it had sent.
+    pub compensated_after: Option<Vec<String>>,
+    /// Until the first step: a lost saga with the same cause and another ID.
+    pub twin: Option<Uuid>,
     /// The reason of its accepted cancellation.
     pub cancellation: Option<String>,
     /// Whether a scan has found a cancellation without a proof.
@@ -176,6 +187,22 @@ impl Provenance {
     /// The lost saga with this ID, unless this instance continues it.
     pub fn rival(&self) -> Option<&Origin> {
         self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Rival)
+    }
+
+    /// The lost saga that this instance continues.
+    pub fn continued(&self) -> Option<&Origin> {
+        self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Same)
+    }
+
+    /// Whether an operator has to choose before this instance goes forward.
+    pub fn is_contested(&self) -> bool {
+        self.rival().is_some() || (self.twin.is_some() && self.continued().is_none())
+    }
+
+    /// Whether the instance has come as far as it had when it was compensated, in commits that a restore has lost.
+    pub fn has_reached_lost_compensation(&self, instance: &Stored) -> bool {
+        let is_sent = |step: &String| instance.legs.iter().any(|leg| leg.id.step == *step && leg.doing.asks > 0);
+        self.continued().is_some() && self.compensated_after.as_ref().is_some_and(|steps| steps.iter().all(is_sent))
     }
 
     /// The ID of the end event. It is not derived from its cause: after a restore, another message may end the saga.
@@ -195,6 +222,8 @@ impl FromRow for Provenance {
         Ok(Self {
             origin: row.get("origin")?,
             lost: row.get("lost")?,
+            compensated_after: row.json("compensated_after")?,
+            twin: row.get("twin")?,
             cancellation: row.get("cancellation")?,
             has_unproven_cancellation: row.get::<Option<bool>>("unproven")?.unwrap_or(false),
         })

@@ -7,7 +7,7 @@ use std::fmt;
 /// Parts of a participant's refusals. The coordinator finds them in the notice of the dead letter, so they must not change.
 const OTHER_SAGA: &str = "the operation belongs to another saga with this ID (origin ";
 const OTHER_CONTENT: &str = "the operation was first sent with other content";
-/// Part of a service's refusal of its own command.
+/// Part of the refusal of a service's command to itself, and of a command that is undone.
 pub const LOST_SAGA: &str = "this command belongs to a lost saga";
 
 /// What a participant stores of a command. Its text is `CONTENT/ORIGIN`, and either may be empty.

@@ -6,24 +6,29 @@ use super::{
     Direction, Entry, EntryKind, Instance, SagaAction, Status,
     working_state::{LegIndex, Transition},
 };
+use uuid::Uuid;
 
 /// The step that an operator skips to continue the lost saga. Not a valid step name.
 pub const ORIGIN_STEP: &str = "@origin";
 
 /// Stored, and recognised by [`is_held`], so it must not change.
 const REASON: &str = "@origin: a restore has lost another saga with this ID";
+/// The same for a saga with another ID, which follows.
+const TWIN_REASON: &str = "@origin: a restore has lost a saga that the same event started: ";
 
 /// Whether an instance is held.
 pub fn is_held<S>(instance: &Instance<S>) -> bool {
-    instance.status == Status::Stuck && instance.reason.as_deref() == Some(REASON)
+    instance.status == Status::Stuck
+        && instance.reason.as_deref().is_some_and(|why| why == REASON || why.starts_with(TWIN_REASON))
 }
 
 /// Holds an instance, and returns the entry for its history. `None` if it is held already, or no longer goes forward.
-pub fn hold<S>(instance: &mut Instance<S>) -> Option<Entry> {
+pub fn hold<S>(instance: &mut Instance<S>, twin: Option<Uuid>) -> Option<Entry> {
     if is_held(instance) || instance.status.is_final() || instance.heading == Direction::Undo {
         return None;
     }
-    (instance.status, instance.reason) = (Status::Stuck, Some(REASON.into()));
+    let reason = twin.map_or_else(|| REASON.into(), |twin| format!("{TWIN_REASON}{twin}"));
+    (instance.status, instance.reason) = (Status::Stuck, Some(reason));
     instance.entries += 1;
     let (n, what, reason) = (instance.entries, EntryKind::Stuck, instance.reason.clone());
     Some(Entry { n, what, leg: None, direction: None, attempt: None, envelope: None, reason, actor: None })
@@ -34,12 +39,13 @@ impl<S> Transition<'_, S> {
     pub(super) fn resume_held(&mut self, action: &SagaAction) {
         if !matches!(action, SagaAction::Skip { step, .. } if step == ORIGIN_STEP) {
             return self.deny(format!(
-                "a restore has lost another saga with this ID; compensate or abandon this one, or skip the step \
-                 \"{ORIGIN_STEP}\" if both are the same"
+                "a restore has lost another saga with this ID or cause; compensate or abandon this one, or skip the step \
+                 \"{ORIGIN_STEP}\" to let it go on"
             ));
         }
+        let how = if self.instance.reason.as_deref() == Some(REASON) { "continues" } else { "runs in addition to" };
         (self.instance.status, self.instance.reason) = (Status::Running, None);
-        let reason = self.by.as_ref().map(|act| format!("it continues the lost saga: {}", act.reason));
+        let reason = self.by.as_ref().map(|act| format!("it {how} the lost saga: {}", act.reason));
         self.log_saga(EntryKind::Skipped, reason);
         if self.last_stage_reached().is_none() {
             self.log_saga(EntryKind::Started, None);

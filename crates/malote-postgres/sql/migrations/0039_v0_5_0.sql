@@ -16,8 +16,13 @@ ALTER TABLE malote.operation ADD COLUMN fingerprint text;
 CREATE TABLE malote.saga_lost (
     saga   uuid        PRIMARY KEY,
     origin text        NOT NULL,
+    -- the hash of its cause, as in the origin
+    cause  text,
+    -- if it was compensated: the steps that it had sent, as JSON
+    compensated_after text,
     at     timestamptz NOT NULL
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+CREATE INDEX saga_lost_cause ON malote.saga_lost (cause);
 
 -- Releases and their handlers.
 ALTER TABLE malote.release
@@ -578,7 +583,7 @@ $$;
 -- The origin of a new saga: see malote_core::internal::saga_origins.
 
 -- The hashes of the initial state and, in a handler, of the event. A saga is started either in SQL or in Rust, so the two need not agree.
-CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, state text) RETURNS text
+CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
@@ -592,7 +597,7 @@ BEGIN
         END;
     END IF;
     RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || state, 'UTF8')), 'hex'), 16),
-                     left(encode(sha256(convert_to(saga::text || 'cause' || cause, 'UTF8')), 'hex'), 16));
+                     left(encode(sha256(convert_to(definition || 'cause' || cause, 'UTF8')), 'hex'), 16));
 END
 $$;
 
@@ -1324,7 +1329,7 @@ BEGIN
             HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
-    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, state));
+    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
 
     -- ON CONFLICT alone would wait for a coordinator that has updated the row
     INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)

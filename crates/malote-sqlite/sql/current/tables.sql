@@ -373,8 +373,13 @@ CREATE INDEX malote_saga_idle ON malote_saga (definition, version, status, max(c
 CREATE TABLE malote_saga_lost (
     saga   TEXT NOT NULL PRIMARY KEY,
     origin TEXT NOT NULL,
+    -- the hash of its cause, as in the origin
+    cause  TEXT,
+    -- if it was compensated: the steps that it had sent, as JSON
+    compensated_after TEXT,
     at     INTEGER NOT NULL
 ) WITHOUT ROWID;
+CREATE INDEX malote_saga_lost_cause ON malote_saga_lost (cause);
 
 -- Each saga's history.
 CREATE TABLE malote_saga_log (

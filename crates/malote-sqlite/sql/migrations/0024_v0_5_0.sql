@@ -6,8 +6,13 @@ ALTER TABLE malote_operation ADD COLUMN fingerprint TEXT;
 CREATE TABLE malote_saga_lost (
     saga   TEXT NOT NULL PRIMARY KEY,
     origin TEXT NOT NULL,
+    -- the hash of its cause, as in the origin
+    cause  TEXT,
+    -- if it was compensated: the steps that it had sent, as JSON
+    compensated_after TEXT,
     at     INTEGER NOT NULL
 ) WITHOUT ROWID;
+CREATE INDEX malote_saga_lost_cause ON malote_saga_lost (cause);
 
 -- Releases and their handlers.
 ALTER TABLE malote_release ADD COLUMN commands TEXT;

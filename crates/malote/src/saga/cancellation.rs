@@ -1,5 +1,6 @@
 //! A cancellation and a reply have different topics, so a later reply can arrive first. The store therefore has a copy
-//! of each accepted cancellation, which is applied before any input that would make it too late.
+//! of each accepted cancellation, which is applied before any input that would make it too late. So is a compensation
+//! that a restore has lost: its participants have undone their steps, but would repeat their stored replies.
 
 use super::{coordinator::Coordinator, notes::execute};
 use malote_core::{
@@ -33,7 +34,10 @@ impl<S: ServiceStore> Coordinator<S> {
         instance: &Stored,
         next: &Input,
     ) -> Outcome<Option<Overtaken>> {
-        let Provenance { cancellation: reason, has_unproven_cancellation, .. } = self.provenance(tx, instance.id);
+        let known = self.provenance(tx, instance.id);
+        let was_compensated = known.has_reached_lost_compensation(instance);
+        let Provenance { cancellation: reason, has_unproven_cancellation, .. } = known;
+        let reason = reason.or_else(|| was_compensated.then(|| "it was compensated before a restore".into()));
         let (is_stored, is_scanned) = (reason.is_some(), self.scan.covers(begun));
         if !is_stored && !has_unproven_cancellation && is_scanned {
             return Ok(None);

@@ -21,6 +21,7 @@ use super::{
     proofs::CachedKey,
     seal,
     strays::StrayReplies,
+    timers::spare_id,
     unit_of_work::save_sagas,
     versions::UnknownVersions,
 };
@@ -29,8 +30,8 @@ use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
     internal::saga_origins::Origin,
     saga::{
-        Decision, Disposition, Entry, EntryKind, ErasedSaga, IgnoredReason, Input, Loaded, Outline, SagaChange, Send,
-        Stored, Timer, Verdict, timer_id,
+        Decision, Disposition, Entry, EntryKind, ErasedSaga, INSTANCE, IgnoredReason, Input, Loaded, Outline,
+        SagaChange, Send, Stored, Verdict,
     },
     topology::{Contracts, Reaction, Route},
 };
@@ -254,6 +255,7 @@ impl<S: ServiceStore> Coordinator<S> {
             return Err(to.lacking());
         };
         match &input {
+            Input::Act(..) => Box::pin(self.defer_until_caught_up(tx, machine, &instance, &to)).await?,
             _ if to.sender.is_some() => {}
             Input::Deadline(timer) if early_timer::is_early(&instance, timer) => {
                 Box::pin(self.postpone(tx, &instance, (&to, envelope, &**timer))).await?;
@@ -309,10 +311,13 @@ impl<S: ServiceStore> Coordinator<S> {
         let (mut commands, mut inputs, mut verdict) = (Vec::new(), VecDeque::from([input]), None);
         let known = self.provenance(tx, change.instance.id);
         while let Some(input) = inputs.pop_front() {
+            if let (Input::Deadline(name), Some(_)) = (&input, &known.lost) {
+                change.cancel(spare_id(change.instance.id, name));
+            }
             let decision = machine.advance_stored(&mut change.instance, input)?;
             let Decision { sends, timers, mut log, verdict: this, ended } = decision;
             for timer in timers {
-                self.change_timer(tx, &mut change, timer)?;
+                self.change_timer(tx, &mut change, timer, known.lost.is_some())?;
             }
             for send in sends {
                 match send.local {
@@ -327,30 +332,14 @@ impl<S: ServiceStore> Coordinator<S> {
                 tracing::debug!(service = %self.service, saga = %change.instance.id, "{}", status.as_str());
                 if let Some(event) = machine.end_event(&change.instance).map_err(Failure::reject)? {
                     let id = known.end_event_id(change.instance.id, status);
-                    commands.push(Envelope { id, ..seal(tx, event, Vec::new())? });
+                    let names =
+                        |origin: &Origin| [(INSTANCE.into(), change.instance.id.to_string()), origin.attribute()];
+                    commands.push(Envelope { id, ..seal(tx, event, known.origin.iter().flat_map(names).collect())? });
                 }
             }
             verdict.get_or_insert(this);
         }
         Ok(TurnOutput { verdict: verdict.unwrap_or(Verdict::Acted), change, commands })
-    }
-
-    fn change_timer(&self, tx: &mut S::Tx, change: &mut SagaChange, timer: Timer) -> Outcome {
-        let instance = &change.instance;
-        match timer {
-            Timer::Cancel { name } => change.cancel(timer_id(instance.id, &name)),
-            Timer::Set { name, after } => {
-                let sealed = self.seal_timer(tx, instance, &name)?;
-                change.scheduled.push((after, Envelope { id: timer_id(instance.id, &name), ..sealed }));
-            }
-        }
-        Ok(())
-    }
-
-    pub(super) fn seal_timer(&self, tx: &mut S::Tx, instance: &Stored, name: &str) -> Outcome<Envelope> {
-        let origin = self.provenance(tx, instance.id).origin;
-        let (message, attributes) = notice::timer(&self.timers, instance, origin.as_ref(), name);
-        seal(tx, message, attributes)
     }
 
     /// Writes a turn that no message has caused, and that therefore has no unit of work.

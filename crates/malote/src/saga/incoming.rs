@@ -17,7 +17,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 /// Part of the error of a message that waits while its saga is held.
-pub(super) const HELD: &str = "a restore has lost another saga with this ID";
+pub(super) const HELD: &str = "a restore has lost another saga with this ID or cause";
 
 // The first delays. They grow while a message waits for the same reason.
 /// How long an answer waits whose instance is not stored yet.
@@ -33,6 +33,11 @@ pub(super) fn not_found(saga: Uuid, definition: &str) -> Failure {
         EARLY_DELAY,
         format!("saga {saga} of {definition}{NOT_FOUND} yet, or it is in another database, or lost"),
     )
+}
+
+/// Defers a message without a time limit: the last delivery of a dead letter would decide for the operator.
+pub(super) fn held(saga: Uuid) -> Failure {
+    Failure::unsupported(PARKED_DELAY, format!("saga {saga}: {HELD}; see `malote saga show`"))
 }
 
 /// The instance that a message is addressed to.
@@ -54,11 +59,7 @@ impl Recipient {
         not_found(self.saga, &self.definition)
     }
 
-    /// Like the next one, it has no time limit: the last delivery of a dead letter would decide for the operator.
-    pub fn held(&self) -> Failure {
-        Failure::unsupported(PARKED_DELAY, format!("saga {}: {HELD}; see `malote saga show`", self.saga))
-    }
-
+    /// Like [`held`], it has no time limit.
     pub fn cancellation_unproven(&self) -> Failure {
         let why = "its pivot waits for an unproven cancellation; redrive or discard that dead letter";
         Failure::unsupported(PARKED_DELAY, format!("saga {}: {why}", self.saga))
@@ -77,8 +78,11 @@ impl Recipient {
         Failure::defer(PARKED_DELAY, format!("saga {}: a reply arrived before this deadline and is parked", self.saga))
     }
 
-    pub fn start_pending(&self) -> Failure {
-        Failure::defer(PARKED_DELAY, format!("saga {}: this cancellation waits for its start", self.saga))
+    pub fn catching_up(&self) -> Failure {
+        Failure::defer(
+            PARKED_DELAY,
+            format!("saga {}: this cancellation waits for its start and its parked replies", self.saga),
+        )
     }
 
     pub fn timer_not_set(&self) -> Failure {

@@ -23,9 +23,11 @@ mod early_timer;
 mod history;
 mod incoming;
 mod local;
+mod loss_scan;
 mod notes;
 mod notice;
 mod origins;
+mod own_ends;
 mod parked;
 mod participant;
 mod proofs;
@@ -33,6 +35,7 @@ mod repeats;
 mod signal;
 mod start;
 mod strays;
+mod timers;
 mod unit_of_work;
 mod versions;
 
@@ -148,7 +151,7 @@ impl<S: ServiceStore> Sagas<S> {
     ///
     /// Returns `false` and writes nothing if a saga with this id was started before, even if it has ended and been
     /// removed. If a restore has lost a saga with this id, an equal state or the same causing event continues it. Any other
-    /// instance becomes stuck, without taking its first step if the coordinator has seen a message of the lost one.
+    /// instance becomes stuck, without taking its first step once the restored coordinator has read its backlog.
     ///
     /// # Errors
     /// Fails on a store error, an unknown definition, a state that does not serialize, or a failing local step. The

@@ -4,7 +4,8 @@ use super::{
     UnitOfWork,
     coordinator::Coordinator,
     history,
-    incoming::{HELD, Recipient, saga_of},
+    incoming::{HELD, Recipient, held, saga_of},
+    loss_scan::save_lost,
     notes::{execute, notes},
     unit_of_work::save_sagas,
 };
@@ -13,9 +14,10 @@ use malote_core::{
     internal::{
         Incident,
         operator::Query,
+        saga_losses::Losses,
         saga_origins::{NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
     },
-    saga::{Direction, Input, Loaded, SagaChange, Status, Stored},
+    saga::{Direction, Input, Loaded, SagaChange, Stored},
 };
 use uuid::Uuid;
 
@@ -34,12 +36,16 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Outcome<Option<Box<Stored>>> {
         let (known, sent_by) = (self.provenance(tx, to.saga), Origin::of(envelope));
         let goes_forward = !instance.status.is_final() && instance.heading == Direction::Do;
-        let is_contested = goes_forward && (is_held(&instance) || known.rival().is_some());
+        let is_contested = goes_forward && (is_held(&instance) || known.is_contested());
         let whose = match (known.relation(sent_by.as_ref()), &sent_by) {
             (Relation::Expired, _) => "an earlier saga with this ID",
-            (Relation::Rival, _) if goes_forward => return Err(to.held()),
+            (Relation::Rival, Some(rival)) if known.continued().is_some_and(|lost| rival.is_later_than(lost)) => {
+                "a saga that took this ID between two restores"
+            }
+            (Relation::Rival, _) if goes_forward => return Err(held(to.saga)),
             (Relation::Rival, Some(rival)) => {
-                if known.rival().is_none_or(|noted| noted.relation(rival) != Relation::Same) {
+                // without a step, it was held and reported
+                if !instance.legs.is_empty() {
                     self.note_lost(tx, to.saga, rival).await?;
                     let detail = format!(
                         "saga {} has the ID of another saga, which a restore has lost, and was already {}",
@@ -51,15 +57,9 @@ impl<S: ServiceStore> Coordinator<S> {
                 "a saga with this ID that a restore has lost"
             }
             // its own cancellation is a choice too
-            _ if is_contested && !matches!(input, Input::Act(..)) => return Err(to.held()),
+            _ if is_contested && !matches!(input, Input::Act(..)) => return Err(held(to.saga)),
             _ => {
-                let lost = known.lost.as_ref().filter(|lost| known.relation(Some(lost)) == Relation::Same);
-                // a cancellation has its own lane, and before the start it would find nothing to compensate
-                let is_unstarted = instance.status == Status::Running && instance.legs.is_empty();
-                if lost.is_some() && is_unstarted && matches!(input, Input::Act(..)) && to.given_up.is_none() {
-                    return Err(to.start_pending());
-                }
-                self.continue_lost(tx, to.saga, sent_by.iter().chain(lost).collect()).await?;
+                self.continue_lost(tx, to.saga, sent_by.iter().chain(known.continued()).collect()).await?;
                 return Ok(Some(instance));
             }
         };
@@ -98,17 +98,18 @@ impl<S: ServiceStore> Coordinator<S> {
             self.note_lost(tx, saga, lost).await?;
         }
         match loaded {
-            Loaded::Present(instance) if lost.is_some() || known.rival().is_some() => self.hold(tx, instance).await,
+            Loaded::Present(instance) if lost.is_some() || known.is_contested() => self.hold(tx, instance).await,
             _ => Ok(()),
         }
     }
 
     /// Makes an instance stuck, with an incident.
     pub(super) async fn hold(&self, tx: &mut S::Tx, mut instance: Box<Stored>) -> Result<(), StoreError> {
-        let Some(entry) = hold(&mut instance) else { return Ok(()) };
-        tracing::error!(service = %self.service, saga = %instance.id, "stuck: a restore has lost another saga with this ID");
+        let known = self.provenance(tx, instance.id);
+        let Some(entry) = hold(&mut instance, known.twin.filter(|_| known.rival().is_none())) else { return Ok(()) };
+        tracing::error!(service = %self.service, saga = %instance.id, "stuck: {HELD}");
         let detail = format!(
-            "sagas of {} have started with the IDs of other sagas, which a restore has lost. They are stuck",
+            "sagas of {} have started with the IDs or causes of other sagas, which a restore has lost. They are stuck",
             instance.definition
         );
         let mut change = SagaChange::of(instance, None);
@@ -118,8 +119,9 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     async fn note_lost(&self, tx: &mut S::Tx, saga: Uuid, origin: &Origin) -> Result<(), StoreError> {
-        let query = Query::new("save_lost_saga").bind(saga).bind(origin.to_string());
-        execute(self.store(), tx, "noting a lost saga", query).await.map(drop)
+        let mut losses = Losses::default();
+        losses.add(saga, origin.clone(), None);
+        save_lost(self.store(), tx, losses.into_rows().collect()).await
     }
 
     async fn report(&self, tx: &mut S::Tx, detail: String) -> Result<(), StoreError> {

@@ -143,7 +143,10 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
             Box::pin(self.recall_for(tx, undone, Fingerprint::undone_by(command))).await?;
         }
         match self.recall_for(tx, &address.operation, Fingerprint::of(command, &address.operation)).await? {
-            OperationState::Answered(known) => Ok(Err(vec![repeat_reply(self.store, tx, (command, address), known)?])),
+            OperationState::Answered(known) => {
+                Box::pin(self.require_not_undone(tx, command, &address.operation)).await?;
+                Ok(Err(vec![repeat_reply(self.store, tx, (command, address), known)?]))
+            }
             // it may have been executed in commits that a restore has lost
             OperationState::CalledOff if command.headers.iter().any(|(name, _)| name == ONLY_FOR) => {
                 if is_deferred(self.store, tx, self.service, address).await? {

@@ -13,7 +13,7 @@ use malote_core::{
         saga_origins::{Origin, Relation},
         saga_repeats::{Fingerprint, LOST_SAGA, Repeat},
     },
-    saga::{Address, OperationId, OperationState},
+    saga::{Address, Direction, OperationId, OperationState},
 };
 
 /// That of an operation which `tx` has recalled.
@@ -72,6 +72,27 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
             notes.to_store.insert(operation.clone(), fingerprint.to_string());
         }
         Ok(state)
+    }
+
+    /// A continuation that has found no message of the lost saga does not know of its compensations either.
+    pub(super) async fn require_not_undone(
+        &mut self,
+        tx: &mut S::Tx,
+        command: &Envelope,
+        operation: &OperationId,
+    ) -> Outcome {
+        let origins = Origin::of(command).zip(recalled(self.store, tx, operation).origin);
+        if operation.direction == Direction::Undo || !origins.is_some_and(|(own, first)| own.is_later_than(&first)) {
+            return Ok(());
+        }
+        let compensation = OperationId { direction: Direction::Undo, attempt: 1, ..operation.clone() };
+        if self.recall(tx, &compensation).await? == OperationState::Unknown {
+            return Ok(());
+        }
+        Err(Failure::reject(format!(
+            "{LOST_SAGA} that has compensated it; compensate saga {}, and place the order again with a new key",
+            operation.saga
+        )))
     }
 }
 

@@ -3,7 +3,6 @@
 use super::{coordinator::Coordinator, local::LocalMode};
 use malote_core::{
     Failure, Outcome, ServiceStore, StoreError,
-    internal::saga_origins::Relation,
     saga::{ErasedSaga, Input},
 };
 use uuid::Uuid;
@@ -33,10 +32,11 @@ impl<S: ServiceStore> Coordinator<S> {
             return Ok(false);
         }
         let known = self.provenance(tx, id);
-        match (&known.lost, known.relation(known.lost.as_ref())) {
-            (_, Relation::Rival) => return Ok(Box::pin(self.hold(tx, instance)).await.map(|()| true)?),
-            (Some(lost), Relation::Same) => Box::pin(self.continue_lost(tx, id, vec![lost])).await?,
-            _ => {}
+        if known.is_contested() {
+            return Ok(Box::pin(self.hold(tx, instance)).await.map(|()| true)?);
+        }
+        if let Some(lost) = known.continued() {
+            Box::pin(self.continue_lost(tx, id, vec![lost])).await?;
         }
         let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
         self.write(tx, turn).await?;

@@ -17,6 +17,6 @@ pub(super) fn unknown_sagas(service: &ServiceSnapshot) -> Option<Finding> {
 /// Completes the finding of an incident.
 pub(super) fn id_reused(finding: Finding) -> Finding {
     let advice = "Advance the sequence that assigns their keys. Compensate each stuck saga, or skip its step @origin if it \
-                  is the lost one. Reconcile the lost sagas, then resolve the incident.";
+                  is the lost one with the same ID. Reconcile the lost sagas, then resolve the incident.";
     finding.advice(advice).command(&["saga", "list", "--stuck"])
 }

@@ -446,8 +446,13 @@ CREATE INDEX saga_idle ON malote.saga (definition, version, status, greatest(cha
 CREATE TABLE malote.saga_lost (
     saga   uuid        PRIMARY KEY,
     origin text        NOT NULL,
+    -- the hash of its cause, as in the origin
+    cause  text,
+    -- if it was compensated: the steps that it had sent, as JSON
+    compensated_after text,
     at     timestamptz NOT NULL
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+CREATE INDEX saga_lost_cause ON malote.saga_lost (cause);
 
 -- Each saga's history.
 CREATE TABLE malote.saga_log (

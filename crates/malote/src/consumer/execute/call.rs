@@ -46,6 +46,10 @@ impl<S: ServiceStore> Consumer<S> {
         if !self.is_call_due(message, event).await? {
             return Ok(());
         }
+        if let Some(error) = self.lost_end(std::slice::from_ref(message)).await? {
+            *message.state() = State::Failed(error);
+            return Ok(());
+        }
         if slot.is_none() {
             *slot = self.stop.run_until_cancelled(self.call_slot()).await;
             // a long wait could span a failover, or an operator's redrive

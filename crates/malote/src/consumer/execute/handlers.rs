@@ -93,6 +93,11 @@ impl<S: ServiceStore> Consumer<S> {
         let Some(route) = first.route else {
             return Err(HandlerError::unhandled(first.kind().unwrap_or_default(), ANNOUNCE_INTERVAL));
         };
+        let ends = Vec::from_iter(members.iter().filter_map(|member| self.own_end(member.message)));
+        if !route.traits.has_call && !ends.is_empty() {
+            let checked = Box::pin(self.service.check_ends(tx, &ends)).await?;
+            checked.map_err(|failure| HandlerError::from_failure(&self.service.store, failure))?;
+        }
         let applied = route.target.apply(self, tx, &messages, unit).await;
         // many slow handlers in one transaction are no stall
         self.heartbeat.advanced();

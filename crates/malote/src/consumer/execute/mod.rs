@@ -19,6 +19,7 @@
 //! | `first_attempts.rs`, `retries.rs` | the statements for records from the transport, and for parked messages |
 //! | `report.rs` | what follows a commit: metrics and circuit breakers |
 //! | `operations.rs` | merges, skips and closes the commands of sagas |
+//! | `own_ends.rs` | holds back the end events of lost sagas |
 //! | `saga_failures.rs` | what a coordinator stores and checks when its message is deferred or given up |
 
 mod admission;
@@ -29,6 +30,7 @@ mod handlers;
 mod invoke;
 mod measurements;
 mod operations;
+mod own_ends;
 mod pushes;
 mod report;
 mod results;

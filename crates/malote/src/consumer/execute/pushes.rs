@@ -35,6 +35,9 @@ impl<S: ServiceStore> Consumer<S> {
         self.heartbeat.advanced();
         messages.iter_mut().for_each(|message| message.was_batched = true);
         let Some(route) = messages[0].route else { return ControlFlow::Continue(()) };
+        if !matches!(self.lost_end(messages).await, Ok(None)) {
+            return ControlFlow::Continue(());
+        }
         let mut count = 0;
         for (index, is_due) in self.which_are_due(messages).await?.into_iter().enumerate() {
             if is_due && self.obstacle(&messages[index]).is_none() && route.gate.permit(&mut messages[index].state()) {

@@ -3,6 +3,7 @@
 mod acts;
 mod backlog;
 mod children;
+mod continuations;
 mod deadlines;
 mod deferred;
 mod documents;

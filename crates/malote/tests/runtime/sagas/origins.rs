@@ -35,11 +35,11 @@ mod in_sql {
     );
 }
 
-const DEAD: &str = "SELECT count(*) FROM malote.dead";
-const PARKED: &str = "SELECT count(*) FROM malote.parked";
+pub const DEAD: &str = "SELECT count(*) FROM malote.dead";
+pub const PARKED: &str = "SELECT count(*) FROM malote.parked";
 
 /// Its commands do not show the state. It waits for a ping if `waits`.
-fn order(waits: bool) -> Saga<Order> {
+pub fn order(waits: bool) -> Saga<Order> {
     let end = |n: i64| move |order: &Order| Pong { key: order.id.to_string(), n };
     let release = malote::saga::compensation(|order: &Order| Release::from(order.id));
     let saga = Saga::named("purchase", 1)
@@ -50,7 +50,7 @@ fn order(waits: bool) -> Saga<Order> {
 }
 
 /// Starts a saga in one of two states.
-async fn begin<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, id: Uuid, charged: bool, cause: Option<Uuid>) {
+pub async fn begin<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, id: Uuid, charged: bool, cause: Option<Uuid>) {
     let cause = Causation { causation_id: cause, ..Causation::default() };
     let mut tx = Outbox::new("order", shop.order.clone()).begin_after(cause).await.unwrap();
     assert!(sagas.start(&mut tx, "purchase", id, &Order { id, charged }).await.unwrap());
@@ -58,7 +58,7 @@ async fn begin<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, id: Uuid, charged
 }
 
 /// Takes a stopped coordinator back to before its first saga. With `rereads`, the transport still has its messages.
-async fn restore<S: TestStore>(store: &S, rereads: bool) {
+pub async fn restore<S: TestStore>(store: &S, rereads: bool) {
     for table in ["saga_log", "saga", "scheduled", "outbox"] {
         store.execute(&format!("DELETE FROM malote.{table}")).await;
     }
@@ -69,7 +69,7 @@ async fn restore<S: TestStore>(store: &S, rereads: bool) {
 }
 
 /// Completes a saga for each cause, and loses them. Returns their IDs.
-async fn lose<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, causes: &[Option<Uuid>], rereads: bool) -> Vec<Uuid> {
+pub async fn lose<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, causes: &[Option<Uuid>], rereads: bool) -> Vec<Uuid> {
     let (running, mut ids) = (shop.start_all(sagas).await, Vec::new());
     for cause in causes {
         let id = Uuid::now_v7();
@@ -95,7 +95,7 @@ fn continue_lost() -> SagaAction {
     SagaAction::Skip { step: "@origin".into(), answer: None }
 }
 
-async fn published<S: TestStore>(store: &S, condition: &str) -> i64 {
+pub async fn published<S: TestStore>(store: &S, condition: &str) -> i64 {
     store.count(&format!("SELECT count(*) FROM malote.outbox WHERE {condition}")).await
 }
 

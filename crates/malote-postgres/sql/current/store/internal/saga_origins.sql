@@ -1,7 +1,7 @@
 -- The origin of a new saga: see malote_core::internal::saga_origins.
 
 -- The hashes of the initial state and, in a handler, of the event. A saga is started either in SQL or in Rust, so the two need not agree.
-CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, state text) RETURNS text
+CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
@@ -15,7 +15,7 @@ BEGIN
         END;
     END IF;
     RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || state, 'UTF8')), 'hex'), 16),
-                     left(encode(sha256(convert_to(saga::text || 'cause' || cause, 'UTF8')), 'hex'), 16));
+                     left(encode(sha256(convert_to(definition || 'cause' || cause, 'UTF8')), 'hex'), 16));
 END
 $$;
 

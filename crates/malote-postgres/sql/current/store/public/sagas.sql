@@ -47,7 +47,7 @@ BEGIN
             HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
-    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, state));
+    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
 
     -- ON CONFLICT alone would wait for a coordinator that has updated the row
     INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)

@@ -4,7 +4,7 @@ use super::{Claimed, Consumer, Exclusive, Tracker};
 use crate::consumer::lock;
 use malote_core::{
     ServiceStore, TransportError, chain,
-    internal::{AssignedPartition, InternalStore, Membership, OffsetClaim, PartitionState, Start, StoredOffset},
+    internal::{AssignedPartition, InternalStore, Jump, Membership, OffsetClaim, PartitionState, Start, StoredOffset},
     retry::Backoff,
 };
 use std::{
@@ -102,6 +102,12 @@ impl<S: ServiceStore> Consumer<S> {
         self.retry_statement(|| Box::pin(self.remove_obsolete_seeks(store, &starts))).await?;
         // before the claim, which removes the evidence
         self.report_jumps(store, &starts).await?;
+        let is_restore = |jump: &Jump| matches!(jump, Jump::Rewound(_) | Jump::NotStored(_));
+        if starts.iter().any(|(start, ..)| start.jumps.iter().any(is_restore))
+            && let Err(error) = self.heartbeat.idle(Box::pin(self.service.scan_lost_sagas())).await
+        {
+            return ControlFlow::Continue(Err(TransportError::transient("scanning for lost sagas", error)));
+        }
         let claimed = self.claim_offsets(tracker, store, starts).await?;
         let started = tracker.control.start(&claimed).await;
         let left = waiting.iter().find(|at| is_owned(at) && !claimed.iter().any(|(state, _)| state.assigned == **at));

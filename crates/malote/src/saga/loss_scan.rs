@@ -1,0 +1,79 @@
+//! After a restore, reads a coordinator's backlog once before handling it. Its topics and lanes run in any order, so a saga
+//! would otherwise act before it has seen what was lost.
+
+use super::{incoming::saga_of, notes::execute};
+use crate::Service;
+use malote_core::{
+    Envelope, ServiceStore, StoreError, Transaction,
+    internal::{operator::Query, saga_losses::Losses, saga_origins::Origin},
+    saga::{Address, DEFINITION},
+    wire,
+};
+use serde_json::Value;
+use std::{collections::BTreeSet, error::Error, ops::Range, time::SystemTime};
+
+/// The most records of one read, and the most rows of one transaction.
+const BATCH: usize = 5_000;
+
+impl<S: ServiceStore> Service<S> {
+    /// Reads all partitions, because a saga's messages may go to different processes.
+    pub(crate) async fn scan_lost_sagas(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
+        let (Some(sagas), Some(store), Some(admin)) = (&self.sagas, self.store.internal(), self.transport.groups())
+        else {
+            return Ok(());
+        };
+        let coordinator = sagas.coordinator();
+        let is_ours = |event: &Envelope| {
+            event.headers.iter().any(|(name, value)| name == DEFINITION && coordinator.newest(value).is_some())
+        };
+        let topics = BTreeSet::from_iter(coordinator.routes().into_iter().map(|route| route.consumes.topic));
+        let (stored, mut losses) = (store.offsets(&self.name).await?, Losses::default());
+        for topic in topics {
+            let mut bounds = admin.bounds(&self.name, std::slice::from_ref(&topic), SystemTime::now()).await?;
+            bounds.sort_by_key(|bounds| bounds.partition);
+            let mut unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
+            while let Some(ranges) = take_batch(&mut unread) {
+                let records = admin.scan(&topic, &ranges, |_| true).await?;
+                for event in records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours) {
+                    if let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) {
+                        losses.add(saga, origin, Address::of(&event).ok().flatten().map(|address| address.operation));
+                    }
+                }
+            }
+        }
+        let mut rows = losses.into_rows().peekable();
+        while rows.peek().is_some() {
+            let mut tx = coordinator.outbox.begin().await?;
+            save_lost(&self.store, &mut tx, rows.by_ref().take(BATCH).collect()).await?;
+            tx.commit().await?;
+        }
+        Ok(())
+    }
+}
+
+/// Splits a prefix off each range; `None` if all are empty.
+fn take_batch(unread: &mut [Range<i64>]) -> Option<Vec<Range<i64>>> {
+    let mut room = BATCH as i64;
+    let prefixes = Vec::from_iter(unread.iter_mut().map(|range| {
+        let length = (range.end - range.start).clamp(0, room);
+        (room, range.start) = (room - length, range.start + length);
+        range.start - length..range.start
+    }));
+    (!prefixes.iter().all(Range::is_empty)).then_some(prefixes)
+}
+
+pub(super) async fn save_lost<S: ServiceStore>(store: &S, tx: &mut S::Tx, rows: Value) -> Result<(), StoreError> {
+    execute(store, tx, "storing lost sagas", Query::new("save_lost_sagas").bind(rows)).await.map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn batches_cover_every_range_once() {
+        let mut unread = [10..4_010, 7..7, 0..1_500];
+        let batches = Vec::from_iter(std::iter::from_fn(|| take_batch(&mut unread)));
+        assert_eq!(batches, [[10..4_010, 7..7, 0..1_000], [4_010..4_010, 7..7, 1_000..1_500]]);
+    }
+}

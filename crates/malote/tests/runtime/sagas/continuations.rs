@@ -1,0 +1,175 @@
+//! A saga that is started again after a restore agrees with the effects of the lost one.
+
+use super::{
+    origins::{DEAD, PARKED, begin, lose, order, published, restore},
+    shop::*,
+};
+use crate::common::*;
+use malote::{
+    Event,
+    saga::{SagaAction, Sagas, Status},
+    with,
+};
+use malote_testkit::conformance::messages::act;
+use uuid::Uuid;
+
+on_each_store!(
+    a_lost_compensation_is_repeated_instead_of_the_pivot,
+    a_lost_refusal_of_the_pivot_keeps_its_path,
+    a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start,
+    a_deadline_fires_although_that_of_the_lost_saga_was_erased,
+    a_lost_sagas_cause_starts_nothing_under_another_key,
+    a_lost_end_event_reaches_its_own_service_only_with_its_saga,
+    a_rival_between_two_restores_leaves_nothing_to_the_original,
+);
+
+const LOST: &str = "SELECT count(*) FROM malote.saga_lost";
+
+async fn until_waiting<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
+    until(sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "approval" && leg.doing.timer.is_some())).await;
+}
+
+/// Loses a saga that an operator has compensated while it waited for its approval.
+async fn lose_compensated<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, rereads: bool) -> Uuid {
+    let (running, id) = (shop.start_all(sagas).await, Uuid::now_v7());
+    begin(shop, sagas, id, false, None).await;
+    until_waiting(sagas, id).await;
+    sagas.act(&act(), id, &SagaAction::Compensate).await.unwrap();
+    ended(sagas, id, Status::Compensated).await;
+    running.stop().await;
+    restore(&shop.order, rereads).await;
+    id
+}
+
+async fn a_lost_compensation_is_repeated_instead_of_the_pivot<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([order(true)]);
+    let id = lose_compensated(&shop, &sagas, true).await;
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(LOST, 1).await;
+    begin(&shop, &sagas, id, false, None).await;
+    sagas.signal_now(id, &ping("k", 1)).await.unwrap();
+    assert!(ended(&sagas, id, Status::Compensated).await.reason.unwrap().contains("before a restore"));
+    running.stop().await;
+    assert_eq!([Reserve::TYPE, Release::TYPE, Charge::TYPE].map(|kind| shop.script.times(kind, id)), [1, 1, 0]);
+}
+
+async fn a_lost_refusal_of_the_pivot_keeps_its_path<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
+    shop.script.once(Charge::TYPE, Behavior::Refuses);
+    for losses in [0, 1] {
+        let running = shop.start_all(&sagas).await;
+        shop.order.until_count(LOST, losses).await;
+        begin(&shop, &sagas, id, false, None).await;
+        assert_eq!(step_of(&ended(&sagas, id, Status::Compensated).await, "charge"), "refused");
+        running.stop().await;
+        restore(&shop.order, true).await;
+    }
+    assert_eq!([shop.order.count(DEAD).await, shop.stock.count(DEAD).await], [0, 0]);
+}
+
+async fn a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([order(true)]);
+    let id = lose_compensated(&shop, &sagas, false).await;
+    let running = shop.start_all(&sagas).await;
+    begin(&shop, &sagas, id, false, None).await;
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().contains("has compensated it"));
+    sagas.act(&act(), id, &SagaAction::Compensate).await.unwrap();
+    until(&sagas, id, |saga| saga.status == Status::Compensated).await;
+    running.stop().await;
+    assert_eq!(shop.script.times(Release::TYPE, id), 1);
+}
+
+async fn a_deadline_fires_although_that_of_the_lost_saga_was_erased<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
+    let time_out = async || {
+        let running = shop.start_all(&sagas).await;
+        begin(&shop, &sagas, id, false, None).await;
+        until_waiting(&sagas, id).await;
+        shop.order.execute(&format!("UPDATE malote.scheduled SET due_at = {}", S::NOW)).await;
+        ended(&sagas, id, Status::Compensated).await;
+        running.stop().await;
+    };
+    time_out().await;
+    restore(&shop.order, true).await;
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(PARKED, 3).await;
+    running.stop().await;
+    for table in ["parked", "lane"] {
+        shop.order.execute(&format!("DELETE FROM malote.{table}")).await;
+    }
+    time_out().await;
+    assert_eq!(shop.order.count("SELECT count(*) FROM malote.scheduled").await, 0);
+}
+
+async fn a_lost_sagas_cause_starts_nothing_under_another_key<S: TestStore>(shop: Shop<S>) {
+    let (sagas, cause, id) = (shop.sagas([order(false)]), Some(Uuid::now_v7()), Uuid::now_v7());
+    let lost = lose(&shop, &sagas, &[cause], true).await[0];
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(LOST, 1).await;
+    begin(&shop, &sagas, id, false, cause).await;
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with(&lost.to_string()));
+    assert_eq!(published(&shop.order, "true").await, 0);
+
+    // an event may start several sagas
+    for id in [lost, Uuid::now_v7()] {
+        begin(&shop, &sagas, id, false, cause).await;
+        ended(&sagas, id, Status::Completed).await;
+    }
+    running.stop().await;
+    assert_eq!([lost, id].map(|id| shop.script.times(Charge::TYPE, id)), [1, 0]);
+}
+
+async fn a_lost_end_event_reaches_its_own_service_only_with_its_saga<S: TestStore>(shop: Shop<S>) {
+    let (sagas, [same, other]) = (shop.sagas([order(false)]), [(); 2].map(|()| Uuid::now_v7()));
+    let listen = async || {
+        let ends = Log::default();
+        let coordinator = shop.coordinator(&sagas).on(with(ends.clone(), hear::<S::Tx>));
+        (start(shop.participants().with(coordinator)).await, ends)
+    };
+    let (running, ends) = listen().await;
+    for id in [same, other] {
+        begin(&shop, &sagas, id, false, None).await;
+    }
+    ends.until(|ends| ends.len() == 2).await;
+    running.stop().await;
+    restore(&shop.order, true).await;
+
+    let (running, ends) = listen().await;
+    shop.order.until_count(&format!("{PARKED} WHERE type = '{}'", Pong::TYPE), 2).await;
+    begin(&shop, &sagas, same, false, None).await;
+    ends.until(|ends| ends.len() == 1).await;
+    begin(&shop, &sagas, other, true, None).await;
+    sagas.act(&act(), other, &SagaAction::Compensate).await.unwrap();
+    let ends = Vec::from_iter(ends.until(|ends| ends.len() == 2).await.into_iter().map(|end| (end.key, end.n)));
+    running.stop().await;
+    assert_eq!(ends, [(same.to_string(), 1), (other.to_string(), 2)]);
+    assert_eq!(shop.order.count(&format!("{DEAD} WHERE reason LIKE '%ends a lost saga%'")).await, 1);
+}
+
+async fn a_rival_between_two_restores_leaves_nothing_to_the_original<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
+    let lose_all = async |running: Running, messages| {
+        running.stop().await;
+        restore(&shop.order, true).await;
+        for table in ["parked", "lane", "saga_lost"] {
+            shop.order.execute(&format!("DELETE FROM malote.{table}")).await;
+        }
+        let running = shop.start_all(&sagas).await;
+        shop.order.until_count(PARKED, messages).await;
+        running
+    };
+    let running = shop.start_all(&sagas).await;
+    begin(&shop, &sagas, id, false, None).await;
+    until_waiting(&sagas, id).await;
+    let running = lose_all(running, 1).await;
+    begin(&shop, &sagas, id, true, None).await;
+    sagas.signal_now(id, &ping("k", 1)).await.unwrap();
+    shop.order.until_count(PARKED, 2).await;
+
+    let running = lose_all(running, 2).await;
+    begin(&shop, &sagas, id, false, None).await;
+    shop.order.until_count(PARKED, 0).await;
+    until_waiting(&sagas, id).await;
+    running.stop().await;
+    assert_eq!(published(&shop.order, &format!("type = '{}'", Charge::TYPE)).await, 0);
+}
