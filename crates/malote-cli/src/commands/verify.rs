@@ -18,7 +18,8 @@ use std::{path::Path, sync::Arc, time::Duration};
 /// them. --service selects the publisher; the consumers' databases are read in any case. If the role may write, missing events
 /// are stored as a finding of `malote status`, until a verification without --since and --until finds none.
 ///
-/// Exits with 1 if events are missing, with 2 if something could not be read, and with 4 if events are still pending.
+/// Exits with 1 if events are missing or two services have executed one command, with 2 if something could not be read,
+/// and with 4 if events are still pending.
 #[derive(clap::Args)]
 pub struct Args {
     /// Only events written since this time or age [default: all retained events]
@@ -57,7 +58,7 @@ impl Args {
         opened.close().await;
         if self.json { output::json(&report) } else { output::tell(&render(&report)) }?;
         Ok(match report.outcome {
-            Outcome::Missing => Exit::Wrong,
+            Outcome::Missing | Outcome::Repeated => Exit::Wrong,
             Outcome::Unknown => Exit::Error,
             Outcome::Pending => Exit::Open,
             Outcome::Complete => Exit::Fine,

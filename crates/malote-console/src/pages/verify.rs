@@ -32,9 +32,10 @@ pub(super) fn brief(visit: &Visit) -> Brief {
     let report = &verified.report;
     let link = html! { a href="/verify" { "Verified " (layout::ago(verified.at)) " ago" } };
     match report.outcome {
-        Outcome::Missing => {
+        Outcome::Missing | Outcome::Repeated => {
+            let word = if report.outcome == Outcome::Missing { "missing" } else { "repeated" };
             let card = html! {
-                article.card.bad { (layout::signed("badge bad", "✕", "missing")) h3 { (report.headline()) } p.facts { (link) } }
+                article.card.bad { (layout::signed("badge bad", "✕", word)) h3 { (report.headline()) } p.facts { (link) } }
             };
             Brief { card: Some(card), ..Brief::default() }
         }
@@ -72,6 +73,7 @@ fn result(verified: &Verified) -> Markup {
 fn summary(Verified { at, took, report }: &Verified) -> Markup {
     let (class, sign, word) = match report.outcome {
         Outcome::Missing => ("bad", "✕", "missing"),
+        Outcome::Repeated => ("bad", "✕", "repeated"),
         Outcome::Unknown => ("warn", "?", "unknown"),
         Outcome::Pending => ("busy", "…", "pending"),
         Outcome::Complete => ("good", "✓", "complete"),

@@ -47,7 +47,7 @@ impl Verifier {
                 let (at, started) = (SystemClock.now(), Instant::now());
                 let report = verifier.verify(&|_| ()).await;
                 let (took, outcome) = (started.elapsed(), report.outcome);
-                if outcome == Outcome::Missing {
+                if matches!(outcome, Outcome::Missing | Outcome::Repeated) {
                     tracing::warn!("verification: {} `malote verify` lists them.", report.headline());
                 }
                 sender.send_replace(Some(Arc::new(Verified { at, took, report })));

@@ -13,7 +13,9 @@ use malote_core::{
         Extent, InternalStore, ReleaseRow,
         operator::Operator,
         positions::TypeStart,
-        routing::{Participant, Routing, SagaFacts, StoredRelease, deployed_topology, unanswered_commands},
+        routing::{
+            Participant, Routing, SagaFacts, StoredRelease, deployed_topology, sent_commands, unanswered_commands,
+        },
     },
     saga::{Outline, SagaCount},
     topology::Topology,
@@ -168,6 +170,9 @@ fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer
         if let Some(index) = consumer.store {
             consumer.add_starts(&stores[index].starts);
             consumer.add_skips(&stores[index].stored_releases);
+            for asks in stores.iter().flat_map(|store| sent_commands(&store.outlines)) {
+                consumer.add_command(&stores[index].routing, &stores[index].stored_releases, asks);
+            }
         }
     }
     // without any consumer, the outcome would be unknown

@@ -7,16 +7,16 @@
 //! ```
 
 use super::{
-    CatchUp, Consumer, Report, RoutingCheck, Unknown, Verdict,
+    CatchUp, Consumer, Outcome, Report, RoutingCheck, Unknown, Verdict,
     event::{Event, Stage},
     report::{OutboxSummary, Tally},
 };
 use crate::{
     Admission, EventType, Identity,
-    internal::{Extent, InboxEntry, OutboxEntry, Period},
+    internal::{Extent, InboxEntry, OutboxEntry, Period, text::count},
 };
 use std::{
-    collections::{BTreeSet, HashMap, hash_map::Entry},
+    collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
     sync::Arc,
 };
 
@@ -31,6 +31,8 @@ pub struct Comparison<'a> {
     absent: HashMap<(usize, Identity), Absent>,
     /// The outboxes whose default source seems to have changed.
     renamed: BTreeSet<usize>,
+    /// How many commands of a type two consumers have both executed.
+    repeated: BTreeMap<(String, usize, usize), u64>,
     tally: Tally,
 }
 
@@ -48,6 +50,8 @@ pub struct Lookup {
     /// The consumer's index in [`Comparison::consumers`].
     pub consumer: usize,
     events: Vec<Arc<Event>>,
+    /// Commands that it is no longer expected to have, but may have executed.
+    moved: Vec<Arc<Event>>,
 }
 
 impl Lookup {
@@ -58,7 +62,12 @@ impl Lookup {
 
     /// The inbox rows to read.
     pub fn rows(&self) -> Vec<Admission> {
-        self.events.iter().flat_map(|event| event.rows.iter().chain([&event.skip_marker])).copied().collect()
+        self.events
+            .iter()
+            .chain(&self.moved)
+            .flat_map(|event| event.rows.iter().chain([&event.skip_marker]))
+            .copied()
+            .collect()
     }
 }
 
@@ -71,6 +80,7 @@ impl<'a> Comparison<'a> {
             outboxes: Vec::new(),
             absent: HashMap::new(),
             renamed: BTreeSet::new(),
+            repeated: BTreeMap::new(),
             tally: Tally::new(listed),
         }
     }
@@ -93,8 +103,9 @@ impl<'a> Comparison<'a> {
 
     /// Takes the next page of an outbox, and returns what to look up.
     pub fn plan(&mut self, outbox: usize, page: Vec<OutboxEntry>) -> Vec<Lookup> {
-        let mut lookups: Vec<_> =
-            (0..self.consumers.len()).map(|consumer| Lookup { consumer, events: Vec::new() }).collect();
+        let mut lookups: Vec<_> = (0..self.consumers.len())
+            .map(|consumer| Lookup { consumer, events: Vec::new(), moved: Vec::new() })
+            .collect();
         for entry in page {
             let Some(event) = self.read(outbox, entry) else { continue };
             let mut has_consumer = self.consumers.iter().any(|consumer| event.is_for(consumer));
@@ -107,6 +118,10 @@ impl<'a> Comparison<'a> {
                 let event = match misrouted.iter().find(|(name, _)| *name == consumer.name) {
                     Some((_, topic)) => Arc::new(event.misrouted(topic)),
                     None if event.is_for(consumer) => event.clone(),
+                    None if consumer.commands.contains(&event.kind) => {
+                        lookup.moved.push(event.clone());
+                        continue;
+                    }
                     None => continue,
                 };
                 has_consumer = true;
@@ -120,7 +135,7 @@ impl<'a> Comparison<'a> {
             }
             self.outboxes[outbox].1.without_consumer += u64::from(!has_consumer);
         }
-        lookups.retain(|lookup| !lookup.events.is_empty());
+        lookups.retain(|lookup| !lookup.events.is_empty() || !lookup.moved.is_empty());
         lookups
     }
 
@@ -147,6 +162,7 @@ impl<'a> Comparison<'a> {
     /// was read.
     pub fn record(&mut self, lookup: Lookup, inbox: Vec<InboxEntry>, catch_up: impl Fn(&str) -> CatchUp) {
         let inbox: HashMap<_, _> = inbox.into_iter().map(|entry| (entry.row, entry)).collect();
+        self.record_executions(&lookup, &inbox);
         for event in lookup.events {
             match event.find(&inbox) {
                 Some(verdict) => self.record_found(&event, lookup.consumer, verdict),
@@ -176,6 +192,22 @@ impl<'a> Comparison<'a> {
         for event in lookup.events {
             let verdict = event.explain_absence(&self.consumers[lookup.consumer], CatchUp::Unknown);
             self.record_absent(event, lookup.consumer, verdict);
+        }
+    }
+
+    fn record_executions(&mut self, lookup: &Lookup, inbox: &HashMap<Admission, InboxEntry>) {
+        let (consumer, commands) = (lookup.consumer, &self.consumers[lookup.consumer].commands);
+        // an addressed copy is counted with its original
+        for event in lookup.events.iter().chain(&lookup.moved).filter(|event| event.only_for.is_none()) {
+            if commands.contains(&event.kind) && event.find(inbox) == Some(Verdict::Handled) {
+                let first = *event.executed_by.get_or_init(|| consumer);
+                if first != consumer {
+                    *self
+                        .repeated
+                        .entry((event.kind.clone(), first.min(consumer), first.max(consumer)))
+                        .or_default() += 1;
+                }
+            }
         }
     }
 
@@ -217,7 +249,11 @@ impl<'a> Comparison<'a> {
             by_consumer[*consumer].push(absent.deciding.clone());
         }
         let lookups = by_consumer.iter().enumerate().flat_map(|(consumer, events)| {
-            events.chunks(size.max(1)).map(move |events| Lookup { consumer, events: events.to_vec() })
+            events.chunks(size.max(1)).map(move |events| Lookup {
+                consumer,
+                events: events.to_vec(),
+                moved: Vec::new(),
+            })
         });
         lookups.collect()
     }
@@ -233,6 +269,16 @@ impl<'a> Comparison<'a> {
         unknown.extend(renamed.map(|name| Unknown { name, reason: reason.into() }));
         let mut report = self.tally.report(&self.consumers, self.outboxes, unknown, notes);
         self.routing.complete(&mut report);
+        for ((kind, one, other), commands) in self.repeated {
+            let (one, other) = (&self.consumers[one].name, &self.consumers[other].name);
+            let commands = count(commands, "command");
+            report
+                .notes
+                .push(format!("Both {one} and {other} have executed {kind} ({commands}). Check their effects."));
+            if report.outcome != Outcome::Missing {
+                report.outcome = Outcome::Repeated;
+            }
+        }
         report
     }
 }

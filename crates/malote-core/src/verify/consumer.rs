@@ -10,10 +10,11 @@ use crate::{
         Extent, ReleaseRow, pattern,
         positions::TypeStart,
         routing::{
-            Releases, StoredRelease,
+            Releases, Routing, StoredRelease, has_answered, has_listened,
             similarity::{almost_matches, is_version},
         },
     },
+    saga::CommandType,
     topology::{ServiceTopology, Topology},
 };
 use chrono::{DateTime, TimeDelta, Utc};
@@ -50,6 +51,8 @@ pub struct Consumer {
     starts: Vec<TypeStart>,
     /// The commands that it no longer answers, although a saga needs them.
     pub(super) unanswered: BTreeSet<String>,
+    /// The commands for which it is or was a participant.
+    pub(super) commands: BTreeSet<String>,
     /// The types that it skips on an operator's order.
     skipped: BTreeSet<String>,
 }
@@ -175,6 +178,7 @@ impl Consumer {
             handlers,
             starts: Vec::new(),
             unanswered: BTreeSet::new(),
+            commands: BTreeSet::new(),
             skipped: BTreeSet::new(),
         }
     }
@@ -197,6 +201,14 @@ impl Consumer {
     /// Stops expecting the types that an operator has told it to skip.
     pub fn add_skips(&mut self, releases: &[StoredRelease]) {
         self.skipped.extend(Releases::of(releases, &self.name).skipped().cloned());
+    }
+
+    /// Adds a command if it has answered it. If it has also listened to it, its inbox proves no execution.
+    pub fn add_command(&mut self, routing: &Routing, releases: &[StoredRelease], asks: &CommandType) {
+        if has_answered(routing, releases, &self.name, asks) && !has_listened(releases, &self.name, &asks.command.name)
+        {
+            self.commands.insert(asks.command.name.clone());
+        }
     }
 
     /// Expects a command that it answered from `since` on, and no longer does. One that it has only stored is missing, too.

@@ -81,7 +81,7 @@ fn add_unknown(report: &mut Report, name: &str, reason: &str) {
     if !report.unknown.iter().any(|known| known.name == name) {
         report.unknown.push(Unknown { name: name.to_owned(), reason: reason.to_owned() });
     }
-    if report.outcome != Outcome::Missing {
+    if !matches!(report.outcome, Outcome::Missing | Outcome::Repeated) {
         report.outcome = Outcome::Unknown;
     }
 }

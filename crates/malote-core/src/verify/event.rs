@@ -8,7 +8,7 @@ use crate::{
     internal::{InboxEntry, positions::skip_marker},
 };
 use chrono::{DateTime, Utc};
-use std::collections::HashMap;
+use std::{collections::HashMap, sync::OnceLock};
 
 /// Keys are only shown, and may be as large as an event.
 const MAX_KEY_BYTES: usize = 200;
@@ -69,6 +69,8 @@ pub(super) struct Event {
     pub rows: Vec<Admission>,
     /// The inbox row that a seek writes instead.
     pub skip_marker: Admission,
+    /// For a command, the first participant that was found to have executed it.
+    pub executed_by: OnceLock<usize>,
     stage: Stage,
     has_default_source: bool,
 }
@@ -104,6 +106,7 @@ impl Event {
             expected_on: None,
             rows,
             skip_marker,
+            executed_by: OnceLock::new(),
             stage,
             has_default_source,
         }

@@ -264,3 +264,21 @@ fn a_loss_from_before_a_subscription_was_corrected_or_became_a_pattern_is_missin
         assert_eq!((report.total.missing, report.total.before_handler), (missing, 1 - missing), "{former}");
     }
 }
+
+#[test]
+fn a_command_is_repeated_if_two_participants_have_executed_it() {
+    let releases = [release("new", &["paid"], 2, 0), release("old", &["paid"], 9, 5), release("old", &["x"], 5, 0)];
+    for (participants, state, outcome) in
+        [(2, "done", Outcome::Repeated), (1, "done", Outcome::Complete), (2, "discarded", Outcome::Complete)]
+    {
+        let mut consumers = found(&Topology::default(), &releases);
+        for consumer in consumers.iter_mut().rev().take(participants) {
+            consumer.commands.insert("paid".into());
+        }
+        let inbox = [admitted(&entry(1, 1), true, state)];
+        let report = compare(consumers, 2, vec![entry(1, 1), copy(2, 1, "new")], &inbox, CatchUp::Done);
+        assert_eq!((report.outcome, report.total.arrived()), (outcome, 1), "{participants} {state}");
+        let is_noted = report.notes.iter().any(|note| note.contains("new and old have executed paid (1 command)"));
+        assert_eq!(is_noted, outcome == Outcome::Repeated);
+    }
+}

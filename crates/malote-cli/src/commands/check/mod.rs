@@ -3,6 +3,8 @@
 #[cfg(feature = "contracts")]
 mod contracts;
 mod declarations;
+#[cfg(feature = "contracts")]
+mod moves;
 mod report;
 mod sagas;
 #[cfg(feature = "contracts")]

@@ -1,6 +1,11 @@
 //! What waits in the services' databases: unfinished sagas, and scheduled, parked and dead messages.
 
-use super::{Args, report::Section, sagas};
+use super::{
+    Args,
+    moves::{self, Consumers},
+    report::Section,
+    sagas,
+};
 use crate::{
     connect::{database::DatabaseArgs, store::Url},
     output::{CommandError, count},
@@ -8,6 +13,7 @@ use crate::{
     shared::contracts::{Checker, stored},
 };
 use futures::future::join_all;
+use malote::{chain, saga::Outline};
 use malote_console::secrets::redacted;
 use malote_core::internal::document::Document;
 use std::collections::BTreeSet;
@@ -24,7 +30,7 @@ pub async fn check(
         section.not_checked.push("unfinished sagas and waiting messages: before a deploy, pass --store".into());
         return Ok(());
     }
-    let mut stored_sagas = BTreeSet::new();
+    let (mut stored_sagas, mut consumers, mut unread) = (Vec::<Outline>::new(), Vec::new(), Vec::new());
     let opened = join_all(databases.iter().map(|(_, url)| url.open_any())).await;
     for ((name, url), store) in databases.iter().zip(opened) {
         let store = match store {
@@ -37,8 +43,15 @@ pub async fn check(
         // a service's first deploy must be able to pass
         if matches!(store.inspect().tables().await, Ok((0, _))) {
             section.not_checked.push(format!("{name}: it has no malote tables yet"));
+            consumers.push((name.as_str(), Consumers::default()));
             store.close().await;
             continue;
+        }
+        if let Some(internal) = store.inspect().internal() {
+            match Box::pin(Consumers::read(internal)).await {
+                Ok(read) => consumers.push((name.as_str(), read)),
+                Err(error) => unread.push(redacted(&format!("moved commands in {name}: {}", chain(&error)))),
+            }
         }
         let before = checker.report.checked.stored_messages;
         let scanned = Box::pin(stored::scan(checker, declared, name, url, &store)).await;
@@ -67,9 +80,11 @@ pub async fn check(
         section.checked.push(format!("{name}: {}", checked.join(", ")));
         let notes = scanned.notes.iter().map(|note| note.strip_prefix("not checked ").unwrap_or(note).to_owned());
         section.not_checked.extend(notes);
-        stored_sagas.extend(scanned.sagas.outlines.into_iter().map(|outline| outline.saga));
+        stored_sagas.extend(scanned.sagas.outlines);
         checker.report.findings.extend(scanned.findings);
     }
+    moves::check(checker.map, &stored_sagas, &consumers, unread, section);
+    let stored_sagas = BTreeSet::from_iter(stored_sagas.into_iter().map(|outline| outline.saga));
     // a database that --store names need not have its service's name
     let is_read =
         |service: &str, saga: &str| stored_sagas.contains(saga) || databases.iter().any(|(name, _)| name == service);

@@ -29,7 +29,8 @@ const ASSUMED_INBOX: TimeDelta = TimeDelta::days(24);
 /// Move the position of a paused consumer
 ///
 /// A seek forward skips events. A seek back delivers those that were never handled, such as skipped ones or those of a new
-/// type; the inbox drops the others. Messages of sagas, parked messages and dead letters are not affected.
+/// type; the inbox drops the others. A saga's command moves only if --type names it. Other messages of sagas, parked
+/// messages and dead letters are not affected.
 #[derive(clap::Args)]
 pub struct SeekArgs {
     /// The new position: now, earliest, or a time or age
@@ -280,6 +281,12 @@ fn effect(name: &str, plan: &Plan, dead: u64, parked: u64, is_dry: bool) -> Effe
             (plan.back() > 0)
                 .then(|| format!("{which} after the new position are delivered, unless the inbox has them.")),
         );
+        if plan.forward() + plan.back() > 0 {
+            lines.push(match plan.request.types.is_empty() {
+                true => "Messages of sagas are not affected. To skip a command, name it with --type.".into(),
+                false => "That includes commands of these types, but no other messages of sagas.".into(),
+            });
+        }
         if parked > 0 && plan.request.to != StartPosition::Earliest {
             let messages = count(parked, "parked message");
             lines.push(format!("Not skipped: {messages}, which will still be delivered; see `malote parked`."));

@@ -212,3 +212,33 @@ async fn a_version_in_rust_must_stay_until_its_sagas_have_ended<S: TestStore>(cl
         "{found}"
     );
 }
+
+#[tokio::test]
+async fn a_moved_command_needs_a_seek_that_names_it() {
+    let Some(old) = migrated_database("trips").await else { return };
+    let new = migrated_database("pay").await.unwrap();
+    let cli =
+        trips("services.trips.store = '${OLD}'\nservices.pay.store = '${NEW}'\n").env("OLD", &old).env("NEW", &new);
+    let (old, new) = (Postgres::connect(&old).await.unwrap(), Postgres::connect(&new).await.unwrap());
+    let fails =
+        || cli.prints(1, "check --store", &["till has answered", "consumer seek pay --type charge.v1 --to now"]);
+    old.run("INSERT INTO malote.release (consumer, id, types, commands) VALUES ('till', gen_random_uuid(), '{charge.v1}', '{}')").await;
+    old.run("INSERT INTO malote.consumer_offset VALUES ('till', 'charge.v1', 0, NULL, 10, 1, now())").await;
+    // so far, it has only listened
+    cli.ends(0, "check --store");
+    old.run("UPDATE malote.release SET commands = types").await;
+    fails();
+
+    new.run("INSERT INTO malote.release (consumer, id, types) VALUES ('pay', gen_random_uuid(), '{charge.v1}')").await;
+    new.run("INSERT INTO malote.consumer_offset VALUES ('pay', 'charge.v1', 0, NULL, 0, 0, now())").await;
+    new.run(
+        "INSERT INTO malote.consumer_seek (consumer, topic, partition, types, origin, target, until, at)
+         VALUES ('pay', 'charge.v1', 0, '[]', 0, 10, 10, now())",
+    )
+    .await;
+    fails();
+    new.run(r#"UPDATE malote.consumer_seek SET types = '["charge.v1"]'"#).await;
+    cli.ends(0, "check --store");
+    new.run("ALTER SCHEMA malote RENAME TO hidden").await;
+    fails();
+}

@@ -104,6 +104,8 @@ pub struct Record<'a> {
     pub subscription: Option<&'a str>,
     /// Whether it belongs to a saga, which would hang or diverge without it.
     pub is_of_saga: bool,
+    /// Whether this process answers it as a participant. Only a seek that names its type moves it.
+    pub is_command: bool,
 }
 
 impl Record<'_> {
@@ -141,7 +143,8 @@ impl Positions {
         let RecordOffset { topic, partition, offset, .. } = record.place;
         let seek = self.seeks.iter().find(|seek| *offset < seek.until && seek.is_in(topic, *partition));
         let moved = seek.filter(|seek| {
-            !record.is_of_saga && (seek.types.is_empty() || seek.types.iter().any(|key| record.matches(key)))
+            let is_named = seek.types.iter().any(|key| record.matches(key));
+            if record.is_of_saga { record.is_command && is_named } else { is_named || seek.types.is_empty() }
         });
         let was_read = seek.is_some_and(|seek| *offset < seek.origin);
         let includes =
@@ -217,11 +220,20 @@ mod tests {
     }
 
     #[test]
-    fn messages_of_sagas_are_never_skipped() {
-        let positions =
-            Positions { seeks: vec![Seek { target: 5, until: 5, ..Seek::default() }], ..Positions::default() };
+    fn a_message_of_a_saga_is_skipped_only_if_it_is_a_named_command() {
         let place = &RecordOffset { topic: String::new(), partition: 0, offset: 4, assignment: 0 };
-        let decide = |is_of_saga| positions.decide(&Record { place, event: None, subscription: Some("a"), is_of_saga });
-        assert_eq!([true, false].map(decide), [Decision::Deliver, Decision::Skip]);
+        for (named, is_of_saga, is_command, expected) in [
+            (None, false, false, Decision::Skip),
+            (None, true, false, Decision::Deliver),
+            (None, true, true, Decision::Deliver),
+            (Some("a"), true, false, Decision::Deliver),
+            (Some("b"), true, true, Decision::Deliver),
+            (Some("a"), true, true, Decision::Skip),
+        ] {
+            let seek = Seek { types: Vec::from_iter(named.map(String::from)), target: 5, until: 5, ..Seek::default() };
+            let positions = Positions { seeks: vec![seek], ..Positions::default() };
+            let record = Record { place, event: None, subscription: Some("a"), is_of_saga, is_command };
+            assert_eq!(positions.decide(&record), expected, "{named:?} {is_of_saga} {is_command}");
+        }
     }
 }

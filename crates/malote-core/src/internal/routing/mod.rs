@@ -11,6 +11,7 @@
 mod commands;
 mod declaration;
 mod give_up;
+mod moves;
 mod order;
 mod releases;
 pub(crate) mod similarity;
@@ -20,6 +21,7 @@ mod traffic;
 pub use commands::*;
 pub use declaration::*;
 pub use give_up::*;
+pub use moves::*;
 pub use order::*;
 pub use releases::*;
 pub use system::*;

@@ -42,6 +42,8 @@ pub struct Report {
 pub enum Outcome {
     /// Events are missing.
     Missing,
+    /// Two consumers have executed the same command of a saga.
+    Repeated,
     /// Something could not be read.
     Unknown,
     /// Events may still arrive.

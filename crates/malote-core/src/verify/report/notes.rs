@@ -11,6 +11,7 @@ impl Report {
         let unhandled = self.undeclared + self.total.before_handler + self.total.skipped;
         match (self.outcome, self.total.arrived()) {
             (Outcome::Missing, _) => format!("{} missing.", are(self.total.missing)),
+            (Outcome::Repeated, _) => "Two services have executed the same commands.".into(),
             _ if self.unmatched > 0 => {
                 format!("{} may be missing through a mistake in the routing.", events(self.unmatched))
             }

@@ -175,6 +175,7 @@ impl<S: ServiceStore> Consumer<S> {
             Some(registration) => registration.reply_to.is_some(),
             None => event.is_some_and(|event| matches!(Address::of(event), Ok(Some(_)))),
         };
-        positions.decide(&Record { place, event, subscription, is_of_saga })
+        let is_command = message.route.is_some_and(|route| route.is_command);
+        positions.decide(&Record { place, event, subscription, is_of_saga, is_command })
     }
 }

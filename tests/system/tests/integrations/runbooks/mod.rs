@@ -23,6 +23,7 @@ async fn run_all(transport: Transport) {
         repairs::replay(&setup).boxed_local(),
         releases::rollback(&setup).boxed_local(),
         releases::unanswered_command(&setup).boxed_local(),
+        releases::moved_command(&setup).boxed_local(),
         consumers::start(&setup).boxed_local(),
         consumers::seek(&setup).boxed_local(),
         consumers::rename_and_retire(&setup).boxed_local(),

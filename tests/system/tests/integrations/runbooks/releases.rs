@@ -76,3 +76,34 @@ pub async fn unanswered_command(setup: &Setup) {
     scene.run("verify").await;
     assert!(!scene.malote(&["status"], 0).await.contains("no longer answers"));
 }
+
+pub async fn moved_command(setup: &Setup) {
+    const COMPLETED: &str = "malote.saga WHERE status = 'completed'";
+    const INVOICES: &str = "handled WHERE n % 3 = 1";
+    let mut scene = Scene::start(setup, "Move a command to another service", Role::Coordinator).await;
+    scene.write(FIXED, "");
+    scene.deploy("mail", Role::Participant, 1).await;
+    until_at_least(&scene.shop, COMPLETED, 3).await;
+    scene.run("pause shop").await;
+    scene.until_shop_paused().await;
+    let before = scene.shop.number("SELECT count(*) FROM malote.outbox WHERE type = 'invoice.v1'").await;
+    until_at_least(&scene.consumer, INVOICES, before).await;
+    replace(&mut scene, Role::ParticipantWithoutInvoice).await;
+    until_at_least(&scene.consumer, "malote.release", 2).await;
+    scene.run("consumer give-up").await;
+
+    let billing = scene.add_service("billing").await;
+    scene.run("pause billing").await;
+    scene.deploy_added("billing", Role::ParticipantForInvoice).await;
+    until_at_least(&billing, "malote.declaration", 1).await;
+    let preview = scene.malote(&["consumer", "seek", "billing", "--to", "now", "--dry-run"], 0).await;
+    assert!(preview.contains("To skip a command, name it with --type"), "{preview}");
+    for command in ["consumer seek", "resume billing", "resume shop"] {
+        scene.run(command).await;
+    }
+    scene.finish(|command| if command.kind == "charge.v1" { Once } else { AtMostOnce }).await;
+    let sagas = scene.sent().await / 3;
+    until_at_least(&scene.shop, COMPLETED, sagas).await;
+    assert_eq!(billing.number(&format!("SELECT count(*) FROM {INVOICES}")).await, sagas - before);
+    scene.run("verify").await;
+}

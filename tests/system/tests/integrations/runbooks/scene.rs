@@ -17,7 +17,7 @@ use std::process::Stdio;
 use system_tests::{Database, Transport};
 
 /// The manual's names of services and topics. They get a suffix, because the broker is shared.
-const NAMES: [&str; 5] = ["shop", "mail", "mailer", "reports", "orders"];
+const NAMES: [&str; 6] = ["shop", "mail", "mailer", "reports", "billing", "orders"];
 
 pub struct Setup {
     pub transport: Transport,
@@ -30,8 +30,8 @@ pub struct Scene<'s> {
     pub runbook: &'static str,
     pub shop: Database,
     pub consumer: Database,
-    /// The URLs of both databases.
-    stores: [String; 2],
+    /// The URLs of both databases, and of those added later.
+    stores: Vec<String>,
     transport: String,
     suffix: String,
     fleet: Fleet,
@@ -71,7 +71,8 @@ impl<'s> Scene<'s> {
         };
         let (shop, shop_url) = Box::pin(create_store(setup.transport)).await;
         let (consumer, consumer_url) = Box::pin(create_store(setup.transport)).await;
-        let (stores, suffix, fleet) = ([shop_url, consumer_url], servers::unique("runbook"), Fleet::new(folder.path()));
+        let (stores, suffix, fleet) =
+            (vec![shop_url, consumer_url], servers::unique("runbook"), Fleet::new(folder.path()));
         let mut scene = Self { setup, runbook, shop, consumer, stores, transport, suffix, fleet, folder };
         scene.spawn("shop", role, 0);
         scene.fleet.ready(0).await;
@@ -99,6 +100,22 @@ impl<'s> Scene<'s> {
         for process in first..self.fleet.size() {
             self.fleet.ready(process).await;
         }
+    }
+
+    /// Adds a service with a database of its own to `malote.toml`, until the next `deploy`.
+    pub async fn add_service(&mut self, name: &str) -> Database {
+        let (db, url) = Box::pin(create_store(self.setup.transport)).await;
+        let settings = std::fs::read_to_string(self.folder.path().join("malote.toml")).unwrap();
+        self.write("malote.toml", &format!("{settings}[services.{}]\nstore = '{url}'\n", self.name(name)));
+        self.stores.push(url);
+        db
+    }
+
+    /// Starts a process of the service that was added last.
+    pub async fn deploy_added(&mut self, name: &str, role: Role) {
+        let (process, store) = (self.fleet.size(), self.stores.len() - 1);
+        self.spawn(name, role, store);
+        self.fleet.ready(process).await;
     }
 
     /// The consumer's running processes.
@@ -179,7 +196,15 @@ impl<'s> Scene<'s> {
     }
 
     pub async fn until_paused(&self) {
-        for url in self.running().map(|process| format!("{}/ready", self.fleet.base(process))) {
+        self.until_standing_by(self.running()).await;
+    }
+
+    pub async fn until_shop_paused(&self) {
+        self.until_standing_by(0..1).await;
+    }
+
+    async fn until_standing_by(&self, processes: impl Iterator<Item = usize>) {
+        for url in processes.map(|process| format!("{}/ready", self.fleet.base(process))) {
             let parts = async || reqwest::get(&url).await.unwrap().text().await.unwrap();
             wait_until("the consumer is paused", parts, |parts| parts.contains(r#" consumer":"standby""#)).await;
         }

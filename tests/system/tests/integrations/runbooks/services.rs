@@ -39,6 +39,7 @@ pub enum Role {
     Coordinator,
     Participant,
     ParticipantWithoutInvoice,
+    ParticipantForInvoice,
     /// Records both types in `handled`.
     Consumer,
     /// The same, but fails for some events.
@@ -123,6 +124,7 @@ async fn run<S: TestStore>(store: S, Settings { role, name, transport, .. }: &Se
         Role::Coordinator => service.sagas(sagas.clone()),
         Role::Participant => service.command(charge::<S::Tx>).command(invoice::<S::Tx>).command(refund::<S::Tx>),
         Role::ParticipantWithoutInvoice => service.command(charge::<S::Tx>).command(refund::<S::Tx>),
+        Role::ParticipantForInvoice => service.command(invoice::<S::Tx>),
         Role::OldConsumer => service.on(placed::<S::Tx>),
         Role::Consumer => service.on(placed::<S::Tx>).on(paid::<S::Tx>),
         Role::Faulty => service.on(faulty::<S::Tx>).on(paid::<S::Tx>).retry(policy),
