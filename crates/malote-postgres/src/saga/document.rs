@@ -85,7 +85,8 @@ impl Postgres {
         if let Some(other) = versions.iter().find(|stored| stored.service != service) {
             return Ok(Err(format!(
                 "service {:?} has a saga of this name in the same schema; choose another name. If the service was \
-                 renamed, update the column saga_document.service",
+                 renamed, none of its sagas may be unfinished: let them end under the old name, then update the column \
+                 saga_document.service",
                 other.service
             )));
         }

@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 
 const KEEP_PARTICIPANT: &str = "Let the participant serve this version too, or deploy after these sagas have ended.";
 const KEEP_DEFINITION: &str = "Keep this version as it is until these sagas have ended, and make changes in a new one.";
+const KEEP_COORDINATOR: &str = "Keep the coordinator and its name until these sagas have ended.";
 const REPLACE_LATEST: &str = "Let the participant serve it too, or give the declared document a higher version.";
 
 /// The saga definitions in a database.
@@ -70,7 +71,10 @@ impl Sagas {
                 scanned,
             };
             match self.documents.iter().find(|(_, it)| (it.name(), it.version()) == (saga, *number)) {
-                Some((coordinator, document)) => version.check_document(coordinator, document, declared),
+                Some((coordinator, document)) => {
+                    version.check_coordinator(coordinator);
+                    version.check_document(coordinator, document, declared);
+                }
                 None => {
                     version.check_outline(self.outlines.iter().find(|it| (&it.saga, &it.version) == (saga, number)))
                 }
@@ -108,6 +112,16 @@ impl Sagas {
 }
 
 impl Version<'_> {
+    /// Deadlines and signals travel on a topic with the coordinator's name.
+    fn check_coordinator(&mut self, stored: &str) {
+        let (map, saga) = (self.map, self.saga);
+        let declaring = Vec::from_iter(map.flow.sagas().filter(|(_, it)| it.saga == saga).map(|(service, _)| service));
+        if let Some(service) = declaring.first().filter(|_| !declaring.contains(&stored)) {
+            let why = format!("their coordinator is {stored}, but {service} declares the saga");
+            self.report(Severity::Error, Subject::new(saga, "", ""), &why, KEEP_COORDINATOR);
+        }
+    }
+
     /// The sidecar runs the stored document, whatever the files have.
     fn check_document(&mut self, coordinator: &str, document: &Document, declared: &[Document]) {
         // a deploy updates an omitted topic only if a declared version omits it too

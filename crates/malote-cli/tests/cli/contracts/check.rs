@@ -242,3 +242,14 @@ async fn a_moved_command_needs_a_seek_that_names_it() {
     new.run("ALTER SCHEMA malote RENAME TO hidden").await;
     fails();
 }
+
+#[tokio::test]
+async fn a_coordinator_keeps_its_name_until_its_sagas_have_ended() {
+    let Some((cli, store)) = deployed().await else { return };
+    ["malote.toml", "trips.json"].iter().for_each(|file| edit(&cli, file, "trips", "tours"));
+    edit(&cli, "malote.toml", "tours.json", "trips.json");
+    cli.prints(1, "check --store", &["their coordinator is trips, but tours declares the saga"]);
+    cli.complains(2, "migrate", &["none of its sagas may be unfinished"]);
+    store.run("UPDATE malote.saga SET status = 'completed', ended_at = now()").await;
+    cli.ends(0, "check --store");
+}
