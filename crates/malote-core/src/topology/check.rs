@@ -167,7 +167,9 @@ impl Topology {
                 continue;
             }
             let given = |route: &Route| route.emits.iter().any(|event| event.name == asks.done.name);
-            if let Some((handler, route)) = handlers.iter().find(|(_, route)| !given(route)) {
+            let is_answered = handlers.iter().any(|(_, route)| given(route));
+            let is_listener = |route: &Route| is_answered && route.emits.is_empty();
+            if let Some((handler, route)) = handlers.iter().find(|(_, route)| !given(route) && !is_listener(route)) {
                 let names: Vec<_> = route.emits.iter().map(|event| event.name.as_str()).collect();
                 let given = if names.is_empty() { "nothing".into() } else { names.join(" | ") };
                 let (command, awaited) = (asks.command.name.clone(), asks.done.name.clone());

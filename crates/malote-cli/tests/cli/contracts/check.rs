@@ -253,3 +253,13 @@ async fn a_coordinator_keeps_its_name_until_its_sagas_have_ended() {
     store.run("UPDATE malote.saga SET status = 'completed', ended_at = now()").await;
     cli.ends(0, "check --store");
 }
+
+#[test]
+fn a_service_may_listen_to_a_command_that_another_answers() {
+    let audit = "services.audit.consumes = [{ type = '*', topic = 'commands' }]";
+    let cli = Cli::new(&[("malote.toml", &(WITH_FILE.replace("strict_mode = true", "") + audit))]);
+    release_with_file(&cli, 1, "charge.v1", &["charge.v1"]);
+    cli.ends(0, "check");
+    release_with_file(&cli, 1, "charge.v1", &["debit.v1"]);
+    cli.prints(1, "check", &["audit returns nothing"]);
+}
