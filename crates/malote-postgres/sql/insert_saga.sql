@@ -10,6 +10,8 @@ ON CONFLICT (id) DO NOTHING
 RETURNING s.origin, (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
        coalesce((SELECT l.compensated_after FROM malote.saga_lost l WHERE l.saga = s.id), 'null') AS compensated_after,
        (SELECT l.saga FROM malote.saga_lost l
-         WHERE l.cause = split_part(s.origin, '.', 4) AND l.saga <> s.id
+         WHERE l.cause = split_part(s.origin, '.', 4)
+           AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
+                  FROM malote.saga_lost own WHERE own.saga = s.id) IS NOT FALSE
            AND coalesce((SELECT strpos(o.origin, l.cause) FROM malote.saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
        NULL::text AS cancellation, false AS unproven

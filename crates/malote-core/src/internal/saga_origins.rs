@@ -170,7 +170,7 @@ pub struct Provenance {
     pub lost: Option<Origin>,
     /// If that one was compensated, the steps that it had sent.
     pub compensated_after: Option<Vec<String>>,
-    /// Until the first step: a lost saga with the same cause and another ID.
+    /// Until the first step: an older lost saga with the same cause and another ID.
     pub twin: Option<Uuid>,
     /// The reason of its accepted cancellation.
     pub cancellation: Option<String>,
@@ -196,13 +196,7 @@ impl Provenance {
 
     /// Whether an operator has to choose before this instance goes forward.
     pub fn is_contested(&self) -> bool {
-        self.rival().is_some() || (self.twin.is_some() && self.continued().is_none())
-    }
-
-    /// Whether the instance has come as far as it had when it was compensated, in commits that a restore has lost.
-    pub fn has_reached_lost_compensation(&self, instance: &Stored) -> bool {
-        let is_sent = |step: &String| instance.legs.iter().any(|leg| leg.id.step == *step && leg.doing.asks > 0);
-        self.continued().is_some() && self.compensated_after.as_ref().is_some_and(|steps| steps.iter().all(is_sent))
+        self.rival().is_some() || self.twin.is_some()
     }
 
     /// The ID of the end event. It is not derived from its cause: after a restore, another message may end the saga.

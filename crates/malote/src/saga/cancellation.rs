@@ -35,14 +35,13 @@ impl<S: ServiceStore> Coordinator<S> {
         next: &Input,
     ) -> Outcome<Option<Overtaken>> {
         let known = self.provenance(tx, instance.id);
-        let was_compensated = known.has_reached_lost_compensation(instance);
+        let lost_steps = known.continued().and(known.compensated_after.clone());
         let Provenance { cancellation: reason, has_unproven_cancellation, .. } = known;
-        let reason = reason.or_else(|| was_compensated.then(|| "it was compensated before a restore".into()));
         let (is_stored, is_scanned) = (reason.is_some(), self.scan.covers(begun));
-        if !is_stored && !has_unproven_cancellation && is_scanned {
+        if !is_stored && lost_steps.is_none() && !has_unproven_cancellation && is_scanned {
             return Ok(None);
         }
-        let cancellation = input(&self.service, reason);
+        let cancellation = input(&self.service, reason.or_else(|| Some("it was compensated before a restore".into())));
         let is_possible = |mut saga: Stored| -> Outcome<bool> {
             Ok(matches!(machine.advance_stored(&mut saga, cancellation.clone())?.verdict, Verdict::Acted))
         };
@@ -52,11 +51,12 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut later = instance.clone();
         // a local step continues within the same turn
         let continues = machine.advance_stored(&mut later, next.clone())?.sends.iter().any(|send| send.local);
+        let was_compensated = lost_steps.is_some_and(|steps| !has_yet_to_send(machine, [instance, &later], &steps));
         let is_last_chance = later.heading == Direction::Do && (continues || !is_possible(later)?);
         if !is_last_chance {
             return Ok(None);
         }
-        if is_stored {
+        if is_stored || was_compensated {
             return Ok(Some(Overtaken::Stored(cancellation)));
         }
         if has_unproven_cancellation {
@@ -67,4 +67,14 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         Ok((!is_scanned).then_some(Overtaken::Unknown))
     }
+}
+
+/// Whether one of these steps is still to come, given the instance before and after a turn. A lost saga may have had
+/// another version, or have taken a step that this one leaves out.
+fn has_yet_to_send(machine: &dyn ErasedSaga, instances: [&Stored; 2], steps: &[String]) -> bool {
+    machine.outline().steps.iter().filter(|step| steps.contains(&step.name)).any(|step| {
+        let asks =
+            |saga: &Stored| saga.legs.iter().filter(|leg| leg.id.step == step.name).map(|leg| leg.doing.asks).max();
+        matches!(instances.map(asks), [None | Some(0), None | Some(1..)])
+    })
 }

@@ -28,7 +28,7 @@ use super::{
 use crate::{Outbox, any_handler::Handle};
 use malote_core::{
     BoxFuture, Class, Envelope, EventType, Failure, Outcome, ServiceStore, Store, StoreError, Transaction,
-    internal::saga_origins::Origin,
+    internal::saga_origins::{Origin, Provenance},
     saga::{
         Decision, Disposition, Entry, EntryKind, ErasedSaga, INSTANCE, IgnoredReason, Input, Loaded, Outline,
         SagaChange, Send, Stored, Verdict,
@@ -322,9 +322,7 @@ impl<S: ServiceStore> Coordinator<S> {
             for send in sends {
                 match send.local {
                     true => inputs.push_back(self.run_local(tx, send, locals).await?),
-                    false => {
-                        commands.push(seal_command(tx, send, (&change.instance, known.origin.as_ref()), &mut log)?)
-                    }
+                    false => commands.push(seal_command(tx, send, (&change.instance, &known), &mut log)?),
                 }
             }
             change.log.extend(log);
@@ -356,15 +354,16 @@ impl<S: ServiceStore> Coordinator<S> {
 fn seal_command<T: Transaction>(
     tx: &mut T,
     send: Send,
-    (instance, origin): (&Stored, Option<&Origin>),
+    (instance, known): (&Stored, &Provenance),
     log: &mut [Entry],
 ) -> Outcome<Envelope> {
     let operation = send.address.operation.clone();
     let clock = tx.sealer().clock.clone();
     tx.sealer().derive_ids_from(None);
     let is_first = send.address.undoes.is_none()
+        && known.lost.is_none()
         && instance.legs.iter().rfind(|leg| leg.id == operation.leg).is_some_and(|leg| leg.doing.asks == 1);
-    let attributes = send.address.headers().into_iter().chain(origin.map(Origin::attribute));
+    let attributes = send.address.headers().into_iter().chain(known.origin.iter().map(Origin::attribute));
     let attributes = attributes.chain(is_first.then(|| (super::FIRST.into(), "true".into())));
     let envelope = seal(tx, send.message, attributes.collect());
     tx.sealer().clock = clock;

@@ -4,7 +4,7 @@
 use super::{incoming::saga_of, notes::execute};
 use crate::Service;
 use malote_core::{
-    Envelope, ServiceStore, StoreError, Transaction,
+    Envelope, RawRecord, ServiceStore, StoreError, Transaction,
     internal::{operator::Query, saga_losses::Losses, saga_origins::Origin},
     saga::{Address, DEFINITION},
     wire,
@@ -33,7 +33,7 @@ impl<S: ServiceStore> Service<S> {
             bounds.sort_by_key(|bounds| bounds.partition);
             let mut unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
             while let Some(ranges) = take_batch(&mut unread) {
-                let records = admin.scan(&topic, &ranges, |_| true).await?;
+                let records = admin.scan(&topic, &ranges, has_origin).await?;
                 for event in records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours) {
                     if let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) {
                         losses.add(saga, origin, Address::of(&event).ok().flatten().map(|address| address.operation));
@@ -49,6 +49,10 @@ impl<S: ServiceStore> Service<S> {
         }
         Ok(())
     }
+}
+
+fn has_origin(record: &RawRecord) -> bool {
+    wire::decode("", record).is_ok_and(|event| Origin::of(&event).is_some())
 }
 
 /// Splits a prefix off each range; `None` if all are empty.

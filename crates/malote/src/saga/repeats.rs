@@ -1,12 +1,13 @@
 //! A participant's checks of a command whose operation it has stored already.
 
 use super::{
-    UnitOfWork,
+    FIRST, UnitOfWork,
     notes::{execute, notes},
     seal,
 };
 use malote_core::{
     Envelope, Failure, Message, Outcome, ServiceStore,
+    inspect::ONLY_FOR,
     internal::{
         operator::Query,
         reply_attributes,
@@ -82,7 +83,10 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         operation: &OperationId,
     ) -> Outcome {
         let origins = Origin::of(command).zip(recalled(self.store, tx, operation).origin);
-        if operation.direction == Direction::Undo || !origins.is_some_and(|(own, first)| own.is_later_than(&first)) {
+        let has = |attribute| command.headers.iter().any(|(name, _)| name == attribute);
+        let is_unaware =
+            origins.is_some_and(|(own, first)| own.is_later_than(&first) || (has(FIRST) && !has(ONLY_FOR)));
+        if operation.direction == Direction::Undo || !is_unaware {
             return Ok(());
         }
         let compensation = OperationId { direction: Direction::Undo, attempt: 1, ..operation.clone() };

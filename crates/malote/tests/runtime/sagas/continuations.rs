@@ -1,13 +1,13 @@
 //! A saga that is started again after a restore agrees with the effects of the lost one.
 
 use super::{
-    origins::{DEAD, PARKED, begin, lose, order, published, restore},
+    origins::{DEAD, PARKED, begin, lose, order, published, restore, with_steps},
     shop::*,
 };
 use crate::common::*;
 use malote::{
     Event,
-    saga::{SagaAction, Sagas, Status},
+    saga::{Saga, SagaAction, Sagas, Status, step},
     with,
 };
 use malote_testkit::conformance::messages::act;
@@ -24,6 +24,12 @@ on_each_store!(
 );
 
 const LOST: &str = "SELECT count(*) FROM malote.saga_lost";
+
+/// Its first step has no compensation.
+fn weighed_order() -> Saga<Order> {
+    let weigh = step("weigh", |order: &Order| Weigh::from(order.id)).within(HOUR).nothing_to_undo();
+    with_steps(Saga::named("purchase", 1).step(weigh), true)
+}
 
 async fn until_waiting<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
     until(sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "approval" && leg.doing.timer.is_some())).await;
@@ -42,8 +48,9 @@ async fn lose_compensated<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, reread
 }
 
 async fn a_lost_compensation_is_repeated_instead_of_the_pivot<S: TestStore>(shop: Shop<S>) {
-    let sagas = shop.sagas([order(true)]);
-    let id = lose_compensated(&shop, &sagas, true).await;
+    let id = lose_compensated(&shop, &shop.sagas([weighed_order()]), true).await;
+    // the new start takes a version that lacks one of the lost steps
+    let sagas = shop.sagas([weighed_order(), with_steps(Saga::named("purchase", 2), true)]);
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(LOST, 1).await;
     begin(&shop, &sagas, id, false, None).await;
@@ -68,7 +75,7 @@ async fn a_lost_refusal_of_the_pivot_keeps_its_path<S: TestStore>(shop: Shop<S>)
 }
 
 async fn a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start<S: TestStore>(shop: Shop<S>) {
-    let sagas = shop.sagas([order(true)]);
+    let sagas = shop.sagas([weighed_order()]);
     let id = lose_compensated(&shop, &sagas, false).await;
     let running = shop.start_all(&sagas).await;
     begin(&shop, &sagas, id, false, None).await;
@@ -106,8 +113,15 @@ async fn a_lost_sagas_cause_starts_nothing_under_another_key<S: TestStore>(shop:
     let lost = lose(&shop, &sagas, &[cause], true).await[0];
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(LOST, 1).await;
-    begin(&shop, &sagas, id, false, cause).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with(&lost.to_string()));
+    for is_lost_too in [true, false] {
+        begin(&shop, &sagas, id, false, cause).await;
+        assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with(&lost.to_string()));
+        if is_lost_too {
+            let note = "INSERT INTO malote.saga_lost (saga, origin, at) SELECT id, origin, started_at FROM malote.saga";
+            shop.order.execute(note).await;
+            restore(&shop.order, false).await;
+        }
+    }
     assert_eq!(published(&shop.order, "true").await, 0);
 
     // an event may start several sagas

@@ -40,10 +40,13 @@ pub const PARKED: &str = "SELECT count(*) FROM malote.parked";
 
 /// Its commands do not show the state. It waits for a ping if `waits`.
 pub fn order(waits: bool) -> Saga<Order> {
+    with_steps(Saga::named("purchase", 1), waits)
+}
+
+pub fn with_steps(saga: Saga<Order>, waits: bool) -> Saga<Order> {
     let end = |n: i64| move |order: &Order| Pong { key: order.id.to_string(), n };
     let release = malote::saga::compensation(|order: &Order| Release::from(order.id));
-    let saga = Saga::named("purchase", 1)
-        .step(step("reserve", |order: &Order| Reserve::from(order.id)).within(HOUR).undone_by(release));
+    let saga = saga.step(step("reserve", |order: &Order| Reserve::from(order.id)).within(HOUR).undone_by(release));
     let saga = if waits { saga.step(wait_for::<Order, Ping>("approval", HOUR)) } else { saga };
     let charge = step("charge", |order: &Order| Charge { order: order.id, note: "first".into() });
     saga.step(charge.within(HOUR).pivot()).on_end(Status::Completed, end(1)).on_end(Status::Compensated, end(2))
