@@ -293,6 +293,7 @@ statements!(Statements in "":
     load_token_key,
     lock_action_requests,
     remove_seek,
+    reopen_discarded,
     reopen_inbox,
     restore_cancellations,
     retire_consumer,

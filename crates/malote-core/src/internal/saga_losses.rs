@@ -17,8 +17,7 @@ pub struct Losses(BTreeMap<Uuid, Vec<Trace>>);
 /// The messages with one origin.
 struct Trace {
     origin: Origin,
-    steps: BTreeSet<String>,
-    has_compensated: bool,
+    answered: BTreeSet<OperationId>,
 }
 
 impl Losses {
@@ -26,13 +25,10 @@ impl Losses {
     pub fn add(&mut self, saga: Uuid, origin: Origin, operation: Option<OperationId>) {
         let traces = self.0.entry(saga).or_default();
         let index = traces.iter().position(|trace| trace.origin == origin).unwrap_or_else(|| {
-            traces.push(Trace { origin, steps: BTreeSet::new(), has_compensated: false });
+            traces.push(Trace { origin, answered: BTreeSet::new() });
             traces.len() - 1
         });
-        if let Some(OperationId { leg, direction, .. }) = operation {
-            traces[index].steps.insert(leg.step);
-            traces[index].has_compensated |= direction == Direction::Undo;
-        }
+        traces[index].answered.extend(operation);
     }
 
     /// The rows for `save_lost_sagas.sql`. Of rivals, only the oldest counts: the others were held.
@@ -41,23 +37,23 @@ impl Losses {
             let origins = || traces.iter().map(|trace| &trace.origin);
             let unexpired = origins().filter(|it| origins().all(|other| other.relation(it) != Relation::Expired));
             let origin = unexpired.min_by_key(|origin| origin.born)?;
-            let own = || traces.iter().filter(|trace| origin.relation(&trace.origin) == Relation::Same);
-            let steps = BTreeSet::from_iter(own().flat_map(|trace| &trace.steps));
-            let compensated_after = own().any(|trace| trace.has_compensated).then(|| ascii_json(&steps));
+            let own = traces.iter().filter(|trace| origin.relation(&trace.origin) == Relation::Same);
+            let answered = BTreeSet::from_iter(own.flat_map(|trace| &trace.answered));
             Some(json!({
-                "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "compensated_after": compensated_after,
+                "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "answered": ascii_json(&answered),
+                "is_compensated": answered.iter().any(|operation| operation.direction == Direction::Undo),
             }))
         })
     }
 }
 
 /// A name that the database's encoding lacks would fail every scan.
-fn ascii_json(steps: &BTreeSet<&String>) -> String {
+fn ascii_json(operations: &BTreeSet<&OperationId>) -> String {
     let escape = |unit| match u8::try_from(unit) {
         Ok(byte @ ..128) => char::from(byte).to_string(),
         _ => format!("\\u{unit:04x}"),
     };
-    json!(steps).to_string().encode_utf16().map(escape).collect()
+    Value::from_iter(operations.iter().map(ToString::to_string)).to_string().encode_utf16().map(escape).collect()
 }
 
 /// What a database has of the saga that an end event names.
@@ -106,7 +102,7 @@ mod tests {
     use crate::saga::LegId;
 
     #[test]
-    fn the_oldest_unexpired_instance_counts_with_the_steps_of_its_continuations() {
+    fn the_oldest_unexpired_instance_counts_with_the_replies_of_its_continuations() {
         let (saga, mut losses) = (Uuid::nil(), Losses::default());
         for (origin, step, direction) in [
             (origin(30, 5, "b"), "rival", Direction::Do),
@@ -118,7 +114,7 @@ mod tests {
         }
         let row = losses.into_rows().next().unwrap();
         assert_eq!(row["origin"], origin(10, 5, "ac").to_string());
-        assert_eq!(row["compensated_after"], r#"["first","\u00e9\ud834\udd1e"]"#);
+        assert_eq!(row["answered"], format!(r#"["{saga}:do:1:first","{saga}:undo:1:\u00e9\ud834\udd1e"]"#));
     }
 
     #[test]

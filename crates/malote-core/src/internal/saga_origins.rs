@@ -3,7 +3,7 @@
 use crate::{
     Envelope,
     rows::{Column, Columns, FromRow, Unreadable, Value},
-    saga::{Status, Stored},
+    saga::{Direction, OperationId, Status, Stored},
 };
 use serde_json::value::RawValue;
 use sha2::{Digest, Sha256};
@@ -168,8 +168,8 @@ pub struct Provenance {
     pub origin: Option<Origin>,
     /// The oldest among the lost instances with this ID.
     pub lost: Option<Origin>,
-    /// If that one was compensated, the steps that it had sent.
-    pub compensated_after: Option<Vec<String>>,
+    /// The operations of that one which have replies.
+    answered: Vec<OperationId>,
     /// Until the first step: an older lost saga with the same cause and another ID.
     pub twin: Option<Uuid>,
     /// The reason of its accepted cancellation.
@@ -194,6 +194,16 @@ impl Provenance {
         self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Same)
     }
 
+    /// The answered operations of the lost saga that this instance continues.
+    pub fn lost_replies(&self) -> &[OperationId] {
+        if self.continued().is_some() { &self.answered } else { &[] }
+    }
+
+    /// Whether a compensation is among those.
+    pub fn was_compensated(&self) -> bool {
+        self.lost_replies().iter().any(|operation| operation.direction == Direction::Undo)
+    }
+
     /// Whether an operator has to choose before this instance goes forward.
     pub fn is_contested(&self) -> bool {
         self.rival().is_some() || self.twin.is_some()
@@ -216,7 +226,7 @@ impl FromRow for Provenance {
         Ok(Self {
             origin: row.get("origin")?,
             lost: row.get("lost")?,
-            compensated_after: row.json("compensated_after")?,
+            answered: row.json::<Vec<String>>("answered")?.iter().filter_map(|id| id.parse().ok()).collect(),
             twin: row.get("twin")?,
             cancellation: row.get("cancellation")?,
             has_unproven_cancellation: row.get::<Option<bool>>("unproven")?.unwrap_or(false),

@@ -110,6 +110,7 @@ statements! {
     remove_pause,
     remove_seek,
     remove_type_limit,
+    reopen_discarded,
     reopen_inbox,
     request_action,
     request_actions,

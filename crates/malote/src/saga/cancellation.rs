@@ -2,11 +2,11 @@
 //! of each accepted cancellation, which is applied before any input that would make it too late. So is a compensation
 //! that a restore has lost: its participants have undone their steps, but would repeat their stored replies.
 
-use super::{coordinator::Coordinator, notes::execute};
+use super::{catch_up::has_yet_to_send, coordinator::Coordinator, notes::execute};
 use malote_core::{
     Outcome, ServiceStore,
     inspect::AuditInfo,
-    internal::{operator::Query, saga_origins::Provenance},
+    internal::operator::Query,
     saga::{Direction, ErasedSaga, Input, SagaAction, Stored, Verdict},
 };
 use std::time::Instant;
@@ -35,10 +35,9 @@ impl<S: ServiceStore> Coordinator<S> {
         next: &Input,
     ) -> Outcome<Option<Overtaken>> {
         let known = self.provenance(tx, instance.id);
-        let lost_steps = known.continued().and(known.compensated_after.clone());
-        let Provenance { cancellation: reason, has_unproven_cancellation, .. } = known;
+        let (reason, has_unproven_cancellation) = (known.cancellation.clone(), known.has_unproven_cancellation);
         let (is_stored, is_scanned) = (reason.is_some(), self.scan.covers(begun));
-        if !is_stored && lost_steps.is_none() && !has_unproven_cancellation && is_scanned {
+        if !is_stored && !known.was_compensated() && !has_unproven_cancellation && is_scanned {
             return Ok(None);
         }
         let cancellation = input(&self.service, reason.or_else(|| Some("it was compensated before a restore".into())));
@@ -51,7 +50,8 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut later = instance.clone();
         // a local step continues within the same turn
         let continues = machine.advance_stored(&mut later, next.clone())?.sends.iter().any(|send| send.local);
-        let was_compensated = lost_steps.is_some_and(|steps| !has_yet_to_send(machine, [instance, &later], &steps));
+        let was_compensated =
+            known.was_compensated() && !has_yet_to_send(machine, [instance, &later], known.lost_replies());
         let is_last_chance = later.heading == Direction::Do && (continues || !is_possible(later)?);
         if !is_last_chance {
             return Ok(None);
@@ -67,14 +67,4 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         Ok((!is_scanned).then_some(Overtaken::Unknown))
     }
-}
-
-/// Whether one of these steps is still to come, given the instance before and after a turn. A lost saga may have had
-/// another version, or have taken a step that this one leaves out.
-fn has_yet_to_send(machine: &dyn ErasedSaga, instances: [&Stored; 2], steps: &[String]) -> bool {
-    machine.outline().steps.iter().filter(|step| steps.contains(&step.name)).any(|step| {
-        let asks =
-            |saga: &Stored| saga.legs.iter().filter(|leg| leg.id.step == step.name).map(|leg| leg.doing.asks).max();
-        matches!(instances.map(asks), [None | Some(0), None | Some(1..)])
-    })
 }

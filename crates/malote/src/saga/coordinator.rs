@@ -254,8 +254,8 @@ impl<S: ServiceStore> Coordinator<S> {
             tracing::warn!(service = %self.service, saga = %to.saga, "left alone: no code for version {version} of {name}");
             return Err(to.lacking());
         };
+        self.require_caught_up(tx, machine, &instance, (&to, &input))?;
         match &input {
-            Input::Act(..) => Box::pin(self.defer_until_caught_up(tx, machine, &instance, &to)).await?,
             _ if to.sender.is_some() => {}
             Input::Deadline(timer) if early_timer::is_early(&instance, timer) => {
                 Box::pin(self.postpone(tx, &instance, (&to, envelope, &**timer))).await?;
@@ -330,6 +330,9 @@ impl<S: ServiceStore> Coordinator<S> {
                 tracing::debug!(service = %self.service, saga = %change.instance.id, "{}", status.as_str());
                 if let Some(event) = machine.end_event(&change.instance).map_err(Failure::reject)? {
                     let id = known.end_event_id(change.instance.id, status);
+                    if known.continued().is_some() {
+                        Box::pin(self.reopen_end(tx, id)).await?;
+                    }
                     let names =
                         |origin: &Origin| [(INSTANCE.into(), change.instance.id.to_string()), origin.attribute()];
                     commands.push(Envelope { id, ..seal(tx, event, known.origin.iter().flat_map(names).collect())? });

@@ -79,10 +79,9 @@ impl Recipient {
     }
 
     pub fn catching_up(&self) -> Failure {
-        Failure::defer(
-            PARKED_DELAY,
-            format!("saga {}: this cancellation waits for its start and its parked replies", self.saga),
-        )
+        let why = "it may not turn back before it has caught up with the saga that a restore has lost; if it waits for an \
+                   erased signal, skip that step";
+        Failure::unsupported(PARKED_DELAY, format!("saga {}: {why}", self.saga))
     }
 
     pub fn timer_not_set(&self) -> Failure {

@@ -26,7 +26,8 @@ impl<S: ServiceStore> Service<S> {
         let is_ours = |event: &Envelope| {
             event.headers.iter().any(|(name, value)| name == DEFINITION && coordinator.newest(value).is_some())
         };
-        let topics = BTreeSet::from_iter(coordinator.routes().into_iter().map(|route| route.consumes.topic));
+        let consumed = coordinator.routes().into_iter().map(|route| (route.consumes.name, route.consumes.topic));
+        let (types, topics): (BTreeSet<_>, BTreeSet<_>) = consumed.unzip();
         let (stored, mut losses) = (store.offsets(&self.name).await?, Losses::default());
         for topic in topics {
             let mut bounds = admin.bounds(&self.name, std::slice::from_ref(&topic), SystemTime::now()).await?;
@@ -36,7 +37,9 @@ impl<S: ServiceStore> Service<S> {
                 let records = admin.scan(&topic, &ranges, has_origin).await?;
                 for event in records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours) {
                     if let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) {
-                        losses.add(saga, origin, Address::of(&event).ok().flatten().map(|address| address.operation));
+                        // commands and notices name an operation too
+                        let reply = Address::of(&event).ok().flatten().filter(|_| types.contains(&event.kind));
+                        losses.add(saga, origin, reply.map(|address| address.operation));
                     }
                 }
             }

@@ -15,6 +15,7 @@
 mod acts;
 mod cancellation;
 mod cancellation_scan;
+mod catch_up;
 mod coordinator;
 #[cfg(any(feature = "postgres", feature = "sqlite"))]
 mod deferred_start;

@@ -2,8 +2,9 @@
 //! no row and use up the event's ID, or would change the row of another order.
 
 use super::{
+    coordinator::Coordinator,
     incoming::{held, not_found, saga_of},
-    notes::fetch,
+    notes::{execute, fetch},
 };
 use crate::Service;
 use malote_core::{
@@ -38,5 +39,13 @@ impl<S: ServiceStore> Service<S> {
                 "this event ends a lost saga, and another has the ID {saga} now; reconcile the lost one, then discard this"
             ))),
         }))
+    }
+}
+
+impl<S: ServiceStore> Coordinator<S> {
+    /// Lets a continuation's end event pass the inbox, although an operator has removed the lost one, which had its ID.
+    pub(super) async fn reopen_end(&self, tx: &mut S::Tx, event: Uuid) -> Result<(), StoreError> {
+        let query = Query::new("reopen_discarded").bind(&*self.service).bind(event);
+        execute(self.store(), tx, "reopening a discarded end event", query).await.map(drop)
     }
 }

@@ -5,7 +5,7 @@ use super::{coordinator::Coordinator, incoming::Recipient, lane_key_of};
 use malote_core::{
     Lane, LaneState, Outcome, ServiceStore,
     deadlines::LAG,
-    saga::{CommandType, ErasedSaga, Status, Stored},
+    saga::{CommandType, ErasedSaga, Stored},
 };
 use std::collections::BTreeSet;
 
@@ -27,26 +27,6 @@ impl<S: ServiceStore> Coordinator<S> {
             true => Err(to.answer_parked()),
             false => Ok(()),
         }
-    }
-
-    /// Defers the cancellation of a continuation, which would otherwise compensate fewer steps than the lost saga had sent.
-    pub(super) async fn defer_until_caught_up(
-        &self,
-        tx: &mut S::Tx,
-        machine: &dyn ErasedSaga,
-        instance: &Stored,
-        to: &Recipient,
-    ) -> Outcome {
-        let known = self.provenance(tx, instance.id);
-        // those messages may be waiting for an unproven cancellation
-        let may_wait = to.given_up.is_none() && !known.has_unproven_cancellation;
-        if !may_wait || known.continued().is_none() || instance.status != Status::Running {
-            return Ok(());
-        }
-        let timers = instance.legs.iter().filter_map(|leg| leg.doing.timer.as_deref());
-        let lanes = BTreeSet::from_iter(timers.flat_map(|timer| answer_lanes(machine, instance, timer)));
-        let states = self.store().lanes(tx, &self.consumer, &Vec::from_iter(lanes)).await?;
-        if instance.legs.is_empty() || states.contains(&LaneState::Busy) { Err(to.catching_up()) } else { Ok(()) }
     }
 }
 

@@ -22,6 +22,15 @@ impl Scene {
         self.execute(&format!("SELECT malote.publish('{kind}', '{{}}', 'k', headers => '{headers}')")).await;
     }
 
+    async fn insert_saga(&self, origin: &str) {
+        let start = format!(
+        "INSERT INTO malote.saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)
+             VALUES ('{}', 's', 1, 'running', 'do', false, '{{}}', '[]', 0, 1, '[]', '{origin}')",
+        Uuid::nil()
+    );
+        self.execute(&start).await;
+    }
+
     async fn reply(&self, call: Call, kind: &str) {
         let mut tx = self.admit(&call).await.unwrap();
         run(&mut tx, &format!("SELECT malote.reply('{kind}', '[1]', topic => 'replies')")).await.unwrap();
@@ -85,14 +94,21 @@ async fn a_services_command_to_itself_needs_the_saga_that_sent_it() {
     });
     scene.execute(&format!("SELECT malote.publish('do', '[1]', 'k', headers => '{headers}')")).await;
     scene.until_rows("SELECT error FROM malote.parked WHERE error LIKE '%not found%'", 1).await;
-    let start = format!(
-        "INSERT INTO malote.saga (id, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)
-         VALUES ('{}', 's', 1, 'running', 'do', false, '{{}}', '[]', 0, 1, '[]', '{new}')",
-        Uuid::nil()
-    );
-    scene.execute(&start).await;
+    scene.insert_saga(&new).await;
     scene.until_rows("SELECT reason FROM malote.dead WHERE reason LIKE '%belongs to a lost saga%'", 1).await;
     assert!(!scene.has_request());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_services_own_end_event_needs_its_saga() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    let origin = format!("1.0.{}", "a".repeat(16));
+    let headers = json!({ "malotesagaid": Uuid::nil(), "malotesagaorigin": origin, "source": "app" });
+    scene.execute(&format!("SELECT malote.publish('ping', '[1]', 'k', headers => '{headers}')")).await;
+    scene.until_rows("SELECT error FROM malote.parked WHERE error LIKE '%not found%'", 1).await;
+    assert!(!scene.has_request());
+    scene.insert_saga(&origin).await;
+    assert_eq!(scene.next().await.event()["data"], json!([1]));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -18,6 +18,7 @@ on_each_store!(
     a_lost_refusal_of_the_pivot_keeps_its_path,
     a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start,
     a_deadline_fires_although_that_of_the_lost_saga_was_erased,
+    a_paid_saga_whose_messages_were_erased_does_not_time_out_and_its_end_is_handled,
     a_lost_sagas_cause_starts_nothing_under_another_key,
     a_lost_end_event_reaches_its_own_service_only_with_its_saga,
     a_rival_between_two_restores_leaves_nothing_to_the_original,
@@ -29,6 +30,10 @@ const LOST: &str = "SELECT count(*) FROM malote.saga_lost";
 fn weighed_order() -> Saga<Order> {
     let weigh = step("weigh", |order: &Order| Weigh::from(order.id)).within(HOUR).nothing_to_undo();
     with_steps(Saga::named("purchase", 1).step(weigh), true)
+}
+
+async fn erase<S: TestStore>(store: &S, saga: Uuid) {
+    store.erase(&act(), &saga.to_string(), false).await.unwrap();
 }
 
 async fn until_waiting<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
@@ -101,11 +106,35 @@ async fn a_deadline_fires_although_that_of_the_lost_saga_was_erased<S: TestStore
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(PARKED, 3).await;
     running.stop().await;
-    for table in ["parked", "lane"] {
-        shop.order.execute(&format!("DELETE FROM malote.{table}")).await;
-    }
+    erase(&shop.order, id).await;
     time_out().await;
     assert_eq!(shop.order.count("SELECT count(*) FROM malote.scheduled").await, 0);
+}
+
+async fn a_paid_saga_whose_messages_were_erased_does_not_time_out_and_its_end_is_handled<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id, ends) = (shop.sagas([order(true)]), Uuid::now_v7(), Log::default());
+    let listen = || start(shop.participants().with(shop.coordinator(&sagas).on(with(ends.clone(), hear::<S::Tx>))));
+    let running = listen().await;
+    begin(&shop, &sagas, id, false, None).await;
+    sagas.signal_now(id, &ping("k", 1)).await.unwrap();
+    ends.until(|ends| ends.len() == 1).await;
+    running.stop().await;
+    restore(&shop.order, true).await;
+    let running = listen().await;
+    shop.order.until_count(PARKED, 4).await;
+    running.stop().await;
+    erase(&shop.order, id).await;
+
+    let running = listen().await;
+    begin(&shop, &sagas, id, false, None).await;
+    until_waiting(&sagas, id).await;
+    shop.order.execute(&format!("UPDATE malote.scheduled SET due_at = {}", S::NOW)).await;
+    shop.order.until_count(&format!("{PARKED} WHERE error LIKE '%has caught up%'"), 1).await;
+    let skip = SagaAction::Skip { step: "approval".into(), answer: serde_json::to_string(&ping("k", 1)).ok() };
+    assert!(!sagas.act(&act(), id, &skip).await.unwrap().denied);
+    assert_eq!(ends.until(|ends| ends.len() == 2).await[1].n, 1);
+    running.stop().await;
+    assert_eq!([Release::TYPE, Charge::TYPE].map(|kind| shop.script.times(kind, id)), [0, 1]);
 }
 
 async fn a_lost_sagas_cause_starts_nothing_under_another_key<S: TestStore>(shop: Shop<S>) {

@@ -151,7 +151,7 @@ async fn participants_refuse_another_start_that_precedes_the_lost_messages<S: Te
 
 async fn a_start_with_the_state_or_the_cause_of_a_lost_saga_continues_it<S: TestStore>(shop: Shop<S>) {
     let (sagas, cause) = (shop.sagas([order(true)]), Some(Uuid::now_v7()));
-    let ids = lose(&shop, &sagas, &[cause, cause], true).await;
+    let ids = lose(&shop, &sagas, &[Some(Uuid::now_v7()), cause], true).await;
     begin(&shop, &sagas, ids[0], false, None).await;
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(&format!("SELECT count(*) FROM malote.saga_lost WHERE saga = '{}'", ids[1]), 1).await;
@@ -289,7 +289,7 @@ async fn a_lost_cancellation_waits_for_the_start_of_its_continuation(store: Post
     store.execute("UPDATE malote.lane SET due_at = now() + interval '10 minutes' WHERE key NOT LIKE '%(saga%'").await;
     call(&store, "start", &[state]).await;
     let (running, _) = coordinate(&store, log).await;
-    store.until_count(&format!("{PARKED} WHERE error LIKE '%waits for its start%'"), 1).await;
+    store.until_count(&format!("{PARKED} WHERE error LIKE '%has caught up%'"), 1).await;
     store.execute("UPDATE malote.lane SET due_at = now() WHERE key NOT LIKE '%(saga%'").await;
     documents::until(&store, "a", "/status", "compensated").await;
     running.stop().await;
