@@ -195,6 +195,8 @@ fn an_alarm_covers_every_kind_of_finding_that_needs_attention() {
             Kind::Parked => "malote_parked_oldest_age_seconds",
             // a process sees one database, in which a former participant parks the commands
             Kind::NoHandler | Kind::UnansweredCommand => "malote_unhandled_oldest_age_seconds",
+            // no process sees both databases
+            Kind::DuplicateParticipant => continue,
             Kind::PendingActions => "malote_saga_open_acts",
             Kind::OldTransaction => "malote_oldest_transaction_age_seconds",
             Kind::LargeWal => "malote_sqlite_wal_bytes",

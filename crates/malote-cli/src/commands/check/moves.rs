@@ -1,14 +1,19 @@
 //! Finds a participant that would execute the commands that another service has answered.
 
 use super::report::Section;
+use crate::input::clock;
 use malote::{EventType, StoreError, topology::Map};
 use malote_core::{
     Release,
+    inspect::{AuditFilter, AuditRow, Inspect},
     internal::{
         InternalStore, ReleaseRow, StoredOffset,
         operator::Operator,
         positions::PendingSeek,
-        routing::{Activity, Routing, StoredRelease, has_answered, sent_commands},
+        routing::{
+            Activity, Releases, Routing, SKIP_OUTCOME, StoredRelease, has_answered, has_listened, is_answering,
+            last_answering, sent_commands,
+        },
     },
     saga::{CommandType, Outline},
 };
@@ -17,6 +22,10 @@ use std::{
     time::Duration,
 };
 
+/// How many audit entries of each action are read.
+const MAX_ACTIONS: u32 = 1_000;
+const RUNBOOK: &str = "See \"Move a command to another service\" in the manual.";
+
 /// The consumers of one database.
 #[derive(Default)]
 pub struct Consumers {
@@ -24,10 +33,12 @@ pub struct Consumers {
     releases: Vec<StoredRelease>,
     offsets: BTreeMap<String, Vec<StoredOffset>>,
     seeks: Vec<PendingSeek>,
+    /// Seeks and give-ups, with their ages. Only the audit log keeps them after they have ended.
+    actions: Vec<(AuditRow, Duration)>,
 }
 
 impl Consumers {
-    pub async fn read(store: &dyn InternalStore) -> Result<Self, StoreError> {
+    pub async fn read(store: &dyn InternalStore, inspect: &dyn Inspect) -> Result<Self, StoreError> {
         let releases: Vec<StoredRelease> = match store.stored_releases(None).await {
             Ok(releases) => releases,
             // the schema of malote 0.4 has no commands
@@ -40,32 +51,63 @@ impl Consumers {
             let rows = store.offsets(&name).await?;
             offsets.insert(name, rows);
         }
-        Ok(Self { routing, releases, offsets, seeks: Operator::new(store).pending_seeks().await? })
+        let (now, mut actions) = (clock::now(), Vec::new());
+        for act in ["consumer seek", "give-up"] {
+            let filter = AuditFilter { act: Some(act.into()), ..AuditFilter::default() };
+            for row in inspect.audit_of(&filter, MAX_ACTIONS).await? {
+                let age = (now - row.at).to_std().unwrap_or_default();
+                actions.push((row, age));
+            }
+        }
+        Ok(Self { routing, releases, offsets, seeks: Operator::new(store).pending_seeks().await?, actions })
     }
 
-    /// The sum of a consumer's offsets in a topic, if it has any.
-    fn position(&self, consumer: &str, topic: &str) -> Option<i64> {
-        self.offsets
-            .get(consumer)?
+    /// The offset from which a consumer would execute a command in a partition.
+    fn position(&self, consumer: &str, EventType { name, topic }: &EventType, partition: i32) -> i64 {
+        let mut seeks = self.seeks.iter().filter(|of| of.consumer == consumer).map(|of| &of.seek);
+        let target = seeks.find(|of| of.is_in(topic, partition) && of.types.contains(name)).map(|of| of.target);
+        let mut rows = self.offsets.get(consumer).into_iter().flatten();
+        let stored = rows.find(|row| row.topic == *topic && row.partition == partition).map(|row| row.offset);
+        target.max(stored).unwrap_or(0)
+    }
+
+    /// The time since a consumer last received a command.
+    fn received(&self, consumer: &str, command: &EventType) -> Option<Duration> {
+        let mut rows = self.routing.traffic.iter().filter(|row| row.activity == Activity::Received);
+        rows.find(|row| row.service == consumer && row.event == *command).map(|row| row.last)
+    }
+
+    /// The time since a consumer was last known to answer a command.
+    fn answered(&self, consumer: &str, command: &EventType) -> Option<Duration> {
+        let silent = last_answering(&self.releases, consumer, &command.name)?.release.silent;
+        let received =
+            self.received(consumer, command).filter(|_| !has_listened(&self.releases, consumer, &command.name));
+        Some(received.map_or(silent, |age| age.min(silent)))
+    }
+
+    fn last_action(&self, target: &str, has_outcome: impl Fn(&str) -> bool) -> Option<Duration> {
+        self.actions
             .iter()
-            .filter(|row| row.topic == topic)
-            .map(|row| row.offset)
-            .reduce(i64::saturating_add)
+            .filter(|(row, _)| row.target == target && has_outcome(&row.outcome))
+            .map(|(_, age)| *age)
+            .min()
     }
 
-    /// Whether a consumer already reads a command's topic, or is going to skip the retained commands.
-    fn is_prepared(&self, consumer: &str, EventType { name, topic }: &EventType) -> bool {
-        let mut declared = self.routing.declared().filter(|of| of.service() == consumer).peekable();
-        let subscribes =
-            declared.peek().is_none() || declared.flat_map(|of| of.subscriptions()).any(|of| of.topic == *topic);
-        let mut traffic =
-            self.routing.traffic.iter().filter(|row| row.service == consumer && row.event.topic == *topic);
-        let has_read = traffic.any(|row| !matches!(row.activity, Activity::Published | Activity::Replayed));
-        // a seek stores offsets even if it skips no command
-        let mut seeks = self.seeks.iter().filter(|of| of.consumer == consumer && of.seek.topic == *topic);
-        subscribes
-            && self.position(consumer, topic).is_some()
-            && (has_read || seeks.all(|of| of.seek.types.contains(name)))
+    /// Whether a consumer has skipped to the end of a command's topic, or has answered the command, within this time.
+    fn has_taken_over(&self, consumer: &str, command: &EventType, within: Duration) -> bool {
+        let seek = self.last_action(&format!("consumer {consumer}"), |outcome| {
+            outcome.contains(" to the end") && outcome.split([' ', ',']).any(|word| word == command.name)
+        });
+        let answers = last_answering(&self.releases, consumer, &command.name).is_some()
+            && Releases::of(&self.releases, consumer).skipped().all(|kind| *kind != command.name);
+        let received = self.received(consumer, command).filter(|_| answers);
+        seek.into_iter().chain(received).any(|age| age <= within)
+    }
+
+    /// Whether an operator has told a consumer to skip a command, and it has not taken it back.
+    fn has_given_up(&self, consumer: &str, command: &EventType) -> bool {
+        self.last_action(&format!("consumer {consumer}, type {}", command.name), |outcome| outcome == SKIP_OUTCOME)
+            .is_some_and(|age| !self.has_taken_over(consumer, command, age))
     }
 }
 
@@ -110,30 +152,39 @@ fn check_participant(
     let EventType { name, topic } = command;
     let own = databases.iter().find(|(database, _)| *database == service);
     let own = own.or_else(|| databases.iter().find(|(_, of)| of.offsets.contains_key(service))).map(|(_, of)| of);
-    if own.is_some_and(|own| own.is_prepared(service, command)) {
-        return;
-    }
-    let position = own.and_then(|own| own.position(service, topic)).unwrap_or(0);
     // a new name in the same database is held back until an operator decides
     let is_renamed = |former: &str| {
         own.is_some_and(|own| own.offsets.contains_key(former)) && map.flow.services.iter().all(|of| of.name != former)
     };
-    let mut all = databases.iter().flat_map(|(_, of)| of.offsets.keys().map(move |other| (of, other.as_str())));
-    let former = all.find(|&(of, other)| {
-        other != service
-            && !is_renamed(other)
-            && of.position(other, topic) > Some(position)
-            && has_answered(&of.routing, &of.releases, other, asks)
+    let all = databases.iter().flat_map(|(_, of)| of.offsets.keys().map(move |other| (of, other.as_str())));
+    let others = Vec::from_iter(all.filter(|&(of, other)| {
+        other != service && !is_renamed(other) && has_answered(&of.routing, &of.releases, other, asks)
+    }));
+    let current = others.iter().find(|&&(of, other)| is_answering(&of.routing, &of.releases, other, asks, topic));
+    let former = others.iter().find(|&&(of, other)| {
+        let mut rows = of.offsets[other].iter().filter(|row| row.topic == *topic);
+        // on a shared topic, the former participant may be ahead long after the move
+        rows.any(|row| row.offset > own.map_or(0, |own| own.position(service, command, row.partition)))
+            && !own.zip(of.answered(other, command)).is_some_and(|(own, age)| own.has_taken_over(service, command, age))
     });
-    let Some((_, former)) = former else { return };
-    match own {
-        Some(_) => section.errors.push(format!(
-            "{service} would execute every retained {name} on topic {topic} again, which {former} has answered\n\
-             Pause {service}, deploy it, and run `malote consumer seek {service} --type {name} --to now` before you \
-             resume it. See \"Move a command to another service\" in the manual."
+    let seek = format!(
+        "Pause {service}, deploy it, and run `malote consumer seek {service} --type {name} --to now` before you resume it. {RUNBOOK}"
+    );
+    match (own, current, former) {
+        (Some(_), Some((_, other)), _) => section.errors.push(format!(
+            "{service} would execute each {name} on topic {topic}, which {other} has answered and still answers\n\
+             Deploy {other} without the handler and run `malote consumer give-up {other} --type {name} --skip`, or retire it. {seek}"
         )),
-        None => section.not_checked.push(format!(
-            "whether {service} would repeat the {name} that {former} has answered: its database was not read"
+        (Some(_), None, Some((_, other))) => section.errors.push(format!(
+            "{service} would execute the retained {name} on topic {topic} again, which {other} has answered\n{seek}"
         )),
+        (Some(own), None, None) if own.has_given_up(service, command) => section.errors.push(format!(
+            "{service} has given up {name}, and would execute again what another service has answered since\n\
+             Remove the handler from that service. {seek}"
+        )),
+        (None, Some((_, other)), _) | (None, None, Some((_, other))) => section.not_checked.push(format!(
+            "whether {service} would repeat the {name} that {other} has answered: its database was not read"
+        )),
+        _ => {}
     }
 }

@@ -48,7 +48,7 @@ pub async fn check(
             continue;
         }
         if let Some(internal) = store.inspect().internal() {
-            match Box::pin(Consumers::read(internal)).await {
+            match Box::pin(Consumers::read(internal, store.inspect())).await {
                 Ok(read) => consumers.push((name.as_str(), read)),
                 Err(error) => unread.push(redacted(&format!("moved commands in {name}: {}", chain(&error)))),
             }

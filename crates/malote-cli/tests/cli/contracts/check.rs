@@ -263,3 +263,58 @@ fn a_service_may_listen_to_a_command_that_another_answers() {
     release_with_file(&cli, 1, "charge.v1", &["debit.v1"]);
     cli.prints(1, "check", &["audit returns nothing"]);
 }
+
+#[tokio::test]
+async fn a_command_moves_back_only_after_a_seek_and_the_other_handlers_removal() {
+    use malote_core::{
+        EventType,
+        internal::routing::Declaration,
+        topology::{Reaction, Route},
+    };
+    let Some(other) = migrated_database("trips").await else { return };
+    let own = migrated_database("pay").await.unwrap();
+    let cli = trips("services.trips.store = '${OTHER}'\nservices.pay.store = '${OWN}'\n")
+        .env("OTHER", &other)
+        .env("OWN", &own);
+    let (other, own) = (Postgres::connect(&other).await.unwrap(), Postgres::connect(&own).await.unwrap());
+    let fails = |why: &str| {
+        cli.prints(1, "check --store", &[why, "consumer seek pay --type charge.v1 --to now"]);
+    };
+    let audit = |minutes: u32, values: &str| {
+        format!(
+            "INSERT INTO malote.audit (at, actor, reason, act, target, outcome) VALUES (now() - interval '{minutes} minutes', 'ann', 'move', {values})"
+        )
+    };
+    let seek = "'consumer seek', 'consumer pay', 'seek of charge.v1 to the end, 3 records forward'";
+    own.run("INSERT INTO malote.release (consumer, id, types) VALUES ('pay', gen_random_uuid(), '{charge.v1}')").await;
+    own.run("INSERT INTO malote.consumer_offset VALUES ('pay', 'charge.v1', 0, NULL, 3, 1, now())").await;
+
+    // the other participant is not listed
+    own.run(&audit(50, "'give-up', 'consumer pay, type charge.v1', 'its messages are skipped'")).await;
+    fails("pay has given up charge.v1");
+    own.run(&audit(40, seek)).await;
+    cli.ends(0, "check --store");
+
+    // it has answered since that seek
+    other
+        .run("INSERT INTO malote.release (consumer, id, types) VALUES ('till', gen_random_uuid(), '{charge.v1}')")
+        .await;
+    other.run("UPDATE malote.release SET commands = types, seen_at = now() - interval '30 minutes'").await;
+    other.run("INSERT INTO malote.consumer_offset VALUES ('till', 'charge.v1', 0, NULL, 10, 1, now())").await;
+    fails("till has answered");
+    own.run(&audit(20, seek)).await;
+    cli.ends(0, "check --store");
+
+    // both are at the end of the topic, and the other still answers
+    let mut declaration = Declaration::default();
+    let consumes = EventType { name: "charge.v1".into(), topic: "charge.v1".into() };
+    declaration.topology.name = "till".into();
+    declaration.topology.routes.push(Route { consumes, by: Reaction::Handler, emits: Vec::new() });
+    let internal = malote_core::inspect::Inspect::internal(&other).unwrap();
+    internal.save_declaration(&declaration, true).await.unwrap();
+    other.run("UPDATE malote.release SET seen_at = now()").await;
+    own.run("UPDATE malote.consumer_offset SET next_offset = 10").await;
+    fails("consumer give-up till --type charge.v1 --skip");
+    other.run(r#"UPDATE malote.release SET given_up = '{"charge.v1": "skip"}', given_up_at = seen_at"#).await;
+    cli.ends(0, "check --store");
+}

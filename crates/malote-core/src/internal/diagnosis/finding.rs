@@ -117,6 +117,8 @@ kinds! {
     UndeliveredType = "undelivered_type", Critical;
     /// A saga can send a command that no service answers.
     UnansweredCommand = "unanswered_command", Critical;
+    /// Two services answer the same command of a saga.
+    DuplicateParticipant = "duplicate_participant", Critical;
     /// Events are not published in time.
     OutboxLag = "outbox_lag", Critical;
     /// Scheduled messages are not sent in time.

@@ -2,10 +2,10 @@
 
 use super::{BACKLOG_SECONDS, Broker, Finding, Kind, Limits, ServiceSnapshot, Snapshot, at_least};
 use crate::{
-    Class,
-    inspect::Backlog,
+    Class, Release,
+    inspect::{Backlog, UnhandledType},
     internal::{
-        ParkedWait, PartitionOwner, StoredFinding, TypeLimit,
+        ParkedWait, PartitionOwner, StoredFinding, TypeLimit, pattern,
         routing::Releases,
         text::{age, count},
     },
@@ -171,13 +171,26 @@ impl Waits<'_> {
         })
     }
 
+    /// Whether a process with the handler is working through what older ones have parked, as in a rolling deploy.
+    fn has_handler(&self, UnhandledType { consumer, kind, oldest_seconds, .. }: &UnhandledType) -> bool {
+        let last = Releases::of(&self.service.releases, consumer).last(|of| of.handles(kind));
+        let declarations =
+            self.service.routing.declarations.iter().filter(|of| of.declaration.service() == consumer.as_str());
+        // a declaration outlives its process, so an earlier one counts only if it was renewed during the wait
+        let mut live = declarations.enumerate().filter(|(n, of)| *n == 0 || of.age.as_secs_f64() < *oldest_seconds);
+        last.is_some_and(|last| last.release.silent < Release::AT_WORK)
+            && live.any(|(_, of)| of.declaration.subscriptions().any(|of| pattern::matches(&of.name, kind)))
+    }
+
     fn no_handler(&self) -> impl Iterator<Item = Finding> {
         self.service.unhandled.iter().map(move |of| {
             let seconds = self.oldest(Class::Unhandled, &of.consumer, &of.kind, of.oldest_seconds);
             let (keys, oldest) = (at_least(of.keys, "key"), age(seconds));
-            let summary = format!("no process handles {}: {keys} parked, the oldest for {oldest}", of.kind);
             let is_command = Releases::of(&self.service.releases, &of.consumer).is_command(&of.kind);
-            let is_late = self.is_too_old(seconds) || (is_command && of.oldest_seconds > UNHANDLED_COMMAND_SECONDS);
+            let is_rolling = is_command && self.has_handler(of);
+            let who = if is_rolling { "not every process" } else { "no process" };
+            let summary = format!("{who} handles {}: {keys} parked, the oldest for {oldest}", of.kind);
+            let is_late = self.is_too_old(seconds) || (is_command && !is_rolling && of.oldest_seconds > UNHANDLED_COMMAND_SECONDS);
             Finding::new(Kind::NoHandler, summary)
                 .advice(
                     "Start a release that has the handler. After an hour without one, the messages become dead letters and \

@@ -213,7 +213,7 @@ impl<'a> SagaFacts<'a> {
     }
 
     /// Whether the last release with a command's handler is still deployed. A stopped one is: its commands wait for it.
-    fn is_current(&self, last: &StoredRelease, command: &str) -> bool {
+    pub(super) fn is_current(&self, last: &StoredRelease, command: &str) -> bool {
         let mut declarations = self.routing.declared().filter(|of| of.service() == last.consumer).peekable();
         // a declaration expires sooner than a release, and a service without handlers records no release
         let is_declared = declarations.peek().is_none()

@@ -8,6 +8,9 @@ use crate::{
     rows::{Columns, FromRow, Unreadable},
 };
 
+/// The outcome of `give-up --skip` in the audit log, which `malote check` reads.
+pub const SKIP_OUTCOME: &str = "its messages are skipped";
+
 /// The dead letters of one type that no process had a handler for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnhandledLetters {
@@ -37,7 +40,7 @@ impl Operator<'_> {
     ) -> Result<(), StoreError> {
         let (choice, outcome) = match choice {
             GiveUp::Dead => ("dead", "its messages become dead letters"),
-            GiveUp::Skip => ("skip", "its messages are skipped"),
+            GiveUp::Skip => ("skip", SKIP_OUTCOME),
         };
         let mut action = self.begin(audit, "giving up a handler").await?;
         for StoredRelease { release, .. } in releases {

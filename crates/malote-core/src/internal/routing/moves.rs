@@ -1,7 +1,8 @@
 //! Finds the present and former participants of a command, which may have moved between services.
 
-use super::{Activity, Releases, Routing, StoredRelease};
+use super::{Activity, Releases, Routing, SagaFacts, StoredRelease};
 use crate::{
+    EventType, Release,
     saga::{CommandType, Outline},
     topology::remote_commands,
 };
@@ -26,6 +27,31 @@ pub fn has_answered(routing: &Routing, releases: &[StoredRelease], consumer: &st
     is_candidate
         && routes.all(|route| route.emits.iter().any(|reply| reply.name == asks.done.name))
         && published.any(|row| row.event.name == asks.done.name)
+}
+
+/// The last release of a consumer that answered a command.
+pub fn last_answering<'a>(
+    releases: &'a [StoredRelease],
+    consumer: &'a str,
+    command: &str,
+) -> Option<&'a StoredRelease> {
+    Releases::of(releases, consumer).last(|of| of.answers(command))
+}
+
+/// Whether a consumer is running, and answers a command on this topic.
+pub fn is_answering(
+    routing: &Routing,
+    releases: &[StoredRelease],
+    consumer: &str,
+    asks: &CommandType,
+    topic: &str,
+) -> bool {
+    let command = EventType { name: asks.command.name.clone(), topic: topic.to_owned() };
+    let facts = SagaFacts { routing, releases, outlines: &[], sagas: &[] };
+    has_answered(routing, releases, consumer, asks)
+        && routing.declared().any(|of| of.service() == consumer && of.handles(&command))
+        && last_answering(releases, consumer, &command.name)
+            .is_some_and(|last| last.release.silent < Release::AT_WORK && facts.is_current(last, &command.name))
 }
 
 /// Whether a release of a consumer has handled a command without answering it.

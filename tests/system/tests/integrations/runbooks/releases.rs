@@ -105,5 +105,6 @@ pub async fn moved_command(setup: &Setup) {
     let sagas = scene.sent().await / 3;
     until_at_least(&scene.shop, COMPLETED, sagas).await;
     assert_eq!(billing.number(&format!("SELECT count(*) FROM {INVOICES}")).await, sagas - before);
+    assert!(!scene.malote(&["status"], 0).await.contains("both answer"));
     scene.run("verify").await;
 }

@@ -1,11 +1,12 @@
-//! Findings about commands that no service answers.
+//! Findings about commands that no service answers, or that two do.
 
 use crate::{
     inspect::UnhandledType,
     internal::{
         diagnosis::{Finding, Kind, Part, ServiceSnapshot, Severity, Snapshot},
-        routing::{Participant, SagaFacts, moved_to, unanswered_commands},
+        routing::{Participant, SagaFacts, is_answering, moved_to, sent_commands, unanswered_commands},
     },
+    saga::CommandType,
 };
 use std::collections::BTreeMap;
 
@@ -61,7 +62,34 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     for (store, service) in snapshot.services.iter().enumerate() {
         findings.extend(service.unhandled.iter().filter_map(|parked| Some(of_store(store, moved(&stores, parked)?))));
     }
+    let sent = snapshot.services.iter().flat_map(|of| sent_commands(&of.outlines));
+    let sent = BTreeMap::from_iter(sent.map(|asks| ((&asks.command.name, &asks.command.topic), asks)));
+    findings.extend(sent.into_values().filter_map(|asks| duplicate(snapshot, asks)));
     findings
+}
+
+fn duplicate(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {
+    let mut participants = BTreeMap::<&str, &ServiceSnapshot>::new();
+    for service in &snapshot.services {
+        for name in service.routing.latest().map(|of| of.service()) {
+            if is_answering(&service.routing, &service.releases, name, asks, &asks.command.topic) {
+                participants.insert(name, service);
+            }
+        }
+    }
+    let (one, service) = participants.pop_first()?;
+    let is_listed = |name: &str| snapshot.services.iter().any(|of| of.name == name);
+    // a new name in the same database is held back until an operator decides
+    let is_renamed =
+        |other: &str| service.releases.iter().any(|of| of.consumer == other) && !(is_listed(one) && is_listed(other));
+    let other = participants.into_keys().find(|&other| !is_renamed(other))?;
+    let summary = format!("{one} and {other} both answer {}, so each command is executed twice", asks.command.name);
+    let finding = Finding::new(Kind::DuplicateParticipant, summary)
+        .advice(
+            "Pause the new participant, and follow \"Move a command to another service\" in the manual. Then verify.",
+        )
+        .global_command(&["verify"]);
+    Some(Finding { service: Some(service.name.clone()), ..finding })
 }
 
 /// The former participant cannot see the new one's database, so it waits for the handler's return.

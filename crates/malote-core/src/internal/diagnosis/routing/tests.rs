@@ -372,7 +372,7 @@ fn an_unhandled_command_is_soon_critical_and_its_redrive_has_a_warning() {
     for (kind, oldest_seconds, expected) in
         [("do", 5.0, Severity::Warning), ("do", 16.0, Severity::Critical), ("event", 16.0, Severity::Warning)]
     {
-        let mut snapshot = saga_system("p on:do=t", &[("p:do", 1), ("p:x", 0)]);
+        let mut snapshot = saga_system("p on:x=t", &[("p:do", 1), ("p:x", 0)]);
         let service = &mut snapshot.services[1];
         service.unhandled.push(UnhandledType { consumer: "p".into(), kind: kind.into(), keys: 1, oldest_seconds });
         service.unhandled_letters.push(UnhandledLetters { consumer: "p".into(), kind: kind.into(), letters: 1 });
@@ -380,6 +380,49 @@ fn an_unhandled_command_is_soon_critical_and_its_redrive_has_a_warning() {
         assert_eq!(found.iter().find(|of| of.kind == Kind::NoHandler).map(|of| of.severity), Some(expected));
         assert_eq!(format!("{found:?}").contains("abandoned sagas"), kind == "do");
     }
+}
+
+#[test]
+fn a_parked_command_is_a_warning_while_a_process_has_its_handler() {
+    // the latest declaration, the earlier one, and the age of that
+    for (latest, earlier, seconds, expected) in [
+        ("p on:do=t", "p on:x=t", 0, Severity::Warning),
+        ("p on:x=t", "p on:do=t", 5, Severity::Warning),
+        ("p on:x=t", "p on:do=t", 20, Severity::Critical),
+    ] {
+        let mut snapshot = saga_system(latest, &[("p:do", 1), ("p:x", 0)]);
+        let service = &mut snapshot.services[1];
+        add_declaration(&mut service.routing, earlier);
+        service.routing.declarations[1].age = Duration::from_secs(seconds);
+        service.unhandled.push(UnhandledType {
+            consumer: "p".into(),
+            kind: "do".into(),
+            keys: 1,
+            oldest_seconds: 16.0,
+        });
+        let found = diagnose(&snapshot);
+        assert_eq!(found.iter().find(|of| of.kind == Kind::NoHandler).map(|of| of.severity), Some(expected));
+    }
+}
+
+#[test]
+fn two_participants_of_one_command_are_critical() {
+    let is_found = |snapshot: &Snapshot| {
+        diagnose(snapshot).iter().any(|of| of.kind == Kind::DuplicateParticipant && of.severity == Severity::Critical)
+    };
+    for (other, silent, expected) in
+        [("q on:do=t", 0, true), ("q on:do=t", 6, false), ("q on:do=u", 0, false), ("q on:x=t", 0, false)]
+    {
+        let mut snapshot = saga_system("p on:do=t", &[("p:do", 0)]);
+        let service = saga_system(other, &[("q:do", silent)]).services.remove(1);
+        snapshot.services.push(ServiceSnapshot { name: "q".into(), ..service });
+        assert_eq!(is_found(&snapshot), expected, "{other} {silent}");
+        snapshot.services[2].releases[0].commands = Some(Vec::new());
+        assert!(!is_found(&snapshot), "a listener");
+    }
+    let mut renamed = saga_system("p on:do=t", &[("p:do", 0), ("q:do", 0)]);
+    add_declaration(&mut renamed.services[1].routing, "q on:do=t");
+    assert!(!is_found(&renamed));
 }
 
 #[test]
