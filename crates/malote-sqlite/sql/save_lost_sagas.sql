@@ -1,9 +1,9 @@
--- Stores the lost sagas $1, except those that exist and have lost no compensation. A row gives way to an older instance, unless that
+-- Stores the lost sagas $1, except those that exist and have lost no reply. A row gives way to an older instance, unless that
 -- has expired: its start, the first part of an origin, is within the other's horizon, the second. A later scan sees fewer replies.
 INSERT INTO malote_saga_lost AS l (saga, origin, cause, answered, at)
 SELECT value ->> 'saga', value ->> 'origin', value ->> 'cause', value ->> 'answered', (SELECT now FROM malote_clock)
   FROM json_each($1) AS found
- WHERE value ->> 'is_compensated'
+ WHERE value ->> 'answered' <> '[]'
     OR value ->> 'origin' IS NOT (SELECT s.origin FROM malote_saga s WHERE s.id = found.value ->> 'saga')
 ON CONFLICT (saga) DO UPDATE
    SET origin = excluded.origin, cause = excluded.cause, at = excluded.at,

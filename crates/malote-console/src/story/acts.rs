@@ -7,7 +7,10 @@ use crate::{
     text::{quoted, unseen},
 };
 use malote::saga::{Outline, SagaAction, Stored};
-use malote_core::internal::{operator::SagaDetails, saga_origins::is_held};
+use malote_core::internal::{
+    operator::SagaDetails,
+    saga_origins::{has_twin, is_held},
+};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -171,6 +174,9 @@ pub fn saga_acts(saga: &Stored, outline: &Outline) -> Vec<SagaAct> {
         }
         let passive = deed.step().and_then(|step| passive_step(saga, outline, step));
         let meaning = match deed {
+            SagaAction::Skip { .. } if has_twin(saga) => {
+                "run it in addition to the lost saga, only if it is another order"
+            }
             SagaAction::Skip { .. } if is_held(saga) => "continue the lost saga, if this one is the same",
             SagaAction::Retry { .. } if passive.is_some() => "restart the step's timer",
             SagaAction::Skip { .. } if passive.is_some_and(|step| step.is_sleep()) => "end the sleep now",

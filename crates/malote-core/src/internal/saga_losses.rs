@@ -4,7 +4,7 @@
 use super::saga_origins::{Origin, Relation};
 use crate::{
     rows::{Columns, FromRow, Unreadable},
-    saga::{Direction, OperationId},
+    saga::OperationId,
 };
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,14 +21,14 @@ struct Trace {
 }
 
 impl Losses {
-    /// Adds a message, with the operation that it answers.
-    pub fn add(&mut self, saga: Uuid, origin: Origin, operation: Option<OperationId>) {
+    /// Adds an instance, and operations of it that have replies.
+    pub fn add(&mut self, saga: Uuid, origin: Origin, operations: impl IntoIterator<Item = OperationId>) {
         let traces = self.0.entry(saga).or_default();
         let index = traces.iter().position(|trace| trace.origin == origin).unwrap_or_else(|| {
             traces.push(Trace { origin, answered: BTreeSet::new() });
             traces.len() - 1
         });
-        traces[index].answered.extend(operation);
+        traces[index].answered.extend(operations);
     }
 
     /// The rows for `save_lost_sagas.sql`. Of rivals, only the oldest counts: the others were held.
@@ -39,10 +39,8 @@ impl Losses {
             let origin = unexpired.min_by_key(|origin| origin.born)?;
             let own = traces.iter().filter(|trace| origin.relation(&trace.origin) == Relation::Same);
             let answered = BTreeSet::from_iter(own.flat_map(|trace| &trace.answered));
-            Some(json!({
-                "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "answered": ascii_json(&answered),
-                "is_compensated": answered.iter().any(|operation| operation.direction == Direction::Undo),
-            }))
+            let answered = ascii_json(&answered);
+            Some(json!({ "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "answered": answered }))
         })
     }
 }
@@ -99,7 +97,7 @@ impl FromRow for EndedSaga {
 #[cfg(test)]
 mod tests {
     use super::{super::saga_origins::tests::origin, *};
-    use crate::saga::LegId;
+    use crate::saga::{Direction, LegId};
 
     #[test]
     fn the_oldest_unexpired_instance_counts_with_the_replies_of_its_continuations() {

@@ -22,6 +22,11 @@ pub fn is_held<S>(instance: &Instance<S>) -> bool {
         && instance.reason.as_deref().is_some_and(|why| why == REASON || why.starts_with(TWIN_REASON))
 }
 
+/// Whether it is held because its event has started a lost saga under another ID.
+pub fn has_twin<S>(instance: &Instance<S>) -> bool {
+    is_held(instance) && instance.reason.as_deref() != Some(REASON)
+}
+
 /// Holds an instance, and returns the entry for its history. `None` if it is held already, or no longer goes forward.
 pub fn hold<S>(instance: &mut Instance<S>, twin: Option<Uuid>) -> Option<Entry> {
     if is_held(instance) || instance.status.is_final() || instance.heading == Direction::Undo {
@@ -43,7 +48,7 @@ impl<S> Transition<'_, S> {
                  \"{ORIGIN_STEP}\" to let it go on"
             ));
         }
-        let how = if self.instance.reason.as_deref() == Some(REASON) { "continues" } else { "runs in addition to" };
+        let how = if has_twin(self.instance) { "runs in addition to" } else { "continues" };
         (self.instance.status, self.instance.reason) = (Status::Running, None);
         let reason = self.by.as_ref().map(|act| format!("it {how} the lost saga: {}", act.reason));
         self.log_saga(EntryKind::Skipped, reason);

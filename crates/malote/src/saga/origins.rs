@@ -17,7 +17,7 @@ use malote_core::{
         saga_losses::Losses,
         saga_origins::{NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
     },
-    saga::{Direction, Input, Loaded, SagaChange, Stored},
+    saga::{Address, Direction, Input, Loaded, OperationId, SagaChange, Stored},
 };
 use uuid::Uuid;
 
@@ -46,7 +46,7 @@ impl<S: ServiceStore> Coordinator<S> {
             (Relation::Rival, Some(rival)) => {
                 // without a step, it was held and reported
                 if !instance.legs.is_empty() {
-                    self.note_lost(tx, to.saga, rival).await?;
+                    self.note_lost(tx, to.saga, rival, Vec::new()).await?;
                     let detail = format!(
                         "saga {} has the ID of another saga, which a restore has lost, and was already {}",
                         to.saga,
@@ -60,6 +60,12 @@ impl<S: ServiceStore> Coordinator<S> {
             _ if is_contested && !matches!(input, Input::Act(..)) => return Err(held(to.saga)),
             _ => {
                 self.continue_lost(tx, to.saga, sent_by.iter().chain(known.continued()).collect()).await?;
+                // the scan misses a reply that is published after it
+                if let Some((origin, operation)) =
+                    sent_by.filter(|_| goes_forward).and_then(|it| Some((it, compensation(envelope)?)))
+                {
+                    self.note_lost(tx, to.saga, &origin, [known.lost_replies(), &[operation]].concat()).await?;
+                }
                 return Ok(Some(instance));
             }
         };
@@ -95,7 +101,7 @@ impl<S: ServiceStore> Coordinator<S> {
         let known = self.provenance(tx, saga);
         let lost = sent_by.filter(|it| loaded == Loaded::Absent || known.relation(Some(it)) == Relation::Rival);
         if let Some(lost) = &lost {
-            self.note_lost(tx, saga, lost).await?;
+            self.note_lost(tx, saga, lost, Vec::from_iter(compensation(envelope))).await?;
         }
         match loaded {
             Loaded::Present(instance) if lost.is_some() || known.is_contested() => self.hold(tx, instance).await,
@@ -106,7 +112,7 @@ impl<S: ServiceStore> Coordinator<S> {
     /// Makes an instance stuck, with an incident.
     pub(super) async fn hold(&self, tx: &mut S::Tx, mut instance: Box<Stored>) -> Result<(), StoreError> {
         let known = self.provenance(tx, instance.id);
-        let Some(entry) = hold(&mut instance, known.twin.filter(|_| known.rival().is_none())) else { return Ok(()) };
+        let Some(entry) = hold(&mut instance, known.twin) else { return Ok(()) };
         tracing::error!(service = %self.service, saga = %instance.id, "stuck: {HELD}");
         let detail = format!(
             "sagas of {} have started with the IDs or causes of other sagas, which a restore has lost. They are stuck",
@@ -118,9 +124,15 @@ impl<S: ServiceStore> Coordinator<S> {
         self.report(tx, detail).await
     }
 
-    async fn note_lost(&self, tx: &mut S::Tx, saga: Uuid, origin: &Origin) -> Result<(), StoreError> {
+    async fn note_lost(
+        &self,
+        tx: &mut S::Tx,
+        saga: Uuid,
+        origin: &Origin,
+        answered: Vec<OperationId>,
+    ) -> Result<(), StoreError> {
         let mut losses = Losses::default();
-        losses.add(saga, origin.clone(), None);
+        losses.add(saga, origin.clone(), answered);
         save_lost(self.store(), tx, losses.into_rows().collect()).await
     }
 
@@ -128,4 +140,9 @@ impl<S: ServiceStore> Coordinator<S> {
         let query = Query::new("insert_incident").bind(Incident::SAGA_ID_REUSED).bind(&*self.service);
         execute(self.store(), tx, "recording an incident", query.bind(None::<&str>).bind(detail)).await.map(drop)
     }
+}
+
+/// The compensation that a message belongs to.
+fn compensation(envelope: &Envelope) -> Option<OperationId> {
+    Some(Address::of(envelope).ok()??.operation).filter(|operation| operation.direction == Direction::Undo)
 }
