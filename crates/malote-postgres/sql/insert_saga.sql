@@ -8,7 +8,7 @@ SELECT $1[1], $2[1], $3[1], $4[1], $5[1], $6[1], $7[1], $8[1], $9[1], $10[1], $1
   FROM malote.clock() AS now
 ON CONFLICT (id) DO NOTHING
 RETURNING s.origin, (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
-       coalesce((SELECT l.answered FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS answered,
+       coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
        (SELECT l.saga FROM malote.saga_lost l
          WHERE l.cause = split_part(s.origin, '.', 4)
            AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8

@@ -5,7 +5,7 @@
 -- One event may start several sagas, so one that has been started again is no twin.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
        (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
-       coalesce((SELECT l.answered FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS answered,
+       coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
        (SELECT l.saga FROM malote.saga_lost l
          WHERE s.legs = '[]' AND l.cause = split_part(s.origin, '.', 4)
            AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8

@@ -9,7 +9,7 @@ SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $12, $13, now, now, CASE WHEN $1
  WHERE true
 ON CONFLICT (id) DO NOTHING
 RETURNING origin, (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost,
-       coalesce((SELECT l.answered FROM malote_saga_lost l WHERE l.saga = $1), '[]') AS answered,
+       coalesce((SELECT l.inputs FROM malote_saga_lost l WHERE l.saga = $1), '[]') AS inputs,
        (SELECT l.saga FROM malote_saga_lost l
          WHERE l.cause = substr($14, -16)
            AND (SELECT CAST(l.origin AS INTEGER) < CAST(own.origin AS INTEGER)

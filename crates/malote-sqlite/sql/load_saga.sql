@@ -1,7 +1,7 @@
 -- An instance, or its tombstone. One event may start several sagas, so one that has been started again is no twin.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
        (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost,
-       coalesce((SELECT l.answered FROM malote_saga_lost l WHERE l.saga = $1), '[]') AS answered,
+       coalesce((SELECT l.inputs FROM malote_saga_lost l WHERE l.saga = $1), '[]') AS inputs,
        (SELECT l.saga FROM malote_saga_lost l
          WHERE s.legs = '[]' AND l.cause = substr(s.origin, -16)
            AND (SELECT CAST(l.origin AS INTEGER) < CAST(own.origin AS INTEGER)

@@ -2,10 +2,7 @@
 //! (docs/decisions/0078-an-instance-has-an-origin.md).
 
 use super::saga_origins::{Origin, Relation};
-use crate::{
-    rows::{Columns, FromRow, Unreadable},
-    saga::OperationId,
-};
+use crate::rows::{Columns, FromRow, Unreadable};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -17,18 +14,18 @@ pub struct Losses(BTreeMap<Uuid, Vec<Trace>>);
 /// The messages with one origin.
 struct Trace {
     origin: Origin,
-    answered: BTreeSet<OperationId>,
+    inputs: BTreeSet<String>,
 }
 
 impl Losses {
-    /// Adds an instance, and operations of it that have replies.
-    pub fn add(&mut self, saga: Uuid, origin: Origin, operations: impl IntoIterator<Item = OperationId>) {
+    /// Adds an instance, with operations that have replies or timers that have fired.
+    pub fn add(&mut self, saga: Uuid, origin: Origin, inputs: impl IntoIterator<Item = String>) {
         let traces = self.0.entry(saga).or_default();
         let index = traces.iter().position(|trace| trace.origin == origin).unwrap_or_else(|| {
-            traces.push(Trace { origin, answered: BTreeSet::new() });
+            traces.push(Trace { origin, inputs: BTreeSet::new() });
             traces.len() - 1
         });
-        traces[index].answered.extend(operations);
+        traces[index].inputs.extend(inputs);
     }
 
     /// The rows for `save_lost_sagas.sql`. Of rivals, only the oldest counts: the others were held.
@@ -38,20 +35,20 @@ impl Losses {
             let unexpired = origins().filter(|it| origins().all(|other| other.relation(it) != Relation::Expired));
             let origin = unexpired.min_by_key(|origin| origin.born)?;
             let own = traces.iter().filter(|trace| origin.relation(&trace.origin) == Relation::Same);
-            let answered = BTreeSet::from_iter(own.flat_map(|trace| &trace.answered));
-            let answered = ascii_json(&answered);
-            Some(json!({ "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "answered": answered }))
+            let inputs = BTreeSet::from_iter(own.flat_map(|trace| &trace.inputs));
+            let inputs = ascii_json(&inputs);
+            Some(json!({ "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "inputs": inputs }))
         })
     }
 }
 
 /// A name that the database's encoding lacks would fail every scan.
-fn ascii_json(operations: &BTreeSet<&OperationId>) -> String {
+fn ascii_json(inputs: &BTreeSet<&String>) -> String {
     let escape = |unit| match u8::try_from(unit) {
         Ok(byte @ ..128) => char::from(byte).to_string(),
         _ => format!("\\u{unit:04x}"),
     };
-    Value::from_iter(operations.iter().map(ToString::to_string)).to_string().encode_utf16().map(escape).collect()
+    json!(inputs).to_string().encode_utf16().map(escape).collect()
 }
 
 /// What a database has of the saga that an end event names.
@@ -97,7 +94,7 @@ impl FromRow for EndedSaga {
 #[cfg(test)]
 mod tests {
     use super::{super::saga_origins::tests::origin, *};
-    use crate::saga::{Direction, LegId};
+    use crate::saga::{Direction, LegId, OperationId};
 
     #[test]
     fn the_oldest_unexpired_instance_counts_with_the_replies_of_its_continuations() {
@@ -108,11 +105,15 @@ mod tests {
             (origin(10, 5, "ac"), "first", Direction::Do),
             (origin(5, 0, "a"), "expired", Direction::Do),
         ] {
-            losses.add(saga, origin, Some(OperationId { saga, leg: LegId::of(step), direction, attempt: 1 }));
+            losses.add(
+                saga,
+                origin,
+                Some(OperationId { saga, leg: LegId::of(step), direction, attempt: 1 }.to_string()),
+            );
         }
         let row = losses.into_rows().next().unwrap();
         assert_eq!(row["origin"], origin(10, 5, "ac").to_string());
-        assert_eq!(row["answered"], format!(r#"["{saga}:do:1:first","{saga}:undo:1:\u00e9\ud834\udd1e"]"#));
+        assert_eq!(row["inputs"], format!(r#"["{saga}:do:1:first","{saga}:undo:1:\u00e9\ud834\udd1e"]"#));
     }
 
     #[test]

@@ -168,8 +168,8 @@ pub struct Provenance {
     pub origin: Option<Origin>,
     /// The oldest among the lost instances with this ID.
     pub lost: Option<Origin>,
-    /// The operations of that one which have replies.
-    answered: Vec<OperationId>,
+    /// The operations of that one which have replies, and its timers that have fired.
+    inputs: Vec<String>,
     /// Until the first step: an older lost saga with the same cause and another ID.
     pub twin: Option<Uuid>,
     /// The reason of its accepted cancellation.
@@ -194,14 +194,19 @@ impl Provenance {
         self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Same)
     }
 
-    /// The answered operations of the lost saga that this instance continues.
-    pub fn lost_replies(&self) -> &[OperationId] {
-        if self.continued().is_some() { &self.answered } else { &[] }
+    /// The answered operations and the fired timers of the lost saga that this instance continues.
+    pub fn lost_inputs(&self) -> &[String] {
+        if self.continued().is_some() { &self.inputs } else { &[] }
+    }
+
+    /// Only the operations.
+    pub fn lost_replies(&self) -> impl Iterator<Item = OperationId> {
+        self.lost_inputs().iter().filter_map(|input| input.parse().ok())
     }
 
     /// Whether a compensation is among those.
     pub fn was_compensated(&self) -> bool {
-        self.lost_replies().iter().any(|operation| operation.direction == Direction::Undo)
+        self.lost_replies().any(|operation| operation.direction == Direction::Undo)
     }
 
     /// Whether an operator has to choose before this instance goes forward.
@@ -226,7 +231,7 @@ impl FromRow for Provenance {
         Ok(Self {
             origin: row.get("origin")?,
             lost: row.get("lost")?,
-            answered: row.json::<Vec<String>>("answered")?.iter().filter_map(|id| id.parse().ok()).collect(),
+            inputs: row.json("inputs")?,
             twin: row.get("twin")?,
             cancellation: row.get("cancellation")?,
             has_unproven_cancellation: row.get::<Option<bool>>("unproven")?.unwrap_or(false),

@@ -18,8 +18,8 @@ CREATE TABLE malote.saga_lost (
     origin text        NOT NULL,
     -- the hash of its cause, as in the origin
     cause  text,
-    -- its operations that have replies, as JSON
-    answered text,
+    -- its operations that have replies and its timers that have fired, as JSON
+    inputs text,
     at     timestamptz NOT NULL
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 CREATE INDEX saga_lost_cause ON malote.saga_lost (cause);

@@ -375,8 +375,8 @@ CREATE TABLE malote_saga_lost (
     origin TEXT NOT NULL,
     -- the hash of its cause, as in the origin
     cause  TEXT,
-    -- its operations that have replies, as JSON
-    answered TEXT,
+    -- its operations that have replies and its timers that have fired, as JSON
+    inputs TEXT,
     at     INTEGER NOT NULL
 ) WITHOUT ROWID;
 CREATE INDEX malote_saga_lost_cause ON malote_saga_lost (cause);

@@ -50,8 +50,7 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut later = instance.clone();
         // a local step continues within the same turn
         let continues = machine.advance_stored(&mut later, next.clone())?.sends.iter().any(|send| send.local);
-        let was_compensated =
-            known.was_compensated() && !has_yet_to_send(machine, [instance, &later], known.lost_replies());
+        let was_compensated = known.was_compensated() && !has_yet_to_send(machine, [instance, &later], &known);
         let is_last_chance = later.heading == Direction::Do && (continues || !is_possible(later)?);
         if !is_last_chance {
             return Ok(None);

@@ -1,40 +1,78 @@
 //! A continuation must not turn back before it has come as far as the lost saga: it would compensate fewer steps than have
-//! taken effect, or an order that is paid.
+//! taken effect, or an order that is paid. Nor may it go on where the lost saga had timed out.
 
-use super::{coordinator::Coordinator, incoming::Recipient};
+use super::{coordinator::Coordinator, early_timer::awaits_reply, incoming::Recipient};
 use malote_core::{
     Outcome, ServiceStore,
+    internal::{Incident, saga_origins::Provenance},
     saga::{Direction, ErasedSaga, Input, Leg, OperationId, Status, StepState, Stored},
 };
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Defers a cancellation or a deadline that would turn it back too early.
-    pub(super) fn require_caught_up(
+    /// Delays an input that [comes too early](Self::turns_back_early).
+    pub(super) async fn await_catch_up(
+        &self,
+        tx: &mut S::Tx,
+        instance: &Stored,
+        (to, input): (&Recipient, &Input),
+    ) -> Outcome {
+        let (Input::Deadline(timer), false) = (input, awaits_reply(instance)) else { return Err(to.catching_up()) };
+        // only a signal can help, and it would queue behind a parked timer
+        let detail = format!(
+            "saga {} waits for a signal past its deadline, because it had come further before a restore. Send the signal \
+             again, or skip that step",
+            instance.id
+        );
+        self.report(tx, Incident::CONSUMER_REWOUND, detail).await?;
+        self.repeat_timer(tx, instance, timer).await
+    }
+
+    /// Whether a cancellation or a deadline would turn it back before it has caught up.
+    pub(super) fn turns_back_early(
         &self,
         tx: &mut S::Tx,
         machine: &dyn ErasedSaga,
         instance: &Stored,
         (to, input): (&Recipient, &Input),
-    ) -> Outcome {
+    ) -> Outcome<bool> {
         if to.given_up.is_some() || instance.status != Status::Running {
-            return Ok(());
+            return Ok(false);
         }
         let known = self.provenance(tx, instance.id);
-        let is_behind = || known.lost_replies().iter().any(|operation| lacks_reply(machine, instance, operation));
-        let must_wait = match input {
+        let is_behind = || known.lost_replies().any(|operation| lacks_reply(machine, instance, &operation));
+        Ok(match input {
             // the start and the replies may be waiting for an unproven cancellation
             Input::Act(..) if known.continued().is_some() && !known.has_unproven_cancellation => {
                 instance.legs.is_empty() || is_behind()
             }
+            Input::Deadline(timer) if had_timed_out(machine, instance, &known, timer) => false,
             Input::Deadline(_) if !known.was_compensated() && is_behind() => {
                 let mut later = instance.clone();
                 machine.advance_stored(&mut later, input.clone())?;
                 later.heading == Direction::Undo
             }
             _ => false,
-        };
-        if must_wait { Err(to.catching_up()) } else { Ok(()) }
+        })
     }
+
+    /// Returns the timer that had preceded this reply before a restore.
+    pub(super) fn overtaken_timer(
+        &self,
+        tx: &mut S::Tx,
+        machine: &dyn ErasedSaga,
+        instance: &Stored,
+        input: &Input,
+    ) -> Option<String> {
+        let Input::Reply(reply) = input else { return None };
+        let timer = instance.legs.iter().find(|leg| leg.id == reply.operation.leg)?.doing.timer.as_ref()?;
+        had_timed_out(machine, instance, &self.provenance(tx, instance.id), timer).then(|| timer.clone())
+    }
+}
+
+/// A timer fires only while its reply is missing. If that reply still won the race, a later step shows it.
+fn had_timed_out(machine: &dyn ErasedSaga, instance: &Stored, known: &Provenance, timer: &String) -> bool {
+    let is_later = |operation| legs_of(machine, instance, &operation).is_some_and(|legs| legs.is_empty());
+    known.lost_inputs().contains(timer) && !known.lost_replies().any(is_later)
 }
 
 /// The legs of an operation's step. `None` if the lost saga had another version, and this one lacks the step.
@@ -53,10 +91,10 @@ fn lacks_reply(machine: &dyn ErasedSaga, instance: &Stored, operation: &Operatio
         && legs_of(machine, instance, operation).is_some_and(|legs| legs.is_empty() || legs.into_iter().any(awaits))
 }
 
-/// Whether the step of one of these operations is still to be sent, given the instance before and after a turn.
-pub(super) fn has_yet_to_send(machine: &dyn ErasedSaga, instances: [&Stored; 2], operations: &[OperationId]) -> bool {
-    operations.iter().any(|operation| {
-        let asks = |saga| legs_of(machine, saga, operation).map(|legs| legs.iter().map(|leg| leg.doing.asks).max());
+/// Whether a step that the lost saga had a reply to is still to be sent, given the instance before and after a turn.
+pub(super) fn has_yet_to_send(machine: &dyn ErasedSaga, instances: [&Stored; 2], known: &Provenance) -> bool {
+    known.lost_replies().any(|operation| {
+        let asks = |saga| legs_of(machine, saga, &operation).map(|legs| legs.iter().map(|leg| leg.doing.asks).max());
         // a step that is left out has a leg without a sending
         matches!(instances.map(asks), [Some(None | Some(0)), Some(None | Some(1..))])
     })

@@ -31,7 +31,7 @@ use malote_core::{
     internal::saga_origins::{Origin, Provenance},
     saga::{
         Decision, Disposition, Entry, EntryKind, ErasedSaga, INSTANCE, IgnoredReason, Input, Loaded, Outline,
-        SagaChange, Send, Stored, Verdict,
+        SagaChange, Send, Stored, Verdict, timer_id,
     },
     topology::{Contracts, Reaction, Route},
 };
@@ -254,7 +254,9 @@ impl<S: ServiceStore> Coordinator<S> {
             tracing::warn!(service = %self.service, saga = %to.saga, "left alone: no code for version {version} of {name}");
             return Err(to.lacking());
         };
-        self.require_caught_up(tx, machine, &instance, (&to, &input))?;
+        if self.turns_back_early(tx, machine, &instance, (&to, &input))? {
+            return Box::pin(self.await_catch_up(tx, &instance, (&to, &input))).await.map(|()| Vec::new());
+        }
         match &input {
             _ if to.sender.is_some() => {}
             Input::Deadline(timer) if early_timer::is_early(&instance, timer) => {
@@ -271,6 +273,15 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         let locals = to.given_up.as_deref().map_or(LocalMode::Isolated, LocalMode::GivenUp);
         let mut commands = Vec::new();
+        while let Some(timer) = self.overtaken_timer(tx, machine, &instance, &input) {
+            let id = timer_id(to.saga, &timer);
+            let mut turn = Box::pin(self.run_turn(tx, machine, instance, Input::Deadline(timer), locals)).await?;
+            turn.change.cancel(id);
+            commands.extend(turn.commands);
+            unit.save_at_flush(turn.change);
+            let Loaded::Present(timed_out) = unit.load(tx, to.saga).await? else { return Ok(commands) };
+            instance = timed_out;
+        }
         let overtaken = self.overtaken_cancellation((tx, unit.begun), machine, &instance, &input).await?;
         match overtaken {
             // a last delivery must not fail
@@ -280,7 +291,7 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         if let Some(Overtaken::Stored(cancellation)) = overtaken {
             let turn = Box::pin(self.run_turn(tx, machine, instance, cancellation, locals)).await?;
-            commands = turn.commands;
+            commands.extend(turn.commands);
             unit.save_at_flush(turn.change);
             let Loaded::Present(cancelled) = unit.load(tx, to.saga).await? else { return Ok(commands) };
             instance = cancelled;

@@ -25,7 +25,7 @@ pub(super) fn is_early(instance: &Stored, name: &str) -> bool {
         })
 }
 
-fn awaits_reply(instance: &Stored) -> bool {
+pub(super) fn awaits_reply(instance: &Stored) -> bool {
     let legs = instance.legs.iter().filter(|leg| leg.is_step() && leg.state != StepState::Skipped);
     legs.filter_map(|leg| leg.asking(leg.direction())).any(|request| request.sent.is_some() && request.answer.is_none())
 }
@@ -44,6 +44,10 @@ impl<S: ServiceStore> Coordinator<S> {
         if envelope.id == timer_id(instance.id, name) && awaits_reply(instance) {
             return Err(to.timer_not_set());
         }
+        self.repeat_timer(tx, instance, name).await
+    }
+
+    pub(super) async fn repeat_timer(&self, tx: &mut S::Tx, instance: &Stored, name: &str) -> Outcome {
         let repeat = self.seal_timer(tx, instance, name)?;
         Ok(tx.schedule(When::After(REPEAT_DELAY), repeat).await?)
     }

@@ -1,12 +1,16 @@
 //! After a restore, reads a coordinator's backlog once before handling it. Its topics and lanes run in any order, so a saga
 //! would otherwise act before it has seen what was lost.
 
-use super::{incoming::saga_of, notes::execute};
+use super::{
+    coordinator::Coordinator,
+    incoming::{read, saga_of},
+    notes::execute,
+};
 use crate::Service;
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction,
     internal::{operator::Query, saga_losses::Losses, saga_origins::Origin},
-    saga::{Address, DEFINITION},
+    saga::{DEFINITION, Input},
     wire,
 };
 use serde_json::Value;
@@ -35,13 +39,8 @@ impl<S: ServiceStore> Service<S> {
             let mut unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
             while let Some(ranges) = take_batch(&mut unread) {
                 let records = admin.scan(&topic, &ranges, has_origin).await?;
-                for event in records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours) {
-                    if let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) {
-                        // commands and notices name an operation too
-                        let reply = Address::of(&event).ok().flatten().filter(|_| types.contains(&event.kind));
-                        losses.add(saga, origin, reply.map(|address| address.operation));
-                    }
-                }
+                let events = records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours);
+                coordinator.add_losses(Vec::from_iter(events), &types, &mut losses).await?;
             }
         }
         let mut rows = losses.into_rows().peekable();
@@ -51,6 +50,30 @@ impl<S: ServiceStore> Service<S> {
             tx.commit().await?;
         }
         Ok(())
+    }
+}
+
+impl<S: ServiceStore> Coordinator<S> {
+    /// `types` has those of the replies: a command or a notice names an operation too.
+    async fn add_losses(
+        &self,
+        events: Vec<Envelope>,
+        types: &BTreeSet<String>,
+        losses: &mut Losses,
+    ) -> Result<(), StoreError> {
+        let mut tx = self.outbox.begin().await?;
+        for event in events {
+            let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) else { continue };
+            let input = match read(&self.timers, &event).ok().flatten() {
+                Some((_, Input::Deadline(timer))) => self.is_proven(&mut tx, &event).await?.then_some(timer),
+                Some((to, Input::Reply(reply))) if to.sender.is_none() && types.contains(&event.kind) => {
+                    Some(reply.operation.to_string())
+                }
+                _ => None,
+            };
+            losses.add(saga, origin, input);
+        }
+        tx.rollback().await
     }
 }
 

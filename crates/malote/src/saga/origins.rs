@@ -17,7 +17,7 @@ use malote_core::{
         saga_losses::Losses,
         saga_origins::{NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
     },
-    saga::{Address, Direction, Input, Loaded, OperationId, SagaChange, Stored},
+    saga::{Address, Direction, Input, Loaded, SagaChange, Stored},
 };
 use uuid::Uuid;
 
@@ -52,7 +52,7 @@ impl<S: ServiceStore> Coordinator<S> {
                         to.saga,
                         instance.status.as_str()
                     );
-                    self.report(tx, detail).await?;
+                    self.report(tx, Incident::SAGA_ID_REUSED, detail).await?;
                 }
                 "a saga with this ID that a restore has lost"
             }
@@ -64,7 +64,7 @@ impl<S: ServiceStore> Coordinator<S> {
                 if let Some((origin, operation)) =
                     sent_by.filter(|_| goes_forward).and_then(|it| Some((it, compensation(envelope)?)))
                 {
-                    self.note_lost(tx, to.saga, &origin, [known.lost_replies(), &[operation]].concat()).await?;
+                    self.note_lost(tx, to.saga, &origin, [known.lost_inputs(), &[operation]].concat()).await?;
                 }
                 return Ok(Some(instance));
             }
@@ -121,7 +121,7 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut change = SagaChange::of(instance, None);
         change.log.push(entry);
         save_sagas(self.store(), tx, &[change]).await?;
-        self.report(tx, detail).await
+        self.report(tx, Incident::SAGA_ID_REUSED, detail).await
     }
 
     async fn note_lost(
@@ -129,20 +129,21 @@ impl<S: ServiceStore> Coordinator<S> {
         tx: &mut S::Tx,
         saga: Uuid,
         origin: &Origin,
-        answered: Vec<OperationId>,
+        inputs: Vec<String>,
     ) -> Result<(), StoreError> {
         let mut losses = Losses::default();
-        losses.add(saga, origin.clone(), answered);
+        losses.add(saga, origin.clone(), inputs);
         save_lost(self.store(), tx, losses.into_rows().collect()).await
     }
 
-    async fn report(&self, tx: &mut S::Tx, detail: String) -> Result<(), StoreError> {
-        let query = Query::new("insert_incident").bind(Incident::SAGA_ID_REUSED).bind(&*self.service);
+    pub(super) async fn report(&self, tx: &mut S::Tx, kind: &str, detail: String) -> Result<(), StoreError> {
+        let query = Query::new("insert_incident").bind(kind).bind(&*self.service);
         execute(self.store(), tx, "recording an incident", query.bind(None::<&str>).bind(detail)).await.map(drop)
     }
 }
 
 /// The compensation that a message belongs to.
-fn compensation(envelope: &Envelope) -> Option<OperationId> {
-    Some(Address::of(envelope).ok()??.operation).filter(|operation| operation.direction == Direction::Undo)
+fn compensation(envelope: &Envelope) -> Option<String> {
+    let operation = Address::of(envelope).ok()??.operation;
+    (operation.direction == Direction::Undo).then(|| operation.to_string())
 }

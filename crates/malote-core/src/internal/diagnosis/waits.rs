@@ -6,7 +6,7 @@ use crate::{
     inspect::{Backlog, UnhandledType},
     internal::{
         ParkedWait, PartitionOwner, StoredFinding, TypeLimit, pattern,
-        routing::Releases,
+        routing::{Declaration, Releases},
         text::{age, count},
     },
 };
@@ -175,9 +175,12 @@ impl Waits<'_> {
     fn has_handler(&self, UnhandledType { consumer, kind, oldest_seconds, .. }: &UnhandledType) -> bool {
         let last = Releases::of(&self.service.releases, consumer).last(|of| of.handles(kind));
         let declarations =
-            self.service.routing.declarations.iter().filter(|of| of.declaration.service() == consumer.as_str());
-        // a declaration outlives its process, so an earlier one counts only if it was renewed during the wait
-        let mut live = declarations.enumerate().filter(|(n, of)| *n == 0 || of.age.as_secs_f64() < *oldest_seconds);
+            || self.service.routing.declarations.iter().filter(|of| of.declaration.service() == consumer);
+        // a declaration outlives its process, and is renewed only while its service has several
+        let mut live = declarations().enumerate().filter(|(n, of)| {
+            let is_renewed = of.age < 2 * Declaration::RENEWAL && (*n == 0 || of.age.as_secs_f64() < *oldest_seconds);
+            is_renewed || declarations().count() == 1
+        });
         last.is_some_and(|last| last.release.silent < Release::AT_WORK)
             && live.any(|(_, of)| of.declaration.subscriptions().any(|of| pattern::matches(&of.name, kind)))
     }

@@ -16,6 +16,7 @@ use uuid::Uuid;
 on_each_store!(
     a_lost_compensation_is_repeated_instead_of_the_pivot,
     a_lost_refusal_of_the_pivot_keeps_its_path,
+    a_reply_that_was_late_stays_late,
     a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start,
     a_deadline_fires_although_that_of_the_lost_saga_was_erased,
     a_paid_saga_whose_messages_were_erased_does_not_time_out_and_its_end_is_handled,
@@ -79,6 +80,28 @@ async fn a_lost_refusal_of_the_pivot_keeps_its_path<S: TestStore>(shop: Shop<S>)
     assert_eq!([shop.order.count(DEAD).await, shop.stock.count(DEAD).await], [0, 0]);
 }
 
+/// The step has no compensation whose reply could show that the saga had turned back.
+async fn a_reply_that_was_late_stays_late<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([weighed_order()]), Uuid::now_v7());
+    let running = serve(shop.coordinator(&sagas)).await;
+    begin(&shop, &sagas, id, false, None).await;
+    shop.order.execute(&format!("UPDATE malote.scheduled SET due_at = {}", S::NOW)).await;
+    ended(&sagas, id, Status::Compensated).await;
+    running.stop().await;
+    restore(&shop.order, true).await;
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(PARKED, 2).await;
+    running.stop().await;
+
+    // so that the reply comes first
+    erase(&shop.order, id).await;
+    begin(&shop, &sagas, id, false, None).await;
+    let running = shop.start_all(&sagas).await;
+    ended(&sagas, id, Status::Compensated).await;
+    running.stop().await;
+    assert_eq!(shop.script.times(Reserve::TYPE, id), 0);
+}
+
 async fn a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start<S: TestStore>(shop: Shop<S>) {
     let sagas = shop.sagas([weighed_order()]);
     let id = lose_compensated(&shop, &sagas, false).await;
@@ -129,9 +152,8 @@ async fn a_paid_saga_whose_messages_were_erased_does_not_time_out_and_its_end_is
     begin(&shop, &sagas, id, false, None).await;
     until_waiting(&sagas, id).await;
     shop.order.execute(&format!("UPDATE malote.scheduled SET due_at = {}", S::NOW)).await;
-    shop.order.until_count(&format!("{PARKED} WHERE error LIKE '%has caught up%'"), 1).await;
-    let skip = SagaAction::Skip { step: "approval".into(), answer: serde_json::to_string(&ping("k", 1)).ok() };
-    assert!(!sagas.act(&act(), id, &skip).await.unwrap().denied);
+    shop.order.until_count("SELECT count(*) FROM malote.incident WHERE detail LIKE '%Send the signal again%'", 1).await;
+    sagas.signal_now(id, &ping("k", 1)).await.unwrap();
     assert_eq!(ends.until(|ends| ends.len() == 2).await[1].n, 1);
     running.stop().await;
     assert_eq!([Release::TYPE, Charge::TYPE].map(|kind| shop.script.times(kind, id)), [0, 1]);

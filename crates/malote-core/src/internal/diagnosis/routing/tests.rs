@@ -384,16 +384,17 @@ fn an_unhandled_command_is_soon_critical_and_its_redrive_has_a_warning() {
 
 #[test]
 fn a_parked_command_is_a_warning_while_a_process_has_its_handler() {
-    // the latest declaration, the earlier one, and the age of that
+    // the latest declaration, the earlier one, and the age of the one with the handler
     for (latest, earlier, seconds, expected) in [
         ("p on:do=t", "p on:x=t", 0, Severity::Warning),
+        ("p on:do=t", "p on:x=t", 45, Severity::Critical),
         ("p on:x=t", "p on:do=t", 5, Severity::Warning),
         ("p on:x=t", "p on:do=t", 20, Severity::Critical),
     ] {
         let mut snapshot = saga_system(latest, &[("p:do", 1), ("p:x", 0)]);
         let service = &mut snapshot.services[1];
         add_declaration(&mut service.routing, earlier);
-        service.routing.declarations[1].age = Duration::from_secs(seconds);
+        service.routing.declarations[usize::from(earlier.contains("do"))].age = Duration::from_secs(seconds);
         service.unhandled.push(UnhandledType {
             consumer: "p".into(),
             kind: "do".into(),
