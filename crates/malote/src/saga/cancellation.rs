@@ -11,6 +11,8 @@ use malote_core::{
 };
 use std::time::Instant;
 
+pub(super) const WAS_COMPENSATED: &str = "it was compensated before a restore";
+
 pub(super) fn input(actor: &str, reason: Option<String>) -> Input {
     let reason = reason.filter(|reason| !reason.trim().is_empty()).unwrap_or_else(|| "cancelled".into());
     Input::Act(AuditInfo { actor: actor.to_owned(), reason }, SagaAction::TurnBack)
@@ -40,7 +42,7 @@ impl<S: ServiceStore> Coordinator<S> {
         if !is_stored && !known.was_compensated() && !has_unproven_cancellation && is_scanned {
             return Ok(None);
         }
-        let cancellation = input(&self.service, reason.or_else(|| Some("it was compensated before a restore".into())));
+        let cancellation = input(&self.service, reason.or_else(|| Some(WAS_COMPENSATED.into())));
         let is_possible = |mut saga: Stored| -> Outcome<bool> {
             Ok(matches!(machine.advance_stored(&mut saga, cancellation.clone())?.verdict, Verdict::Acted))
         };

@@ -257,6 +257,7 @@ impl<S: ServiceStore> Coordinator<S> {
         if self.turns_back_early(tx, machine, &instance, (&to, &input))? {
             return Box::pin(self.await_catch_up(tx, &instance, (&to, &input))).await.map(|()| Vec::new());
         }
+        let input = self.cancel_if_called_off(tx, machine, &instance, input)?;
         match &input {
             _ if to.sender.is_some() => {}
             Input::Deadline(timer) if early_timer::is_early(&instance, timer) => {

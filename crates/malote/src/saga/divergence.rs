@@ -4,10 +4,13 @@
 //! A reply to a command that the saga has not sent may only be early: a restored coordinator reads its topics in any
 //! order. So a timer checks it again, until the saga has sent the command or has come to rest without it.
 
-use super::coordinator::Coordinator;
+use super::{
+    cancellation::{self, WAS_COMPENSATED},
+    coordinator::Coordinator,
+};
 use malote_core::{
     Failure, Outcome, ServiceStore, Transaction, When,
-    saga::{Answered, Direction, ErasedSaga, OperationId, Reply, Status, StepState, Stored},
+    saga::{Answered, Direction, ErasedSaga, Input, OperationId, Reply, Status, StepState, Stored, Verdict},
 };
 use std::{cmp::Ordering, time::Duration};
 
@@ -96,6 +99,29 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             Knowledge::Requested(_) => Ok(()),
         }
+    }
+
+    /// Turns a recheck into a cancellation, if the saga waits for the step whose compensation was answered. A failover can
+    /// lose a command but not its compensation, and the participant then never answers that command.
+    pub(super) fn cancel_if_called_off(
+        &self,
+        tx: &mut S::Tx,
+        machine: &dyn ErasedSaga,
+        instance: &Stored,
+        input: Input,
+    ) -> Outcome<Input> {
+        let Input::Deadline(timer) = &input else { return Ok(input) };
+        let Some(Recheck { operation, .. }) = Recheck::of_timer(timer) else { return Ok(input) };
+        let (known, command) =
+            (self.provenance(tx, instance.id), OperationId { direction: Direction::Do, ..operation.clone() });
+        let is_called_off = known.lost_replies().any(|it| it == operation)
+            && known.lost_replies().all(|it| it != command)
+            && instance.heading == Direction::Do
+            && knowledge(instance, &command) == Knowledge::Requested(None);
+        let cancellation = cancellation::input(&self.service, Some(WAS_COMPENSATED.into()));
+        let applies = is_called_off
+            && matches!(machine.advance_stored(&mut instance.clone(), cancellation.clone())?.verdict, Verdict::Acted);
+        Ok(if applies { cancellation } else { input })
     }
 
     pub(super) async fn recheck(&self, tx: &mut S::Tx, instance: &Stored, recheck: Recheck) -> Outcome {

@@ -17,6 +17,7 @@ on_each_store!(
     a_lost_compensation_is_repeated_instead_of_the_pivot,
     a_lost_refusal_of_the_pivot_keeps_its_path,
     a_reply_that_was_late_stays_late,
+    a_saga_turns_back_if_its_command_was_lost_but_not_the_compensation,
     a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start,
     a_deadline_fires_although_that_of_the_lost_saga_was_erased,
     a_paid_saga_whose_messages_were_erased_does_not_time_out_and_its_end_is_handled,
@@ -100,6 +101,22 @@ async fn a_reply_that_was_late_stays_late<S: TestStore>(shop: Shop<S>) {
     ended(&sagas, id, Status::Compensated).await;
     running.stop().await;
     assert_eq!(shop.script.times(Reserve::TYPE, id), 0);
+}
+
+/// As when a failover takes the log back too, while a relay is sending the compensation. The step's deadline is an hour.
+async fn a_saga_turns_back_if_its_command_was_lost_but_not_the_compensation<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
+    begin(&shop, &sagas, id, false, None).await;
+    shop.order.execute("DELETE FROM malote.outbox").await;
+    sagas.act(&act(), id, &SagaAction::Compensate).await.unwrap();
+    for table in ["saga_log", "saga", "scheduled"] {
+        shop.order.execute(&format!("DELETE FROM malote.{table}")).await;
+    }
+    begin(&shop, &sagas, id, false, None).await;
+    let running = shop.start_all(&sagas).await;
+    ended(&sagas, id, Status::Compensated).await;
+    running.stop().await;
+    assert_eq!([Reserve::TYPE, Release::TYPE].map(|kind| shop.script.times(kind, id)), [0, 1]);
 }
 
 async fn a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start<S: TestStore>(shop: Shop<S>) {
