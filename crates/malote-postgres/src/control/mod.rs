@@ -82,7 +82,8 @@ impl Control {
         task.take_if(|(queue, _)| queue.is_closed());
         let (queue, _) = task.get_or_insert_with(|| {
             let (queue, requests) = mpsc::unbounded_channel();
-            (queue, tokio::spawn(task::run(self.connector.clone(), requests)))
+            // a debug build of `spawn` copies the future twenty times on the stack
+            (queue, tokio::spawn(Box::pin(task::run(self.connector.clone(), requests))))
         });
         let _ = queue.send(request);
     }
