@@ -31,27 +31,32 @@ impl Outage for Sqlite {
 impl Outage for Postgres {
     /// It can be read only.
     async fn refuse_writes(&self) {
-        read_only(self, "on").await;
+        end_other_sessions(&mut read_only(self, "on").await).await;
     }
+    /// It ends no session: a new one may be recording an outcome already, and its call would be repeated.
     async fn accept_writes(&self) {
         read_only(self, "off").await;
     }
 }
 
-/// All connections that are there end; new ones are so.
-async fn read_only(store: &Postgres, is: &str) {
+/// Applies to new sessions.
+async fn read_only(store: &Postgres, is: &str) -> PgConnection {
     let mut admin = PgConnection::connect_with(&store.pool().connect_options()).await.unwrap();
     let name: String = sqlx::query_scalar("select current_database()").fetch_one(&mut admin).await.unwrap();
     let alter = format!("alter database \"{name}\" set default_transaction_read_only = {is}");
     sqlx::query("set default_transaction_read_only = off").execute(&mut admin).await.unwrap();
     sqlx::query(AssertSqlSafe(alter)).execute(&mut admin).await.unwrap();
+    admin
+}
+
+async fn end_other_sessions(admin: &mut PgConnection) {
     // a session that is still starting has a lock on its database, and is not yet in pg_stat_activity
     let end = "select pg_terminate_backend(pid) from (
                    select pid from pg_locks where classid = 'pg_database'::regclass
                       and objid = (select oid from pg_database where datname = current_database())
                    union select pid from pg_stat_activity where datname = current_database()
                ) as session where pid <> pg_backend_pid()";
-    sqlx::query(end).execute(&mut admin).await.unwrap();
+    sqlx::query(end).execute(admin).await.unwrap();
 }
 
 async fn an_outcome_outlasts_a_store_that_is_away<S: Outage>(scene: Scene<S>) {
