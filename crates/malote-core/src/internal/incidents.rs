@@ -57,6 +57,8 @@ impl Incident {
     pub const SEEK_IGNORED: &str = "seek-ignored";
     /// A saga has started with the ID of another one, which a restore has lost.
     pub const SAGA_ID_REUSED: &str = "saga-id-reused";
+    /// A saga needs an operator to catch up with what it had done before a restore.
+    pub const SAGA_REWOUND: &str = "saga-rewound";
 
     /// Whether only `malote relay reset` may resolve it.
     pub fn needs_reset(&self) -> bool {

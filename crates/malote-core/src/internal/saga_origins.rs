@@ -10,12 +10,17 @@ use sha2::{Digest, Sha256};
 use std::{collections::BTreeMap, fmt, iter};
 use uuid::Uuid;
 
-pub use crate::saga::hold::{ORIGIN_STEP, has_twin, hold, is_held};
+pub use crate::saga::hold::{Conflict, ORIGIN_STEP, has_twin, hold, is_held};
 
 /// The attribute that holds the [`Origin`] of a message's instance.
 pub const ORIGIN: &str = "malotesagaorigin";
 /// Part of the error of a message that waits because its saga does not exist. `status_waits.sql` matches it too.
 pub const NOT_FOUND: &str = " not found: its start has not committed";
+
+/// The name of the timer message that records that a saga has turned back.
+pub const TURNED_BACK: &str = "decided:turn-back";
+/// The same for a saga that was abandoned.
+pub const ABANDONED: &str = "decided:abandon";
 
 /// A start has at most two hashes, and each continuation may add two.
 const MAX_HASHES: usize = 6;
@@ -168,7 +173,7 @@ pub struct Provenance {
     pub origin: Option<Origin>,
     /// The oldest among the lost instances with this ID.
     pub lost: Option<Origin>,
-    /// The operations of that one which have replies, and its timers that have fired.
+    /// The operations of that one which have replies, its timers that have fired, and its recorded decisions.
     inputs: Vec<String>,
     /// Until the first step: an older lost saga with the same cause and another ID.
     pub twin: Option<Uuid>,
@@ -204,9 +209,14 @@ impl Provenance {
         self.lost_inputs().iter().filter_map(|input| input.parse().ok())
     }
 
-    /// Whether a compensation is among those.
+    /// Whether the lost saga has recorded this decision.
+    pub fn had_decided(&self, name: &str) -> bool {
+        self.lost_inputs().iter().any(|input| input == name)
+    }
+
+    /// Whether the lost saga had turned back.
     pub fn was_compensated(&self) -> bool {
-        self.lost_replies().any(|operation| operation.direction == Direction::Undo)
+        self.had_decided(TURNED_BACK) || self.lost_replies().any(|operation| operation.direction == Direction::Undo)
     }
 
     /// Whether an operator has to choose before this instance goes forward.

@@ -15,24 +15,44 @@ pub const ORIGIN_STEP: &str = "@origin";
 const REASON: &str = "@origin: a restore has lost another saga with this ID";
 /// The same for a saga with another ID, which follows.
 const TWIN_REASON: &str = "@origin: a restore has lost a saga that the same event started: ";
+/// The same for a step, whose name follows.
+const STEP_REASON: &str = "@origin: before a restore, this saga had executed a step that this version lacks: ";
+
+/// What a lost saga has in common with a held instance.
+#[derive(Clone, Debug)]
+pub enum Conflict {
+    /// Only the ID.
+    Rival,
+    /// The cause. It has this other ID.
+    Twin(Uuid),
+    /// Everything but the version, which had this step. The instance may repeat it under another name.
+    Step(String),
+}
 
 /// Whether an instance is held.
 pub fn is_held<S>(instance: &Instance<S>) -> bool {
     instance.status == Status::Stuck
-        && instance.reason.as_deref().is_some_and(|why| why == REASON || why.starts_with(TWIN_REASON))
+        && instance
+            .reason
+            .as_deref()
+            .is_some_and(|why| why == REASON || why.starts_with(TWIN_REASON) || why.starts_with(STEP_REASON))
 }
 
 /// Whether it is held because its event has started a lost saga under another ID.
 pub fn has_twin<S>(instance: &Instance<S>) -> bool {
-    is_held(instance) && instance.reason.as_deref() != Some(REASON)
+    is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(TWIN_REASON))
 }
 
 /// Holds an instance, and returns the entry for its history. `None` if it is held already, or no longer goes forward.
-pub fn hold<S>(instance: &mut Instance<S>, twin: Option<Uuid>) -> Option<Entry> {
+pub fn hold<S>(instance: &mut Instance<S>, conflict: &Conflict) -> Option<Entry> {
     if is_held(instance) || instance.status.is_final() || instance.heading == Direction::Undo {
         return None;
     }
-    let reason = twin.map_or_else(|| REASON.into(), |twin| format!("{TWIN_REASON}{twin}"));
+    let reason = match conflict {
+        Conflict::Rival => REASON.into(),
+        Conflict::Twin(twin) => format!("{TWIN_REASON}{twin}"),
+        Conflict::Step(step) => format!("{STEP_REASON}{step}"),
+    };
     (instance.status, instance.reason) = (Status::Stuck, Some(reason));
     instance.entries += 1;
     let (n, what, reason) = (instance.entries, EntryKind::Stuck, instance.reason.clone());

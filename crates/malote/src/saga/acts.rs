@@ -5,6 +5,7 @@
 
 use super::{
     cancellation::Overtaken,
+    catch_up::is_behind,
     coordinator::{Coordinator, TurnOutput},
     local::LocalMode,
 };
@@ -14,7 +15,7 @@ use malote_core::{
     inspect::AuditInfo,
     internal::saga_origins::{ORIGIN_STEP, is_held},
     retry::Policy,
-    saga::{ActionOutcome, Input, Loaded, SagaAction, Stored, Verdict},
+    saga::{ActionOutcome, Input, Loaded, SagaAction, Status, Stored, Verdict},
 };
 use std::{
     sync::Arc,
@@ -62,6 +63,11 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok(None)
     }
 
+    fn is_behind(&self, tx: &mut S::Tx, instance: &Stored) -> bool {
+        let known = self.provenance(tx, instance.id);
+        instance.status == Status::Running && self.code_for(instance).is_some_and(|it| is_behind(it, instance, &known))
+    }
+
     async fn try_process(&self, id: i64, limit: Duration) -> Outcome<Option<ActionOutcome>> {
         let (store, begun) = (self.outbox.store(), Instant::now());
         let cause = Causation { trace: telemetry::current(), ..Causation::default() };
@@ -75,6 +81,9 @@ impl<S: ServiceStore> Coordinator<S> {
             Loaded::Absent => denied("no saga with this ID in this store"),
             Loaded::Tombstone(status) => {
                 denied(&format!("the saga has ended and was removed: it was {}", status.as_str()))
+            }
+            Loaded::Present(instance) if request.deed == SagaAction::TurnBack && self.is_behind(&mut tx, &instance) => {
+                denied("the saga had come further before a restore; try again when it has caught up")
             }
             Loaded::Present(instance) => {
                 let Some(machine) = self.code_for(&instance) else {

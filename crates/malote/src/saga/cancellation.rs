@@ -6,7 +6,7 @@ use super::{catch_up::has_yet_to_send, coordinator::Coordinator, notes::execute}
 use malote_core::{
     Outcome, ServiceStore,
     inspect::AuditInfo,
-    internal::operator::Query,
+    internal::{Incident, operator::Query},
     saga::{Direction, ErasedSaga, Input, SagaAction, Stored, Verdict},
 };
 use std::time::Instant;
@@ -52,13 +52,20 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut later = instance.clone();
         // a local step continues within the same turn
         let continues = machine.advance_stored(&mut later, next.clone())?.sends.iter().any(|send| send.local);
-        let was_compensated = known.was_compensated() && !has_yet_to_send(machine, [instance, &later], &known);
+        let had_gone_on = has_yet_to_send(machine, [instance, &later], &known);
         let is_last_chance = later.heading == Direction::Do && (continues || !is_possible(later)?);
         if !is_last_chance {
             return Ok(None);
         }
-        if is_stored || was_compensated {
+        if !had_gone_on && (is_stored || known.was_compensated()) {
             return Ok(Some(Overtaken::Stored(cancellation)));
+        }
+        if is_stored && !known.was_compensated() {
+            let detail = format!(
+                "saga {} goes on although its cancellation was accepted, because it had come further before a restore",
+                instance.id
+            );
+            Box::pin(self.report(tx, Incident::SAGA_REWOUND, detail)).await?;
         }
         if has_unproven_cancellation {
             let query = Query::new("check_unproven_cancellations").bind(&*self.consumer).bind(instance.id);

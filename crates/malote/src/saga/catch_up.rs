@@ -4,7 +4,10 @@
 use super::{coordinator::Coordinator, early_timer::awaits_reply, incoming::Recipient};
 use malote_core::{
     Outcome, ServiceStore,
-    internal::{Incident, saga_origins::Provenance},
+    internal::{
+        Incident,
+        saga_origins::{ABANDONED, Provenance},
+    },
     saga::{Direction, ErasedSaga, Input, Leg, OperationId, Status, StepState, Stored},
 };
 
@@ -16,15 +19,22 @@ impl<S: ServiceStore> Coordinator<S> {
         instance: &Stored,
         (to, input): (&Recipient, &Input),
     ) -> Outcome {
-        let (Input::Deadline(timer), false) = (input, awaits_reply(instance)) else { return Err(to.catching_up()) };
-        // only a signal can help, and it would queue behind a parked timer
+        if instance.legs.is_empty() || awaits_reply(instance) {
+            return Err(to.catching_up());
+        }
+        // only a signal can help, and it would queue behind a parked message
         let detail = format!(
-            "saga {} waits for a signal past its deadline, because it had come further before a restore. Send the signal \
+            "saga {} waits for a signal and may not turn back, because it had come further before a restore. Send the signal \
              again, or skip that step",
             instance.id
         );
-        self.report(tx, Incident::CONSUMER_REWOUND, detail).await?;
-        self.repeat_timer(tx, instance, timer).await
+        self.report(tx, Incident::SAGA_REWOUND, detail).await?;
+        match input {
+            Input::Deadline(timer) => self.repeat_timer(tx, instance, timer).await,
+            // the store has a copy of the cancellation
+            _ if self.provenance(tx, instance.id).cancellation.is_some() => Ok(()),
+            _ => Err(to.catching_up()),
+        }
     }
 
     /// Whether a cancellation or a deadline would turn it back before it has caught up.
@@ -39,14 +49,14 @@ impl<S: ServiceStore> Coordinator<S> {
             return Ok(false);
         }
         let known = self.provenance(tx, instance.id);
-        let is_behind = || known.lost_replies().any(|operation| lacks_reply(machine, instance, &operation));
+        let is_behind = || is_behind(machine, instance, &known);
         Ok(match input {
             // the start and the replies may be waiting for an unproven cancellation
             Input::Act(..) if known.continued().is_some() && !known.has_unproven_cancellation => {
                 instance.legs.is_empty() || is_behind()
             }
             Input::Deadline(timer) if had_timed_out(machine, instance, &known, timer) => false,
-            Input::Deadline(_) if !known.was_compensated() && is_behind() => {
+            Input::Deadline(_) if is_behind() && (awaits_reply(instance) || !known.was_compensated()) => {
                 let mut later = instance.clone();
                 machine.advance_stored(&mut later, input.clone())?;
                 later.heading == Direction::Undo
@@ -55,24 +65,31 @@ impl<S: ServiceStore> Coordinator<S> {
         })
     }
 
-    /// Returns the timer that had preceded this reply before a restore.
-    pub(super) fn overtaken_timer(
+    /// Returns the abandonment or the deadline that had preceded this input before a restore.
+    pub(super) fn overtaken_input(
         &self,
         tx: &mut S::Tx,
         machine: &dyn ErasedSaga,
         instance: &Stored,
         input: &Input,
-    ) -> Option<String> {
+    ) -> Option<Input> {
+        let known = self.provenance(tx, instance.id);
+        if known.had_decided(ABANDONED)
+            && !instance.status.is_final()
+            && !has_yet_to_send(machine, [instance; 2], &known)
+        {
+            return Some(self.abandon_again());
+        }
         let Input::Reply(reply) = input else { return None };
         let timer = instance.legs.iter().find(|leg| leg.id == reply.operation.leg)?.doing.timer.as_ref()?;
-        had_timed_out(machine, instance, &self.provenance(tx, instance.id), timer).then(|| timer.clone())
+        had_timed_out(machine, instance, &known, timer).then(|| Input::Deadline(timer.clone()))
     }
 }
 
-/// A timer fires only while its reply is missing. If that reply still won the race, a later step shows it.
+/// A timer fires only while its reply is missing, but that reply may still have won the race.
 fn had_timed_out(machine: &dyn ErasedSaga, instance: &Stored, known: &Provenance, timer: &String) -> bool {
     let is_later = |operation| legs_of(machine, instance, &operation).is_some_and(|legs| legs.is_empty());
-    known.lost_inputs().contains(timer) && !known.lost_replies().any(is_later)
+    known.lost_inputs().contains(timer) && known.was_compensated() && !known.lost_replies().any(is_later)
 }
 
 /// The legs of an operation's step. `None` if the lost saga had another version, and this one lacks the step.
@@ -80,6 +97,10 @@ fn legs_of<'s>(machine: &dyn ErasedSaga, instance: &'s Stored, operation: &Opera
     let name = &operation.leg.step;
     let has_step = machine.outline().steps.iter().any(|step| step.name == *name);
     has_step.then(|| instance.legs.iter().filter(|leg| leg.id.step == *name).collect())
+}
+
+pub(super) fn is_behind(machine: &dyn ErasedSaga, instance: &Stored, known: &Provenance) -> bool {
+    known.lost_replies().any(|operation| lacks_reply(machine, instance, &operation))
 }
 
 fn lacks_reply(machine: &dyn ErasedSaga, instance: &Stored, operation: &OperationId) -> bool {

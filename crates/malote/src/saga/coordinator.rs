@@ -13,6 +13,7 @@ use super::{
     HandleCommand, Prefetch, UnitOfWork,
     cancellation::Overtaken,
     cancellation_scan::ScanState,
+    decisions,
     divergence::Recheck,
     early_timer, history,
     incoming::{read, saga_of},
@@ -63,7 +64,7 @@ pub(crate) struct Coordinator<S: Store> {
 pub(super) struct TurnOutput {
     pub verdict: Verdict,
     pub change: SagaChange,
-    /// The commands, and the end event.
+    /// The commands, the end event, and the record of a decision.
     pub commands: Vec<Envelope>,
 }
 
@@ -215,6 +216,9 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             to.sender.iter_mut().flat_map(|sender| &mut sender.actor).for_each(|actor| *actor += " (unproven)");
         }
+        if decisions::is_record(&input) {
+            return Ok(Vec::new());
+        }
         let versions = self.versions(&to.definition);
         let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unreadable(error))?;
         let instance = match (to.disposition(&versions, &loaded), loaded) {
@@ -274,14 +278,15 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         let locals = to.given_up.as_deref().map_or(LocalMode::Isolated, LocalMode::GivenUp);
         let mut commands = Vec::new();
-        while let Some(timer) = self.overtaken_timer(tx, machine, &instance, &input) {
-            let id = timer_id(to.saga, &timer);
-            let mut turn = Box::pin(self.run_turn(tx, machine, instance, Input::Deadline(timer), locals)).await?;
-            turn.change.cancel(id);
+        while let Some(lost) = self.overtaken_input(tx, machine, &instance, &input) {
+            let mut turn = Box::pin(self.run_turn(tx, machine, instance, lost.clone(), locals)).await?;
+            if let Input::Deadline(timer) = &lost {
+                turn.change.cancel(timer_id(to.saga, timer));
+            }
             commands.extend(turn.commands);
             unit.save_at_flush(turn.change);
-            let Loaded::Present(timed_out) = unit.load(tx, to.saga).await? else { return Ok(commands) };
-            instance = timed_out;
+            let Loaded::Present(advanced) = unit.load(tx, to.saga).await? else { return Ok(commands) };
+            instance = advanced;
         }
         let overtaken = self.overtaken_cancellation((tx, unit.begun), machine, &instance, &input).await?;
         match overtaken {
@@ -320,8 +325,11 @@ impl<S: ServiceStore> Coordinator<S> {
         locals: LocalMode<'_>,
     ) -> Outcome<TurnOutput> {
         let mut change = SagaChange::of(instance, tx.sealer().cause.trace.clone());
-        let (mut commands, mut inputs, mut verdict) = (Vec::new(), VecDeque::from([input]), None);
         let known = self.provenance(tx, change.instance.id);
+        let has_begun = known.origin.is_some() && !change.instance.legs.is_empty();
+        let (needs_record, decided) =
+            (has_begun && !decisions::is_repeatable(&input, &known), decisions::last(&change.instance));
+        let (mut commands, mut inputs, mut verdict) = (Vec::new(), VecDeque::from([input]), None);
         while let Some(input) = inputs.pop_front() {
             if let (Input::Deadline(name), Some(_)) = (&input, &known.lost) {
                 change.cancel(spare_id(change.instance.id, name));
@@ -351,6 +359,10 @@ impl<S: ServiceStore> Coordinator<S> {
                 }
             }
             verdict.get_or_insert(this);
+        }
+        if let Some(name) = decisions::last(&change.instance).filter(|name| needs_record && decided != Some(name)) {
+            // first, so that a relay publishes it no later than what follows from it
+            commands.insert(0, self.seal_decision(tx, &change.instance, name)?);
         }
         Ok(TurnOutput { verdict: verdict.unwrap_or(Verdict::Acted), change, commands })
     }

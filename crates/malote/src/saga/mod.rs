@@ -17,6 +17,7 @@ mod cancellation;
 mod cancellation_scan;
 mod catch_up;
 mod coordinator;
+mod decisions;
 #[cfg(any(feature = "postgres", feature = "sqlite"))]
 mod deferred_start;
 mod divergence;

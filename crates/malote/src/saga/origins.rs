@@ -15,7 +15,7 @@ use malote_core::{
         Incident,
         operator::Query,
         saga_losses::Losses,
-        saga_origins::{NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
+        saga_origins::{Conflict, NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
     },
     saga::{Address, Direction, Input, Loaded, SagaChange, Stored},
 };
@@ -36,7 +36,7 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Outcome<Option<Box<Stored>>> {
         let (known, sent_by) = (self.provenance(tx, to.saga), Origin::of(envelope));
         let goes_forward = !instance.status.is_final() && instance.heading == Direction::Do;
-        let is_contested = goes_forward && (is_held(&instance) || known.is_contested());
+        let is_contested = goes_forward && (is_held(&instance) || self.must_hold(&instance, &known));
         let whose = match (known.relation(sent_by.as_ref()), &sent_by) {
             (Relation::Expired, _) => "an earlier saga with this ID",
             (Relation::Rival, Some(rival)) if known.continued().is_some_and(|lost| rival.is_later_than(lost)) => {
@@ -104,24 +104,48 @@ impl<S: ServiceStore> Coordinator<S> {
             self.note_lost(tx, saga, lost, Vec::from_iter(compensation(envelope))).await?;
         }
         match loaded {
-            Loaded::Present(instance) if lost.is_some() || known.is_contested() => self.hold(tx, instance).await,
+            Loaded::Present(instance) if lost.is_some() || self.must_hold(&instance, &known) => {
+                self.hold(tx, instance).await
+            }
             _ => Ok(()),
         }
+    }
+
+    pub(super) fn must_hold(&self, instance: &Stored, known: &Provenance) -> bool {
+        known.is_contested() || self.missing_step(instance, known).is_some()
+    }
+
+    /// Until the first step, after which an operator has chosen.
+    fn missing_step(&self, instance: &Stored, known: &Provenance) -> Option<String> {
+        if !instance.legs.is_empty() || known.lost.is_none() || known.was_compensated() {
+            return None;
+        }
+        let steps = self.code_for(instance)?.outline().steps;
+        known.lost_replies().map(|it| it.leg.step).find(|name| steps.iter().all(|step| step.name != *name))
     }
 
     /// Makes an instance stuck, with an incident.
     pub(super) async fn hold(&self, tx: &mut S::Tx, mut instance: Box<Stored>) -> Result<(), StoreError> {
         let known = self.provenance(tx, instance.id);
-        let Some(entry) = hold(&mut instance, known.twin) else { return Ok(()) };
+        let (conflict, kind, how) = match self.missing_step(&instance, &known) {
+            Some(step) => (
+                Conflict::Step(step),
+                Incident::SAGA_REWOUND,
+                "again in a version that lacks a step which they had executed before a restore",
+            ),
+            None => (
+                known.twin.map_or(Conflict::Rival, Conflict::Twin),
+                Incident::SAGA_ID_REUSED,
+                "with the IDs or causes of other sagas, which a restore has lost",
+            ),
+        };
+        let Some(entry) = hold(&mut instance, &conflict) else { return Ok(()) };
         tracing::error!(service = %self.service, saga = %instance.id, "stuck: {HELD}");
-        let detail = format!(
-            "sagas of {} have started with the IDs or causes of other sagas, which a restore has lost. They are stuck",
-            instance.definition
-        );
+        let detail = format!("sagas of {} have started {how}. They are stuck", instance.definition);
         let mut change = SagaChange::of(instance, None);
         change.log.push(entry);
         save_sagas(self.store(), tx, &[change]).await?;
-        self.report(tx, Incident::SAGA_ID_REUSED, detail).await
+        self.report(tx, kind, detail).await
     }
 
     async fn note_lost(

@@ -32,7 +32,7 @@ impl<S: ServiceStore> Coordinator<S> {
             return Ok(false);
         }
         let known = self.provenance(tx, id);
-        if known.is_contested() {
+        if self.must_hold(&instance, &known) {
             return Ok(Box::pin(self.hold(tx, instance)).await.map(|()| true)?);
         }
         if let Some(lost) = known.continued() {

@@ -98,6 +98,9 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
         Incident::FAILURE_COMMITTED | Incident::MISSING_EXPIRED => finding
             .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
         Incident::SAGA_ID_REUSED => sagas::id_reused(finding),
+        Incident::SAGA_REWOUND => {
+            finding.advice("Compare `malote saga show ID` with the participants' data, then resolve the incident.")
+        }
         Incident::SEEK_IGNORED => finding.advice(
             "A projection may be incomplete, or events were handled that should not be. Upgrade all processes, repeat the \
              operation, then resolve the incident.",

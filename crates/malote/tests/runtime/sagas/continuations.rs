@@ -7,6 +7,7 @@ use super::{
 use crate::common::*;
 use malote::{
     Event,
+    postgres::Postgres,
     saga::{Saga, SagaAction, Sagas, Status, step},
     with,
 };
@@ -17,6 +18,9 @@ on_each_store!(
     a_lost_compensation_is_repeated_instead_of_the_pivot,
     a_lost_refusal_of_the_pivot_keeps_its_path,
     a_reply_that_was_late_stays_late,
+    a_reply_that_won_over_its_fired_deadline_wins_again,
+    a_lost_action_without_a_reply_is_repeated,
+    a_version_that_lacks_an_executed_step_waits_for_an_operator,
     a_saga_turns_back_if_its_command_was_lost_but_not_the_compensation,
     a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start,
     a_deadline_fires_although_that_of_the_lost_saga_was_erased,
@@ -25,7 +29,13 @@ on_each_store!(
     a_lost_end_event_reaches_its_own_service_only_with_its_saga,
     a_rival_between_two_restores_leaves_nothing_to_the_original,
 );
+mod cancelled {
+    use super::*;
 
+    on_postgres!(a_paid_saga_is_not_cancelled_while_it_catches_up);
+}
+
+const CONSUMED: &str = "SELECT CAST(coalesce(sum(next_offset), 0) AS bigint) FROM malote.consumer_offset";
 const LOST: &str = "SELECT count(*) FROM malote.saga_lost";
 
 /// Its first step has no compensation.
@@ -88,10 +98,11 @@ async fn a_reply_that_was_late_stays_late<S: TestStore>(shop: Shop<S>) {
     begin(&shop, &sagas, id, false, None).await;
     shop.order.execute(&format!("UPDATE malote.scheduled SET due_at = {}", S::NOW)).await;
     ended(&sagas, id, Status::Compensated).await;
+    shop.order.until_count(CONSUMED, 2).await;
     running.stop().await;
     restore(&shop.order, true).await;
     let running = shop.start_all(&sagas).await;
-    shop.order.until_count(PARKED, 2).await;
+    shop.order.until_count(PARKED, 3).await;
     running.stop().await;
 
     // so that the reply comes first
@@ -101,6 +112,70 @@ async fn a_reply_that_was_late_stays_late<S: TestStore>(shop: Shop<S>) {
     ended(&sagas, id, Status::Compensated).await;
     running.stop().await;
     assert_eq!(shop.script.times(Reserve::TYPE, id), 0);
+}
+
+/// The pivot was sent, and has no reply that could show it.
+async fn a_reply_that_won_over_its_fired_deadline_wins_again<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
+    let charge = shop.script.hold(1, Charge::TYPE);
+    begin(&shop, &sagas, id, false, None).await;
+    shop.order.execute("CREATE TABLE fired AS SELECT * FROM malote.scheduled").await;
+    shop.order.execute(&format!("UPDATE fired SET due_at = {}", S::NOW)).await;
+    let (participants, running) = (start(shop.participants()).await, serve(shop.coordinator(&sagas)).await);
+    until(&sagas, id, |saga| saga.legs.len() == 2).await;
+    shop.order.execute("INSERT INTO malote.scheduled SELECT * FROM fired").await;
+    shop.order.until_count(CONSUMED, 2).await;
+    running.stop().await;
+    restore(&shop.order, true).await;
+
+    let running = serve(shop.coordinator(&sagas)).await;
+    shop.order.until_count(PARKED, 2).await;
+    begin(&shop, &sagas, id, false, None).await;
+    let saga = until(&sagas, id, |saga| saga.legs.len() == 2 || saga.status != Status::Running).await;
+    assert_eq!(saga.status, Status::Running);
+    charge.add_permits(1);
+    ended(&sagas, id, Status::Completed).await;
+    running.stop().await;
+    participants.stop().await;
+}
+
+async fn a_lost_action_without_a_reply_is_repeated<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([weighed_order()]);
+    let cases = [(SagaAction::TurnBack, Status::Compensated), (SagaAction::Abandon, Status::Abandoned)];
+    let cases = cases.map(|(action, end)| (Uuid::now_v7(), action, end));
+    let running = serve(shop.coordinator(&sagas)).await;
+    for (id, action, _) in &cases {
+        begin(&shop, &sagas, *id, false, None).await;
+        sagas.act(&act(), *id, action).await.unwrap();
+    }
+    shop.order.until_count(CONSUMED, 2).await;
+    running.stop().await;
+    restore(&shop.order, true).await;
+
+    for (id, ..) in &cases {
+        begin(&shop, &sagas, *id, false, None).await;
+        sagas.signal_now(*id, &ping("k", 1)).await.unwrap();
+    }
+    let running = shop.start_all(&sagas).await;
+    for (id, _, end) in cases {
+        assert!(ended(&sagas, id, end).await.reason.unwrap().contains("before a restore"));
+        assert_eq!(shop.script.times(Charge::TYPE, id), 0);
+    }
+    running.stop().await;
+}
+
+async fn a_version_that_lacks_an_executed_step_waits_for_an_operator<S: TestStore>(shop: Shop<S>) {
+    let id = lose(&shop, &shop.sagas([weighed_order()]), &[None], true).await[0];
+    let sagas = shop.sagas([weighed_order(), with_steps(Saga::named("purchase", 2), false)]);
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(LOST, 1).await;
+    begin(&shop, &sagas, id, false, None).await;
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("this version lacks: weigh"));
+    assert_eq!(published(&shop.order, "true").await, 0);
+    sagas.act(&act(), id, &SagaAction::Skip { step: "@origin".into(), answer: None }).await.unwrap();
+    until(&sagas, id, |saga| saga.status == Status::Completed).await;
+    running.stop().await;
+    assert_eq!(shop.script.times(Charge::TYPE, id), 1);
 }
 
 /// As when a failover takes the log back too, while a relay is sending the compensation. The step's deadline is an hour.
@@ -144,7 +219,7 @@ async fn a_deadline_fires_although_that_of_the_lost_saga_was_erased<S: TestStore
     time_out().await;
     restore(&shop.order, true).await;
     let running = shop.start_all(&sagas).await;
-    shop.order.until_count(PARKED, 3).await;
+    shop.order.until_count(PARKED, 4).await;
     running.stop().await;
     erase(&shop.order, id).await;
     time_out().await;
@@ -170,6 +245,7 @@ async fn a_paid_saga_whose_messages_were_erased_does_not_time_out_and_its_end_is
     until_waiting(&sagas, id).await;
     shop.order.execute(&format!("UPDATE malote.scheduled SET due_at = {}", S::NOW)).await;
     shop.order.until_count("SELECT count(*) FROM malote.incident WHERE detail LIKE '%Send the signal again%'", 1).await;
+    assert!(sagas.act(&act(), id, &SagaAction::TurnBack).await.unwrap().denied);
     sagas.signal_now(id, &ping("k", 1)).await.unwrap();
     assert_eq!(ends.until(|ends| ends.len() == 2).await[1].n, 1);
     running.stop().await;
@@ -254,4 +330,16 @@ async fn a_rival_between_two_restores_leaves_nothing_to_the_original<S: TestStor
     until_waiting(&sagas, id).await;
     running.stop().await;
     assert_eq!(published(&shop.order, &format!("type = '{}'", Charge::TYPE)).await, 0);
+}
+
+async fn a_paid_saga_is_not_cancelled_while_it_catches_up(shop: Shop<Postgres>) {
+    let sagas = shop.sagas([order(false)]);
+    let id = lose(&shop, &sagas, &[None], true).await[0];
+    begin(&shop, &sagas, id, false, None).await;
+    let columns = "malote.saga_cancellation (saga, envelope, reason)";
+    shop.order.execute(&format!("INSERT INTO {columns} VALUES ('{id}', gen_random_uuid(), 'too late')")).await;
+    let running = shop.start_all(&sagas).await;
+    ended(&sagas, id, Status::Completed).await;
+    running.stop().await;
+    assert_eq!(shop.order.count("SELECT count(*) FROM malote.incident WHERE kind = 'saga-rewound'").await, 1);
 }
