@@ -27,7 +27,7 @@ CREATE INDEX saga_lost_cause ON malote.saga_lost (cause);
 -- Releases and their handlers.
 ALTER TABLE malote.release
     ADD COLUMN commands text[], ADD COLUMN resumed_at timestamptz, ADD COLUMN returned_at timestamptz,
-    ADD COLUMN given_up jsonb, ADD COLUMN given_up_at timestamptz;
+    ADD COLUMN given_up jsonb, ADD COLUMN given_up_at timestamptz, ADD COLUMN skip_ends jsonb;
 
 -- Proofs of starts, signals and cancellations.
 ALTER TABLE malote.saga_cancellation ADD COLUMN origin text, ADD COLUMN unproven_at timestamptz;

@@ -304,6 +304,8 @@ CREATE TABLE malote_release (
     -- {"TYPE": "dead" or "skip"}, from `malote consumer give-up`; valid until the next heartbeat
     given_up TEXT,
     given_up_at INTEGER,
+    -- {"TYPE": when a handler returned after `give-up --skip`, in Unix milliseconds; 0 until then}
+    skip_ends TEXT,
     PRIMARY KEY (consumer, id)
 ) WITHOUT ROWID;
 

@@ -20,6 +20,7 @@ ALTER TABLE malote_release ADD COLUMN resumed_at INTEGER;
 ALTER TABLE malote_release ADD COLUMN returned_at INTEGER;
 ALTER TABLE malote_release ADD COLUMN given_up TEXT;
 ALTER TABLE malote_release ADD COLUMN given_up_at INTEGER;
+ALTER TABLE malote_release ADD COLUMN skip_ends TEXT;
 
 -- Proofs of starts, signals and cancellations.
 ALTER TABLE malote_store_identity ADD COLUMN saga_key BLOB;

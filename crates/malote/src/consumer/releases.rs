@@ -23,12 +23,14 @@ use malote_core::{
     inspect::{ConsumerProcess, RetryLimits, UnhandledType},
     internal::{
         applies_limits,
+        operator::Operator,
         routing::{self, Fate, Role, StoredRelease, UnhandledMessage},
     },
     saga::Address,
     wire,
 };
 use std::{
+    collections::BTreeMap,
     ops::ControlFlow,
     sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
@@ -51,6 +53,8 @@ struct ReleaseCache {
     announced: Option<Instant>,
     /// When it last claimed unhandled messages.
     claimed: Option<Instant>,
+    /// When the handlers of skipped commands returned, in Unix milliseconds.
+    skip_ends: BTreeMap<String, i64>,
 }
 
 impl Releases {
@@ -112,12 +116,38 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(())
     }
 
-    /// Stores which of this release's types are commands, unless that is known.
-    async fn record_commands(&self) -> Result<(), StoreError> {
-        let own = Release::id(&self.service.types());
+    fn command_types(&self) -> Vec<String> {
         let commands = self.service.routes.iter().filter(|(_, registration)| registration.is_command());
         let mut commands = Vec::from_iter(commands.map(|(key, _)| key.clone()));
         commands.sort_unstable();
+        commands
+    }
+
+    /// Takes back the commands that an operator had given up with `--skip`. Breaks on shutdown.
+    pub(super) async fn end_skips(&self) -> ControlFlow<()> {
+        let commands = self.command_types();
+        if !commands.is_empty()
+            && let Some(store) = self.service.store.internal()
+        {
+            let end = async || Ok(Operator::new(store).end_skips(&self.service.name, &commands).await?);
+            let ends = self.retry_store(|| Box::pin(end())).await?;
+            self.releases.known().skip_ends = ends;
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// The failure of a saga's command that was sent before its skipped handler returned. A redrive overrides it.
+    pub(super) fn precedes_return(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
+        message.route.filter(|route| route.is_command && !message.is_redriven())?;
+        let event = message.envelope()?;
+        let end = *self.releases.known().skip_ends.get(&event.kind)?;
+        (event.time.timestamp_millis() < end && matches!(Address::of(event), Ok(Some(_)))).then(HandlerError::moved)
+    }
+
+    /// Stores which of this release's types are commands, unless that is known.
+    async fn record_commands(&self) -> Result<(), StoreError> {
+        let own = Release::id(&self.service.types());
+        let commands = self.command_types();
         let is_own =
             |of: &StoredRelease| Release::id(&of.release.types) == own && of.commands.as_ref() == Some(&commands);
         let is_stored = self.releases.known().releases.iter().any(is_own);

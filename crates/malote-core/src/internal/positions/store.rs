@@ -113,6 +113,12 @@ impl Operator<'_> {
             let time = if let StartPosition::At(time) = plan.request.to { time } else { DateTime::<Utc>::UNIX_EPOCH };
             action.execute(Query::new("lower_starts").bind(consumer).bind(keys).bind(time)).await?;
         }
+        if plan.request.to == StartPosition::Now {
+            // the seek skips what another service has answered, and later commands are this consumer's
+            for kind in &plan.request.types {
+                action.execute(Query::new("remove_skip_end").bind(consumer).bind(kind)).await?;
+            }
+        }
         action.note(plan.name(), &format!("consumer {consumer}"), &plan.summary());
         action.commit().await
     }
@@ -127,7 +133,7 @@ impl Operator<'_> {
         action.commit().await
     }
 
-    async fn write_unaudited(self, doing: &str, query: Query) -> Result<(), StoreError> {
+    pub(crate) async fn write_unaudited(self, doing: &str, query: Query) -> Result<(), StoreError> {
         let mut tx = self.0.begin_action(doing).await?;
         tx.execute(query).await?;
         tx.end(true).await

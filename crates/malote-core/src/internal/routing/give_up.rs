@@ -7,6 +7,7 @@ use crate::{
     internal::operator::{Operator, Query},
     rows::{Columns, FromRow, Unreadable},
 };
+use std::collections::BTreeMap;
 
 /// The outcome of `give-up --skip` in the audit log, which `malote check` reads.
 pub const SKIP_OUTCOME: &str = "its messages are skipped";
@@ -25,6 +26,18 @@ pub struct UnhandledLetters {
 impl FromRow for UnhandledLetters {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         Ok(Self { consumer: row.get("consumer")?, kind: row.get("type")?, letters: row.get("letters")? })
+    }
+}
+
+/// When the skip of a type ended; 0 while it lasts.
+struct SkipEnd {
+    kind: String,
+    millis: i64,
+}
+
+impl FromRow for SkipEnd {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { kind: row.get("type")?, millis: row.get("millis")? })
     }
 }
 
@@ -49,6 +62,18 @@ impl Operator<'_> {
         }
         action.note("give-up", &format!("consumer {consumer}, type {kind}"), outcome);
         action.commit().await
+    }
+
+    /// Ends the skips of these commands, which a process answers again. Returns when each skip ended, in Unix milliseconds.
+    pub async fn end_skips(self, consumer: &str, commands: &[String]) -> Result<BTreeMap<String, i64>, StoreError> {
+        loop {
+            let ends: Vec<SkipEnd> =
+                self.fetch("reading skipped types", Query::new("list_skip_ends").bind(consumer)).await?;
+            let Some(open) = ends.iter().find(|end| end.millis == 0 && commands.contains(&end.kind)) else {
+                return Ok(ends.into_iter().map(|end| (end.kind, end.millis)).collect());
+            };
+            self.write_unaudited("ending a skip", Query::new("save_skip_end").bind(consumer).bind(&open.kind)).await?;
+        }
     }
 
     /// Counts them by consumer and type.

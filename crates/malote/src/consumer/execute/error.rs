@@ -6,6 +6,8 @@ use std::time::Duration;
 
 /// How many crashes a message may cause before it becomes a dead letter.
 const MAX_CRASHES: u32 = 3;
+const MOVED: &str = "another service may have executed this command: it was sent before its handler returned after `give-up --skip`. \
+                     If so, discard it; otherwise redrive it";
 
 /// Why a transaction did not commit.
 #[derive(Clone)]
@@ -129,6 +131,15 @@ impl HandlerError {
     /// No process with the handler is awaited any longer.
     pub fn no_handler(service: &str, kind: &str) -> Self {
         Self::new(Class::Unhandled, &format!("{service} has no handler for {kind}"))
+    }
+
+    /// Another service may have executed the command. The class is not `Unhandled`, for which `status` advises a redrive.
+    pub fn moved() -> Self {
+        Self::new(Class::Final, MOVED)
+    }
+
+    pub fn is_moved(&self) -> bool {
+        self.why == MOVED
     }
 
     /// The error for a message past the crash limit. `runs` counts its unfinished runs, including the next one.

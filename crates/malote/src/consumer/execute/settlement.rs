@@ -45,7 +45,9 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) fn obstacle(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         match &message.content {
             Content::Invalid(_, why) => Some(HandlerError::new(Class::Final, why)),
-            Content::Event(_) => HandlerError::after_crashes(message.runs).or_else(|| self.lacks_handler(message)),
+            Content::Event(_) => HandlerError::after_crashes(message.runs)
+                .or_else(|| self.lacks_handler(message))
+                .or_else(|| self.precedes_return(message)),
         }
     }
 
@@ -80,7 +82,10 @@ impl<S: ServiceStore> Consumer<S> {
             has_key: message.envelope().is_some(),
             is_outage: error.is_some() && message.route.is_some_and(|route| route.gate.is_outage()),
         };
-        let verdict = settle(&facts, &self.service.policy(message.kind()), fastrand::f64());
+        let mut verdict = settle(&facts, &self.service.policy(message.kind()), fastrand::f64());
+        if let Verdict::DeadLetter { hold, .. } = &mut verdict {
+            *hold &= !error.as_ref().is_some_and(HandlerError::is_moved);
+        }
         Outcome { verdict, error, is_unproven: false, events: Vec::new() }
     }
 
@@ -121,7 +126,8 @@ impl<S: ServiceStore> Consumer<S> {
                 // crashed runs count here, though not for the policy
                 let failure = failure(attempts.max(message.runs.saturating_sub(1)).max(1), Duration::ZERO);
                 let dead = message.dead_letter(&self.service.name, member.admitted, failure);
-                if !is_unproven {
+                // a notice could overtake the other service's reply, and make the saga send the command again
+                if !is_unproven && !error.as_ref().is_some_and(HandlerError::is_moved) {
                     emitted.events.extend(self.saga_notice(tx, message, &dead));
                 }
                 Some(AttemptOutcome::Dead { dead: Box::new(dead), hold })

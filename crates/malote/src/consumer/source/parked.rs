@@ -58,7 +58,7 @@ impl<S: ServiceStore> Consumer<S> {
         if self.service.parent.is_some() && Box::pin(self.announce_release()).await.is_break() {
             return;
         }
-        if self.release_previous().await.is_continue() {
+        if Box::pin(self.end_skips()).await.is_continue() && self.release_previous().await.is_continue() {
             let (mut scheduler, _renewal) = (Scheduler::new(self), self.renew_claims());
             let running = async {
                 let _ = self.claim_until_stopped(&mut scheduler).await;

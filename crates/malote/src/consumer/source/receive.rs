@@ -30,7 +30,7 @@ enum Ended {
 impl<S: ServiceStore> Consumer<S> {
     /// Runs until stopped; an error of the transport ends it, and its supervisor starts it again.
     pub(crate) async fn consume(&self) -> Result<(), TransportError> {
-        if self.announce_release().await.is_break() {
+        if Box::pin(self.end_skips()).await.is_break() || self.announce_release().await.is_break() {
             return Ok(());
         }
         // a transport without stored offsets never starts a partition

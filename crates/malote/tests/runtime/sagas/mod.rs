@@ -9,6 +9,7 @@ mod deferred;
 mod documents;
 mod failures;
 mod lost_cancellations;
+mod moves;
 mod operations;
 mod origins;
 mod outages;

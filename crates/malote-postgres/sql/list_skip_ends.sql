@@ -1,0 +1,3 @@
+-- The types that consumer $1 was told to skip, and when that ended; 0 if it has not. The latest end of a type is last.
+SELECT e.key AS type, e.value::int8 AS millis FROM malote.release r, jsonb_each_text(r.skip_ends) AS e
+ WHERE r.consumer = $1 ORDER BY millis
