@@ -10,7 +10,7 @@ use sha2::{Digest, Sha256};
 use std::{collections::BTreeMap, fmt, iter};
 use uuid::Uuid;
 
-pub use crate::saga::hold::{Conflict, ORIGIN_STEP, has_twin, hold, is_held};
+pub use crate::saga::hold::{Conflict, ORIGIN_STEP, has_twin, hold, is_held, lacks_step};
 
 /// The attribute that holds the [`Origin`] of a message's instance.
 pub const ORIGIN: &str = "malotesagaorigin";

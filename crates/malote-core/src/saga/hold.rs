@@ -43,6 +43,11 @@ pub fn has_twin<S>(instance: &Instance<S>) -> bool {
     is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(TWIN_REASON))
 }
 
+/// Whether it is held because its version lacks a step that was executed.
+pub fn lacks_step<S>(instance: &Instance<S>) -> bool {
+    is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(STEP_REASON))
+}
+
 /// Holds an instance, and returns the entry for its history. `None` if it is held already, or no longer goes forward.
 pub fn hold<S>(instance: &mut Instance<S>, conflict: &Conflict) -> Option<Entry> {
     if is_held(instance) || instance.status.is_final() || instance.heading == Direction::Undo {

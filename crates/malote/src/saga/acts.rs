@@ -5,7 +5,6 @@
 
 use super::{
     cancellation::Overtaken,
-    catch_up::is_behind,
     coordinator::{Coordinator, TurnOutput},
     local::LocalMode,
 };
@@ -15,7 +14,7 @@ use malote_core::{
     inspect::AuditInfo,
     internal::saga_origins::{ORIGIN_STEP, is_held},
     retry::Policy,
-    saga::{ActionOutcome, Input, Loaded, SagaAction, Status, Stored, Verdict},
+    saga::{ActionOutcome, Input, Loaded, SagaAction, Stored, Verdict},
 };
 use std::{
     sync::Arc,
@@ -63,11 +62,6 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok(None)
     }
 
-    fn is_behind(&self, tx: &mut S::Tx, instance: &Stored) -> bool {
-        let known = self.provenance(tx, instance.id);
-        instance.status == Status::Running && self.code_for(instance).is_some_and(|it| is_behind(it, instance, &known))
-    }
-
     async fn try_process(&self, id: i64, limit: Duration) -> Outcome<Option<ActionOutcome>> {
         let (store, begun) = (self.outbox.store(), Instant::now());
         let cause = Causation { trace: telemetry::current(), ..Causation::default() };
@@ -82,14 +76,14 @@ impl<S: ServiceStore> Coordinator<S> {
             Loaded::Tombstone(status) => {
                 denied(&format!("the saga has ended and was removed: it was {}", status.as_str()))
             }
-            Loaded::Present(instance) if request.deed == SagaAction::TurnBack && self.is_behind(&mut tx, &instance) => {
-                denied("the saga had come further before a restore; try again when it has caught up")
-            }
-            Loaded::Present(instance) => {
+            Loaded::Present(instance) => 'present: {
                 let Some(machine) = self.code_for(&instance) else {
                     tx.rollback().await?;
                     return Ok(None);
                 };
+                if let Some(why) = self.contradicts_lost(&mut tx, machine, &instance, &request.deed) {
+                    break 'present denied(why);
+                }
                 let input = Input::Act(request.act.clone(), request.deed.clone());
                 tx.set_savepoint().await?;
                 let act = async {
@@ -102,6 +96,7 @@ impl<S: ServiceStore> Coordinator<S> {
                     match self.overtaken_cancellation((&mut tx, begun), machine, &instance, &input).await? {
                         Some(Overtaken::Unknown | Overtaken::Unproven)
                             if matches!(request.deed, SagaAction::Abandon) => {}
+                        Some(_) if is_held(&instance) && request.deed == SagaAction::Abandon => {}
                         Some(overtaken) => return Ok(Err(overtaken)),
                         None => {}
                     }

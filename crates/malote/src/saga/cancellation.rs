@@ -7,7 +7,7 @@ use malote_core::{
     Outcome, ServiceStore,
     inspect::AuditInfo,
     internal::{Incident, operator::Query},
-    saga::{Direction, ErasedSaga, Input, SagaAction, Stored, Verdict},
+    saga::{Direction, ErasedSaga, Input, SagaAction, Status, Stored, Verdict},
 };
 use std::time::Instant;
 
@@ -53,16 +53,16 @@ impl<S: ServiceStore> Coordinator<S> {
         // a local step continues within the same turn
         let continues = machine.advance_stored(&mut later, next.clone())?.sends.iter().any(|send| send.local);
         let had_gone_on = has_yet_to_send(machine, [instance, &later], &known);
-        let is_last_chance = later.heading == Direction::Do && (continues || !is_possible(later)?);
+        let is_last_chance = later.heading == Direction::Do && (continues || !is_possible(later.clone())?);
         if !is_last_chance {
             return Ok(None);
         }
         if !had_gone_on && (is_stored || known.was_compensated()) {
             return Ok(Some(Overtaken::Stored(cancellation)));
         }
-        if is_stored && !known.was_compensated() {
+        if is_stored && !known.was_compensated() && later.status != Status::Abandoned {
             let detail = format!(
-                "saga {} goes on although its cancellation was accepted, because it had come further before a restore",
+                "saga {} may go on although its cancellation was accepted, because it had come further before a restore",
                 instance.id
             );
             Box::pin(self.report(tx, Incident::SAGA_REWOUND, detail)).await?;

@@ -8,7 +8,7 @@ use malote_core::{
         Incident,
         saga_origins::{ABANDONED, Provenance},
     },
-    saga::{Direction, ErasedSaga, Input, Leg, OperationId, Status, StepState, Stored},
+    saga::{Direction, ErasedSaga, Input, Leg, OperationId, SagaAction, Status, StepState, Stored},
 };
 
 impl<S: ServiceStore> Coordinator<S> {
@@ -25,7 +25,7 @@ impl<S: ServiceStore> Coordinator<S> {
         // only a signal can help, and it would queue behind a parked message
         let detail = format!(
             "saga {} waits for a signal and may not turn back, because it had come further before a restore. Send the signal \
-             again, or skip that step",
+             again, or skip that step; then repeat any cancellation",
             instance.id
         );
         self.report(tx, Incident::SAGA_REWOUND, detail).await?;
@@ -65,6 +65,29 @@ impl<S: ServiceStore> Coordinator<S> {
         })
     }
 
+    /// Why an operator's action is denied, given what the saga had done before a restore.
+    pub(super) fn contradicts_lost(
+        &self,
+        tx: &mut S::Tx,
+        machine: &dyn ErasedSaga,
+        instance: &Stored,
+        action: &SagaAction,
+    ) -> Option<&'static str> {
+        let known = self.provenance(tx, instance.id);
+        match action {
+            SagaAction::Compensate | SagaAction::TurnBack if !instance.status.is_final() => {
+                let is_behind = instance.heading == Direction::Do && is_behind(machine, instance, &known);
+                (is_behind || self.missing_step(instance, &known).is_some()).then_some(
+                    "the saga had come further before a restore; let it catch up, repeat a lost retry or skip, or abandon it",
+                )
+            }
+            SagaAction::Retry { .. } | SagaAction::Skip { .. } if had_been_abandoned(machine, instance, &known) => {
+                Some("the saga was abandoned before a restore; abandon it again")
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the abandonment or the deadline that had preceded this input before a restore.
     pub(super) fn overtaken_input(
         &self,
@@ -74,10 +97,7 @@ impl<S: ServiceStore> Coordinator<S> {
         input: &Input,
     ) -> Option<Input> {
         let known = self.provenance(tx, instance.id);
-        if known.had_decided(ABANDONED)
-            && !instance.status.is_final()
-            && !has_yet_to_send(machine, [instance; 2], &known)
-        {
+        if had_been_abandoned(machine, instance, &known) {
             return Some(self.abandon_again());
         }
         let Input::Reply(reply) = input else { return None };
@@ -99,7 +119,11 @@ fn legs_of<'s>(machine: &dyn ErasedSaga, instance: &'s Stored, operation: &Opera
     has_step.then(|| instance.legs.iter().filter(|leg| leg.id.step == *name).collect())
 }
 
-pub(super) fn is_behind(machine: &dyn ErasedSaga, instance: &Stored, known: &Provenance) -> bool {
+fn had_been_abandoned(machine: &dyn ErasedSaga, instance: &Stored, known: &Provenance) -> bool {
+    known.had_decided(ABANDONED) && !instance.status.is_final() && !has_yet_to_send(machine, [instance; 2], known)
+}
+
+fn is_behind(machine: &dyn ErasedSaga, instance: &Stored, known: &Provenance) -> bool {
     known.lost_replies().any(|operation| lacks_reply(machine, instance, &operation))
 }
 

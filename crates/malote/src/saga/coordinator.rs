@@ -280,8 +280,9 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut commands = Vec::new();
         while let Some(lost) = self.overtaken_input(tx, machine, &instance, &input) {
             let mut turn = Box::pin(self.run_turn(tx, machine, instance, lost.clone(), locals)).await?;
-            if let Input::Deadline(timer) = &lost {
-                turn.change.cancel(timer_id(to.saga, timer));
+            match &lost {
+                Input::Deadline(timer) => turn.change.cancel(timer_id(to.saga, timer)),
+                _ => Box::pin(self.report_abandonment(tx, to.saga)).await?,
             }
             commands.extend(turn.commands);
             unit.save_at_flush(turn.change);

@@ -5,9 +5,13 @@ use super::coordinator::Coordinator;
 use malote_core::{
     Envelope, Outcome, ServiceStore,
     inspect::AuditInfo,
-    internal::saga_origins::{ABANDONED, Provenance, TURNED_BACK},
+    internal::{
+        Incident,
+        saga_origins::{ABANDONED, Provenance, TURNED_BACK},
+    },
     saga::{Direction, Input, SagaAction, Status, Stored, timer_id},
 };
+use uuid::Uuid;
 
 /// The name of the last decision that an instance has taken.
 pub(super) fn last(instance: &Stored) -> Option<&'static str> {
@@ -33,6 +37,13 @@ pub(super) fn is_repeatable(input: &Input, known: &Provenance) -> bool {
 impl<S: ServiceStore> Coordinator<S> {
     pub(super) fn seal_decision(&self, tx: &mut S::Tx, instance: &Stored, name: &str) -> Outcome<Envelope> {
         Ok(Envelope { id: timer_id(instance.id, name), ..self.seal_timer(tx, instance, name)? })
+    }
+
+    pub(super) async fn report_abandonment(&self, tx: &mut S::Tx, saga: Uuid) -> Outcome {
+        let detail = format!(
+            "saga {saga} is abandoned, as before a restore. Its last local steps and manual repairs may be lost"
+        );
+        Ok(self.report(tx, Incident::SAGA_REWOUND, detail).await?)
     }
 
     pub(super) fn abandon_again(&self) -> Input {

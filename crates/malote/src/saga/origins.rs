@@ -56,6 +56,7 @@ impl<S: ServiceStore> Coordinator<S> {
                 }
                 "a saga with this ID that a restore has lost"
             }
+            _ if is_contested && self.missing_step(&instance, &known).is_some() => return Err(held(to.saga)),
             // its own cancellation is a choice too
             _ if is_contested && !matches!(input, Input::Act(..)) => return Err(held(to.saga)),
             _ => {
@@ -115,8 +116,8 @@ impl<S: ServiceStore> Coordinator<S> {
         known.is_contested() || self.missing_step(instance, known).is_some()
     }
 
-    /// Until the first step, after which an operator has chosen.
-    fn missing_step(&self, instance: &Stored, known: &Provenance) -> Option<String> {
+    /// A step that the lost saga has executed, and this version lacks. After its first step, an operator has chosen.
+    pub(super) fn missing_step(&self, instance: &Stored, known: &Provenance) -> Option<String> {
         if !instance.legs.is_empty() || known.lost.is_none() || known.was_compensated() {
             return None;
         }

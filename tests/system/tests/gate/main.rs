@@ -82,6 +82,8 @@ mod own_broker {
             if deck.is_empty() && (minutes > 0 || end.is_none()) {
                 deck.clone_from(&kinds);
                 dice.shuffle(&mut deck);
+                // first, because a run may end before the deck does
+                deck.sort_by_key(|kind| Kind::OF_PURCHASE.contains(kind));
             }
             let end = *end.get_or_insert_with(|| Instant::now() + Duration::from_secs(minutes * 60));
             deck.pop().filter(|_| minutes == 0 || Instant::now() < end)

@@ -52,6 +52,12 @@ async fn until_waiting<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
     until(sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "approval" && leg.doing.timer.is_some())).await;
 }
 
+async fn assert_cannot_turn_back<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
+    for action in [SagaAction::TurnBack, SagaAction::Compensate] {
+        assert!(sagas.act(&act(), id, &action).await.unwrap().denied, "{action:?}");
+    }
+}
+
 /// Loses a saga that an operator has compensated while it waited for its approval.
 async fn lose_compensated<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, rereads: bool) -> Uuid {
     let (running, id) = (shop.start_all(sagas).await, Uuid::now_v7());
@@ -154,6 +160,12 @@ async fn a_lost_action_without_a_reply_is_repeated<S: TestStore>(shop: Shop<S>) 
 
     for (id, ..) in &cases {
         begin(&shop, &sagas, *id, false, None).await;
+    }
+    let running = serve(shop.coordinator(&sagas)).await;
+    shop.order.until_count(LOST, 2).await;
+    assert!(sagas.act(&act(), cases[1].0, &SagaAction::Retry { step: None }).await.unwrap().denied);
+    running.stop().await;
+    for (id, ..) in &cases {
         sagas.signal_now(*id, &ping("k", 1)).await.unwrap();
     }
     let running = shop.start_all(&sagas).await;
@@ -171,6 +183,7 @@ async fn a_version_that_lacks_an_executed_step_waits_for_an_operator<S: TestStor
     shop.order.until_count(LOST, 1).await;
     begin(&shop, &sagas, id, false, None).await;
     assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("this version lacks: weigh"));
+    assert_cannot_turn_back(&sagas, id).await;
     assert_eq!(published(&shop.order, "true").await, 0);
     sagas.act(&act(), id, &SagaAction::Skip { step: "@origin".into(), answer: None }).await.unwrap();
     until(&sagas, id, |saga| saga.status == Status::Completed).await;
@@ -245,7 +258,7 @@ async fn a_paid_saga_whose_messages_were_erased_does_not_time_out_and_its_end_is
     until_waiting(&sagas, id).await;
     shop.order.execute(&format!("UPDATE malote.scheduled SET due_at = {}", S::NOW)).await;
     shop.order.until_count("SELECT count(*) FROM malote.incident WHERE detail LIKE '%Send the signal again%'", 1).await;
-    assert!(sagas.act(&act(), id, &SagaAction::TurnBack).await.unwrap().denied);
+    assert_cannot_turn_back(&sagas, id).await;
     sagas.signal_now(id, &ping("k", 1)).await.unwrap();
     assert_eq!(ends.until(|ends| ends.len() == 2).await[1].n, 1);
     running.stop().await;

@@ -47,7 +47,11 @@ async fn roll_back<S: TestStore, C: Command + From<Uuid>>(shop: &Shop<S>, store:
     let order = serve(shop.coordinator(&shop.purchases([1]))).await;
     start(shop.participants()).await.stop().await;
     skip(store, consumer, C::TYPE).await;
-    start(shop.participants()).await.stop().await;
+    let running = start(shop.participants()).await;
+    store
+        .until_count("select count(*) from malote.release where cast(skip_ends as text) like '%:__________%'", 1)
+        .await;
+    running.stop().await;
 
     // a restart neither forgets nor moves the end of the skip
     let (earlier, later) = (send_aged::<S, C>(shop, 600).await, send_aged::<S, C>(shop, 0).await);
