@@ -2,5 +2,5 @@
 UPDATE malote.release
    SET given_up = CASE WHEN given_up_at >= seen_at THEN given_up ELSE '{}' END || jsonb_build_object($3::text, $4::text),
        given_up_at = greatest(malote.clock(), seen_at),
-       skip_ends = CASE $4::text WHEN 'skip' THEN coalesce(skip_ends, '{}') || jsonb_build_object($3::text, 0) ELSE skip_ends END
+       skip_ends = CASE $4::text WHEN 'skip' THEN coalesce(skip_ends, '{}') || jsonb_build_object($3::text, '{}'::jsonb) ELSE skip_ends END
  WHERE consumer = $1 AND id = $2

@@ -2,5 +2,6 @@
 UPDATE malote_release
    SET given_up = json_patch(CASE WHEN given_up_at >= seen_at THEN given_up ELSE '{}' END, json_object($3, $4)),
        given_up_at = max((SELECT now FROM malote_clock), seen_at),
-       skip_ends = CASE $4 WHEN 'skip' THEN json_patch(coalesce(skip_ends, '{}'), json_object($3, 0)) ELSE skip_ends END
+       skip_ends = CASE $4 WHEN 'skip' THEN json_patch(coalesce(skip_ends, '{}'), json_object($3, json_object('end', NULL, 'confirmed', NULL)))
+                   ELSE skip_ends END
  WHERE consumer = $1 AND id = $2

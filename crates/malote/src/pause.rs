@@ -8,7 +8,10 @@ use crate::{
     service::Service,
     supervise::{Ended, Heartbeat},
 };
-use malote_core::{BoxFuture, ServiceStore, StoreError, chain, internal::Restrictions};
+use malote_core::{
+    BoxFuture, ServiceStore, StoreError, chain,
+    internal::{Restrictions, operator::Operator},
+};
 use std::{sync::Arc, time::Duration};
 use tokio::{
     sync::Mutex,
@@ -73,6 +76,12 @@ impl<S: ServiceStore> PauseGate<S> {
         }
         *last = Some(Instant::now());
         let (service, types) = (&self.service.name, self.service.types());
+        if let Some(store) = self.service.store.internal()
+            && let Err(error) = Box::pin(Operator::new(store).reopen_skips(service, &types)).await
+        {
+            tracing::debug!(%service, "could not check for skipped commands: {}", chain(&error));
+            return;
+        }
         if let Err(error) = self.service.store.note_release(service, &types).await {
             tracing::debug!(%service, "could not register the paused consumer: {}", chain(&error));
         }

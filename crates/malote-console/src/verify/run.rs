@@ -14,7 +14,8 @@ use malote_core::{
         operator::Operator,
         positions::TypeStart,
         routing::{
-            Participant, Routing, SagaFacts, StoredRelease, deployed_topology, sent_commands, unanswered_commands,
+            Participant, Routing, SagaFacts, SkipEnd, StoredRelease, deployed_topology, sent_commands,
+            unanswered_commands,
         },
     },
     saga::{Outline, SagaCount},
@@ -39,6 +40,7 @@ struct OpenStore<'v> {
     starts: Vec<TypeStart>,
     routing: Routing,
     stored_releases: Vec<StoredRelease>,
+    skip_ends: Vec<SkipEnd>,
     outlines: Vec<Outline>,
     sagas: Vec<SagaCount>,
     /// New names that wait for a decision whether they continue another consumer.
@@ -150,6 +152,7 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
         starts: verifier.query(Box::pin(Operator::new(internal).type_starts())).await?,
         routing: verifier.query(internal.routing()).await?,
         stored_releases: verifier.query(internal.stored_releases(None)).await?,
+        skip_ends: verifier.query(Box::pin(Operator::new(internal).skip_ends(None))).await?,
         outlines,
         sagas,
         held_back,
@@ -166,15 +169,29 @@ fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer
         releases,
     });
     let mut found = consumers(topology, &known.collect::<Vec<_>>());
+    let active = found.len();
+    // a retired participant's inbox shows what it has executed; in a shared store, the replies may be another consumer's
+    for (index, store) in stores.iter().enumerate() {
+        for latest in store.routing.latest().filter(|latest| latest.is_retired) {
+            if !found.iter().any(|of| of.name == latest.service() || of.store == Some(index)) {
+                let mut retired = Consumer::retired(latest.service());
+                retired.store = Some(index);
+                found.push(retired);
+            }
+        }
+    }
     for consumer in &mut found {
         if let Some(index) = consumer.store {
             consumer.add_starts(&stores[index].starts);
             consumer.add_skips(&stores[index].stored_releases);
+            consumer.add_skip_ends(&stores[index].skip_ends);
             for asks in stores.iter().flat_map(|store| sent_commands(&store.outlines)) {
                 consumer.add_command(&stores[index].routing, &stores[index].stored_releases, asks);
             }
         }
     }
+    let former = found.split_off(active);
+    found.extend(former.into_iter().filter(Consumer::is_participant));
     // without any consumer, the outcome would be unknown
     if found.is_empty() {
         let retired = stores.iter().flat_map(|store| store.routing.latest()).filter(|latest| latest.is_retired);

@@ -10,7 +10,7 @@ use crate::{
         Extent, ReleaseRow, pattern,
         positions::TypeStart,
         routing::{
-            Releases, Routing, StoredRelease, has_answered, has_listened,
+            Releases, Routing, SkipEnd, StoredRelease, has_answered, has_listened,
             similarity::{almost_matches, is_version},
         },
     },
@@ -55,6 +55,8 @@ pub struct Consumer {
     pub(super) commands: BTreeSet<String>,
     /// The types that it skips on an operator's order.
     skipped: BTreeSet<String>,
+    /// When it took commands over from another service.
+    skip_ends: Vec<SkipEnd>,
 }
 
 #[derive(Clone, Debug)]
@@ -180,6 +182,7 @@ impl Consumer {
             unanswered: BTreeSet::new(),
             commands: BTreeSet::new(),
             skipped: BTreeSet::new(),
+            skip_ends: Vec::new(),
         }
     }
 
@@ -201,6 +204,22 @@ impl Consumer {
     /// Stops expecting the types that an operator has told it to skip.
     pub fn add_skips(&mut self, releases: &[StoredRelease]) {
         self.skipped.extend(Releases::of(releases, &self.name).skipped().cloned());
+    }
+
+    /// Adds its own ends of skips among those of its store.
+    pub fn add_skip_ends(&mut self, ends: &[SkipEnd]) {
+        self.skip_ends.extend(ends.iter().filter(|end| end.consumer == self.name).cloned());
+    }
+
+    /// Whether it took this command over after `time`. It would not execute a replay.
+    pub(super) fn took_over_after(&self, kind: &str, time: DateTime<Utc>) -> bool {
+        self.commands.contains(kind)
+            && self.skip_ends.iter().any(|end| end.kind == kind && time.timestamp_millis() < end.millis)
+    }
+
+    /// Whether it is or was a participant of a saga.
+    pub fn is_participant(&self) -> bool {
+        !self.commands.is_empty()
     }
 
     /// Adds a command if it has answered it. If it has also listened to it, its inbox proves no execution.

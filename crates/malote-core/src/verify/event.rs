@@ -151,6 +151,7 @@ impl Event {
             _ if self.time < consumer.horizon => Verdict::TooOld,
             // on the right topic, a later handler could still have read it
             _ if self.expected_on.is_some() && self.topic == self.kind => Verdict::Missing,
+            _ if consumer.took_over_after(&self.kind, self.time) => Verdict::Skipped,
             _ if consumer.lacked_handler(&self.kind, &self.topic, self.written_at) => Verdict::BeforeHandler,
             _ => Verdict::Missing,
         }

@@ -3,7 +3,7 @@ use crate::{
     Envelope, EventType, PartitionLag, Row,
     inbox::Arrival,
     inspect::ONLY_FOR,
-    internal::{Extent, InboxEntry, OutboxEntry, Period, ReleaseRow},
+    internal::{Extent, InboxEntry, OutboxEntry, Period, ReleaseRow, routing::SkipEnd},
     rows::Written,
     topology::{self, Reaction, ServiceTopology, Topology},
 };
@@ -126,6 +126,21 @@ fn an_unanswered_command_is_missing_even_if_it_is_stored_or_unread() {
         let inbox = Vec::from_iter(state.map(|state| admitted(&entry(1, 1), true, state)));
         let report = compare(consumers.clone(), 1, vec![entry(1, 1)], &inbox, CatchUp::Behind);
         assert_eq!((report.total.missing, report.repairs.len()), (missing, usize::from(state.is_none())), "{state:?}");
+    }
+}
+
+#[test]
+fn a_command_from_before_the_end_of_its_skip_is_not_replayed() {
+    for (consumer, ended, is_command, is_missing) in
+        [("ledger", 0, true, false), ("ledger", 2, true, true), ("ledger", 0, false, true), ("mail", 0, true, true)]
+    {
+        let (mut consumers, millis) = (ledger(), hours_ago(ended).timestamp_millis());
+        let end = SkipEnd { consumer: consumer.into(), kind: "paid".into(), millis, ..SkipEnd::default() };
+        consumers[0].commands.extend(is_command.then(|| "paid".to_owned()));
+        consumers[0].add_skip_ends(&[end]);
+        let report = compare(consumers, 1, vec![entry(1, 1)], &[], CatchUp::Done);
+        assert_eq!((report.total.missing > 0, report.repairs.len()), (is_missing, usize::from(is_missing)));
+        assert!(is_missing || !report.notes.is_empty());
     }
 }
 

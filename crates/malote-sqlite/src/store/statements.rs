@@ -36,6 +36,7 @@ macro_rules! statements {
 statements! {
     check_letter_lanes,
     complete_names,
+    confirm_skip_end,
     count_erasable,
     count_unfinished,
     create_letter_lanes,
@@ -122,6 +123,7 @@ statements! {
     save_lost_sagas,
     save_saga_origin,
     save_seek,
+    save_skip_absence,
     save_skip_end,
     save_type_limit,
     set_offset,

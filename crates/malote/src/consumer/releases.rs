@@ -125,10 +125,11 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Takes back the commands that an operator had given up with `--skip`. Breaks on shutdown.
     pub(super) async fn end_skips(&self) -> ControlFlow<()> {
-        let commands = self.command_types();
-        if !commands.is_empty()
-            && let Some(store) = self.service.store.internal()
-        {
+        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
+        let (types, commands) = (self.service.types(), self.command_types());
+        let reopen = async || Ok(Operator::new(store).reopen_skips(&self.service.name, &types).await?);
+        self.retry_store(|| Box::pin(reopen())).await?;
+        if !commands.is_empty() {
             let end = async || Ok(Operator::new(store).end_skips(&self.service.name, &commands).await?);
             let ends = self.retry_store(|| Box::pin(end())).await?;
             self.releases.known().skip_ends = ends;

@@ -116,7 +116,7 @@ impl Operator<'_> {
         if plan.request.to == StartPosition::Now {
             // the seek skips what another service has answered, and later commands are this consumer's
             for kind in &plan.request.types {
-                action.execute(Query::new("remove_skip_end").bind(consumer).bind(kind)).await?;
+                action.execute(Query::new("confirm_skip_end").bind(consumer).bind(kind)).await?;
             }
         }
         action.note(plan.name(), &format!("consumer {consumer}"), &plan.summary());

@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 
 /// The outcome of `give-up --skip` in the audit log, which `malote check` reads.
 pub const SKIP_OUTCOME: &str = "its messages are skipped";
+/// A release has stopped if others outlive it by two heartbeats.
+const OUTLIVED_MILLIS: i64 = 120_000;
 
 /// The dead letters of one type that no process had a handler for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,15 +31,32 @@ impl FromRow for UnhandledLetters {
     }
 }
 
-/// When the skip of a type ended; 0 while it lasts.
-struct SkipEnd {
-    kind: String,
-    millis: i64,
+/// The end of a type's skip. Another service may have executed the commands from before it.
+#[derive(Clone, Debug, Default)]
+pub struct SkipEnd {
+    pub(crate) consumer: String,
+    pub(crate) kind: String,
+    /// In Unix milliseconds; 0 while the skip lasts.
+    pub(crate) millis: i64,
+    /// A process has set it, and no seek has followed.
+    pub(crate) is_provisional: bool,
+    /// Only releases without the handler have run lately.
+    pub(crate) has_lapsed: bool,
 }
 
 impl FromRow for SkipEnd {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        Ok(Self { kind: row.get("type")?, millis: row.get("millis")? })
+        let (millis, is_confirmed): (i64, bool) = (row.get("millis")?, row.get("confirmed")?);
+        let (handled, absent, seen): (i64, i64, i64) = (row.get("handled")?, row.get("absent")?, row.get("seen")?);
+        let handled = handled.max(millis);
+        Ok(Self {
+            consumer: row.get("consumer")?,
+            kind: row.get("type")?,
+            millis,
+            is_provisional: millis > 0 && !is_confirmed,
+            // a slightly later heartbeat proves nothing: in a rolling deploy, those of both releases alternate
+            has_lapsed: absent >= handled || seen > handled + OUTLIVED_MILLIS,
+        })
     }
 }
 
@@ -64,11 +83,29 @@ impl Operator<'_> {
         action.commit().await
     }
 
+    /// Reads the skips of one consumer, or of all. The latest end is last.
+    pub async fn skip_ends(self, consumer: Option<&str>) -> Result<Vec<SkipEnd>, StoreError> {
+        self.fetch("reading skipped types", Query::new("list_skip_ends").bind(consumer)).await
+    }
+
+    /// Reopens the skips of those `types` whose handler had returned without a seek and left again, and records the absence of
+    /// other types. It must precede the first heartbeat of a process, which hides that the handler had left.
+    pub async fn reopen_skips(self, consumer: &str, types: &[String]) -> Result<(), StoreError> {
+        for end in self.skip_ends(Some(consumer)).await? {
+            let statement = match (end.is_provisional, types.contains(&end.kind)) {
+                (true, false) => "save_skip_absence",
+                (true, true) if end.has_lapsed => "remove_skip_end",
+                _ => continue,
+            };
+            self.write_unaudited("reopening a skip", Query::new(statement).bind(consumer).bind(&end.kind)).await?;
+        }
+        Ok(())
+    }
+
     /// Ends the skips of these commands, which a process answers again. Returns when each skip ended, in Unix milliseconds.
     pub async fn end_skips(self, consumer: &str, commands: &[String]) -> Result<BTreeMap<String, i64>, StoreError> {
         loop {
-            let ends: Vec<SkipEnd> =
-                self.fetch("reading skipped types", Query::new("list_skip_ends").bind(consumer)).await?;
+            let ends = self.skip_ends(Some(consumer)).await?;
             let Some(open) = ends.iter().find(|end| end.millis == 0 && commands.contains(&end.kind)) else {
                 return Ok(ends.into_iter().map(|end| (end.kind, end.millis)).collect());
             };

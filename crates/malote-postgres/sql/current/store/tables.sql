@@ -366,7 +366,8 @@ CREATE TABLE malote.release (
     -- {"TYPE": "dead" or "skip"}, from `malote consumer give-up`; valid until the next heartbeat
     given_up jsonb,
     given_up_at timestamptz,
-    -- {"TYPE": when a handler returned after `give-up --skip`, in Unix milliseconds; 0 until then}
+    -- {"TYPE": {}} from `give-up --skip`. It gains "end", when the handler returned; "absent", when a process last started without
+    -- it (both in Unix milliseconds); and "confirmed", if a seek has set the end
     skip_ends jsonb,
     PRIMARY KEY (consumer, id)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);

@@ -21,7 +21,9 @@ use uuid::Uuid;
 on_each_store!(
     a_rolled_back_move_repeats_no_command,
     a_rolled_back_move_repeats_no_call,
-    a_command_that_follows_the_seek_of_a_move_is_executed,
+    a_returning_participant_executes_only_what_follows_the_seek,
+    a_new_participant_executes_only_what_follows_the_seek,
+    the_end_of_a_skip_moves_only_if_the_handler_has_left_again,
 );
 
 const MOVED: &str = "select count(*) from malote.dead where reason like 'another service may have%' and not holds_key";
@@ -48,9 +50,7 @@ async fn roll_back<S: TestStore, C: Command + From<Uuid>>(shop: &Shop<S>, store:
     start(shop.participants()).await.stop().await;
     skip(store, consumer, C::TYPE).await;
     let running = start(shop.participants()).await;
-    store
-        .until_count("select count(*) from malote.release where cast(skip_ends as text) like '%:__________%'", 1)
-        .await;
+    store.until_count("select count(*) from malote.release where cast(skip_ends as text) like '%end%'", 1).await;
     running.stop().await;
 
     // a restart neither forgets nor moves the end of the skip
@@ -76,14 +76,57 @@ async fn a_rolled_back_move_repeats_no_call<S: TestStore>(shop: Shop<S>) {
     roll_back::<S, Charge>(&shop, &shop.card, "card").await;
 }
 
-async fn a_command_that_follows_the_seek_of_a_move_is_executed<S: TestStore>(shop: Shop<S>) {
-    start(shop.participants()).await.stop().await;
-    skip(&shop.card, "card", Charge::TYPE).await;
+async fn seek<S: TestStore>(store: &S) {
     let request = Request { to: StartPosition::Now, types: vec![Charge::TYPE.into()], projection: None, force: false };
     let plan = Plan { request, partitions: Vec::new(), forced: None };
-    Operator::new(shop.card.internal().unwrap()).seek(&act(), "card", &plan, &[]).await.unwrap();
-    let id = send_aged::<S, Charge>(&shop, 600).await;
+    Operator::new(store.internal().unwrap()).seek(&act(), "card", &plan, &[]).await.unwrap();
+}
+
+async fn take_over<S: TestStore>(shop: &Shop<S>) {
+    seek(&shop.card).await;
+    // like a replay, it arrives after the seek
+    send_aged::<S, Charge>(shop, 600).await;
+    let later = send_aged::<S, Charge>(shop, 0).await;
     let running = shop.start_all(&shop.purchases([1])).await;
-    assert_eq!(shop.script.ran.until(|ran| !ran.is_empty()).await, [(Charge::TYPE, id)]);
+    shop.card.until_count(MOVED, 1).await;
+    assert_eq!(shop.script.ran.until(|ran| !ran.is_empty()).await, [(Charge::TYPE, later)]);
     running.stop().await;
+}
+
+async fn a_returning_participant_executes_only_what_follows_the_seek<S: TestStore>(shop: Shop<S>) {
+    start(shop.participants()).await.stop().await;
+    skip(&shop.card, "card", Charge::TYPE).await;
+    take_over(&shop).await;
+}
+
+async fn a_new_participant_executes_only_what_follows_the_seek<S: TestStore>(shop: Shop<S>) {
+    shop.card.note_release("card", &[Charge::TYPE.into()]).await.unwrap();
+    take_over(&shop).await;
+}
+
+/// Stores what a process with this command does at its start. Returns whether it found the skip open.
+async fn announce<S: TestStore>(store: &S, kind: &str) -> bool {
+    let (operator, types) = (Operator::new(store.internal().unwrap()), [kind.to_owned()]);
+    operator.reopen_skips("card", &types).await.unwrap();
+    let is_open = operator.end_skips("card", &[]).await.unwrap().get(kind) == Some(&0);
+    operator.end_skips("card", &types).await.unwrap();
+    store.note_release("card", &types).await.unwrap();
+    is_open
+}
+
+async fn the_end_of_a_skip_moves_only_if_the_handler_has_left_again<S: TestStore>(shop: Shop<S>) {
+    let store = &shop.card;
+    announce(store, Charge::TYPE).await;
+    skip(store, "card", Charge::TYPE).await;
+    assert!(announce(store, Charge::TYPE).await);
+    store.note_release("card", &[Reserve::TYPE.into()]).await.unwrap();
+    assert!(!announce(store, Charge::TYPE).await, "a replica in a rolling deploy");
+    announce(store, Reserve::TYPE).await;
+    assert!(announce(store, Charge::TYPE).await, "a second return");
+    assert!(!announce(store, Charge::TYPE).await, "a restart");
+    seek(store).await;
+    announce(store, Reserve::TYPE).await;
+    assert!(!announce(store, Charge::TYPE).await, "the seek has confirmed it");
+    skip(store, "card", Charge::TYPE).await;
+    assert!(announce(store, Charge::TYPE).await, "another move");
 }
