@@ -21,6 +21,8 @@ pub const NOT_FOUND: &str = " not found: its start has not committed";
 pub const TURNED_BACK: &str = "decided:turn-back";
 /// The same for a saga that was abandoned.
 pub const ABANDONED: &str = "decided:abandon";
+/// Precedes the version of a lost saga, if the restored coordinator lacks it and so may not read all its replies.
+pub const UNKNOWN_VERSION: &str = "version:";
 
 /// A start has at most two hashes, and each continuation may add two.
 const MAX_HASHES: usize = 6;

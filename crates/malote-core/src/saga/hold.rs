@@ -15,8 +15,8 @@ pub const ORIGIN_STEP: &str = "@origin";
 const REASON: &str = "@origin: a restore has lost another saga with this ID";
 /// The same for a saga with another ID, which follows.
 const TWIN_REASON: &str = "@origin: a restore has lost a saga that the same event started: ";
-/// The same for a step, whose name follows.
-const STEP_REASON: &str = "@origin: before a restore, this saga had executed a step that this version lacks: ";
+/// The same for another version. The difference follows.
+const VERSION_REASON: &str = "@origin: before a restore, this saga ran in another version: ";
 
 /// What a lost saga has in common with a held instance.
 #[derive(Clone, Debug)]
@@ -25,8 +25,8 @@ pub enum Conflict {
     Rival,
     /// The cause. It has this other ID.
     Twin(Uuid),
-    /// Everything but the version, which had this step. The instance may repeat it under another name.
-    Step(String),
+    /// Everything but the version, which differs in this way. The instance may repeat a step under another name, or fail to undo it.
+    Version(String),
 }
 
 /// Whether an instance is held.
@@ -35,7 +35,7 @@ pub fn is_held<S>(instance: &Instance<S>) -> bool {
         && instance
             .reason
             .as_deref()
-            .is_some_and(|why| why == REASON || why.starts_with(TWIN_REASON) || why.starts_with(STEP_REASON))
+            .is_some_and(|why| why == REASON || why.starts_with(TWIN_REASON) || why.starts_with(VERSION_REASON))
 }
 
 /// Whether it is held because its event has started a lost saga under another ID.
@@ -45,7 +45,7 @@ pub fn has_twin<S>(instance: &Instance<S>) -> bool {
 
 /// Whether it is held because its version lacks a step that was executed.
 pub fn lacks_step<S>(instance: &Instance<S>) -> bool {
-    is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(STEP_REASON))
+    is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(VERSION_REASON))
 }
 
 /// Holds an instance, and returns the entry for its history. `None` if it is held already, or no longer goes forward.
@@ -56,7 +56,7 @@ pub fn hold<S>(instance: &mut Instance<S>, conflict: &Conflict) -> Option<Entry>
     let reason = match conflict {
         Conflict::Rival => REASON.into(),
         Conflict::Twin(twin) => format!("{TWIN_REASON}{twin}"),
-        Conflict::Step(step) => format!("{STEP_REASON}{step}"),
+        Conflict::Version(how) => format!("{VERSION_REASON}{how}"),
     };
     (instance.status, instance.reason) = (Status::Stuck, Some(reason));
     instance.entries += 1;

@@ -10,6 +10,7 @@ use super::{
 };
 use malote_core::{
     Failure, Outcome, ServiceStore, Transaction, When,
+    internal::Incident,
     saga::{Answered, Direction, ErasedSaga, Input, OperationId, Reply, Status, StepState, Stored, Verdict},
 };
 use std::{cmp::Ordering, time::Duration};
@@ -60,6 +61,12 @@ fn knowledge(instance: &Stored, operation: &OperationId) -> Knowledge {
     }
 }
 
+/// Whether an operator has settled a step without its participant.
+fn is_overruled(instance: &Stored, operation: &OperationId) -> bool {
+    let is_skipped = || instance.legs.iter().any(|leg| leg.id == operation.leg && leg.state == StepState::Skipped);
+    operation.direction == Direction::Do && (instance.status == Status::Abandoned || is_skipped())
+}
+
 /// What a reply's type says; `None` if it does not answer that step.
 fn meaning(machine: &dyn ErasedSaga, Reply { operation, kind, .. }: &Reply) -> Option<Answered> {
     let step = machine.outline().steps.into_iter().find(|step| step.name == operation.leg.step)?;
@@ -96,6 +103,17 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             Knowledge::Requested(Some(known)) if meaning(machine, reply).is_some_and(|says| says != known) => {
                 Err(diverged(instance, operation, "contradicts the outcome that the saga has recorded"))
+            }
+            Knowledge::Requested(None)
+                if is_overruled(instance, operation) && meaning(machine, reply) == Some(Answered::Done) =>
+            {
+                let step = &operation.leg.step;
+                tracing::warn!(service = %self.service, saga = %instance.id, step, "a command has succeeded after a skip or an abandonment");
+                let detail = format!(
+                    "the step {step:?} of {} has succeeded after an operator had skipped it or abandoned its saga",
+                    instance.definition
+                );
+                Ok(Box::pin(self.report(tx, Incident::LATE_SUCCESS, detail)).await?)
             }
             Knowledge::Requested(_) => Ok(()),
         }

@@ -9,7 +9,11 @@ use super::{
 use crate::Service;
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction,
-    internal::{operator::Query, saga_losses::Losses, saga_origins::Origin},
+    internal::{
+        operator::Query,
+        saga_losses::Losses,
+        saga_origins::{Origin, UNKNOWN_VERSION},
+    },
     saga::{DEFINITION, Input},
     wire,
 };
@@ -64,14 +68,17 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut tx = self.outbox.begin().await?;
         for event in events {
             let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) else { continue };
-            let input = match read(&self.timers, &event).ok().flatten() {
+            let message = read(&self.timers, &event).ok().flatten();
+            let unknown = message.as_ref().filter(|(to, _)| self.machine(&to.definition, to.version).is_none());
+            let version = unknown.map(|(to, _)| format!("{UNKNOWN_VERSION}{}", to.version));
+            let input = match message {
                 Some((_, Input::Deadline(timer))) => self.is_proven(&mut tx, &event).await?.then_some(timer),
                 Some((to, Input::Reply(reply))) if to.sender.is_none() && types.contains(&event.kind) => {
                     Some(reply.operation.to_string())
                 }
                 _ => None,
             };
-            losses.add(saga, origin, input);
+            losses.add(saga, origin, input.into_iter().chain(version));
         }
         tx.rollback().await
     }

@@ -15,7 +15,7 @@ use malote_core::{
         Incident,
         operator::Query,
         saga_losses::Losses,
-        saga_origins::{Conflict, NOT_FOUND, Origin, Provenance, Relation, hold, is_held},
+        saga_origins::{Conflict, NOT_FOUND, Origin, Provenance, Relation, UNKNOWN_VERSION, hold, is_held},
     },
     saga::{Address, Direction, Input, Loaded, SagaChange, Stored},
 };
@@ -116,23 +116,29 @@ impl<S: ServiceStore> Coordinator<S> {
         known.is_contested() || self.missing_step(instance, known).is_some()
     }
 
-    /// A step that the lost saga has executed, and this version lacks. After its first step, an operator has chosen.
+    /// Says why this version may lack a step that the lost saga has executed. After its first step, an operator has chosen.
     pub(super) fn missing_step(&self, instance: &Stored, known: &Provenance) -> Option<String> {
         if !instance.legs.is_empty() || known.lost.is_none() || known.was_compensated() {
             return None;
         }
         let steps = self.code_for(instance)?.outline().steps;
-        known.lost_replies().map(|it| it.leg.step).find(|name| steps.iter().all(|step| step.name != *name))
+        let mut versions = known.lost_inputs().iter().filter_map(|input| input.strip_prefix(UNKNOWN_VERSION));
+        if let Some(version) = versions.find(|version| *version != instance.version.to_string()) {
+            return Some(format!("the steps of version {version} are unknown"));
+        }
+        let step =
+            known.lost_replies().map(|it| it.leg.step).find(|name| steps.iter().all(|step| step.name != *name))?;
+        Some(format!("this one lacks the executed step {step}"))
     }
 
     /// Makes an instance stuck, with an incident.
     pub(super) async fn hold(&self, tx: &mut S::Tx, mut instance: Box<Stored>) -> Result<(), StoreError> {
         let known = self.provenance(tx, instance.id);
         let (conflict, kind, how) = match self.missing_step(&instance, &known) {
-            Some(step) => (
-                Conflict::Step(step),
+            Some(difference) => (
+                Conflict::Version(difference),
                 Incident::SAGA_REWOUND,
-                "again in a version that lacks a step which they had executed before a restore",
+                "again in a version that may lack a step which they had executed before a restore",
             ),
             None => (
                 known.twin.map_or(Conflict::Rival, Conflict::Twin),

@@ -98,6 +98,9 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
         Incident::FAILURE_COMMITTED | Incident::MISSING_EXPIRED => finding
             .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
         Incident::SAGA_ID_REUSED => sagas::id_reused(finding),
+        Incident::LATE_SUCCESS => finding
+            .advice("The coordinator's log names these sagas. Check whether a manual repair has repeated the step, then resolve the incident.")
+            .warning_if(true),
         Incident::SAGA_REWOUND => {
             finding.advice("Compare `malote saga show ID` with the participants' data, then resolve the incident.")
         }

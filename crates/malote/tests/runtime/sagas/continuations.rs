@@ -21,6 +21,8 @@ on_each_store!(
     a_reply_that_won_over_its_fired_deadline_wins_again,
     a_lost_action_without_a_reply_is_repeated,
     a_version_that_lacks_an_executed_step_waits_for_an_operator,
+    a_saga_that_was_lost_with_its_version_waits_for_an_operator,
+    a_success_after_a_skip_or_an_abandonment_is_reported,
     a_saga_turns_back_if_its_command_was_lost_but_not_the_compensation,
     a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start,
     a_deadline_fires_although_that_of_the_lost_saga_was_erased,
@@ -182,13 +184,42 @@ async fn a_version_that_lacks_an_executed_step_waits_for_an_operator<S: TestStor
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(LOST, 1).await;
     begin(&shop, &sagas, id, false, None).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("this version lacks: weigh"));
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("lacks the executed step weigh"));
     assert_cannot_turn_back(&sagas, id).await;
     assert_eq!(published(&shop.order, "true").await, 0);
     sagas.act(&act(), id, &SagaAction::Skip { step: "@origin".into(), answer: None }).await.unwrap();
     until(&sagas, id, |saga| saga.status == Status::Completed).await;
     running.stop().await;
     assert_eq!(shop.script.times(Charge::TYPE, id), 1);
+}
+
+async fn a_saga_that_was_lost_with_its_version_waits_for_an_operator<S: TestStore>(shop: Shop<S>) {
+    let id = lose(&shop, &shop.sagas([with_steps(Saga::named("purchase", 2), false)]), &[None], true).await[0];
+    let sagas = shop.sagas([order(false)]);
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(LOST, 1).await;
+    begin(&shop, &sagas, id, false, None).await;
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("version 2 are unknown"));
+    running.stop().await;
+}
+
+/// As when a participant's restore brings back a discarded command.
+async fn a_success_after_a_skip_or_an_abandonment_is_reported<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
+    let answer = Some(format!(r#"{{"order": "{id}"}}"#));
+    let coordinator = serve(shop.coordinator(&sagas)).await;
+    let charge = shop.script.hold(1, Charge::TYPE);
+    begin(&shop, &sagas, id, false, None).await;
+    sagas.act(&act(), id, &SagaAction::Skip { step: "reserve".into(), answer }).await.unwrap();
+    until(&sagas, id, |saga| saga.legs.len() == 2).await;
+    let (participants, late) =
+        (start(shop.participants()).await, "SELECT count(*) FROM malote.incident WHERE kind = 'late-success'");
+    shop.order.until_count(late, 1).await;
+    sagas.act(&act(), id, &SagaAction::Abandon).await.unwrap();
+    ended(&sagas, id, Status::Abandoned).await;
+    charge.add_permits(1);
+    shop.order.until_count(late, 2).await;
+    stop_all([coordinator, participants]).await;
 }
 
 /// As when a failover takes the log back too, while a relay is sending the compensation. The step's deadline is an hour.
