@@ -30,7 +30,7 @@ pub enum Verdict {
     Unknown,
     /// It is not published yet, or may be in the consumer's backlog.
     Pending,
-    /// An operator has discarded or erased it.
+    /// An operator has discarded or erased it, or a participant has closed its dead letter.
     Discarded,
     /// It is a dead letter.
     Dead,

@@ -86,7 +86,10 @@ fn of_route(Route { service, consumer, since, counts }: &Route) -> Vec<String> {
     note(counts.before_handler, "from before the handler's first start, and not handled. A replay would deliver them.");
     note(counts.skipped, "skipped on purpose, by a start position or a seek.");
     note(counts.refused, "dead-lettered by the relay, and never published.");
-    note(counts.discarded, "discarded or erased by an operator.");
+    note(
+        counts.discarded,
+        "discarded or erased by an operator, or closed as the dead letter of a compensated or answered command. `malote audit` says which.",
+    );
     notes
 }
 
