@@ -632,6 +632,21 @@ tests:
               summary: 'Messages for ledger wait for sagas that do not exist.'
               runbook: docs/operating/alarms.md#maloteunknownsagas
 
+  - name: a finding of the kind failing_sagas that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="failing_sagas", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="failing_sagas", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MaloteFailingSagas, exp_alerts: [] }
+      - eval_time: 4m
+        alertname: MaloteFailingSagas
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'Sagas of ledger turn back because a command fails or gets no reply.'
+              runbook: docs/operating/alarms.md#malotefailingsagas
+
   - name: a finding of the kind no_saga_code that lasts, and one that has cleared
     interval: 1m
     input_series:

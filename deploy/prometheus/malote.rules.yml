@@ -359,6 +359,15 @@ groups:
           summary: 'Messages for {{ $labels.service }} wait for sagas that do not exist.'
           runbook: docs/operating/alarms.md#maloteunknownsagas
 
+      - alert: MaloteFailingSagas
+        expr: max by (service) (malote_findings{kind="failing_sagas"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Sagas of {{ $labels.service }} turn back because a command fails or gets no reply.'
+          runbook: docs/operating/alarms.md#malotefailingsagas
+
       - alert: MaloteNoSagaCode
         expr: max by (service) (malote_findings{kind="no_saga_code"}) > 0
         for: 5m

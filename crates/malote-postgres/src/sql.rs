@@ -236,6 +236,7 @@ statements!(Statements in "":
     list_pauses,
     list_pending_seeks,
     list_payloads,
+    list_recent_sagas,
     list_recovered,
     list_refused,
     list_registrations,

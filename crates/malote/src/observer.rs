@@ -111,10 +111,12 @@ impl<S: ServiceStore> Observer<S> {
         let mut known = BTreeSet::from([self.service.name.to_string()]);
         let (mut sagas, mut types, mut suspended) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
         let mut parked_age = snapshot::ParkedAge::default();
+        let mut recent_sagas = snapshot::RecentSagas::default();
         while !self.stop.is_cancelled() {
             let mut service = snapshot::observe(&self.service.name, &self.service.store, &heartbeat).await?;
             heartbeat();
             parked_age.refine(&self.service.store, &mut service).await;
+            recent_sagas.refine(&self.service.store, &mut service).await;
             if service.knows(Part::Routing) {
                 routing.send_replace(service.routing.clone());
                 self.service.routing.send_replace(service.routing.clone());

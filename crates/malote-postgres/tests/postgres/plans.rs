@@ -125,6 +125,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("page_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", "0::float8", NO_TEXT, LIMIT, ID, NO_TIME]),
     ("list_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", WAIT, NO_TEXT, LIMIT]),
     ("list_sagas_by_id", Inspection, &[IDS]),
+    ("list_recent_sagas", Inspection, &["3.6e9::float8", LIMIT]),
     ("status_outbox", Inspection, &[LIMIT]),
     ("status_consumers", Inspection, &[LIMIT]),
     ("status_counts", Inspection, &[LIMIT]),

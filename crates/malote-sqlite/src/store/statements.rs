@@ -71,6 +71,7 @@ statements! {
     list_pauses,
     list_pending_seeks,
     list_payloads,
+    list_recent_sagas,
     list_recovered,
     list_refused,
     list_requests,

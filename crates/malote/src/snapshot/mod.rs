@@ -3,6 +3,7 @@
 mod broker;
 mod parked_age;
 mod processes;
+mod recent_sagas;
 mod service;
 mod tables;
 
@@ -10,6 +11,7 @@ pub use broker::BrokerAccess;
 pub(crate) use broker::{Group, read_log, read_owners, read_reachability};
 pub(crate) use parked_age::ParkedAge;
 pub use processes::{lease_holders, read_processes};
+pub(crate) use recent_sagas::RecentSagas;
 pub(crate) use service::observe;
 pub use service::read_service;
 

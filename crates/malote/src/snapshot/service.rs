@@ -34,6 +34,7 @@ pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnap
     if service.sum(|consumer| consumer.parked_messages) > 0 {
         add_waits(store, &mut service).await;
     }
+    super::recent_sagas::add(store, &mut service).await;
     if service.knows(Part::Routing) {
         let added = Box::pin(add_handlers(store, &mut service)).await;
         known(&mut service.unknown, Part::Routing, added);
@@ -175,6 +176,6 @@ async fn with_details(store: &dyn Inspect, mut service: ServiceSnapshot) -> Serv
     service
 }
 
-fn known<T>(unknown: &mut BTreeMap<Part, Unknown>, part: Part, read: Result<T, StoreError>) -> Option<T> {
+pub(super) fn known<T>(unknown: &mut BTreeMap<Part, Unknown>, part: Part, read: Result<T, StoreError>) -> Option<T> {
     read.map_err(|error| unknown.insert(part, Unknown::Failed(chain(&error)))).ok()
 }

@@ -34,7 +34,7 @@ fn asker<S: TestStore>(what: &str, store: &S, transport: Arc<dyn Transport>) -> 
 }
 
 /// The sum of a metric over all its series that have this text in their labels.
-fn metric_sum(metric: &str, label: &str) -> f64 {
+pub(crate) fn metric_sum(metric: &str, label: &str) -> f64 {
     let text = install().expect("a recorder").render();
     let lines = text.lines().filter(|line| line.starts_with(&format!("{metric}{{")) && line.contains(label));
     lines.filter_map(|line| line.rsplit(' ').next()?.parse::<f64>().ok()).sum()

@@ -175,6 +175,8 @@ kinds! {
     Parked = "parked", Warning;
     /// Messages wait for a process with a handler for their type.
     NoHandler = "no_handler", Warning;
+    /// Most recent sagas of a definition turn back because a command fails or gets no reply.
+    FailingSagas = "failing_sagas", Warning;
     /// No process has the code of a saga version that is in use.
     NoSagaCode = "no_saga_code", Warning;
     /// Operators' actions on sagas are not executed yet.

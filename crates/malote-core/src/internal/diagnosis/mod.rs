@@ -10,6 +10,7 @@
 //! `malote doctor` are another type, [`inspect::Finding`](crate::inspect::Finding).
 
 mod bounds;
+mod failing_sagas;
 mod finding;
 mod identity;
 mod log;
@@ -23,6 +24,7 @@ mod tests;
 mod waits;
 
 pub use bounds::*;
+pub use failing_sagas::RecentSaga;
 pub use finding::*;
 pub use log::LogState;
 pub use snapshot::*;

@@ -2,7 +2,7 @@
 
 use super::{
     Broker, Finding, Kind, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Subject, Unknown, at_least,
-    bounds::is_within, sagas, stored, waits,
+    bounds::is_within, failing_sagas, sagas, stored, waits,
 };
 use crate::internal::{
     Incident, IncidentRow, Pause, TypeLimit,
@@ -65,6 +65,7 @@ pub(super) fn service(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fin
         .chain(service.unhandled_letters.iter().map(|letters| unhandled_letters(service, letters, limits)))
         .chain(waits::findings(service, snapshot))
         .chain(stored::findings(service, snapshot))
+        .chain(failing_sagas::findings(service))
         .chain(no_saga_code(service))
         .chain(upkeep(service))
         .chain(unknown(service));

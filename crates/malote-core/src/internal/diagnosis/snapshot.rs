@@ -1,6 +1,6 @@
 //! The input of the diagnosis.
 
-use super::{Kind, LogState};
+use super::{Kind, LogState, RecentSaga};
 use crate::{
     inspect::{Backlog, ConsumerStatus, FlowRow, FlowStatus, LeaderProcess, Status, UnhandledType},
     internal::{
@@ -114,6 +114,8 @@ pub struct ServiceSnapshot {
     pub releases: Vec<StoredRelease>,
     /// The saga versions that have run on its database; empty unless they were read.
     pub outlines: Vec<saga::Outline>,
+    /// Its recent sagas by definition, the latest first; empty unless they were read.
+    pub recent_sagas: Vec<RecentSaga>,
     /// Its dead letters that lacked a handler; empty unless they were read.
     pub unhandled_letters: Vec<UnhandledLetters>,
     /// Its open incidents.
@@ -159,6 +161,8 @@ pub enum Part {
     Identities,
     /// [`ServiceSnapshot::waits`].
     Waits,
+    /// [`ServiceSnapshot::recent_sagas`].
+    RecentSagas,
     /// [`ServiceSnapshot::stored_findings`].
     StoredFindings,
     /// [`ServiceSnapshot::is_disk_full`].
@@ -184,6 +188,7 @@ impl Part {
             Self::Routing => "declarations",
             Self::Identities => "identities",
             Self::Waits => "the age of parked messages",
+            Self::RecentSagas => "recent sagas",
             Self::StoredFindings => "stored findings",
             Self::Disk => "disk space",
             Self::Lag => "consumer lag",

@@ -192,6 +192,32 @@ fn a_message_for_a_saga_that_does_not_exist_is_critical_at_once() {
     assert_eq!((first.kind, first.severity), (Kind::UnknownSagas, Severity::Critical));
 }
 
+fn add_recent(snapshot: &mut Snapshot, definition: &str, failed: u128, all: u128) {
+    snapshot.services[0].recent_sagas.extend((0..all).map(|n| RecentSaga {
+        id: uuid::Uuid::from_u128(n),
+        definition: definition.into(),
+        failed_step: (n < failed).then(|| "reserve".to_owned()),
+    }));
+}
+
+#[test]
+fn failing_sagas_are_reported_if_they_are_several_and_most_of_their_definition() {
+    for (failed, all, expected) in [(0, 50, 0), (4, 4, 0), (5, 5, 1), (5, 9, 1), (5, 10, 0), (26, 50, 1)] {
+        let mut snapshot = healthy();
+        add_recent(&mut snapshot, "purchase", failed, all);
+        add_recent(&mut snapshot, "refund", 4, 50);
+        assert_eq!(diagnose(&snapshot).len(), expected, "{failed} of {all}");
+    }
+}
+
+#[test]
+fn failing_sagas_are_a_warning_in_every_mode() {
+    let failing: Change = |s| add_recent(s, "purchase", 30, 30);
+    for found in [findings(&[failing]), findings(&[failing, STRICT, EXPLICIT])] {
+        assert_eq!((found[0].kind, found[0].severity), (FailingSagas, Severity::Warning));
+    }
+}
+
 #[test]
 fn a_deferral_is_exempt_unless_it_is_overdue_or_caused_by_overload() {
     let deferred: Change = |s| s.services[0].waits[0].is_deferred = true;

@@ -8,6 +8,7 @@ mod deadlines;
 mod deferred;
 mod documents;
 mod failures;
+mod findings;
 mod lost_cancellations;
 mod moves;
 mod operations;
