@@ -1,5 +1,5 @@
 -- Stores the lost sagas $1, except those that exist and have lost no input. A row gives way to an older instance, unless that
--- has expired: its start, the first part of an origin, is within the other's horizon, the second. A later scan sees fewer inputs.
+-- has expired: its start, the first part of an origin, is within the other's horizon, the second. The inputs of one instance add up.
 INSERT INTO malote.saga_lost AS l (saga, origin, cause, inputs, at)
 SELECT saga, origin, cause, inputs, malote.clock()
   FROM json_to_recordset($1::json) AS found (saga uuid, origin text, cause text, inputs text)
@@ -7,6 +7,9 @@ SELECT saga, origin, cause, inputs, malote.clock()
 ON CONFLICT (saga) DO UPDATE
    SET origin = excluded.origin, cause = excluded.cause, at = excluded.at,
        inputs = CASE WHEN split_part(l.origin, '.', 1)::int8 = split_part(excluded.origin, '.', 1)::int8
-                        AND length(l.inputs) > length(excluded.inputs) THEN l.inputs ELSE excluded.inputs END
+                     -- as JSON text, whose escapes the database's encoding may need
+                     THEN (SELECT concat('[', string_agg(DISTINCT input::text, ','), ']')
+                             FROM unnest(ARRAY[l.inputs, excluded.inputs]) AS list, json_array_elements(list::json) AS input)
+                     ELSE excluded.inputs END
  WHERE split_part(excluded.origin, '.', 1)::int8 BETWEEN split_part(l.origin, '.', 2)::int8 + 1 AND split_part(l.origin, '.', 1)::int8
     OR split_part(l.origin, '.', 1)::int8 <= split_part(excluded.origin, '.', 2)::int8

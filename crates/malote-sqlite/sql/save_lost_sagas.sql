@@ -1,5 +1,5 @@
 -- Stores the lost sagas $1, except those that exist and have lost no input. A row gives way to an older instance, unless that
--- has expired: its start, the first part of an origin, is within the other's horizon, the second. A later scan sees fewer inputs.
+-- has expired: its start, the first part of an origin, is within the other's horizon, the second. The inputs of one instance add up.
 INSERT INTO malote_saga_lost AS l (saga, origin, cause, inputs, at)
 SELECT value ->> 'saga', value ->> 'origin', value ->> 'cause', value ->> 'inputs', (SELECT now FROM malote_clock)
   FROM json_each($1) AS found
@@ -8,6 +8,8 @@ SELECT value ->> 'saga', value ->> 'origin', value ->> 'cause', value ->> 'input
 ON CONFLICT (saga) DO UPDATE
    SET origin = excluded.origin, cause = excluded.cause, at = excluded.at,
        inputs = CASE WHEN CAST(l.origin AS INTEGER) = CAST(excluded.origin AS INTEGER)
-                        AND length(l.inputs) > length(excluded.inputs) THEN l.inputs ELSE excluded.inputs END
+                     THEN (SELECT json_group_array(DISTINCT atom)
+                             FROM json_tree('[' || l.inputs || ',' || excluded.inputs || ']') WHERE atom IS NOT NULL)
+                     ELSE excluded.inputs END
  WHERE CAST(excluded.origin AS INTEGER) BETWEEN CAST(substr(l.origin, instr(l.origin, '.') + 1) AS INTEGER) + 1 AND CAST(l.origin AS INTEGER)
     OR CAST(l.origin AS INTEGER) <= CAST(substr(excluded.origin, instr(excluded.origin, '.') + 1) AS INTEGER)

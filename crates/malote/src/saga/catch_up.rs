@@ -23,18 +23,23 @@ impl<S: ServiceStore> Coordinator<S> {
             return Err(to.catching_up());
         }
         // only a signal can help, and it would queue behind a parked message
-        let detail = format!(
-            "saga {} waits for a signal and may not turn back, because it had come further before a restore. Send the signal \
-             again, or skip that step; then repeat any cancellation",
-            instance.id
-        );
-        self.report(tx, Incident::SAGA_REWOUND, detail).await?;
+        self.report_missing_signal(tx, instance).await?;
         match input {
             Input::Deadline(timer) => self.repeat_timer(tx, instance, timer).await,
             // the store has a copy of the cancellation
             _ if self.provenance(tx, instance.id).cancellation.is_some() => Ok(()),
             _ => Err(to.catching_up()),
         }
+    }
+
+    pub(super) async fn report_missing_signal(&self, tx: &mut S::Tx, instance: &Stored) -> Outcome {
+        let detail = format!(
+            "saga {} waits for a signal and may not turn back, because it had come further before a restore. Send the signal \
+             again, or skip that step; then repeat any cancellation",
+            instance.id
+        );
+        self.report(tx, Incident::SAGA_REWOUND, detail).await?;
+        Ok(())
     }
 
     /// Whether a cancellation or a deadline would turn it back before it has caught up.

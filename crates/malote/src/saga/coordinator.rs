@@ -216,11 +216,11 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             to.sender.iter_mut().flat_map(|sender| &mut sender.actor).for_each(|actor| *actor += " (unproven)");
         }
-        if decisions::is_record(&input) {
-            return Ok(Vec::new());
-        }
         let versions = self.versions(&to.definition);
         let loaded = unit.load(tx, to.saga).await.map_err(|error| to.unreadable(error))?;
+        if let Some(name) = decisions::record(&input) {
+            return Box::pin(self.check_decision(tx, loaded, (&to, envelope, name))).await.map(|()| Vec::new());
+        }
         let instance = match (to.disposition(&versions, &loaded), loaded) {
             (Disposition::NotMine, _) => {
                 tracing::debug!(service = %self.service, saga = %to.saga, "skipped a reply for another coordinator");

@@ -1,15 +1,15 @@
 //! Records on the timer topic that a saga has turned back or was abandoned, where its inputs do not show that: an operator's
-//! action is no message, and a deadline races with its reply. Only the scan after a restore reads these records.
+//! action is no message, and a deadline races with its reply.
 
-use super::coordinator::Coordinator;
+use super::{coordinator::Coordinator, incoming::Recipient};
 use malote_core::{
     Envelope, Outcome, ServiceStore,
     inspect::AuditInfo,
     internal::{
         Incident,
-        saga_origins::{ABANDONED, Provenance, TURNED_BACK},
+        saga_origins::{ABANDONED, Origin, Provenance, Relation, TURNED_BACK},
     },
-    saga::{Direction, Input, SagaAction, Status, Stored, timer_id},
+    saga::{Direction, Input, Loaded, SagaAction, Status, Stored, timer_id},
 };
 use uuid::Uuid;
 
@@ -21,8 +21,10 @@ pub(super) fn last(instance: &Stored) -> Option<&'static str> {
     }
 }
 
-pub(super) fn is_record(input: &Input) -> bool {
-    matches!(input, Input::Deadline(name) if name == TURNED_BACK || name == ABANDONED)
+/// The name of the decision that a message records.
+pub(super) fn record(input: &Input) -> Option<&'static str> {
+    let Input::Deadline(timer) = input else { return None };
+    [TURNED_BACK, ABANDONED].into_iter().find(|name| name == timer)
 }
 
 /// Whether a restored coordinator would read this input again, and decide the same.
@@ -37,6 +39,32 @@ pub(super) fn is_repeatable(input: &Input, known: &Provenance) -> bool {
 impl<S: ServiceStore> Coordinator<S> {
     pub(super) fn seal_decision(&self, tx: &mut S::Tx, instance: &Stored, name: &str) -> Outcome<Envelope> {
         Ok(Envelope { id: timer_id(instance.id, name), ..self.seal_timer(tx, instance, name)? })
+    }
+
+    /// Stores a lost decision that no scan has found: a coordinator that had consumed nothing since its backup sees no rewind.
+    pub(super) async fn check_decision(
+        &self,
+        tx: &mut S::Tx,
+        loaded: Loaded,
+        (to, envelope, name): (&Recipient, &Envelope, &str),
+    ) -> Outcome {
+        let Some(origin) = Origin::of(envelope).filter(|_| self.newest(&to.definition).is_some()) else {
+            return Ok(());
+        };
+        let known = self.provenance(tx, to.saga);
+        let is_news = known.relation(Some(&origin)) == Relation::Same && !known.had_decided(name);
+        match loaded {
+            Loaded::Absent => {}
+            Loaded::Present(instance) if is_news && ![Some(name), Some(ABANDONED)].contains(&last(&instance)) => {
+                let what = if name == ABANDONED { "been abandoned" } else { "turned back" };
+                let detail = format!("saga {} had {what} before a restore, and may have gone on since", to.saga);
+                self.report(tx, Incident::SAGA_REWOUND, detail).await?;
+            }
+            _ => return Ok(()),
+        }
+        self.note_lost(tx, to.saga, &origin, vec![name.to_owned()]).await?;
+        // renews the provenance for the later messages of this transaction
+        Ok(self.store().load_saga(tx, to.saga).await.map(drop)?)
     }
 
     pub(super) async fn report_abandonment(&self, tx: &mut S::Tx, saga: Uuid) -> Outcome {

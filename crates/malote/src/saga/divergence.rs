@@ -7,6 +7,7 @@
 use super::{
     cancellation::{self, WAS_COMPENSATED},
     coordinator::Coordinator,
+    early_timer::awaits_reply,
 };
 use malote_core::{
     Failure, Outcome, ServiceStore, Transaction, When,
@@ -144,10 +145,18 @@ impl<S: ServiceStore> Coordinator<S> {
 
     pub(super) async fn recheck(&self, tx: &mut S::Tx, instance: &Stored, recheck: Recheck) -> Outcome {
         let delay = recheck.delay_seconds.saturating_mul(2).clamp(FIRST_DELAY_SECONDS, LONGEST_DELAY_SECONDS);
-        match knowledge(instance, &recheck.operation) {
-            Knowledge::Unrequested => Box::pin(self.await_request(tx, instance, recheck.operation, delay)).await,
-            Knowledge::Requested(_) => Ok(()),
+        if knowledge(instance, &recheck.operation) != Knowledge::Unrequested {
+            return Ok(());
         }
+        // a lost signal would have preceded this timer
+        let is_waiting = instance.status == Status::Running && !instance.legs.is_empty() && !awaits_reply(instance);
+        if is_waiting
+            && recheck.operation.direction == Direction::Do
+            && self.provenance(tx, instance.id).continued().is_some()
+        {
+            Box::pin(self.report_missing_signal(tx, instance)).await?;
+        }
+        Box::pin(self.await_request(tx, instance, recheck.operation, delay)).await
     }
 
     async fn await_request(

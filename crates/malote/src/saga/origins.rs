@@ -65,7 +65,7 @@ impl<S: ServiceStore> Coordinator<S> {
                 if let Some((origin, operation)) =
                     sent_by.filter(|_| goes_forward).and_then(|it| Some((it, compensation(envelope)?)))
                 {
-                    self.note_lost(tx, to.saga, &origin, [known.lost_inputs(), &[operation]].concat()).await?;
+                    self.note_lost(tx, to.saga, &origin, vec![operation]).await?;
                 }
                 return Ok(Some(instance));
             }
@@ -155,7 +155,7 @@ impl<S: ServiceStore> Coordinator<S> {
         self.report(tx, kind, detail).await
     }
 
-    async fn note_lost(
+    pub(super) async fn note_lost(
         &self,
         tx: &mut S::Tx,
         saga: Uuid,

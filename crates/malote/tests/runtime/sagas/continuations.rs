@@ -20,6 +20,8 @@ on_each_store!(
     a_reply_that_was_late_stays_late,
     a_reply_that_won_over_its_fired_deadline_wins_again,
     a_lost_action_without_a_reply_is_repeated,
+    an_abandonment_survives_a_second_restore_that_rewinds_no_offset,
+    a_lost_skip_of_a_wait_is_reported_before_its_deadline,
     a_version_that_lacks_an_executed_step_waits_for_an_operator,
     a_saga_that_was_lost_with_its_version_waits_for_an_operator,
     a_success_after_a_skip_or_an_abandonment_is_reported,
@@ -220,6 +222,46 @@ async fn a_success_after_a_skip_or_an_abandonment_is_reported<S: TestStore>(shop
     charge.add_permits(1);
     shop.order.until_count(late, 2).await;
     stop_all([coordinator, participants]).await;
+}
+
+async fn an_abandonment_survives_a_second_restore_that_rewinds_no_offset<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
+    let running = shop.start_all(&sagas).await;
+    begin(&shop, &sagas, id, false, None).await;
+    until_waiting(&sagas, id).await;
+    running.stop().await;
+    let first = format!(r#"SELECT id, origin, '["{id}:do:1:reserve", "\ud834\udd1e"]', started_at FROM malote.saga"#);
+    shop.order.execute(&format!("INSERT INTO malote.saga_lost (saga, origin, inputs, at) {first}")).await;
+    shop.order.execute("CREATE TABLE backup AS SELECT * FROM malote.saga").await;
+    sagas.act(&act(), id, &SagaAction::Abandon).await.unwrap();
+    for table in ["saga_log", "saga"] {
+        shop.order.execute(&format!("DELETE FROM malote.{table}")).await;
+    }
+    shop.order.execute("INSERT INTO malote.saga SELECT * FROM backup").await;
+
+    sagas.signal_now(id, &ping("k", 1)).await.unwrap();
+    let running = shop.start_all(&sagas).await;
+    ended(&sagas, id, Status::Abandoned).await;
+    running.stop().await;
+    assert_eq!(published(&shop.order, &format!("type = '{}'", Charge::TYPE)).await, 0);
+    assert_eq!(shop.order.count(&format!("{LOST} WHERE inputs LIKE '%reserve%'")).await, 1);
+}
+
+async fn a_lost_skip_of_a_wait_is_reported_before_its_deadline<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
+    let answer = serde_json::to_string(&ping("k", 1)).ok();
+    let skip = SagaAction::Skip { step: "approval".into(), answer };
+    for losses in [0, 1] {
+        begin(&shop, &sagas, id, false, None).await;
+        let running = shop.start_all(&sagas).await;
+        until_waiting(&sagas, id).await;
+        shop.order.until_count("SELECT count(*) FROM malote.incident WHERE kind = 'saga-rewound'", losses).await;
+        sagas.act(&act(), id, &skip).await.unwrap();
+        ended(&sagas, id, Status::Completed).await;
+        running.stop().await;
+        restore(&shop.order, true).await;
+    }
+    assert_eq!(shop.script.times(Charge::TYPE, id), 1);
 }
 
 /// As when a failover takes the log back too, while a relay is sending the compensation. The step's deadline is an hour.
