@@ -29,6 +29,10 @@ pub struct Comparison<'a> {
     consumers: Vec<Consumer>,
     outboxes: Vec<(Extent, OutboxSummary)>,
     absent: HashMap<(usize, Identity), Absent>,
+    /// The current page's events that `absent` has no room for, by consumer. A command's verdict needs all its lookups.
+    overflow: Vec<(usize, Absent)>,
+    /// By outbox, the types of the commands that no participant has or expects.
+    unclaimed: BTreeMap<usize, BTreeSet<String>>,
     /// The outboxes whose default source seems to have changed.
     renamed: BTreeSet<usize>,
     /// How many commands of a type two consumers have both executed.
@@ -79,6 +83,8 @@ impl<'a> Comparison<'a> {
             consumers,
             outboxes: Vec::new(),
             absent: HashMap::new(),
+            overflow: Vec::new(),
+            unclaimed: BTreeMap::new(),
             renamed: BTreeSet::new(),
             repeated: BTreeMap::new(),
             tally: Tally::new(listed),
@@ -103,6 +109,7 @@ impl<'a> Comparison<'a> {
 
     /// Takes the next page of an outbox, and returns what to look up.
     pub fn plan(&mut self, outbox: usize, page: Vec<OutboxEntry>) -> Vec<Lookup> {
+        self.count_overflow();
         let mut lookups: Vec<_> = (0..self.consumers.len())
             .map(|consumer| Lookup { consumer, events: Vec::new(), moved: Vec::new() })
             .collect();
@@ -118,7 +125,7 @@ impl<'a> Comparison<'a> {
                 let event = match misrouted.iter().find(|(name, _)| *name == consumer.name) {
                     Some((_, topic)) => Arc::new(event.misrouted(topic)),
                     None if event.is_for(consumer) => event.clone(),
-                    None if consumer.commands.contains(&event.kind) => {
+                    None if consumer.may_have_executed(&event.kind) => {
                         lookup.moved.push(event.clone());
                         continue;
                     }
@@ -163,6 +170,9 @@ impl<'a> Comparison<'a> {
     pub fn record(&mut self, lookup: Lookup, inbox: Vec<InboxEntry>, catch_up: impl Fn(&str) -> CatchUp) {
         let inbox: HashMap<_, _> = inbox.into_iter().map(|entry| (entry.row, entry)).collect();
         self.record_executions(&lookup, &inbox);
+        for event in lookup.moved.iter().filter(|event| event.find(&inbox).is_none()) {
+            event.excuse(&self.consumers[lookup.consumer]);
+        }
         for event in lookup.events {
             match event.find(&inbox) {
                 Some(verdict) => self.record_found(&event, lookup.consumer, verdict),
@@ -180,6 +190,9 @@ impl<'a> Comparison<'a> {
                     if verdict == Verdict::Missing && event.may_have_former_source(&inbox) {
                         self.renamed.insert(event.outbox);
                         verdict = Verdict::Unknown;
+                    }
+                    if verdict.is_excused() {
+                        event.excuse(&self.consumers[lookup.consumer]);
                     }
                     self.record_absent(event, lookup.consumer, verdict);
                 }
@@ -237,9 +250,29 @@ impl<'a> Comparison<'a> {
                     (known.deciding, known.verdict) = (event, verdict);
                 }
             }
-            Entry::Vacant(_) if is_full => self.tally.add(&event, consumer, verdict),
+            Entry::Vacant(_) if is_full => {
+                self.overflow.push((consumer, Absent { first: event.clone(), deciding: event, verdict }));
+            }
             Entry::Vacant(new) => _ = new.insert(Absent { first: event.clone(), deciding: event, verdict }),
         }
+    }
+
+    fn count_overflow(&mut self) {
+        for (consumer, absent) in std::mem::take(&mut self.overflow) {
+            self.count_absent(consumer, absent);
+        }
+    }
+
+    fn count_absent(&mut self, consumer: usize, Absent { first, deciding, mut verdict }: Absent) {
+        if verdict.is_excused()
+            && self.consumers[consumer].may_have_executed(&first.kind)
+            && deciding.is_unclaimed(&self.consumers)
+        {
+            // not missing: it may have had its effect, which a replay would repeat
+            verdict = Verdict::Unknown;
+            self.unclaimed.entry(first.outbox).or_default().insert(first.kind.clone());
+        }
+        self.tally.add(&first, consumer, verdict);
     }
 
     /// Returns the pending events, to look them up again, at most `size` per lookup.
@@ -260,8 +293,17 @@ impl<'a> Comparison<'a> {
 
     /// Ends the comparison. `unknown` is what could not be read, and `notes` what else was not compared.
     pub fn finish(mut self, mut unknown: Vec<Unknown>, notes: Vec<String>) -> Report {
-        for ((consumer, _), absent) in self.absent {
-            self.tally.add(&absent.first, consumer, absent.verdict);
+        self.count_overflow();
+        for ((consumer, _), absent) in std::mem::take(&mut self.absent) {
+            self.count_absent(consumer, absent);
+        }
+        for (outbox, kinds) in self.unclaimed {
+            let kinds = Vec::from_iter(kinds).join(", ");
+            let reason = format!(
+                "it sent commands that no listed participant has executed ({kinds}): a restore has lost them, a seek has \
+                 skipped them, or their participant's database is not listed. Reconcile their sagas, or list it in malote.toml"
+            );
+            unknown.push(Unknown { name: self.outboxes[outbox].1.service.clone(), reason });
         }
         let reason = "rows without a source have their ids in an inbox under another source, as after a change of the \
                       database's name. A replay that includes them repeats their effects";

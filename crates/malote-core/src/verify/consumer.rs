@@ -53,6 +53,8 @@ pub struct Consumer {
     pub(super) unanswered: BTreeSet<String>,
     /// The commands for which it is or was a participant.
     pub(super) commands: BTreeSet<String>,
+    /// The commands that it has both answered and listened to. They are not among `commands`.
+    pub(super) also_listened: BTreeSet<String>,
     /// The types that it skips on an operator's order.
     skipped: BTreeSet<String>,
     /// When it took commands over from another service.
@@ -181,6 +183,7 @@ impl Consumer {
             starts: Vec::new(),
             unanswered: BTreeSet::new(),
             commands: BTreeSet::new(),
+            also_listened: BTreeSet::new(),
             skipped: BTreeSet::new(),
             skip_ends: Vec::new(),
         }
@@ -224,10 +227,16 @@ impl Consumer {
 
     /// Adds a command if it has answered it. If it has also listened to it, its inbox proves no execution.
     pub fn add_command(&mut self, routing: &Routing, releases: &[StoredRelease], asks: &CommandType) {
-        if has_answered(routing, releases, &self.name, asks) && !has_listened(releases, &self.name, &asks.command.name)
-        {
-            self.commands.insert(asks.command.name.clone());
+        if has_answered(routing, releases, &self.name, asks) {
+            let is_listener = has_listened(releases, &self.name, &asks.command.name);
+            let commands = if is_listener { &mut self.also_listened } else { &mut self.commands };
+            commands.insert(asks.command.name.clone());
         }
+    }
+
+    /// Whether it answers or has answered this command.
+    pub(super) fn may_have_executed(&self, kind: &str) -> bool {
+        self.commands.contains(kind) || self.also_listened.contains(kind)
     }
 
     /// Expects a command that it answered from `since` on, and no longer does. One that it has only stored is missing, too.

@@ -8,7 +8,13 @@ use crate::{
     internal::{InboxEntry, positions::skip_marker},
 };
 use chrono::{DateTime, Utc};
-use std::{collections::HashMap, sync::OnceLock};
+use std::{
+    collections::HashMap,
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicUsize, Ordering},
+    },
+};
 
 /// Keys are only shown, and may be as large as an event.
 const MAX_KEY_BYTES: usize = 200;
@@ -26,7 +32,8 @@ pub enum Verdict {
     Skipped,
     /// It was published, the consumer has passed it, and the inbox has no row for it. Or it is a command that nobody answers.
     Missing,
-    /// The inbox or the consumer's progress could not be read, or the event's source may have changed.
+    /// The inbox or the consumer's progress could not be read, or the event's source may have changed. Or it is a
+    /// command that no participant has or expects.
     Unknown,
     /// It is not published yet, or may be in the consumer's backlog.
     Pending,
@@ -38,6 +45,13 @@ pub enum Verdict {
     Parked,
     /// It was handled.
     Handled,
+}
+
+impl Verdict {
+    /// Whether the consumer was not meant to handle the event.
+    pub(super) fn is_excused(self) -> bool {
+        matches!(self, Self::BeforeHandler | Self::Skipped)
+    }
 }
 
 /// How far the relay had come with a row when the verification began.
@@ -71,6 +85,8 @@ pub(super) struct Event {
     pub skip_marker: Admission,
     /// For a command, the first participant that was found to have executed it.
     pub executed_by: OnceLock<usize>,
+    /// For a command, how many participants neither have nor expect it.
+    excused: Arc<AtomicUsize>,
     stage: Stage,
     has_default_source: bool,
 }
@@ -107,6 +123,7 @@ impl Event {
             rows,
             skip_marker,
             executed_by: OnceLock::new(),
+            excused: Arc::default(),
             stage,
             has_default_source,
         }
@@ -119,6 +136,19 @@ impl Event {
 
     pub fn is_for(&self, consumer: &Consumer) -> bool {
         self.only_for.as_ref().is_none_or(|name| *name == consumer.name) && consumer.receives(&self.kind, &self.topic)
+    }
+
+    /// Records that a consumer neither has nor expects it. That is final, so it happens once for each consumer.
+    pub fn excuse(&self, consumer: &Consumer) {
+        if consumer.may_have_executed(&self.kind) && self.time.min(self.written_at) >= consumer.horizon {
+            self.excused.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether it is a command from which all its participants are excused, although it needs one.
+    pub fn is_unclaimed(&self, consumers: &[Consumer]) -> bool {
+        let excused = self.excused.load(Ordering::Relaxed);
+        excused > 0 && excused == consumers.iter().filter(|consumer| consumer.may_have_executed(&self.kind)).count()
     }
 
     /// Its state in an inbox, if it has a row there.

@@ -140,7 +140,7 @@ fn a_command_from_before_the_end_of_its_skip_is_not_replayed() {
         consumers[0].add_skip_ends(&[end]);
         let report = compare(consumers, 1, vec![entry(1, 1)], &[], CatchUp::Done);
         assert_eq!((report.total.missing > 0, report.repairs.len()), (is_missing, usize::from(is_missing)));
-        assert!(is_missing || !report.notes.is_empty());
+        assert!(is_missing || !report.unknown.is_empty());
     }
 }
 
@@ -296,4 +296,60 @@ fn a_command_is_repeated_if_two_participants_have_executed_it() {
         let is_noted = report.notes.iter().any(|note| note.contains("new and old have executed paid (1 command)"));
         assert_eq!(is_noted, outcome == Outcome::Repeated);
     }
+}
+
+/// `new` got the handler after the commands were sent, and `old` is retired.
+fn after_a_move() -> Vec<Consumer> {
+    let mut consumers = found(&Topology::default(), &[release("new", &["paid"], 0, 0)]);
+    consumers.push(Consumer::retired("old"));
+    for consumer in &mut consumers {
+        consumer.commands.insert("paid".into());
+    }
+    consumers
+}
+
+/// Compares more commands than are kept. Only the second consumer has them, if there is a `state`.
+fn compare_commands(consumers: Vec<Consumer>, state: Option<&str>) -> Report {
+    let rows = Vec::from_iter((1..=2 * MAX_ABSENT as i64).map(|seq| entry(seq, seq as u128)));
+    let mut comparison = Comparison::new(consumers, 3);
+    let outbox = comparison.add_outbox("shop", &extent(rows.len() as i64), Period::default());
+    for page in rows.chunks(70) {
+        for lookup in comparison.plan(outbox, page.to_vec()) {
+            let state = state.filter(|_| lookup.consumer == 1);
+            let inbox = page.iter().filter_map(|row| Some(admitted(row, true, state?)));
+            comparison.record(lookup, inbox.collect(), |_| CatchUp::Done);
+        }
+    }
+    comparison.finish(Vec::new(), Vec::new())
+}
+
+#[test]
+fn a_command_that_no_participant_has_is_unknown() {
+    for participants in [1, 2] {
+        let report = compare_commands(after_a_move()[..participants].to_vec(), None);
+        let counts = Counts { unknown: 2 * MAX_ABSENT as u64, ..Counts::default() };
+        assert_eq!((report.outcome, report.total), (Outcome::Unknown, counts));
+        assert!(report.unknown[0].reason.contains("no listed participant has executed (paid)"));
+        assert!(report.repairs.is_empty() && report.notes.is_empty(), "no replay is suggested");
+    }
+}
+
+#[test]
+fn a_command_is_excused_if_a_former_participant_has_it_or_may_have_forgotten_it() {
+    for state in ["done", "parked", "dead", "discarded"] {
+        assert_eq!(compare_commands(after_a_move(), Some(state)).outcome, Outcome::Complete, "{state}");
+    }
+    let mut pruned = after_a_move();
+    pruned[1].horizon = hours_ago(0);
+    assert_eq!(compare_commands(pruned, None).outcome, Outcome::Complete);
+
+    let mut listening = after_a_move();
+    listening[1].also_listened = std::mem::take(&mut listening[1].commands);
+    assert_eq!(compare_commands(listening, Some("done")).outcome, Outcome::Complete);
+}
+
+#[test]
+fn a_command_in_a_backlog_is_pending() {
+    let report = compare(after_a_move(), 1, vec![entry(1, 1)], &[], CatchUp::Behind);
+    assert_eq!(report.outcome, Outcome::Pending);
 }
