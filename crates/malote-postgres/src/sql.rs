@@ -196,6 +196,7 @@ statements!(Statements in "":
     erase_recovered,
     find_deferred,
     find_in_inbox,
+    find_earlier_success,
     find_outbox_row,
     find_requests,
     find_sagas,

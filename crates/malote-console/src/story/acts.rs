@@ -9,7 +9,7 @@ use crate::{
 use malote::saga::{Outline, SagaAction, Stored};
 use malote_core::internal::{
     operator::SagaDetails,
-    saga_origins::{has_twin, is_held, lacks_step},
+    saga_origins::{has_other_version, has_twin, is_held},
 };
 use serde::Serialize;
 use uuid::Uuid;
@@ -177,7 +177,9 @@ pub fn saga_acts(saga: &Stored, outline: &Outline) -> Vec<SagaAct> {
             SagaAction::Skip { .. } if has_twin(saga) => {
                 "run it in addition to the lost saga, only if it is another order"
             }
-            SagaAction::Skip { .. } if lacks_step(saga) => "continue in this version; a renamed step is executed again",
+            SagaAction::Skip { .. } if has_other_version(saga) => {
+                "continue in this version; a new or renamed step is executed"
+            }
             SagaAction::Skip { .. } if is_held(saga) => "continue the lost saga, if this one is the same",
             SagaAction::Retry { .. } if passive.is_some() => "restart the step's timer",
             SagaAction::Skip { .. } if passive.is_some_and(|step| step.is_sleep()) => "end the sleep now",

@@ -59,7 +59,7 @@ impl Incident {
     pub const SAGA_ID_REUSED: &str = "saga-id-reused";
     /// A saga needs an operator to catch up with what it had done before a restore.
     pub const SAGA_REWOUND: &str = "saga-rewound";
-    /// A participant has executed a command of an abandoned saga, or of a skipped step.
+    /// A participant has executed a command that an operator or another service had settled.
     pub const LATE_SUCCESS: &str = "late-success";
 
     /// Whether only `malote relay reset` may resolve it.

@@ -10,7 +10,7 @@ use sha2::{Digest, Sha256};
 use std::{collections::BTreeMap, fmt, iter};
 use uuid::Uuid;
 
-pub use crate::saga::hold::{Conflict, ORIGIN_STEP, has_twin, hold, is_held, lacks_step};
+pub use crate::saga::hold::{Conflict, ORIGIN_STEP, has_other_version, has_twin, hold, is_held};
 
 /// The attribute that holds the [`Origin`] of a message's instance.
 pub const ORIGIN: &str = "malotesagaorigin";
@@ -21,8 +21,8 @@ pub const NOT_FOUND: &str = " not found: its start has not committed";
 pub const TURNED_BACK: &str = "decided:turn-back";
 /// The same for a saga that was abandoned.
 pub const ABANDONED: &str = "decided:abandon";
-/// Precedes the version of a lost saga, if the restored coordinator lacks it and so may not read all its replies.
-pub const UNKNOWN_VERSION: &str = "version:";
+/// Precedes the version of a lost saga among its inputs.
+pub const VERSION_PREFIX: &str = "version:";
 
 /// A start has at most two hashes, and each continuation may add two.
 const MAX_HASHES: usize = 6;

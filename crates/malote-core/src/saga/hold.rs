@@ -43,8 +43,8 @@ pub fn has_twin<S>(instance: &Instance<S>) -> bool {
     is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(TWIN_REASON))
 }
 
-/// Whether it is held because its version lacks a step that was executed.
-pub fn lacks_step<S>(instance: &Instance<S>) -> bool {
+/// Whether it is held because it ran in another version before a restore.
+pub fn has_other_version<S>(instance: &Instance<S>) -> bool {
     is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(VERSION_REASON))
 }
 

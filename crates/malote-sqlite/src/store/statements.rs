@@ -48,6 +48,7 @@ statements! {
     erase_parked,
     erase_recovered,
     find_action_requests,
+    find_earlier_success,
     find_outbox_row,
     find_sagas,
     give_up_handler,

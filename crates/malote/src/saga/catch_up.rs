@@ -80,14 +80,15 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Option<&'static str> {
         let known = self.provenance(tx, instance.id);
         match action {
+            SagaAction::Abandon => None,
+            _ if had_been_abandoned(machine, instance, &known) => {
+                Some("the saga was abandoned before a restore; abandon it again")
+            }
             SagaAction::Compensate | SagaAction::TurnBack if !instance.status.is_final() => {
                 let is_behind = instance.heading == Direction::Do && is_behind(machine, instance, &known);
-                (is_behind || self.missing_step(instance, &known).is_some()).then_some(
+                (is_behind || self.version_difference(instance, &known).is_some()).then_some(
                     "the saga had come further before a restore; let it catch up, repeat a lost retry or skip, or abandon it",
                 )
-            }
-            SagaAction::Retry { .. } | SagaAction::Skip { .. } if had_been_abandoned(machine, instance, &known) => {
-                Some("the saga was abandoned before a restore; abandon it again")
             }
             _ => None,
         }

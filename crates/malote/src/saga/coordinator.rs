@@ -32,7 +32,7 @@ use malote_core::{
     internal::saga_origins::{Origin, Provenance},
     saga::{
         Decision, Disposition, Entry, EntryKind, ErasedSaga, INSTANCE, IgnoredReason, Input, Loaded, Outline,
-        SagaChange, Send, Stored, Verdict, timer_id,
+        SagaAction, SagaChange, Send, Stored, Verdict, timer_id,
     },
     topology::{Contracts, Reaction, Route},
 };
@@ -273,7 +273,9 @@ impl<S: ServiceStore> Coordinator<S> {
                 Some(recheck) => return self.recheck(tx, &instance, recheck).await.map(|()| Vec::new()),
                 None => self.defer_behind_parked_answer(tx, machine, &instance, (&to, &**timer)).await?,
             },
-            Input::Reply(reply) if to.given_up.is_none() => self.check_reply(tx, machine, &instance, reply).await?,
+            Input::Reply(reply) if to.given_up.is_none() => {
+                self.check_reply(tx, machine, &instance, (reply, envelope)).await?
+            }
             _ => {}
         }
         let locals = to.given_up.as_deref().map_or(LocalMode::Isolated, LocalMode::GivenUp);
@@ -330,6 +332,7 @@ impl<S: ServiceStore> Coordinator<S> {
         let has_begun = known.origin.is_some() && !change.instance.legs.is_empty();
         let (needs_record, decided) =
             (has_begun && !decisions::is_repeatable(&input, &known), decisions::last(&change.instance));
+        let may_withhold = known.lost.is_some() && !matches!(input, Input::Act(_, SagaAction::Retry { step: Some(_) }));
         let (mut commands, mut inputs, mut verdict) = (Vec::new(), VecDeque::from([input]), None);
         while let Some(input) = inputs.pop_front() {
             if let (Input::Deadline(name), Some(_)) = (&input, &known.lost) {
@@ -343,6 +346,9 @@ impl<S: ServiceStore> Coordinator<S> {
             for send in sends {
                 match send.local {
                     true => inputs.push_back(self.run_local(tx, send, locals).await?),
+                    false if may_withhold && known.had_decided(&decisions::skip(&send.address.operation)) => {
+                        Box::pin(self.report_withheld(tx, &send.address.operation)).await?;
+                    }
                     false => commands.push(seal_command(tx, send, (&change.instance, &known), &mut log)?),
                 }
             }
@@ -361,9 +367,11 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             verdict.get_or_insert(this);
         }
-        if let Some(name) = decisions::last(&change.instance).filter(|name| needs_record && decided != Some(name)) {
-            // first, so that a relay publishes it no later than what follows from it
-            commands.insert(0, self.seal_decision(tx, &change.instance, name)?);
+        if needs_record {
+            for name in decisions::of_turn(&change, decided) {
+                // first, so that a relay publishes it no later than what follows from it
+                commands.insert(0, self.seal_decision(tx, &change.instance, &name)?);
+            }
         }
         Ok(TurnOutput { verdict: verdict.unwrap_or(Verdict::Acted), change, commands })
     }

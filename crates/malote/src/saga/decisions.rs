@@ -1,7 +1,7 @@
-//! Records on the timer topic that a saga has turned back or was abandoned, where its inputs do not show that: an operator's
-//! action is no message, and a deadline races with its reply.
+//! Records on the timer topic that a saga has turned back, skipped a step or was abandoned, where its inputs do not show that: an
+//! operator's action is no message, and a deadline races with its reply.
 
-use super::{coordinator::Coordinator, incoming::Recipient};
+use super::{coordinator::Coordinator, divergence::is_answered, incoming::Recipient};
 use malote_core::{
     Envelope, Outcome, ServiceStore,
     inspect::AuditInfo,
@@ -9,9 +9,12 @@ use malote_core::{
         Incident,
         saga_origins::{ABANDONED, Origin, Provenance, Relation, TURNED_BACK},
     },
-    saga::{Direction, Input, Loaded, SagaAction, Status, Stored, timer_id},
+    saga::{Direction, EntryKind, Input, Loaded, OperationId, SagaAction, SagaChange, Status, Stored, timer_id},
 };
 use uuid::Uuid;
+
+/// Begins the name of a skip's record.
+const SKIPPED: &str = "decided:skip:";
 
 /// The name of the last decision that an instance has taken.
 pub(super) fn last(instance: &Stored) -> Option<&'static str> {
@@ -21,10 +24,34 @@ pub(super) fn last(instance: &Stored) -> Option<&'static str> {
     }
 }
 
+/// The name of the decision to skip an operation's leg.
+pub(super) fn skip(OperationId { leg, direction, .. }: &OperationId) -> String {
+    format!("{SKIPPED}{}:{leg}", direction.as_str())
+}
+
+/// The decisions of a turn. `before` is the instance's last one before it.
+pub(super) fn of_turn(SagaChange { instance, log, .. }: &SagaChange, before: Option<&str>) -> Vec<String> {
+    let skipped =
+        log.iter().filter(|entry| entry.what == EntryKind::Skipped).filter_map(|entry| entry.operation(instance.id));
+    let skips =
+        skipped.filter(|it| instance.legs.iter().any(|leg| leg.id == it.leg && leg.is_step())).map(|it| skip(&it));
+    skips.chain(last(instance).filter(|name| before != Some(name)).map(str::to_owned)).collect()
+}
+
 /// The name of the decision that a message records.
-pub(super) fn record(input: &Input) -> Option<&'static str> {
-    let Input::Deadline(timer) = input else { return None };
-    [TURNED_BACK, ABANDONED].into_iter().find(|name| name == timer)
+pub(super) fn record(input: &Input) -> Option<&str> {
+    let Input::Deadline(name) = input else { return None };
+    (name == TURNED_BACK || name == ABANDONED || name.starts_with(SKIPPED)).then_some(name)
+}
+
+/// Describes a recorded decision, if the instance does not show it.
+fn missing(instance: &Stored, name: &str) -> Option<String> {
+    if let Some((direction, leg)) = name.strip_prefix(SKIPPED).and_then(|rest| rest.split_once(':')) {
+        let direction = if direction == Direction::Do.as_str() { Direction::Do } else { Direction::Undo };
+        return (!is_answered(instance, &leg.to_owned().into(), direction)).then(|| format!("skipped {leg:?}"));
+    }
+    let what = if name == ABANDONED { "been abandoned" } else { "turned back" };
+    (![Some(name), Some(ABANDONED)].contains(&last(instance))).then(|| what.into())
 }
 
 /// Whether a restored coordinator would read this input again, and decide the same.
@@ -55,8 +82,8 @@ impl<S: ServiceStore> Coordinator<S> {
         let is_news = known.relation(Some(&origin)) == Relation::Same && !known.had_decided(name);
         match loaded {
             Loaded::Absent => {}
-            Loaded::Present(instance) if is_news && ![Some(name), Some(ABANDONED)].contains(&last(&instance)) => {
-                let what = if name == ABANDONED { "been abandoned" } else { "turned back" };
+            Loaded::Present(instance) if is_news => {
+                let Some(what) = missing(&instance, name) else { return Ok(()) };
                 let detail = format!("saga {} had {what} before a restore, and may have gone on since", to.saga);
                 self.report(tx, Incident::SAGA_REWOUND, detail).await?;
             }
@@ -70,6 +97,13 @@ impl<S: ServiceStore> Coordinator<S> {
     pub(super) async fn report_abandonment(&self, tx: &mut S::Tx, saga: Uuid) -> Outcome {
         let detail = format!(
             "saga {saga} is abandoned, as before a restore. Its last local steps and manual repairs may be lost"
+        );
+        Ok(self.report(tx, Incident::SAGA_REWOUND, detail).await?)
+    }
+
+    pub(super) async fn report_withheld(&self, tx: &mut S::Tx, OperationId { saga, leg, .. }: &OperationId) -> Outcome {
+        let detail = format!(
+            "saga {saga} withholds a command of \"{leg}\", which was skipped before a restore. Skip that step again, or retry it by name"
         );
         Ok(self.report(tx, Incident::SAGA_REWOUND, detail).await?)
     }

@@ -10,9 +10,8 @@ use super::{
     early_timer::awaits_reply,
 };
 use malote_core::{
-    Failure, Outcome, ServiceStore, Transaction, When,
-    internal::Incident,
-    saga::{Answered, Direction, ErasedSaga, Input, OperationId, Reply, Status, StepState, Stored, Verdict},
+    Envelope, Failure, Outcome, ServiceStore, Transaction, When,
+    saga::{Answered, Direction, ErasedSaga, Input, LegId, OperationId, Reply, Status, StepState, Stored, Verdict},
 };
 use std::{cmp::Ordering, time::Duration};
 
@@ -62,10 +61,13 @@ fn knowledge(instance: &Stored, operation: &OperationId) -> Knowledge {
     }
 }
 
-/// Whether an operator has settled a step without its participant.
-fn is_overruled(instance: &Stored, operation: &OperationId) -> bool {
-    let is_skipped = || instance.legs.iter().any(|leg| leg.id == operation.leg && leg.state == StepState::Skipped);
-    operation.direction == Direction::Do && (instance.status == Status::Abandoned || is_skipped())
+pub(super) fn is_unrequested(instance: &Stored, operation: &OperationId) -> bool {
+    knowledge(instance, operation) == Knowledge::Unrequested
+}
+
+/// Whether a leg has a reply, or was skipped.
+pub(super) fn is_answered(instance: &Stored, leg: &LegId, direction: Direction) -> bool {
+    instance.legs.iter().any(|it| it.id == *leg && it.asking(direction).is_some_and(|request| request.answer.is_some()))
 }
 
 /// What a reply's type says; `None` if it does not answer that step.
@@ -95,26 +97,21 @@ impl<S: ServiceStore> Coordinator<S> {
         tx: &mut S::Tx,
         machine: &dyn ErasedSaga,
         instance: &Stored,
-        reply: &Reply,
+        (reply, envelope): (&Reply, &Envelope),
     ) -> Outcome {
         let operation = &reply.operation;
+        let is_answered = is_answered(instance, &operation.leg, operation.direction);
+        if (is_answered || instance.status == Status::Abandoned || self.provenance(tx, instance.id).lost.is_some())
+            && meaning(machine, reply) == Some(Answered::Done)
+        {
+            Box::pin(self.check_success(tx, (machine, instance), (operation, envelope), is_answered)).await?;
+        }
         match knowledge(instance, operation) {
             Knowledge::Unrequested => {
                 Box::pin(self.await_request(tx, instance, operation.clone(), FIRST_DELAY_SECONDS)).await
             }
             Knowledge::Requested(Some(known)) if meaning(machine, reply).is_some_and(|says| says != known) => {
                 Err(diverged(instance, operation, "contradicts the outcome that the saga has recorded"))
-            }
-            Knowledge::Requested(None)
-                if is_overruled(instance, operation) && meaning(machine, reply) == Some(Answered::Done) =>
-            {
-                let step = &operation.leg.step;
-                tracing::warn!(service = %self.service, saga = %instance.id, step, "a command has succeeded after a skip or an abandonment");
-                let detail = format!(
-                    "the step {step:?} of {} has succeeded after an operator had skipped it or abandoned its saga",
-                    instance.definition
-                );
-                Ok(Box::pin(self.report(tx, Incident::LATE_SUCCESS, detail)).await?)
             }
             Knowledge::Requested(_) => Ok(()),
         }
@@ -145,7 +142,7 @@ impl<S: ServiceStore> Coordinator<S> {
 
     pub(super) async fn recheck(&self, tx: &mut S::Tx, instance: &Stored, recheck: Recheck) -> Outcome {
         let delay = recheck.delay_seconds.saturating_mul(2).clamp(FIRST_DELAY_SECONDS, LONGEST_DELAY_SECONDS);
-        if knowledge(instance, &recheck.operation) != Knowledge::Unrequested {
+        if !is_unrequested(instance, &recheck.operation) {
             return Ok(());
         }
         // a lost signal would have preceded this timer

@@ -3,7 +3,7 @@
 
 use super::{
     coordinator::Coordinator,
-    incoming::{read, saga_of},
+    incoming::{Recipient, read, saga_of},
     notes::execute,
 };
 use crate::Service;
@@ -12,7 +12,7 @@ use malote_core::{
     internal::{
         operator::Query,
         saga_losses::Losses,
-        saga_origins::{Origin, UNKNOWN_VERSION},
+        saga_origins::{Origin, VERSION_PREFIX},
     },
     saga::{DEFINITION, Input},
     wire,
@@ -69,8 +69,13 @@ impl<S: ServiceStore> Coordinator<S> {
         for event in events {
             let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) else { continue };
             let message = read(&self.timers, &event).ok().flatten();
-            let unknown = message.as_ref().filter(|(to, _)| self.machine(&to.definition, to.version).is_none());
-            let version = unknown.map(|(to, _)| format!("{UNKNOWN_VERSION}{}", to.version));
+            // a coordinator that lacks the version may not read its replies
+            let has_progress =
+                |to: &Recipient| event.kind != self.timers.name || self.machine(&to.definition, to.version).is_none();
+            let version = message
+                .as_ref()
+                .filter(|(to, _)| has_progress(to))
+                .map(|(to, _)| format!("{VERSION_PREFIX}{}", to.version));
             let input = match message {
                 Some((_, Input::Deadline(timer))) => self.is_proven(&mut tx, &event).await?.then_some(timer),
                 Some((to, Input::Reply(reply))) if to.sender.is_none() && types.contains(&event.kind) => {

@@ -24,6 +24,7 @@ mod divergence;
 mod early_timer;
 mod history;
 mod incoming;
+mod late_success;
 mod local;
 mod loss_scan;
 mod notes;

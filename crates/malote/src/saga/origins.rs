@@ -3,6 +3,7 @@
 use super::{
     UnitOfWork,
     coordinator::Coordinator,
+    divergence::is_unrequested,
     history,
     incoming::{HELD, Recipient, held, saga_of},
     loss_scan::save_lost,
@@ -15,7 +16,7 @@ use malote_core::{
         Incident,
         operator::Query,
         saga_losses::Losses,
-        saga_origins::{Conflict, NOT_FOUND, Origin, Provenance, Relation, UNKNOWN_VERSION, hold, is_held},
+        saga_origins::{Conflict, NOT_FOUND, Origin, Provenance, Relation, VERSION_PREFIX, hold, is_held},
     },
     saga::{Address, Direction, Input, Loaded, SagaChange, Stored},
 };
@@ -56,14 +57,20 @@ impl<S: ServiceStore> Coordinator<S> {
                 }
                 "a saga with this ID that a restore has lost"
             }
-            _ if is_contested && self.missing_step(&instance, &known).is_some() => return Err(held(to.saga)),
+            _ if is_contested && self.version_difference(&instance, &known).is_some() => return Err(held(to.saga)),
             // its own cancellation is a choice too
             _ if is_contested && !matches!(input, Input::Act(..)) => return Err(held(to.saga)),
             _ => {
                 self.continue_lost(tx, to.saga, sent_by.iter().chain(known.continued()).collect()).await?;
                 // the scan misses a reply that is published after it
+                let lost = match input {
+                    Input::Reply(reply) if to.sender.is_none() && is_unrequested(&instance, &reply.operation) => {
+                        Some(reply.operation.to_string())
+                    }
+                    _ => None,
+                };
                 if let Some((origin, operation)) =
-                    sent_by.filter(|_| goes_forward).and_then(|it| Some((it, compensation(envelope)?)))
+                    sent_by.filter(|_| goes_forward).and_then(|it| Some((it, lost.or_else(|| compensation(envelope))?)))
                 {
                     self.note_lost(tx, to.saga, &origin, vec![operation]).await?;
                 }
@@ -113,32 +120,37 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     pub(super) fn must_hold(&self, instance: &Stored, known: &Provenance) -> bool {
-        known.is_contested() || self.missing_step(instance, known).is_some()
+        known.is_contested() || self.version_difference(instance, known).is_some()
     }
 
-    /// Says why this version may lack a step that the lost saga has executed. After its first step, an operator has chosen.
-    pub(super) fn missing_step(&self, instance: &Stored, known: &Provenance) -> Option<String> {
+    /// Says how this version differs in the steps that the lost saga has passed. After its first step, an operator has chosen.
+    pub(super) fn version_difference(&self, instance: &Stored, known: &Provenance) -> Option<String> {
         if !instance.legs.is_empty() || known.lost.is_none() || known.was_compensated() {
             return None;
         }
         let steps = self.code_for(instance)?.outline().steps;
-        let mut versions = known.lost_inputs().iter().filter_map(|input| input.strip_prefix(UNKNOWN_VERSION));
-        if let Some(version) = versions.find(|version| *version != instance.version.to_string()) {
-            return Some(format!("the steps of version {version} are unknown"));
+        let executed = Vec::from_iter(known.lost_replies().map(|it| it.leg.step));
+        let passed = &steps[..steps.iter().rposition(|step| executed.contains(&step.name)).unwrap_or(0)];
+        for version in known.lost_inputs().iter().filter_map(|input| input.strip_prefix(VERSION_PREFIX)?.parse().ok()) {
+            let Some(lost) = self.machine(&instance.definition, version).map(|it| it.outline().steps) else {
+                return Some(format!("the steps of version {version} are unknown"));
+            };
+            if let Some(added) = passed.iter().find(|step| lost.iter().all(|it| it.name != step.name)) {
+                return Some(format!("this one adds {} before an executed step", added.name));
+            }
         }
-        let step =
-            known.lost_replies().map(|it| it.leg.step).find(|name| steps.iter().all(|step| step.name != *name))?;
+        let step = executed.iter().find(|name| steps.iter().all(|step| step.name != **name))?;
         Some(format!("this one lacks the executed step {step}"))
     }
 
     /// Makes an instance stuck, with an incident.
     pub(super) async fn hold(&self, tx: &mut S::Tx, mut instance: Box<Stored>) -> Result<(), StoreError> {
         let known = self.provenance(tx, instance.id);
-        let (conflict, kind, how) = match self.missing_step(&instance, &known) {
+        let (conflict, kind, how) = match self.version_difference(&instance, &known) {
             Some(difference) => (
                 Conflict::Version(difference),
                 Incident::SAGA_REWOUND,
-                "again in a version that may lack a step which they had executed before a restore",
+                "again in a version with other steps than they had executed before a restore",
             ),
             None => (
                 known.twin.map_or(Conflict::Rival, Conflict::Twin),

@@ -100,7 +100,7 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
             .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
         Incident::SAGA_ID_REUSED => sagas::id_reused(finding),
         Incident::LATE_SUCCESS => finding
-            .advice("The coordinator's log names these sagas. Check whether a manual repair has repeated the step, then resolve the incident.")
+            .advice("The coordinator's log names these sagas. Check whether the step has taken effect twice, then resolve the incident.")
             .warning_if(true),
         Incident::SAGA_REWOUND => {
             finding.advice("Compare `malote saga show ID` with the participants' data, then resolve the incident.")

@@ -20,6 +20,10 @@ on_each_store!(
     a_reply_that_was_late_stays_late,
     a_reply_that_won_over_its_fired_deadline_wins_again,
     a_lost_action_without_a_reply_is_repeated,
+    a_skipped_command_is_not_sent_again,
+    a_compensation_that_succeeds_after_its_skip_is_reported,
+    a_second_service_that_executes_a_resent_command_is_reported,
+    a_version_that_adds_a_passed_step_waits_for_an_operator,
     an_abandonment_survives_a_second_restore_that_rewinds_no_offset,
     a_lost_skip_of_a_wait_is_reported_before_its_deadline,
     a_version_that_lacks_an_executed_step_waits_for_an_operator,
@@ -40,6 +44,7 @@ mod cancelled {
 }
 
 const CONSUMED: &str = "SELECT CAST(coalesce(sum(next_offset), 0) AS bigint) FROM malote.consumer_offset";
+const INCIDENTS: &str = "SELECT count(*) FROM malote.incident WHERE detail LIKE";
 const LOST: &str = "SELECT count(*) FROM malote.saga_lost";
 
 /// Its first step has no compensation.
@@ -262,6 +267,62 @@ async fn a_lost_skip_of_a_wait_is_reported_before_its_deadline<S: TestStore>(sho
         restore(&shop.order, true).await;
     }
     assert_eq!(shop.script.times(Charge::TYPE, id), 1);
+}
+
+async fn a_skipped_command_is_not_sent_again<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
+    let skip = SagaAction::Skip { step: "charge".into(), answer: Some(format!(r#"{{"order": "{id}"}}"#)) };
+    let stock = serve(shop.stock_service()).await;
+    for losses in [0, 1] {
+        begin(&shop, &sagas, id, false, None).await;
+        let running = serve(shop.coordinator(&sagas)).await;
+        until(&sagas, id, |saga| saga.legs.len() == 2).await;
+        assert_eq!(published(&shop.order, &format!("type = '{}'", Charge::TYPE)).await, 1 - losses);
+        sagas.act(&act(), id, &skip).await.unwrap();
+        ended(&sagas, id, Status::Completed).await;
+        shop.order.until_count(CONSUMED, 2 + 2 * losses).await;
+        running.stop().await;
+        assert_eq!(shop.order.count(&format!("{INCIDENTS} '%skipped%'")).await, losses);
+        restore(&shop.order, true).await;
+    }
+    stock.stop().await;
+}
+
+async fn a_compensation_that_succeeds_after_its_skip_is_reported<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
+    begin(&shop, &sagas, id, false, None).await;
+    for action in [SagaAction::Compensate, SagaAction::Skip { step: "reserve".into(), answer: None }] {
+        sagas.act(&act(), id, &action).await.unwrap();
+    }
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(&format!("{INCIDENTS} '%{}, after an operator had skipped it'", Released::TYPE), 1).await;
+    running.stop().await;
+}
+
+/// As when the command has moved since the backup.
+async fn a_second_service_that_executes_a_resent_command_is_reported<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([order(false)]);
+    let id = lose(&shop, &sagas, &[None], true).await[0];
+    begin(&shop, &sagas, id, false, None).await;
+    let coordinator = serve(shop.coordinator(&sagas)).await;
+    ended(&sagas, id, Status::Completed).await;
+    shop.order.execute("UPDATE malote.inbox SET source = 'till' WHERE source = 'card'").await;
+    let participants = start(shop.participants()).await;
+    shop.order.until_count(CONSUMED, 4).await;
+    stop_all([coordinator, participants]).await;
+    for (pattern, count) in [("card has answered%after till had executed it too%", 1), ("stock has answered%", 0)] {
+        assert_eq!(shop.order.count(&format!("{INCIDENTS} '{pattern}'")).await, count);
+    }
+}
+
+async fn a_version_that_adds_a_passed_step_waits_for_an_operator<S: TestStore>(shop: Shop<S>) {
+    let id = lose(&shop, &shop.sagas([order(false)]), &[None], true).await[0];
+    let sagas = shop.sagas([order(false), with_steps(Saga::named("purchase", 2), true)]);
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(LOST, 1).await;
+    begin(&shop, &sagas, id, false, None).await;
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().contains("adds approval"));
+    running.stop().await;
 }
 
 /// As when a failover takes the log back too, while a relay is sending the compensation. The step's deadline is an hour.
