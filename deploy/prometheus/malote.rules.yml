@@ -235,7 +235,7 @@ groups:
   - name: malote-findings
     rules:
       - alert: MaloteIncident
-        expr: max by (service) (malote_findings{kind="incident", severity="critical"}) > 0
+        expr: max by (service) (malote_findings{kind="incident"}) > 0
         labels:
           severity: critical
         annotations:

@@ -38,6 +38,7 @@ const LIMIT: &str = "2::int8";
 const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("admit_events", Pool, &[CONSUMER, IDS, DAYS, TEXTS]),
     ("find_in_inbox", Pool, &[CONSUMER, IDS, DAYS]),
+    ("find_earlier_success", Pool, &[CONSUMER, ID, TEXT, TEXT, TEXT, TEXT]),
     ("check_calls", Pool, &[CONSUMER, IDS, DAYS, TOPICS, KEYS]),
     ("check_request_committed", Pool, &[CONSUMER, IDS, DAYS, NUMBERS]),
     ("mark_inbox", Pool, &[CONSUMER, IDS, DAYS, TEXT]),

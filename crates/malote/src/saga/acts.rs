@@ -30,6 +30,9 @@ const MAX_CONFLICTS: u32 = 5;
 const MAX_BATCH: u32 = 256;
 /// How long a caller waits for the scan for cancellations, as just after a start.
 const SCAN_WAIT: Duration = Duration::from_secs(5);
+/// How long it waits for another worker that has taken its action, and how often it looks.
+const LOCK_WAIT: Duration = Duration::from_secs(5);
+const LOCK_POLL: Duration = Duration::from_millis(50);
 
 impl<S: ServiceStore> Coordinator<S> {
     pub(super) async fn act(
@@ -44,9 +47,26 @@ impl<S: ServiceStore> Coordinator<S> {
         if let Some(outcome) = self.process(id, Policy::default().deadline).await? {
             return Ok(outcome);
         }
-        // another process has taken it, or it waits for one that has the code
+        if let Ok(waited) = tokio::time::timeout(LOCK_WAIT, self.until_unlocked(id)).await {
+            waited?;
+        }
+        // another worker has executed it, or it waits for a process that has the code
         let says = "the action is recorded; a process that runs this saga version will execute it".to_owned();
         Ok(store.deed_outcome(id).await?.unwrap_or(ActionOutcome { denied: false, says }))
+    }
+
+    /// Waits while another worker executes an action. Its caller would otherwise take a denial for an acceptance.
+    async fn until_unlocked(&self, id: i64) -> Result<(), StoreError> {
+        while self.store().deed_outcome(id).await?.is_none() {
+            let mut tx = self.outbox.begin().await?;
+            let is_free = self.store().take_act(&mut tx, id).await?.is_some();
+            tx.rollback().await?;
+            if is_free {
+                break;
+            }
+            tokio::time::sleep(LOCK_POLL).await;
+        }
+        Ok(())
     }
 
     /// Processes an action within `limit`. `None` if it is finished, locked elsewhere, of a version without code here,

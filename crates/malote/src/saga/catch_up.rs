@@ -1,7 +1,7 @@
 //! A continuation must not turn back before it has come as far as the lost saga: it would compensate fewer steps than have
 //! taken effect, or an order that is paid. Nor may it go on where the lost saga had timed out.
 
-use super::{coordinator::Coordinator, early_timer::awaits_reply, incoming::Recipient};
+use super::{coordinator::Coordinator, decisions, early_timer::awaits_reply, incoming::Recipient};
 use malote_core::{
     Outcome, ServiceStore,
     internal::{
@@ -130,7 +130,8 @@ fn had_been_abandoned(machine: &dyn ErasedSaga, instance: &Stored, known: &Prove
 }
 
 fn is_behind(machine: &dyn ErasedSaga, instance: &Stored, known: &Provenance) -> bool {
-    known.lost_replies().any(|operation| lacks_reply(machine, instance, &operation))
+    let skips = known.lost_inputs().iter().filter_map(|input| decisions::skipped(instance.id, input));
+    known.lost_replies().chain(skips).any(|operation| lacks_reply(machine, instance, &operation))
 }
 
 fn lacks_reply(machine: &dyn ErasedSaga, instance: &Stored, operation: &OperationId) -> bool {

@@ -1,7 +1,7 @@
 //! Records on the timer topic that a saga has turned back, skipped a step or was abandoned, where its inputs do not show that: an
 //! operator's action is no message, and a deadline races with its reply.
 
-use super::{coordinator::Coordinator, divergence::is_answered, incoming::Recipient};
+use super::{coordinator::Coordinator, divergence::answer, incoming::Recipient};
 use malote_core::{
     Envelope, Outcome, ServiceStore,
     inspect::AuditInfo,
@@ -9,7 +9,9 @@ use malote_core::{
         Incident,
         saga_origins::{ABANDONED, Origin, Provenance, Relation, TURNED_BACK},
     },
-    saga::{Direction, EntryKind, Input, Loaded, OperationId, SagaAction, SagaChange, Status, Stored, timer_id},
+    saga::{
+        Answered, Direction, EntryKind, Input, Loaded, OperationId, SagaAction, SagaChange, Status, Stored, timer_id,
+    },
 };
 use uuid::Uuid;
 
@@ -29,6 +31,13 @@ pub(super) fn skip(OperationId { leg, direction, .. }: &OperationId) -> String {
     format!("{SKIPPED}{}:{leg}", direction.as_str())
 }
 
+/// The inverse of [`skip`]. A skip settles all attempts.
+pub(super) fn skipped(saga: Uuid, name: &str) -> Option<OperationId> {
+    let (direction, leg) = name.strip_prefix(SKIPPED)?.split_once(':')?;
+    let direction = [Direction::Do, Direction::Undo].into_iter().find(|it| it.as_str() == direction)?;
+    Some(OperationId { saga, leg: leg.to_owned().into(), direction, attempt: u32::MAX })
+}
+
 /// The decisions of a turn. `before` is the instance's last one before it.
 pub(super) fn of_turn(SagaChange { instance, log, .. }: &SagaChange, before: Option<&str>) -> Vec<String> {
     let skipped =
@@ -46,9 +55,8 @@ pub(super) fn record(input: &Input) -> Option<&str> {
 
 /// Describes a recorded decision, if the instance does not show it.
 fn missing(instance: &Stored, name: &str) -> Option<String> {
-    if let Some((direction, leg)) = name.strip_prefix(SKIPPED).and_then(|rest| rest.split_once(':')) {
-        let direction = if direction == Direction::Do.as_str() { Direction::Do } else { Direction::Undo };
-        return (!is_answered(instance, &leg.to_owned().into(), direction)).then(|| format!("skipped {leg:?}"));
+    if let Some(OperationId { leg, direction, .. }) = skipped(instance.id, name) {
+        return (answer(instance, &leg, direction) != Some(Answered::Done)).then(|| format!("skipped \"{leg}\""));
     }
     let what = if name == ABANDONED { "been abandoned" } else { "turned back" };
     (![Some(name), Some(ABANDONED)].contains(&last(instance))).then(|| what.into())
@@ -68,7 +76,7 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok(Envelope { id: timer_id(instance.id, name), ..self.seal_timer(tx, instance, name)? })
     }
 
-    /// Stores a lost decision that no scan has found: a coordinator that had consumed nothing since its backup sees no rewind.
+    /// Reports and stores a lost decision. A coordinator that had consumed nothing since its backup sees no rewind, and has not scanned.
     pub(super) async fn check_decision(
         &self,
         tx: &mut S::Tx,
@@ -79,12 +87,17 @@ impl<S: ServiceStore> Coordinator<S> {
             return Ok(());
         };
         let known = self.provenance(tx, to.saga);
-        let is_news = known.relation(Some(&origin)) == Relation::Same && !known.had_decided(name);
+        // only an operator can repeat a skip
+        let is_news =
+            known.relation(Some(&origin)) == Relation::Same && (!known.had_decided(name) || name.starts_with(SKIPPED));
         match loaded {
             Loaded::Absent => {}
             Loaded::Present(instance) if is_news => {
                 let Some(what) = missing(&instance, name) else { return Ok(()) };
-                let detail = format!("saga {} had {what} before a restore, and may have gone on since", to.saga);
+                let detail = format!(
+                    "saga {} had {what} before a restore, which has lost that. Check it, and repeat the action",
+                    to.saga
+                );
                 self.report(tx, Incident::SAGA_REWOUND, detail).await?;
             }
             _ => return Ok(()),
@@ -111,5 +124,22 @@ impl<S: ServiceStore> Coordinator<S> {
     pub(super) fn abandon_again(&self) -> Input {
         let reason = "it was abandoned before a restore".into();
         Input::Act(AuditInfo { actor: self.service.to_string(), reason }, SagaAction::Abandon)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_skip_is_read_from_its_name() {
+        let mut random = fastrand::Rng::with_seed(78);
+        for _ in 0..200 {
+            let leg: String =
+                (0..random.usize(1..12)).filter_map(|_| random.choice(['a', ':', ' ', 'é', '#'])).collect();
+            let direction = if random.bool() { Direction::Do } else { Direction::Undo };
+            let operation = OperationId { saga: Uuid::nil(), leg: leg.into(), direction, attempt: u32::MAX };
+            assert_eq!(skipped(Uuid::nil(), &skip(&operation)), Some(operation));
+        }
     }
 }

@@ -65,9 +65,9 @@ pub(super) fn is_unrequested(instance: &Stored, operation: &OperationId) -> bool
     knowledge(instance, operation) == Knowledge::Unrequested
 }
 
-/// Whether a leg has a reply, or was skipped.
-pub(super) fn is_answered(instance: &Stored, leg: &LegId, direction: Direction) -> bool {
-    instance.legs.iter().any(|it| it.id == *leg && it.asking(direction).is_some_and(|request| request.answer.is_some()))
+/// The recorded reply of a leg. A skip counts as a success.
+pub(super) fn answer(instance: &Stored, leg: &LegId, direction: Direction) -> Option<Answered> {
+    instance.legs.iter().find(|it| it.id == *leg)?.asking(direction)?.answer
 }
 
 /// What a reply's type says; `None` if it does not answer that step.
@@ -100,7 +100,7 @@ impl<S: ServiceStore> Coordinator<S> {
         (reply, envelope): (&Reply, &Envelope),
     ) -> Outcome {
         let operation = &reply.operation;
-        let is_answered = is_answered(instance, &operation.leg, operation.direction);
+        let is_answered = answer(instance, &operation.leg, operation.direction).is_some();
         if (is_answered || instance.status == Status::Abandoned || self.provenance(tx, instance.id).lost.is_some())
             && meaning(machine, reply) == Some(Answered::Done)
         {

@@ -3,7 +3,7 @@
 
 use super::{
     coordinator::Coordinator,
-    incoming::{Recipient, read, saga_of},
+    incoming::{read, saga_of},
     notes::execute,
 };
 use crate::Service;
@@ -14,7 +14,7 @@ use malote_core::{
         saga_losses::Losses,
         saga_origins::{Origin, VERSION_PREFIX},
     },
-    saga::{DEFINITION, Input},
+    saga::{DEFINITION, Input, VERSION},
     wire,
 };
 use serde_json::Value;
@@ -68,25 +68,23 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut tx = self.outbox.begin().await?;
         for event in events {
             let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) else { continue };
-            let message = read(&self.timers, &event).ok().flatten();
-            // a coordinator that lacks the version may not read its replies
-            let has_progress =
-                |to: &Recipient| event.kind != self.timers.name || self.machine(&to.definition, to.version).is_none();
-            let version = message
-                .as_ref()
-                .filter(|(to, _)| has_progress(to))
-                .map(|(to, _)| format!("{VERSION_PREFIX}{}", to.version));
-            let input = match message {
+            let input = match read(&self.timers, &event).ok().flatten() {
                 Some((_, Input::Deadline(timer))) => self.is_proven(&mut tx, &event).await?.then_some(timer),
                 Some((to, Input::Reply(reply))) if to.sender.is_none() && types.contains(&event.kind) => {
                     Some(reply.operation.to_string())
                 }
                 _ => None,
             };
-            losses.add(saga, origin, input.into_iter().chain(version));
+            losses.add(saga, origin, input.into_iter().chain(version_of(&event)));
         }
         tx.rollback().await
     }
+}
+
+/// The version of a message's saga, as an input.
+pub(super) fn version_of(event: &Envelope) -> Option<String> {
+    let version: u32 = event.headers.iter().find(|(name, _)| name == VERSION)?.1.parse().ok()?;
+    Some(format!("{VERSION_PREFIX}{version}"))
 }
 
 fn has_origin(record: &RawRecord) -> bool {

@@ -6,7 +6,7 @@ use super::{
     divergence::is_unrequested,
     history,
     incoming::{HELD, Recipient, held, saga_of},
-    loss_scan::save_lost,
+    loss_scan::{save_lost, version_of},
     notes::{execute, notes},
     unit_of_work::save_sagas,
 };
@@ -18,7 +18,7 @@ use malote_core::{
         saga_losses::Losses,
         saga_origins::{Conflict, NOT_FOUND, Origin, Provenance, Relation, VERSION_PREFIX, hold, is_held},
     },
-    saga::{Address, Direction, Input, Loaded, SagaChange, Stored},
+    saga::{Address, CommandType, Direction, ErasedSaga, Input, Loaded, SagaChange, Stored},
 };
 use uuid::Uuid;
 
@@ -109,7 +109,8 @@ impl<S: ServiceStore> Coordinator<S> {
         let known = self.provenance(tx, saga);
         let lost = sent_by.filter(|it| loaded == Loaded::Absent || known.relation(Some(it)) == Relation::Rival);
         if let Some(lost) = &lost {
-            self.note_lost(tx, saga, lost, Vec::from_iter(compensation(envelope))).await?;
+            self.note_lost(tx, saga, lost, compensation(envelope).into_iter().chain(version_of(envelope)).collect())
+                .await?;
         }
         match loaded {
             Loaded::Present(instance) if lost.is_some() || self.must_hold(&instance, &known) => {
@@ -123,24 +124,19 @@ impl<S: ServiceStore> Coordinator<S> {
         known.is_contested() || self.version_difference(instance, known).is_some()
     }
 
-    /// Says how this version differs in the steps that the lost saga has passed. After its first step, an operator has chosen.
+    /// Says how this version differs from the lost saga's, any of whose commands may have been sent.
+    /// After its first step, an operator has chosen.
     pub(super) fn version_difference(&self, instance: &Stored, known: &Provenance) -> Option<String> {
         if !instance.legs.is_empty() || known.lost.is_none() || known.was_compensated() {
             return None;
         }
-        let steps = self.code_for(instance)?.outline().steps;
-        let executed = Vec::from_iter(known.lost_replies().map(|it| it.leg.step));
-        let passed = &steps[..steps.iter().rposition(|step| executed.contains(&step.name)).unwrap_or(0)];
-        for version in known.lost_inputs().iter().filter_map(|input| input.strip_prefix(VERSION_PREFIX)?.parse().ok()) {
-            let Some(lost) = self.machine(&instance.definition, version).map(|it| it.outline().steps) else {
-                return Some(format!("the steps of version {version} are unknown"));
-            };
-            if let Some(added) = passed.iter().find(|step| lost.iter().all(|it| it.name != step.name)) {
-                return Some(format!("this one adds {} before an executed step", added.name));
-            }
-        }
-        let step = executed.iter().find(|name| steps.iter().all(|step| step.name != **name))?;
-        Some(format!("this one lacks the executed step {step}"))
+        let own = commands(self.code_for(instance)?);
+        let mut versions =
+            known.lost_inputs().iter().filter_map(|input| input.strip_prefix(VERSION_PREFIX)?.parse().ok());
+        versions.find_map(|version| match self.machine(&instance.definition, version) {
+            None => Some(format!("the steps of version {version} are unknown")),
+            Some(lost) => (commands(lost) != own).then(|| format!("version {version} has other steps or commands")),
+        })
     }
 
     /// Makes an instance stuck, with an incident.
@@ -150,7 +146,7 @@ impl<S: ServiceStore> Coordinator<S> {
             Some(difference) => (
                 Conflict::Version(difference),
                 Incident::SAGA_REWOUND,
-                "again in a version with other steps than they had executed before a restore",
+                "again in a version with other steps than before a restore",
             ),
             None => (
                 known.twin.map_or(Conflict::Rival, Conflict::Twin),
@@ -183,6 +179,10 @@ impl<S: ServiceStore> Coordinator<S> {
         let query = Query::new("insert_incident").bind(kind).bind(&*self.service);
         execute(self.store(), tx, "recording an incident", query.bind(None::<&str>).bind(detail)).await.map(drop)
     }
+}
+
+fn commands(machine: &dyn ErasedSaga) -> Vec<(String, CommandType)> {
+    machine.outline().steps.into_iter().map(|step| (step.name, step.asks)).collect()
 }
 
 /// The compensation that a message belongs to.

@@ -21,9 +21,10 @@ on_each_store!(
     a_reply_that_won_over_its_fired_deadline_wins_again,
     a_lost_action_without_a_reply_is_repeated,
     a_skipped_command_is_not_sent_again,
+    a_skipped_wait_does_not_expire,
     a_compensation_that_succeeds_after_its_skip_is_reported,
     a_second_service_that_executes_a_resent_command_is_reported,
-    a_version_that_adds_a_passed_step_waits_for_an_operator,
+    only_a_version_with_the_same_steps_and_commands_continues,
     an_abandonment_survives_a_second_restore_that_rewinds_no_offset,
     a_lost_skip_of_a_wait_is_reported_before_its_deadline,
     a_version_that_lacks_an_executed_step_waits_for_an_operator,
@@ -191,7 +192,7 @@ async fn a_version_that_lacks_an_executed_step_waits_for_an_operator<S: TestStor
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(LOST, 1).await;
     begin(&shop, &sagas, id, false, None).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("lacks the executed step weigh"));
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("version 1 has other steps or commands"));
     assert_cannot_turn_back(&sagas, id).await;
     assert_eq!(published(&shop.order, "true").await, 0);
     sagas.act(&act(), id, &SagaAction::Skip { step: "@origin".into(), answer: None }).await.unwrap();
@@ -260,7 +261,7 @@ async fn a_lost_skip_of_a_wait_is_reported_before_its_deadline<S: TestStore>(sho
         begin(&shop, &sagas, id, false, None).await;
         let running = shop.start_all(&sagas).await;
         until_waiting(&sagas, id).await;
-        shop.order.until_count("SELECT count(*) FROM malote.incident WHERE kind = 'saga-rewound'", losses).await;
+        shop.order.until_count(&format!("{INCIDENTS} '%or skip that step%'"), losses).await;
         sagas.act(&act(), id, &skip).await.unwrap();
         ended(&sagas, id, Status::Completed).await;
         running.stop().await;
@@ -278,11 +279,12 @@ async fn a_skipped_command_is_not_sent_again<S: TestStore>(shop: Shop<S>) {
         let running = serve(shop.coordinator(&sagas)).await;
         until(&sagas, id, |saga| saga.legs.len() == 2).await;
         assert_eq!(published(&shop.order, &format!("type = '{}'", Charge::TYPE)).await, 1 - losses);
+        shop.order.until_count(&format!("{INCIDENTS} '%had skipped%'"), losses).await;
         sagas.act(&act(), id, &skip).await.unwrap();
         ended(&sagas, id, Status::Completed).await;
         shop.order.until_count(CONSUMED, 2 + 2 * losses).await;
         running.stop().await;
-        assert_eq!(shop.order.count(&format!("{INCIDENTS} '%skipped%'")).await, losses);
+        assert_eq!(shop.order.count(&format!("{INCIDENTS} '%skipped%'")).await, 2 * losses);
         restore(&shop.order, true).await;
     }
     stock.stop().await;
@@ -315,14 +317,44 @@ async fn a_second_service_that_executes_a_resent_command_is_reported<S: TestStor
     }
 }
 
-async fn a_version_that_adds_a_passed_step_waits_for_an_operator<S: TestStore>(shop: Shop<S>) {
-    let id = lose(&shop, &shop.sagas([order(false)]), &[None], true).await[0];
-    let sagas = shop.sagas([order(false), with_steps(Saga::named("purchase", 2), true)]);
-    let running = shop.start_all(&sagas).await;
-    shop.order.until_count(LOST, 1).await;
+async fn only_a_version_with_the_same_steps_and_commands_continues<S: TestStore>(shop: Shop<S>) {
+    let ids = lose(&shop, &shop.sagas([order(false)]), &[None; 3], true).await;
+    let reserve = step("reserve", |order: &Order| Reserve::from(order.id)).within(HOUR).nothing_to_undo();
+    let weigh = step("charge", |order: &Order| Weigh::from(order.id)).within(HOUR).pivot();
+    let cases = [
+        (with_steps(Saga::named("purchase", 2), false), Status::Completed),
+        (with_steps(Saga::named("purchase", 3), true), Status::Stuck),
+        (Saga::named("purchase", 4).step(reserve).step(weigh), Status::Stuck),
+    ];
+    for (id, (newer, end)) in ids.into_iter().zip(cases) {
+        let sagas = shop.sagas([order(false), newer]);
+        let running = shop.start_all(&sagas).await;
+        shop.order.until_count(LOST, 3).await;
+        begin(&shop, &sagas, id, false, None).await;
+        ended(&sagas, id, end).await;
+        running.stop().await;
+    }
+}
+
+/// No later reply shows that the lost saga had gone on.
+async fn a_skipped_wait_does_not_expire<S: TestStore>(shop: Shop<S>) {
+    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
+    let (stock, running) = (serve(shop.stock_service()).await, serve(shop.coordinator(&sagas)).await);
     begin(&shop, &sagas, id, false, None).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().contains("adds approval"));
+    until_waiting(&sagas, id).await;
+    let answer = serde_json::to_string(&ping("k", 1)).ok();
+    sagas.act(&act(), id, &SagaAction::Skip { step: "approval".into(), answer }).await.unwrap();
+    shop.order.until_count(CONSUMED, 2).await;
     running.stop().await;
+    restore(&shop.order, true).await;
+
+    begin(&shop, &sagas, id, false, None).await;
+    let running = serve(shop.coordinator(&sagas)).await;
+    until_waiting(&sagas, id).await;
+    shop.pass_deadlines().await;
+    shop.order.until_count(&format!("{INCIDENTS} '%or skip that step%'"), 1).await;
+    assert_cannot_turn_back(&sagas, id).await;
+    stop_all([stock, running]).await;
 }
 
 /// As when a failover takes the log back too, while a relay is sending the compensation. The step's deadline is an hour.
