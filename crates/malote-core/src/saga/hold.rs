@@ -15,8 +15,8 @@ pub const ORIGIN_STEP: &str = "@origin";
 const REASON: &str = "@origin: a restore has lost another saga with this ID";
 /// The same for a saga with another ID, which follows.
 const TWIN_REASON: &str = "@origin: a restore has lost a saga that the same event started: ";
-/// The same for another version. The difference follows.
-const VERSION_REASON: &str = "@origin: before a restore, this saga ran in another version: ";
+/// The same for another version, whose number follows.
+const VERSION_REASON: &str = "@origin: before a restore, this saga ran in version ";
 
 /// What a lost saga has in common with a held instance.
 #[derive(Clone, Debug)]
@@ -25,8 +25,8 @@ pub enum Conflict {
     Rival,
     /// The cause. It has this other ID.
     Twin(Uuid),
-    /// Everything but the version, which differs in this way. The instance may repeat a step under another name, or fail to undo it.
-    Version(String),
+    /// Everything but the version, which was this one. The instance may repeat a step under another name, or fail to undo it.
+    Version(u32),
 }
 
 /// Whether an instance is held.
@@ -56,7 +56,7 @@ pub fn hold<S>(instance: &mut Instance<S>, conflict: &Conflict) -> Option<Entry>
     let reason = match conflict {
         Conflict::Rival => REASON.into(),
         Conflict::Twin(twin) => format!("{TWIN_REASON}{twin}"),
-        Conflict::Version(how) => format!("{VERSION_REASON}{how}"),
+        Conflict::Version(version) => format!("{VERSION_REASON}{version}"),
     };
     (instance.status, instance.reason) = (Status::Stuck, Some(reason));
     instance.entries += 1;

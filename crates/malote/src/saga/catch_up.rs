@@ -1,7 +1,9 @@
 //! A continuation must not turn back before it has come as far as the lost saga: it would compensate fewer steps than have
 //! taken effect, or an order that is paid. Nor may it go on where the lost saga had timed out.
 
-use super::{coordinator::Coordinator, decisions, early_timer::awaits_reply, incoming::Recipient};
+use super::{
+    coordinator::Coordinator, decisions, early_timer::awaits_reply, incoming::Recipient, origins::other_version,
+};
 use malote_core::{
     Outcome, ServiceStore,
     internal::{
@@ -86,7 +88,7 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             SagaAction::Compensate | SagaAction::TurnBack if !instance.status.is_final() => {
                 let is_behind = instance.heading == Direction::Do && is_behind(machine, instance, &known);
-                (is_behind || self.version_difference(instance, &known).is_some()).then_some(
+                (is_behind || other_version(instance, &known).is_some()).then_some(
                     "the saga had come further before a restore; let it catch up, repeat a lost retry or skip, or abandon it",
                 )
             }

@@ -18,7 +18,7 @@ use malote_core::{
         saga_losses::Losses,
         saga_origins::{Conflict, NOT_FOUND, Origin, Provenance, Relation, VERSION_PREFIX, hold, is_held},
     },
-    saga::{Address, CommandType, Direction, ErasedSaga, Input, Loaded, SagaChange, Stored},
+    saga::{Address, Direction, Input, Loaded, SagaChange, Stored},
 };
 use uuid::Uuid;
 
@@ -37,7 +37,7 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Outcome<Option<Box<Stored>>> {
         let (known, sent_by) = (self.provenance(tx, to.saga), Origin::of(envelope));
         let goes_forward = !instance.status.is_final() && instance.heading == Direction::Do;
-        let is_contested = goes_forward && (is_held(&instance) || self.must_hold(&instance, &known));
+        let is_contested = goes_forward && (is_held(&instance) || must_hold(&instance, &known));
         let whose = match (known.relation(sent_by.as_ref()), &sent_by) {
             (Relation::Expired, _) => "an earlier saga with this ID",
             (Relation::Rival, Some(rival)) if known.continued().is_some_and(|lost| rival.is_later_than(lost)) => {
@@ -57,7 +57,7 @@ impl<S: ServiceStore> Coordinator<S> {
                 }
                 "a saga with this ID that a restore has lost"
             }
-            _ if is_contested && self.version_difference(&instance, &known).is_some() => return Err(held(to.saga)),
+            _ if is_contested && other_version(&instance, &known).is_some() => return Err(held(to.saga)),
             // its own cancellation is a choice too
             _ if is_contested && !matches!(input, Input::Act(..)) => return Err(held(to.saga)),
             _ => {
@@ -113,41 +113,20 @@ impl<S: ServiceStore> Coordinator<S> {
                 .await?;
         }
         match loaded {
-            Loaded::Present(instance) if lost.is_some() || self.must_hold(&instance, &known) => {
+            Loaded::Present(instance) if lost.is_some() || must_hold(&instance, &known) => {
                 self.hold(tx, instance).await
             }
             _ => Ok(()),
         }
     }
 
-    pub(super) fn must_hold(&self, instance: &Stored, known: &Provenance) -> bool {
-        known.is_contested() || self.version_difference(instance, known).is_some()
-    }
-
-    /// Says how this version differs from the lost saga's, any of whose commands may have been sent.
-    /// After its first step, an operator has chosen.
-    pub(super) fn version_difference(&self, instance: &Stored, known: &Provenance) -> Option<String> {
-        if !instance.legs.is_empty() || known.lost.is_none() || known.was_compensated() {
-            return None;
-        }
-        let own = commands(self.code_for(instance)?);
-        let mut versions =
-            known.lost_inputs().iter().filter_map(|input| input.strip_prefix(VERSION_PREFIX)?.parse().ok());
-        versions.find_map(|version| match self.machine(&instance.definition, version) {
-            None => Some(format!("the steps of version {version} are unknown")),
-            Some(lost) => (commands(lost) != own).then(|| format!("version {version} has other steps or commands")),
-        })
-    }
-
     /// Makes an instance stuck, with an incident.
     pub(super) async fn hold(&self, tx: &mut S::Tx, mut instance: Box<Stored>) -> Result<(), StoreError> {
         let known = self.provenance(tx, instance.id);
-        let (conflict, kind, how) = match self.version_difference(&instance, &known) {
-            Some(difference) => (
-                Conflict::Version(difference),
-                Incident::SAGA_REWOUND,
-                "again in a version with other steps than before a restore",
-            ),
+        let (conflict, kind, how) = match other_version(&instance, &known) {
+            Some(version) => {
+                (Conflict::Version(version), Incident::SAGA_REWOUND, "again in another version than before a restore")
+            }
             None => (
                 known.twin.map_or(Conflict::Rival, Conflict::Twin),
                 Incident::SAGA_ID_REUSED,
@@ -181,8 +160,14 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 }
 
-fn commands(machine: &dyn ErasedSaga) -> Vec<(String, CommandType)> {
-    machine.outline().steps.into_iter().map(|step| (step.name, step.asks)).collect()
+pub(super) fn must_hold(instance: &Stored, known: &Provenance) -> bool {
+    known.is_contested() || other_version(instance, known).is_some()
+}
+
+/// The lost saga's version, if it differs: even a changed condition can add an effect. After the first step, an operator has chosen.
+pub(super) fn other_version(instance: &Stored, known: &Provenance) -> Option<u32> {
+    let mut versions = known.lost_inputs().iter().filter_map(|input| input.strip_prefix(VERSION_PREFIX)?.parse().ok());
+    versions.find(|version| *version != instance.version).filter(|_| instance.legs.is_empty())
 }
 
 /// The compensation that a message belongs to.

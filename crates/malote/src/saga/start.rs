@@ -1,6 +1,6 @@
 //! Starts a saga in one of malote's transactions, with its first turn.
 
-use super::{coordinator::Coordinator, local::LocalMode};
+use super::{coordinator::Coordinator, local::LocalMode, origins::must_hold};
 use malote_core::{
     Failure, Outcome, ServiceStore, StoreError,
     saga::{ErasedSaga, Input},
@@ -32,7 +32,7 @@ impl<S: ServiceStore> Coordinator<S> {
             return Ok(false);
         }
         let known = self.provenance(tx, id);
-        if self.must_hold(&instance, &known) {
+        if must_hold(&instance, &known) {
             return Ok(Box::pin(self.hold(tx, instance)).await.map(|()| true)?);
         }
         if let Some(lost) = known.continued() {

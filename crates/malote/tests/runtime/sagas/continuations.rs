@@ -24,7 +24,6 @@ on_each_store!(
     a_skipped_wait_does_not_expire,
     a_compensation_that_succeeds_after_its_skip_is_reported,
     a_second_service_that_executes_a_resent_command_is_reported,
-    only_a_version_with_the_same_steps_and_commands_continues,
     an_abandonment_survives_a_second_restore_that_rewinds_no_offset,
     a_lost_skip_of_a_wait_is_reported_before_its_deadline,
     a_version_that_lacks_an_executed_step_waits_for_an_operator,
@@ -87,6 +86,9 @@ async fn a_lost_compensation_is_repeated_instead_of_the_pivot<S: TestStore>(shop
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(LOST, 1).await;
     begin(&shop, &sagas, id, false, None).await;
+    ended(&sagas, id, Status::Stuck).await;
+    sagas.act(&act(), id, &SagaAction::Skip { step: "@origin".into(), answer: None }).await.unwrap();
+    until_waiting(&sagas, id).await;
     sagas.signal_now(id, &ping("k", 1)).await.unwrap();
     assert!(ended(&sagas, id, Status::Compensated).await.reason.unwrap().contains("before a restore"));
     running.stop().await;
@@ -192,7 +194,7 @@ async fn a_version_that_lacks_an_executed_step_waits_for_an_operator<S: TestStor
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(LOST, 1).await;
     begin(&shop, &sagas, id, false, None).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("version 1 has other steps or commands"));
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("ran in version 1"));
     assert_cannot_turn_back(&sagas, id).await;
     assert_eq!(published(&shop.order, "true").await, 0);
     sagas.act(&act(), id, &SagaAction::Skip { step: "@origin".into(), answer: None }).await.unwrap();
@@ -207,7 +209,7 @@ async fn a_saga_that_was_lost_with_its_version_waits_for_an_operator<S: TestStor
     let running = shop.start_all(&sagas).await;
     shop.order.until_count(LOST, 1).await;
     begin(&shop, &sagas, id, false, None).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("version 2 are unknown"));
+    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("ran in version 2"));
     running.stop().await;
 }
 
@@ -314,25 +316,6 @@ async fn a_second_service_that_executes_a_resent_command_is_reported<S: TestStor
     stop_all([coordinator, participants]).await;
     for (pattern, count) in [("card has answered%after till had executed it too%", 1), ("stock has answered%", 0)] {
         assert_eq!(shop.order.count(&format!("{INCIDENTS} '{pattern}'")).await, count);
-    }
-}
-
-async fn only_a_version_with_the_same_steps_and_commands_continues<S: TestStore>(shop: Shop<S>) {
-    let ids = lose(&shop, &shop.sagas([order(false)]), &[None; 3], true).await;
-    let reserve = step("reserve", |order: &Order| Reserve::from(order.id)).within(HOUR).nothing_to_undo();
-    let weigh = step("charge", |order: &Order| Weigh::from(order.id)).within(HOUR).pivot();
-    let cases = [
-        (with_steps(Saga::named("purchase", 2), false), Status::Completed),
-        (with_steps(Saga::named("purchase", 3), true), Status::Stuck),
-        (Saga::named("purchase", 4).step(reserve).step(weigh), Status::Stuck),
-    ];
-    for (id, (newer, end)) in ids.into_iter().zip(cases) {
-        let sagas = shop.sagas([order(false), newer]);
-        let running = shop.start_all(&sagas).await;
-        shop.order.until_count(LOST, 3).await;
-        begin(&shop, &sagas, id, false, None).await;
-        ended(&sagas, id, end).await;
-        running.stop().await;
     }
 }
 

@@ -3,8 +3,9 @@
 use crate::{
     inspect::UnhandledType,
     internal::{
+        Incident,
         diagnosis::{Finding, Kind, Part, ServiceSnapshot, Severity, Snapshot},
-        routing::{Participant, SagaFacts, is_answering, moved_to, sent_commands, unanswered_commands},
+        routing::{Participant, SagaFacts, Unanswered, is_answering, moved_to, sent_commands, unanswered_commands},
     },
     saga::CommandType,
 };
@@ -51,7 +52,16 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
                 let finding = finding.advice(advice);
                 findings.push(of_store(unanswered.store, Finding { severity: Severity::Unknown, ..finding }));
             }
-            _ => unchecked.entry(unanswered.store).or_default().push(unanswered.command),
+            _ => match restored_reader(snapshot, &unanswered) {
+                Some(reader) => {
+                    let advice = format!(
+                        "If {reader} had the handler before its restore, it has lost these commands' effects, and now skips them. \
+                         Reconcile them, and deploy the handler again."
+                    );
+                    findings.push(of_store(unanswered.store, finding.advice(advice).warning_if(true)));
+                }
+                None => unchecked.entry(unanswered.store).or_default().push(unanswered.command),
+            },
         }
     }
     findings.extend(unchecked.into_iter().map(|(store, commands)| {
@@ -66,6 +76,15 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     let sent = BTreeMap::from_iter(sent.map(|asks| ((&asks.command.name, &asks.command.topic), asks)));
     findings.extend(sent.into_values().filter_map(|asks| duplicate(snapshot, asks)));
     findings
+}
+
+/// A consumer that was rewound on the command's topic. Its database may have lost the release that answered it.
+fn restored_reader<'s>(snapshot: &'s Snapshot, unanswered: &Unanswered<'_>) -> Option<&'s str> {
+    let asks = sent_commands(std::slice::from_ref(unanswered.saga)).find(|of| of.command.name == unanswered.command)?;
+    let mut incidents = snapshot.services.iter().flat_map(|of| &of.incidents).map(|row| &row.incident);
+    let rewind =
+        incidents.find(|of| of.kind == Incident::CONSUMER_REWOUND && of.topic.as_ref() == Some(&asks.command.topic))?;
+    Some(&rewind.service)
 }
 
 fn duplicate(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {
