@@ -197,6 +197,7 @@ statements!(Statements in "":
     find_deferred,
     find_in_inbox,
     find_earlier_success,
+    check_lost_version,
     find_outbox_row,
     find_requests,
     find_sagas,

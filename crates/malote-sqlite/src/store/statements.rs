@@ -35,6 +35,7 @@ macro_rules! statements {
 
 statements! {
     check_letter_lanes,
+    check_lost_version,
     complete_names,
     confirm_skip_end,
     count_erasable,

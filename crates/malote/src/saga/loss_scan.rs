@@ -7,9 +7,11 @@ use super::{
     notes::execute,
 };
 use crate::Service;
+use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction,
     internal::{
+        Incident,
         operator::Query,
         saga_losses::Losses,
         saga_origins::{Origin, VERSION_PREFIX},
@@ -18,7 +20,12 @@ use malote_core::{
     wire,
 };
 use serde_json::Value;
-use std::{collections::BTreeSet, error::Error, ops::Range, time::SystemTime};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    error::Error,
+    ops::Range,
+    time::SystemTime,
+};
 
 /// The most records of one read, and the most rows of one transaction.
 const BATCH: usize = 5_000;
@@ -37,6 +44,7 @@ impl<S: ServiceStore> Service<S> {
         let consumed = coordinator.routes().into_iter().map(|route| (route.consumes.name, route.consumes.topic));
         let (types, topics): (BTreeSet<_>, BTreeSet<_>) = consumed.unzip();
         let (stored, mut losses) = (store.offsets(&self.name).await?, Losses::default());
+        let mut versions = BTreeMap::new();
         for topic in topics {
             let mut bounds = admin.bounds(&self.name, std::slice::from_ref(&topic), SystemTime::now()).await?;
             bounds.sort_by_key(|bounds| bounds.partition);
@@ -44,8 +52,18 @@ impl<S: ServiceStore> Service<S> {
             while let Some(ranges) = take_batch(&mut unread) {
                 let records = admin.scan(&topic, &ranges, has_origin).await?;
                 let events = records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours);
-                coordinator.add_losses(Vec::from_iter(events), &types, &mut losses).await?;
+                let events = Vec::from_iter(events);
+                for event in &events {
+                    if let Ok(Some((to, _))) = read(&coordinator.timers, event) {
+                        let first = versions.entry((to.definition, to.version)).or_insert(event.time);
+                        *first = event.time.min(*first);
+                    }
+                }
+                coordinator.add_losses(events, &types, &mut losses).await?;
             }
+        }
+        for ((saga, version), first) in versions {
+            coordinator.check_version(&saga, version, first).await?;
         }
         let mut rows = losses.into_rows().peekable();
         while rows.peek().is_some() {
@@ -58,6 +76,21 @@ impl<S: ServiceStore> Service<S> {
 }
 
 impl<S: ServiceStore> Coordinator<S> {
+    /// Reports a version that the backup may lack: nothing then keeps its number from getting another definition. `first` is the
+    /// time of its oldest unread message.
+    async fn check_version(&self, saga: &str, version: u32, first: DateTime<Utc>) -> Result<(), StoreError> {
+        let mut tx = self.outbox.begin().await?;
+        let query = Query::new("check_lost_version").bind(saga).bind(i64::from(version)).bind(first);
+        if execute(self.store(), &mut tx, "checking a lost version", query).await? {
+            let detail = format!(
+                "a restore has lost all sagas of {saga} version {version}, and perhaps its definition. Use that number only for \
+                 the same definition; with another, they would repeat steps or miss compensations"
+            );
+            self.report(&mut tx, Incident::SAGA_REWOUND, detail).await?;
+        }
+        tx.commit().await
+    }
+
     /// `types` has those of the replies: a command or a notice names an operation too.
     async fn add_losses(
         &self,

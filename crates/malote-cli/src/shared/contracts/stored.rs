@@ -162,6 +162,9 @@ impl Scan<'_, '_> {
         }
         self.checker.report.checked.stored_messages += 1;
         let services = &self.checker.map.flow.services;
+        // a sidecar's coordinator is a consumer of its own
+        let is_known = |name: &str| services.iter().any(|service| service.name == name);
+        let consumer = consumer.map(|name| name.strip_suffix(".sagas").filter(|_| !is_known(name)).unwrap_or(name));
         let readers = services
             .iter()
             .filter(|service| consumer.is_none_or(|name| service.name == name) && consumes(service, event));
@@ -172,9 +175,7 @@ impl Scan<'_, '_> {
         let unhandled = match consumer {
             _ if !failures.is_empty() => None,
             None => (!is_terminal()).then_some("no service handles this type"),
-            Some(name) if services.iter().any(|service| service.name == name) => {
-                Some("the consumer no longer handles this type")
-            }
+            Some(name) if is_known(name) => Some("the consumer no longer handles this type"),
             Some(_) => Some("no flow document describes this consumer"),
         };
         failures.push((consumer.unwrap_or_default(), unhandled.map(|why| (String::new(), why.to_owned()))));

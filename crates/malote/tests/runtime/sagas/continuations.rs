@@ -22,6 +22,7 @@ on_each_store!(
     a_lost_action_without_a_reply_is_repeated,
     a_skipped_command_is_not_sent_again,
     a_skipped_wait_does_not_expire,
+    a_version_that_the_backup_lacks_is_reported,
     a_compensation_that_succeeds_after_its_skip_is_reported,
     a_second_service_that_executes_a_resent_command_is_reported,
     an_abandonment_survives_a_second_restore_that_rewinds_no_offset,
@@ -317,6 +318,15 @@ async fn a_second_service_that_executes_a_resent_command_is_reported<S: TestStor
     for (pattern, count) in [("card has answered%after till had executed it too%", 1), ("stock has answered%", 0)] {
         assert_eq!(shop.order.count(&format!("{INCIDENTS} '{pattern}'")).await, count);
     }
+}
+
+async fn a_version_that_the_backup_lacks_is_reported<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([order(false), with_steps(Saga::named("purchase", 2), false)]);
+    lose(&shop, &sagas, &[None], true).await;
+    begin(&shop, &shop.sagas([order(false)]), Uuid::now_v7(), false, None).await;
+    let running = serve(shop.coordinator(&sagas)).await;
+    shop.order.until_count(&format!("{INCIDENTS} '%all sagas of purchase version 2%'"), 1).await;
+    running.stop().await;
 }
 
 /// No later reply shows that the lost saga had gone on.

@@ -1,11 +1,12 @@
 //! Findings about commands that no service answers, or that two do.
 
 use crate::{
+    EventType,
     inspect::UnhandledType,
     internal::{
         Incident,
         diagnosis::{Finding, Kind, Part, ServiceSnapshot, Severity, Snapshot},
-        routing::{Participant, SagaFacts, Unanswered, is_answering, moved_to, sent_commands, unanswered_commands},
+        routing::{Participant, SagaFacts, is_answering, last_answering, moved_to, sent_commands, unanswered_commands},
     },
     saga::CommandType,
 };
@@ -52,16 +53,7 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
                 let finding = finding.advice(advice);
                 findings.push(of_store(unanswered.store, Finding { severity: Severity::Unknown, ..finding }));
             }
-            _ => match restored_reader(snapshot, &unanswered) {
-                Some(reader) => {
-                    let advice = format!(
-                        "If {reader} had the handler before its restore, it has lost these commands' effects, and now skips them. \
-                         Reconcile them, and deploy the handler again."
-                    );
-                    findings.push(of_store(unanswered.store, finding.advice(advice).warning_if(true)));
-                }
-                None => unchecked.entry(unanswered.store).or_default().push(unanswered.command),
-            },
+            _ => unchecked.entry(unanswered.store).or_default().push(unanswered.command),
         }
     }
     findings.extend(unchecked.into_iter().map(|(store, commands)| {
@@ -74,17 +66,27 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     }
     let sent = snapshot.services.iter().flat_map(|of| sent_commands(&of.outlines));
     let sent = BTreeMap::from_iter(sent.map(|asks| ((&asks.command.name, &asks.command.topic), asks)));
+    findings.extend(sent.values().filter_map(|asks| lost_handler(snapshot, asks)));
     findings.extend(sent.into_values().filter_map(|asks| duplicate(snapshot, asks)));
     findings
 }
 
-/// A consumer that was rewound on the command's topic. Its database may have lost the release that answered it.
-fn restored_reader<'s>(snapshot: &'s Snapshot, unanswered: &Unanswered<'_>) -> Option<&'s str> {
-    let asks = sent_commands(std::slice::from_ref(unanswered.saga)).find(|of| of.command.name == unanswered.command)?;
-    let mut incidents = snapshot.services.iter().flat_map(|of| &of.incidents).map(|row| &row.incident);
-    let rewind =
-        incidents.find(|of| of.kind == Incident::CONSUMER_REWOUND && of.topic.as_ref() == Some(&asks.command.topic))?;
-    Some(&rewind.service)
+/// A consumer that was rewound on a command's topic may have lost the release that answered it, also for finished sagas.
+fn lost_handler(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {
+    let EventType { name, topic } = &asks.command;
+    let is_rewind = |of: &Incident| of.kind == Incident::CONSUMER_REWOUND && of.topic.as_ref() == Some(topic);
+    let reader = snapshot.services.iter().find(|of| of.incidents.iter().any(|row| is_rewind(&row.incident)))?;
+    if snapshot
+        .services
+        .iter()
+        .flat_map(|of| &of.releases)
+        .any(|of| last_answering(std::slice::from_ref(of), &of.consumer, name).is_some())
+    {
+        return None;
+    }
+    let finding = Finding::new(Kind::UnansweredCommand, format!("no listed service has ever answered {name}, and a reader of its topic was restored"))
+        .advice("If it had the handler before the restore, it has lost these commands' effects, and now skips them. Reconcile them.");
+    Some(Finding { service: Some(reader.name.clone()), ..finding.warning_if(true) })
 }
 
 fn duplicate(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {

@@ -264,13 +264,13 @@ fn a_command_is_critical_if_its_participant_has_stopped_answering_and_no_other_d
 
 #[test]
 fn a_command_without_a_listed_participant_is_a_warning_while_a_reader_of_its_topic_is_rewound() {
-    for (topic, expected) in [("t", Severity::Warning), ("other", Severity::Info)] {
+    for (topic, expected) in [("t", &[Severity::Warning][..]), ("other", &[])] {
         let mut snapshot = saga_system("p on:x=t", &[("p:x", 0)]);
-        add_declaration(&mut snapshot.services[0].routing, "o received:done=t");
+        snapshot.services[0].routing.declarations[0].declaration.sagas.clear();
         let (kind, topic) = (Incident::CONSUMER_REWOUND.into(), Some(topic.into()));
         let incident = Incident { kind, service: "p".into(), topic, detail: String::new() };
         snapshot.services[1].incidents.push(IncidentRow { id: 1, at: chrono::DateTime::UNIX_EPOCH, incident });
-        assert_eq!(severities(&snapshot), [expected]);
+        assert_eq!(severities(&snapshot), expected);
     }
 }
 
