@@ -1,3 +1,3 @@
--- A row if saga $1 has instances of another version than $2, but none of $2 that had started by $3.
-SELECT 1 WHERE EXISTS (SELECT 1 FROM malote_saga WHERE definition = +$1 AND version <> +$2)
+-- A row if version $2 of saga $1 had neither a stored definition nor an instance by $3.
+SELECT 1 WHERE NOT EXISTS (SELECT 1 FROM malote_saga_definition WHERE definition = +$1 AND version = +$2 AND coalesce(stored_at <= +$3, true))
    AND NOT EXISTS (SELECT 1 FROM malote_saga WHERE definition = +$1 AND version = +$2 AND started_at <= +$3)

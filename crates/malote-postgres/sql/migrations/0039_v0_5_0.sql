@@ -13,6 +13,8 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 -- Origins of sagas and operations.
 ALTER TABLE malote.saga ADD COLUMN origin text;
 ALTER TABLE malote.operation ADD COLUMN fingerprint text;
+ALTER TABLE malote.saga_definition ADD COLUMN stored_at timestamptz;
+ALTER TABLE malote.saga_definition ALTER stored_at SET DEFAULT malote.clock();
 CREATE TABLE malote.saga_lost (
     saga   uuid        PRIMARY KEY,
     origin text        NOT NULL,

@@ -413,6 +413,8 @@ CREATE TABLE malote_saga_definition (
     outline    TEXT NOT NULL,
     -- when a process last said that it has code for it
     seen_at    INTEGER NOT NULL,
+    -- NULL if an earlier release has stored it
+    stored_at  INTEGER,
     PRIMARY KEY (definition, version)
 ) WITHOUT ROWID;
 

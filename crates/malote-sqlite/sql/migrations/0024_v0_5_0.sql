@@ -3,6 +3,7 @@
 -- Origins of sagas and operations.
 ALTER TABLE malote_saga ADD COLUMN origin TEXT;
 ALTER TABLE malote_operation ADD COLUMN fingerprint TEXT;
+ALTER TABLE malote_saga_definition ADD COLUMN stored_at INTEGER;
 CREATE TABLE malote_saga_lost (
     saga   TEXT NOT NULL PRIMARY KEY,
     origin TEXT NOT NULL,

@@ -17,7 +17,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 /// Part of the error of a message that waits while its saga is held.
-pub(super) const HELD: &str = "a restore has lost another saga with this ID or cause";
+pub(super) const HELD: &str = "a restore has lost a saga with this ID or cause";
 
 // The first delays. They grow while a message waits for the same reason.
 /// How long an answer waits whose instance is not stored yet.

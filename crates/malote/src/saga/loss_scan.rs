@@ -76,14 +76,14 @@ impl<S: ServiceStore> Service<S> {
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Reports a version that the backup may lack: nothing then keeps its number from getting another definition. `first` is the
+    /// Reports a version that the backup lacks: nothing then keeps its number from getting another definition. `first` is the
     /// time of its oldest unread message.
     async fn check_version(&self, saga: &str, version: u32, first: DateTime<Utc>) -> Result<(), StoreError> {
         let mut tx = self.outbox.begin().await?;
         let query = Query::new("check_lost_version").bind(saga).bind(i64::from(version)).bind(first);
         if execute(self.store(), &mut tx, "checking a lost version", query).await? {
             let detail = format!(
-                "a restore has lost all sagas of {saga} version {version}, and perhaps its definition. Use that number only for \
+                "a restore has lost the definition and all sagas of {saga} version {version}. Use that number only for \
                  the same definition; with another, they would repeat steps or miss compensations"
             );
             self.report(&mut tx, Incident::SAGA_REWOUND, detail).await?;

@@ -486,6 +486,8 @@ CREATE TABLE malote.saga_definition (
     outline    text        NOT NULL,
     -- when a process last said that it has code for it
     seen_at    timestamptz NOT NULL DEFAULT malote.clock(),
+    -- NULL if it is older than this column
+    stored_at  timestamptz DEFAULT malote.clock(),
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

@@ -20,16 +20,7 @@ on_each_store!(
     a_reply_that_was_late_stays_late,
     a_reply_that_won_over_its_fired_deadline_wins_again,
     a_lost_action_without_a_reply_is_repeated,
-    a_skipped_command_is_not_sent_again,
-    a_skipped_wait_does_not_expire,
-    a_version_that_the_backup_lacks_is_reported,
-    a_compensation_that_succeeds_after_its_skip_is_reported,
     a_second_service_that_executes_a_resent_command_is_reported,
-    an_abandonment_survives_a_second_restore_that_rewinds_no_offset,
-    a_lost_skip_of_a_wait_is_reported_before_its_deadline,
-    a_version_that_lacks_an_executed_step_waits_for_an_operator,
-    a_saga_that_was_lost_with_its_version_waits_for_an_operator,
-    a_success_after_a_skip_or_an_abandonment_is_reported,
     a_saga_turns_back_if_its_command_was_lost_but_not_the_compensation,
     a_participant_does_not_repeat_the_reply_of_an_undone_step_to_a_new_start,
     a_deadline_fires_although_that_of_the_lost_saga_was_erased,
@@ -44,12 +35,12 @@ mod cancelled {
     on_postgres!(a_paid_saga_is_not_cancelled_while_it_catches_up);
 }
 
-const CONSUMED: &str = "SELECT CAST(coalesce(sum(next_offset), 0) AS bigint) FROM malote.consumer_offset";
-const INCIDENTS: &str = "SELECT count(*) FROM malote.incident WHERE detail LIKE";
-const LOST: &str = "SELECT count(*) FROM malote.saga_lost";
+pub const CONSUMED: &str = "SELECT CAST(coalesce(sum(next_offset), 0) AS bigint) FROM malote.consumer_offset";
+pub const INCIDENTS: &str = "SELECT count(*) FROM malote.incident WHERE detail LIKE";
+pub const LOST: &str = "SELECT count(*) FROM malote.saga_lost";
 
 /// Its first step has no compensation.
-fn weighed_order() -> Saga<Order> {
+pub fn weighed_order() -> Saga<Order> {
     let weigh = step("weigh", |order: &Order| Weigh::from(order.id)).within(HOUR).nothing_to_undo();
     with_steps(Saga::named("purchase", 1).step(weigh), true)
 }
@@ -58,11 +49,11 @@ async fn erase<S: TestStore>(store: &S, saga: Uuid) {
     store.erase(&act(), &saga.to_string(), false).await.unwrap();
 }
 
-async fn until_waiting<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
+pub async fn until_waiting<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
     until(sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "approval" && leg.doing.timer.is_some())).await;
 }
 
-async fn assert_cannot_turn_back<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
+pub async fn assert_cannot_turn_back<S: TestStore>(sagas: &Sagas<S>, id: Uuid) {
     for action in [SagaAction::TurnBack, SagaAction::Compensate] {
         assert!(sagas.act(&act(), id, &action).await.unwrap().denied, "{action:?}");
     }
@@ -189,121 +180,6 @@ async fn a_lost_action_without_a_reply_is_repeated<S: TestStore>(shop: Shop<S>) 
     running.stop().await;
 }
 
-async fn a_version_that_lacks_an_executed_step_waits_for_an_operator<S: TestStore>(shop: Shop<S>) {
-    let id = lose(&shop, &shop.sagas([weighed_order()]), &[None], true).await[0];
-    let sagas = shop.sagas([weighed_order(), with_steps(Saga::named("purchase", 2), false)]);
-    let running = shop.start_all(&sagas).await;
-    shop.order.until_count(LOST, 1).await;
-    begin(&shop, &sagas, id, false, None).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("ran in version 1"));
-    assert_cannot_turn_back(&sagas, id).await;
-    assert_eq!(published(&shop.order, "true").await, 0);
-    sagas.act(&act(), id, &SagaAction::Skip { step: "@origin".into(), answer: None }).await.unwrap();
-    until(&sagas, id, |saga| saga.status == Status::Completed).await;
-    running.stop().await;
-    assert_eq!(shop.script.times(Charge::TYPE, id), 1);
-}
-
-async fn a_saga_that_was_lost_with_its_version_waits_for_an_operator<S: TestStore>(shop: Shop<S>) {
-    let id = lose(&shop, &shop.sagas([with_steps(Saga::named("purchase", 2), false)]), &[None], true).await[0];
-    let sagas = shop.sagas([order(false)]);
-    let running = shop.start_all(&sagas).await;
-    shop.order.until_count(LOST, 1).await;
-    begin(&shop, &sagas, id, false, None).await;
-    assert!(ended(&sagas, id, Status::Stuck).await.reason.unwrap().ends_with("ran in version 2"));
-    running.stop().await;
-}
-
-/// As when a participant's restore brings back a discarded command.
-async fn a_success_after_a_skip_or_an_abandonment_is_reported<S: TestStore>(shop: Shop<S>) {
-    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
-    let answer = Some(format!(r#"{{"order": "{id}"}}"#));
-    let coordinator = serve(shop.coordinator(&sagas)).await;
-    let charge = shop.script.hold(1, Charge::TYPE);
-    begin(&shop, &sagas, id, false, None).await;
-    sagas.act(&act(), id, &SagaAction::Skip { step: "reserve".into(), answer }).await.unwrap();
-    until(&sagas, id, |saga| saga.legs.len() == 2).await;
-    let (participants, late) =
-        (start(shop.participants()).await, "SELECT count(*) FROM malote.incident WHERE kind = 'late-success'");
-    shop.order.until_count(late, 1).await;
-    sagas.act(&act(), id, &SagaAction::Abandon).await.unwrap();
-    ended(&sagas, id, Status::Abandoned).await;
-    charge.add_permits(1);
-    shop.order.until_count(late, 2).await;
-    stop_all([coordinator, participants]).await;
-}
-
-async fn an_abandonment_survives_a_second_restore_that_rewinds_no_offset<S: TestStore>(shop: Shop<S>) {
-    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
-    let running = shop.start_all(&sagas).await;
-    begin(&shop, &sagas, id, false, None).await;
-    until_waiting(&sagas, id).await;
-    running.stop().await;
-    let first = format!(r#"SELECT id, origin, '["{id}:do:1:reserve", "\ud834\udd1e"]', started_at FROM malote.saga"#);
-    shop.order.execute(&format!("INSERT INTO malote.saga_lost (saga, origin, inputs, at) {first}")).await;
-    shop.order.execute("CREATE TABLE backup AS SELECT * FROM malote.saga").await;
-    sagas.act(&act(), id, &SagaAction::Abandon).await.unwrap();
-    for table in ["saga_log", "saga"] {
-        shop.order.execute(&format!("DELETE FROM malote.{table}")).await;
-    }
-    shop.order.execute("INSERT INTO malote.saga SELECT * FROM backup").await;
-
-    sagas.signal_now(id, &ping("k", 1)).await.unwrap();
-    let running = shop.start_all(&sagas).await;
-    ended(&sagas, id, Status::Abandoned).await;
-    running.stop().await;
-    assert_eq!(published(&shop.order, &format!("type = '{}'", Charge::TYPE)).await, 0);
-    assert_eq!(shop.order.count(&format!("{LOST} WHERE inputs LIKE '%reserve%'")).await, 1);
-}
-
-async fn a_lost_skip_of_a_wait_is_reported_before_its_deadline<S: TestStore>(shop: Shop<S>) {
-    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
-    let answer = serde_json::to_string(&ping("k", 1)).ok();
-    let skip = SagaAction::Skip { step: "approval".into(), answer };
-    for losses in [0, 1] {
-        begin(&shop, &sagas, id, false, None).await;
-        let running = shop.start_all(&sagas).await;
-        until_waiting(&sagas, id).await;
-        shop.order.until_count(&format!("{INCIDENTS} '%or skip that step%'"), losses).await;
-        sagas.act(&act(), id, &skip).await.unwrap();
-        ended(&sagas, id, Status::Completed).await;
-        running.stop().await;
-        restore(&shop.order, true).await;
-    }
-    assert_eq!(shop.script.times(Charge::TYPE, id), 1);
-}
-
-async fn a_skipped_command_is_not_sent_again<S: TestStore>(shop: Shop<S>) {
-    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
-    let skip = SagaAction::Skip { step: "charge".into(), answer: Some(format!(r#"{{"order": "{id}"}}"#)) };
-    let stock = serve(shop.stock_service()).await;
-    for losses in [0, 1] {
-        begin(&shop, &sagas, id, false, None).await;
-        let running = serve(shop.coordinator(&sagas)).await;
-        until(&sagas, id, |saga| saga.legs.len() == 2).await;
-        assert_eq!(published(&shop.order, &format!("type = '{}'", Charge::TYPE)).await, 1 - losses);
-        shop.order.until_count(&format!("{INCIDENTS} '%had skipped%'"), losses).await;
-        sagas.act(&act(), id, &skip).await.unwrap();
-        ended(&sagas, id, Status::Completed).await;
-        shop.order.until_count(CONSUMED, 2 + 2 * losses).await;
-        running.stop().await;
-        assert_eq!(shop.order.count(&format!("{INCIDENTS} '%skipped%'")).await, 2 * losses);
-        restore(&shop.order, true).await;
-    }
-    stock.stop().await;
-}
-
-async fn a_compensation_that_succeeds_after_its_skip_is_reported<S: TestStore>(shop: Shop<S>) {
-    let (sagas, id) = (shop.sagas([order(false)]), Uuid::now_v7());
-    begin(&shop, &sagas, id, false, None).await;
-    for action in [SagaAction::Compensate, SagaAction::Skip { step: "reserve".into(), answer: None }] {
-        sagas.act(&act(), id, &action).await.unwrap();
-    }
-    let running = shop.start_all(&sagas).await;
-    shop.order.until_count(&format!("{INCIDENTS} '%{}, after an operator had skipped it'", Released::TYPE), 1).await;
-    running.stop().await;
-}
-
 /// As when the command has moved since the backup.
 async fn a_second_service_that_executes_a_resent_command_is_reported<S: TestStore>(shop: Shop<S>) {
     let sagas = shop.sagas([order(false)]);
@@ -318,36 +194,6 @@ async fn a_second_service_that_executes_a_resent_command_is_reported<S: TestStor
     for (pattern, count) in [("card has answered%after till had executed it too%", 1), ("stock has answered%", 0)] {
         assert_eq!(shop.order.count(&format!("{INCIDENTS} '{pattern}'")).await, count);
     }
-}
-
-async fn a_version_that_the_backup_lacks_is_reported<S: TestStore>(shop: Shop<S>) {
-    let sagas = shop.sagas([order(false), with_steps(Saga::named("purchase", 2), false)]);
-    lose(&shop, &sagas, &[None], true).await;
-    begin(&shop, &shop.sagas([order(false)]), Uuid::now_v7(), false, None).await;
-    let running = serve(shop.coordinator(&sagas)).await;
-    shop.order.until_count(&format!("{INCIDENTS} '%all sagas of purchase version 2%'"), 1).await;
-    running.stop().await;
-}
-
-/// No later reply shows that the lost saga had gone on.
-async fn a_skipped_wait_does_not_expire<S: TestStore>(shop: Shop<S>) {
-    let (sagas, id) = (shop.sagas([order(true)]), Uuid::now_v7());
-    let (stock, running) = (serve(shop.stock_service()).await, serve(shop.coordinator(&sagas)).await);
-    begin(&shop, &sagas, id, false, None).await;
-    until_waiting(&sagas, id).await;
-    let answer = serde_json::to_string(&ping("k", 1)).ok();
-    sagas.act(&act(), id, &SagaAction::Skip { step: "approval".into(), answer }).await.unwrap();
-    shop.order.until_count(CONSUMED, 2).await;
-    running.stop().await;
-    restore(&shop.order, true).await;
-
-    begin(&shop, &sagas, id, false, None).await;
-    let running = serve(shop.coordinator(&sagas)).await;
-    until_waiting(&sagas, id).await;
-    shop.pass_deadlines().await;
-    shop.order.until_count(&format!("{INCIDENTS} '%or skip that step%'"), 1).await;
-    assert_cannot_turn_back(&sagas, id).await;
-    stop_all([stock, running]).await;
 }
 
 /// As when a failover takes the log back too, while a relay is sending the compensation. The step's deadline is an hour.

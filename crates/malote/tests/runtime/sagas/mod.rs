@@ -10,6 +10,8 @@ mod documents;
 mod failures;
 mod findings;
 mod lost_cancellations;
+mod lost_decisions;
+mod lost_versions;
 mod moves;
 mod operations;
 mod origins;

@@ -113,7 +113,7 @@ async fn another_start_takes_nothing_of_a_lost_saga_and_sends_nothing<S: TestSto
         begin(&shop, &sagas, *id, true, None).await;
         until_held(&shop.order, &sagas, *id).await;
     }
-    shop.order.until_count(&format!("{PARKED} WHERE error LIKE '%lost another saga%'"), 4).await;
+    shop.order.until_count(&format!("{PARKED} WHERE error LIKE '%has lost a saga%'"), 4).await;
     assert!(sagas.act(&act(), ids[0], &SagaAction::Retry { step: None }).await.unwrap().denied);
     assert_eq!(published(&shop.order, "true").await, 0);
 

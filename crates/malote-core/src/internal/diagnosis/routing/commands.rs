@@ -71,22 +71,23 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     findings
 }
 
-/// A consumer that was rewound on a command's topic may have lost the release that answered it, also for finished sagas.
+/// A restored service may have lost the release that answered a command, also for finished sagas. It may no longer read that topic.
 fn lost_handler(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {
     let EventType { name, topic } = &asks.command;
-    let is_rewind = |of: &Incident| of.kind == Incident::CONSUMER_REWOUND && of.topic.as_ref() == Some(topic);
-    let reader = snapshot.services.iter().find(|of| of.incidents.iter().any(|row| is_rewind(&row.incident)))?;
-    if snapshot
-        .services
-        .iter()
-        .flat_map(|of| &of.releases)
-        .any(|of| last_answering(std::slice::from_ref(of), &of.consumer, name).is_some())
-    {
+    let is_rewind = |of: &&Incident| [Incident::CONSUMER_REWOUND, Incident::OUTBOX_REWOUND].contains(&&*of.kind);
+    let restored = snapshot.services.iter().find(|service| {
+        let is_sender = sent_commands(&service.outlines).any(|sent| sent.command == asks.command);
+        let mut rewinds = service.incidents.iter().map(|row| &row.incident).filter(is_rewind);
+        rewinds.any(|rewind| !is_sender || rewind.topic.as_ref() == Some(topic))
+    })?;
+    let mut releases = snapshot.services.iter().flat_map(|of| &of.releases);
+    if releases.any(|of| last_answering(std::slice::from_ref(of), &of.consumer, name).is_some()) {
         return None;
     }
-    let finding = Finding::new(Kind::UnansweredCommand, format!("no listed service has ever answered {name}, and a reader of its topic was restored"))
-        .advice("If it had the handler before the restore, it has lost these commands' effects, and now skips them. Reconcile them.");
-    Some(Finding { service: Some(reader.name.clone()), ..finding.warning_if(true) })
+    let summary = format!("no listed service has ever answered {name}, and {} was restored", restored.name);
+    let finding = Finding::new(Kind::UnansweredCommand, summary)
+        .advice("If it had the handler before the restore, it has lost these commands' effects. Reconcile them.");
+    Some(Finding { service: Some(restored.name.clone()), ..finding.warning_if(true) })
 }
 
 fn duplicate(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {

@@ -263,13 +263,21 @@ fn a_command_is_critical_if_its_participant_has_stopped_answering_and_no_other_d
 }
 
 #[test]
-fn a_command_without_a_listed_participant_is_a_warning_while_a_reader_of_its_topic_is_rewound() {
-    for (topic, expected) in [("t", &[Severity::Warning][..]), ("other", &[])] {
+fn a_command_without_a_listed_participant_is_a_warning_after_the_restore_of_a_possible_one() {
+    let (coordinator, participant, warning) = (0, 1, &[Severity::Warning][..]);
+    for (store, kind, topic, expected) in [
+        (participant, Incident::CONSUMER_REWOUND, Some("t"), warning),
+        (participant, Incident::CONSUMER_REWOUND, Some("other"), warning),
+        (participant, Incident::OUTBOX_REWOUND, None, warning),
+        (participant, Incident::RECORDS_LOST, Some("t"), &[]),
+        (coordinator, Incident::CONSUMER_REWOUND, Some("t"), warning),
+        (coordinator, Incident::OUTBOX_REWOUND, None, &[]),
+    ] {
         let mut snapshot = saga_system("p on:x=t", &[("p:x", 0)]);
         snapshot.services[0].routing.declarations[0].declaration.sagas.clear();
-        let (kind, topic) = (Incident::CONSUMER_REWOUND.into(), Some(topic.into()));
+        let (kind, topic) = (kind.into(), topic.map(Into::into));
         let incident = Incident { kind, service: "p".into(), topic, detail: String::new() };
-        snapshot.services[1].incidents.push(IncidentRow { id: 1, at: chrono::DateTime::UNIX_EPOCH, incident });
+        snapshot.services[store].incidents.push(IncidentRow { id: 1, at: chrono::DateTime::UNIX_EPOCH, incident });
         assert_eq!(severities(&snapshot), expected);
     }
 }
