@@ -13,6 +13,7 @@ SHARED = {
     "test_a_cancelled_saga_is_compensated",
     "test_a_command_after_its_compensation_is_not_executed",
     "test_a_deferral_uses_no_attempt",
+    "test_a_deferred_reply_for_another_key_is_refused",
     "test_a_deferred_reply_is_sent_once",
     "test_a_due_message_is_published_once",
     "test_a_failed_batch_is_retried_singly",
@@ -20,6 +21,7 @@ SHARED = {
     "test_a_large_integer_is_exact_or_refused",
     "test_a_late_request_changes_nothing",
     "test_a_repeated_command_gets_the_stored_reply",
+    "test_a_reply_is_deferred_before_the_schema_can_compare_its_key",
     "test_a_saga_starts_before_the_schema_can_compare_it",
     "test_an_effect_has_one_key_and_is_recorded_once",
     "test_an_invalid_payload_is_rejected_without_its_values",
@@ -51,8 +53,10 @@ def shared_system(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPath
 
 @pytest.fixture
 def system(shared_system: System) -> Iterator[System]:
-    """The processes inherit standard error, so pytest shows their logs with a failed scenario."""
+    """pytest shows the processes' logs with a failed scenario."""
     if shared_system.application.has_exited():
         shared_system.application.restart()
+    before = len(shared_system.application.log())
     yield shared_system
+    print(shared_system.application.log()[before:])
     shared_system.control.release_all()

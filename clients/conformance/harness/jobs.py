@@ -25,6 +25,8 @@ FAILURES = {
     "rollback_statement": ["sql:ROLLBACK"],
     "publish_after_rollback": ["rollback", "publish"],
     "publish_after_rollback_statement": ["sql:ROLLBACK", "publish"],
+    "write_after_rollback_statement": ["sql:ROLLBACK", "write"],
+    "write_after_commit_statement": ["try:sql:COMMIT", "write"],
 }
 
 

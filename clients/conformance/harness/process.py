@@ -37,10 +37,20 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
 
 @contextmanager
 def running(
-    command: Sequence[str], variables: Mapping[str, str], cwd: Path | None = None, stdout: IO[bytes] | None = None
+    command: Sequence[str],
+    variables: Mapping[str, str],
+    cwd: Path | None = None,
+    stdout: IO[bytes] | None = None,
+    stderr: IO[bytes] | None = None,
 ) -> Iterator[subprocess.Popen[bytes]]:
     with subprocess.Popen(
-        command, env=environment(variables), cwd=cwd, stdin=subprocess.DEVNULL, stdout=stdout, start_new_session=True
+        command,
+        env=environment(variables),
+        cwd=cwd,
+        stdin=subprocess.DEVNULL,
+        stdout=stdout,
+        stderr=stderr,
+        start_new_session=True,
     ) as process:
         try:
             yield process
@@ -64,12 +74,13 @@ class Application:
     def __init__(self, command: Sequence[str], variables: Mapping[str, str], output: Path) -> None:
         self._command, self._variables, self._output = command, variables, output
         self._stack = ExitStack()
+        self._log = output.with_suffix(".log")
         self._starting = threading.Lock()
 
     def restart(self, **variables: str) -> None:
-        with self._starting, self._output.open("wb") as output:
+        with self._starting, self._output.open("wb") as output, self._log.open("ab") as log:
             self.kill()
-            started = running(self._command, {**self._variables, **variables}, stdout=output)
+            started = running(self._command, {**self._variables, **variables}, stdout=output, stderr=log)
             self._process = self._stack.enter_context(started)
             self._port = int(wait_for("the line `listening on PORT`", self._find_port)[1])
 
@@ -86,6 +97,10 @@ class Application:
                 self.kill()
                 self._stack, self._process, self._port = former
 
+    def log(self) -> str:
+        """The standard error of all its processes so far."""
+        return self._log.read_text(errors="replace")
+
     def kill(self) -> None:
         self._stack.close()
 
@@ -100,7 +115,8 @@ class Application:
             return self._port
 
     def _find_port(self) -> re.Match[bytes] | None:
-        require_running("the application", self._process)
+        if self.has_exited():
+            raise RuntimeError(f"the application exited with status {self._process.returncode}:\n{self.log()[-4000:]}")
         return re.search(rb"listening on (\d+)\s", self._output.read_bytes())
 
 
