@@ -6,10 +6,13 @@ import json
 import logging
 import os
 import signal
+import threading
 import uuid
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, timezone
+from email import message_from_bytes
 from typing import Any
 
 import psycopg
@@ -21,6 +24,8 @@ from reference.declaration import COMMANDS, DECLARATION, EVENTS, SAGA
 
 DEFECT = os.environ.get("CONFORMANCE_DEFECT")
 Connection = psycopg.Connection[TupleRow]
+POOL, HANDLERS = threading.Semaphore(10), threading.Semaphore(7)
+kept: list[Connection] = []
 
 
 class Boom(Exception):
@@ -34,9 +39,11 @@ class Abort(Exception):
     response: Response
 
 
-def connect() -> Connection:
-    """As a context manager, it commits at the end, or rolls back after an exception."""
-    return psycopg.connect(os.environ["DATABASE_URL"], prepare_threshold=None)
+@contextmanager
+def connect() -> Iterator[Connection]:
+    """Commits at the end, or rolls back after an exception."""
+    with POOL, psycopg.connect(os.environ["DATABASE_URL"], prepare_threshold=None) as db:
+        yield db
 
 
 def call(db: Connection, function: str, *arguments: object) -> Any:
@@ -82,6 +89,14 @@ class Handler:
             return call(self.db, "start_checked_saga", "conformance", json.dumps(SAGA), self.result())
         return self.saga("start_saga", self.result())
 
+    def reply_later(self) -> None:
+        [(function,)] = self.db.execute("SELECT to_regproc('malote.reply_later_checked')").fetchall()
+        if function and DEFECT != "defers_unchecked":
+            keys = {reply: {"key": self.job["key"]} for reply in ("job.accepted.v1", "job.refused.v1")}
+            call(self.db, "reply_later_checked", self.job["key"], json.dumps(keys))
+        else:
+            call(self.db, "reply_later", self.job["key"])
+
     def run(self, steps: list[str]) -> None:
         for step in steps:
             self.run_step(*step.split(":", 1))
@@ -97,12 +112,20 @@ class Handler:
             case "publish_on_pool" | "publish_elsewhere" if DEFECT == "publishes_anywhere":
                 with connect() as other:
                     replace(self, db=other).publish("job.done.v1")
+            case "publish_unreadable" if DEFECT == "publishes_null":
+                replace(self, job=self.job | {"number": None}).publish("job.done.v1")
+            case "keep":
+                kept[:] = [self.db]
+            case "kept":
+                # as when a pool has lent the same connection again
+                replace(self, db=self.db if DEFECT == "outlives_transaction" else kept[0]).run([argument])
             case "schedule":
                 self.write(self.publish("job.due.v1", datetime.now(timezone.utc) + timedelta(seconds=int(argument))))
             case "cancel":
                 self.write(json.dumps(call(self.db, "cancel", argument)))
             case "send_reply":
-                self.write(call(self.db, name, "conformance", self.job["key"], "job.accepted.v1", self.result()))
+                reference = argument or self.job["key"]
+                self.write(call(self.db, name, "conformance", reference, "job.accepted.v1", self.result()))
             case "start_saga":
                 self.write(json.dumps(self.start_saga()))
             case "signal_saga":
@@ -148,7 +171,7 @@ def handle_event(request: Request) -> Response:
         handler = Handler(db, job, {} if DEFECT == "drops_trace" else request.headers)
         handler.run([f"try:{step}" for step in steps] if DEFECT == "commits_failures" else steps)
         if event["type"] in COMMANDS and job["number"] == 0 and DEFECT != "never_pending":
-            call(db, "reply_later", job["key"])
+            handler.reply_later()
         elif event["type"] in COMMANDS and DEFECT != "no_reply":
             call(db, "reply", "job.refused.v1" if job["number"] < 0 else "job.accepted.v1", handler.result())
         if DEFECT != "unguarded":
@@ -168,15 +191,30 @@ def handle_batch(request: Request) -> Response:
     return Response(204)
 
 
+def read_job(request: Request) -> Any:
+    *_, part = message_from_bytes(f"content-type: {request.headers['content-type']}\n\n".encode() + request.body).walk()
+    return json.loads(str(part.get_payload()) if part.get_filename() else request.body)
+
+
 def post_job(request: Request) -> Response:
-    job, key, caller = json.loads(request.body), request.headers.get("idempotency-key"), request.headers.get("x-caller")
+    job, key, caller = read_job(request), request.headers.get("idempotency-key"), request.headers.get("x-caller")
+    compared = b"" if DEFECT == "ignores_files" and request.body.startswith(b"--") else request.body
     with connect() as db:
-        if stored := call(db, "begin_request", "conformance", key, "POST", request.target, request.body, caller):
+        if stored := call(db, "begin_request", "conformance", key, "POST", request.target, compared, caller):
             return Response(stored["status"], dict(stored["headers"]), base64.b64decode(stored["body"]))
         db.execute("SAVEPOINT route")
         Handler(db, job, request.headers).run(job["steps"])
         body = json.dumps({"id": job["id"], "nonce": uuid.uuid4().hex}).encode()
         response = Response(job["number"], {"content-type": "application/json", "location": f"/jobs/{job['id']}"}, body)
+        match request.headers.get("x-ending"):
+            case "callback" if DEFECT == "responds_early":
+                raise Abort(response)
+            case "handled" if DEFECT == "commits_handled_errors":
+                response = Response(303)
+            case "handled":
+                raise Abort(Response(303))
+            case "broken_stream":
+                raise Boom
         if response.status >= 400 and DEFECT != "commits_refusals":
             db.execute("ROLLBACK TO route")
         call(db, "finish_request", response.status, json.dumps(list(response.headers.items())), body)
@@ -207,7 +245,8 @@ def endpoint(request: Request) -> Response:
         return Response(401)
     if request.method == "GET":
         return Response(200, {"content-type": "application/json"}, DECLARATION)
-    return handle_batch(request) if "-batch+json" in request.headers["content-type"] else handle_event(request)
+    with HANDLERS:
+        return handle_batch(request) if "-batch+json" in request.headers["content-type"] else handle_event(request)
 
 
 def respond(request: Request) -> Response:
@@ -218,8 +257,8 @@ def respond(request: Request) -> Response:
         response = abort.response
     except psycopg.errors.NoDataFound:
         response = Response(500, {"malote-error": "NotFound"})
-    except Exception as error:
-        logging.getLogger(__name__).exception("the request failed")
+    except Exception as error:  # noqa: BLE001
+        logging.getLogger(__name__).error("the request failed: %s", error if DEFECT == "logs_rows" else type(error))
         response = Response(500, {"malote-error": repr(error) if DEFECT == "leaks_message" else type(error).__name__})
     response.headers["malote-declaration"] = hashlib.sha256(DECLARATION).hexdigest()
     return response

@@ -11,14 +11,18 @@ from harness.system import NOTHING, System
 from scenarios import (
     test_batches,
     test_commands,
+    test_connections,
     test_effects,
+    test_endings,
     test_endpoint,
     test_events,
     test_payloads,
     test_publishing,
     test_requests,
+    test_round_trips,
     test_sagas,
     test_traces,
+    test_usual_forms,
 )
 
 failed_handler = test_events.test_a_failed_handler_is_rolled_back_and_retried
@@ -53,6 +57,19 @@ DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
     "commits_refusals": [
         partial(test_requests.test_a_repeated_request_gets_the_first_response, status=402, changes=NOTHING)
     ],
+    "responds_early": [
+        partial(test_endings.test_a_success_is_sent_only_after_its_commit, ending="callback", status=201)
+    ],
+    "commits_handled_errors": [
+        partial(test_endings.test_a_route_that_raises_commits_nothing, ending="handled", statuses=[303])
+    ],
+    "outlives_transaction": [
+        partial(test_connections.test_an_ended_transaction_cannot_be_used, owner="handler", step="publish")
+    ],
+    "publishes_null": [test_round_trips.test_a_value_that_would_change_is_refused],
+    "defers_unchecked": [test_round_trips.test_a_deferred_reply_for_another_key_is_refused],
+    "ignores_files": [test_usual_forms.test_a_form_is_compared_by_its_files_and_not_its_boundary],
+    "logs_rows": [partial(test_usual_forms.test_a_drivers_error_is_logged_without_the_payload, step="write")],
     "unverified": [partial(test_endpoint.test_an_invalid_signature_gets_401, mistake="changed_body")],
 }
 

@@ -9,6 +9,9 @@ from harness.jobs import Job
 from harness.system import NOTHING, ONCE, System, signed
 from harness.web import Request, Response
 
+# For each step, a statement that makes it fail. The server quotes a row that violates a constraint.
+OBSTACLES = {"publish": "sql:SET TRANSACTION READ ONLY", "write": "sql:ALTER TABLE entry ADD CHECK (false) NOT VALID"}
+
 
 def upload(system: System, job: Job, key: str) -> Response:
     boundary = uuid.uuid4().hex
@@ -25,17 +28,9 @@ def test_a_form_is_compared_by_its_files_and_not_its_boundary(system: System) ->
     assert (upload(system, other, job.id).status, system.changes(other)) == (422, NOTHING)
 
 
-@pytest.mark.parametrize(
-    "steps",
-    [
-        ["sql:SET TRANSACTION READ ONLY", "publish"],
-        # the server quotes the failing row
-        ["sql:ALTER TABLE entry ADD CHECK (false) NOT VALID", "write"],
-    ],
-    ids=["publish", "write"],
-)
-def test_a_drivers_error_is_logged_without_the_payload(system: System, steps: list[str]) -> None:
-    job, before = Job(*steps, number=4111222233334444), len(system.application.log())
+@pytest.mark.parametrize("step", OBSTACLES)
+def test_a_drivers_error_is_logged_without_the_payload(system: System, step: str) -> None:
+    job, before = Job(OBSTACLES[step], step, number=4111222233334444), len(system.application.log())
     assert system.request(signed(system.event_request(job))).status == 500
     logged = system.application.log()[before:]
     assert logged
