@@ -1,22 +1,21 @@
 """Message types: their payloads and schemas."""
 
 import json
-import math
+import warnings
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Any, ClassVar, TypeAlias, TypeVar
+from weakref import WeakSet
 
 from pydantic import BaseModel, ValidationError
 from pydantic.json_schema import JsonSchemaMode
 from pydantic_core import to_jsonable_python
 
+from ._comparison import MASK, changes, refuse_loss
 from ._errors import Reject, UsageError
 from ._sets import StableSchema
-
-MASK = "**********"
-"""What Pydantic writes for a secret."""
+from ._traits import traits
 
 Key = str | Callable[[Any], object]
 _Reply: TypeAlias = "type[Message] | None"
@@ -66,6 +65,7 @@ class Message(BaseModel):
 
 
 M = TypeVar("M", bound=Message)
+_handled: WeakSet[type[Message]] = WeakSet()
 
 
 def routing(model: type[Message]) -> Routing:
@@ -85,34 +85,49 @@ def key_of(message: Message) -> str:
     return str(value)
 
 
-def encode(message: Message) -> str:
-    text = message.model_dump_json(by_alias=True)
-    if MASK in text:
+def note_handled(model: type[Message]) -> None:
+    _handled.add(model)
+
+
+def warn_of_risks(model: type[Message]) -> None:
+    for risk in traits(model).risks:
+        warnings.warn(f"{model.__name__} may not read back: {risk}", stacklevel=1)
+
+
+def dump(message: Message) -> str:
+    # Pydantic's warnings quote values
+    text = message.model_dump_json(by_alias=True, warnings=False)
+    if MASK in text or "null" in text:
         refuse_loss(message, json.loads(text), type(message).__name__)
     return text
 
 
-def refuse_loss(value: object, written: object, owner: str) -> None:
-    """Compares a value with its JSON, in which Pydantic masks secrets and writes null for infinity."""
-    if isinstance(value, BaseModel):
-        # a set of models has no form in Python mode
-        with suppress(TypeError):
-            value = value.model_dump(warnings=False)
-    if isinstance(value, dict) and isinstance(written, dict):
-        value, written = list(value.values()), list(written.values())
-    if isinstance(value, list | tuple | set | frozenset) and isinstance(written, list):
-        for item, written_item in zip(value, written, strict=False):
-            refuse_loss(item, written_item, owner)
-    elif written == MASK and hasattr(value, "get_secret_value"):
-        raise UsageError(f"a secret in {owner} would be sent as asterisks; use str, or a serializer that reveals it")
-    elif written is None and isinstance(value, float) and not math.isfinite(value):
-        raise UsageError(f"a number in {owner} is not finite, and would be sent as null")
+def encode(message: Message) -> str:
+    """Refuses a message that its class would not read back. One with its own format may be meant only to write."""
+    model, text = type(message), dump(message)
+    data, known = json.loads(text, parse_float=parse_float, parse_constant=_refuse_constant), traits(model)
+    try:
+        read = decode(model, data)
+        # a serializer may round on purpose
+        is_stable = known.has_serializer and (read == message or dump(read) == text)
+        change = next(changes(message, read, model.__name__, in_values=not is_stable), None)
+    except Exception as error:
+        change = f"{model.__name__} would be rejected: {error if isinstance(error, Reject) else type(error).__name__}"
+    if change and (model in _handled or not (known.risks or known.has_serializer or known.has_validator)):
+        raise UsageError("; ".join([change, *known.risks]))
+    if change:
+        warnings.warn(f"if a handler uses the same class, {change}", stacklevel=1)
+    return text
+
+
+def _refuse_constant(_: str) -> None:
+    raise UsageError('a number is not finite, which JSON cannot express; set ser_json_inf_nan="strings"')
 
 
 def decode(model: type[M], data: object) -> M:
     try:
         # strict models accept a date or a UUID as a string only in JSON mode
-        return model.model_validate_json(json.dumps(data), extra="ignore", by_alias=True)
+        return model.model_validate_json(json.dumps(data), extra=traits(model).extra, by_alias=True)
     except ValidationError as invalid:
         errors = invalid.errors()[:10]
     # a location also holds the keys of dictionaries, which are data

@@ -15,7 +15,7 @@ from . import _tracing
 from ._database import Adapter, AsyncAdapter, Blocking, T, Tx, run, sqlstate
 from ._errors import NoHandler, NotFound, UsageError
 from ._handler import Handler, Incoming, Pending, current, must_await
-from ._message import M, Message, encode, key_of, routing, schema, without_defaults
+from ._message import M, Message, encode, key_of, note_handled, routing, schema, warn_of_risks, without_defaults
 from ._signature import parse_secrets
 from .saga._builder import S, Saga
 from .saga._instances import AsyncSagas, Sagas
@@ -80,6 +80,7 @@ class BaseService(Generic[Tx]):
             if known is not model:
                 raise UsageError(f"{known.__name__} and {model.__name__} have the same type")
             written = entry.get("schema") or schema(model, "serialization")
+            warn_of_risks(model)
             entry.update(_entry(model, schema=written, terminal=terminal, must_lead_to=outcomes))
         self._serialized = None
 
@@ -166,6 +167,7 @@ class BaseService(Generic[Tx]):
             options = {"done": reply.type, "refused": refused and routing(refused).type, "reply_topic": reply.topic}
         replies = tuple(filter(None, (done, refused)))
         self.emits(*emits, *replies)
+        note_handled(model)
         entry = _entry(model, schema=schema(model, "validation"), **options)
         self._handlers[name] = Handler(model, function, call, replies, entry)
         return function

@@ -13,7 +13,7 @@ from typing_extensions import Unpack
 
 from ._database import Tx, run, transact
 from ._handler import Delivery, Incoming
-from ._message import Message, encode, key_of, routing
+from ._message import Message, dump, key_of, routing
 from ._service import AsyncService, BaseService, PublishOptions, Service
 from .saga._scenario import Scenario, ScenarioResult, check_saga
 
@@ -60,7 +60,7 @@ def deliver(
     """
     name, key, event_id = routing(type(message)).type, key_of(message), str(options.get("id") or uuid4())
     attributes = {"id": event_id, "type": name, "partitionkey": key, "source": "test", **options.get("headers", {})}
-    work = _deliver(service, Delivery(event_id, name, key, attributes), json.loads(encode(message)), tx)
+    work = _deliver(service, Delivery(event_id, name, key, attributes), json.loads(dump(message)), tx)
     return run(work) if isinstance(service, Service) else work
 
 

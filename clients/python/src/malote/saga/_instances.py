@@ -13,10 +13,12 @@ from uuid import UUID
 from pydantic import TypeAdapter, ValidationError
 from pydantic_core import to_jsonable_python
 
+from .._comparison import changes, refuse_loss
 from .._database import Tx, run
 from .._errors import UsageError
 from .._handler import must_await
-from .._message import Message, encode, refuse_loss, routing
+from .._message import Message, encode, routing
+from .._traits import traits
 from ._builder import S, Saga
 
 if TYPE_CHECKING:
@@ -59,7 +61,9 @@ def encode_state(model: type[S], state: S) -> str:
     text = state.model_dump_json(by_alias=True, warnings=False)
     refuse_loss(state, json.loads(text), model.__name__)
     # Pydantic validates neither assignments nor model_copy
-    decode_exactly(model, text)
+    read = decode_exactly(model, text)
+    if change := next(changes(state, read, model.__name__, in_values=False), None):
+        raise UsageError(change)
     return text
 
 
@@ -70,7 +74,7 @@ def decode_exactly(model: type[S], text: str) -> S:
         return float(digits) if Decimal(repr(float(digits))) == Decimal(digits) else digits
 
     exact = json.dumps(json.loads(text, parse_float=parse_float))
-    return model.model_validate_json(exact, extra="ignore", by_alias=True)
+    return model.model_validate_json(exact, extra=traits(model).extra, by_alias=True)
 
 
 def _text_of(key: Key) -> str:

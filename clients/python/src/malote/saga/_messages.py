@@ -4,8 +4,9 @@ from typing import Any
 
 from pydantic import BaseModel
 
+from .._comparison import refuse_loss
 from .._errors import UsageError
-from .._message import Message, refuse_loss, routing, without_defaults
+from .._message import Message, routing, without_defaults
 from .._sets import has_set
 from ._fields import Field, fields_of, member
 from ._kinds import check_copy, kinds_of

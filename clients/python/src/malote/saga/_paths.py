@@ -10,8 +10,8 @@ from typing import Any, NoReturn
 
 from pydantic_core import PydanticSerializationError, to_jsonable_python
 
+from .._comparison import refuse_loss
 from .._errors import UsageError
-from .._message import refuse_loss
 from .._sets import in_stable_order
 from ._fields import choices_of, member
 from ._kinds import check_comparison, is_number, is_scalar, kind_of_text, kinds_of

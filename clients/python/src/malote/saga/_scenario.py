@@ -9,7 +9,7 @@ from tempfile import TemporaryDirectory
 from typing import Any, Generic
 
 from .._errors import UsageError
-from .._message import Message, encode, routing, without_defaults
+from .._message import Message, dump, routing, without_defaults
 from ._builder import S, Saga
 from ._instances import Status, decode_exactly, encode_state
 from ._options import Duration, duration
@@ -43,10 +43,10 @@ class Scenario(Generic[S]):
     def reply(self, reply: Message, step: str | None = None) -> "Scenario[S]":
         """`step` selects among several steps that await this type."""
         kind = routing(type(reply)).type
-        return self._then(reply=kind, payload=json.loads(encode(reply)), **without_defaults(step=step))
+        return self._then(reply=kind, payload=json.loads(dump(reply)), **without_defaults(step=step))
 
     def signal(self, signal: Message) -> "Scenario[S]":
-        return self._then(signal=routing(type(signal)).type, payload=json.loads(encode(signal)))
+        return self._then(signal=routing(type(signal)).type, payload=json.loads(dump(signal)))
 
     def advance(self, length: Duration) -> "Scenario[S]":
         """Lets time pass, which fires deadlines and retries."""
