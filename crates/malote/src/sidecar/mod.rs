@@ -71,6 +71,8 @@ pub struct Request<'a> {
 pub enum Response {
     /// The application reports success.
     Success,
+    /// It reports success, but all its workers were busy.
+    Queued,
     /// The application has failed, rejected or deferred the event.
     Failure(Failure),
     /// It has failed with a status that suggests a wrong URL, or a missing login or header.

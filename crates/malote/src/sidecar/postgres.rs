@@ -301,9 +301,13 @@ impl PostgresApplication {
     ) -> Outcome<Result<(), String>> {
         let sent = Instant::now();
         let failure = match response.await {
-            Response::Success => {
+            response @ (Response::Success | Response::Queued) => {
                 self.availability.alive();
-                report.load = Some(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
+                report.load = Some(match response {
+                    Response::Queued => Load::Queued,
+                    _ if sent.elapsed() < timeout / 2 => Load::Light,
+                    _ => Load::Heavy,
+                });
                 return Ok(Ok(()));
             }
             Response::Failure(failure) => failure,

@@ -110,6 +110,20 @@ async fn retry_after_slows_the_endpoint_only_with_429_or_503() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_request_that_waited_for_a_worker_halves_the_default_concurrency() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.ping([0]).await;
+    let call = scene.next().await;
+    let mut tx = scene.admit(&call).await.unwrap();
+    // the time that the response does not account for
+    sqlx::query("SELECT pg_sleep(0.25)").execute(&mut *tx).await.unwrap();
+    tx.commit().await.unwrap();
+    call.answer(200, &[("malote-elapsed", "0")]);
+    let reduction = "wait for the application's workers; sending at most 8";
+    wait_until("the log reports the reduction", async || scene.fleet.logs(), |log| log.contains(reduction)).await;
+}
+
 /// The request timeout of the other types is an hour.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_type_has_its_own_timeout_and_retry_policy() {

@@ -16,7 +16,7 @@ use reqwest::{
 };
 use std::{
     sync::Arc,
-    time::{Duration, SystemTime},
+    time::{Duration, Instant, SystemTime},
 };
 use tokio::net::TcpStream;
 use uuid::Uuid;
@@ -28,15 +28,19 @@ const MAX_REASON_CHARS: usize = 500;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
 const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
+/// Well above the latency of a network and a proxy.
+const LONGEST_QUEUEING: Duration = Duration::from_millis(200);
 
 pub struct HttpEndpoint {
     application: Application,
     monitor: Arc<Monitor>,
+    /// False if the user has chosen the concurrency.
+    avoids_queueing: bool,
 }
 
 impl HttpEndpoint {
-    pub fn new(monitor: Arc<Monitor>) -> Self {
-        Self { application: monitor.application.clone(), monitor }
+    pub fn new(monitor: Arc<Monitor>, avoids_queueing: bool) -> Self {
+        Self { application: monitor.application.clone(), monitor, avoids_queueing }
     }
 
     /// The scheme, host and port.
@@ -74,12 +78,14 @@ impl HttpEndpoint {
     }
 
     async fn post(&self, post: Result<RequestBuilder, String>, timeout: Duration) -> Response {
+        let began = Instant::now();
         let sent = match post {
             Ok(post) => self.application.send(post.timeout(timeout)).await,
             Err(why) => return Response::Failure(Failure::reject(why)),
         };
         match sent {
             Ok(mut response) => {
+                let is_queued = self.avoids_queueing && has_queued(response.headers(), began.elapsed());
                 let mut bytes = 0;
                 while bytes < MAX_BODY_BYTES
                     && let Ok(Some(chunk)) = response.chunk().await
@@ -92,7 +98,10 @@ impl HttpEndpoint {
                 {
                     return Response::Unreachable(why);
                 }
-                interpret(response.status(), response.headers(), SystemTime::now())
+                match interpret(response.status(), response.headers(), SystemTime::now()) {
+                    Response::Success if is_queued => Response::Queued,
+                    other => other,
+                }
             }
             Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)),
             Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)),
@@ -180,6 +189,11 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
     }
 }
 
+fn has_queued(headers: &HeaderMap, round_trip: Duration) -> bool {
+    let work = header_text(headers, "malote-elapsed").and_then(|millis| millis.parse().ok()).map(Duration::from_millis);
+    work.is_some_and(|work| round_trip.saturating_sub(work) > LONGEST_QUEUEING)
+}
+
 /// Reads a header as one bounded line of text.
 fn header_text(headers: &HeaderMap, name: &str) -> Option<String> {
     let bytes = headers.get(name)?.as_bytes();
@@ -239,6 +253,19 @@ mod tests {
             assert_eq!(is_moved(&url, StatusCode::FOUND, &headers), expected, "{location}");
             assert!(!is_moved(&url, StatusCode::CREATED, &headers));
         }
+    }
+
+    #[test]
+    fn only_time_outside_the_endpoint_counts_as_queueing() {
+        let round_trip = Duration::from_secs(1);
+        for (elapsed, expected) in
+            [("0", true), ("799", true), ("800", false), ("5000", false), ("-1", false), ("", false)]
+        {
+            let headers =
+                HeaderMap::from_iter([("malote-elapsed".parse().unwrap(), HeaderValue::from_static(elapsed))]);
+            assert_eq!(has_queued(&headers, round_trip), expected, "{elapsed}");
+        }
+        assert!(!has_queued(&HeaderMap::new(), round_trip));
     }
 
     fn named(error: &[u8]) -> HeaderMap {

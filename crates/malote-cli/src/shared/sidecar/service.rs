@@ -62,7 +62,10 @@ impl<'a> Sidecar<'a> {
         let (declared, consumes) = (delivery.source.clone(), delivery.subscriptions().next().is_some());
         let sagas = delivery.sagas.clone();
         let monitor = application.map(|application| Monitor::new(application, delivery));
-        let endpoint = monitor.clone().filter(|_| consumes).map(HttpEndpoint::new);
+        let endpoint = monitor
+            .clone()
+            .filter(|_| consumes)
+            .map(|monitor| HttpEndpoint::new(monitor, settings.concurrency.is_none()));
         // otherwise the process is ready between opening the transport and the database
         health.set(&retry::database(name), State::Starting);
         let opening = async {

@@ -16,6 +16,8 @@ pub enum Load {
     Light,
     /// It succeeded, but took most of its timeout.
     Heavy,
+    /// It succeeded, after waiting for a worker that the application's users need too.
+    Queued,
     /// It timed out.
     TimedOut,
     /// The endpoint is overloaded, and asks for this delay.

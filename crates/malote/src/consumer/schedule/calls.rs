@@ -94,8 +94,11 @@ impl CallSlots {
         state.permits = state.permits.max(limit);
         if limit < before && state.logged.is_none_or(|logged| now > logged + LOG_INTERVAL) {
             state.logged = Some(now);
-            let cause =
-                if load == Load::TimedOut { "requests time out" } else { "the application answers with Retry-After" };
+            let cause = match load {
+                Load::TimedOut => "requests time out",
+                Load::Queued => "requests wait for the application's workers",
+                _ => "the application answers with Retry-After",
+            };
             tracing::warn!(
                 service,
                 "{cause}; sending at most {limit} at once until it recovers. If this recurs, lower --concurrency, or give the \
