@@ -41,6 +41,12 @@ impl Consumer<'_> {
             || self.successor().await?.is_some())
     }
 
+    pub async fn only_publishes(&self) -> Result<bool, StoreError> {
+        let is_known = self.declaration().await?.is_some()
+            || self.store.registrations().await?.iter().any(|it| it.name == self.name && !it.consumes);
+        Ok(is_known && !self.exists().await?)
+    }
+
     pub async fn history(&self) -> Result<ConsumerHistory, StoreError> {
         let all = self.store.consumer_histories(self.name).await?;
         Ok(all.into_iter().find(|history| history.name == self.name).unwrap_or_default())

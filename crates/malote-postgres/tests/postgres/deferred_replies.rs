@@ -135,3 +135,21 @@ async fn of_concurrent_replies_and_compensations_the_first_wins() {
     assert_eq!(db.run("SELECT count(*) FROM malote.outbox").await, "4");
     assert_eq!(db.run("SELECT count(*) FROM malote.operation WHERE compensated").await, "1");
 }
+
+#[tokio::test]
+async fn a_reply_for_another_key_leaves_the_operation_pending() {
+    let Some(store) = open().await else { return };
+    let mut db = Session::of(&store).await;
+    let checked = |keys: &str| defer(1).replace("reply_later('r')", &format!("reply_later_checked('r', '{keys}')"));
+    db.fails(&checked(r#"{"b.v1": 7}"#), "not an object of objects").await;
+    db.run(&checked(r#"{"b.v1": {"order": 7}}"#)).await;
+    let send = |kind: &str, payload: &str| {
+        format!("BEGIN; SELECT malote.send_reply('shop', 'r', '{kind}', '{payload}'); ROLLBACK")
+    };
+    db.fails(&send("b.v1", r#"{"order": 8}"#), r#"key "order" differs"#).await;
+    for (kind, payload) in
+        [("b.v1", r#"{"order": 7, "a": "\u0000"}"#), ("b.v1", r#"{"order": "7"}"#), ("c.v1", r#"{"order": 8}"#)]
+    {
+        assert_eq!(db.run(&send(kind, payload)).await, "sent");
+    }
+}

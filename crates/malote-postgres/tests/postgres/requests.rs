@@ -4,13 +4,22 @@ use crate::{
     common::{ADVISORY_LOCKS, LEASE, open, pass, sealer, stop_clock},
     session::{BEGIN_REQUEST, FINISH_REQUEST, Session},
 };
-use malote_core::{IdempotencyStore, RequestKey, Store, StoredResponse, inspect::Inspect};
+use malote_core::{
+    IdempotencyStore, RequestKey, Store, StoredResponse, inspect::Inspect, internal::identity::IdentityAction,
+};
+use malote_testkit::conformance::messages::act;
 use uuid::Uuid;
 
 /// Begins a request. Returns the status of its response, or nothing if the handler is to run.
 async fn begin(db: &mut Session, key: &str, body: &str) -> String {
-    db.run(&format!("BEGIN; SELECT malote.begin_request('shop', '{key}', 'POST', '/orders', '{body}') ->> 'status'"))
-        .await
+    begin_in("shop", db, key, body).await
+}
+
+async fn begin_in(service: &str, db: &mut Session, key: &str, body: &str) -> String {
+    db.run(&format!(
+        "BEGIN; SELECT malote.begin_request('{service}', '{key}', 'POST', '/orders', '{body}') ->> 'status'"
+    ))
+    .await
 }
 
 #[tokio::test]
@@ -30,7 +39,7 @@ async fn a_concurrent_request_is_refused_without_waiting() {
             assert_eq!(begin(&mut second, "k", body).await, status);
             assert_eq!(
                 second.run(&format!("{ADVISORY_LOCKS}; ROLLBACK")).await,
-                if status.is_empty() { "2" } else { "0" }
+                if status.is_empty() { "3" } else { "0" }
             );
         }
     }
@@ -91,4 +100,84 @@ async fn an_invalid_response_is_an_error() {
     db.fails(&finish("NULL, '[]', ''"), "the status must be").await;
     db.fails(&finish("200, NULL, repeat('x', 1048577)::bytea"), "the limit is").await;
     assert_eq!(db.run(&finish("200, NULL, repeat('x', 1048576)::bytea")).await, "t");
+}
+
+async fn finish(db: &mut Session, status: u16) {
+    db.run(&format!("SELECT malote.finish_request({status}, NULL, NULL); COMMIT")).await;
+}
+
+/// Like `begin_in`, but rolls back.
+async fn probe(service: &str, db: &mut Session, key: &str, body: &str) -> String {
+    let status = begin_in(service, db, key, body).await;
+    db.run("ROLLBACK").await;
+    status
+}
+
+#[tokio::test]
+async fn each_service_has_its_own_keys_and_keeps_them_through_renames() {
+    let Some(store) = open().await else { return };
+    let (mut first, mut second, mut db) =
+        (Session::of(&store).await, Session::of(&store).await, Session::of(&store).await);
+    assert_eq!([begin_in("a", &mut first, "k", "one").await, begin_in("b", &mut second, "k", "two").await], ["", ""]);
+    assert_eq!([probe("a", &mut db, "k", "two").await, probe("b", &mut db, "k", "two").await], ["422", "409"]);
+    db.run("BEGIN ISOLATION LEVEL REPEATABLE READ").await;
+    assert_eq!(probe("c", &mut db, "k", "two").await, "409");
+    finish(&mut first, 201).await;
+    finish(&mut second, 202).await;
+    assert_eq!(probe("c", &mut db, "k", "one").await, "");
+    for (old, new) in [("a", "a2"), ("b", "b2"), ("b2", "b3")] {
+        let rename = IdentityAction::Continue(old.into());
+        Inspect::internal(&store).unwrap().change_identity(&act(), new, &rename).await.unwrap();
+    }
+    assert_eq!(probe("a2", &mut db, "k", "one").await, "201");
+    db.run("DELETE FROM malote.idempotency WHERE status = 201").await;
+    for name in ["b", "b2", "b3"] {
+        assert_eq!(probe(name, &mut db, "k", "two").await, "202");
+    }
+}
+
+#[tokio::test]
+async fn a_request_of_an_earlier_release_holds_its_key_for_every_service() {
+    let Some(store) = open().await else { return };
+    let (mut old, mut db, form) = (Session::of(&store).await, Session::of(&store).await, "--a\r\n\r\n1\r\n--a--");
+    let released =
+        include_str!("../../sql/migrations/0033_requests.sql").split_once("FUNCTION malote.begin_request").unwrap().1;
+    old.run(&format!("CREATE FUNCTION pg_temp.begin_request{}$$", released.split_once("$$;").unwrap().0)).await;
+    let begin_old =
+        |key| format!("SELECT pg_temp.begin_request('shop', '{key}', 'POST', '/orders', '{form}') ->> 'status'");
+    begin(&mut db, "new", form).await;
+    assert_eq!(old.run(&begin_old("new")).await, "409");
+    finish(&mut db, 201).await;
+    assert_eq!(old.run(&begin_old("new")).await, "201");
+
+    old.run(&format!("BEGIN; {}", begin_old("old"))).await;
+    assert_eq!(probe("shop", &mut db, "old", form).await, "409");
+    finish(&mut old, 201).await;
+    assert_eq!([probe("shop", &mut db, "old", form).await, probe("other", &mut db, "old", form).await], ["201"; 2]);
+}
+
+#[tokio::test]
+async fn forms_are_equal_if_only_their_boundaries_differ() {
+    let Some(store) = open().await else { return };
+    let (mut db, mut other, mut random) =
+        (Session::of(&store).await, Session::of(&store).await, fastrand::Rng::with_seed(5));
+    let form = |boundary: &str, parts: &[String]| {
+        String::from_iter(parts.iter().map(|part| format!("--{boundary}\r\n{part}\r\n")))
+            + &format!("--{boundary}--\r\n")
+    };
+    for key in (0..40).map(|n| n.to_string()) {
+        let pieces = [r"\\", r"\\b", r"\000", r"\377", "b", "--", "\r\n", "é"];
+        let parts = [(); 2].map(|()| String::from_iter((0..random.u8(..5)).map(|_| random.choice(pieces).unwrap())));
+        let repeat = form(&format!("--(x+{})", random.u64(..)), &parts);
+        begin(&mut db, &key, &form("one", &parts)).await;
+        assert_eq!(probe("shop", &mut other, &key, &repeat).await, "409");
+        finish(&mut db, 201).await;
+        assert_eq!(probe("shop", &mut db, &key, &repeat).await, "201");
+        for separator in ["\r\n", "\\\\b\r\n", "\r\n--one\r\n"] {
+            assert_eq!(probe("shop", &mut db, &key, &form("two", &[parts.join(separator)])).await, "422");
+        }
+    }
+    begin(&mut db, "text", "-- a comment\r\ntext").await;
+    finish(&mut db, 201).await;
+    assert_eq!(probe("shop", &mut db, "text", "-- another\r\ntext").await, "422");
 }

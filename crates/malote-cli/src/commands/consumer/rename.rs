@@ -5,8 +5,13 @@ use crate::{
     output::{CommandError, Exit},
     shared::{confirm::not_blank, consumer_state::Consumer},
 };
-use malote_core::internal::{diagnosis::Kind, identity::IdentityAction};
+use malote_core::internal::{
+    diagnosis::Kind,
+    identity::{ConsumerHistory, IdentityAction},
+};
 use serde_json::json;
+
+pub const ACT: &str = "consumer rename";
 
 /// Continue a stopped consumer under a new name, without repeating anything
 ///
@@ -26,7 +31,7 @@ pub struct Args {
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let names = [self.consumer.as_str(), self.new_name.as_str()];
-        self.options.run("consumer rename", &names, async |consumer: &Consumer<'_>| self.rename(consumer).await).await
+        self.options.run(ACT, &names, async |consumer: &Consumer<'_>| self.rename(consumer).await).await
     }
 
     async fn rename(&self, consumer: &Consumer<'_>) -> Result<Effect, Abort> {
@@ -69,6 +74,10 @@ impl Args {
         if consumer.groups().is_ok() {
             // the group has no members, so a crash has left these partitions behind
             histories.iter_mut().for_each(|history| history.has_partitions &= history.is_legacy);
+        }
+        if consumer.only_publishes().await? {
+            // its requests' idempotency keys carry its name
+            histories.push(ConsumerHistory { has_handled: true, ..consumer.history().await? });
         }
         if let Some(why) = action.refusal(new, &histories, stopped.as_deref()) {
             return Err(Abort::Refused(why));

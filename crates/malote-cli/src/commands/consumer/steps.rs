@@ -89,7 +89,9 @@ impl Options {
                 store: internal(service)?,
                 transport: transport.as_deref(),
             };
-            if consumer.exists().await.map_err(|error| service.failure(&error))? {
+            let failure = |error: StoreError| service.failure(&error);
+            let is_publisher = act == super::rename::ACT && consumer.only_publishes().await.map_err(failure)?;
+            if is_publisher || consumer.exists().await.map_err(failure)? {
                 found.push((service.name.as_str(), consumer));
             }
         }

@@ -394,7 +394,11 @@ CREATE TABLE malote.idempotency (
     status      smallint,
     headers     json,
     body        bytea,
-    done_at     timestamptz
+    done_at     timestamptz,
+    -- NULL if the edge or an earlier release has stored it; it then answers for every service
+    service     text,
+    -- of a multipart form, without its boundary
+    form_fingerprint bytea
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 CREATE INDEX idempotency_age ON malote.idempotency ((coalesce(done_at, lease_until)));
 

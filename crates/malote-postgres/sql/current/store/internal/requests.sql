@@ -63,19 +63,50 @@ LANGUAGE sql STABLE AS $$
     END
 $$;
 
--- The response that follows from a request's row. NULL if there is none, or only the expired claim of a process in Rust.
-CREATE OR REPLACE FUNCTION malote.look_up_request(request bytea, fingerprint bytea) RETURNS json
+-- The name that a service had before any rename.
+CREATE OR REPLACE FUNCTION malote.original_name(service text) RETURNS text
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN coalesce((SELECT latest.original FROM malote.consumer_name n
+                       JOIN malote.consumer_name latest ON latest.consumer = coalesce(n.successor, n.consumer)
+                      WHERE n.consumer = service), service);
+END
+$$;
+
+-- A multipart body without its boundary, which clients draw anew for each attempt (RFC 2046). NULL for any other body.
+CREATE OR REPLACE FUNCTION malote.form_content(body bytea) RETURNS bytea
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    boundary constant text := substring(encode(substr(body, 1, 256), 'escape') FROM $r$^(?:\r\n)?(--[^\\\r\n]+)\r\n$r$);
+    parts text;
+BEGIN
+    IF boundary IS NULL THEN
+        RETURN NULL;
+    END IF;
+    -- encode() writes no such escape
+    parts := replace(E'\r\n' || encode(body, 'escape'), E'\r\n' || boundary, $e$\b$e$);
+    RETURN CASE WHEN right(rtrim(parts, E'\r\n'), 4) = $e$\b--$e$ THEN convert_to(parts, 'UTF8') END;
+END
+$$;
+
+-- The response that follows from a service's row among `requests`. NULL if there is none, or only the expired claim of a process in Rust.
+CREATE OR REPLACE FUNCTION malote.find_response(service text, requests bytea[], fingerprint bytea, form_fingerprint bytea) RETURNS json
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    candidate bytea;
     stored record;
 BEGIN
-    SELECT r.fingerprint = $2 AS is_same, r.status, r.headers, r.body, r.lease_until - malote.clock() AS remaining
-      INTO stored FROM malote.idempotency r WHERE r.request = $1;
-    IF stored.is_same AND stored.status IS NOT NULL THEN
-        RETURN malote.http_response(stored.status, stored.headers::jsonb || '[["idempotency-replayed", "true"]]', stored.body);
-    ELSIF NOT stored.is_same OR stored.remaining > '0' THEN
-        RETURN malote.request_conflict(stored.is_same, stored.remaining);
-    END IF;
+    FOREACH candidate IN ARRAY requests LOOP
+        SELECT (r.fingerprint = $3 OR r.form_fingerprint = $4) IS TRUE AS is_same, r.service, r.status, r.headers, r.body,
+               r.lease_until - malote.clock() AS remaining
+          INTO stored FROM malote.idempotency r WHERE r.request = candidate;
+        CONTINUE WHEN NOT FOUND OR (stored.service <> $1 AND malote.original_name(stored.service) <> $1);
+        IF stored.is_same AND stored.status IS NOT NULL THEN
+            RETURN malote.http_response(stored.status, stored.headers::jsonb || '[["idempotency-replayed", "true"]]', stored.body);
+        ELSIF NOT stored.is_same OR stored.remaining > '0' THEN
+            RETURN malote.request_conflict(stored.is_same, stored.remaining);
+        END IF;
+    END LOOP;
     RETURN NULL;
 END
 $$;
@@ -85,16 +116,44 @@ $$;
 CREATE OR REPLACE FUNCTION malote.lock_request(request bytea, fingerprint bytea) RETURNS json
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    name constant text := 'malote request malote. ' || encode(request, 'hex');
+    name constant text := malote.request_lock_name(request);
     content constant integer := hashtext(encode(fingerprint, 'hex'));
 BEGIN
     IF pg_try_advisory_xact_lock(hashtextextended(name, 0)) THEN
         PERFORM pg_try_advisory_xact_lock_shared(hashtext(name), content);
         RETURN NULL;
     END IF;
-    PERFORM FROM pg_locks l JOIN pg_database d ON d.oid = l.database
-      WHERE l.locktype = 'advisory' AND l.objsubid = 2 AND l.classid = hashtext(name)::oid AND l.objid <> content::oid
-        AND d.datname = current_database();
-    RETURN coalesce(malote.look_up_request(request, fingerprint), malote.request_conflict(NOT FOUND, '1 second'));
+    RETURN malote.request_conflict(content::oid = ALL (malote.locked_fingerprints(name)), '1 second');
 END
 $$;
+
+CREATE OR REPLACE FUNCTION malote.request_lock_name(request bytea) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$ SELECT 'malote request malote. ' || encode(request, 'hex') $$;
+
+CREATE OR REPLACE FUNCTION malote.locked_fingerprints(name text) RETURNS oid[]
+LANGUAGE sql VOLATILE AS $$
+    SELECT ARRAY(SELECT l.objid FROM pg_locks l JOIN pg_database d ON d.oid = l.database
+                  WHERE l.locktype = 'advisory' AND l.objsubid = 2 AND l.classid = hashtext(name)::oid AND d.datname = current_database())
+$$;
+
+-- The first service to use a key takes its `common` row, which the edge and earlier releases know; any other takes its `own`. The caller
+-- has locked `own`. NULL if the holder of `common` may be this service.
+CREATE OR REPLACE FUNCTION malote.choose_request_row(service text, own bytea, common bytea) RETURNS bytea
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    name constant text := malote.request_lock_name(common);
+    is_free constant boolean := pg_try_advisory_xact_lock(hashtextextended(name, 0));
+    holder constant text := (SELECT r.service FROM malote.idempotency r WHERE r.request = common);
+BEGIN
+    RETURN CASE
+        WHEN holder IS NOT NULL AND malote.original_name(holder) <> service THEN own
+        WHEN is_free THEN common
+        -- Only a call of 0.4.0's function locks a fingerprint under this name. With an old snapshot, a repeat could miss `own`.
+        WHEN malote.locked_fingerprints(name) = '{}' AND current_setting('transaction_isolation') = 'read committed' THEN own
+    END;
+END
+$$;
+
+-- For calls of 0.4.0's begin_request() that have waited for the migration.
+CREATE OR REPLACE FUNCTION malote.look_up_request(request bytea, fingerprint bytea) RETURNS json
+LANGUAGE sql VOLATILE AS $$ SELECT malote.find_response(NULL, ARRAY[request], fingerprint, NULL) $$;

@@ -35,6 +35,23 @@ BEGIN
 END
 $$;
 
+-- `keys` is {"TYPE": {"FIELD": VALUE}}. The command's ordering key would not do: a saga's document chooses it.
+CREATE OR REPLACE FUNCTION malote.reply_later_checked(reference text, keys text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    expected constant jsonb := malote.readable_json(coalesce(keys, '{}'));
+BEGIN
+    IF jsonb_typeof(expected) <> 'object' OR expected @? 'strict $.* ? (@.type() != "object")' THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'reply_later_checked(): the keys are not an object of objects',
+            HINT = 'For example: {"card.charged.v1": {"order": "o1"}}.';
+    END IF;
+    PERFORM malote.reply_later(reference);
+    UPDATE malote.operation o SET route = o.route || jsonb_build_object('keys', expected)
+     WHERE o.consumer = current_setting('malote_admission.current')::jsonb ->> 'consumer' AND o.reference = $1 AND o.type IS NULL;
+    RETURN true;
+END
+$$;
+
 -- An application's connection would keep a generic plan from when the table was empty (decision 40).
 CREATE OR REPLACE FUNCTION malote.send_reply(service text, reference text, type text, payload text, topic text DEFAULT NULL) RETURNS text
 LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
@@ -42,6 +59,7 @@ DECLARE
     own_admission constant text := coalesce(current_setting('malote_admission.current', true), '');
     deferred record;
     replies jsonb;
+    field text;
     destination text;
 BEGIN
     IF num_nulls(service, reference, type, payload) > 0 THEN
@@ -60,6 +78,13 @@ BEGIN
             HINT = format('Send %s.', (SELECT string_agg(name, ' or ' ORDER BY name) FROM jsonb_object_keys(replies) AS name));
     ELSIF deferred.type IS NOT NULL THEN
         RETURN 'duplicate';
+    ELSIF deferred.route -> 'keys' ? type THEN
+        SELECT k.key INTO field FROM jsonb_each_text(deferred.route -> 'keys' -> type) AS k
+         WHERE k.value <> malote.readable_json(payload) ->> k.key;
+        IF FOUND THEN
+            RAISE invalid_parameter_value USING MESSAGE = format('send_reply(): the reply''s key "%s" differs from its command''s', field),
+                HINT = 'Check that the reference belongs to this key.';
+        END IF;
     END IF;
 
     -- the reply's cause is its command, whatever this transaction handles

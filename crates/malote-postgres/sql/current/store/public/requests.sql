@@ -6,8 +6,12 @@ RETURNS json LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS 
 DECLARE
     parsed record;
     route text;
+    original text;
+    common bytea;
+    own bytea;
     request_hash bytea;
     content_hash bytea;
+    form_hash bytea;
     response json;
     ignored text;
 BEGIN
@@ -25,19 +29,31 @@ BEGIN
     body := coalesce(body, '');
     caller := malote.storable_name(coalesce(caller, 'anonymous'));
     route := malote.storable_name(method || ' ' || split_part(target, '?', 1));
-    request_hash := sha256(malote.length_prefixed(caller) || malote.length_prefixed(route) || malote.length_prefixed(parsed.key));
+    original := malote.original_name(service);
+    common := sha256(malote.length_prefixed(caller) || malote.length_prefixed(route) || malote.length_prefixed(parsed.key));
+    own := sha256(malote.length_prefixed(original) || common);
     content_hash := sha256(malote.length_prefixed(method) || malote.length_prefixed(target) || int8send(length(body)) || body);
+    form_hash := sha256(malote.length_prefixed(target) || malote.form_content(body));
 
     ignored := malote.guard_commit('finish_request');
     -- a replay takes no lock
-    response := coalesce(malote.look_up_request(request_hash, content_hash), malote.lock_request(request_hash, content_hash));
+    response := malote.find_response(original, ARRAY[own, common], content_hash, form_hash);
     IF response IS NULL THEN
-        INSERT INTO malote.idempotency AS held (request, caller, scope, key, fingerprint, owner, lease_until)
-        VALUES (request_hash, caller, route, parsed.key, content_hash, gen_random_uuid(), malote.clock())
-        ON CONFLICT (request) DO UPDATE SET owner = excluded.owner, lease_until = excluded.lease_until
+        response := malote.lock_request(own, coalesce(form_hash, content_hash));
+        request_hash := CASE WHEN response IS NULL THEN malote.choose_request_row(original, own, common) END;
+        -- the locks' last holder may have committed meanwhile
+        response := coalesce(malote.find_response(original, ARRAY[own, common], content_hash, form_hash), response,
+                             CASE WHEN request_hash IS NULL THEN malote.request_conflict(true, '1 second') END);
+    END IF;
+    IF response IS NULL THEN
+        INSERT INTO malote.idempotency AS held (request, caller, scope, key, fingerprint, owner, lease_until, service, form_fingerprint)
+        VALUES (request_hash, caller, route, parsed.key, content_hash, gen_random_uuid(), malote.clock(), original, form_hash)
+        ON CONFLICT (request) DO UPDATE
+           SET owner = excluded.owner, lease_until = excluded.lease_until, service = excluded.service, form_fingerprint = form_hash
          WHERE held.status IS NULL AND held.fingerprint = excluded.fingerprint AND held.lease_until <= excluded.lease_until;
         IF NOT FOUND THEN
-            response := coalesce(malote.look_up_request(request_hash, content_hash), malote.request_conflict(true, '1 second'));
+            response := coalesce(malote.find_response(original, ARRAY[request_hash], content_hash, form_hash),
+                                 malote.request_conflict(true, '1 second'));
         END IF;
     END IF;
     IF response IS NOT NULL THEN
