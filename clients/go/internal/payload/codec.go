@@ -94,7 +94,7 @@ type validation struct {
 }
 
 func (v *validation) report(path, fault string) {
-	fault = cmp.Or(strings.TrimPrefix(path, "."), "the value") + " " + fault
+	fault = describe(path, fault)
 	if len(v.faults) < maxFaults && !slices.Contains(v.faults, fault) {
 		v.faults = append(v.faults, fault)
 	}

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -27,6 +28,8 @@ type field struct {
 	codec     *Codec
 	depth     int
 	omittable bool
+	index     []int
+	options   []string
 }
 
 // A Direction selects the payloads that a schema describes: those that Decode accepts, or that Encode returns.
@@ -42,10 +45,18 @@ func (f field) isRequired(direction Direction) bool {
 	return !f.omittable && (direction == Written || f.codec.kind != "pointer")
 }
 
+var codecs sync.Map
+
 // For fails if JSON cannot represent t.
 func For(t reflect.Type) (*Codec, error) {
+	if codec, ok := codecs.Load(t); ok {
+		return codec.(*Codec), nil
+	}
 	b := builder{seen: map[reflect.Type]*Codec{}}
 	codec := b.build(t)
+	if b.err == nil {
+		codecs.Store(t, codec)
+	}
 	return codec, b.err
 }
 
@@ -90,7 +101,7 @@ func (b *builder) build(t reflect.Type) *Codec {
 	case kind == reflect.Map:
 		c.kind, c.elem = "map", b.build(t.Elem())
 	case kind == reflect.Struct:
-		c.kind, c.fields = "object", b.visible(b.fields([]reflect.Type{t}, false))
+		c.kind, c.fields = "object", b.visible(b.fields([]reflect.Type{t}, nil, false))
 	default:
 		b.err = fmt.Errorf("JSON cannot represent %v", t)
 	}
@@ -98,10 +109,10 @@ func (b *builder) build(t reflect.Type) *Codec {
 }
 
 // fields lists those of the last struct, which is embedded in the ones before it.
-func (b *builder) fields(structs []reflect.Type, omittable bool) (fields []field) {
+func (b *builder) fields(structs []reflect.Type, outer []int, omittable bool) (fields []field) {
 	t := structs[len(structs)-1]
 	for i := range t.NumField() {
-		f := t.Field(i)
+		f, index := t.Field(i), append(slices.Clip(outer), i)
 		tag, target := strings.Split(f.Tag.Get("json"), ","), f.Type
 		if target.Kind() == reflect.Pointer {
 			target = target.Elem()
@@ -114,9 +125,9 @@ func (b *builder) fields(structs []reflect.Type, omittable bool) (fields []field
 			if has("string") {
 				codec = codec.quoted()
 			}
-			fields = append(fields, field{cmp.Or(tag[0], f.Name), codec, len(structs), omittable || has("omitempty") || has("omitzero")})
+			fields = append(fields, field{cmp.Or(tag[0], f.Name), codec, len(structs), omittable || has("omitempty") || has("omitzero"), index, tag[1:]})
 		case !slices.Contains(structs, target):
-			fields = append(fields, b.fields(append(structs, target), omittable || target != f.Type)...)
+			fields = append(fields, b.fields(append(structs, target), index, omittable || target != f.Type)...)
 		}
 	}
 	return fields
