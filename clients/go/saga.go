@@ -1,6 +1,9 @@
 package malote
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // A Saga is a definition that the sidecar coordinates; see [AddSaga]. Any change needs a new version.
 //
@@ -122,6 +125,21 @@ func (p Path) Eq(operand any) Condition { return p.compare("eq", operand) }
 
 // Ne holds if p != operand.
 func (p Path) Ne(operand any) Condition { return p.compare("ne", operand) }
+
+// EqDecimal holds if two decimals have the same value. Eq compares two strings as text, so "10.50" differs from "10.5".
+func (p Path) EqDecimal(operand any) Condition { return All(p.Gte(operand), p.Lte(operand)) }
+
+// NeDecimal is the opposite of [Path.EqDecimal].
+func (p Path) NeDecimal(operand any) Condition {
+	terms := []Condition{p.Lt(operand), p.Gt(operand)}
+	other, _ := operand.(Path)
+	for _, side := range []Path{p, other} {
+		if path, isOptional := strings.CutSuffix(string(side), "?"); isOptional {
+			terms = append(terms, Path(path).IsUnset())
+		}
+	}
+	return Any(terms...)
+}
 
 // Lt holds if p < operand.
 func (p Path) Lt(operand any) Condition { return p.compare("lt", operand) }

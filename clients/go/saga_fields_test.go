@@ -115,3 +115,15 @@ func TestTimesAreOrdered(t *testing.T) {
 		expect(t, len(must(saga.Scenario(noted[time.Time]{keyed{"o1"}, at}).Run(t.Context())).Waiting), waiting)
 	}
 }
+
+func TestDecimalsCompareByValue(t *testing.T) {
+	note, key := path("state.note?"), keyed{"10.5"}
+	for value, isEqual := range map[string]bool{"10.50": true, "10.500000000000000001": false, "9": false, "": false} {
+		for _, operand := range []any{"10.5", path("state.order")} {
+			for holds, when := range map[bool]malote.Condition{isEqual: note.EqDecimal(operand), !isEqual: note.NeDecimal(operand)} {
+				result := must(sagaOf[sparse[string]](malote.Sleep{For: time.Second, When: when}).Scenario(sparse[string]{key, value}).Run(t.Context()))
+				expect(t, []any{value, result.Status == malote.SagaRunning, result.Status == malote.SagaCompleted}, []any{value, holds, !holds})
+			}
+		}
+	}
+}
