@@ -47,7 +47,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func createDatabase(t *testing.T) string {
+func createDatabase(t *testing.T, options ...string) string {
 	server, command := os.Getenv("MALOTE_TEST_POSTGRES"), os.Getenv("MALOTE")
 	if server == "" || command == "" {
 		t.Fatal("run `scripts/clients go`, or set MALOTE_TEST_POSTGRES and MALOTE")
@@ -55,7 +55,7 @@ func createDatabase(t *testing.T) string {
 	address, name := must(url.Parse(server)), "go_"+strings.ToLower(rand.Text())
 	address.Path, address.RawQuery = "postgres", "sslmode=disable"
 	admin := must(sql.Open("pgx", address.String()))
-	must(admin.Exec("CREATE DATABASE " + name))
+	must(admin.Exec("CREATE DATABASE " + name + " " + strings.Join(options, " ")))
 	t.Cleanup(func() {
 		must(admin.Exec("DROP DATABASE " + name + " WITH (FORCE)"))
 		admin.Close()
@@ -69,7 +69,7 @@ func createDatabase(t *testing.T) string {
 
 func TestDrivers(t *testing.T) {
 	address := createDatabase(t)
-	for _, mode := range []string{"cache_statement", "cache_describe", "describe_exec", "exec", "simple_protocol"} {
+	for _, mode := range queryModes {
 		t.Run("pgx "+mode, func(t *testing.T) {
 			pool := must(pgxpool.New(t.Context(), address+"&pool_max_conns=1&default_query_exec_mode="+mode))
 			defer pool.Close()
@@ -179,6 +179,8 @@ func testDriver[Tx any](t *testing.T, db malote.Database[Tx], commit func(Tx, co
 	}
 }
 
+const upload = "--b\r\nContent-Disposition: form-data; name=a; filename=f\r\n\r\n%d\r\n--b--"
+
 func TestIdempotentBehindMiddlewareThatReadsTheBody(t *testing.T) {
 	pool := must(pgxpool.New(t.Context(), createDatabase(t)))
 	defer pool.Close()
@@ -193,7 +195,10 @@ func TestIdempotentBehindMiddlewareThatReadsTheBody(t *testing.T) {
 		{"application/x-www-form-urlencoded", "amount=%d", parse, [3]int{200, 200, 422}},
 		{"application/json", "%d", parse, [3]int{200, 200, 422}},
 		{"application/json", "%d", func(r *http.Request) { must(io.ReadAll(r.Body)) }, [3]int{500, 500, 500}},
-		{"multipart/form-data; boundary=b", "--b\r\nContent-Disposition: form-data; name=a\r\n\r\n%d\r\n--b--", parse, [3]int{500, 500, 500}},
+		{"multipart/form-data; boundary=b", "--b\r\nContent-Disposition: form-data; name=a\r\n\r\n%d\r\n--b--", parse, [3]int{200, 200, 422}},
+		{"multipart/form-data; boundary=b", upload, parse, [3]int{200, 200, 422}},
+		{"multipart/form-data; boundary=b", upload, func(r *http.Request) { must(must(r.MultipartReader()).NextPart()) }, [3]int{500, 500, 500}},
+		{"application/json", "%d\n", func(r *http.Request) { must(r.Body.Read(make([]byte, 1))) }, [3]int{500, 500, 500}},
 	} {
 		key, got := rand.Text(), [3]int{}
 		for i, amount := range []int{1, 1, 2} {

@@ -157,7 +157,17 @@ func (s *Service[Tx]) describe(message Message, direction payload.Direction) mes
 	codec, err := payload.For(t.goType)
 	require(err == nil, "%T: %v", message, err)
 	t.codec, t.Schema = codec, codec.Schema(direction)
+	s.warnOfRisks(t.goType)
 	return t
+}
+
+func (s *Service[Tx]) warnOfRisks(t reflect.Type) {
+	if codec, err := payload.For(t); err == nil && !s.inspected[t] {
+		s.inspected[t] = true
+		for _, risk := range codec.Risks() {
+			s.logger().Warn("malote: a payload may not read back", "type", t.String(), "reason", risk)
+		}
+	}
 }
 
 func topicOf(message Message) string {

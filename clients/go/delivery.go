@@ -76,15 +76,6 @@ func (d delivery) begin() Query {
 	return Query{"SELECT malote.begin_batch($1::text::json)::text", []any{jsonText(tokens)}}
 }
 
-// A scope is the transaction that the library runs for a handler or an idempotent request.
-type scope struct {
-	tx         any
-	isDelivery bool
-	position   int // in a batch, from 1
-}
-
-type scopeKey struct{}
-
 func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 	defer recoverInto(&err)
 	h := s.handlers[d.events[0].Type]
@@ -105,12 +96,12 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 		if admitted != "true" {
 			return errNotAdmitted
 		}
-		current := scope{tx: tx, isDelivery: true}
 		for i, run := range steps {
+			current := scope{tx: tx, isDelivery: true}
 			if d.isBatch {
 				current.position = i + 1
 			}
-			if err := run(context.WithValue(contexts[i], scopeKey{}, current), tx); err != nil {
+			if err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) }); err != nil {
 				return err
 			}
 		}

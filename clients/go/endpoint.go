@@ -54,7 +54,7 @@ func (s *Service[Tx]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	status := statusOf(err, d.isBatch, w.Header())
 	if status == http.StatusInternalServerError {
 		s.logger().ErrorContext(r.Context(), "malote: handler failed",
-			"type", d.events[0].Type, "id", d.events[0].ID, "events", len(d.events), "error", err)
+			"type", d.events[0].Type, "id", d.events[0].ID, "events", len(d.events), "error", redact(err))
 	}
 	w.WriteHeader(status)
 }

@@ -54,8 +54,11 @@ var errNotAdmitted = errors.New("malote: not admitted")
 // recoverInto must be deferred directly.
 func recoverInto(err *error) {
 	if value := recover(); value != nil {
-		cause, _ := value.(error)
-		*err = fail(cmp.Or(errorName(cause), "Panic"), "panic: %v\n%s", value, debug.Stack())
+		cause, ok := value.(error)
+		if !ok {
+			cause = fmt.Errorf("%v", value)
+		}
+		*err = fail(cmp.Or(errorName(cause), "Panic"), "panic: %v\n%s", redact(cause), debug.Stack())
 	}
 }
 

@@ -48,10 +48,16 @@ func CommandEffect[Tx any, C Message, R any](
 	record func(ctx context.Context, tx Tx, result R) (Message, error),
 ) {
 	var h *handler[Tx]
-	h = register(s, call, func(ctx context.Context, tx Tx, result R) error {
-		reply, err := record(ctx, tx, result)
+	h = register(s, func(ctx context.Context, command C, key string) (called[C, R], error) {
+		result, err := call(ctx, command, key)
+		return called[C, R]{command, result}, err
+	}, func(ctx context.Context, tx Tx, c called[C, R]) error {
+		reply, err := record(ctx, tx, c.result)
 		if err != nil {
 			return err
+		}
+		if reference, ok := reply.(pending); ok {
+			return s.replyLater(ctx, tx, string(reference), s.replyKeys(&h.subscription, c.command))
 		}
 		return s.reply(ctx, tx, &h.subscription, reply)
 	}, nil)
@@ -66,6 +72,11 @@ func CommandEffect[Tx any, C Message, R any](
 			h.ReplyTopic = "" // each reply has its topic under "emits"
 		}
 	}
+}
+
+type called[C, R any] struct {
+	command C
+	result  R
 }
 
 func noCall[M Message](_ context.Context, message M, _ string) (M, error) { return message, nil }

@@ -2,19 +2,19 @@ package malote
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"io"
-	"maps"
 	"net/http"
-	"strings"
+	"time"
 
 	"go.opentelemetry.io/otel/trace"
 )
 
-const maxResponseBytes = 1 << 20
+// errRefused rolls back a route that has answered with 400 or more.
+var errRefused = errors.New("malote: the route refused the request")
 
 // A Route handles an HTTP request in a transaction, which it must not end itself.
 type Route[Tx any] func(w http.ResponseWriter, r *http.Request, tx Tx) error
@@ -42,24 +42,31 @@ func (s *Service[Tx]) Idempotent(route Route[Tx], options ...RouteOption) http.H
 		if !ok {
 			return
 		}
-		res := &response{header: http.Header{}}
-		if err := s.runRoute(route, res, r, body, config.caller(r)); err != nil && !errors.Is(err, errNotAdmitted) {
-			s.logger().ErrorContext(r.Context(), "malote: request failed", "route", r.Pattern, "error", err)
-			writeProblem(w, http.StatusInternalServerError)
+		r.Body = io.NopCloser(bytes.NewReader(body)) // the caller may be in a form
+		caller, recorder := config.caller(r), newRecorder(w)
+		res, err := s.runRoute(route, recorder, r, body, caller)
+		if recorder.isBypassed {
+			s.logger().WarnContext(r.Context(), "malote: the route responded before its commit, and repeats get no body; "+
+				"write to the route's ResponseWriter, not to the framework's context", "route", r.Pattern)
+		}
+		if err == nil {
+			res.send(w)
 			return
 		}
-		// keep the cookies of outer middleware
-		res.header["Set-Cookie"] = append(w.Header()["Set-Cookie"], res.header["Set-Cookie"]...)
-		maps.Copy(w.Header(), res.header)
-		w.WriteHeader(res.status)
-		w.Write(res.body)
+		s.logger().ErrorContext(r.Context(), "malote: request failed", "route", r.Pattern, "error", redact(err))
+		if sent := stateOf(w); recorder.isBypassed && sent.isWritten && sent.status < http.StatusBadRequest {
+			// only a broken connection can withdraw that success
+			http.NewResponseController(w).SetWriteDeadline(time.Unix(1, 0))
+		}
+		writeProblem(w, http.StatusInternalServerError)
 	})
 }
 
-func (s *Service[Tx]) runRoute(route Route[Tx], res *response, r *http.Request, body []byte, caller string) (err error) {
+func (s *Service[Tx]) runRoute(route Route[Tx], w *recorder, r *http.Request, body []byte, caller string) (res response, err error) {
+	// This includes http.ErrAbortHandler, which a framework's recovery may turn into an empty 200.
 	defer recoverInto(&err)
-	if body, err = comparableBody(r, body); err != nil {
-		return err
+	if body, err = restoreBody(r, body); err != nil {
+		return res, err
 	}
 	ctx := r.Context()
 	if !trace.SpanContextFromContext(ctx).IsValid() {
@@ -69,116 +76,52 @@ func (s *Service[Tx]) runRoute(route Route[Tx], res *response, r *http.Request, 
 		"SELECT malote.begin_request($1::text, $2::text, $3::text, $4::text, decode($5::text, 'base64'), $6::text)::text",
 		[]any{s.name, idempotencyKey(r.Header), r.Method, target(r), base64.StdEncoding.EncodeToString(body), nullIfEmpty(caller)},
 	}
-	return s.db.Transact(ctx, begin, func(tx Tx, stored string) error {
+	res, err = s.respondOnce(ctx, begin, func(tx Tx) (response, error) { return route.record(w, r.WithContext(ctx), tx) })
+	if !errors.Is(err, errRefused) {
+		return res, err
+	}
+	if res.status >= http.StatusInternalServerError {
+		return res, nil // it is never stored
+	}
+	// After a rollback to a savepoint, a goroutine of the route could still write. It cannot reach a new transaction.
+	return s.respondOnce(ctx, begin, func(Tx) (response, error) { return res, nil })
+}
+
+// respondOnce returns the database's response to a repeat, or else stores the result of respond.
+func (s *Service[Tx]) respondOnce(ctx context.Context, begin Query, respond func(Tx) (response, error)) (res response, err error) {
+	err = s.db.Transact(ctx, begin, func(tx Tx, stored string) (err error) {
 		if stored != "" {
-			return res.load(stored)
+			res, err = loadResponse(stored)
+			return cmp.Or(err, errNotAdmitted)
 		}
-		if _, err := s.db.Query(ctx, tx, Query{SQL: "SAVEPOINT malote_request"}); err != nil {
-			return err
+		if res, err = respond(tx); err == nil {
+			_, err = s.db.Query(ctx, tx, res.store())
 		}
-		r := r.WithContext(context.WithValue(ctx, scopeKey{}, scope{tx: tx}))
-		r.Body = io.NopCloser(bytes.NewReader(body))
-		if err := route(res, r, tx); err != nil {
-			return err
-		}
-		return s.finishRequest(ctx, tx, res)
-	}, "")
-}
-
-func (s *Service[Tx]) finishRequest(ctx context.Context, tx Tx, res *response) error {
-	if res.err != nil {
-		return res.err
-	}
-	res.WriteHeader(http.StatusOK)
-	if res.status >= http.StatusBadRequest {
-		if _, err := s.db.Query(ctx, tx, Query{SQL: "ROLLBACK TO SAVEPOINT malote_request"}); err != nil {
-			return err
-		}
-	}
-	headers := [][2]string{}
-	for name, values := range res.header {
-		for _, value := range values {
-			headers = append(headers, [2]string{name, value})
-		}
-	}
-	_, err := s.db.Query(ctx, tx, Query{
-		"SELECT malote.finish_request($1::int, $2::text::json, decode($3::text, 'base64'))::text",
-		[]any{res.status, jsonText(headers), base64.StdEncoding.EncodeToString(res.body)},
-	})
-	return err
-}
-
-// comparableBody restores a form that middleware has parsed. Without their bodies, different requests would be repeats.
-func comparableBody(r *http.Request, body []byte) ([]byte, error) {
-	switch {
-	case len(body) > 0 || r.ContentLength == 0:
-		return body, nil
-	case r.MultipartForm == nil && len(r.PostForm) > 0:
-		return []byte(r.PostForm.Encode()), nil
-	case r.MultipartForm != nil || r.ContentLength > 0:
-		return nil, errors.New("malote: middleware has consumed the request's body; it must restore Request.Body")
-	}
-	return body, nil
-}
-
-// idempotencyKey joins repeated headers, which the database then refuses as malformed.
-func idempotencyKey(header http.Header) any {
-	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
-		if values := header.Values(name); len(values) > 0 {
-			return strings.ToValidUTF8(strings.Join(values, ", "), "\uFFFD")
-		}
-	}
-	return nil
-}
-
-// target prefers the request line, which http.StripPrefix leaves unchanged.
-func target(r *http.Request) string {
-	uri := r.RequestURI
-	if !strings.HasPrefix(uri, "/") {
-		uri = r.URL.RequestURI()
-	}
-	return strings.ToValidUTF8(uri, "\uFFFD")
-}
-
-// A response is buffered until its transaction has committed.
-type response struct {
-	status int
-	header http.Header
-	body   []byte
-	err    error
-}
-
-func (r *response) Header() http.Header { return r.header }
-
-func (r *response) WriteHeader(status int) {
-	if r.status == 0 && status >= http.StatusOK {
-		r.status = status
-	}
-}
-
-func (r *response) Write(data []byte) (int, error) {
-	r.WriteHeader(http.StatusOK)
-	if len(r.body)+len(data) > maxResponseBytes {
-		r.err = errors.New("malote: the response exceeds 1 MiB")
-		return 0, r.err
-	}
-	r.body = append(r.body, data...)
-	return len(data), nil
-}
-
-// load reads a result of begin_request, and returns errNotAdmitted.
-func (r *response) load(text string) error {
-	var stored struct {
-		Status  int
-		Headers [][2]string
-		Body    []byte
-	}
-	if err := json.Unmarshal([]byte(text), &stored); err != nil {
 		return err
+	}, "")
+	if errors.Is(err, errNotAdmitted) {
+		return res, nil
 	}
-	r.status, r.body = stored.Status, stored.Body
-	for _, header := range stored.Headers {
-		r.header.Add(header[0], header[1])
-	}
-	return errNotAdmitted
+	return res, err
+}
+
+func (route Route[Tx]) record(w *recorder, outer *http.Request, tx Tx) (res response, err error) {
+	defer func() {
+		var invalid error
+		res, invalid = w.close()
+		if err = cmp.Or(err, invalid); err == nil && res.status >= http.StatusBadRequest {
+			err = errRefused
+		}
+	}()
+	current := scope{tx: tx}
+	return res, current.run(outer.Context(), func(ctx context.Context) error {
+		r := outer.WithContext(ctx)
+		defer func() {
+			// the server removes the temporary files of only its own request
+			if r.MultipartForm != nil && outer.MultipartForm == nil {
+				r.MultipartForm.RemoveAll()
+			}
+		}()
+		return route(w, r, tx)
+	})
 }

@@ -2,12 +2,16 @@ package malote
 
 import (
 	"context"
+	"fmt"
 	"reflect"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
+
+	"malote.invalid/malote/internal/payload"
 )
 
 type publication struct {
@@ -54,7 +58,10 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 		return "", err
 	}
 	p := publication{headers: map[string]string{}}
-	current, _ := ctx.Value(scopeKey{}).(scope)
+	current, err := s.scopeOf(ctx, tx)
+	if err != nil {
+		return "", err
+	}
 	// In a delivery, the database adds the source and the sidecar's span, which is faster than reading headers.
 	if !current.isDelivery {
 		p.headers["source"] = s.name
@@ -64,6 +71,11 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 	}
 	for _, apply := range options {
 		apply(&p)
+	}
+	for name, value := range p.headers {
+		if !utf8.ValidString(value) {
+			return "", fail("InvalidHeader", "the header %q is not valid UTF-8", name)
+		}
 	}
 	var headers any
 	if len(p.headers) > 0 {
@@ -76,7 +88,7 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 		args = append(args, current.position)
 		// A late failure is harmless here: the batch fails, and its events are delivered singly.
 		db, canEnqueue := s.db.(pipeliner[Tx])
-		if canEnqueue && dueAt == nil && current.tx == any(tx) && db.Enqueue(tx, Query{"SELECT " + function, args}) {
+		if canEnqueue && dueAt == nil && current.tx == any(tx) && db.Enqueue(tx, asciiQuery("SELECT "+function, args)) {
 			return "", nil
 		}
 		return s.call(ctx, tx, function, args...)
@@ -85,10 +97,6 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 }
 
 func (s *Service[Tx]) reply(ctx context.Context, tx Tx, command *subscription, reply Message) error {
-	if reference, ok := reply.(pending); ok {
-		_, err := s.call(ctx, tx, "malote.reply_later($1::text)", string(reference))
-		return err
-	}
 	if reply == nil || reply.MessageType() != command.Done && reply.MessageType() != command.Refused {
 		return fail("InvalidReply", "the handler of %s returned %T, which is not among its Replies", command.Type, reply)
 	}
@@ -112,25 +120,16 @@ func (s *Service[Tx]) encode(message Message) ([]any, error) {
 	if strings.TrimSpace(key) == "" {
 		return nil, fail("MissingKey", "the key of %s is blank", t.Type)
 	}
-	data, err := t.codec.Encode(message)
+	data, err := encodeExactly(t.codec, message)
 	return []any{t.Type, string(data), key, nullIfEmpty(t.Topic)}, err
 }
 
-// call runs an SQL function in the caller's transaction.
-func (s *Service[Tx]) call(ctx context.Context, tx Tx, function string, args ...any) (string, error) {
-	current, ok := ctx.Value(scopeKey{}).(scope)
-	if !ok {
-		return s.db.Query(ctx, tx, Query{"SELECT " + function + "::text", args})
+func encodeExactly(codec *payload.Codec, value any) ([]byte, error) {
+	data, err := codec.EncodeExactly(value)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", fail("InvalidPayload", "cannot send %T", value), err)
 	}
-	if own, ok := current.tx.(Tx); !ok || !s.db.Same(own, tx) {
-		return "", fail("WrongTransaction", "a handler must use the transaction that it was given")
-	}
-	// Drivers do not notice a COMMIT or ROLLBACK that is executed as a statement. The call would then commit on its own.
-	result, err := s.db.Query(ctx, tx, Query{"SELECT CASE WHEN pg_current_xact_id_if_assigned() IS NOT NULL THEN " + function + "::text END", args})
-	if err == nil && result == "" {
-		err = fail("WrongTransaction", "the handler has ended its transaction")
-	}
-	return result, err
+	return data, nil
 }
 
 func nullIfEmpty(text string) any {

@@ -246,7 +246,12 @@ func constant(value any) json.RawMessage {
 	if value == nil {
 		return json.RawMessage("null")
 	}
-	text, err := marshal(value)
+	require(reflect.Indirect(reflect.ValueOf(value)).IsValid(), "a saga's constant is a nil %T", value)
+	var text []byte
+	codec, err := payload.For(reflect.TypeOf(value))
+	if err == nil {
+		text, err = codec.Encode(value)
+	}
 	require(err == nil, "a saga's constant of the type %T: %v", value, err)
 	require(!quotedPath.Match(text), "%s would be a constant; write malote.Path(%[1]s)", text)
 	return text

@@ -9,8 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"malote.invalid/malote/internal/payload"
@@ -50,13 +48,12 @@ type Waiting struct {
 
 // Sagas gives access to a saga's instances, by business key. Each change takes effect if tx commits.
 type Sagas[Tx, S any] struct {
-	service   *Service[Tx]
-	name      string
-	version   int
-	key       payload.Field
-	document  string
-	isChecked atomic.Bool
-	warning   sync.Once
+	service      *Service[Tx]
+	name         string
+	version      int
+	key          payload.Field
+	document     string
+	checkedStart optionalFunction
 }
 
 // AddSaga declares a saga for the sidecar to coordinate.
@@ -65,6 +62,7 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 	require(!s.isDeclared, "the saga %s is registered after the service's first use", name)
 	require(s.sagas[name] == nil, "%s already has the saga %s", s.name, name)
 	s.sagas[name] = built.document
+	s.warnOfRisks(reflect.TypeFor[S]())
 	for kind, message := range built.sent {
 		s.Emits(message)
 		// where encoding/json writes null, the coordinator omits the field
@@ -83,30 +81,16 @@ func (s *Sagas[Tx, S]) Start(ctx context.Context, tx Tx, state S) (bool, error) 
 		err = unmarshal(string(data), new(S))
 	}
 	if err != nil {
-		return false, fail("InvalidState", "the state of %s: %v", s.name, err)
+		return false, fail("InvalidState", "the state of %s: %v", s.name, redact(err))
 	}
-	if canCheck, err := s.canCheck(ctx, tx); err != nil {
+	const unchecked = "the saga starts without a comparison with its stored document"
+	if canCheck, err := s.service.has(ctx, tx, &s.checkedStart, "start_checked_saga", unchecked, "saga", s.name); err != nil {
 		return false, err
 	} else if !canCheck {
 		return s.call(ctx, tx, "malote.start_saga($1::text, $2::text, $3::text, $4::int)", string(data), s.version)
 	}
 	result, err := s.service.call(ctx, tx, "malote.start_checked_saga($1::text, $2::text, $3::text)", s.service.name, s.document, string(data))
 	return result == "true", err
-}
-
-// canCheck is false on the schema of 0.4.0, where calling the missing function would abort the caller's transaction.
-func (s *Sagas[Tx, S]) canCheck(ctx context.Context, tx Tx) (bool, error) {
-	if s.isChecked.Load() {
-		return true, nil
-	}
-	exists, err := s.service.call(ctx, tx, "(to_regproc('malote.start_checked_saga') IS NOT NULL)")
-	if exists == "false" {
-		s.warning.Do(func() {
-			s.service.logger().WarnContext(ctx, "malote: the saga starts without a comparison with its stored document; upgrade malote, and run `malote migrate`", "saga", s.name)
-		})
-	}
-	s.isChecked.Store(exists == "true")
-	return exists == "true", err
 }
 
 // Signal returns false if the saga has ended. An unknown key is [ErrNotFound].
@@ -152,9 +136,9 @@ func (s *Sagas[Tx, S]) Cancel(ctx context.Context, tx Tx, key, reason string) (b
 
 // Read returns nil for an unknown key.
 func (s *Sagas[Tx, S]) Read(ctx context.Context, tx Tx, key string) (instance *SagaInstance[S], err error) {
-	row, err := s.service.call(ctx, tx, "coalesce(malote.read_saga($1::text, $2::text, $3::text)::text, 'null')", s.service.name, s.name, key)
+	row, err := s.service.call(ctx, tx, asciiResult("malote.read_saga($1::text, $2::text, $3::text)"), s.service.name, s.name, key)
 	if err == nil {
-		err = json.Unmarshal([]byte(row), &instance)
+		err = readResult(row, &instance)
 	}
 	if err != nil || instance == nil {
 		return nil, err
@@ -179,7 +163,7 @@ func marshal(value any) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	return codec.Encode(value)
+	return encodeExactly(codec, value)
 }
 
 func unmarshal(text string, into any) error {

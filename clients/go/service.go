@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"log/slog"
 	"os"
+	"reflect"
 	"strings"
 	"sync"
 )
@@ -47,13 +48,15 @@ type pipeliner[Tx any] interface {
 // A Service is the [net/http.Handler] to which the sidecar delivers. It is safe for concurrent use.
 type Service[Tx any] struct {
 	settings
-	name        string
-	db          Database[Tx]
-	handlers    map[string]*handler[Tx]
-	emitted     map[string]*emitted
-	sagas       map[string]json.RawMessage
-	declaration func() (body []byte, hash string)
-	isDeclared  bool
+	name         string
+	db           Database[Tx]
+	handlers     map[string]*handler[Tx]
+	emitted      map[string]*emitted
+	sagas        map[string]json.RawMessage
+	declaration  func() (body []byte, hash string)
+	isDeclared   bool
+	checkedReply optionalFunction
+	inspected    map[reflect.Type]bool
 }
 
 type settings struct {
@@ -84,6 +87,7 @@ func Logger(logger *slog.Logger) Option {
 func New[Tx any](name string, db Database[Tx], options ...Option) *Service[Tx] {
 	s := &Service[Tx]{name: name, db: db, handlers: map[string]*handler[Tx]{}, emitted: map[string]*emitted{}, sagas: map[string]json.RawMessage{}}
 	s.settings = settings{verifier: newVerifier(os.Getenv("MALOTE_WEBHOOK_SECRETS")), logger: slog.Default}
+	s.inspected = map[reflect.Type]bool{}
 	s.declaration = sync.OnceValues(s.declare)
 	for _, apply := range options {
 		apply(&s.settings)

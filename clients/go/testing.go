@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"reflect"
 	"slices"
@@ -84,5 +83,5 @@ func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []
 }
 
 func (s *Service[Tx]) queryJSON(ctx context.Context, into any, sql string, args ...any) error {
-	return s.db.Transact(ctx, Query{sql, args}, func(_ Tx, text string) error { return json.Unmarshal([]byte(text), into) }, "")
+	return s.db.Transact(ctx, asciiQuery("SELECT "+asciiResult(sql), args), func(_ Tx, text string) error { return readResult(text, into) }, "")
 }

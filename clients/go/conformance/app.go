@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -10,6 +11,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"go.opentelemetry.io/otel/propagation"
@@ -22,6 +24,8 @@ import (
 type Boom struct{}
 
 func (Boom) Error() string { return "private detail" }
+
+var kept atomic.Value
 
 type app[Tx any] struct {
 	*malote.Service[Tx]
@@ -74,7 +78,12 @@ func (a app[Tx]) plain(w http.ResponseWriter, r *http.Request) {
 
 func (a app[Tx]) create(w http.ResponseWriter, r *http.Request, tx Tx) error {
 	var j job
-	if err := json.NewDecoder(r.Body).Decode(&j); err != nil {
+	body := r.Body
+	if file, _, err := r.FormFile("job"); err == nil {
+		defer file.Close()
+		body = file
+	}
+	if err := json.NewDecoder(body).Decode(&j); err != nil {
 		return err
 	}
 	if err := a.run(r.Context(), tx, j); err != nil {
@@ -83,6 +92,18 @@ func (a app[Tx]) create(w http.ResponseWriter, r *http.Request, tx Tx) error {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Location", "/jobs/"+j.ID)
 	w.WriteHeader(int(j.Number))
+	switch ending := r.Header.Get("X-Ending"); ending {
+	case "handled":
+		return Boom{}
+	case "stream", "broken_stream":
+		fmt.Fprint(w, " ")
+		if err := http.NewResponseController(w).Flush(); err != nil {
+			return err
+		}
+		if ending == "broken_stream" {
+			panic(Boom{})
+		}
+	}
 	return json.NewEncoder(w).Encode(map[string]string{"id": j.ID, "nonce": rand.Text()})
 }
 
@@ -135,7 +156,7 @@ func (a app[Tx]) step(ctx context.Context, tx Tx, j job, step string) error {
 	case "cancel":
 		return write(a.Cancel(ctx, tx, argument))
 	case "send_reply":
-		return write(a.SendReply(ctx, tx, j.Key, accepted{j.result}))
+		return write(a.SendReply(ctx, tx, cmp.Or(argument, j.Key), accepted{j.result}))
 	case "start_saga":
 		return write(a.sagas.Start(ctx, tx, j.result))
 	case "signal_saga":
@@ -172,6 +193,13 @@ func (a app[Tx]) step(ctx context.Context, tx Tx, j job, step string) error {
 		return a.runInNewTransaction(ctx, job{j.result, []string{"publish"}})
 	case "publish_undeclared":
 		return a.Publish(ctx, tx, undeclared{j.result})
+	case "publish_unreadable":
+		return a.Publish(ctx, tx, done{result{j.ID + "\xff", j.Key, j.Number}})
+	case "keep":
+		kept.Store(tx)
+		return nil
+	case "kept":
+		return a.step(ctx, kept.Load().(Tx), j, argument)
 	case "try":
 		_ = a.step(ctx, tx, j, argument)
 		return nil

@@ -12,7 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-	_ "github.com/lib/pq"
+	"github.com/lib/pq"
 
 	"malote.invalid/malote"
 	"malote.invalid/malote/malotepgx"
@@ -48,7 +48,7 @@ func onPgx(url string, hasPooler bool) http.Handler {
 }
 
 func onSQL(url string) http.Handler {
-	db := must(sql.Open("postgres", url))
+	db := sql.OpenDB(malotesql.Guard(must(pq.NewConnector(url))))
 	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
 	return app[*sql.Tx]{

@@ -2,7 +2,6 @@
 package malotepgx
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -11,15 +10,24 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"malote.invalid/malote"
+	"malote.invalid/malote/internal/share"
 )
 
 // Database adapts a pool, in any query mode.
-func Database(pool *pgxpool.Pool) malote.Database[pgx.Tx] { return database{pool} }
+func Database(pool *pgxpool.Pool) malote.Database[pgx.Tx] { return database{pool, share.Of(pool)} }
 
-type database struct{ pool *pgxpool.Pool }
+type database struct {
+	pool  *pgxpool.Pool
+	share *share.Share
+}
 
-// Transact sends BEGIN with the first statement, and COMMIT with the last. If that one fails, the server skips the COMMIT.
 func (d database) Transact(ctx context.Context, first malote.Query, work func(pgx.Tx, string) error, last string) error {
+	isHandler := last != ""
+	return d.share.Run(ctx, int(d.pool.Stat().MaxConns()), isHandler, func() error { return d.transact(ctx, first, work, last) })
+}
+
+// transact sends BEGIN with the first statement, and COMMIT with the last. If that one fails, the server skips the COMMIT.
+func (d database) transact(ctx context.Context, first malote.Query, work func(pgx.Tx, string) error, last string) error {
 	var options pgx.TxOptions
 	if last != "" {
 		options.CommitQuery = last + "; COMMIT"
@@ -28,20 +36,18 @@ func (d database) Transact(ctx context.Context, first malote.Query, work func(pg
 	var batch pgx.Batch
 	batch.BeginTx(options)
 	batch.Queue(first.SQL, first.Args...).QueryRow(func(row pgx.Row) error { return row.Scan(&result) })
-	results := d.pool.SendBatch(ctx, &batch)
-	tx := &borrowed{Tx: results.Tx(), ctx: ctx}
-	defer tx.Rollback(ctx) // if it fails, pgx closes the connection
+	conn, err := d.pool.Acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Release()
+	results := conn.SendBatch(ctx, &batch)
+	l := &lease{ctx: ctx, conn: conn, root: results.Tx()}
+	defer l.rollback(ctx)
 	if err := results.Close(); err != nil {
 		return err
 	}
-	if err := work(tx, result.String); err != nil {
-		return cmp.Or(tx.err, err)
-	}
-	if tx.flush(); tx.err != nil {
-		return tx.err
-	}
-	tx.isClosed.Store(true)
-	return tx.Tx.Commit(ctx)
+	return l.commit(work(&borrowed{l.root, l}, result.String))
 }
 
 func (database) Query(ctx context.Context, tx pgx.Tx, query malote.Query) (string, error) {

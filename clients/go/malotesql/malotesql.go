@@ -7,15 +7,24 @@ import (
 	"errors"
 
 	"malote.invalid/malote"
+	"malote.invalid/malote/internal/share"
 )
 
 // Database adapts a pool of any PostgreSQL driver.
-func Database(db *sql.DB) malote.Database[*sql.Tx] { return database{db} }
+func Database(db *sql.DB) malote.Database[*sql.Tx] { return database{db, share.Of(db)} }
 
-type database struct{ db *sql.DB }
+type database struct {
+	db    *sql.DB
+	share *share.Share
+}
 
 func (d database) Transact(ctx context.Context, first malote.Query, work func(*sql.Tx, string) error, last string) error {
-	tx, err := d.db.BeginTx(ctx, nil)
+	isHandler := last != ""
+	return d.share.Run(ctx, d.db.Stats().MaxOpenConnections, isHandler, func() error { return d.transact(ctx, first, work, last) })
+}
+
+func (d database) transact(ctx context.Context, first malote.Query, work func(*sql.Tx, string) error, last string) error {
+	tx, err := d.db.BeginTx(context.WithValue(ctx, guardKey{}, true), nil)
 	if err != nil {
 		return err
 	}
@@ -36,6 +45,9 @@ func (d database) Transact(ctx context.Context, first malote.Query, work func(*s
 }
 
 func (database) Query(ctx context.Context, tx *sql.Tx, query malote.Query) (string, error) {
+	if tx == nil {
+		return "", errors.New("malote: the transaction is nil; begin one, such as with GORM's Transaction")
+	}
 	var result sql.NullString
 	if err := tx.QueryRowContext(ctx, query.SQL, query.Args...).Scan(&result); err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return "", err
