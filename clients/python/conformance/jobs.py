@@ -2,9 +2,10 @@
 
 import asyncio
 import json
+import math
 import os
 import socket
-from collections.abc import Callable, Coroutine
+from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass
@@ -50,6 +51,7 @@ class Due(Result, type="job.due.v1"): ...
 class Undeclared(Result, type="job.undeclared.v1"): ...
 class Signal(Result, type="job.signal.v1"): ...
 class Boom(Exception): ...
+class Handled(Exception): ...
 # fmt: on
 
 
@@ -62,6 +64,8 @@ class Jobs:
     insert: Callable[[Any, dict[str, Any]], object]
     execute: Callable[[Any, str], object]
     publish_elsewhere: Callable[[Message], object]
+    has_transaction_objects: bool = True
+    kept: Any = None
 
     def __post_init__(self) -> None:
         service = self.service
@@ -111,8 +115,8 @@ class Jobs:
                 return self.insert(tx, {**row, "key": str(id)})
             case ["cancel", id]:
                 return self.insert(tx, {**row, "key": json.dumps(await resolve(self.service.cancel(tx, id)))})
-            case ["send_reply"]:
-                return write(self.service.send_reply(tx, job.key, Accepted(**fields)))
+            case ["send_reply", *reference]:
+                return write(self.service.send_reply(tx, reference[0] if reference else job.key, Accepted(**fields)))
             case ["start_saga"]:
                 return write(self.sagas.start(tx, Result(**fields)))
             case ["signal_saga"]:
@@ -140,6 +144,15 @@ class Jobs:
                 return self.publish_elsewhere(Done(**fields))
             case ["publish_undeclared"]:
                 return self.service.publish(tx, Undeclared(**fields))
+            case ["publish_unreadable"]:
+                return self.service.publish(tx, Done(**fields).model_copy(update={"number": math.inf}))
+            case ["keep"]:
+                self.kept = tx
+                return None
+            case ["kept", inner]:
+                if not self.has_transaction_objects:
+                    raise Boom("private detail")
+                return self.steps(job, [inner], self.kept)
             case ["try", inner]:
                 with suppress(Exception):
                     await self.steps(job, [inner], tx)
@@ -171,8 +184,19 @@ def continue_trace(headers: Any) -> AbstractContextManager[object]:
     return trace.use_span(trace.get_current_span(propagate.extract(headers)))
 
 
-def receipt(job: Job) -> tuple[dict[str, str], int, dict[str, str]]:
-    return {"id": job.id, "nonce": str(uuid4())}, job.number, {"Location": f"/jobs/{job.id}"}
+def receipt(job: Job, ending: str | None) -> tuple[str | Iterator[str], int, dict[str, str]]:
+    body = json.dumps({"id": job.id, "nonce": str(uuid4())})
+
+    def chunks() -> Iterator[str]:
+        yield body[:5]
+        if ending == "broken_stream":
+            raise Boom("private detail")
+        yield body[5:]
+
+    if ending == "handled":
+        raise Handled
+    headers = {"Location": f"/jobs/{job.id}", "Content-Type": "application/json"}
+    return chunks() if ending in ("stream", "broken_stream") else body, job.number, headers
 
 
 def listen() -> socket.socket:
@@ -182,5 +206,5 @@ def listen() -> socket.socket:
 
 
 async def serve(app: Any) -> None:
-    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(16))
+    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(24))
     await uvicorn.Server(uvicorn.Config(app, log_level="warning")).serve([listen()])

@@ -9,7 +9,9 @@ import waitress
 from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from django.db import connection, connections, models
-from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseBase, StreamingHttpResponse
+from django.template import engines
+from django.template.response import TemplateResponse
 from django.urls import path
 from django.views.decorators.csrf import csrf_exempt
 from jobs import DATABASE_URL, Job, Jobs, continue_trace, listen, receipt
@@ -19,12 +21,13 @@ from malote.django import Database, idempotent, middleware
 
 url = urlsplit(DATABASE_URL)
 address = {"HOST": url.hostname, "PORT": url.port, "USER": url.username, "PASSWORD": url.password, "NAME": url.path[1:]}
-database = {"ENGINE": "django.db.backends.postgresql", "ATOMIC_REQUESTS": True, "CONN_MAX_AGE": None, **address}
+database = {"ENGINE": "django.db.backends.postgresql", "ATOMIC_REQUESTS": True, **address}
 settings.configure(
     SECRET_KEY=secrets.token_hex(),
     ALLOWED_HOSTS=["127.0.0.1"],
     ROOT_URLCONF=__name__,
-    DATABASES={"default": database},
+    DATABASES={"default": {**database, "OPTIONS": {"pool": {"max_size": 10}}}},
+    TEMPLATES=[{"BACKEND": "django.template.backends.django.DjangoTemplates"}],
     SECURE_SSL_REDIRECT=True,
     SECURE_REDIRECT_EXEMPT=["^(plain|jobs)$"],
     MIDDLEWARE=[
@@ -70,11 +73,15 @@ def plain(request: HttpRequest) -> HttpResponse:
 
 @csrf_exempt
 @idempotent(service, caller=lambda request: request.headers.get("X-Caller"))
-def create(request: HttpRequest) -> HttpResponse:
-    job = Job.model_validate_json(request.body)
+def create(request: HttpRequest) -> HttpResponseBase:
+    file, ending = request.FILES.get("job"), request.headers.get("X-Ending")
+    job = Job.model_validate_json(file.read() if file else request.body)
     jobs.run(job, connection)
-    body, status, headers = receipt(job)
-    return JsonResponse(body, status=status, headers=headers)
+    body, status, headers = receipt(job, ending)
+    if ending == "callback":
+        template = engines["django"].from_string("{{ body|safe }}")
+        return TemplateResponse(request, template, {"body": body}, status=status, headers=headers)
+    return (HttpResponse if isinstance(body, str) else StreamingHttpResponse)(body, status=status, headers=headers)
 
 
 jobs = Jobs(
@@ -83,6 +90,7 @@ jobs = Jobs(
     lambda _, row: Entry(**row).save(),
     lambda tx, sql: tx.cursor().execute(sql),
     publish_elsewhere,
+    has_transaction_objects=False,
 )
 urlpatterns = [path("plain", plain), path("jobs", create)]
-waitress.serve(get_wsgi_application(), sockets=[listen()], threads=10)
+waitress.serve(get_wsgi_application(), sockets=[listen()], threads=24, connection_limit=256)

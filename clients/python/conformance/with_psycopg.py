@@ -3,9 +3,10 @@
 import asyncio
 from typing import Annotated
 
+from asgi_jobs import EXCEPTION_HANDLERS, read_job, respond
 from fastapi import Depends, FastAPI, Request
-from fastapi.responses import JSONResponse
-from jobs import DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, receipt, serve
+from fastapi.responses import Response
+from jobs import DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, serve
 from psycopg import Connection
 from psycopg_pool import ConnectionPool
 
@@ -15,7 +16,7 @@ from malote.psycopg import Database
 
 pool = ConnectionPool(DATABASE_URL, max_size=10, kwargs={**PSYCOPG_OPTIONS, "autocommit": True}, open=True)
 service = Service("conformance", Database(pool))
-app = FastAPI()
+app = FastAPI(exception_handlers=EXCEPTION_HANDLERS)
 mount(app, service)
 
 
@@ -35,9 +36,13 @@ def plain(job: Job, request: Request) -> None:
 
 
 @app.post("/jobs")
-def create(job: Job, tx: Annotated[Connection, Depends(idempotent(service, caller=caller))]) -> JSONResponse:
+def create(
+    request: Request,
+    job: Annotated[Job, Depends(read_job)],
+    tx: Annotated[Connection, Depends(idempotent(service, caller=caller))],
+) -> Response:
     jobs.run(job, tx)
-    return JSONResponse(*receipt(job))
+    return respond(job, request)
 
 
 jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), Connection.execute, publish_elsewhere)

@@ -3,9 +3,10 @@
 import asyncio
 from typing import Annotated
 
+from asgi_jobs import EXCEPTION_HANDLERS, read_job, respond
 from fastapi import Depends, FastAPI, Request
-from fastapi.responses import JSONResponse
-from jobs import DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, receipt, serve
+from fastapi.responses import Response
+from jobs import DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, serve
 from psycopg import AsyncConnection
 from psycopg_pool import AsyncConnectionPool
 
@@ -15,7 +16,7 @@ from malote.psycopg import AsyncDatabase
 
 pool = AsyncConnectionPool(DATABASE_URL, max_size=10, kwargs=PSYCOPG_OPTIONS, open=False)
 service = AsyncService("conformance", AsyncDatabase(pool))
-app = FastAPI()
+app = FastAPI(exception_handlers=EXCEPTION_HANDLERS)
 mount(app, service)
 
 
@@ -36,9 +37,13 @@ async def plain(job: Job, request: Request) -> None:
 
 
 @app.post("/jobs")
-async def create(job: Job, tx: Annotated[AsyncConnection, Depends(idempotent(service, caller=caller))]) -> JSONResponse:
+async def create(
+    request: Request,
+    job: Annotated[Job, Depends(read_job)],
+    tx: Annotated[AsyncConnection, Depends(idempotent(service, caller=caller))],
+) -> Response:
     await jobs.run(job, tx)
-    return JSONResponse(*receipt(job))
+    return respond(job, request)
 
 
 async def main() -> None:

@@ -2,9 +2,9 @@
 
 import entry
 import waitress
-from flask import Flask, request
+from flask import Flask, redirect, request
 from flask.typing import ResponseReturnValue
-from jobs import DATABASE_URL, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, listen, receipt
+from jobs import DATABASE_URL, PSYCOPG_OPTIONS, Handled, Job, Jobs, continue_trace, listen, receipt
 from sqlalchemy import create_engine, make_url
 from sqlalchemy.orm import Session, sessionmaker
 
@@ -18,6 +18,7 @@ sessions = sessionmaker(engine, autoflush=False)
 service = Service("conformance", Database(sessions))
 app = Flask(__name__)
 mount(app, service)
+app.register_error_handler(Handled, lambda _: redirect("/", 303))
 
 
 def publish_elsewhere(message: Message) -> None:
@@ -35,10 +36,10 @@ def plain() -> ResponseReturnValue:
 @app.post("/jobs")
 @idempotent(service, caller=lambda: request.headers.get("X-Caller"))
 def create(tx: Session) -> ResponseReturnValue:
-    job = Job.model_validate(request.json)
+    job = Job.model_validate_json(request.files["job"].read() if request.files else request.data)
     jobs.run(job, tx)
-    return receipt(job)
+    return receipt(job, request.headers.get("X-Ending"))
 
 
 jobs = Jobs(service, engine, entry.insert, entry.execute, publish_elsewhere)
-waitress.serve(app, sockets=[listen()], threads=10)
+waitress.serve(app, sockets=[listen()], threads=24, connection_limit=256)

@@ -3,13 +3,14 @@
 import asyncio
 
 import entry
-from jobs import DATABASE_URL, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, receipt, serve
+from asgi_jobs import EXCEPTION_HANDLERS, read_job, respond
+from jobs import DATABASE_URL, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, serve
 from sqlalchemy import make_url
 from sqlalchemy.ext.asyncio import async_sessionmaker, create_async_engine
 from starlette.applications import Starlette
 from starlette.middleware import Middleware
 from starlette.requests import Request
-from starlette.responses import JSONResponse, Response
+from starlette.responses import Response
 from starlette.routing import Route
 
 from malote import AsyncService, Message
@@ -37,11 +38,12 @@ async def plain(request: Request) -> Response:
 
 async def create(request: Request) -> Response:
     tx = await idempotent(service, request.scope, request.headers.get("X-Caller"))
-    job = Job.model_validate_json(await request.body())
+    job = await read_job(request)
     await jobs.run(job, tx)
-    return JSONResponse(*receipt(job))
+    return respond(job, request)
 
 
 jobs = Jobs(service, engine, entry.insert, entry.execute, publish_elsewhere)
 routes = [Route("/plain", plain, methods=["POST"]), Route("/jobs", create, methods=["POST"])]
-asyncio.run(serve(Starlette(routes=routes, middleware=[Middleware(Events, service), Middleware(Idempotency)])))
+middleware = [Middleware(Events, service), Middleware(Idempotency)]
+asyncio.run(serve(Starlette(routes=routes, middleware=middleware, exception_handlers=EXCEPTION_HANDLERS)))

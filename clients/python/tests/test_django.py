@@ -1,5 +1,5 @@
 from base64 import b64encode
-from collections.abc import Iterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import suppress
 from typing import Any
 from uuid import uuid4
@@ -9,9 +9,9 @@ import pytest
 from asgiref.sync import async_to_sync, sync_to_async
 from django.conf import settings
 from django.core.management import call_command
-from django.db import IntegrityError, connection, models, transaction
-from django.http import HttpRequest, HttpResponse
-from django.test import AsyncClient, Client, RequestFactory, TestCase
+from django.db import IntegrityError, connection, connections, models, transaction
+from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
+from django.test import AsyncClient, Client, RequestFactory, TestCase, override_settings
 from django.urls import path
 from django.utils.decorators import method_decorator
 from django.views import View
@@ -29,7 +29,10 @@ settings.configure(
     PASSWORD_HASHERS=["django.contrib.auth.hashers.MD5PasswordHasher"],
     ROOT_URLCONF=__name__,
     INSTALLED_APPS=["django.contrib.auth", "django.contrib.contenttypes", "django.contrib.sessions"],
-    DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "ATOMIC_REQUESTS": True}},
+    DATABASES={
+        "default": {"ENGINE": "django.db.backends.postgresql", "ATOMIC_REQUESTS": True},
+        "audit": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"},
+    },
     MIDDLEWARE=[
         f"{__name__}.events",
         "django.middleware.security.SecurityMiddleware",
@@ -219,6 +222,99 @@ def test_the_endpoint_takes_any_path_but_that_of_a_view(spelling: str) -> None:
 def test_publish_needs_an_atomic_block() -> None:
     with pytest.raises(UsageError, match="autocommit"):
         service.publish(connection, Confirmed())
+
+
+@pytest.mark.parametrize("style", ["method", "adapted", "dispatch"])
+def test_an_async_class_streams_its_response_once(db: Tx, style: str) -> None:
+    async def chunks() -> AsyncIterator[str]:
+        await Order(id="a").asave(force_insert=True)
+        yield "a"
+
+    async def create(self: View, request: HttpRequest) -> StreamingHttpResponse:
+        return StreamingHttpResponse(chunks())
+
+    class Orders(View):
+        put = create
+        post = idempotent(service)(create) if style == "method" else create
+
+    if style != "method":
+        method_decorator(idempotent(service), "post" if style == "adapted" else "dispatch")(Orders)
+
+    async def send() -> bytes:
+        view: Any = Orders.as_view()
+        response = await view(RequestFactory().post("/", headers=key))
+        return b"".join([chunk async for chunk in response] if response.streaming else response)
+
+    key = new_key()
+    assert ([async_to_sync(send)() for _ in range(2)], orders(db)) == ([b"a", b"a"], ["a"])
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_ninja_validates_a_response_before_the_commit(db: Tx, is_async: bool) -> None:
+    from ninja import NinjaAPI
+
+    def create(request: HttpRequest, order: "Placed", response: HttpResponse) -> object:
+        Order(id=order.order).save(force_insert=True)
+        response["Location"] = "/a"
+        return {"order": order.order or None, "private": 1}
+
+    async def create_async(request: HttpRequest, order: Placed, response: HttpResponse) -> object:
+        return await sync_to_async(create)(request, order, response)
+
+    api, key = NinjaAPI(auth=lambda _: "partner", urls_namespace=uuid4().hex), new_key()
+    once = idempotent(service, caller=lambda request: vars(request)["auth"])
+    api.post("/orders", response={201: Placed}, url_name="orders")(once(create_async if is_async else create))
+    [view] = (each.callback for each in api.urls[0] if getattr(each, "name", "") == "orders")
+    assert view
+    for _ in range(2):
+        sent = view(RequestFactory().post("/orders", {"order": "a"}, "application/json", headers=key))
+        assert (sent.status_code, sent["Location"], sent.content) == (201, "/a", b'{"order": "a"}')
+    with pytest.raises(ValueError, match="validation error"):
+        view(RequestFactory().post("/orders", {"order": ""}, "application/json", headers=new_key()))
+    assert orders(db) == ["a"]
+
+
+def test_an_exception_that_rest_framework_redirects_commits_nothing(db: Tx) -> None:
+    from rest_framework.views import APIView
+
+    class Orders(APIView):
+        def get_exception_handler(self) -> Any:
+            return lambda *_: HttpResponse(status=303)
+
+        def post(self, request: Any) -> None:
+            Order(id="a").save()
+            raise LookupError
+
+    view = idempotent(service, caller=lambda _: "ada")(Orders.as_view())  # type: ignore[no-untyped-call]
+    assert (rest_post(view, new_key(), "ada", "a").status_code, orders(db)) == (303, [])
+
+
+def test_nothing_commits_after_a_rollback_statement(db: Tx) -> None:
+    statements, own = ["ROLLBACK", "INSERT INTO orders VALUES ('a')", "COMMIT"], Service("shop", Database())
+    own.on(Placed)(lambda event, tx: [tx.cursor().execute(sql) for sql in statements])
+    with pytest.raises(transaction.TransactionManagementError):
+        deliver(own, Placed())
+    assert orders(db) == []
+
+
+def test_a_signal_publishes_and_a_routed_write_is_reported(caplog: pytest.LogCaptureFixture) -> None:
+    class Router:
+        def db_for_write(self, model: object, **hints: object) -> str:
+            return "audit"
+
+    def announce(**_: object) -> None:
+        own.publish(connection, Confirmed())
+
+    own = Service("shop", Database())
+    own.on(Placed, emits=[Confirmed])(lambda event, tx: Order(id="a").save())
+    connections["audit"].cursor().execute("CREATE TABLE orders (id text)")
+    models.signals.post_save.connect(announce)
+    try:
+        with override_settings(DATABASE_ROUTERS=[Router()]):
+            assert deliver(own, Placed()).published == [Confirmed()]
+    finally:
+        models.signals.post_save.disconnect(announce)
+    assert "'audit' is outside" in caplog.text
 
 
 class TestInOneTransaction(TestCase):

@@ -1,9 +1,14 @@
+import traceback
+from typing import Any
+from uuid import uuid4
+
 import pytest
-from shop import Confirmed, Order, Placed, Tx, orders
-from sqlalchemy import NullPool, create_engine, make_url, text
+from shop import Base, Confirmed, Order, Placed, Tx, orders
+from sqlalchemy import Engine, NullPool, create_engine, event, make_url, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.ext.asyncio import AsyncSession, async_sessionmaker, create_async_engine
-from sqlalchemy.orm import sessionmaker
+from sqlalchemy.orm import Session, sessionmaker
+from sqlalchemy.util import await_only
 
 from malote import AsyncService, Service, UsageError
 from malote.sqlalchemy import AsyncDatabase, Database
@@ -37,3 +42,88 @@ async def test_no_flush_commits_after_a_rollback_statement(url: str, db: Tx, dri
         with pytest.raises((UsageError, DBAPIError)):
             await deliver(service, Placed(), outer if is_nested else None)
     assert orders(db) == []
+
+
+def engine_for(url: str) -> Engine:
+    return create_engine(make_url(url).set(drivername="postgresql+psycopg"), poolclass=NullPool)
+
+
+@pytest.mark.parametrize(
+    "sql", ["SELECT '(update x)' FROM orders", "/* a */ INSERT INTO orders VALUES ('b')", "SELECT lo_create(0)"]
+)
+def test_a_second_connection_may_only_read(url: str, db: Tx, sql: str) -> None:
+    primary, replica = engine_for(url), engine_for(url)
+
+    class Routing(Session):
+        def get_bind(self, *args: Any, **kwargs: Any) -> Engine:
+            return primary if self._flushing else replica
+
+    service = Service("shop", Database(sessionmaker(class_=Routing)))
+
+    @service.on(Placed, emits=[Confirmed])
+    def confirm(event: Placed, tx: Session) -> None:
+        tx.add(Order(id="a"))
+        tx.execute(text(sql))
+        service.publish(tx, Confirmed())
+
+    if "FROM" in sql:
+        assert (deliver(service, Placed()).published, orders(db)) == ([Confirmed()], ["a"])
+    else:
+        with pytest.raises(UsageError, match="second connection"):
+            deliver(service, Placed())
+        assert orders(db) == []
+
+
+def test_several_binds_need_the_engine(url: str, db: Tx) -> None:
+    def handle(database: Database, order: str) -> None:
+        service = Service("shop", database)
+        service.on(Placed)(lambda event, tx: tx.add(Order(id=order)))
+        deliver(service, Placed())
+
+    engine = engine_for(url)
+    several = sessionmaker(binds={Order: engine, Base: engine_for(url)})
+    handle(Database(sessionmaker(binds={Base: engine})), "a")
+    handle(Database(several, engine=engine), "b")
+    with pytest.raises(UsageError, match="engine="):
+        handle(Database(several), "c")
+    assert orders(db) == ["a", "b"]
+
+
+def test_a_test_can_supply_its_own_session(url: str, db: Tx) -> None:
+    with engine_for(url).connect() as connection:
+        connection.begin()
+        session = Session(connection, join_transaction_mode="create_savepoint")
+        service = Service("shop", Database(lambda: session))
+        service.on(Placed)(lambda event, tx: tx.add(Order(id=event.order)))
+        for order in "ab":
+            deliver(service, Placed(order=order))
+            assert session.get(Order, order)
+    assert orders(db) == []
+
+
+@pytest.mark.parametrize("hook", ["before_flush", "after_flush", "after_insert"])
+def test_a_flush_hook_can_publish(url: str, db: Tx, hook: str) -> None:
+    sessions, is_of_mapper = sessionmaker(engine_for(url)), hook == "after_insert"
+    service = Service("shop", Database(sessions))
+    service.on(Placed, emits=[Confirmed])(lambda event, tx: tx.add(Order(id="a")))
+
+    @event.listens_for(Order if is_of_mapper else sessions, hook, once=True)
+    def publish(*args: Any) -> None:
+        service.publish(args[is_of_mapper], Confirmed())
+
+    assert deliver(service, Placed()).published == [Confirmed()]
+
+
+@pytest.mark.anyio
+async def test_an_async_service_publishes_in_a_hook_and_on_a_connection(url: str, db: Tx) -> None:
+    engine = create_async_engine(make_url(url).set(drivername="postgresql+asyncpg"), poolclass=NullPool)
+    service, private = AsyncService("shop", AsyncDatabase(async_sessionmaker(engine))), uuid4().hex
+    service.on(Placed, emits=[Confirmed])(lambda event, tx: tx.add(Order(id="a")))
+    event.listen(Order, "after_insert", lambda _, tx, order: await_only(service.publish(tx, Confirmed())), once=True)
+    assert (await deliver(service, Placed())).published == [Confirmed()]
+    async with engine.connect() as connection:
+        await service.publish(connection, Confirmed())
+        await connection.execute(text("SET TRANSACTION READ ONLY"))
+        with pytest.raises(DBAPIError, match="read-only") as raised:
+            await service.publish(connection, Confirmed(order=private))
+    assert private not in "".join(traceback.format_exception(raised.value))

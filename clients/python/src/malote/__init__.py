@@ -1,6 +1,6 @@
 """Event handlers, an outbox, sagas and idempotent requests for a service beside a malote sidecar."""
 
-from ._errors import Defer, NotFound, Reject, UsageError
+from ._errors import Defer, NotFound, Reject, UnknownSignal, UsageError
 from ._handler import Delivery, Pending, delivery
 from ._message import Message
 from ._service import AsyncService, Service
@@ -17,6 +17,7 @@ __all__ = [
     "Saga",
     "Service",
     "Undo",
+    "UnknownSignal",
     "UsageError",
     "delivery",
 ]

@@ -3,8 +3,10 @@
 The protocol is written as coroutines. Over a blocking driver they never suspend, so `run` needs no event loop.
 """
 
+import logging
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine
 from contextlib import AbstractAsyncContextManager, AbstractContextManager, asynccontextmanager
+from copy import copy
 from typing import Any, Generic, Protocol, TypeVar, cast
 
 from ._errors import UsageError
@@ -32,6 +34,13 @@ class AsyncAdapter(Protocol[Tx]):
     async def connection(self, tx: object) -> object | None: ...
 
 
+class BareConnection(Protocol):
+    """SQLAlchemy's Connection or AsyncConnection, which can publish in place of a session."""
+
+    @property
+    def exec_driver_sql(self) -> object: ...
+
+
 class Blocking(Generic[Tx]):
     """Presents an Adapter as an AsyncAdapter."""
 
@@ -48,6 +57,19 @@ class Blocking(Generic[Tx]):
 
     async def connection(self, tx: object) -> object | None:
         return self.adapter.connection(tx)
+
+
+def adapter_of(database: object) -> Any:
+    return database.adapter if isinstance(database, Blocking) else database
+
+
+def on_session(database: AsyncAdapter[Tx], session: Tx) -> AsyncAdapter[Tx]:
+    """Returns a copy of the adapter that continues and commits the transaction of the application's session."""
+    if not hasattr(adapter_of(database), "_shared_session"):
+        raise UsageError("session= needs an adapter of malote.sqlalchemy or malote.psycopg")
+    adapter = copy(adapter_of(database))
+    adapter._shared_session = session
+    return Blocking(adapter) if isinstance(database, Blocking) else adapter
 
 
 def run(coroutine: Coroutine[Any, Any, T]) -> T:
@@ -86,3 +108,34 @@ def sqlstate(error: BaseException | None) -> str | None:
     if error is None:
         return None
     return getattr(error, "sqlstate", None) or getattr(error, "pgcode", None) or sqlstate(error.__cause__)
+
+
+def as_text(value: Any) -> Any:
+    """A driver returns bytes for SQL_ASCII, or if it is configured to."""
+    return str(value, "utf-8") if isinstance(value, bytes | memoryview) else value
+
+
+async def finish(database: AsyncAdapter[Tx], tx: Tx, sql: str, *args: str) -> None:
+    """Runs the statement that permits the commit."""
+    try:
+        await database.query(tx, sql, *args)
+    except Exception as error:
+        if sqlstate(error) == "42501" and "malote" in str(error).partition("\n")[0]:
+            raise UsageError("after SET ROLE, restore the role before returning, or give it malote's grants") from error
+        raise
+
+
+class OptionalFunction:
+    """An SQL function that an older schema lacks. Calling it there would abort the caller's transaction."""
+
+    def __init__(self, name: str, consequence: str) -> None:
+        self._sql, self._consequence = f"SELECT (to_regproc('malote.{name}') IS NOT NULL)::text", consequence
+        self._exists: bool | None = None
+
+    async def exists(self, database: AsyncAdapter[Tx], tx: Tx) -> bool:
+        if not self._exists:
+            exists = await database.query(tx, self._sql) == "true"
+            if not exists and self._exists is None:
+                logging.getLogger("malote").warning("%s; upgrade malote, and run `malote migrate`", self._consequence)
+            self._exists = exists
+        return self._exists

@@ -11,20 +11,28 @@ from ._errors import Defer, Reject
 from ._handler import Delivery, Incoming
 from ._http import MAX_BODY_BYTES, Request, Response
 from ._message import parse_float
+from ._redaction import redact
 from ._service import BaseService
 
 logger = logging.getLogger("malote")
 
 
-async def respond(service: BaseService[Any], request: Request) -> Response:
-    response = await _route(service, request)
+async def respond(service: BaseService[Any], request: Request, *, occupies_worker: bool = False) -> Response:
+    began, queued = time.monotonic(), 0.0
+    routed = _route(service, request)
+    if isinstance(routed, Response):
+        response = routed
+    else:
+        response, queued = await _deliver(service, routed), routed[0].queued
+    if occupies_worker:
+        response.headers.append(("Malote-Elapsed", str(int((time.monotonic() - began - queued) * 1000))))
     response.headers.append(("Malote-Declaration", service._declaration_and_digest()[1]))
     if response.status != 204 and request.method != "HEAD":
         response.headers.append(("Content-Length", str(len(response.body))))
     return response
 
 
-async def _route(service: BaseService[Any], request: Request) -> Response:
+def _route(service: BaseService[Any], request: Request) -> Response | list[Incoming]:
     if request.method == "HEAD":
         return Response(200)
     if request.method not in ("GET", "POST"):
@@ -38,11 +46,10 @@ async def _route(service: BaseService[Any], request: Request) -> Response:
     if request.method == "GET":
         return Response(200, [("Content-Type", "application/json")], service._declaration_and_digest()[0])
     try:
-        events = parse(request)
+        return parse(request)
     except (ValueError, RecursionError):
         logger.warning("%s refused a request: its body is not a CloudEvent or a batch of one type", service.name)
         return Response(400)
-    return await _deliver(service, events)
 
 
 async def _deliver(service: BaseService[Any], events: list[Incoming]) -> Response:
@@ -55,7 +62,7 @@ async def _deliver(service: BaseService[Any], events: list[Incoming]) -> Respons
         return Response(409, [("Retry-After", str(max(1, math.ceil(defer.delay.total_seconds()))))])
     except Exception as error:
         which = f"in a batch of {len(events)}" if first.position else first.delivery.id
-        logger.exception("%s failed to handle %s %s", service.name, first.delivery.type, which)
+        logger.error("%s failed to handle %s %s", service.name, first.delivery.type, which, exc_info=redact(error))
         return Response(500, [("Malote-Error", _header_value(type(error).__name__))])
     return Response(409 if first.position and not is_admitted else 204)
 

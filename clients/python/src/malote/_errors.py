@@ -23,3 +23,7 @@ class NoHandler(UsageError):
 
 class NotFound(LookupError):
     """No saga has the key, or no command is pending under the reference. The transaction is aborted."""
+
+
+class UnknownSignal(UsageError):
+    """The version of the saga that has the key never waits for this type of signal. The transaction is aborted."""

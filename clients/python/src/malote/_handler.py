@@ -2,15 +2,18 @@
 
 import inspect
 import json
+import time
 from collections.abc import Callable, Coroutine, Mapping, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any
 
 from . import _tracing
-from ._database import AsyncAdapter, Blocking, T, Tx, transact
+from ._database import AsyncAdapter, Blocking, T, Tx, finish, transact
 from ._errors import UsageError
 from ._message import Message, decode, encode, routing
+from ._pending import Deferral, reply_keys
+from ._slots import capacity_of, take_slot
 
 
 @dataclass(frozen=True)
@@ -37,6 +40,8 @@ class Incoming:
     """Set while its handler runs."""
     calls: list[Coroutine[Any, Any, object]] = field(default_factory=list)
     """The calls of the service that its handler has to await."""
+    queued: float = 0
+    """The seconds for which it waited for a slot in the pool."""
 
 
 current: ContextVar[Incoming | None] = ContextVar("malote", default=None)
@@ -69,6 +74,7 @@ class Handler:
     call: Callable[..., Any] | None
     replies: tuple[type[Message], ...]
     declaration: dict[str, Any]
+    deferral: Deferral = field(default_factory=Deferral)
 
     async def handle(self, database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None = None) -> bool:
         """Returns whether the events were admitted."""
@@ -88,20 +94,27 @@ class Handler:
                 return False
             for event, message in zip(events, messages, strict=True):
                 event.connection = await database.connection(tx)
-                await self._reply(database, tx, await _invoke(database, event, self.function, message, *results, tx))
-            await database.query(tx, "SELECT malote.finish_handler()::text")
+                reply = await _invoke(database, event, self.function, message, *results, tx)
+                await self._reply(database, tx, message, reply)
+            await finish(database, tx, "SELECT malote.finish_handler()::text")
             return True
 
-        return await transact(database, outer, work, commit_if=bool)
+        capacity, began = capacity_of(database) if outer is None else None, time.monotonic()
+        try:
+            slot = await take_slot(capacity, may_block=isinstance(database, Blocking), is_handler=True)
+        finally:
+            first.queued = time.monotonic() - began
+        with slot:
+            return await transact(database, outer, work, commit_if=bool)
 
-    async def _reply(self, database: AsyncAdapter[Tx], tx: Tx, reply: Any) -> None:
+    async def _reply(self, database: AsyncAdapter[Tx], tx: Tx, command: Message, reply: Any) -> None:
         if type(reply) in self.replies:
             sql, route = "SELECT malote.reply(%s::text, %s::text, NULL::text, %s::text)::text", routing(type(reply))
             await database.query(tx, sql, route.type, encode(reply), route.topic)
         elif isinstance(reply, Pending):
             if not self.replies:
                 raise UsageError(f"the handler of {self.model.__name__} returned Pending, but answers no command")
-            await database.query(tx, "SELECT malote.reply_later(%s::text)::text", reply.reference)
+            await self.deferral.store(database, tx, reply.reference, reply_keys(command, self.replies))
         elif self.replies:
             expected = " or ".join(model.__name__ for model in self.replies)
             raise UsageError(f"the handler of {self.model.__name__} must return {expected}, not {type(reply).__name__}")

@@ -27,6 +27,8 @@ class Response:
     status: int
     headers: list[tuple[str, str]] = field(default_factory=list)
     body: bytes = b""
+    is_failure: bool = False
+    """Whether the route has failed, whatever the status says. Nothing then commits, and nothing is stored."""
 
 
 def target(path: str, query: bytes) -> str:

@@ -5,10 +5,11 @@ from base64 import b64decode, b64encode
 from collections.abc import Awaitable, Callable
 from uuid import UUID
 
-from ._database import Tx, transact
+from ._database import AsyncAdapter, Tx, finish, on_session, transact
 from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response
-from ._service import BaseService
+from ._service import Service
+from ._slots import capacity_of, take_slot
 
 Caller = str | int | UUID | None
 
@@ -16,11 +17,32 @@ _BEGIN = "SELECT malote.begin_request(%s::text, %s::text, %s::text, %s::text, de
 _FINISH = "SELECT malote.finish_request(%s::text::int, %s::text::json, decode(%s, 'base64'))::text"
 
 
+class _Failed(Exception):
+    """Rolls back the request's key with its work."""
+
+
 async def run_once(
-    service: BaseService[Tx], request: Request, caller: Caller, route: Callable[[Tx], Awaitable[Response]]
+    service: Service[Tx],
+    request: Request,
+    caller: Caller,
+    route: Callable[[Tx], Awaitable[Response]],
+    session: Tx | None = None,
 ) -> Response | None:
     """Returns None if the route's own response may be sent, or else the replay or error to send instead."""
-    database = service._database
+    if session is not None:
+        # it may have a connection already, so it must not wait for a slot
+        return await run_in_slot(service.name, on_session(service._database, session), request, caller, route)
+    with await take_slot(capacity_of(service._database), may_block=True):
+        return await run_in_slot(service.name, service._database, request, caller, route)
+
+
+async def run_in_slot(
+    service: str,
+    database: AsyncAdapter[Tx],
+    request: Request,
+    caller: Caller,
+    route: Callable[[Tx], Awaitable[Response]],
+) -> Response | None:
     if not isinstance(caller, Caller):
         # the text of an arbitrary object may differ between requests, or be equal for two users
         raise UsageError(f"the caller must be a string, an integer or a UUID, not {type(caller).__name__}")
@@ -29,19 +51,24 @@ async def run_once(
         return Response(413, [("Content-Type", "application/problem+json")], problem)
 
     async def run_route(outer: Tx | None) -> Response:
-        return await transact(database, outer, route, commit_if=lambda response: response.status < 400)
+        return await transact(database, outer, route, commit_if=lambda own: own.status < 400 and not own.is_failure)
 
     async def work(tx: Tx) -> Response | None:
         key = request.headers.get("idempotency-key", request.headers.get("x-idempotency-key"))
         body, scope = b64encode(request.body).decode(), None if caller is None else str(caller)
-        if answer := await database.query(tx, _BEGIN, service.name, key, request.method, request.target, body, scope):
+        if answer := await database.query(tx, _BEGIN, service, key, request.method, request.target, body, scope):
             stored = json.loads(answer)
             return Response(stored["status"], [tuple(pair) for pair in stored["headers"]], b64decode(stored["body"]))
         own = await run_route(tx)
-        await database.query(tx, _FINISH, f"{own.status:d}", json.dumps(own.headers), b64encode(own.body).decode())
+        if own.is_failure:
+            raise _Failed
+        await finish(database, tx, _FINISH, f"{own.status:d}", json.dumps(own.headers), b64encode(own.body).decode())
         return None
 
     if request.method in ("GET", "HEAD", "OPTIONS"):
         await run_route(None)
         return None
-    return await transact(database, None, work)
+    try:
+        return await transact(database, None, work)
+    except _Failed:
+        return None

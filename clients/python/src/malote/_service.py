@@ -12,8 +12,8 @@ from uuid import UUID
 from typing_extensions import Unpack
 
 from . import _tracing
-from ._database import Adapter, AsyncAdapter, Blocking, T, Tx, run, sqlstate
-from ._errors import NoHandler, NotFound, UsageError
+from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
+from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
 from ._handler import Handler, Incoming, Pending, current, must_await
 from ._message import M, Message, encode, key_of, note_handled, routing, schema, warn_of_risks, without_defaults
 from ._signature import parse_secrets
@@ -209,7 +209,7 @@ class BaseService(Generic[Tx]):
 
     async def _publish(
         self,
-        tx: Tx,
+        tx: Any,
         message: Message,
         when: datetime | timedelta | None,
         id: str | UUID | None = None,
@@ -245,6 +245,8 @@ class BaseService(Generic[Tx]):
             if sqlstate(error) == "P0002":
                 # SQLAlchemy's further lines quote the payload
                 raise NotFound(str(error).partition("\n")[0]) from None
+            if sqlstate(error) == "22023" and " never waits for " in str(error):
+                raise UnknownSignal(str(error).partition("\n")[0]) from None
             raise
 
 
@@ -259,11 +261,13 @@ class Service(BaseService[Tx]):
             raise UsageError("an AsyncDatabase needs an AsyncService")
         super().__init__(name, Blocking(database), secrets=secrets, verify_signatures=verify_signatures)
 
-    def publish(self, tx: Tx, message: Message, **options: Unpack[PublishOptions]) -> UUID:
+    def publish(self, tx: Tx | BareConnection, message: Message, **options: Unpack[PublishOptions]) -> UUID:
         """Publishes the message if `tx` commits, and returns its ID. A repeated `id` publishes nothing."""
         return run(self._publish(tx, message, None, **options))
 
-    def schedule(self, tx: Tx, message: Message, when: datetime | timedelta, **options: Unpack[PublishOptions]) -> UUID:
+    def schedule(
+        self, tx: Tx | BareConnection, message: Message, when: datetime | timedelta, **options: Unpack[PublishOptions]
+    ) -> UUID:
         """Publishes the message at a time or after a delay, and returns the ID for `cancel`."""
         return run(self._publish(tx, message, when, **options))
 
@@ -283,12 +287,14 @@ class Service(BaseService[Tx]):
 class AsyncService(BaseService[Tx]):
     """A service on an asyncio driver."""
 
-    def publish(self, tx: Tx, message: Message, **options: Unpack[PublishOptions]) -> Coroutine[Any, Any, UUID]:
+    def publish(
+        self, tx: Tx | BareConnection, message: Message, **options: Unpack[PublishOptions]
+    ) -> Coroutine[Any, Any, UUID]:
         """Publishes the message if `tx` commits, and returns its ID. A repeated `id` publishes nothing."""
         return must_await(self._publish(tx, message, None, **options))
 
     def schedule(
-        self, tx: Tx, message: Message, when: datetime | timedelta, **options: Unpack[PublishOptions]
+        self, tx: Tx | BareConnection, message: Message, when: datetime | timedelta, **options: Unpack[PublishOptions]
     ) -> Coroutine[Any, Any, UUID]:
         """Publishes the message at a time or after a delay, and returns the ID for `cancel`."""
         return must_await(self._publish(tx, message, when, **options))

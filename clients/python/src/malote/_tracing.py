@@ -1,7 +1,9 @@
 """Trace propagation, if OpenTelemetry's API is installed."""
 
-from collections.abc import Mapping
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+
+from ._redaction import redact
 
 try:
     from opentelemetry import context, trace
@@ -13,11 +15,23 @@ else:
     _tracer = trace.get_tracer("malote")
 
 
-def span(name: str, carrier: Mapping[str, str]) -> AbstractContextManager[object]:
+@contextmanager
+def span(name: str, carrier: Mapping[str, str]) -> Iterator[None]:
     if not IS_INSTALLED:
-        return nullcontext()
+        yield
+        return
     parent = TraceContextTextMapPropagator().extract(carrier, context.get_current())
-    return _tracer.start_as_current_span(name, parent, trace.SpanKind.CONSUMER)
+    with _tracer.start_as_current_span(
+        name, parent, trace.SpanKind.CONSUMER, record_exception=False, set_status_on_exception=False
+    ) as current:
+        try:
+            yield
+        except Exception as error:
+            if current.is_recording():
+                redacted = redact(error)
+                current.record_exception(redacted)
+                current.set_status(trace.StatusCode.ERROR, f"{type(error).__name__}: {redacted}")
+            raise
 
 
 def headers(only_recorded: bool = False) -> dict[str, str]:

@@ -1,24 +1,28 @@
 """Django. A handler runs in `atomic()`, and its transaction is the database connection."""
 
+import logging
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
-from functools import wraps
+from contextlib import ExitStack, contextmanager, suppress
+from functools import cache
 from typing import Any, TypeVar, cast
 
-from asgiref.sync import async_to_sync, iscoroutinefunction
-from django import views
-from django.db import DEFAULT_DB_ALIAS, connections, transaction
+from django.core.handlers.wsgi import WSGIRequest
+from django.db import DEFAULT_DB_ALIAS, OperationalError, connections, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.http import HttpRequest, HttpResponse, RawPostDataException
 from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
 
-from ._database import run
+from ._database import as_text, run
+from ._django_views import complete, read, render, replace
 from ._endpoint import respond
 from ._errors import UsageError
-from ._http import MAX_BODY_BYTES, Request, Response, buffer, form_body, is_same_path
+from ._http import MAX_BODY_BYTES, Request, Response, form_body, is_same_path
 from ._idempotency import Caller, run_once
+from ._redaction import own_statement
 from ._service import Service
+from ._slots import Capacity
+from ._statements import ENDED, EndDetector, is_write
 
 View = TypeVar("View", bound=Callable[..., Any])
 
@@ -31,19 +35,55 @@ class Database:
 
     @contextmanager
     def transaction(self, outer: BaseDatabaseWrapper | None) -> Iterator[BaseDatabaseWrapper]:
-        with transaction.atomic(self._using):
+        with transaction.atomic(self._using), _guard(self._using):
             yield connections[self._using]
             # with needs_rollback set, atomic() would roll back without an exception
             connections[self._using].validate_no_broken_transaction()
 
     def query(self, tx: BaseDatabaseWrapper, sql: str, *args: str | None) -> Any:
-        with tx.cursor() as cursor:
+        with own_statement(), tx.cursor() as cursor:
             cursor.execute(sql, args)
-            return cursor.fetchone()[0]
+            return as_text(cursor.fetchone()[0])
 
     def connection(self, tx: Any) -> object | None:
         # `tx` may be the proxy django.db.connection
         return tx.connection if getattr(tx, "alias", None) == self._using and not tx.get_autocommit() else None
+
+    def _capacity(self) -> Capacity | None:
+        wrapper = connections[self._using]
+        # a thread keeps its connection until its request ends
+        pool = getattr(wrapper, "pool", None) if wrapper.connection is None else None
+        return Capacity(pool, pool.max_size, pool.timeout, OperationalError) if pool else None
+
+
+@contextmanager
+def _guard(using: str) -> Iterator[None]:
+    """Watches for statements that would commit apart from the transaction."""
+    detector = EndDetector()
+    detector.has_ended(connections[using].connection)
+
+    def check(execute: Callable[..., Any], sql: str, params: Any, many: bool, context: dict[str, Any]) -> Any:
+        wrapper = context["connection"]
+        if wrapper.alias == using:
+            if detector.has_ended(wrapper.connection):
+                # atomic() cleans up only after Django's own errors
+                raise transaction.TransactionManagementError(ENDED)
+        elif is_write(str(sql)):
+            _warn_of_write(wrapper.alias, using)
+        return execute(sql, params, many, context)
+
+    with ExitStack() as stack:
+        for wrapper in connections.all():
+            # execute_wrapper() would remove a wrapper that a `connection_created` receiver has added since
+            wrapper.execute_wrappers.append(check)
+            stack.callback(wrapper.execute_wrappers.remove, check)
+        yield
+
+
+@cache
+def _warn_of_write(alias: str, using: str) -> None:
+    message = "a write to the database %r is outside malote's transaction on %r, so a retry repeats it; check using="
+    logging.getLogger("malote").warning(message, alias, using)
 
 
 def middleware(service: Service[Any], path: str = "/events") -> type[MiddlewareMixin]:
@@ -58,7 +98,8 @@ def middleware(service: Service[Any], path: str = "/events") -> type[MiddlewareM
             if not is_same_path(request.path_info, path):
                 return None
             # unlike `body`, read() is not subject to DATA_UPLOAD_MAX_MEMORY_SIZE
-            return _response(run(respond(service, _request(request, request.read(MAX_BODY_BYTES + 1)))))
+            content = _request(request, request.read(MAX_BODY_BYTES + 1))
+            return _response(run(respond(service, content, occupies_worker=isinstance(request, WSGIRequest))))
 
     return Events
 
@@ -93,37 +134,25 @@ def idempotent(
     """Runs a view in `atomic()`, once for each Idempotency-Key and caller. The default caller is `request.user`."""
 
     def decorate(view: View) -> View:
-        blocking_view = async_to_sync(view) if iscoroutinefunction(view) else view
-
-        @wraps(view)
         def wrapper(*args: Any, **kwargs: Any) -> Any:
-            request = args[1] if isinstance(args[0], views.View) else args[0]
+            request = args[0] if hasattr(args[0], "META") else args[1]
             content, identity = _request(request, _body(request)), caller(request)
             own: Any = None
 
             async def route(_: object) -> Response:
                 nonlocal own
-                own = blocking_view(*args, **kwargs)
+                own = complete(view(*args, **kwargs))
                 if caller is _user:
                     _check_default_caller(request, identity)
-                if hasattr(request, "parser_context"):
-                    # Django REST framework sets the renderer only after the view has returned
-                    own = request.parser_context["view"].finalize_response(request, own)
-                if hasattr(own, "render"):
-                    own = own.render()
-                body = bytes(buffer(bytearray(), own))
-                if own.streaming:
-                    own.streaming_content = [body]
-                return Response(own.status_code, list(own.items()), body)
+                own = render(request, own, kwargs)
+                # Django REST framework marks the responses of its exception handler
+                is_failure = own.status_code < 400 and getattr(own, "exception", False) is True
+                return Response(own.status_code, list(own.items()), read(own), is_failure)
 
             other = run(run_once(service, content, identity, route))
             return _response(other) if other else own
 
-        # wraps() copies the marks of an async class-based view
-        wrapper.__dict__ = {
-            name: value for name, value in vars(wrapper).items() if not name.startswith("_is_coroutine")
-        }
-        return cast("View", wrapper)
+        return cast("View", replace(view, wrapper))
 
     return decorate
 

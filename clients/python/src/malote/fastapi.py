@@ -1,13 +1,18 @@
 """FastAPI: the sidecar's endpoint and idempotent routes."""
 
-from collections.abc import Awaitable, Callable
+import inspect
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from functools import cache
 from typing import Annotated, Any
 
 from fastapi import Depends, FastAPI, Header, Request, routing
+from fastapi.dependencies.models import Dependant
+from fastapi.dependencies.utils import get_dependant
 from starlette.middleware import Middleware
 
 from . import asgi
 from ._database import Tx
+from ._exchange import Exchange
 from ._http import check_unused
 from ._idempotency import Caller
 from ._service import BaseService
@@ -21,29 +26,81 @@ def mount(app: FastAPI, service: BaseService[Any], path: str = "/events") -> Non
         check_unused(path, _paths(app))
         return asgi.Events(inner, service, path)
 
+    def idempotency(inner: asgi.App, /) -> asgi.App:
+        middleware, prepare_once = asgi.Idempotency(inner), cache(lambda: _reserve_first(app))
+
+        async def serve(scope: asgi.Scope, receive: asgi.Receive, send: asgi.Send) -> None:
+            # the lifespan can still add routes
+            if scope["type"] == "http":
+                prepare_once()
+            await middleware(scope, receive, send)
+
+        return serve
+
     check_unused(path, _paths(app))
     app.add_middleware(events)
     # innermost, so that compression and CORS apply to each replay anew
-    app.user_middleware.append(Middleware(asgi.Idempotency))
+    app.user_middleware.append(Middleware(idempotency))
+
+
+def _routes(app: object) -> list[Any]:
+    # older versions of FastAPI copy included routes into app.routes
+    flatten: Any = getattr(routing, "iter_route_contexts", iter)
+    return list(flatten(getattr(app, "routes", ())))
 
 
 def _paths(app: FastAPI) -> list[str]:
-    # older versions of FastAPI copy included routes into app.routes
-    flatten: Any = getattr(routing, "iter_route_contexts", iter)
-    return [route.path for route in flatten(app.routes) if getattr(route, "methods", None)]
+    return [route.path for route in _routes(app) if getattr(route, "methods", None)]
 
 
-async def _anonymous() -> None:
+def _reserve_first(app: object) -> None:
+    """Makes idempotent routes wait for their slot before any dependency with `yield`, which may hold a connection."""
+    for route in _routes(app):
+        if not (root := getattr(route, "dependant", None)):
+            _reserve_first(route)
+            continue
+        calls = [call for call in _calls(root) if call is not _around_route]
+        reserve = next(
+            filter(None, (vars(call).get("_malote_reserve") for call in filter(inspect.isfunction, calls))), None
+        )
+        if reserve and reserve not in calls and any(map(_yields, calls)):
+            root.dependencies.insert(0, get_dependant(path=route.path, call=reserve))
+
+
+def _calls(dependant: Dependant) -> Iterator[Any]:
+    for each in dependant.dependencies:
+        yield each.call
+        yield from _calls(each)
+
+
+def _yields(call: Any) -> bool:
+    forms = call, inspect.unwrap(call), call.__call__
+    return any(inspect.isgeneratorfunction(form) or inspect.isasyncgenfunction(form) for form in forms)
+
+
+async def _around_route(request: Request) -> AsyncIterator[None]:
+    async with Exchange.of(request.scope).around_route():
+        yield
+
+
+async def _nothing() -> None:
     return None
 
 
 def idempotent(
-    service: BaseService[Tx], *, caller: Callable[..., Caller | Awaitable[Caller]] = _anonymous
+    service: BaseService[Tx],
+    *,
+    caller: Callable[..., Caller | Awaitable[Caller]] = _nothing,
+    session: Callable[..., object] = _nothing,
 ) -> Callable[..., Awaitable[Tx]]:
     """Returns a dependency that gives a route its transaction, once for each Idempotency-Key and caller.
 
     `caller` is a dependency too, so a repeated request is authenticated before it gets the stored response.
+    `session` is the application's dependency for its session or connection, in which the transaction then runs.
     """
+
+    async def reserve(request: Request) -> None:
+        await Exchange.of(request.scope).reserve(service)
 
     async def transaction(
         request: Request,
@@ -52,7 +109,11 @@ def idempotent(
         idempotency_key: Annotated[
             str | None, Header(description="Required. A repeat gets the first response.")
         ] = None,
+        shared: Annotated[Any, Depends(session)] = None,
+        # last, so that it exits before the session's dependency
+        _: Annotated[None, Depends(_around_route)] = None,
     ) -> Tx:
-        return await asgi.idempotent(service, request.scope, identity)
+        return await Exchange.of(request.scope).begin(service, request.scope, identity, shared)
 
+    vars(transaction)["_malote_reserve"] = reserve
     return transaction

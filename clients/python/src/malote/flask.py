@@ -2,19 +2,32 @@
 
 from collections.abc import Callable, Iterable
 from functools import cache, wraps
-from typing import Any, Concatenate, ParamSpec
+from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar, overload
 
 import flask
-from flask.typing import ResponseReturnValue
+from flask.views import View
 from werkzeug.exceptions import HTTPException
 
 from . import wsgi
 from ._database import Tx, run
+from ._flask_views import with_transaction
 from ._http import MAX_BODY_BYTES, Request, Response, buffer, check_unused, form_body, target
 from ._idempotency import Caller, run_once
 from ._service import Service
 
 P = ParamSpec("P")
+V = TypeVar("V", bound=View)
+Tx_co = TypeVar("Tx_co", covariant=True)
+
+
+class _Decorator(Protocol[Tx_co]):
+    @overload
+    def __call__(self, view: Callable[Concatenate[Tx_co, P], object], /) -> Callable[P, flask.Response]: ...
+
+    @overload
+    def __call__(
+        self, view: Callable[Concatenate[V, Tx_co, P], object], /
+    ) -> Callable[Concatenate[V, P], flask.Response]: ...
 
 
 def mount(app: flask.Flask, service: Service[Any], path: str = "/events") -> None:
@@ -37,25 +50,35 @@ def mount(app: flask.Flask, service: Service[Any], path: str = "/events") -> Non
 
 
 def idempotent(
-    service: Service[Tx], *, caller: Callable[[], Caller] = lambda: None
-) -> Callable[[Callable[Concatenate[Tx, P], ResponseReturnValue]], Callable[P, flask.Response]]:
-    """Runs a view once for each Idempotency-Key and caller. The view's first argument is its transaction."""
+    service: Service[Tx], *, caller: Callable[[], Caller] = lambda: None, session: Callable[[], Tx] | None = None
+) -> _Decorator[Tx]:
+    """Runs a view once for each Idempotency-Key and caller. Its first argument, after `self`, is its transaction.
 
-    def decorate(view: Callable[Concatenate[Tx, P], ResponseReturnValue]) -> Callable[P, flask.Response]:
+    `session` returns the request's own session or connection, in which the transaction then runs.
+    """
+
+    def decorate(view: Callable[..., object]) -> Callable[..., flask.Response]:
+        call = with_transaction(view)
+
         @wraps(view)
-        def wrapper(*args: P.args, **kwargs: P.kwargs) -> flask.Response:
+        def wrapper(*args: Any, **kwargs: Any) -> flask.Response:
             own = flask.Response()
 
             async def route(tx: Tx) -> Response:
                 nonlocal own
                 try:
-                    own = flask.make_response(view(tx, *args, **kwargs))
+                    own, is_failure = call(tx, *args, **kwargs), False
                 except HTTPException as aborted:
                     own = flask.make_response(flask.current_app.handle_user_exception(aborted))
-                own.set_data(bytes(buffer(bytearray(), own.iter_encoded())))
-                return Response(own.status_code, list(own.headers), own.get_data())
+                    is_failure = own.status_code < 400
+                close = getattr(own.response, "close", lambda: None)
+                try:
+                    own.set_data(bytes(buffer(bytearray(), own.iter_encoded())))
+                finally:
+                    close()
+                return Response(own.status_code, list(own.headers), own.get_data(), is_failure)
 
-            other = run(run_once(service, _request(flask.request), caller(), route))
+            other = run(run_once(service, _request(flask.request), caller(), route, session() if session else None))
             return flask.Response(other.body, other.status, other.headers) if other else own
 
         return wrapper

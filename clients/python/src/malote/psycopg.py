@@ -4,13 +4,29 @@ from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, nullcontext
 from typing import Any
 
-from psycopg import AsyncConnection, Connection
+from psycopg import AsyncConnection, AsyncCursor, AsyncRawCursor, Connection, Cursor, RawCursor
 from psycopg.pq import TransactionStatus
 from psycopg.rows import scalar_row
-from psycopg_pool import AsyncConnectionPool, ConnectionPool
+from psycopg.transaction import OutOfOrderTransactionNesting
+from psycopg.types.string import TextBinaryLoader, TextLoader
+from psycopg_pool import AsyncConnectionPool, ConnectionPool, PoolTimeout
+
+from ._database import as_text
+from ._lease import lease, original
+from ._redaction import own_statement
+from ._slots import Capacity
 
 
-class Database:
+class _Pooled:
+    _pool: Any
+    _shared_session: Any = None
+
+    def _capacity(self) -> Capacity | None:
+        size = getattr(self._pool, "max_size", 0)
+        return Capacity(self._pool, size, self._pool.timeout, PoolTimeout) if size else None
+
+
+class Database(_Pooled):
     """For a Service. The application opens and closes the pool."""
 
     def __init__(self, pool: ConnectionPool[Any]) -> None:
@@ -18,18 +34,23 @@ class Database:
 
     @contextmanager
     def transaction(self, outer: Connection[Any] | None) -> Iterator[Connection[Any]]:
-        with nullcontext(outer) if outer else self._pool.connection() as tx, tx.transaction():
-            yield tx
+        given = outer or self._shared_session
+        with nullcontext(original(given)) if given else self._pool.connection() as connection:
+            with _closing_if_corrupt(connection), connection.transaction(), lease(connection) as tx:
+                yield tx
+            if given and not outer:
+                # if the application had begun, that was only a savepoint
+                connection.commit()
 
     def query(self, tx: Connection[Any], sql: str, *args: str | None) -> Any:
-        with tx.cursor(row_factory=scalar_row) as cursor:
-            return cursor.execute(sql, args).fetchone()
+        with own_statement(), tx.cursor(row_factory=scalar_row) as cursor:
+            return as_text(cursor.execute(_prepare(cursor, sql), args).fetchone())
 
     def connection(self, tx: object) -> object | None:
-        return tx if isinstance(tx, Connection) and _is_transactional(tx) else None
+        return original(tx) if isinstance(tx, Connection) and _is_transactional(tx) else None
 
 
-class AsyncDatabase:
+class AsyncDatabase(_Pooled):
     """For an AsyncService. The application opens and closes the pool."""
 
     def __init__(self, pool: AsyncConnectionPool[Any]) -> None:
@@ -37,16 +58,41 @@ class AsyncDatabase:
 
     @asynccontextmanager
     async def transaction(self, outer: AsyncConnection[Any] | None) -> AsyncIterator[AsyncConnection[Any]]:
-        async with nullcontext(outer) if outer else self._pool.connection() as tx, tx.transaction():
-            yield tx
+        given = outer or self._shared_session
+        async with nullcontext(original(given)) if given else self._pool.connection() as connection:
+            with _closing_if_corrupt(connection):
+                async with connection.transaction():
+                    with lease(connection) as tx:
+                        yield tx
+            if given and not outer:
+                await connection.commit()
 
     async def query(self, tx: AsyncConnection[Any], sql: str, *args: str | None) -> Any:
-        async with tx.cursor(row_factory=scalar_row) as cursor:
-            await cursor.execute(sql, args)
-            return await cursor.fetchone()
+        with own_statement():
+            async with tx.cursor(row_factory=scalar_row) as cursor:
+                await cursor.execute(_prepare(cursor, sql), args)
+                return as_text(await cursor.fetchone())
 
     async def connection(self, tx: object) -> object | None:
-        return tx if isinstance(tx, AsyncConnection) and _is_transactional(tx) else None
+        return original(tx) if isinstance(tx, AsyncConnection) and _is_transactional(tx) else None
+
+
+@contextmanager
+def _closing_if_corrupt(connection: Connection[Any] | AsyncConnection[Any]) -> Iterator[None]:
+    """After a savepoint block that could not exit, Psycopg would miscount the next user's transactions."""
+    try:
+        yield
+    except OutOfOrderTransactionNesting:
+        connection.pgconn.finish()
+        raise
+
+
+def _prepare(cursor: Cursor[Any] | AsyncCursor[Any], sql: str) -> str:
+    """Overrides the application's loaders for this cursor, and returns the statement with its placeholders."""
+    cursor.adapters.register_loader("text", TextBinaryLoader if cursor.format else TextLoader)
+    if isinstance(cursor, RawCursor | AsyncRawCursor):
+        return sql % tuple(f"${n + 1}" for n in range(sql.count("%s")))
+    return sql
 
 
 def _is_transactional(tx: Connection[Any] | AsyncConnection[Any]) -> bool:

@@ -3,66 +3,168 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import ExitStack, asynccontextmanager, contextmanager, nullcontext
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from sqlalchemy import TextClause, text
-from sqlalchemy.orm import Session, scoped_session
+from sqlalchemy import Connection, Engine, QueuePool, TextClause, exc, table, text
+from sqlalchemy.orm import Session
+from sqlalchemy.util import greenlet_spawn
 
+from ._database import as_text
 from ._errors import UsageError
+from ._redaction import own_statement
+from ._session_guard import guard
+from ._slots import Capacity
+from ._statements import ENDED
 
 if TYPE_CHECKING:
     # importing it needs greenlet
-    from sqlalchemy.ext.asyncio import AsyncSession
+    from sqlalchemy.ext.asyncio import AsyncEngine, AsyncSession
+
+_A_WRITE = table("outbox", schema="malote").update()
 
 
-class Database:
-    """For a Service. Takes a sessionmaker, or a scoped_session such as Flask-SQLAlchemy's `db.session`."""
+class _Sessions:
+    """Both adapters, in terms of the blocking objects that SQLAlchemy's asyncio classes wrap."""
 
-    def __init__(self, sessions: Callable[[], Session]) -> None:
-        self._sessions = sessions
+    _sessions: Callable[[], Any]
+    _engine: Engine | None = None
+    _shared_session: Any = None
+    _makes_new_sessions = False
+    _connects_eagerly = False
+
+    def _idle_session(self) -> Session | None:
+        """Samples the factory, which may return one session repeatedly, or one that has already run a statement."""
+        if self._connects_eagerly:
+            return None
+        first, second = _unwrap(self._sessions()), _unwrap(self._sessions())
+        self._makes_new_sessions = first is not second
+        if first is not second and first.in_transaction():
+            self._connects_eagerly = True
+            first.close()
+            second.close()
+        return None if self._connects_eagerly or first.in_transaction() else first
+
+    def _capacity(self) -> Capacity | None:
+        try:
+            session = self._idle_session()
+            pool = session and getattr(self._bind(session), "pool", None)
+        except Exception:
+            # The engine may depend on a tenant that is not known yet. Any other error recurs in the transaction.
+            return None
+        if not isinstance(pool, QueuePool) or pool._max_overflow < 0:
+            return None
+        return Capacity(pool, pool.size() + pool._max_overflow, pool.timeout(), exc.TimeoutError)
+
+    @contextmanager
+    def _begin(self, session: Session, is_nested: bool) -> Iterator[None]:
+        engine = self._bind(session).engine
+        # the application's session may have begun already, for example to load the user
+        has_begun = is_nested or session.in_transaction()
+        transaction = session.begin_nested() if is_nested else session.get_transaction() or session.begin()
+        try:
+            with transaction, guard(session, engine, is_outermost=not is_nested):
+                yield
+                if has_begun:
+                    self._check_active(session)
+        finally:
+            if self._makes_new_sessions and not is_nested and not self._shared_session:
+                # a closed session would otherwise take a new connection, and never commit
+                session.autobegin = False
+
+    def _bind(self, session: Session) -> Engine | Connection:
+        """Returns where the session sends its writes."""
+        if self._engine:
+            # a test may have bound the session to a connection
+            return session.bind if session.bind and session.bind.engine is self._engine else self._engine
+        # SQLAlchemy's recipe for replicas routes by this flag
+        was_flushing, session._flushing = session._flushing, True
+        try:
+            return session.get_bind(mapper=None, clause=_A_WRITE)
+        except exc.UnboundExecutionError:
+            binds: set[Engine | Connection] = set(getattr(session, "binds", {}).values())
+            if len(binds) != 1:
+                raise UsageError("the session has no default engine; pass malote's to the adapter as engine=") from None
+            return binds.pop()
+        finally:
+            session._flushing = was_flushing
+
+    def _connect(self, tx: Session | Connection) -> Connection:
+        return tx if isinstance(tx, Connection) else tx.connection({"bind": self._bind(tx)})
+
+    def _query(self, tx: Session | Connection, sql: str, *args: str | None) -> Any:
+        if isinstance(tx, Session) and not tx._flushing and (tx.new or tx.dirty or tx.deleted):
+            self._check_active(tx)
+            tx.flush()
+        connection = self._connect(tx)
+        with own_statement():
+            return as_text(connection.scalar(_statement(sql), {f"p{n}": arg for n, arg in enumerate(args)}))
+
+    def _check_active(self, session: Session) -> None:
+        """Also raises after a swallowed flush error, for which SQLAlchemy would silently roll back to the savepoint."""
+        if not session.in_transaction() or self._identify(session) is None:
+            raise UsageError(ENDED)
+
+    def _identify(self, tx: object) -> object | None:
+        if not isinstance(tx, Session | Connection):
+            return None
+        connection = self._connect(tx)
+        driver = connection.connection.driver_connection
+        # with asyncpg, SQLAlchemy begins at the first statement, and not again after a COMMIT or ROLLBACK in SQL
+        is_open = getattr(driver, "is_in_transaction", lambda: not getattr(driver, "autocommit", False))
+        if not is_open():
+            connection.exec_driver_sql("SELECT 1")
+        return driver if is_open() else None
+
+
+class Database(_Sessions):
+    """For a Service. Takes a sessionmaker, or a scoped_session such as Flask-SQLAlchemy's `db.session`.
+
+    `engine` has malote's schema. By default, it is the one to which a session sends its writes.
+    """
+
+    def __init__(self, sessions: Callable[[], Session], *, engine: Engine | None = None) -> None:
+        self._sessions, self._engine = sessions, engine
 
     @contextmanager
     def transaction(self, outer: Session | None) -> Iterator[Session]:
-        session = outer or self._sessions()
-        # a scoped session may have begun already, for example to load the user
-        if transaction := session.begin_nested() if outer else session.get_transaction():
-            with transaction:
-                yield session
-                _check_active(session)
-        else:
-            with session, session.begin():
-                yield session
+        given = outer or self._shared_session
+        session = _unwrap(given or self._sessions())
+        with nullcontext() if given or session.in_transaction() else session, self._begin(session, outer is not None):
+            yield session
 
     def query(self, tx: Session, sql: str, *args: str | None) -> Any:
-        return _query(tx, sql, *args)
+        return self._query(_unwrap(tx), sql, *args)
 
     def connection(self, tx: object) -> object | None:
-        return _connection(tx)
+        return None if hasattr(tx, "run_sync") else self._identify(_unwrap(tx))
 
 
-class AsyncDatabase:
-    """For an AsyncService. Takes an async_sessionmaker."""
+class AsyncDatabase(_Sessions):
+    """For an AsyncService. Takes an async_sessionmaker, and `engine` as `Database` does."""
 
-    def __init__(self, sessions: Callable[[], AsyncSession]) -> None:
-        self._sessions = sessions
+    def __init__(self, sessions: Callable[[], AsyncSession], *, engine: AsyncEngine | None = None) -> None:
+        self._sessions, self._engine = sessions, engine.sync_engine if engine else None
 
     @asynccontextmanager
     async def transaction(self, outer: AsyncSession | None) -> AsyncIterator[AsyncSession]:
-        if outer:
-            async with outer.begin_nested():
-                yield outer
-                await outer.run_sync(_check_active)
-        else:
-            async with self._sessions() as session, session.begin():
+        given = outer or self._shared_session
+        async with nullcontext(given) if given else self._sessions() as session:
+            stack = ExitStack()
+            await greenlet_spawn(stack.enter_context, self._begin(_unwrap(session), outer is not None))
+            try:
                 yield session
+            except BaseException as error:
+                await greenlet_spawn(stack.__exit__, type(error), error, error.__traceback__)
+                raise
+            await greenlet_spawn(stack.close)
 
     async def query(self, tx: AsyncSession, sql: str, *args: str | None) -> Any:
-        return await tx.run_sync(_query, sql, *args)
+        return await greenlet_spawn(self._query, _unwrap(tx), sql, *args)
 
     async def connection(self, tx: Any) -> object | None:
-        return await tx.run_sync(_connection) if hasattr(tx, "run_sync") else None
+        return await greenlet_spawn(self._identify, _unwrap(tx))
 
 
 @cache
@@ -70,25 +172,8 @@ def _statement(sql: str) -> TextClause:
     return text(sql % tuple(f"(:p{n})" for n in range(sql.count("%s"))))
 
 
-def _query(session: Session, sql: str, *args: str | None) -> Any:
-    if session.new or session.dirty or session.deleted:
-        _check_active(session)
-        session.flush()
-    return session.scalar(_statement(sql), {f"p{n}": arg for n, arg in enumerate(args)})
-
-
-def _check_active(session: Session) -> None:
-    """Also raises after a swallowed flush error, for which SQLAlchemy would silently roll back to the savepoint."""
-    if _connection(session) is None:
-        raise UsageError("the application ended malote's transaction")
-
-
-def _connection(tx: object) -> object | None:
-    if not isinstance(tx, Session | scoped_session):
-        return None
-    connection = tx.connection().connection.driver_connection
-    # with asyncpg, SQLAlchemy begins at the first statement, and does not begin again after a COMMIT or ROLLBACK in SQL
-    is_open = getattr(connection, "is_in_transaction", lambda: not getattr(connection, "autocommit", False))
-    if not is_open():
-        tx.connection().exec_driver_sql("SELECT 1")
-    return connection if is_open() else None
+def _unwrap(tx: Any) -> Any:
+    """Returns the Session or Connection behind a scoped or asyncio object."""
+    if hasattr(tx, "session_factory"):
+        tx = tx()
+    return getattr(tx, "sync_session", None) or getattr(tx, "sync_connection", tx)

@@ -23,7 +23,8 @@ class Events:
 
     def _respond(self, environ: dict[str, Any], start_response: Callable[..., object]) -> Iterable[bytes]:
         headers = {name[5:].replace("_", "-").lower(): environ[name] for name in environ if name.startswith("HTTP_")}
-        response = run(respond(self._service, Request(environ["REQUEST_METHOD"], self._path, headers, _body(environ))))
+        request = Request(environ["REQUEST_METHOD"], self._path, headers, _body(environ))
+        response = run(respond(self._service, request, occupies_worker=True))
         start_response(f"{response.status} {HTTPStatus(response.status).phrase}", response.headers)
         return [response.body]
 

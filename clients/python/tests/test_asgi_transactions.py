@@ -1,0 +1,209 @@
+"""The transaction around a FastAPI route: bursts, shared sessions, and the ways in which a request ends."""
+
+import asyncio
+import threading
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import suppress
+from typing import Annotated, Any
+
+import pytest
+import sqlmodel
+from anyio import to_thread
+from fastapi import APIRouter, BackgroundTasks, Depends, FastAPI, HTTPException, Request, Response
+from fastapi.responses import RedirectResponse, StreamingResponse
+from httpx import ASGITransport, AsyncClient
+from psycopg_pool import ConnectionPool
+from shop import Order, Placed, Tx, new_key, orders, store
+from sqlalchemy import create_engine, make_url, select, text
+from sqlalchemy.ext.asyncio import AsyncSession, async_sessionmaker, create_async_engine
+
+from malote import AsyncService, Service, UsageError, psycopg, sqlalchemy
+from malote.fastapi import idempotent, mount
+
+pytestmark = pytest.mark.anyio
+PATIENCE = 20
+
+
+class Shop:
+    """An application with the usual `get_db`, on a pool of three connections."""
+
+    def __init__(self, service: Service[Any], connect: Callable[[], Any], statement: Callable[[str], object]) -> None:
+        self.app, self.service, self.connect, self.statement = FastAPI(), service, connect, statement
+        mount(self.app, service)
+
+        def get_db() -> Iterator[Any]:
+            with connect() as session:
+                yield session
+
+        def user(session: Annotated[Any, Depends(get_db)]) -> int:
+            self.execute(session, "SELECT 1")
+            return 7
+
+        self.get_db, self.user = get_db, user
+
+    def execute(self, tx: Any, sql: str) -> None:
+        (tx.exec if isinstance(tx, sqlmodel.Session) else tx.execute)(self.statement(sql))
+
+    def transaction(self, is_shared: bool) -> Any:
+        options: dict[str, Any] = {"session": self.get_db} if is_shared else {}
+        return Depends(idempotent(self.service, caller=self.user, **options))
+
+
+@pytest.fixture(params=["psycopg", "sqlmodel"])
+def shop(request: pytest.FixtureRequest, url: str, db: Tx) -> Iterator[Shop]:
+    if request.param == "psycopg":
+        with ConnectionPool(url, min_size=3, timeout=PATIENCE) as pool:
+            yield Shop(Service("shop", psycopg.Database(pool)), pool.connection, str)
+        return
+    address = make_url(url).set(drivername="postgresql+psycopg")
+    engine = create_engine(address, pool_size=2, max_overflow=1, pool_timeout=PATIENCE)
+
+    def sessions() -> sqlmodel.Session:
+        return sqlmodel.Session(engine)
+
+    yield Shop(Service("shop", sqlalchemy.Database(sessions)), sessions, text)
+    engine.dispose()
+
+
+async def post(app: Any, path: str = "/", key: dict[str, str] | None = None) -> Any:
+    async with AsyncClient(transport=ASGITransport(app, False), base_url="http://shop.test") as client:
+        return await client.post(path, headers=key or new_key())
+
+
+async def pass_on(request: Request, call_next: Any) -> Any:
+    return await call_next(request)
+
+
+@pytest.mark.parametrize("form", ["separate", "shared", "mounted"])
+async def test_a_burst_passes_a_dependency_that_holds_a_connection(shop: Shop, db: Tx, form: str) -> None:
+    router, transaction = APIRouter(), shop.transaction(form == "shared")
+
+    @router.post("/orders/{order}")
+    def place(order: int, tx: Annotated[Any, transaction]) -> Placed:
+        shop.execute(tx, f"INSERT INTO orders VALUES ({order})")
+        return Placed()
+
+    @shop.app.post("/plain/{order}")
+    def plain() -> None:
+        with shop.connect() as session:
+            shop.execute(session, "SELECT 1")
+
+    inner = FastAPI() if form == "mounted" else shop.app
+    inner.include_router(router, dependencies=[Depends(shop.user)])
+    inner.middleware("http")(pass_on)
+    if inner is not shop.app:
+        shop.app.mount("/", inner)
+    to_thread.current_default_thread_limiter().total_tokens = 4
+    requests = (post(shop.app, f"/{path}/{n}") for n in range(15) for path in ("orders", "plain"))
+    assert {response.status_code for response in await asyncio.wait_for(asyncio.gather(*requests), 60)} == {200}
+    assert len(orders(db)) == 15
+
+
+async def test_a_route_with_a_connection_needs_none_of_the_shared_threads(service: Service[Tx]) -> None:
+    app = FastAPI()
+    mount(app, service)
+
+    @app.post("/")
+    def place(tx: Annotated[Tx, Depends(idempotent(service))], _: Annotated[int, Depends(lambda: 1)]) -> Placed:
+        return Placed()
+
+    to_thread.current_default_thread_limiter().total_tokens = 1
+    async with to_thread.current_default_thread_limiter():
+        assert (await asyncio.wait_for(asyncio.create_task(post(app)), PATIENCE)).status_code == 200
+
+
+@pytest.mark.parametrize("is_shared", [False, True])
+@pytest.mark.parametrize(("status", "is_stored"), [(200, True), (303, False), (402, True), (500, False)])
+async def test_only_a_route_that_returns_commits(
+    shop: Shop, db: Tx, is_shared: bool, status: int, is_stored: bool
+) -> None:
+    shop.app.exception_handler(LookupError)(lambda *_: RedirectResponse("/card", 303))
+    shop.app.middleware("http")(pass_on)
+    transaction, key = shop.transaction(is_shared), new_key()
+
+    @shop.app.post("/")
+    def place(tx: Annotated[Any, transaction], session: Annotated[Any, Depends(shop.get_db)]) -> None:
+        shop.execute(session if is_shared else tx, "INSERT INTO orders VALUES ('a')")
+        if status != 200:
+            raise {303: LookupError(), 402: HTTPException(402), 500: ValueError()}[status]
+
+    first, repeat = await post(shop.app, key=key), await post(shop.app, key=key)
+    assert (first.status_code, repeat.status_code) == (status, status)
+    assert ("idempotency-replayed" in repeat.headers, orders(db)) == (is_stored, ["a"] if status == 200 else [])
+
+
+@pytest.mark.parametrize("status", [200, 402, 500])
+async def test_an_async_session_is_shared_on_one_connection(url: str, db: Tx, status: int) -> None:
+    engine = create_async_engine(make_url(url).set(drivername="postgresql+asyncpg"), pool_size=1, max_overflow=0)
+    sessions, app, key = async_sessionmaker(engine), FastAPI(), new_key()
+    service = AsyncService("shop", sqlalchemy.AsyncDatabase(sessions))
+    mount(app, service)
+
+    async def get_db() -> AsyncIterator[AsyncSession]:
+        async with sessions.begin() as session:
+            await session.execute(select(1))
+            yield session
+
+    @app.post("/", dependencies=[Depends(idempotent(service, session=get_db))])
+    async def place(session: Annotated[AsyncSession, Depends(get_db)]) -> None:
+        session.add(Order(id="a"))
+        await (session.commit() if status == 500 else session.flush())
+        if status == 402:
+            raise HTTPException(status)
+
+    assert [(await post(app, key=key)).status_code for _ in range(2)] == [status, status]
+    assert orders(db) == (["a"] if status == 200 else [])
+    await engine.dispose()
+
+
+@pytest.mark.parametrize("is_shared", [False, True])
+async def test_a_thread_keeps_its_transaction_after_a_timeout(shop: Shop, db: Tx, is_shared: bool) -> None:
+    entered, proceed, written = threading.Event(), threading.Event(), threading.Event()
+    transaction, key = shop.transaction(is_shared), new_key()
+
+    @shop.app.post("/")
+    def place(tx: Annotated[Any, transaction]) -> None:
+        if not entered.is_set():
+            entered.set()
+            proceed.wait(PATIENCE)
+            shop.execute(tx, "INSERT INTO orders VALUES ('late')")
+            written.set()
+
+    request = asyncio.create_task(post(shop.app, key=key))
+    await asyncio.to_thread(entered.wait, PATIENCE)
+    request.cancel()
+    if not is_shared:
+        await asyncio.wait([request])
+    repeat = await post(shop.app, key=key)
+    proceed.set()
+    assert (repeat.status_code, await asyncio.to_thread(written.wait, PATIENCE)) == (409, True)
+    await asyncio.wait([request])
+    # waits for the end of the thread's transaction
+    db.execute("BEGIN; LOCK orders; COMMIT")
+    assert orders(db) == []
+
+
+async def test_a_background_task_follows_the_commit_even_after_a_disconnect(service: Service[Tx], db: Tx) -> None:
+    app, seen = FastAPI(), list[list[str]]()
+    mount(app, service)
+
+    @app.post("/")
+    def place(tx: Annotated[Tx, Depends(idempotent(service))], tasks: BackgroundTasks) -> Response:
+        def later() -> None:
+            with suppress(UsageError):
+                cursor.execute("DELETE FROM orders; COMMIT")
+            seen.append(orders(db))
+
+        cursor = tx.cursor()
+        store(Placed(), tx)
+        tasks.add_task(later)
+        return StreamingResponse(iter("ab"))
+
+    async def disconnecting(scope: Any, _: Any, send: Any) -> None:
+        events: asyncio.Queue[Any] = asyncio.Queue()
+        for kind in ("http.request", "http.disconnect"):
+            events.put_nowait({"type": kind})
+        await app({**scope, "asgi": {"spec_version": "2.3"}}, events.get, send)
+
+    await post(disconnecting)
+    assert seen == [["o1"]]
