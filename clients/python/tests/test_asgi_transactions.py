@@ -27,7 +27,7 @@ PATIENCE = 20
 class Shop:
     """An application with the usual `get_db`, on a pool of three connections."""
 
-    def __init__(self, service: Service[Any], connect: Callable[[], Any], statement: Callable[[str], object]) -> None:
+    def __init__(self, service: Service[Any], connect: Callable[[], Any], statement: Callable[[str], Any]) -> None:
         self.app, self.service, self.connect, self.statement = FastAPI(), service, connect, statement
         mount(self.app, service)
 

@@ -289,6 +289,23 @@ def test_an_exception_that_rest_framework_redirects_commits_nothing(db: Tx) -> N
     assert (rest_post(view, new_key(), "ada", "a").status_code, orders(db)) == (303, [])
 
 
+def test_an_exception_that_ninja_redirects_commits_nothing(db: Tx) -> None:
+    from ninja import NinjaAPI
+    from ninja.decorators import decorate_view
+
+    api = NinjaAPI(urls_namespace=uuid4().hex)
+    api.add_exception_handler(LookupError, lambda *_: HttpResponse(status=303))
+
+    @api.post("/orders")
+    @decorate_view(idempotent(service))
+    def create(request: HttpRequest) -> None:
+        Order(id="a").save()
+        raise LookupError
+
+    [view] = (each.callback for each in api.urls[0] if getattr(each, "name", "") == "create")
+    assert (rest_post(view, new_key(), "ada", "a").status_code, orders(db)) == (303, [])
+
+
 def test_nothing_commits_after_a_rollback_statement(db: Tx) -> None:
     statements, own = ["ROLLBACK", "INSERT INTO orders VALUES ('a')", "COMMIT"], Service("shop", Database())
     own.on(Placed)(lambda event, tx: [tx.cursor().execute(sql) for sql in statements])

@@ -16,10 +16,12 @@ from psycopg.rows import dict_row
 from psycopg_pool import ConnectionPool, PoolTimeout
 from pydantic import Field, field_serializer, model_validator
 from shop import Confirmed, Placed, Tx, orders, sidecar_request, store
+from sqlalchemy import NullPool, create_engine, make_url
+from sqlalchemy.orm import sessionmaker
 
-from malote import Message, Pending, Service, UsageError, wsgi
+from malote import Message, Pending, Saga, Service, UnknownSignal, UsageError, sqlalchemy, wsgi
 from malote.psycopg import Database
-from malote.testing import deliver
+from malote.testing import deliver, store_sagas
 
 
 @pytest.fixture(scope="module", params=["SQL_ASCII", "LATIN1"])
@@ -55,6 +57,24 @@ def test_results_do_not_depend_on_the_configuration(encoded_url: str, cursor: ty
             assert service.cancel(tx, service.schedule(tx, Confirmed(), timedelta(hours=1)))
 
         assert deliver(service, Placed()).published == [Confirmed(order="ação")]
+
+
+@pytest.mark.parametrize("driver", ["psycopg", "psycopg2"])
+def test_sqlalchemy_reads_each_encoding(encoded_url: str, driver: str) -> None:
+    address = make_url(encoded_url).set(drivername=f"postgresql+{driver}")
+    sessions = sessionmaker(create_engine(address, client_encoding="utf8", poolclass=NullPool))
+    service = Service("shop", sqlalchemy.Database(sessions))
+    service.on(Placed, emits=[Confirmed])(lambda event, tx: service.publish(tx, Confirmed(order="ação")))
+    assert deliver(service, Placed()).published == [Confirmed(order="ação")]
+
+
+def test_a_signal_that_the_version_lacks_has_its_own_error(service: Service[Tx], db: Tx) -> None:
+    sagas = service.saga(Saga("deaf", 1, Placed, key="order").sleep("1s"))
+    with db.transaction(force_rollback=True):
+        store_sagas(service, db)
+        sagas.start(db, Placed())
+        with pytest.raises(UnknownSignal, match="never waits"):
+            sagas.signal(db, "o1", Confirmed())
 
 
 def test_a_transaction_is_a_whole_connection(service: Service[Tx], db: Tx) -> None:
@@ -144,7 +164,8 @@ class AsText(Message, type="charged.v1", key="id"):
         return self
 
 
-class AsHex(Charge, type="charged.v1", frozen=True):
+class AsHex(Message, type="charged.v1", key="order"):
+    order: UUID = Field(frozen=True)
     _hex = field_serializer("order")(lambda order: order.hex.upper())
 
 

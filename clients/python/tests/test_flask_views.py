@@ -63,7 +63,8 @@ def test_each_kind_of_view_runs_once(service: Service[Tx], db: Tx, define: Calla
 
 
 def test_smorest_serializes_inside_the_transaction(service: Service[Tx], db: Tx) -> None:
-    app, key, blueprint = Flask(__name__), new_key(), flask_smorest.Blueprint("orders", __name__)
+    smorest: Any = flask_smorest
+    app, key, blueprint = Flask(__name__), new_key(), smorest.Blueprint("orders", __name__)
     app.config.update(TESTING=True, API_TITLE="shop", API_VERSION="1", OPENAPI_VERSION="3.0.2")
 
     def create(self: MethodView, tx: Tx, data: dict[str, str]) -> Placed:
@@ -76,7 +77,7 @@ def test_smorest_serializes_inside_the_transaction(service: Service[Tx], db: Tx)
         post = arguments(idempotent(service)(response(create)))
         put = arguments(response(idempotent(service)(create)))
 
-    flask_smorest.Api(app).register_blueprint(blueprint)
+    smorest.Api(app).register_blueprint(blueprint)
     for _ in range(2):
         assert app.test_client().post("/", json={"order": "a"}, headers=key).json == {"order": "a"}
     with pytest.raises(UsageError, match="above"):

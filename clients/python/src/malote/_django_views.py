@@ -6,7 +6,7 @@ import os
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import suppress
-from functools import update_wrapper, wraps
+from functools import partial, update_wrapper, wraps
 from typing import Any
 
 from asgiref.sync import async_to_sync, iscoroutinefunction, markcoroutinefunction, sync_to_async
@@ -73,7 +73,22 @@ def _remember_operation(run: Callable[..., Any]) -> Callable[..., Any]:
     return markcoroutinefunction(remember) if iscoroutinefunction(run) else remember
 
 
-def complete(result: Any) -> Any:
+def call(view: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+    """Runs a view to its end. An exception handler's response has `exception`, as in Django REST framework."""
+    # with Ninja's decorate_view, the view is a whole operation, which answers exceptions itself
+    api: Any = getattr(getattr(inspect.unwrap(view), "__self__", None), "api", None)
+    if hasattr(api, "on_exception") and "on_exception" not in vars(api):
+        api.on_exception = partial(_mark_exception, api.on_exception)
+    return _complete(view(*args, **kwargs))
+
+
+def _mark_exception(handle: Callable[..., Any], *args: Any, **kwargs: Any) -> Any:
+    response = handle(*args, **kwargs)
+    response.exception = True
+    return response
+
+
+def _complete(result: Any) -> Any:
     async def wait(awaitable: Awaitable[Any]) -> Any:
         return await awaitable
 
@@ -104,7 +119,7 @@ def read(response: Any) -> bytes:
         yield bytes(body)
 
     if response.streaming and response.is_async:
-        complete(collect())
+        _complete(collect())
         response.streaming_content = repeat()
     else:
         buffer(body, response)

@@ -14,7 +14,7 @@ from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
 
 from ._database import as_text, run
-from ._django_views import complete, read, render, replace
+from ._django_views import call, read, render, replace
 from ._endpoint import respond
 from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response, form_body, is_same_path
@@ -141,11 +141,10 @@ def idempotent(
 
             async def route(_: object) -> Response:
                 nonlocal own
-                own = complete(view(*args, **kwargs))
+                own = call(view, *args, **kwargs)
                 if caller is _user:
                     _check_default_caller(request, identity)
                 own = render(request, own, kwargs)
-                # Django REST framework marks the responses of its exception handler
                 is_failure = own.status_code < 400 and getattr(own, "exception", False) is True
                 return Response(own.status_code, list(own.items()), read(own), is_failure)
 

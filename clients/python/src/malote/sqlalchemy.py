@@ -83,7 +83,9 @@ class _Sessions:
         try:
             return session.get_bind(mapper=None, clause=_A_WRITE)
         except exc.UnboundExecutionError:
-            binds: set[Engine | Connection] = set(getattr(session, "binds", {}).values())
+            # private before SQLAlchemy 2.1
+            mapping = getattr(session, "binds", None) or getattr(session, "_Session__binds", {})
+            binds: set[Engine | Connection] = set(mapping.values())
             if len(binds) != 1:
                 raise UsageError("the session has no default engine; pass malote's to the adapter as engine=") from None
             return binds.pop()
