@@ -48,7 +48,7 @@ func (s *Share) limits(size int, isHandler bool) []chan struct{} {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if size != s.size {
-		s.size, s.handlers, s.all = size, make(chan struct{}, max(1, size*3/4)), make(chan struct{}, max(1, size-1))
+		s.size, s.handlers, s.all = size, make(chan struct{}, max(1, min(size*3/4, size-2))), make(chan struct{}, max(1, size-1))
 	}
 	if isHandler {
 		return []chan struct{}{s.handlers, s.all} // in this order, a backlog does not queue before routes

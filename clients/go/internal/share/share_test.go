@@ -9,7 +9,7 @@ import (
 )
 
 func TestABacklogLeavesConnectionsToRoutesAndToThePool(t *testing.T) {
-	for size, want := range map[int][2]int32{0: {20, 40}, 1: {1, 1}, 4: {3, 3}, 10: {7, 9}} {
+	for size, want := range map[int][2]int32{0: {20, 40}, 1: {1, 1}, 4: {2, 3}, 10: {7, 9}} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()

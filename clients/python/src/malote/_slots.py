@@ -58,7 +58,7 @@ async def take_slot(capacity: Capacity | None, *, may_block: bool, is_handler: b
     if capacity is None:
         return ExitStack()
     # Handlers queue among themselves first, so a backlog is never ahead of a route.
-    limits = {"_malote_handlers": capacity.size * 3 // 4} if is_handler else {}
+    limits = {"_malote_handlers": min(capacity.size * 3 // 4, capacity.size - 2)} if is_handler else {}
     # The last connection serves the transactions that also query the pool.
     limits["_malote_transactions"] = capacity.size - 1
     with ExitStack() as slot:

@@ -53,7 +53,7 @@ async fn different_transports_are_a_finding() {
 #[test]
 fn a_service_that_only_publishes_can_be_renamed() {
     let cli = Cli::on_file();
-    cli.sql(cli.store(), "INSERT INTO malote_registration (service, consumes, seen_at) VALUES ('shop', 0, 1)");
+    cli.sql(cli.store(), "INSERT INTO malote_registration (service, consumes, seen_at) VALUES ('shop', 0, 1 << 60)");
     cli.complains(3, &format!("consumer retire shop {CONFIRMED}"), &["no consumer"]);
     assert_eq!(cli.json(&format!("consumer rename shop store {CONFIRMED}"))["done"], 1);
     assert_eq!(column(&cli.json("audit"), "act"), ["consumer rename", "migrate"]);

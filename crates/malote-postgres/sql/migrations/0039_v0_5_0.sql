@@ -1209,8 +1209,9 @@ BEGIN
     ELSIF deferred.type IS NOT NULL THEN
         RETURN 'duplicate';
     ELSIF deferred.route -> 'keys' ? type THEN
+        -- Go writes an unset field as its zero value
         SELECT k.key INTO field FROM jsonb_each_text(deferred.route -> 'keys' -> type) AS k
-         WHERE k.value <> malote.readable_json(payload) ->> k.key;
+         WHERE malote.readable_json(payload) ->> k.key NOT IN (k.value, '', '0', '00000000-0000-0000-0000-000000000000');
         IF FOUND THEN
             RAISE invalid_parameter_value USING MESSAGE = format('send_reply(): the reply''s key "%s" differs from its command''s', field),
                 HINT = 'Check that the reference belongs to this key.';

@@ -147,9 +147,12 @@ async fn a_reply_for_another_key_leaves_the_operation_pending() {
         format!("BEGIN; SELECT malote.send_reply('shop', 'r', '{kind}', '{payload}'); ROLLBACK")
     };
     db.fails(&send("b.v1", r#"{"order": 8}"#), r#"key "order" differs"#).await;
-    for (kind, payload) in
-        [("b.v1", r#"{"order": 7, "a": "\u0000"}"#), ("b.v1", r#"{"order": "7"}"#), ("c.v1", r#"{"order": 8}"#)]
-    {
+    for (kind, payload) in [
+        ("b.v1", r#"{"order": 7, "a": "\u0000"}"#),
+        ("b.v1", r#"{"order": "7"}"#),
+        ("b.v1", r#"{"order": 0}"#),
+        ("c.v1", r#"{"order": 8}"#),
+    ] {
         assert_eq!(db.run(&send(kind, payload)).await, "sent");
     }
 }

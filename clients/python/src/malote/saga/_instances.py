@@ -1,7 +1,6 @@
 """Starts, signals, cancels and reads sagas in the caller's transaction."""
 
 import json
-import logging
 import re
 from collections.abc import Coroutine
 from dataclasses import dataclass
@@ -14,7 +13,7 @@ from pydantic import TypeAdapter, ValidationError
 from pydantic_core import to_jsonable_python
 
 from .._comparison import changes, refuse_loss
-from .._database import Tx, run
+from .._database import OptionalFunction, Tx, run
 from .._errors import UsageError
 from .._handler import must_await
 from .._message import Message, encode, routing
@@ -49,8 +48,6 @@ class Instance(Generic[S]):
     waiting: list[Waiting]
 
 
-_CAN_CHECK = "SELECT (to_regproc('malote.start_checked_saga') IS NOT NULL)::text"
-_UNCHECKED = "saga %s starts without a comparison with its stored document; upgrade malote, and run `malote migrate`"
 _WAITING = TypeAdapter(list[Waiting])
 _UUID = "[0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U".replace("U", "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 
@@ -97,27 +94,19 @@ class _Sagas(Generic[Tx, S]):
         self._service, self._saga = service, saga
         self._document = json.dumps(saga.document(), ensure_ascii=False, separators=(",", ":"))
         self._unstable = json.dumps(sorted(saga._messages.unstable), ensure_ascii=False)
-        self._is_checked: bool | None = None
+        consequence = f"saga {saga.name} starts without a comparison with its stored document"
+        self._checked_start = OptionalFunction("start_checked_saga", consequence)
 
     async def _call(self, tx: Tx, function: str, *args: str | None) -> str | None:
         return await self._service._call(tx, function, self._saga.name, *args)
 
     async def _start(self, tx: Tx, state: S) -> bool:
         text = encode_state(self._saga.state, state)
-        if not await self._can_check(tx):
+        await self._service._check_transaction(tx)
+        if not await self._checked_start.exists(self._service._database, tx):
             return await self._call(tx, "start_saga(%s, %s, %s, %s::int)", text, str(self._saga.version)) == "true"
         args = self._document, text, self._unstable
         return await self._service._call(tx, "start_checked_saga(%s, %s, %s, %s)", *args) == "true"
-
-    async def _can_check(self, tx: Tx) -> bool:
-        """The schema of 0.4.0 lacks the function, and calling it would abort the caller's transaction."""
-        if not self._is_checked:
-            await self._service._check_transaction(tx)
-            exists = await self._service._database.query(tx, _CAN_CHECK) == "true"
-            if not exists and self._is_checked is None:
-                logging.getLogger("malote").warning(_UNCHECKED, self._saga.name)
-            self._is_checked = exists
-        return self._is_checked
 
     async def _signal(self, tx: Tx, key: Key, signal: Message) -> bool:
         text, kind, payload = _text_of(key), routing(type(signal)).type, encode(signal)
