@@ -19,7 +19,7 @@ const saga = new Saga("job", 1, Result, { key: "key" })
   .waitFor(Signal, { within: "1h", done: { number: "reply.number" } })
   .onEnd("completed", Done);
 
-class Boom extends Error {}
+export class Boom extends Error {}
 
 async function ask(job: Job, key?: string): Promise<Job> {
   const response = await fetch(`${process.env.CONFORMANCE_CONTROL}/${job.id}`, {
@@ -32,6 +32,7 @@ async function ask(job: Job, key?: string): Promise<Job> {
 export function jobs(driver: Driver): { service: Service<object>; run: (job: Job, tx: object) => Promise<void> } {
   const service = new Service("conformance", driver.database);
   const sagas = service.saga(saga);
+  let kept: object = {};
 
   async function step(text: string, job: Job, tx: object): Promise<unknown> {
     const [name, argument = ""] = text.split(/:(.*)/s);
@@ -52,7 +53,7 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
       case "cancel":
         return write(String(await service.cancel(tx, argument)));
       case "send_reply":
-        return write(await service.sendReply(tx, job.key, replies.done(job)));
+        return write(await service.sendReply(tx, argument || job.key, replies.done(job)));
       case "start_saga":
         return write(String(await sagas.start(tx, job)));
       case "signal_saga":
@@ -83,6 +84,12 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
         return driver.transaction((other) => service.publish(other, Done(job)));
       case "publish_undeclared":
         return service.publish(tx, outgoing("undeclared", "results")(job));
+      case "publish_unreadable":
+        return service.publish(tx, Done({ ...job, number: Infinity }));
+      case "keep":
+        return void (kept = tx);
+      case "kept":
+        return step(argument, job, kept);
       case "try":
         return step(argument, job, tx).catch(() => {});
       default:

@@ -1,6 +1,6 @@
 import { UsageError } from "./errors.js";
 import { parse } from "./json.js";
-import type { JsonSchema, MessageType } from "./message.js";
+import { isSameType, type JsonSchema, type MessageType } from "./message.js";
 import type { Saga } from "./saga/builder.js";
 
 export interface EmitOptions {
@@ -71,7 +71,7 @@ export class Registry<Route extends Subscription> {
 
   emit(type: MessageType, options: EmitOptions = {}): void {
     const known = this.emitted.get(type.type);
-    if (known && known.type !== type) throw new UsageError(`${type.type} has two definitions`);
+    if (known && !isSameType(known.type, type)) throw new UsageError(`${type.type} has two definitions`);
     this.emitted.set(type.type, { ...known, ...options, type });
     this.#json = undefined;
   }

@@ -1,6 +1,8 @@
+import { brand } from "./copies.js";
 import type { CommandOptions, Subscription } from "./declaration.js";
 import { Defer, InvalidMessage, NoHandler, Reject, UsageError } from "./errors.js";
 import { decode, encode, type Message } from "./message.js";
+import { replyKeys } from "./reply-keys.js";
 import type { Service } from "./service.js";
 import { inSpan, type Trace } from "./tracing.js";
 
@@ -36,6 +38,8 @@ export class Pending {
   constructor(readonly reference: string) {}
 }
 
+brand({ Pending });
+
 class NotAdmitted extends Error {}
 
 export function routeOf<Tx extends object>(service: Service<Tx>, type: string): Route<Tx> {
@@ -65,7 +69,9 @@ export async function dispatch<Tx extends object>(
         if (isBatch) scope.position = index + 1;
         const handle = () => guard.supervise(() => route.handle(input, tx, event));
         const result = unlessRefusal(await inSpan(`process ${event.type}`, event.trace, handle));
-        if (route.replies) await reply(service, tx, route.replies, result);
+        if (route.replies && result instanceof Pending) {
+          await replyLater(service, tx, result, await replyKeys(route.type, event.data, route.replies));
+        } else if (route.replies) await reply(service, tx, route.replies, result);
         else if (result instanceof Pending) throw new UsageError("only a command's handler can return Pending");
         else if (isMessage(result) && service.registry.emitted.has(result.type)) {
           throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
@@ -92,15 +98,20 @@ async function prepare<Tx>(route: Route<Tx>, attempt: Attempt, isBatch: boolean)
 }
 
 async function reply<Tx extends object>(service: Service<Tx>, tx: Tx, replies: CommandOptions, result: unknown) {
-  if (result instanceof Pending) {
-    await service.transactions.select(tx, "malote.reply_later($1::text)", result.reference);
-    return;
-  }
   const type = isMessage(result) && [replies.done, replies.refused].find((one) => one?.type === result.type);
   if (!type) throw new UsageError('a command handler must return a message of the type "done" or "refused"');
   const { payload } = await encode(type, result.data);
   const sql = "malote.reply($1::text, $2::text, NULL::text, $3::text)";
   await service.transactions.select(tx, sql, type.type, payload, type.topic);
+}
+
+async function replyLater<Tx extends object>({ transactions }: Service<Tx>, tx: Tx, pending: Pending, keys?: string) {
+  const unchecked = "the key of a deferred reply is not compared with its command's";
+  if (keys && (await transactions.hasFunction(tx, "reply_later_checked", unchecked))) {
+    await transactions.select(tx, "malote.reply_later_checked($1::text, $2::text)", pending.reference, keys);
+  } else {
+    await transactions.select(tx, "malote.reply_later($1::text)", pending.reference);
+  }
 }
 
 /** With `return` in place of `throw`, the event would count as handled. */

@@ -27,7 +27,45 @@ export function drizzleDatabase<Tx extends object>(db: Transactional<Tx> & { $cl
     return tx as Tx;
   };
   return {
-    transaction: (work, track) => driver.transaction(async (client) => work(await wrap(client)), track),
+    connectionLimit: driver.connectionLimit,
+    transaction: (work, track, unexecuted = new Set()) =>
+      driver.transaction(async (client) => work(watchWrites(await wrap(client), unexecuted)), track),
     query: (tx, sql, parameters) => driver.query(sessionOf(tx)?.client as ClientBase, sql, parameters),
   };
+}
+
+/** The chains of methods that build a write. */
+interface Chains {
+  [method: string]: Chains | "query";
+}
+
+const WRITES: Chains = { insert: { values: "query", select: "query" }, update: { set: "query" }, delete: "query" };
+/** These run a query, or make it a part of another. */
+const USES = ["then", "execute", "prepare", "getSQL", "toSQL", "getQuery"];
+
+/** A query runs only when it is awaited. */
+function watchWrites<Tx extends object>(tx: Tx, unexecuted: Set<object>): Tx {
+  const watch = (builder: object, chains: Chains | "query"): void => {
+    if (chains === "query") {
+      unexecuted.add(builder);
+      for (const name of USES) observe(builder, name, { before: () => unexecuted.delete(builder) });
+    } else {
+      for (const [name, rest] of Object.entries(chains)) observe(builder, name, { after: (next) => watch(next, rest) });
+    }
+  };
+  watch(tx, { ...WRITES, with: WRITES, execute: "query", refreshMaterializedView: "query" });
+  const savepoint = (tx as Transactional<Tx>).transaction.bind(tx);
+  const transaction: typeof savepoint = (work) => savepoint((nested) => work(watchWrites(nested, unexecuted)));
+  return Object.assign(tx, { transaction });
+}
+
+function observe(target: object, name: string, hooks: { before?(): void; after?(result: object): void }): void {
+  const method: unknown = Reflect.get(target, name);
+  if (typeof method !== "function") return;
+  Reflect.set(target, name, function (this: unknown, ...parameters: unknown[]) {
+    hooks.before?.();
+    const result = method.apply(this, parameters) as object;
+    hooks.after?.(result);
+    return result;
+  });
 }

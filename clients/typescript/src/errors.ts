@@ -1,3 +1,5 @@
+import { brand } from "./copies.js";
+
 /** Makes the event a dead letter without further attempts. Operators see the message, so omit personal data. */
 export class Reject extends Error {
   override name = "Reject";
@@ -28,8 +30,8 @@ export class InvalidMessage extends Error {
 export class MissingAwait extends UsageError {
   override name = "MissingAwait";
 
-  constructor() {
-    super("the function returned while its transaction was still in use; await every query and publish call");
+  constructor(problem = "the function returned while its transaction was still in use") {
+    super(`${problem}; await every query and publish call`);
   }
 }
 
@@ -50,22 +52,14 @@ export class NotFound extends Error {
   override name = "NotFound";
 }
 
-interface DriverError {
-  code?: string;
-  originalCode?: string;
-  message?: string;
-  cause?: DriverError;
-  meta?: DriverError & { driverAdapterError?: DriverError };
+/** The instance's version of the saga never waits for the signal. The transaction is aborted. */
+export class UnknownSignal extends Error {
+  override name = "UnknownSignal";
+  /** The SQLSTATE. */
+  readonly code = "22023";
 }
 
-/** Rethrows SQLSTATE P0002 as `NotFound`. Drizzle and Prisma wrap the driver's error. */
-export function markNotFound(error: unknown): never {
-  let inner = error as DriverError | undefined;
-  for (; inner; inner = inner.meta?.driverAdapterError ?? inner.meta ?? inner.cause) {
-    if ((inner.originalCode ?? inner.code) === "P0002") throw new NotFound(inner.message);
-  }
-  throw error;
-}
+brand({ Reject, Defer, UsageError, InvalidMessage, MissingAwait, TransactionEnded, NotFound, UnknownSignal });
 
 export type Log = (message: string, error?: unknown) => void;
 

@@ -1,36 +1,80 @@
 import { serve } from "./endpoint.js";
-import { type HttpRequest, type HttpResponse, readBody } from "./http.js";
+import { UsageError } from "./errors.js";
+import { type HttpRequest, type HttpResponse, readBody, readResponse } from "./http.js";
 import { type IdempotentOptions, runOnce } from "./idempotency.js";
 import type { Service } from "./service.js";
 
+// The route runs in a savepoint, which gets a transaction ID of its own with its first write.
+const HAS_WRITTEN = "SELECT count(*) > 1 FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'transactionid'";
+
+/** Keeps each clone alive as long as its original, whose body shares its source. */
+const clones = new WeakMap<Request, Request>();
+
 /** The sidecar's endpoint. Route GET, HEAD and POST to it. */
 export function events<Tx extends object>(service: Service<Tx>): (request: Request) => Promise<Response> {
-  return async (request) => toResponse(await serve(service, await fromRequest(request)));
+  return async (request) =>
+    toResponse(await serve(service, fromRequest(request, await readBody(unread(request).body))));
 }
 
 /** Makes a route take effect once for each `Idempotency-Key`. The framework's further arguments follow `tx`. */
-export function idempotent<Tx extends object, Rest extends unknown[] = []>(
+export function idempotent<Tx extends object, Rest extends unknown[] = [], Incoming extends Request = Request>(
   service: Service<Tx>,
-  route: (request: Request, tx: Tx, ...rest: Rest) => Response | PromiseLike<Response>,
-  { caller }: IdempotentOptions<Request> = {},
-): (request: Request, ...rest: Rest) => Promise<Response> {
+  route: (request: Incoming, tx: Tx, ...rest: Rest) => Response | PromiseLike<Response>,
+  { caller }: IdempotentOptions<Incoming> = {},
+): (request: Incoming, ...rest: Rest) => Promise<Response> {
   return async (request, ...rest) => {
-    const read = await fromRequest(request);
-    const { url, method, headers } = request;
-    const copy = () => new Request(url, { method, headers, body: read.body?.length ? read.body : null });
+    const read = fromRequest(request, await peekBody(request));
     const response = await runOnce(service, read, await caller?.(request), async (tx) => {
-      const own = await route(copy(), tx, ...rest);
-      return { status: own.status, headers: [...own.headers], body: Buffer.from(await own.arrayBuffer()) };
+      try {
+        const own = await route(request, tx, ...rest);
+        if (!own?.headers) throw new UsageError("an idempotent route must return a Response");
+        return { status: own.status, headers: [...own.headers], body: await readResponse(own.body) };
+      } catch (error) {
+        await refuseThrownRedirect(service, tx, error);
+        throw error;
+      }
     });
     return toResponse(response);
   };
 }
 
-async function fromRequest(request: Request): Promise<HttpRequest> {
-  if (request.bodyUsed) throw new TypeError("the request's body was already read; let middleware read a clone");
+/** After a write, Next.js's redirect() may mean success or failure, so neither a commit nor the redirect is safe. */
+async function refuseThrownRedirect<Tx extends object>(service: Service<Tx>, tx: Tx, error: unknown): Promise<void> {
+  if (!String(Reflect.get(Object(error), "digest")).startsWith("NEXT_REDIRECT")) return;
+  // In an aborted transaction, the route has failed.
+  if ((await service.transactions.select(tx, HAS_WRITTEN).catch(() => "false")) === "true") {
+    throw new UsageError(
+      "redirect() throws, which rolls back the route's work; return NextResponse.redirect(url, 303)",
+    );
+  }
+}
+
+function unread(request: Request): Request {
+  if (typeof request.headers?.get !== "function") {
+    throw new TypeError(
+      "expected a Request; in Hono, pass c.req.raw, and in node:http, use getRequestListener() of @hono/node-server",
+    );
+  }
+  if (request.bodyUsed) {
+    throw new TypeError(
+      "the request's body was already read; let middleware read a clone, or in Hono, pass await cloneRawRequest(c.req)",
+    );
+  }
+  return request;
+}
+
+/** Leaves the body to the route, which gets the framework's own request. */
+function peekBody(request: Request): Promise<Buffer | undefined> {
+  const clone = unread(request).clone();
+  clones.set(request, clone);
+  // The original would buffer all of an oversized body.
+  return readBody(clone.body, () => void request.body?.cancel().catch(() => {}));
+}
+
+function fromRequest(request: Request, body: Buffer | undefined): HttpRequest {
   const { pathname, search } = new URL(request.url);
   const header = (name: string) => request.headers.get(name) ?? undefined;
-  return { method: request.method, target: pathname + search, header, body: await readBody(request.body) };
+  return { method: request.method, target: pathname + search, header, body };
 }
 
 function toResponse({ status, headers, body }: HttpResponse): Response {

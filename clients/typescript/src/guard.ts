@@ -24,6 +24,7 @@ class Operation<Result> extends Promise<Result> {
 /** Prevents a transaction from committing in the middle of work that nobody awaits, and from being used afterwards. */
 export class Guard {
   ended = false;
+  readonly unexecuted = new Set<object>();
   #started = 0;
   readonly #running = new Set<Promise<void>>();
   readonly #failed = new Map<{ awaited: boolean }, unknown>();
@@ -73,5 +74,6 @@ export class Guard {
 
   assertIdle(): void {
     if (this.#running.size > 0) throw new MissingAwait();
+    if (this.unexecuted.size > 0) throw new MissingAwait("a query was built but never ran");
   }
 }

@@ -32,14 +32,39 @@ export function respond(
 /** Discards the rest of an oversized body: closing the stream would reset the connection before the response. */
 export async function readBody(
   stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array> | null,
+  onExcess?: () => void,
 ): Promise<Buffer | undefined> {
   const chunks = [];
   let size = 0;
   for await (const chunk of stream ?? []) {
     size += chunk.length;
     if (size <= MAX_BODY) chunks.push(chunk);
+    else onExcess?.();
   }
   return size <= MAX_BODY ? Buffer.concat(chunks) : undefined;
+}
+
+/** A withheld body. The limit stops an endless stream; the database has a lower one for what it stores. */
+export class ResponseBody {
+  readonly #chunks: Buffer[] = [];
+  #size = 0;
+
+  add(chunk: string | Uint8Array, encoding?: BufferEncoding): void {
+    const bytes = typeof chunk === "string" ? Buffer.from(chunk, encoding) : Buffer.from(chunk);
+    this.#size += bytes.length;
+    if (this.#size > MAX_BODY) throw new RangeError("the response of an idempotent route is limited to 1 MiB");
+    this.#chunks.push(bytes);
+  }
+
+  bytes(): Buffer {
+    return Buffer.concat(this.#chunks);
+  }
+}
+
+export async function readResponse(stream: AsyncIterable<string | Uint8Array> | null): Promise<Buffer> {
+  const body = new ResponseBody();
+  for await (const chunk of stream ?? []) body.add(chunk);
+  return body.bytes();
 }
 
 export function fromNode(request: IncomingMessage & { originalUrl?: string }, body: Buffer | undefined): HttpRequest {

@@ -1,7 +1,16 @@
 export type { Database } from "./database.js";
 export type { CommandOptions, Declaration, EmitOptions, HandlerOptions } from "./declaration.js";
 export { type Delivery, Pending } from "./dispatch.js";
-export { Defer, InvalidMessage, MissingAwait, NotFound, Reject, TransactionEnded, UsageError } from "./errors.js";
+export {
+  Defer,
+  InvalidMessage,
+  MissingAwait,
+  NotFound,
+  Reject,
+  TransactionEnded,
+  UnknownSignal,
+  UsageError,
+} from "./errors.js";
 export type { IdempotentOptions } from "./idempotency.js";
 export {
   command,

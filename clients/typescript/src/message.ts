@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { StandardJSONSchemaV1, StandardSchemaV1 } from "@standard-schema/spec";
 import { InvalidMessage, refuseUnknown, UsageError } from "./errors.js";
 import { parse, stringify } from "./json.js";
+import { lostPath, warnOfUnreadable } from "./round-trip.js";
 
 export type Key = string | number | bigint;
 export type KeyField<Data> = { [Field in keyof Data]-?: Data[Field] extends Key ? Field : never }[keyof Data];
@@ -53,11 +54,13 @@ export function message<Name extends string, Input, Data>(
   refuseUnknown(rest);
   if (!type || type.includes("*")) throw new UsageError("a message type needs a name without wildcards");
   if (key === undefined) throw new UsageError(`${type} needs the option "key"`);
+  const derived = jsonSchema ? undefined : toJsonSchema(schema);
+  if (derived) warnOfUnreadable(type, schema);
   return Object.assign((data: Input) => ({ type, data }), {
     type,
     topic,
     schema,
-    jsonSchema: jsonSchema ?? toJsonSchema(schema),
+    jsonSchema: jsonSchema ?? derived,
     keyField: typeof key === "string" ? key : undefined,
     keyedBy,
     key: typeof key === "function" ? key : (data: Data) => data[key],
@@ -80,6 +83,17 @@ export function command<
   return Object.assign(message(type, schema, options), { replies: { done, refused } });
 }
 
+/** A module that is loaded twice defines its types twice. */
+export function isSameType(one: MessageType, other: MessageType): boolean {
+  const describe = (type: MessageType) => [
+    type.topic,
+    type.keyedBy,
+    type.keyField ?? type.key.toString(),
+    type.jsonSchema ?? type.schema,
+  ];
+  return one === other || isDeepStrictEqual(describe(one), describe(other));
+}
+
 // By default, Zod throws on bigint and Date.
 const ZOD_OPTIONS = {
   unrepresentable: "any",
@@ -97,22 +111,42 @@ export function toJsonSchema(schema: StandardSchemaV1, side: "input" | "output" 
 export async function decode<Data>(type: MessageType<string, never, Data>, json: unknown): Promise<Data> {
   const result = await type.schema["~standard"].validate(json);
   if (!result.issues) return result.value;
-  // An issue's message may quote a value, and the keys of a record are values too.
-  const declared = type.jsonSchema && JSON.stringify(type.jsonSchema);
-  const fields = result.issues.map(({ path = [] }) => {
-    const names = path.map((segment) => String(typeof segment === "object" ? segment.key : segment));
-    return names.map((name) => (!declared || declared.includes(`"${name}":`) ? name : "*")).join(".") || "(root)";
-  });
+  // An issue's message may quote a value.
+  const fields = result.issues.map(({ path = [] }) =>
+    fieldName(
+      type,
+      path.map((segment) => String(typeof segment === "object" ? segment.key : segment)),
+    ),
+  );
   throw new InvalidMessage(`invalid payload of ${type.type}: ${[...new Set(fields)].join(", ")}`);
+}
+
+/** Hides the keys of a record, which are values too. */
+function fieldName({ jsonSchema }: Pick<MessageType, "jsonSchema">, path: string[]): string {
+  const declared = jsonSchema && JSON.stringify(jsonSchema);
+  return path.map((name) => (!declared || declared.includes(`"${name}":`) ? name : "*")).join(".") || "(root)";
 }
 
 /** Validates the payload as a consumer will read it. */
 export async function encode(type: MessageType, input: unknown): Promise<{ payload: string; key: string }> {
   const given = stringify(input);
   const data = await decode(type, parse(given));
+  await refuseLoss(type, input ?? null, parse(given), data);
   const key = type.key(data);
   if (!isKey(key)) throw new InvalidMessage(`the key of ${type.type} must be a non-empty string or an integer`);
+  if (/\p{Surrogate}/u.test(String(key))) throw new InvalidMessage(`the key of ${type.type} is not valid Unicode`);
   return { payload: await normalize(type, data, given).catch(() => given), key: String(key) };
+}
+
+async function refuseLoss(type: MessageType, input: unknown, json: unknown, data: unknown): Promise<void> {
+  // Only the input itself shows what the schema would have kept, such as a getter's value.
+  const output = isDeepStrictEqual(input, json) ? data : await decode(type, input).catch(() => data);
+  const path = lostPath(input, json, output);
+  if (path) {
+    throw new InvalidMessage(
+      `${fieldName(type, path)} of ${type.type} would not read back from JSON; pass plain data of the field's type`,
+    );
+  }
 }
 
 /** Like `encode`, but also writes defaults beside a transform, since the coordinator does not run the schema. */

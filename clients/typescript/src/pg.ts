@@ -1,8 +1,14 @@
 import type { ClientBase, Pool, PoolClient } from "pg";
+import { shared } from "./copies.js";
 import type { Database, Track } from "./database.js";
 import { TransactionEnded, UsageError } from "./errors.js";
+import { continuesAfterRollback } from "./statements.js";
 
 const ignore = (): void => {};
+/** Overrides the application's parsers, in text and binary mode. */
+const types = { getTypeParser: () => String };
+/** The clients in the library's transactions. A direct reference to one is left from an earlier transaction. */
+const owned = shared("pgClients.v1", new WeakSet<ClientBase>());
 
 /** The adapter for node-postgres. A transaction is a client on which BEGIN has run. */
 export function pgDatabase(pool: Pool): Database<ClientBase> {
@@ -12,8 +18,15 @@ export function pgDatabase(pool: Pool): Database<ClientBase> {
     pool.on("error", ignore).on("acquire", (client) => client.off("error", ignore).on("error", ignore));
   }
   return {
+    connectionLimit: {
+      identity: pool,
+      size: pool.options?.max ?? Infinity,
+      maxWait: pool.options?.connectionTimeoutMillis,
+    },
+
     async transaction(work, track) {
       const client = await pool.connect();
+      owned.add(client);
       let isOpen = true;
       let isBroken = false;
       try {
@@ -26,14 +39,16 @@ export function pgDatabase(pool: Pool): Database<ClientBase> {
         await client.query("ROLLBACK").catch(() => (isBroken = true));
         throw error;
       } finally {
+        owned.delete(client);
         client.release(isBroken);
       }
     },
 
     async query(tx, sql, parameters) {
+      if (owned.has(tx)) throw new TransactionEnded();
       if (!isInTransaction(tx))
         throw new UsageError("expected an open transaction, not a pool or a connection in autocommit mode");
-      const { rows } = await tx.query<{ value: string | null }>(sql, parameters);
+      const { rows } = await tx.query<{ value: string | null }>({ text: sql, values: parameters, types });
       return rows[0]?.value ?? null;
     },
   };
@@ -46,8 +61,11 @@ function isInTransaction(client: Partial<ClientBase> | undefined): boolean {
 
 /** The client for one transaction. A later query would run in autocommit mode, or in another request's transaction. */
 function guarded(client: PoolClient, track: Track, isOpen: () => boolean): ClientBase {
+  let isRefused = false;
   const send = (parameters: unknown[]): unknown => {
-    if (!isOpen() || !isInTransaction(client)) throw new TransactionEnded();
+    const [config] = parameters as [string | { text?: string } | undefined];
+    isRefused ||= continuesAfterRollback(typeof config === "string" ? config : (config?.text ?? ""));
+    if (isRefused || !isOpen() || !isInTransaction(client)) throw new TransactionEnded();
     return client.query(...(parameters as [string]));
   };
   let previous: Promise<unknown> = Promise.resolve();
@@ -69,6 +87,10 @@ function guarded(client: PoolClient, track: Track, isOpen: () => boolean): Clien
   };
   return new Proxy(client, {
     get: (target, name): unknown =>
-      name === "query" ? query : name === "release" ? release : Reflect.get(target, name),
+      name === "query"
+        ? query
+        : name === "release" || (name === "end" && !isOpen())
+          ? release
+          : Reflect.get(target, name),
   });
 }

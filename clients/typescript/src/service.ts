@@ -7,6 +7,7 @@ import {
   Registry,
 } from "./declaration.js";
 import type { Delivery, Pending, Route } from "./dispatch.js";
+import { redact } from "./driver-errors.js";
 import type { Log } from "./errors.js";
 import { encode, type Message, type MessageType } from "./message.js";
 import type { Saga } from "./saga/builder.js";
@@ -60,9 +61,10 @@ export class Service<Tx extends object> {
     options: ServiceOptions = {},
   ) {
     this.#options = options;
-    this.log = options.log ?? ((text, ...error) => console.error("malote: %s", text, ...error));
+    const log: Log = options.log ?? ((text, ...error) => console.error("malote: %s", text, ...error));
+    this.log = (text, ...error) => (error.length > 0 ? log(text, redact(error[0])) : log(text));
     this.registry = new Registry(name);
-    this.transactions = new Transactions(database, this.log);
+    this.transactions = new Transactions(name, database, this.log);
   }
 
   /** @internal Undefined if verification is off. It is read late, because dotenv may run after the imports. */

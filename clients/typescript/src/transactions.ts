@@ -1,7 +1,10 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { shared } from "./copies.js";
 import type { Database } from "./database.js";
-import { type Log, markNotFound, TransactionEnded, UsageError } from "./errors.js";
+import { rethrowOwn } from "./driver-errors.js";
+import { type Log, TransactionEnded, UsageError } from "./errors.js";
 import { Guard } from "./guard.js";
+import { Shares } from "./shares.js";
 
 type Call = [expression: string, ...parameters: (string | undefined)[]];
 
@@ -9,6 +12,7 @@ const XID = "pg_current_xact_id()";
 
 /** A transaction that the library has begun. */
 export interface Scope<Tx> {
+  readonly service: string;
   readonly tx: Tx;
   readonly guard: Guard;
   role?: "handler" | "request";
@@ -16,43 +20,79 @@ export interface Scope<Tx> {
   position?: number;
 }
 
+/** What all services and copies of the package know about one pool. */
+class PoolState<Tx extends object> {
+  readonly scopes = new WeakMap<Tx, Scope<Tx>>();
+  readonly lastCalls = new WeakMap<Tx, Promise<unknown>>();
+  readonly enclosing = new AsyncLocalStorage<Scope<Tx>[]>();
+
+  constructor(readonly shares: Shares) {}
+}
+
+const pools = shared("pools.v1", new WeakMap<object, unknown>());
+
 /** Runs a service's transactions, and the SQL functions in them. */
 export class Transactions<Tx extends object> {
-  readonly #scopes = new WeakMap<Tx, Scope<Tx>>();
-  readonly #lastCalls = new WeakMap<Tx, Promise<unknown>>();
-  readonly #current = new AsyncLocalStorage<Scope<Tx>>();
+  readonly #functions = new Map<string, boolean>();
 
   constructor(
+    private readonly service: string,
     readonly database: Database<Tx>,
     private readonly log: Log,
   ) {}
 
+  get #pool(): PoolState<Tx> {
+    const { identity = this.database, size = Infinity } = this.database.connectionLimit ?? {};
+    if (!pools.has(identity)) pools.set(identity, new PoolState(new Shares(size)));
+    return pools.get(identity) as PoolState<Tx>;
+  }
+
+  /** The open transactions around the caller, from the innermost. */
+  #enclosing(): Scope<Tx>[] {
+    return this.#pool.enclosing.getStore()?.filter(({ guard }) => !guard.ended) ?? [];
+  }
+
   /** `work` must end with a statement: after a swallowed SQL error, COMMIT would roll back and report success. */
   run<Result>(work: (scope: Scope<Tx>) => Promise<Result>, role?: Scope<Tx>["role"]): Promise<Result> {
     const guard = new Guard(this.log);
-    return this.database.transaction(async (tx) => {
-      const scope = { tx, guard, role };
-      this.#scopes.set(tx, scope);
+    const [{ scopes, enclosing, shares }, outer] = [this.#pool, this.#enclosing()];
+    const inScope = async (tx: Tx) => {
+      const scope = { service: this.service, tx, guard, role };
+      scopes.set(tx, scope);
       try {
-        const result = await (role ? this.#current.run(scope, work, scope) : work(scope));
+        const result = await enclosing.run([scope, ...outer], work, scope);
         guard.assertIdle();
         return result;
       } finally {
         guard.ended = true;
       }
-    }, guard.track);
+    };
+    const begin = () => this.database.transaction(inScope, guard.track, guard.unexecuted);
+    // A nested transaction takes the spare connection: in the queue, it could wait for the one around it.
+    return outer.length > 0 ? begin() : shares.run(begin, role === "handler", this.database.connectionLimit?.maxWait);
   }
 
-  select(tx: Tx, ...[expression, ...parameters]: Call): Promise<string | null> {
+  async select(tx: Tx, ...[expression, ...parameters]: Call): Promise<string | null> {
     const values = parameters.map((parameter) => parameter ?? null);
-    return this.database.query(tx, `SELECT (${expression})::text AS value`, values);
+    const value = await this.database.query(tx, `SELECT (${expression})::text AS value`, values).catch(rethrowOwn);
+    if (value === null || typeof value === "string") return value;
+    throw new UsageError("the driver must return text as a string; remove its parser for that type");
+  }
+
+  /** An older schema may lack a function, and calling it would abort the transaction. Logs `consequence` once. */
+  async hasFunction(tx: Tx, name: string, consequence: string): Promise<boolean> {
+    if (this.#functions.get(name)) return true;
+    const exists = (await this.select(tx, `to_regproc('malote.${name}') IS NOT NULL`)) === "true";
+    if (!exists && !this.#functions.has(name)) this.log(`${consequence}; upgrade malote, and run \`malote migrate\``);
+    this.#functions.set(name, exists);
+    return exists;
   }
 
   /** Calls an SQL function in the caller's transaction. Inside a handler, that must be the handler's own. */
   call<Result>(tx: Tx, read: (text: string) => Result, prepare: (scope?: Scope<Tx>) => Promise<Call>): Promise<Result> {
-    const own = this.#scopes.get(tx);
-    const current = this.#current.getStore();
-    const scope = own?.role || !current || current.guard.ended ? own : current;
+    const { scopes, lastCalls } = this.#pool;
+    const candidates = [scopes.get(tx), ...this.#enclosing()].filter((one) => one?.service === this.service);
+    const scope = candidates.find((one) => one?.role) ?? candidates.find((one) => one?.tx === tx);
     const execute = async () => {
       // Without a guard, a forgotten await could let the call run after the transaction's end, in autocommit mode.
       const xid = scope?.tx === tx ? undefined : await this.select(tx, XID);
@@ -69,9 +109,9 @@ export class Transactions<Tx extends object> {
     };
     // Validation is asynchronous, and must not reorder concurrent calls.
     const enqueue = async () => {
-      const result = this.#lastCalls.get(tx)?.then(execute, execute) ?? execute();
-      this.#lastCalls.set(tx, result);
-      return read(await result.catch(markNotFound));
+      const result = lastCalls.get(tx)?.then(execute, execute) ?? execute();
+      lastCalls.set(tx, result);
+      return read(await result);
     };
     return scope ? scope.guard.track(enqueue) : enqueue();
   }

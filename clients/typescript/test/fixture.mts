@@ -9,6 +9,12 @@ const Order = z.object({ id: z.string() });
 export const Placed = message("order.placed.v1", Order, { key: "id" });
 export const Paid = message("order.paid.v1", Order, { key: "id", topic: "orders" });
 
+export function latch(): { open: () => void; opened: Promise<void> } {
+  let open = () => {};
+  const opened = new Promise<void>((resolve) => (open = resolve));
+  return { open, opened };
+}
+
 /** Creates a database with malote's schema and the table `entry`. */
 export async function createDatabase() {
   const { MALOTE, MALOTE_TEST_POSTGRES } = process.env;

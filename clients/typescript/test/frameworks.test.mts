@@ -1,20 +1,31 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { after, test, type TestContext } from "node:test";
+import multipart from "@fastify/multipart";
 import express from "express";
 import { fastify, type FastifyReply, type FastifyRequest, type FastifyTypeProvider } from "fastify";
 import { Service } from "malote";
 import * as forExpress from "malote/express";
 import * as forFastify from "malote/fastify";
+import * as forFetch from "malote/fetch";
 import { pgDatabase } from "malote/pg";
+import multer from "multer";
 import { type ClientBase, Pool } from "pg";
 import { z } from "zod";
-import { createDatabase, Paid, Placed } from "./fixture.mjs";
+import { createDatabase, latch, Paid, Placed } from "./fixture.mjs";
+
+declare module "fastify" {
+  interface FastifyContextConfig {
+    isPublic?: boolean;
+  }
+}
 
 const database = await createDatabase();
 const pool = new Pool({ connectionString: database.url });
@@ -23,6 +34,17 @@ const service = new Service("shop", pgDatabase(pool), { verifySignatures: false,
 service.on(Placed, { emits: [Paid] }, (order, tx) => service.publish(tx, Paid(order)));
 
 const breakCommit = (tx: ClientBase) => tx.query("INSERT INTO entry VALUES ('a', 'a'), ('a', 'a')");
+
+const later = (work: () => unknown) => void setImmediate(() => void work());
+
+async function* broken(): AsyncGenerator<string> {
+  yield "a";
+  throw new Error();
+}
+
+function* endless(): Generator<Buffer> {
+  for (;;) yield Buffer.alloc(1 << 20);
+}
 
 async function listen(t: TestContext, app: express.Express): Promise<string> {
   const server = app.set("env", "test").listen(0, "127.0.0.1");
@@ -70,8 +92,17 @@ const expressStyles: Style<express.Response>[] = [
   ["an error after sending", 500, (response) => assert(!response.json({}))],
   ["a failed commit", 500, (response, tx) => breakCommit(tx).then(() => response.json({}))],
   ["two responses", 500, (response) => response.status(400).json({}).status(200).json({})],
-  ["no response", 500, () => {}],
-  ["a stream", 500, (response) => pipeline(Readable.from(["a"]), response)],
+  ["a callback", 201, (response, tx) => later(() => tx.query("SELECT", () => void response.sendStatus(201)))],
+  ["a template", 200, (response) => response.render("package.json"), "page"],
+  ["a missing template", 500, (response) => response.render("absent.json")],
+  ["a file", 200, (response) => response.sendFile("package.json", { root: "." })],
+  ["a callback after an error", 500, (response) => assert(later(() => response.json({})))],
+  ["a pipeline", 200, (response) => pipeline(Readable.from(["a", "b"]), response), "ab"],
+  ["a pipeline from an iterable", 200, (response) => pipeline(["a", "b"], response), "ab"],
+  ["a pipe", 200, (response) => Readable.from(["a", "b"]).pipe(response), "ab"],
+  ["a broken pipeline", 500, (response) => pipeline(broken(), response)],
+  ["a broken pipe", 500, (response) => Readable.from(broken()).pipe(response)],
+  ["an endless stream", 500, (response) => pipeline(Readable.from(endless()), response)],
 ];
 for (const [name, status, route, body] of expressStyles) {
   test(`Express: ${name}`, async (t) => {
@@ -79,6 +110,7 @@ for (const [name, status, route, body] of expressStyles) {
       response.set("request", request.get("request"));
       next();
     });
+    app.set("views", ".").engine("json", (_path, _options, done) => done(null, "page"));
     app.post(
       "/",
       forExpress.idempotent(service, async (request, response, tx) => {
@@ -113,8 +145,12 @@ const fastifyStyles: Style<FastifyReply>[] = [
   ],
   ["a failed commit", 500, (_, tx) => breakCommit(tx).then(() => ({ a: 1 }))],
   ["two responses", 500, (reply) => reply.code(400).send({}).code(201).send({})],
-  ["no response", 500, (reply) => reply],
-  ["a stream", 500, () => Readable.from(["a"])],
+  ["a callback", 201, (reply) => later(() => reply.code(201).send("a")) ?? reply, "[a]"],
+  ["a callback after an error", 500, (reply) => assert(later(() => reply.send("a")))],
+  ["a stream", 200, () => Readable.from(["a", "b"]), "ab"],
+  ["a Response", 201, () => new Response("ab", { status: 201 }), "ab"],
+  ["a broken stream", 500, () => Readable.from(broken())],
+  ["an endless stream", 500, () => Readable.from(endless())],
 ];
 for (const [name, status, route, body] of fastifyStyles) {
   test(`Fastify: ${name}`, async (t) => {
@@ -168,12 +204,22 @@ test("Fastify: a route keeps its own hooks, types and instance", async () => {
 });
 
 for (const hook of ["preParsing", "onSend"]) {
-  test(`Fastify: a route fails if its ${hook} is replaced`, async () => {
-    const id = randomUUID();
+  test(`Fastify: ${hook} may precede or follow the route's options`, async () => {
+    let calls = 0;
+    const own = { [hook]: async () => void calls++ };
+    for (const isEarlier of [true, false]) {
+      const [id, app] = [randomUUID(), fastify()];
+      const route = forFastify.idempotent(service, (_request, _reply, tx) => service.publish(tx, Paid({ id })));
+      const response = await app.post("/", isEarlier ? { ...own, ...route } : { ...route, ...own }).inject(order(id));
+      assert.deepEqual([response.statusCode, await database.count(id)], [200, 1]);
+    }
+    assert.equal(calls, 2);
+  });
+
+  test(`Fastify: a route fails if its ${hook} is removed`, async () => {
+    const [id, app] = [randomUUID(), fastify().addHook("onRoute", (route) => void Reflect.set(route, hook, []))];
     const route = forFastify.idempotent(service, (_request, _reply, tx) => service.publish(tx, Paid({ id })));
-    const response = await fastify()
-      .post("/", { ...route, [hook]: [] })
-      .inject(order(id));
+    const response = await app.post("/", route).inject(order(id));
     assert.deepEqual([response.statusCode, await database.count(id)], [500, 0]);
   });
 }
@@ -216,4 +262,154 @@ test("Express: events pass any parser that leaves their bytes", async (t) => {
     });
     assert.deepEqual([response.status, await database.count(id)], [status, status === 204 ? 1 : 0]);
   }
+});
+
+const keyed = (id: string, body?: FormData | string): RequestInit => ({
+  method: "POST",
+  headers: { "idempotency-key": id },
+  body,
+  redirect: "manual",
+});
+
+const fastifyFailures: Style<FastifyReply>[] = [
+  ["an exception", 302, () => assert.fail()],
+  ["a serializer's error", 302, () => ({ a: 1n })],
+  ["a raw response", 500, (reply) => void reply.hijack().raw.end()],
+];
+for (const [name, status, route] of fastifyFailures) {
+  test(`Fastify: ${name} commits nothing, although errors are redirected`, async () => {
+    const [id, app] = [randomUUID(), fastify().setErrorHandler((_error, _request, reply) => reply.redirect("/"))];
+    app.post(
+      "/",
+      forFastify.idempotent(service, (_, reply, tx) => service.publish(tx, Paid({ id })).then(() => route(reply, tx))),
+    );
+    assert.deepEqual([(await app.inject(order(id))).statusCode, await database.count(id)], [status, 0]);
+  });
+}
+
+test("Express: after next(error), a callback cannot answer before a slow error handler", async (t) => {
+  const [id, failed] = [randomUUID(), latch()];
+  const route = forExpress.idempotent(service, async (_request, response, tx, next) => {
+    await service.publish(tx, Paid({ id }));
+    void failed.opened.then(() => response.status(201).json({}));
+    later(() => next(new Error()));
+  });
+  const onError: express.ErrorRequestHandler = (_error, _request, response, _next) => {
+    failed.open();
+    later(() => response.redirect("/"));
+  };
+  const { status } = await fetch(await listen(t, express().use(route, onError)), keyed(id));
+  assert.deepEqual([status, await database.count(id)], [302, 0]);
+});
+
+for (const framework of ["Express", "Fastify"]) {
+  test(`${framework}: a timeout answers at once, and the route commits nothing`, async (t) => {
+    const [id, begun, answered, ended] = [randomUUID(), latch(), latch(), latch()];
+    t.after(answered.open);
+    const own = new Service("shop", pgDatabase(pool), { log: ended.open }).emits(Paid);
+    const route = async (_: unknown, response: { send(body: string): unknown }, tx: ClientBase) => {
+      begun.open();
+      await answered.opened;
+      await own.publish(tx, Paid({ id }));
+      response.send("late");
+    };
+    const expire = (fail: (error: Error) => unknown) =>
+      void begun.opened.then(() => void fail(Object.assign(new Error(), { status: 503 })));
+    if (framework === "Express") {
+      const app = express().use(
+        (_request, _response, next) => expire(next) ?? next(),
+        forExpress.idempotent(own, route),
+      );
+      assert.equal((await fetch(await listen(t, app), keyed(id))).status, 503);
+    } else {
+      const app = fastify().addHook("onRequest", async (_, reply) => expire((error) => reply.send(error)));
+      assert.equal((await app.post("/", forFastify.idempotent(own, route)).inject(order(id))).statusCode, 503);
+    }
+    answered.open();
+    await ended.opened;
+    assert.equal(await database.count(id), 0);
+  });
+}
+
+test("a route that never responds fails", async (t) => {
+  const route = () => {
+    t.mock.timers.enable({ apis: ["setTimeout"] });
+    later(() => {
+      t.mock.timers.tick(30_000);
+      t.mock.timers.reset();
+    });
+  };
+  const { body } = await fastify().post("/", forFastify.idempotent(service, route)).inject(order(randomUUID()));
+  assert.match(body, /must send its response/);
+});
+
+async function checkUploads(url: string): Promise<void> {
+  const id = randomUUID();
+  for (const [content, status] of [
+    ["a", 200],
+    ["a", 200],
+    ["b", 422],
+  ] as const) {
+    const form = new FormData();
+    form.set("file", new Blob([content.repeat(200_000)]), "a.txt");
+    const response = await fetch(url, keyed(id, form));
+    assert.deepEqual([response.status, (await response.text()) === "200000"], [status, status === 200]);
+  }
+}
+
+test("Express: forms are compared by the files that multer has stored", async (t) => {
+  const dest = mkdtempSync(`${tmpdir()}/malote-`);
+  t.after(() => rmSync(dest, { recursive: true }));
+  const route = forExpress.idempotent(service, ({ files }, response) =>
+    response.json(Object.values(files ?? {}).flat()[0]?.size),
+  );
+  for (const parser of [multer().any(), multer({ dest }).fields([{ name: "file" }])]) {
+    await checkUploads(await listen(t, express().use(parser, route)));
+  }
+});
+
+test("Fastify: @fastify/multipart reads a form before the route or in it", async (t) => {
+  for (const options of [{}, { attachFieldsToBody: "keyValues" as const }]) {
+    const app = fastify({ forceCloseConnections: true }).register(multipart, options);
+    t.after(() => app.close());
+    app.post<{ Body?: { file: Buffer } }>(
+      "/",
+      forFastify.idempotent(
+        service,
+        async (request) => (request.body?.file ?? (await (await request.file())?.toBuffer()))?.length,
+      ),
+    );
+    await checkUploads(await app.listen({ host: "127.0.0.1", port: 0 }));
+  }
+});
+
+test("Fetch: a route gets the framework's request, and a caller may be an integer", async () => {
+  class Own extends Request {
+    user = 7;
+  }
+  const route = forFetch.idempotent(
+    service,
+    async (request: Own) => new Response(request.user + (await request.text())),
+    { caller: ({ user }) => user },
+  );
+  const post = (body: string) => route(new Own("http://127.0.0.1", keyed(randomUUID(), body)));
+  assert.equal(await (await post("a")).text(), "7a");
+  assert.equal((await post("a".repeat(9 << 20))).status, 413);
+});
+
+test("Fetch: Next.js's redirect() passes only if no work is lost", async () => {
+  const [id, redirect] = [randomUUID(), Object.assign(new Error(), { digest: "NEXT_REDIRECT;replace;/;307;" })];
+  const post = (work: (tx: ClientBase) => Promise<unknown>) =>
+    forFetch.idempotent(service, (_, tx) => work(tx).then(() => Promise.reject(redirect)))(
+      new Request("http://127.0.0.1", keyed(id)),
+    );
+  await assert.rejects(
+    post((tx) => tx.query("SELECT")),
+    redirect,
+  );
+  await assert.rejects(
+    post((tx) => service.publish(tx, Paid({ id }))),
+    /return NextResponse.redirect/,
+  );
+  assert.equal(await database.count(id), 0);
 });

@@ -48,6 +48,81 @@ test("a payload is what its consumer can read", async () => {
   await assert.rejects(payload(z.number(), { value: 2n ** 53n + 1n }), InvalidMessage);
 });
 
+test("a valid value reads back unchanged, or is refused", async (t) => {
+  t.mock.method(process, "emitWarning", () => {});
+  type Field = [schema: z.ZodType, value: unknown, mustPass: boolean];
+  const leaf = (schema: z.ZodType, values: fc.Arbitrary<unknown>, mustPass = false) =>
+    values.map((value): Field => [schema, value, mustPass]);
+  const leaves = fc.oneof(
+    leaf(z.string(), fc.string({ unit: "binary" }), true),
+    leaf(z.int(), fc.maxSafeInteger(), true),
+    leaf(z.coerce.bigint(), fc.bigInt(), true),
+    leaf(z.coerce.date(), fc.date({ noInvalidDate: true }), true),
+    leaf(
+      z.string().transform((text) => `${text}!`),
+      fc.string(),
+      true,
+    ),
+    leaf(z.number(), fc.double({ noNaN: true, noDefaultInfinity: true }).filter(Boolean)),
+    leaf(z.bigint(), fc.bigInt()),
+    leaf(z.date(), fc.date({ noInvalidDate: true })),
+    leaf(z.set(z.int()), fc.constant(new Set([1]))),
+    leaf(z.int().nullish(), fc.constant([undefined])).map(([schema, value]): Field => [z.array(schema), value, false]),
+    leaf(
+      z.unknown(),
+      fc.constantFrom<unknown>(NaN, new Date(NaN), /a/, new Error(), new Uint8Array(1), Symbol(), () => 1),
+    ),
+  );
+  const wrappers = fc.constantFrom<(field: Field) => Field>(
+    ([schema, value, ok]) => [schema.nullish(), value, ok],
+    ([schema, value, ok]) => [z.array(schema), [value], ok],
+    ([schema, value, ok]) => [z.record(z.string(), schema), { a: value }, ok],
+    ([schema, value, ok]) => [z.object({ a: schema, b: z.int().default(1) }), { a: value, unknown: /a/ }, ok],
+    // as a getter of a class
+    ([schema, value]) => [z.object({ a: schema.optional() }), Object.create({ a: value }), false],
+  );
+  await fc.assert(
+    fc.asyncProperty(leaves, fc.array(wrappers, { maxLength: 3 }), async (inner, wraps) => {
+      const [field, value, mustPass] = wraps.reduce((one, wrap) => wrap(one), inner);
+      const schema = z.object({ value: field });
+      const type = message("a", schema, { key: () => 1 });
+      const sent = await encode(type, { value }).catch((error: Error) =>
+        assert(!mustPass && error instanceof InvalidMessage, error),
+      );
+      if (sent) assert.deepEqual(await decode(type, parse(sent.payload)), schema.parse({ value }));
+    }),
+  );
+});
+
+test("a coercion or a key that would change the value is refused", async () => {
+  for (const [field, value] of [
+    [z.coerce.number(), 2n ** 53n + 1n],
+    [z.coerce.date(), null],
+    [z.string(), "\ud800"],
+  ] as const) {
+    await assert.rejects(
+      encode(message("a", z.object({ value: field }), { key: (data) => String(data.value) }), { value }),
+      InvalidMessage,
+    );
+  }
+});
+
+test("a field that JSON cannot satisfy gets a warning", (t) => {
+  const { mock } = t.mock.method(process, "emitWarning", () => {});
+  const safe = z.tuple([
+    z.coerce.date(),
+    z.int().or(z.bigint()),
+    z.preprocess((text) => new Date(String(text)), z.date()),
+  ]);
+  message("a", z.object({ safe, lines: z.array(z.object({ at: z.date().optional() })), id: z.bigint() }), {
+    key: "id",
+  });
+  assert.deepEqual(
+    mock.calls.map((call) => String(call.arguments[0]).split(" ")[0]),
+    ["lines.at", "id"],
+  );
+});
+
 test("the guide's schemas for times accept an offset, and refuse what is not a time", async () => {
   const row = /^\| times \|(.*?)\|/m.exec(readFileSync("../../docs/clients/typescript.md", "utf8"))?.[1];
   for (const code of row?.match(/z\.[^`]+/g) ?? assert.fail()) {

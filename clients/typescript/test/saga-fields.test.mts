@@ -169,3 +169,19 @@ test("a null is not assigned to a field that cannot hold it", () => {
   assert.throws(() => sagaWith(z.string()).waitFor(Send, { within: "1s", done: { x: "reply.x" } }), /"reply\.x\?"/);
   sagaWith(z.string()).waitFor(Send, { within: "1s", done: { x: "reply.x?" } });
 });
+
+test("decimal strings compare by value on request", async () => {
+  const State = Keyed.extend({ x: z.string(), y: z.string().optional() });
+  const [path, other] = ["state.x", { path: "state.y?" }] as const;
+  for (const [when, y, holds] of [
+    [{ path, eq: other }, "10.5", false],
+    [{ path, eq: other, decimal: true }, "10.5", true],
+    [{ path, eq: other, decimal: true }, "10.500000000000000001", false],
+    [{ path, ne: other, decimal: true }, "10.5", false],
+    [{ path, ne: other, decimal: true }, undefined, true],
+    [{ all: [{ path, in: ["1", "10.5"], decimal: true }] }, undefined, true],
+  ] as const) {
+    const saga = new Saga("fields", 1, State, { key }).step(Send, { when, nothingToUndo: true });
+    assert.equal((await new Scenario(saga, { order: "o1", x: "10.50", y }).run()).sent.length, Number(holds));
+  }
+});

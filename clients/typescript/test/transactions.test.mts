@@ -82,6 +82,26 @@ for (const [name, connect] of Object.entries(drivers)) {
             await write(tx, id);
           },
         ],
+        [
+          "a query without await",
+          MissingAwait,
+          (tx, id) => void driver.insert(tx, { id, key: "k", number: 1n, trace: "" }),
+        ],
+        [
+          "a statement without await in a savepoint",
+          MissingAwait,
+          (tx) => driver.savepoint(tx, async (nested) => void driver.execute(nested, "SELECT")),
+        ],
+        [
+          "a write in one text with ROLLBACK",
+          Error,
+          (tx, id) => driver.execute(tx, `SELECT ';'; /* /* a */ b */ ROLLBACK; INSERT INTO entry VALUES ('${id}')`),
+        ],
+        [
+          "a chained transaction",
+          Error,
+          (tx, id) => driver.execute(tx, "-- again\nROLLBACK AND CHAIN").then(() => write(tx, id)),
+        ],
         ["a swallowed SQL error", /aborted/, (tx) => driver.execute(tx, "SELECT 1/0").then(null, () => {})],
         [
           "a write after ROLLBACK",
@@ -113,6 +133,16 @@ for (const [name, connect] of Object.entries(drivers)) {
         await service.transaction((tx) => write(tx, id));
       });
     }
+
+    test("a statement may mention ROLLBACK", async () => {
+      for (const statement of [
+        `SELECT '; rollback; a', E'\\'; abort; a', $a$; rollback; a$a$ AS "; end" -- ; rollback; a`,
+        "SAVEPOINT a; ROLLBACK WORK TO a; SELECT CASE WHEN true THEN 1 END",
+        "CREATE OR REPLACE FUNCTION one() RETURNS int BEGIN ATOMIC SELECT 1; END",
+      ]) {
+        await create().transaction((tx) => driver.execute(tx, statement));
+      }
+    });
 
     test("an ended transaction cannot write into the next one on its connection", async () => {
       const [id, service] = [randomUUID(), create()];

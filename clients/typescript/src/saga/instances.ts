@@ -23,8 +23,6 @@ interface Row extends Pick<SagaInstance<unknown>, "id" | "version" | "status"> {
   waiting: { step: string; since: string | null; until: string | null }[];
 }
 
-const UNCHECKED = "starts without a comparison with its stored document; upgrade malote, and run `malote migrate`";
-
 const isTrue = (text: string) => text === "true";
 const dateOf = (text: string | null) => (text ? new Date(text) : undefined);
 
@@ -47,7 +45,6 @@ function identityOf(key: string, isInteger: boolean): string {
 /** The instances of a saga, by business key. Each change takes effect if `tx` commits. */
 export class Sagas<Tx extends object, Input, State> {
   readonly #document: string;
-  #isChecked: boolean | undefined;
 
   constructor(
     private readonly service: Service<Tx>,
@@ -61,7 +58,8 @@ export class Sagas<Tx extends object, Input, State> {
     const { saga, service } = this;
     return service.transactions.call(tx, isTrue, async () => {
       const text = await encodeState(saga.state, state);
-      if (await this.#canCheck(tx)) {
+      const unchecked = `saga ${saga.name} starts without a comparison with its stored document`;
+      if (await service.transactions.hasFunction(tx, "start_checked_saga", unchecked)) {
         const sql = "malote.start_checked_saga($1::text, $2::text, $3::text, $4::text)";
         return [sql, service.name, this.#document, text, stringify([...saga.messages.unstable])];
       }
@@ -70,16 +68,7 @@ export class Sagas<Tx extends object, Input, State> {
     });
   }
 
-  /** The schema of 0.4.0 lacks the function, and calling it would abort the caller's transaction. */
-  async #canCheck(tx: Tx): Promise<boolean> {
-    if (this.#isChecked) return true;
-    const { transactions, log } = this.service;
-    const exists = (await transactions.select(tx, "to_regproc('malote.start_checked_saga') IS NOT NULL")) === "true";
-    if (!exists && this.#isChecked === undefined) log(`saga ${this.saga.name} ${UNCHECKED}`);
-    return (this.#isChecked = exists);
-  }
-
-  /** Returns false if the saga has ended. Throws `NotFound` for an unknown key. */
+  /** Returns false if the saga has ended. Throws `NotFound` for an unknown key, or `UnknownSignal`. */
   signal(tx: Tx, key: Key, signal: Message): Promise<boolean> {
     const sql = "malote.signal_saga($1::text, $2::text, $3::text, $4::text, $5::text)";
     return this.#call(tx, sql, isTrue, async () => {

@@ -1,5 +1,5 @@
 import { refuseUnknown, UsageError } from "../errors.js";
-import type { CommandType, MessageType } from "../message.js";
+import { type CommandType, isSameType, type MessageType } from "../message.js";
 import { type Field, fieldsOf, mayFit, mayStartUnset } from "./fields.js";
 import { type AnyData, compact, condition, type Duration, duration, policy, type Retry } from "./options.js";
 
@@ -46,7 +46,7 @@ export class Messages {
 
   outgoing(type: MessageType, { fields: given = {}, key, ...rest }: Pick<Options, "fields" | "key">): AnyData {
     refuseUnknown(rest);
-    if ((this.sent.get(type.type) ?? type) !== type) throw new UsageError(`${type.type} has two definitions`);
+    if (!isSameType(this.sent.get(type.type) ?? type, type)) throw new UsageError(`${type.type} has two definitions`);
     this.sent.set(type.type, type);
     const [fields, explicit] = [this.#writtenFields(type), new Map<string, unknown>(Object.entries(given))];
     for (const [name, value] of explicit) {

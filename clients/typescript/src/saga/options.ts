@@ -33,7 +33,11 @@ type Operator = "eq" | "ne" | "lt" | "lte" | "gt" | "gte";
 type Comparison<State> = { [One in Operator]: Record<One, Scalar | { path: Source<State> }> }[Operator];
 
 export type Condition<State> =
-  | ({ path: Source<State> } & (Comparison<State> | { in: readonly Scalar[] } | { set: boolean }))
+  | ({
+      path: Source<State>;
+      /** Compares decimal strings by value, so that "10.50" equals "10.5". */
+      decimal?: boolean;
+    } & (Comparison<State> | { in: readonly Scalar[] } | { set: boolean }))
   | { all: readonly Condition<State>[] }
   | { any: readonly Condition<State>[] };
 
@@ -146,8 +150,11 @@ function checkTimes(path: string, operand: unknown, state: Map<string, StateFiel
 
 export function condition(when: unknown, state: Map<string, StateField>): unknown {
   if (when === undefined) return when;
-  const { path, all, any, ...operands }: AnyData = typeof when === "object" ? { ...when } : {};
-  for (const term of [all, any].flat()) condition(term, state);
+  const { decimal, ...written }: AnyData = typeof when === "object" ? { ...when } : {};
+  const { path, all, any, ...operands } = written;
+  for (const [name, terms] of Object.entries({ all, any })) {
+    if (Array.isArray(terms)) written[name] = terms.map((term) => condition(term, state));
+  }
   const choices = fieldAt(path, state)?.choices;
   for (const text of Object.values(operands).flat()) {
     if (text instanceof Date && Number.isNaN(text.getTime()))
@@ -158,6 +165,20 @@ export function condition(when: unknown, state: Map<string, StateField>): unknow
     if (choices) throw new UsageError(`${String(path)} is never "${text}"; its values are ${choices.join(", ")}`);
   }
   for (const operand of Object.values({ ...operands, set: [] }).flat()) checkTimes(String(path), operand, state);
-  if (path || all || any) return when;
+  if (decimal) return byValue(written);
+  if (path || all || any) return written;
   throw new UsageError('"when" needs a condition as data, such as { path: "state.amount", gt: 100 }');
+}
+
+/** `eq`, `ne` and `in` compare two strings by text, but the other operators by value. */
+function byValue({ path, ...operands }: AnyData): unknown {
+  const [[operator, operand] = [], ...others] = Object.entries(operands);
+  if (!path || others.length > 0) throw new UsageError('"decimal" belongs to a single comparison');
+  const equals = (other: unknown) => ({ all: ["gte", "lte"].map((order) => ({ path, [order]: other })) });
+  if (operator === "eq") return equals(operand);
+  if (operator === "in") return { any: [operand].flat().map(equals) };
+  if (operator !== "ne") return { path, ...operands };
+  const optional = [path, (operand as AnyData | null)?.path].map(String).filter((side) => side.endsWith("?"));
+  const unset = optional.map((side) => ({ path: side.slice(0, -1), set: false }));
+  return { any: [{ path, lt: operand }, { path, gt: operand }, ...unset] };
 }
