@@ -130,7 +130,7 @@ for (const [name, open] of Object.entries(drivers)) {
     const failures: [RegExp, (tx: object) => Promise<unknown>][] = [
       [/entry_id_key_key.*23505/, (tx) => insert(tx).then(() => insert(tx))],
       [/22P02/, cast],
-      [/22P02/, (tx) => Promise.any([cast(tx)])],
+      [/22P02/, (tx) => cast(tx).catch((error: unknown) => Promise.reject(new AggregateError([error])))],
       [/22P02/, (tx) => cast(tx).catch((cause: Error) => Promise.reject(new Error(`no: ${cause.message}`, { cause })))],
     ];
     for (const [expected, fail] of failures) {

@@ -205,15 +205,15 @@ test("Fastify: a route keeps its own hooks, types and instance", async () => {
 
 for (const hook of ["preParsing", "onSend"]) {
   test(`Fastify: ${hook} may precede or follow the route's options`, async () => {
-    let calls = 0;
-    const own = { [hook]: async () => void calls++ };
+    const calls: string[] = [];
+    const own = { [hook]: async () => void calls.push(hook) };
     for (const isEarlier of [true, false]) {
       const [id, app] = [randomUUID(), fastify()];
       const route = forFastify.idempotent(service, (_request, _reply, tx) => service.publish(tx, Paid({ id })));
       const response = await app.post("/", isEarlier ? { ...own, ...route } : { ...route, ...own }).inject(order(id));
       assert.deepEqual([response.statusCode, await database.count(id)], [200, 1]);
     }
-    assert.equal(calls, 2);
+    assert.equal(calls.length, 2);
   });
 
   test(`Fastify: a route fails if its ${hook} is removed`, async () => {
