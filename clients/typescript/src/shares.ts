@@ -42,7 +42,7 @@ export class Shares {
   readonly #all: Semaphore;
 
   constructor(size: number) {
-    this.#handlers = new Semaphore(Math.max(1, Math.floor((size * 3) / 4)));
+    this.#handlers = new Semaphore(Math.max(1, Math.min(Math.floor((size * 3) / 4), size - 2)));
     this.#all = new Semaphore(Math.max(1, size - 1));
   }
 
