@@ -156,3 +156,22 @@ def test_a_class_that_only_writes_gets_warnings(field: Any, value: object, optio
 def test_a_field_that_loses_some_values_gets_a_warning(field: Any) -> None:
     with pytest.warns(UserWarning, match="the_value"):
         service().emits(type(message(field, "a")))
+
+
+@pytest.mark.parametrize("field", [(HttpUrl, "https://shop.invalid"), (Decimal, 0.1), (datetime, "2026-01-02")])
+def test_a_default_in_another_spelling_is_published(field: tuple[type, object]) -> None:
+    assert json.loads(encode(type(message(field, field[1]))())) == {"the_value": field[1]}
+
+
+def test_a_publisher_can_hide_the_fields_of_a_subclass() -> None:
+    with pytest.warns(UserWarning, match="as Card instead of Credit"):
+        assert "limit" not in encode(message(Card, Credit(), is_handled=False))
+
+
+def test_untyped_bytes_arrive_in_their_json_form() -> None:
+    assert "ff" in encode(message(Any, b"\xff", ser_json_bytes="hex", val_json_bytes="hex"))
+
+
+def test_only_a_model_that_allows_unknown_fields_keeps_them() -> None:
+    sent = message(tuple[Open, Card], [{"a": 1}, {}], extra="forbid")
+    assert decode(type(sent), {"the_value": [{"a": 1}, {"a": 1}], "a": 1}) == sent

@@ -188,8 +188,9 @@ func isSame(sent, back reflect.Value) bool {
 	if instant, ok := sent.Interface().(time.Time); ok {
 		return instant.Equal(back.Interface().(time.Time))
 	}
-	if sent.Kind() == reflect.String || sent.CanInt() || sent.CanUint() {
-		return sent.Equal(back)
+	// A type may normalize its text or round its number on purpose.
+	if sent.Kind() == reflect.String {
+		return utf8.ValidString(sent.String()) && strings.EqualFold(strings.TrimSpace(sent.String()), strings.TrimSpace(back.String())) || sent.Equal(back)
 	}
 	if reflect.DeepEqual(sent.Interface(), back.Interface()) {
 		return true

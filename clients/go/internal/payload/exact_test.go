@@ -22,6 +22,16 @@ type masked string
 func (masked) MarshalText() ([]byte, error)       { return []byte("***"), nil }
 func (m *masked) UnmarshalText(text []byte) error { *m = masked(text); return nil }
 
+type lowercase string
+
+func (l lowercase) MarshalText() ([]byte, error)     { return []byte(strings.ToLower(string(l))), nil }
+func (l *lowercase) UnmarshalText(text []byte) error { *l = lowercase(text); return nil }
+
+type rounded int
+
+func (r rounded) MarshalJSON() ([]byte, error)     { return json.Marshal(int(r) / 10 * 10) }
+func (r *rounded) UnmarshalJSON(data []byte) error { return json.Unmarshal(data, (*int)(r)) }
+
 type label int
 
 func (label) MarshalText() ([]byte, error) { return []byte("label"), nil }
@@ -92,6 +102,8 @@ func TestEquivalentValuesAreSent(t *testing.T) {
 			V *time.Time `json:",omitzero"`
 		}{new(time.Time)},
 		`{"v":"label"}`:                     one[label]{},
+		`{"v":"ana"}`:                       one[lowercase]{"Ana"},
+		`{"v":10}`:                          one[rounded]{12},
 		`{"v":1}`:                           one[any]{1},
 		`{"v":{"b":1,"a":2}}`:               one[json.RawMessage]{[]byte(`{"b": 1, "a": 2}`)},
 		`{"v":null}`:                        one[json.RawMessage]{},

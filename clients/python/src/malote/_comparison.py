@@ -14,6 +14,8 @@ from ._errors import UsageError
 
 MASK = "**********"
 """What Pydantic writes for a secret."""
+NARROWED = ", without its further fields; convert it, or declare a union with a discriminator"
+"""Ends the description of a change that is also Pydantic's way to hide fields."""
 
 
 def refuse_loss(value: object, written: object, owner: str) -> None:
@@ -40,20 +42,25 @@ def changes(sent: Any, read: Any, path: str, *, in_values: bool) -> Iterator[str
     members, read_members = _members(sent), _members(read)
     pairs: list[tuple[str, object, object]] = []
     if members is not None and read_members is not None:
-        if members.keys() - read_members.keys() or not (isinstance(sent, type(read)) or isinstance(read, type(sent))):
-            yield (
-                f"{path} would arrive as {type(read).__name__} instead of {type(sent).__name__}; "
-                "convert it, or declare a union with a discriminator"
-            )
-            return
-        declared = getattr(type(sent), "model_fields", members)
-        pairs = [(name if name in declared else "*", value, read_members[name]) for name, value in members.items()]
+        names = f"{path} would arrive as {type(read).__name__} instead of {type(sent).__name__}"
+        if not (isinstance(sent, type(read)) or isinstance(read, type(sent))):
+            yield f"{names}; give the union a discriminator"
+        elif members.keys() - read_members.keys():
+            yield names + NARROWED
+        declared = getattr(type(sent), "__pydantic_fields__", dict.fromkeys(members))
+        for name, value in members.items():
+            # Pydantic does not validate a default, so it may have another spelling than when it is read
+            is_default = value is getattr(declared.get(name), "default", ...)
+            if name in read_members and not (is_default and type(value) is not type(read_members[name])):
+                pairs.append((name if name in declared else "*", value, read_members[name]))
     elif isinstance(sent, Mapping) and isinstance(read, Mapping) and len(sent) == len(read):
         # a TypedDict is read in the order of its fields
         values = [read[key] for key in sent] if sent.keys() == read.keys() else read.values()
         pairs = [("*", *pair) for pair in zip(sent.values(), values, strict=True)]
     elif isinstance(sent, list | tuple | deque) and isinstance(read, list | tuple | deque) and len(sent) == len(read):
         pairs = [("*", *pair) for pair in zip(sent, read, strict=True)]
+    elif isinstance(sent, bytes) and isinstance(read, str):
+        return
     elif in_values and _json(sent) != _json(read):
         yield f"{path} would arrive with another value; check its type, validators and serializers"
     for name, one, other in pairs:
@@ -77,5 +84,5 @@ def _members(value: Any) -> dict[str, object] | None:
 
 def _json(value: object) -> object:
     if isinstance(value, set | frozenset | list | tuple):
-        return sorted(to_json(item, serialize_unknown=True) for item in value)
-    return to_json(value, serialize_unknown=True)
+        return sorted(to_json(item, serialize_unknown=True, bytes_mode="hex") for item in value)
+    return to_json(value, serialize_unknown=True, bytes_mode="hex")

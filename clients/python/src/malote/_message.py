@@ -12,9 +12,9 @@ from pydantic import BaseModel, ValidationError
 from pydantic.json_schema import JsonSchemaMode
 from pydantic_core import to_jsonable_python
 
-from ._comparison import MASK, changes, refuse_loss
+from ._comparison import MASK, NARROWED, changes, refuse_loss
 from ._errors import Reject, UsageError
-from ._sets import StableSchema
+from ._sets import StableSchema, _children
 from ._traits import traits
 
 Key = str | Callable[[Any], object]
@@ -65,6 +65,7 @@ class Message(BaseModel):
 
 
 M = TypeVar("M", bound=Message)
+B = TypeVar("B", bound=BaseModel)
 _handled: WeakSet[type[Message]] = WeakSet()
 
 
@@ -110,12 +111,13 @@ def encode(message: Message) -> str:
         read = decode(model, data)
         # a serializer may round on purpose
         is_stable = known.has_serializer and (read == message or dump(read) == text)
-        change = next(changes(message, read, model.__name__, in_values=not is_stable), None)
+        found = set(changes(message, read, model.__name__, in_values=not is_stable))
     except Exception as error:
-        change = f"{model.__name__} would be rejected: {error if isinstance(error, Reject) else type(error).__name__}"
-    if change and (model in _handled or not (known.risks or known.has_serializer or known.has_validator)):
-        raise UsageError("; ".join([change, *known.risks]))
-    if change:
+        found = {f"{model.__name__} would be rejected: {error if isinstance(error, Reject) else type(error).__name__}"}
+    has_own_format = known.risks or known.has_serializer or known.has_validator
+    for change in sorted(found):
+        if model in _handled or not (has_own_format or change.endswith(NARROWED)):
+            raise UsageError("; ".join([change, *known.risks]))
         warnings.warn(f"if a handler uses the same class, {change}", stacklevel=1)
     return text
 
@@ -124,10 +126,27 @@ def _refuse_constant(_: str) -> None:
     raise UsageError('a number is not finite, which JSON cannot express; set ser_json_inf_nan="strings"')
 
 
+def validate(model: type[B], text: str) -> B:
+    """Keeps unknown fields where a model allows them, and otherwise ignores them."""
+    extra = traits(model).extra
+    read = model.model_validate_json(text, extra=extra, by_alias=True)
+    if extra == "allow":
+        _drop_extras(read)
+    return read
+
+
+def _drop_extras(value: object) -> None:
+    if isinstance(value, BaseModel) and value.model_config.get("extra") != "allow":
+        value.model_fields_set.difference_update(value.model_extra or ())
+        object.__setattr__(value, "__pydantic_extra__", None)
+    for child in _children(value):
+        _drop_extras(child)
+
+
 def decode(model: type[M], data: object) -> M:
     try:
         # strict models accept a date or a UUID as a string only in JSON mode
-        return model.model_validate_json(json.dumps(data), extra=traits(model).extra, by_alias=True)
+        return validate(model, json.dumps(data))
     except ValidationError as invalid:
         errors = invalid.errors()[:10]
     # a location also holds the keys of dictionaries, which are data

@@ -1399,6 +1399,14 @@ BEGIN
                              CASE WHEN request_hash IS NULL THEN malote.request_conflict(true, '1 second') END);
     END IF;
     IF response IS NULL THEN
+        -- only an INSERT finds a row that is newer than the snapshot, and then fails
+        IF request_hash = common AND current_setting('transaction_isolation') <> 'read committed' THEN
+            ignored := malote.clear_admission(); -- the guard would look for the deleted row
+            INSERT INTO malote.idempotency (request, caller, scope, key, fingerprint, owner, lease_until)
+            VALUES (own, '', '', '', '', gen_random_uuid(), malote.clock()) ON CONFLICT DO NOTHING;
+            DELETE FROM malote.idempotency r WHERE r.request = own;
+            ignored := malote.guard_commit('finish_request');
+        END IF;
         INSERT INTO malote.idempotency AS held (request, caller, scope, key, fingerprint, owner, lease_until, service, form_fingerprint)
         VALUES (request_hash, caller, route, parsed.key, content_hash, gen_random_uuid(), malote.clock(), original, form_hash)
         ON CONFLICT (request) DO UPDATE

@@ -181,3 +181,20 @@ async fn forms_are_equal_if_only_their_boundaries_differ() {
     finish(&mut db, 201).await;
     assert_eq!(probe("shop", &mut db, "text", "-- another\r\ntext").await, "422");
 }
+
+#[tokio::test]
+async fn an_invisible_request_does_not_run_again_after_another_service_has_freed_its_key() {
+    let Some(store) = open().await else { return };
+    let (mut other, mut first, mut repeat) =
+        (Session::of(&store).await, Session::of(&store).await, Session::of(&store).await);
+    other.run(&format!("BEGIN; {}", BEGIN_REQUEST.replace("'shop'", "'other'"))).await;
+    repeat.run("SET default_transaction_isolation = 'repeatable read'").await;
+    repeat.run("BEGIN; SELECT 1").await;
+    first.run(&format!("BEGIN; {BEGIN_REQUEST}; {FINISH_REQUEST}; COMMIT")).await;
+    other.run("ROLLBACK").await;
+    repeat.fails(BEGIN_REQUEST, "could not serialize").await;
+    assert_eq!(begin(&mut repeat, "new", "one").await, "");
+    repeat.run("SET CONSTRAINTS ALL IMMEDIATE").await;
+    finish(&mut repeat, 201).await;
+    assert_eq!(repeat.run("SELECT count(*) FROM malote.idempotency").await, "2");
+}

@@ -12,12 +12,11 @@ from uuid import UUID
 from pydantic import TypeAdapter, ValidationError
 from pydantic_core import to_jsonable_python
 
-from .._comparison import changes, refuse_loss
+from .._comparison import refuse_loss
 from .._database import OptionalFunction, Tx, run
 from .._errors import UsageError
 from .._handler import must_await
-from .._message import Message, encode, routing
-from .._traits import traits
+from .._message import Message, encode, routing, validate
 from ._builder import S, Saga
 
 if TYPE_CHECKING:
@@ -58,9 +57,7 @@ def encode_state(model: type[S], state: S) -> str:
     text = state.model_dump_json(by_alias=True, warnings=False)
     refuse_loss(state, json.loads(text), model.__name__)
     # Pydantic validates neither assignments nor model_copy
-    read = decode_exactly(model, text)
-    if change := next(changes(state, read, model.__name__, in_values=False), None):
-        raise UsageError(change)
+    decode_exactly(model, text)
     return text
 
 
@@ -71,7 +68,7 @@ def decode_exactly(model: type[S], text: str) -> S:
         return float(digits) if Decimal(repr(float(digits))) == Decimal(digits) else digits
 
     exact = json.dumps(json.loads(text, parse_float=parse_float))
-    return model.model_validate_json(exact, extra=traits(model).extra, by_alias=True)
+    return validate(model, exact)
 
 
 def _text_of(key: Key) -> str:
