@@ -334,6 +334,15 @@ def test_a_signal_publishes_and_a_routed_write_is_reported(caplog: pytest.LogCap
     assert "'audit' is outside" in caplog.text
 
 
+def test_an_idempotent_view_can_call_another() -> None:
+    def update(request: HttpRequest) -> HttpResponse:
+        return HttpResponse(uuid4().hex)
+
+    view = idempotent(service)(idempotent(service)(update))
+    request = RequestFactory().patch("/", headers={"Idempotency-Key": uuid4().hex})
+    assert view(request).content == view(request).content
+
+
 class TestInOneTransaction(TestCase):
     def test_events_and_requests_can_be_repeated(self) -> None:
         for id, key in [(uuid4(), new_key()), (uuid4(), new_key())]:

@@ -24,6 +24,8 @@ from ._service import Service
 from ._slots import Capacity
 from ._statements import ENDED, EndDetector, is_write
 
+_IS_RUNNING = "malote.is_running"
+
 View = TypeVar("View", bound=Callable[..., Any])
 
 
@@ -136,6 +138,9 @@ def idempotent(
     def decorate(view: View) -> View:
         def wrapper(*args: Any, **kwargs: Any) -> Any:
             request = args[0] if hasattr(args[0], "META") else args[1]
+            # Django REST framework's partial_update() calls update()
+            if request.META.get(_IS_RUNNING):
+                return call(view, *args, **kwargs)
             content, identity = _request(request, _body(request)), caller(request)
             own: Any = None
 
@@ -148,7 +153,11 @@ def idempotent(
                 is_failure = own.status_code < 400 and getattr(own, "exception", False) is True
                 return Response(own.status_code, list(own.items()), read(own), is_failure)
 
-            other = run(run_once(service, content, identity, route))
+            request.META[_IS_RUNNING] = "1"
+            try:
+                other = run(run_once(service, content, identity, route))
+            finally:
+                del request.META[_IS_RUNNING]
             return _response(other) if other else own
 
         return cast("View", replace(view, wrapper))

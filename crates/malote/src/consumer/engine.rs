@@ -43,7 +43,11 @@ impl<S: ServiceStore> Engine<S> {
         let routes = Routes::new(&service, capabilities.has_breakers);
         let checks_ahead = routes.iter().any(|route| route.traits.is_idempotent);
         let (claims, refunds, is_refused, is_retrying, parked, hasher) = Default::default();
-        let calls = CallSlots::new(service.settings.effects, checks_ahead);
+        let calls = CallSlots::new(
+            service.settings.effects,
+            checks_ahead,
+            service.application.as_ref().map(|it| it.availability().clone()),
+        );
         Arc::new(Self {
             service,
             process_id,

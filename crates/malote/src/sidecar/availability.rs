@@ -32,6 +32,10 @@ impl Availability {
         Self { endpoint, is_up, doubt, last_success, overload, request_timeout }
     }
 
+    pub(crate) fn shares_workers(&self) -> bool {
+        self.endpoint.shares_workers()
+    }
+
     /// The application has handled an event.
     pub(crate) fn alive(&self) {
         self.last_success.send_replace(Some(Instant::now()));

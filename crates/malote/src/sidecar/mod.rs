@@ -43,6 +43,10 @@ pub trait Endpoint: Send + Sync + 'static {
     fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>>;
     /// Whether a connection fails. Unlike a probe, this leaves no line in the application's access log.
     fn refuses_connections(&self) -> BoxFuture<'_, bool>;
+    /// Whether requests occupy workers of unknown number, which the application's users need too.
+    fn shares_workers(&self) -> bool {
+        false
+    }
 }
 
 /// Why a probe has failed.
@@ -71,8 +75,8 @@ pub struct Request<'a> {
 pub enum Response {
     /// The application reports success.
     Success,
-    /// It reports success, but all its workers were busy.
-    Queued,
+    /// It has given this response after a wait for one of its workers.
+    Queued(Box<Self>),
     /// The application has failed, rejected or deferred the event.
     Failure(Failure),
     /// It has failed with a status that suggests a wrong URL, or a missing login or header.

@@ -301,13 +301,13 @@ impl PostgresApplication {
     ) -> Outcome<Result<(), String>> {
         let sent = Instant::now();
         let failure = match response.await {
-            response @ (Response::Success | Response::Queued) => {
+            Response::Queued(response) => {
+                report.load = Some(Load::Queued);
+                return Box::pin(self.outcome(Box::pin(std::future::ready(*response)), request, timeout, report)).await;
+            }
+            Response::Success => {
                 self.availability.alive();
-                report.load = Some(match response {
-                    Response::Queued => Load::Queued,
-                    _ if sent.elapsed() < timeout / 2 => Load::Light,
-                    _ => Load::Heavy,
-                });
+                report.load.get_or_insert(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
                 return Ok(Ok(()));
             }
             Response::Failure(failure) => failure,

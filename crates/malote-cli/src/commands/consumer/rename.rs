@@ -38,7 +38,9 @@ impl Args {
         let (old, new, groups) = (consumer.name, self.new_name.as_str(), consumer.groups().ok());
         let action = IdentityAction::Continue(old.to_owned());
         self.check(consumer, &action).await?;
-        let mut text = format!("{new} continues {old}, with its offsets, inbox, parked messages and dead letters.");
+        let mut text = format!(
+            "{new} continues {old}, with its offsets, inbox, parked messages, dead letters and idempotency keys."
+        );
         if groups.is_none() {
             text += "\nThe old group remains, and blocks a log's retention. To remove it, repeat the command with --transport.";
         }

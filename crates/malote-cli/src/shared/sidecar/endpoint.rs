@@ -15,7 +15,10 @@ use reqwest::{
     header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER},
 };
 use std::{
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
     time::{Duration, Instant, SystemTime},
 };
 use tokio::net::TcpStream;
@@ -28,6 +31,7 @@ const MAX_REASON_CHARS: usize = 500;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
 const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
+const ELAPSED: &str = "malote-elapsed";
 /// Well above the latency of a network and a proxy.
 const LONGEST_QUEUEING: Duration = Duration::from_millis(200);
 
@@ -36,11 +40,13 @@ pub struct HttpEndpoint {
     monitor: Arc<Monitor>,
     /// False if the user has chosen the concurrency.
     avoids_queueing: bool,
+    /// Whether the last probe's response had [`ELAPSED`].
+    reports_time: AtomicBool,
 }
 
 impl HttpEndpoint {
     pub fn new(monitor: Arc<Monitor>, avoids_queueing: bool) -> Self {
-        Self { application: monitor.application.clone(), monitor, avoids_queueing }
+        Self { application: monitor.application.clone(), monitor, avoids_queueing, reports_time: AtomicBool::default() }
     }
 
     /// The scheme, host and port.
@@ -98,10 +104,8 @@ impl HttpEndpoint {
                 {
                     return Response::Unreachable(why);
                 }
-                match interpret(response.status(), response.headers(), SystemTime::now()) {
-                    Response::Success if is_queued => Response::Queued,
-                    other => other,
-                }
+                let response = interpret(response.status(), response.headers(), SystemTime::now());
+                if is_queued { Response::Queued(Box::new(response)) } else { response }
             }
             Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)),
             Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)),
@@ -113,6 +117,7 @@ impl HttpEndpoint {
     async fn try_probe(&self) -> reqwest::Result<Option<String>> {
         let request = |method| self.application.request(method).timeout(PROBE_TIMEOUT);
         let response = self.application.send(request(Method::HEAD)).await?;
+        self.reports_time.store(response.headers().contains_key(ELAPSED), Relaxed);
         let status = response.status();
         if !is_moved(self.application.url(), status, response.headers()) {
             return Ok(is_gateway_error(status).then(|| format!("{} answers {status}", self.origin())));
@@ -150,6 +155,10 @@ impl Endpoint for HttpEndpoint {
                 }
             }
         })
+    }
+
+    fn shares_workers(&self) -> bool {
+        self.avoids_queueing && self.reports_time.load(Relaxed)
     }
 
     /// A connection that only times out may be one to a busy application.
@@ -190,7 +199,7 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
 }
 
 fn has_queued(headers: &HeaderMap, round_trip: Duration) -> bool {
-    let work = header_text(headers, "malote-elapsed").and_then(|millis| millis.parse().ok()).map(Duration::from_millis);
+    let work = header_text(headers, ELAPSED).and_then(|millis| millis.parse().ok()).map(Duration::from_millis);
     work.is_some_and(|work| round_trip.saturating_sub(work) > LONGEST_QUEUEING)
 }
 

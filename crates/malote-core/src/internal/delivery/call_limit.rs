@@ -1,4 +1,5 @@
 //! Adapts the number of concurrent calls to an endpoint: it halves on overload, and grows by one after a round of successes.
+//! If calls occupy workers that users need too, it starts low and follows their use, like a TCP window.
 
 use std::time::{Duration, Instant};
 
@@ -8,6 +9,8 @@ const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const PROMPT: Duration = Duration::from_secs(1);
 /// A quick success counts as so many slow ones.
 const LIGHT_WEIGHT: usize = 16;
+/// With fewer, one slow call would delay every other key.
+const FIRST_WINDOW: usize = 2;
 
 /// What the end of a call says about its endpoint's load.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,7 +19,7 @@ pub enum Load {
     Light,
     /// It succeeded, but took most of its timeout.
     Heavy,
-    /// It succeeded, after waiting for a worker that the application's users need too.
+    /// It has waited for a worker that the application's users need too.
     Queued,
     /// It timed out.
     TimedOut,
@@ -29,6 +32,8 @@ pub enum Load {
 pub struct CallLimit {
     max: usize,
     limit: usize,
+    /// With shared workers: the part of the limit that is known to be needed.
+    window: Option<usize>,
     successes: usize,
     /// When the last overload was counted. Calls that began earlier report the same one.
     reduced: Option<Instant>,
@@ -39,12 +44,30 @@ pub struct CallLimit {
 impl CallLimit {
     /// Starts at the configured maximum.
     pub fn new(max: usize) -> Self {
-        Self { max, limit: max, successes: 0, reduced: None, pause: Duration::ZERO, paused_until: None }
+        Self { max, limit: max, window: None, successes: 0, reduced: None, pause: Duration::ZERO, paused_until: None }
     }
 
     /// How many calls may run at once.
     pub fn limit(&self) -> usize {
-        self.limit
+        self.window.map_or(self.limit, |window| window.min(self.limit))
+    }
+
+    /// Says whether calls share the endpoint's workers with its users.
+    pub fn share_workers(&mut self, shares: bool) {
+        self.window = shares.then(|| self.window.unwrap_or(FIRST_WINDOW));
+    }
+
+    /// With shared workers, allows one call more than are running. After each call, that doubles them in a round.
+    pub fn follow(&mut self, running: usize) {
+        self.window = self.window.map(|_| FIRST_WINDOW.max(running + 1));
+    }
+
+    /// With shared workers, allows one more call, because the running ones may hang.
+    pub fn widen(&mut self) {
+        let wider = self.max.min(self.limit() + 1);
+        if self.window.is_some() {
+            (self.window, self.limit) = (Some(wider), self.limit.max(wider));
+        }
     }
 
     /// The end of the current pause, in which no call may begin.
@@ -58,14 +81,16 @@ impl CallLimit {
             return;
         }
         if let Load::Light | Load::Heavy = load {
-            self.successes += if load == Load::Light { LIGHT_WEIGHT } else { 1 };
+            if self.window.is_none_or(|window| window > self.limit) {
+                self.successes += if load == Load::Light { LIGHT_WEIGHT } else { 1 };
+            }
             self.pause = Duration::ZERO;
             if self.successes / LIGHT_WEIGHT >= self.limit {
                 (self.limit, self.successes) = (self.max.min(self.limit.saturating_add(1)), 0);
             }
             return;
         }
-        (self.limit, self.successes, self.reduced) = ((self.limit / 2).max(1), 0, Some(now));
+        (self.limit, self.successes, self.reduced) = ((self.limit() / 2).max(1), 0, Some(now));
         if let Load::RetryAfter(delay) = load {
             let was_waiting = self.paused_until.is_some_and(|until| begun < until + PROMPT);
             self.pause = FIRST_PAUSE.max(self.pause * 2 * u32::from(was_waiting)).min(delay);
@@ -101,6 +126,25 @@ mod tests {
             calls.limit()
         });
         assert_eq!(limits.filter(|limit| *limit == 1).count(), 15);
+    }
+
+    #[test]
+    fn with_shared_workers_the_limit_starts_low_and_grows_only_while_it_is_used() {
+        let (mut calls, now) = (CallLimit::new(16), Instant::now());
+        let finish = |calls: &mut CallLimit, running: usize| {
+            calls.follow(running);
+            calls.report(now + MS, now + MS, Load::Light);
+            calls.limit()
+        };
+        assert_eq!(finish(&mut calls, 1), 16);
+        calls.share_workers(true);
+        assert_eq!(calls.limit(), 2);
+        assert_eq!([2, 3, 4, 5].map(|running| finish(&mut calls, running)), [3, 4, 5, 6]);
+        calls.report(now, now, Load::Queued);
+        assert!((0..1_000).all(|_| finish(&mut calls, 1) == 2));
+        assert_eq!([2, 3, 3, 3].map(|running| finish(&mut calls, running)), [3, 3, 3, 4]);
+        (0..20).for_each(|_| calls.widen());
+        assert_eq!(calls.limit(), 16);
     }
 
     /// The pauses after calls that each get `Retry-After`, and begin `idle` after the previous pause.

@@ -1,8 +1,9 @@
 //! The slots for the calls of a service's effects or pushes. First attempts and retries share them.
 
-use crate::{consumer::lock, supervise::Heartbeat};
+use crate::{consumer::lock, sidecar::Availability, supervise::Heartbeat};
 use malote_core::internal::delivery::{CallLimit, Load};
 use std::{
+    pin::pin,
     sync::Mutex,
     time::{Duration, Instant},
 };
@@ -13,6 +14,8 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 const MAX_AHEAD: usize = 128;
 /// How often a reduced limit is logged.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
+/// After so long without progress, the calls on shared workers may be hanging.
+const STALL: Duration = Duration::from_secs(5);
 
 pub(in crate::consumer) struct CallSlots {
     slots: Semaphore,
@@ -20,6 +23,7 @@ pub(in crate::consumer) struct CallSlots {
     /// Limits the steps that take their slot after their check.
     ahead: Semaphore,
     max_steps: usize,
+    application: Option<Availability>,
 }
 
 struct SlotState {
@@ -27,6 +31,8 @@ struct SlotState {
     /// The semaphore's permits, free or not. They shrink to the limit as they are acquired.
     permits: usize,
     logged: Option<Instant>,
+    /// When a slot was last taken or added.
+    advanced: Instant,
 }
 
 pub(in crate::consumer) struct CallSlot<'c> {
@@ -34,11 +40,12 @@ pub(in crate::consumer) struct CallSlot<'c> {
 }
 
 impl CallSlots {
-    pub fn new(max: usize, checks_ahead: bool) -> Self {
+    pub fn new(max: usize, checks_ahead: bool, application: Option<Availability>) -> Self {
         let max = max.min(Semaphore::MAX_PERMITS - MAX_AHEAD);
         let max_steps = if checks_ahead { max + MAX_AHEAD } else { max };
-        let state = Mutex::new(SlotState { limit: CallLimit::new(max), permits: max, logged: None });
-        Self { slots: Semaphore::new(max), state, ahead: Semaphore::new(max_steps), max_steps }
+        let state =
+            Mutex::new(SlotState { limit: CallLimit::new(max), permits: max, logged: None, advanced: Instant::now() });
+        Self { slots: Semaphore::new(max), state, ahead: Semaphore::new(max_steps), max_steps, application }
     }
 
     /// The most steps with a call that run at once.
@@ -63,19 +70,25 @@ impl CallSlots {
     }
 
     pub(super) async fn acquire(&self, heartbeat: &Heartbeat) -> CallSlot<'_> {
-        let mut permit = None;
+        let (mut permit, shares_workers) = (None, self.application.as_ref().is_some_and(Availability::shares_workers));
         loop {
             if permit.is_none() {
-                permit = self.slots.acquire().await.ok();
+                permit = if shares_workers {
+                    Box::pin(self.acquire_or_widen()).await
+                } else {
+                    self.slots.acquire().await.ok()
+                };
             }
             let pause = {
                 let mut state = lock(&self.state);
+                state.limit.share_workers(shares_workers);
                 if state.permits > state.limit.limit() {
                     state.permits -= 1;
                     permit.take().into_iter().for_each(SemaphorePermit::forget);
                     continue;
                 }
-                state.limit.paused_until(Instant::now())
+                state.advanced = Instant::now();
+                state.limit.paused_until(state.advanced)
             };
             match pause {
                 Some(until) => heartbeat.idle(tokio::time::sleep_until(until.into())).await,
@@ -84,14 +97,35 @@ impl CallSlots {
         }
     }
 
+    async fn acquire_or_widen(&self) -> Option<SemaphorePermit<'_>> {
+        let mut acquired = pin!(self.slots.acquire());
+        loop {
+            if let Ok(permit) = tokio::time::timeout(STALL, &mut acquired).await {
+                return permit.ok();
+            }
+            let mut state = lock(&self.state);
+            if state.advanced.elapsed() >= STALL && state.permits <= state.limit.limit() {
+                state.advanced = Instant::now();
+                state.limit.widen();
+                self.add_permits(&mut state);
+            }
+        }
+    }
+
+    fn add_permits(&self, state: &mut SlotState) {
+        self.slots.add_permits(state.limit.limit().saturating_sub(state.permits));
+        state.permits = state.permits.max(state.limit.limit());
+    }
+
     /// Adapts the limit to the end of a call.
     pub fn report(&self, service: &str, begun: Instant, load: Load) {
         let (mut state, now) = (lock(&self.state), Instant::now());
+        let running = state.permits.saturating_sub(self.slots.available_permits());
+        state.limit.follow(running);
         let before = state.limit.limit();
         state.limit.report(begun, now, load);
         let limit = state.limit.limit();
-        self.slots.add_permits(limit.saturating_sub(state.permits));
-        state.permits = state.permits.max(limit);
+        self.add_permits(&mut state);
         if limit < before && state.logged.is_none_or(|logged| now > logged + LOG_INTERVAL) {
             state.logged = Some(now);
             let cause = match load {
