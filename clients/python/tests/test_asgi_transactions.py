@@ -15,6 +15,7 @@ from httpx import ASGITransport, AsyncClient
 from psycopg_pool import ConnectionPool
 from shop import Order, Placed, Tx, new_key, orders, store
 from sqlalchemy import create_engine, make_url, select, text
+from sqlalchemy.exc import IntegrityError
 from sqlalchemy.ext.asyncio import AsyncSession, async_sessionmaker, create_async_engine
 
 from malote import AsyncService, Service, UsageError, psycopg, sqlalchemy
@@ -22,6 +23,7 @@ from malote.fastapi import idempotent, mount
 
 pytestmark = pytest.mark.anyio
 PATIENCE = 20
+with_sessions = pytest.mark.parametrize("shop", ["sqlmodel"], indirect=True)
 
 
 class Shop:
@@ -65,8 +67,8 @@ def shop(request: pytest.FixtureRequest, url: str, db: Tx) -> Iterator[Shop]:
     engine.dispose()
 
 
-async def post(app: Any, path: str = "/", key: dict[str, str] | None = None) -> Any:
-    async with AsyncClient(transport=ASGITransport(app, False), base_url="http://shop.test") as client:
+async def post(app: Any, path: str = "/", key: dict[str, str] | None = None, *, raises: bool = False) -> Any:
+    async with AsyncClient(transport=ASGITransport(app, raises), base_url="http://shop.test") as client:
         return await client.post(path, headers=key or new_key())
 
 
@@ -115,7 +117,7 @@ async def test_a_route_with_a_connection_needs_none_of_the_shared_threads(servic
 @pytest.mark.parametrize("is_shared", [False, True])
 @pytest.mark.parametrize(("status", "is_stored"), [(200, True), (303, False), (402, True), (500, False)])
 async def test_only_a_route_that_returns_commits(
-    shop: Shop, db: Tx, is_shared: bool, status: int, is_stored: bool
+    shop: Shop, db: Tx, is_shared: bool, status: int, is_stored: bool, caplog: pytest.LogCaptureFixture
 ) -> None:
     shop.app.exception_handler(LookupError)(lambda *_: RedirectResponse("/card", 303))
     shop.app.middleware("http")(pass_on)
@@ -129,10 +131,11 @@ async def test_only_a_route_that_returns_commits(
 
     first, repeat = await post(shop.app, key=key), await post(shop.app, key=key)
     assert (first.status_code, repeat.status_code) == (status, status)
+    assert caplog.text.count("rolled back") == (2 if status == 303 else 0)
     assert ("idempotency-replayed" in repeat.headers, orders(db)) == (is_stored, ["a"] if status == 200 else [])
 
 
-@pytest.mark.parametrize("status", [200, 402, 500])
+@pytest.mark.parametrize("status", [200, 303, 402, 409, 500])
 async def test_an_async_session_is_shared_on_one_connection(url: str, db: Tx, status: int) -> None:
     engine = create_async_engine(make_url(url).set(drivername="postgresql+asyncpg"), pool_size=1, max_overflow=0)
     sessions, app, key = async_sessionmaker(engine), FastAPI(), new_key()
@@ -145,14 +148,15 @@ async def test_an_async_session_is_shared_on_one_connection(url: str, db: Tx, st
             yield session
 
     @app.post("/", dependencies=[Depends(idempotent(service, session=get_db))])
-    async def place(session: Annotated[AsyncSession, Depends(get_db)]) -> None:
+    async def place(session: Annotated[AsyncSession, Depends(get_db)]) -> Response:
         session.add(Order(id="a"))
         await (session.commit() if status == 500 else session.flush())
-        if status == 402:
+        if status in (303, 402):
             raise HTTPException(status)
+        return Response(status_code=status)
 
     assert [(await post(app, key=key)).status_code for _ in range(2)] == [status, status]
-    assert orders(db) == (["a"] if status == 200 else [])
+    assert orders(db) == (["a"] if status < 400 else [])
     await engine.dispose()
 
 
@@ -207,3 +211,114 @@ async def test_a_background_task_follows_the_commit_even_after_a_disconnect(serv
 
     await post(disconnecting)
     assert seen == [["o1"]]
+
+
+@pytest.mark.parametrize("status", [200, 402, 429, 503])
+async def test_earlier_writes_commit_only_with_a_first_success(shop: Shop, db: Tx, status: int) -> None:
+    def charge(session: Annotated[Any, Depends(shop.get_db)]) -> None:
+        shop.execute(session, "INSERT INTO orders VALUES (gen_random_uuid())")
+
+    shop.app.post("/", dependencies=[Depends(charge), shop.transaction(True)])(lambda: Response(status_code=status))
+    key = new_key()
+    responses = [await post(shop.app, key=each) for each in (key, key, {"no": "key"})]
+    assert [each.status_code for each in responses] == [status, status, 400]
+    assert ("idempotency-replayed" in responses[1].headers, len(orders(db))) == (status <= 402, int(status == 200))
+
+
+@pytest.mark.parametrize("is_shared", [False, True])
+async def test_a_raised_redirect_commits(shop: Shop, db: Tx, is_shared: bool) -> None:
+    transaction, key = shop.transaction(is_shared), new_key()
+
+    @shop.app.post("/")
+    def place(tx: Annotated[Any, transaction]) -> None:
+        shop.execute(tx, "INSERT INTO orders VALUES ('a')")
+        raise HTTPException(303, headers={"Location": "/a"})
+
+    for _ in range(2):
+        response = await post(shop.app, key=key, raises=True)
+        assert (response.status_code, response.headers["location"], orders(db)) == (303, "/a", ["a"])
+
+
+@with_sessions
+@pytest.mark.parametrize("is_shared", [False, True])
+@pytest.mark.parametrize("ending", ["raise", "return", "succeed"])
+async def test_only_a_refusal_can_follow_a_rollback(shop: Shop, db: Tx, is_shared: bool, ending: str) -> None:
+    transaction, key = shop.transaction(is_shared), new_key()
+
+    @shop.app.post("/")
+    def place(tx: Annotated[Any, transaction]) -> Response:
+        try:
+            shop.execute(tx, "INSERT INTO orders VALUES ('a')")
+            tx.add(Order(id="a"))
+            tx.flush()
+        except IntegrityError:
+            tx.rollback()
+        if ending == "raise":
+            raise HTTPException(409)
+        return Response(status_code=409 if ending == "return" else 200)
+
+    first, repeat = await post(shop.app, key=key), await post(shop.app, key=key)
+    expected = (500, False, []) if ending == "succeed" else (409, True, list[str]())
+    assert (first.status_code, "idempotency-replayed" in repeat.headers, orders(db)) == expected
+
+
+@with_sessions
+async def test_a_session_lasts_through_the_background_tasks(shop: Shop, db: Tx) -> None:
+    transaction, kept = shop.transaction(False), []
+
+    def later(tx: sqlmodel.Session) -> None:
+        tx.add(Order(id="a"))
+        tx.commit()
+        shop.execute(tx, "SELECT 1")
+        kept.append(tx)
+
+    @shop.app.post("/")
+    def place(tx: Annotated[Any, transaction], tasks: BackgroundTasks) -> None:
+        tasks.add_task(later, tx)
+
+    await post(shop.app, raises=True)
+    assert (orders(db), kept[0].in_transaction()) == (["a"], False)
+    for _ in range(2):
+        with pytest.raises(UsageError, match="own session"):
+            later(kept[0])
+
+
+@pytest.mark.parametrize("is_shared", [False, True])
+async def test_publishing_elsewhere_warns(shop: Shop, is_shared: bool, recwarn: pytest.WarningsRecorder) -> None:
+    shop.service.emits(Placed)
+
+    @shop.app.post("/", dependencies=[shop.transaction(is_shared)])
+    def place(session: Annotated[Any, Depends(shop.get_db)]) -> None:
+        shop.service.publish(session, Placed())
+
+    await post(shop.app, raises=True)
+    assert any("session=" in str(each.message) for each in recwarn) != is_shared
+
+
+async def test_a_dependency_can_be_an_alias(shop: Shop) -> None:
+    aliases: Any = {"caller": Annotated[int, Depends(shop.user)], "session": Annotated[Any, Depends(shop.get_db)]}
+    shop.app.post("/", dependencies=[Depends(idempotent(shop.service, **aliases))])(lambda: None)
+    assert (await post(shop.app)).status_code == 200
+
+
+async def test_an_engine_is_not_a_session(shop: Shop) -> None:
+    transaction = idempotent(shop.service, session=lambda: create_engine("sqlite://"))
+    shop.app.post("/", dependencies=[Depends(transaction)])(lambda: None)
+    with pytest.raises(UsageError, match=r"session=.*Engine"):
+        await post(shop.app, raises=True)
+
+
+@with_sessions
+@pytest.mark.parametrize("is_shared", [False, True])
+async def test_a_commit_in_a_route_names_the_fix(shop: Shop, db: Tx, is_shared: bool) -> None:
+    transaction = shop.transaction(is_shared)
+
+    @shop.app.post("/")
+    def place(tx: Annotated[Any, transaction]) -> None:
+        with tx.begin_nested():
+            tx.add(Order(id="a"))
+        tx.commit()
+
+    with pytest.raises(UsageError, match=r"flush\(\)"):
+        await post(shop.app, raises=True)
+    assert orders(db) == []

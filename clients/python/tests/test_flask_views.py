@@ -2,18 +2,22 @@
 
 from collections.abc import Callable
 from typing import Any
+from uuid import uuid4
 
 import flask_restful
 import flask_smorest
 import pytest
-from flask import Flask, abort, jsonify, redirect
+from flask import Flask, Response, abort, jsonify, redirect
 from flask.views import MethodView
 from marshmallow import Schema, fields
 from psycopg import connect
-from shop import Placed, Tx, new_key, orders, store
+from shop import Order, Placed, Tx, new_key, orders, store
+from sqlalchemy import NullPool, create_engine, make_url
+from sqlalchemy.orm import scoped_session, sessionmaker
 
 from malote import Service, UsageError
 from malote.flask import idempotent
+from malote.sqlalchemy import Database
 
 OrderSchema = Schema.from_dict({"order": fields.Str()})
 
@@ -100,3 +104,32 @@ def test_a_view_shares_the_applications_connection(service: Service[Tx], db: Tx,
         own.execute("SELECT 1")
         app.post("/")(idempotent(service, session=lambda: own)(lambda tx: place(own, "a")))
         assert (app.test_client().post("/", headers=new_key()).text, orders(db)) == ("a", ["a"])
+
+
+@pytest.mark.parametrize("status", [201, 303])
+def test_an_abort_with_a_success_commits(service: Service[Tx], db: Tx, status: int) -> None:
+    app, key = Flask(__name__), new_key()
+    app.post("/")(idempotent(service)(lambda tx: abort(Response(place(tx, "a"), status))))
+    for _ in range(2):
+        assert (app.test_client().post("/", headers=key).status_code, orders(db)) == (status, ["a"])
+
+
+@pytest.mark.parametrize("view", [lambda tx: abort(403), lambda tx: 1 / 0])
+def test_a_hidden_failure_is_logged(service: Service[Tx], view: Any, caplog: pytest.LogCaptureFixture) -> None:
+    app = Flask(__name__)
+    app.register_error_handler(Exception, lambda _: redirect("/card"))
+    app.post("/")(idempotent(service)(view))
+    app.test_client().post("/", headers=new_key())
+    assert caplog.text.count("rolled back") == 1
+
+
+@pytest.mark.parametrize("status", [200, 402])
+def test_a_hooks_writes_commit_only_with_a_first_success(url: str, db: Tx, status: int) -> None:
+    engine = create_engine(make_url(url).set(drivername="postgresql+psycopg"), poolclass=NullPool)
+    app, key, session = Flask(__name__), new_key(), scoped_session(sessionmaker(engine))
+    app.before_request(lambda: session.add(Order(id=uuid4().hex)))
+    app.teardown_request(lambda _: session.remove())
+    app.post("/")(idempotent(Service("shop", Database(session)))(lambda tx: ("", status)))
+    requests = ("a", key), ("a", key), ("b", key), ("a", None)
+    statuses = [app.test_client().post("/", data=body, headers=each).status_code for body, each in requests]
+    assert (statuses, len(orders(db))) == ([status, status, 422, 400], int(status == 200))

@@ -11,6 +11,7 @@ from typing import Annotated, Any, cast
 from uuid import UUID
 
 import pytest
+import sqlmodel
 from pydantic import AfterValidator, BaseModel, Field, HttpUrl, Json, PlainSerializer, SecretStr, create_model
 from pydantic.alias_generators import to_camel
 
@@ -64,8 +65,15 @@ LOSSY: list[tuple[Any, object]] = [
     (Annotated[str, AfterValidator(lambda name: f"Dr {name}")], "private"),
 ]
 OPTIONS: list[dict[str, object]] = [
-    *({}, {"frozen": True}, {"extra": "forbid"}, {"extra": "allow"}, {"use_enum_values": True}, {"defer_build": True}),
-    *({"alias_generator": to_camel}, {"ser_json_inf_nan": "constants"}, {"ser_json_timedelta": "float"}),
+    {},
+    {"frozen": True},
+    {"extra": "forbid"},
+    {"extra": "allow"},
+    {"use_enum_values": True},
+    {"defer_build": True},
+    {"alias_generator": to_camel},
+    {"ser_json_inf_nan": "constants"},
+    {"ser_json_timedelta": "float"},
     {"ser_json_bytes": "base64", "val_json_bytes": "base64"},
 ]
 
@@ -175,3 +183,28 @@ def test_untyped_bytes_arrive_in_their_json_form() -> None:
 def test_only_a_model_that_allows_unknown_fields_keeps_them() -> None:
     sent = message(tuple[Open, Card], [{"a": 1}, {}], extra="forbid")
     assert decode(type(sent), {"the_value": [{"a": 1}, {"a": 1}], "a": 1}) == sent
+
+
+class Row(sqlmodel.SQLModel, table=True):
+    id: UUID = sqlmodel.Field(default=UUID(int=7), primary_key=True)
+    day: date | None = date(2026, 1, 2)
+    price: Decimal = Decimal(1)
+
+
+def test_a_table_model_arrives_typed() -> None:
+    with pytest.warns(UserWarning, match="table=True"):
+        sent = message(list[Row], [Row(price=cast("Any", 9.99))])
+    [row] = dict(decode(type(sent), json.loads(encode(sent))))["the_value"]
+    assert (row.id, row.day, row.price) == (UUID(int=7), date(2026, 1, 2), Decimal("9.99"))
+
+
+@pytest.mark.parametrize("kind", [Row, Any])
+def test_an_expired_row_is_refused(kind: Any) -> None:
+    engine, row = sqlmodel.create_engine("sqlite://"), Row()
+    Row.metadata.create_all(engine)
+    with sqlmodel.Session(engine) as session:
+        session.add(row)
+        session.commit()
+        with pytest.raises(UsageError, match="refresh"):
+            encode(message(kind, row, is_handled=False))
+    engine.dispose()

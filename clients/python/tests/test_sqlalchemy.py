@@ -127,3 +127,16 @@ async def test_an_async_service_publishes_in_a_hook_and_on_a_connection(url: str
         with pytest.raises(DBAPIError, match="read-only") as raised:
             await service.publish(connection, Confirmed(order=private))
     assert private not in "".join(traceback.format_exception(raised.value))
+
+
+def test_a_router_can_expect_a_mapper_in_a_flush(url: str, db: Tx) -> None:
+    engine = engine_for(url)
+
+    class Routing(Session):
+        def get_bind(self, mapper: Any = None, **kwargs: Any) -> Engine:
+            return {Order: engine}[mapper.class_] if self._flushing else engine
+
+    service = Service("shop", Database(sessionmaker(class_=Routing)))
+    service.on(Placed)(lambda event, tx: tx.add(Order(id="a")))
+    deliver(service, Placed())
+    assert orders(db) == ["a"]

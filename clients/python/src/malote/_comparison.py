@@ -11,6 +11,7 @@ from pydantic import BaseModel
 from pydantic_core import to_json
 
 from ._errors import UsageError
+from ._tables import is_table, typed_fields
 
 MASK = "**********"
 """What Pydantic writes for a secret."""
@@ -72,6 +73,8 @@ def _members(value: Any) -> dict[str, object] | None:
     if isinstance(value, BaseModel):
         members = {name: getattr(value, name) for name in type(value).model_fields if hasattr(value, name)}
         members |= value.model_extra or {}
+        if is_table(type(value)):
+            members |= typed_fields(value)
     elif is_dataclass(value):
         members = {field.name: getattr(value, field.name, None) for field in fields(value)}
     else:

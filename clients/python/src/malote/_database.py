@@ -5,7 +5,7 @@ The protocol is written as coroutines. Over a blocking driver they never suspend
 
 import logging
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine
-from contextlib import AbstractAsyncContextManager, AbstractContextManager, asynccontextmanager
+from contextlib import AbstractAsyncContextManager, AbstractContextManager, asynccontextmanager, nullcontext
 from copy import copy
 from typing import Any, Generic, Protocol, TypeVar, cast
 
@@ -68,8 +68,24 @@ def on_session(database: AsyncAdapter[Tx], session: Tx) -> AsyncAdapter[Tx]:
     if not hasattr(adapter_of(database), "_shared_session"):
         raise UsageError("session= needs an adapter of malote.sqlalchemy or malote.psycopg")
     adapter = copy(adapter_of(database))
+    if not adapter._can_share(session):
+        raise UsageError(
+            f"session= must give the kind of session or connection that handlers get, not {type(session).__name__}"
+        )
     adapter._shared_session = session
     return Blocking(adapter) if isinstance(database, Blocking) else adapter
+
+
+def is_private(database: AsyncAdapter[Tx], tx: Tx) -> bool:
+    """Whether the transaction is still open, and cannot hold earlier writes of the application."""
+    adapter = adapter_of(database)
+    return not hasattr(adapter, "_is_private") or bool(adapter._is_private(tx))
+
+
+def reopen(database: AsyncAdapter[Tx], tx: Tx) -> AbstractAsyncContextManager[None]:
+    """Lets the application use a session after its transaction, if the adapter can."""
+    adapter = adapter_of(database)
+    return adapter._reopen(tx) if hasattr(adapter, "_reopen") else nullcontext()
 
 
 def run(coroutine: Coroutine[Any, Any, T]) -> T:

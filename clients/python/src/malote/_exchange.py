@@ -8,16 +8,23 @@ import asyncio
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import ExitStack, asynccontextmanager, suppress
+from contextlib import (
+    AbstractAsyncContextManager,
+    AsyncExitStack,
+    ExitStack,
+    asynccontextmanager,
+    nullcontext,
+    suppress,
+)
 from functools import partial
 from typing import Any
 
 from ._asgi import App, Event, Reader, Scope, Send, headers_of, send_response, start
-from ._database import T, Tx, on_session
+from ._database import T, Tx, on_session, reopen
 from ._errors import UsageError
 from ._http import Request, Response, buffer
-from ._idempotency import Caller, run_in_slot
-from ._service import BaseService, Service
+from ._idempotency import Caller, run_in_slot, warn_if_hidden
+from ._service import BaseService, Service, route_connections
 from ._slots import capacity_of, take_slot
 from ._threads import Workers, current_workers
 
@@ -26,7 +33,7 @@ _running: set[asyncio.Future[Any]] = set()
 
 
 class _Answered(Exception):
-    """Leaves a route that must not run."""
+    """Leaves a route that must not run, or whose response has been sent."""
 
 
 class Exchange:
@@ -41,7 +48,9 @@ class Exchange:
         self._replacement: Response | None = None
         self._store_separately: Callable[[Response], Awaitable[Response | None]] | None = None
         self._unrelated_error = sys.exc_info()[1]
-        self._has_raised = False
+        self._has_raised = self._has_answered = False
+        self._reopen: Callable[[], AbstractAsyncContextManager[None]] = nullcontext
+        self._background = AsyncExitStack()
         self._head: Response | None = None
         self._body = bytearray()
 
@@ -56,12 +65,14 @@ class Exchange:
 
     async def run(self, app: App, scope: Scope) -> None:
         scope["malote.exchange"] = self
-        previous = current_workers.set(self._workers)
+        previous, connections = current_workers.set(self._workers), route_connections.set({})
         try:
             with suppress(_Answered):
-                await app(scope, self._reader.receive, self._withhold)
+                async with self._background:
+                    await app(scope, self._reader.receive, self._withhold)
         finally:
             current_workers.reset(previous)
+            route_connections.reset(connections)
             await self._roll_back()
         if self._replacement:
             await send_response(self._send, self._replacement)
@@ -106,21 +117,28 @@ class Exchange:
         outcomes: list[asyncio.Future[Any]] = [transaction, asyncio.wrap_future(lent)]
         await asyncio.wait(outcomes, return_when=asyncio.FIRST_COMPLETED)
         if lent.done():
+            self._reopen = partial(reopen, database, lent.result())
             return lent.result()
         self._transaction = None
         self._replacement = transaction.result()
         raise _Answered
 
     @asynccontextmanager
-    async def around_route(self) -> AsyncIterator[None]:
+    async def around_route(self, answer: Callable[[BaseException, Send], Awaitable[None]]) -> AsyncIterator[None]:
         """Sees the route's exception before the application's dependencies and exception handlers do."""
         try:
             yield
-        except BaseException:
-            self._has_raised = True
+        except BaseException as error:
+            self._has_raised |= self._head is not None or not _is_response(error)
             # the application is about to close its session
             if self._store_separately:
-                await self._roll_back()
+                try:
+                    if not self._has_raised:
+                        await answer(error, self._withhold)
+                        self._has_answered = True
+                        raise _Answered from None
+                finally:
+                    await self._roll_back()
             raise
 
     async def _request(self) -> Request:
@@ -130,13 +148,14 @@ class Exchange:
         return request
 
     async def _withhold(self, event: Event) -> None:
-        if self._replacement:
+        if self._replacement or self._has_answered:
             return
         if self._transaction is None or event["type"] not in ("http.response.start", "http.response.body"):
             await self._send(event)
         elif event["type"] == "http.response.start":
             # a framework sends an exception handler's response from its `except` block
-            self._has_raised |= sys.exc_info()[1] not in (None, self._unrelated_error)
+            error = sys.exc_info()[1]
+            self._has_raised |= error not in (None, self._unrelated_error) and not _is_response(error)
             is_failure = self._has_raised if event["status"] < 400 else bool(self._workers.abandoned)
             self._head, self._body = Response(event["status"], headers_of(event), is_failure=is_failure), bytearray()
         elif self._head:
@@ -146,14 +165,17 @@ class Exchange:
                 self._head.body = bytes(self._body)
                 await send_response(self._send, await self._finish(self._transaction, self._head))
 
-    async def _finish(self, transaction: Awaitable[object], response: Response) -> Response:
+    async def _finish(self, transaction: Awaitable[Response | None], response: Response) -> Response:
         if response.is_failure:
+            warn_if_hidden(await self._request(), response.status)
             await self._roll_back()
         elif response.status < 400 and (self._has_raised or self._outcome.done()):
             raise UsageError("the route failed after its response had begun")
         elif not self._outcome.done():
             self._outcome.set_result(response)
-            await asyncio.shield(transaction)
+            other = await asyncio.shield(transaction)
+            await self._background.enter_async_context(self._reopen())
+            return other or response
         elif self._store_separately and response.status < 500:
             return await asyncio.shield(self._store_separately(response)) or response
         return response
@@ -187,6 +209,12 @@ class Exchange:
         self._workers.release()
         if self._slot:
             self._slot.close()
+
+
+def _is_response(error: BaseException | None) -> bool:
+    """Recognizes a framework's way to raise a redirect or a success."""
+    is_http = any(base.__name__ == "HTTPException" for base in type(error).__mro__)
+    return is_http and getattr(error, "status_code", 500) < 400
 
 
 def _ask_for_whole_body(scope: Scope) -> None:

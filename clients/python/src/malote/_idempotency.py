@@ -1,14 +1,16 @@
 """Runs a route in the transaction that stores its response."""
 
 import json
+import logging
 from base64 import b64decode, b64encode
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from uuid import UUID
 
-from ._database import AsyncAdapter, Tx, finish, on_session, transact
+from ._database import AsyncAdapter, Tx, finish, is_private, on_session, transact
 from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response
-from ._service import Service
+from ._service import Service, route_connections
 from ._slots import capacity_of, take_slot
 
 Caller = str | int | UUID | None
@@ -17,8 +19,29 @@ _BEGIN = "SELECT malote.begin_request(%s::text, %s::text, %s::text, %s::text, de
 _FINISH = "SELECT malote.finish_request(%s::text::int, %s::text::json, decode(%s, 'base64'))::text"
 
 
-class _Failed(Exception):
+class _Discard(Exception):
     """Rolls back the request's key with its work."""
+
+    def __init__(self, response: Response) -> None:
+        self.response = response
+
+
+def warn_if_hidden(request: Request, status: int) -> None:
+    """Takes the status with which the application has answered a route's exception."""
+    if status < 400:
+        text = "%s %s raised an exception and was rolled back, but answered %d; to commit, return the response"
+        logging.getLogger("malote").warning(text, request.method, request.target.partition("?")[0], status)
+
+
+@contextmanager
+def _in_route(service: str, connection: object) -> Iterator[None]:
+    connections = route_connections.get({})
+    connections[service], previous = connection, route_connections.set(connections)
+    try:
+        yield
+    finally:
+        connections.pop(service, None)
+        route_connections.reset(previous)
 
 
 async def run_once(
@@ -51,24 +74,34 @@ async def run_in_slot(
         return Response(413, [("Content-Type", "application/problem+json")], problem)
 
     async def run_route(outer: Tx | None) -> Response:
-        return await transact(database, outer, route, commit_if=lambda own: own.status < 400 and not own.is_failure)
+        own = await transact(database, outer, route, commit_if=lambda own: own.status < 400 and not own.is_failure)
+        if own.is_failure:
+            warn_if_hidden(request, own.status)
+        return own
 
-    async def work(tx: Tx) -> Response | None:
+    async def work(tx: Tx, own: Response | None) -> Response | None:
         key = request.headers.get("idempotency-key", request.headers.get("x-idempotency-key"))
         body, scope = b64encode(request.body).decode(), None if caller is None else str(caller)
         if answer := await database.query(tx, _BEGIN, service, key, request.method, request.target, body, scope):
             stored = json.loads(answer)
             return Response(stored["status"], [tuple(pair) for pair in stored["headers"]], b64decode(stored["body"]))
-        own = await run_route(tx)
-        if own.is_failure:
-            raise _Failed
+        if own is None:
+            with _in_route(service, await database.connection(tx)):
+                own = await run_route(tx)
+            if own.is_failure or (own.status >= 400 and not is_private(database, tx)):
+                raise _Discard(own)
         await finish(database, tx, _FINISH, f"{own.status:d}", json.dumps(own.headers), b64encode(own.body).decode())
         return None
+
+    async def attempt(own: Response | None = None) -> Response | None:
+        return await transact(database, None, lambda tx: work(tx, own), commit_if=lambda answer: answer is None)
 
     if request.method in ("GET", "HEAD", "OPTIONS"):
         await run_route(None)
         return None
     try:
-        return await transact(database, None, work)
-    except _Failed:
-        return None
+        return await attempt()
+    except _Discard as discarded:
+        refusal = discarded.response
+    # A second transaction stores only the refusal. If a repeat has begun since, that decides the answer.
+    return None if refusal.is_failure or refusal.status >= 500 else await attempt(refusal)

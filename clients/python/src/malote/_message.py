@@ -15,6 +15,7 @@ from pydantic_core import to_jsonable_python
 from ._comparison import MASK, NARROWED, changes, refuse_loss
 from ._errors import Reject, UsageError
 from ._sets import StableSchema, _children
+from ._tables import refuse_expired, restore_types
 from ._traits import traits
 
 Key = str | Callable[[Any], object]
@@ -88,9 +89,17 @@ def key_of(message: Message) -> str:
 
 def note_handled(model: type[Message]) -> None:
     _handled.add(model)
+    _warn_of_tables(model)
+
+
+def _warn_of_tables(model: type[Message]) -> None:
+    for table in traits(model).tables:
+        advice = "which SQLModel does not validate; use a model without table=True"
+        warnings.warn(f"{model.__name__} contains {table}, {advice}", stacklevel=1)
 
 
 def warn_of_risks(model: type[Message]) -> None:
+    _warn_of_tables(model)
     for risk in traits(model).risks:
         warnings.warn(f"{model.__name__} may not read back: {risk}", stacklevel=1)
 
@@ -98,6 +107,8 @@ def warn_of_risks(model: type[Message]) -> None:
 def dump(message: Message) -> str:
     # Pydantic's warnings quote values
     text = message.model_dump_json(by_alias=True, warnings=False)
+    if "{}" in text:
+        refuse_expired(message)
     if MASK in text or "null" in text:
         refuse_loss(message, json.loads(text), type(message).__name__)
     return text
@@ -132,6 +143,8 @@ def validate(model: type[B], text: str) -> B:
     read = model.model_validate_json(text, extra=extra, by_alias=True)
     if extra == "allow":
         _drop_extras(read)
+    if traits(model).tables:
+        restore_types(read)
     return read
 
 

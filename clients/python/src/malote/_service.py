@@ -4,7 +4,9 @@ import hashlib
 import inspect
 import json
 import os
+import warnings
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
+from contextvars import ContextVar
 from datetime import datetime, timedelta
 from typing import Any, Generic, Literal, TypedDict, TypeVar, cast, overload
 from uuid import UUID
@@ -23,6 +25,13 @@ from .saga._instances import AsyncSagas, Sagas
 R = TypeVar("R")
 Reply = TypeVar("Reply", bound=Message | Pending | Awaitable[Message | Pending])
 ReplyOutcome = Literal["sent", "duplicate", "compensated"]
+
+route_connections: ContextVar[dict[str, object]] = ContextVar("malote.route_connections")
+"""The connection of the running idempotent route, by service. A request's tasks and threads share the dictionary."""
+_OUTSIDE_ROUTE = (
+    "this is not the idempotent route's transaction, so its messages do not commit with the response; "
+    "use the route's tx, or pass your session to idempotent() as session="
+)
 
 # A delay counts from the database's clock, which also decides when a message is due.
 _DUE_AT = "coalesce(%s::text::timestamptz, clock_timestamp() + %s::text::interval)"
@@ -167,8 +176,8 @@ class BaseService(Generic[Tx]):
             options = {"done": reply.type, "refused": refused and routing(refused).type, "reply_topic": reply.topic}
         replies = tuple(filter(None, (done, refused)))
         self.emits(*emits, *replies)
-        note_handled(model)
         entry = _entry(model, schema=schema(model, "validation"), **options)
+        note_handled(model)
         self._handlers[name] = Handler(model, function, call, replies, entry)
         return function
 
@@ -194,7 +203,7 @@ class BaseService(Generic[Tx]):
             raise UsageError(f"{self.name} does not declare {name}; pass its class to emits")
         return self._emitted[name][0]
 
-    async def _check_transaction(self, tx: Tx) -> Incoming | None:
+    async def _check_transaction(self, tx: Tx, *, writes: bool = True) -> Incoming | None:
         """Returns the event that is being handled in `tx`, if any."""
         connection, event = await self._database.connection(tx), current.get()
         if connection is None:
@@ -202,6 +211,8 @@ class BaseService(Generic[Tx]):
                 f"expected a transaction, but this {type(tx).__name__} is not one, or is in autocommit mode"
             )
         if event is None or event.connection is None:
+            if writes and route_connections.get({}).get(self.name, connection) is not connection:
+                warnings.warn(_OUTSIDE_ROUTE, stacklevel=1)
             return None
         if event.connection is not connection:
             raise UsageError("a handler must use the transaction that it was given")
@@ -237,7 +248,7 @@ class BaseService(Generic[Tx]):
 
     async def _call(self, tx: Tx, function: str, *args: str | None) -> str | None:
         """Calls an SQL function whose first argument is the service."""
-        await self._check_transaction(tx)
+        await self._check_transaction(tx, writes=not function.startswith("read_"))
         sql = f"SELECT malote.{function.replace('%s', '%s::text')}::text"
         try:
             return await self._database.query(tx, sql, self.name, *args)

@@ -5,11 +5,12 @@ from contextlib import ExitStack, contextmanager, suppress
 
 from sqlalchemy import Connection, Engine, event
 from sqlalchemy.exc import DBAPIError
-from sqlalchemy.orm import Session
+from sqlalchemy.orm import Session, SessionTransaction, SessionTransactionOrigin
 
 from ._errors import UsageError
 from ._statements import ENDED, EndDetector, is_write
 
+_COMMIT = "malote commits this session; replace commit() with flush(), also in the functions that you call"
 _SECOND_CONNECTION = (
     "the session writes on a second connection, which would commit apart from malote's; "
     "pass the engine of your writes as engine=, and use another session for another database"
@@ -19,6 +20,7 @@ _SECOND_CONNECTION = (
 @contextmanager
 def guard(session: Session, engine: Engine, *, is_outermost: bool) -> Iterator[None]:
     detector, seen = EndDetector(), set[Connection]()
+    savepoint, has_tried_commit = session.get_nested_transaction(), False
 
     def listen(target: object, name: str, listener: Callable[..., None]) -> None:
         event.listen(target, name, listener)
@@ -36,12 +38,39 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool) -> Iterator[N
         elif is_write(statement):
             raise UsageError(_SECOND_CONNECTION)
 
+    def refuse_commit(_session: object) -> None:
+        nonlocal has_tried_commit
+        if session.get_nested_transaction() is savepoint:
+            has_tried_commit = True
+            raise UsageError(_COMMIT)
+
     with ExitStack() as listeners:
         listen(session, "after_begin", watch)
+        if not is_outermost:
+            listen(session, "before_commit", refuse_commit)
         yield
+        if has_tried_commit:
+            raise UsageError(_COMMIT)
         session.flush()
         if is_outermost and any(_has_written(other) for other in seen if other.engine is not engine):
             raise UsageError(_SECOND_CONNECTION)
+
+
+def seal(session: Session) -> None:
+    """A closed session would otherwise take a new connection, and never commit."""
+    session.info["malote.is_sealed"] = True
+    event.listen(session, "after_transaction_create", _refuse_late_use)
+
+
+def unseal(session: Session) -> bool:
+    """Returns whether it was sealed."""
+    return bool(session.info.pop("malote.is_sealed", False))
+
+
+def _refuse_late_use(session: Session, transaction: SessionTransaction) -> None:
+    if session.info.get("malote.is_sealed") and transaction.origin is SessionTransactionOrigin.AUTOBEGIN:
+        transaction.close()
+        raise UsageError("this transaction has ended; later work needs its own session")
 
 
 def _has_written(connection: Connection) -> bool:

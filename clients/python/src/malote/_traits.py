@@ -7,6 +7,8 @@ from typing import Any, Literal
 
 from pydantic import BaseModel
 
+from ._tables import is_table
+
 _NOT_NULLABLE = {"bool", "int", "float", "decimal", "str", "date", "datetime", "uuid", "enum", "list", "dict", "model"}
 
 
@@ -14,6 +16,7 @@ _NOT_NULLABLE = {"bool", "int", "float", "decimal", "str", "date", "datetime", "
 class Traits:
     risks: list[str]
     """Why the class may not read its own JSON, each with the fix."""
+    tables: list[str]
     has_serializer: bool
     has_validator: bool
     extra: Literal["allow", "ignore"] | None
@@ -27,6 +30,7 @@ def traits(model: type[BaseModel]) -> Traits:
     extras = {config.get("extra_fields_behavior") for config in configs}
     return Traits(
         risks=[risk for node in nodes for risk in _risks(node)],
+        tables=[node["cls"].__name__ for node in nodes if is_table(node.get("cls"))],
         has_serializer=any(_is_custom(node.get("serialization", {})) for node in nodes)
         or any(config.keys() & {"ser_json_temporal", "ser_json_timedelta"} for config in configs),
         has_validator=any(_is_custom(node) or node.get("post_init") or node.get("custom_init") for node in nodes),

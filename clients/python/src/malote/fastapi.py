@@ -3,11 +3,12 @@
 import inspect
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from functools import cache
-from typing import Annotated, Any
+from typing import Annotated, Any, get_args
 
-from fastapi import Depends, FastAPI, Header, Request, routing
+from fastapi import Depends, FastAPI, Header, Request, params, routing
 from fastapi.dependencies.models import Dependant
 from fastapi.dependencies.utils import get_dependant
+from starlette._exception_handler import wrap_app_handling_exceptions
 from starlette.middleware import Middleware
 
 from . import asgi
@@ -79,8 +80,20 @@ def _yields(call: Any) -> bool:
 
 
 async def _around_route(request: Request) -> AsyncIterator[None]:
-    async with Exchange.of(request.scope).around_route():
+    async def answer(error: BaseException, send: asgi.Send) -> None:
+        async def fail(*_: object) -> None:
+            raise error
+
+        await wrap_app_handling_exceptions(fail, request)(request.scope, request.receive, send)
+
+    async with Exchange.of(request.scope).around_route(answer):
         yield
+
+
+def _depends(dependency: Any) -> Any:
+    """Also takes an alias, such as `Annotated[Session, Depends(get_db)]`."""
+    parts = get_args(getattr(dependency, "__value__", dependency))
+    return next((part for part in reversed(parts) if isinstance(part, params.Depends)), Depends(dependency))
 
 
 async def _nothing() -> None:
@@ -104,12 +117,12 @@ def idempotent(
 
     async def transaction(
         request: Request,
-        identity: Annotated[Caller, Depends(caller)],
+        identity: Annotated[Caller, _depends(caller)],
         # only for the OpenAPI document: the database validates the key
         idempotency_key: Annotated[
             str | None, Header(description="Required. A repeat gets the first response.")
         ] = None,
-        shared: Annotated[Any, Depends(session)] = None,
+        shared: Annotated[Any, _depends(session)] = None,
         # last, so that it exits before the session's dependency
         _: Annotated[None, Depends(_around_route)] = None,
     ) -> Tx:

@@ -12,7 +12,7 @@ from . import wsgi
 from ._database import Tx, run
 from ._flask_views import with_transaction
 from ._http import MAX_BODY_BYTES, Request, Response, buffer, check_unused, form_body, target
-from ._idempotency import Caller, run_once
+from ._idempotency import Caller, run_once, warn_if_hidden
 from ._service import Service
 
 P = ParamSpec("P")
@@ -62,7 +62,11 @@ def idempotent(
 
         @wraps(view)
         def wrapper(*args: Any, **kwargs: Any) -> flask.Response:
-            own = flask.Response()
+            own, request = flask.Response(), _request(flask.request)
+
+            def after_exception(response: flask.Response) -> flask.Response:
+                warn_if_hidden(request, response.status_code)
+                return response
 
             async def route(tx: Tx) -> Response:
                 nonlocal own
@@ -70,7 +74,10 @@ def idempotent(
                     own, is_failure = call(tx, *args, **kwargs), False
                 except HTTPException as aborted:
                     own = flask.make_response(flask.current_app.handle_user_exception(aborted))
-                    is_failure = own.status_code < 400
+                    is_failure = own.status_code < 400 and not _is_response(aborted)
+                except Exception:
+                    flask.after_this_request(after_exception)
+                    raise
                 close = getattr(own.response, "close", lambda: None)
                 try:
                     own.set_data(bytes(buffer(bytearray(), own.iter_encoded())))
@@ -78,12 +85,17 @@ def idempotent(
                     close()
                 return Response(own.status_code, list(own.headers), own.get_data(), is_failure)
 
-            other = run(run_once(service, _request(flask.request), caller(), route, session() if session else None))
+            other = run(run_once(service, request, caller(), route, session() if session else None))
             return flask.Response(other.body, other.status, other.headers) if other else own
 
         return wrapper
 
     return decorate
+
+
+def _is_response(aborted: HTTPException) -> bool:
+    status = aborted.code if aborted.response is None else aborted.response.status_code
+    return status is not None and status < 400
 
 
 def _request(request: flask.Request) -> Request:

@@ -21,6 +21,9 @@ class _Pooled:
     _pool: Any
     _shared_session: Any = None
 
+    def _is_private(self, tx: object) -> bool:
+        return self._shared_session is None
+
     def _capacity(self) -> Capacity | None:
         size = getattr(self._pool, "max_size", 0)
         return Capacity(self._pool, size, self._pool.timeout, PoolTimeout) if size else None
@@ -32,15 +35,22 @@ class Database(_Pooled):
     def __init__(self, pool: ConnectionPool[Any]) -> None:
         self._pool = pool
 
+    def _can_share(self, session: object) -> bool:
+        return isinstance(session, Connection)
+
     @contextmanager
     def transaction(self, outer: Connection[Any] | None) -> Iterator[Connection[Any]]:
         given = outer or self._shared_session
         with nullcontext(original(given)) if given else self._pool.connection() as connection:
-            with _closing_if_corrupt(connection), connection.transaction(), lease(connection) as tx:
-                yield tx
-            if given and not outer:
-                # if the application had begun, that was only a savepoint
-                connection.commit()
+            end = connection.rollback
+            try:
+                with _closing_if_corrupt(connection), connection.transaction(), lease(connection) as tx:
+                    yield tx
+                end = connection.commit
+            finally:
+                if given and not outer:
+                    # if the application had begun, that was only a savepoint
+                    end()
 
     def query(self, tx: Connection[Any], sql: str, *args: str | None) -> Any:
         with own_statement(), tx.cursor(row_factory=scalar_row) as cursor:
@@ -56,16 +66,23 @@ class AsyncDatabase(_Pooled):
     def __init__(self, pool: AsyncConnectionPool[Any]) -> None:
         self._pool = pool
 
+    def _can_share(self, session: object) -> bool:
+        return isinstance(session, AsyncConnection)
+
     @asynccontextmanager
     async def transaction(self, outer: AsyncConnection[Any] | None) -> AsyncIterator[AsyncConnection[Any]]:
         given = outer or self._shared_session
         async with nullcontext(original(given)) if given else self._pool.connection() as connection:
-            with _closing_if_corrupt(connection):
-                async with connection.transaction():
-                    with lease(connection) as tx:
-                        yield tx
-            if given and not outer:
-                await connection.commit()
+            end = connection.rollback
+            try:
+                with _closing_if_corrupt(connection):
+                    async with connection.transaction():
+                        with lease(connection) as tx:
+                            yield tx
+                end = connection.commit
+            finally:
+                if given and not outer:
+                    await end()
 
     async def query(self, tx: AsyncConnection[Any], sql: str, *args: str | None) -> Any:
         with own_statement():

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import inspect
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager, nullcontext
 from functools import cache
@@ -14,7 +16,7 @@ from sqlalchemy.util import greenlet_spawn
 from ._database import as_text
 from ._errors import UsageError
 from ._redaction import own_statement
-from ._session_guard import guard
+from ._session_guard import guard, seal, unseal
 from ._slots import Capacity
 from ._statements import ENDED
 
@@ -62,6 +64,9 @@ class _Sessions:
         engine = self._bind(session).engine
         # the application's session may have begun already, for example to load the user
         has_begun = is_nested or session.in_transaction()
+        if self._shared_session and not has_begun:
+            # after a rollback, the application's `with session.begin()` would forbid storing the refusal
+            session._trans_context_manager = None
         transaction = session.begin_nested() if is_nested else session.get_transaction() or session.begin()
         try:
             with transaction, guard(session, engine, is_outermost=not is_nested):
@@ -70,8 +75,27 @@ class _Sessions:
                     self._check_active(session)
         finally:
             if self._makes_new_sessions and not is_nested and not self._shared_session:
-                # a closed session would otherwise take a new connection, and never commit
-                session.autobegin = False
+                seal(session)
+
+    def _is_private(self, tx: object) -> bool:
+        return self._makes_new_sessions and not self._shared_session and _unwrap(tx).in_transaction()
+
+    def _can_share(self, session: object) -> bool:
+        is_async = inspect.iscoroutinefunction(getattr(session, "commit", None))
+        return isinstance(_unwrap(session), Session) and is_async == isinstance(self, AsyncDatabase)
+
+    @asynccontextmanager
+    async def _reopen(self, tx: object) -> AsyncIterator[None]:
+        session = _unwrap(tx)
+        was_sealed = unseal(session)
+        try:
+            yield
+        finally:
+            if was_sealed:
+                seal(session)
+                if session.in_transaction():
+                    call: Any = greenlet_spawn if isinstance(self, AsyncDatabase) else asyncio.to_thread
+                    await asyncio.shield(call(session.close))
 
     def _bind(self, session: Session) -> Engine | Connection:
         """Returns where the session sends its writes."""
@@ -89,6 +113,10 @@ class _Sessions:
             if len(binds) != 1:
                 raise UsageError("the session has no default engine; pass malote's to the adapter as engine=") from None
             return binds.pop()
+        except Exception:
+            # a router may expect a mapper in every flush
+            session._flushing = False
+            return session.get_bind()
         finally:
             session._flushing = was_flushing
 
