@@ -29,12 +29,15 @@ export function idempotent<Tx extends object>(
     if (!isParsed && body?.length) request.body = body;
     let held: HeldResponse | undefined;
     try {
-      return await runOnce(service, fromNode(request, body), await caller?.(request), (tx) => {
+      const answer = await runOnce(service, fromNode(request, body), await caller?.(request), (tx) => {
         held = new HeldResponse(request, response);
-        return held.capture((view, ownNext) => route(request, view, tx, ownNext), next);
+        return held.capture((ownNext) => route(request, response, tx, ownNext), next);
       });
-    } finally {
-      held?.release();
+      held?.release({ hasFailed: false });
+      return answer;
+    } catch (error) {
+      held?.release({ hasFailed: true });
+      throw error;
     }
   });
 }

@@ -18,7 +18,6 @@ import { serve } from "./endpoint.js";
 import { UsageError } from "./errors.js";
 import { fromNode, groupHeaders, readBody } from "./http.js";
 import { type IdempotentOptions, runOnce } from "./idempotency.js";
-import { withHooks } from "./routes/fastify-hooks.js";
 import { HeldReply } from "./routes/fastify-reply.js";
 import type { Service } from "./service.js";
 
@@ -119,7 +118,7 @@ export function idempotent<Tx extends object>(
     }
     const held = new HeldReply(reply);
     replies.set(reply, held);
-    const run = (tx: Tx) => held.capture((view) => route.call(this, request, view, tx));
+    const run = (tx: Tx) => held.capture(() => route.call(this, request, reply, tx));
     await runOnce(service, fromNode(request.raw, kept.bytes), await caller?.(request), run).then(
       (response) => held.send(response),
       (error: unknown) => held.fail(error, service.log),
@@ -127,10 +126,7 @@ export function idempotent<Tx extends object>(
     return reply;
   }
 
-  return withHooks(
-    { ...options, handler },
-    { preParsing: [preParsing, keepBody].flat(), onSend: [onSend, hold].flat() },
-  );
+  return { ...options, handler, preParsing: [preParsing, keepBody].flat(), onSend: [onSend, hold].flat() };
 }
 
 /** `@fastify/multipart` ignores the parser's stream, and pipes `request.raw`. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { StandardJSONSchemaV1, StandardSchemaV1 } from "@standard-schema/spec";
 import { InvalidMessage, refuseUnknown, UsageError } from "./errors.js";
 import { parse, stringify } from "./json.js";
-import { lostPath, warnOfUnreadable } from "./round-trip.js";
+import { isZod3, lostPath, unreadableFields } from "./round-trip.js";
 
 export type Key = string | number | bigint;
 export type KeyField<Data> = { [Field in keyof Data]-?: Data[Field] extends Key ? Field : never }[keyof Data];
@@ -55,7 +55,9 @@ export function message<Name extends string, Input, Data>(
   if (!type || type.includes("*")) throw new UsageError("a message type needs a name without wildcards");
   if (key === undefined) throw new UsageError(`${type} needs the option "key"`);
   const derived = jsonSchema ? undefined : toJsonSchema(schema);
-  if (derived) warnOfUnreadable(type, schema);
+  if (derived || isZod3(schema)) {
+    for (const problem of unreadableFields(type, schema)) process.emitWarning(problem, "MaloteWarning");
+  }
   return Object.assign((data: Input) => ({ type, data }), {
     type,
     topic,
@@ -118,7 +120,8 @@ export async function decode<Data>(type: MessageType<string, never, Data>, json:
       path.map((segment) => String(typeof segment === "object" ? segment.key : segment)),
     ),
   );
-  throw new InvalidMessage(`invalid payload of ${type.type}: ${[...new Set(fields)].join(", ")}`);
+  const problem = `invalid payload of ${type.type}: ${[...new Set(fields)].join(", ")}`;
+  throw new InvalidMessage([problem, ...unreadableFields(type.type, type.schema)].join("; "));
 }
 
 /** Hides the keys of a record, which are values too. */

@@ -29,9 +29,14 @@ export function pgDatabase(pool: Pool): Database<ClientBase> {
       owned.add(client);
       let isOpen = true;
       let isBroken = false;
+      // The work may be waiting for something else, even for this client's place in the pool.
+      let onError: (error: Error) => void = () => {};
       try {
         await client.query("BEGIN");
-        const result = await work(guarded(client, track, () => isOpen)).finally(() => (isOpen = false));
+        const lost = new Promise<never>((_, reject) => client.on("error", (onError = reject)));
+        const result = await Promise.race([work(guarded(client, track, () => isOpen)), lost]).finally(
+          () => (isOpen = false),
+        );
         const { command } = await client.query("COMMIT");
         if (command !== "COMMIT") throw new UsageError("the transaction was rolled back, because a statement failed");
         return result;
@@ -40,6 +45,7 @@ export function pgDatabase(pool: Pool): Database<ClientBase> {
         throw error;
       } finally {
         owned.delete(client);
+        client.off("error", onError);
         client.release(isBroken);
       }
     },

@@ -39,23 +39,44 @@ const INSTEAD: Record<string, string> = {
 };
 const CHILDREN = ["innerType", "element", "valueType", "items", "rest", "options", "left", "right", "in", "catchall"];
 
+const INSTEAD_IN_ZOD_3: Record<string, string> = { ...INSTEAD, date: "z.string().datetime({ offset: true })" };
+
+type Definition = { type: string; coerce?: boolean; shape?: object } & Record<string, unknown>;
+
 interface ZodNode {
-  _zod?: { def: { type: string; coerce?: boolean; shape?: object } & Record<string, unknown> };
+  _zod?: { def: Definition };
+  _def?: { typeName?: string; type?: unknown; schema?: unknown; effect?: { type: string }; shape?: () => object };
 }
 
-/** Warns of Zod types that JSON cannot satisfy. Other libraries refuse them when they write the JSON Schema. */
-export function warnOfUnreadable(type: string, schema: StandardSchemaV1): void {
-  const seen = new Set<unknown>();
+export const isZod3 = (schema: object): boolean => (schema as ZodNode)._def?.typeName !== undefined;
+
+/** In the form of Zod 4. */
+function definitionOf({ _zod, _def }: ZodNode): Definition | undefined {
+  if (!_def?.typeName) return _zod?.def;
+  const element = _def.effect?.type === "preprocess" ? undefined : (_def.type ?? _def.schema);
+  try {
+    return { ..._def, type: _def.typeName.slice("Zod".length).toLowerCase(), element, shape: { ..._def.shape?.() } };
+  } catch {
+    // A lazy shape may refer to a schema that is not defined yet.
+    return undefined;
+  }
+}
+
+/** Describes the Zod types that JSON cannot satisfy. Other libraries refuse them when they write the JSON Schema. */
+export function unreadableFields(type: string, schema: StandardSchemaV1): string[] {
+  const [seen, problems] = [new Set<unknown>(), [] as string[]];
+  const instead = isZod3(schema) ? INSTEAD_IN_ZOD_3 : INSTEAD;
   const visit = (node: unknown, path: string[], hasAlternative = false): void => {
-    const def = (node as ZodNode | undefined)?._zod?.def;
+    const def = definitionOf(node ?? {});
     if (!def || seen.has(node)) return;
     seen.add(node);
-    if (INSTEAD[def.type] && !def.coerce && !hasAlternative) {
+    if (instead[def.type] && !def.coerce && !hasAlternative) {
       const problem = `${path.join(".") || "the payload"} of ${type} is a ${def.type}, which does not read back from JSON`;
-      process.emitWarning(`${problem}; use ${INSTEAD[def.type]}`, "MaloteWarning");
+      problems.push(`${problem}; use ${instead[def.type]}`);
     }
     for (const [name, field] of Object.entries(def.shape ?? {})) visit(field, [...path, name]);
     for (const child of CHILDREN.flatMap((name) => def[name])) visit(child, path, def.type === "union");
   };
   visit(schema, []);
+  return problems;
 }

@@ -43,7 +43,8 @@ export class Shares {
 
   constructor(size: number) {
     this.#handlers = new Semaphore(Math.max(1, Math.min(Math.floor((size * 3) / 4), size - 2)));
-    this.#all = new Semaphore(Math.max(1, size - 1));
+    // In a pool of two, a spare would let only one transaction run.
+    this.#all = new Semaphore(size > 2 ? size - 1 : Math.max(1, size));
   }
 
   run<Result>(work: () => Promise<Result>, isHandler: boolean, maxWait: number | undefined): Promise<Result> {

@@ -15,6 +15,8 @@ export interface Scope<Tx> {
   readonly service: string;
   readonly tx: Tx;
   readonly guard: Guard;
+  /** Called if the transaction fails while its work is running. */
+  readonly onLost: Set<(error: unknown) => void>;
   role?: "handler" | "request";
   /** The event of a batch that is being handled, from 1. */
   position?: number;
@@ -34,6 +36,7 @@ const pools = shared("pools.v1", new WeakMap<object, unknown>());
 /** Runs a service's transactions, and the SQL functions in them. */
 export class Transactions<Tx extends object> {
   readonly #functions = new Map<string, boolean>();
+  #hasWarned = false;
 
   constructor(
     private readonly service: string,
@@ -56,20 +59,46 @@ export class Transactions<Tx extends object> {
   run<Result>(work: (scope: Scope<Tx>) => Promise<Result>, role?: Scope<Tx>["role"]): Promise<Result> {
     const guard = new Guard(this.log);
     const [{ scopes, enclosing, shares }, outer] = [this.#pool, this.#enclosing()];
+    if (outer.some((scope) => scope.role)) this.#warnOfNesting();
+    const onLost: Scope<Tx>["onLost"] = new Set();
+    // A nested transaction has no idle timeout, so it fails with a lost one around it.
+    let abandon: (error: unknown) => void = () => {};
+    const abandoned = new Promise<never>((_, reject) => (abandon = reject));
+    abandoned.catch(() => {});
+    for (const scope of outer) scope.onLost.add(abandon);
     const inScope = async (tx: Tx) => {
-      const scope = { service: this.service, tx, guard, role };
+      const scope = { service: this.service, tx, guard, onLost, role };
       scopes.set(tx, scope);
       try {
-        const result = await enclosing.run([scope, ...outer], work, scope);
+        const result = await Promise.race([abandoned, enclosing.run([scope, ...outer], work, scope)]);
         guard.assertIdle();
         return result;
       } finally {
         guard.ended = true;
       }
     };
-    const begin = () => this.database.transaction(inScope, guard.track, guard.unexecuted);
+    const begin = async () => {
+      try {
+        return await this.database.transaction(inScope, guard.track, guard.unexecuted);
+      } catch (error) {
+        if (!guard.ended) for (const notify of onLost) notify(error);
+        throw error;
+      } finally {
+        guard.ended = true;
+        for (const scope of outer) scope.onLost.delete(abandon);
+      }
+    };
     // A nested transaction takes the spare connection: in the queue, it could wait for the one around it.
     return outer.length > 0 ? begin() : shares.run(begin, role === "handler", this.database.connectionLimit?.maxWait);
+  }
+
+  #warnOfNesting(): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.log(
+      "a transaction inside a route or handler commits separately, and can exhaust the pool; " +
+        "pass its tx on instead of calling service.transaction()",
+    );
   }
 
   async select(tx: Tx, ...[expression, ...parameters]: Call): Promise<string | null> {

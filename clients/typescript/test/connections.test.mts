@@ -14,7 +14,7 @@ import { drizzleDatabase } from "malote/drizzle";
 import { events } from "malote/fetch";
 import { pgDatabase } from "malote/pg";
 import { deliver, storeSagas } from "malote/testing";
-import { Pool } from "pg";
+import { type ClientBase, Pool } from "pg";
 import { z } from "zod";
 import { drivers } from "../conformance/drivers.mjs";
 import { createDatabase, latch, Paid, Placed } from "./fixture.mjs";
@@ -40,8 +40,32 @@ test("transactions of two copies leave a connection for the pool's queries and f
   await Promise.all([service, twin, service, twin, service, twin].map((one) => one.transaction(work)));
 });
 
+test("a pool of two runs two transactions", async (t) => {
+  const [{ service }, second] = [connect(t, { max: 2 }), latch()];
+  await Promise.all([service.transaction(() => second.opened), service.transaction(async () => second.open())]);
+});
+
+test("a lost connection frees its share, and the transactions nested in it", async (t) => {
+  const { pool, service } = connect(t, { max: 3 });
+  const stall = (tx: ClientBase) =>
+    service.transaction(async () => {
+      await tx.query("SET LOCAL idle_in_transaction_session_timeout = 1");
+      await latch().opened;
+    });
+  await Promise.all([1, 2, 3, 4, 5].map(() => assert.rejects(service.transaction(stall))));
+  await service.transaction(() => service.transaction(() => pool.query("SELECT")));
+});
+
+test("a transaction nested in a handler gets one warning", async (t) => {
+  const logged: string[] = [];
+  const service = new Service("shop", pgDatabase(connect(t).pool), { log: (line) => logged.push(line) });
+  service.on(Placed, () => service.transaction(async () => {}));
+  for (const id of ["a", "b"]) await deliver(service, Placed({ id }));
+  assert.match(logged.join("\n"), /^.*pass its tx.*$/);
+});
+
 test("the pool's timeout limits the wait for a share", async (t) => {
-  const { service } = connect(t, { max: 2, connectionTimeoutMillis: 60_000 });
+  const { service } = connect(t, { max: 1, connectionTimeoutMillis: 60_000 });
   const [begun, done] = [latch(), latch()];
   const first = service.transaction(() => (begun.open(), done.opened));
   await begun.opened;

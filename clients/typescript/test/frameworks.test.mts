@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { AsyncResource } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -36,6 +37,9 @@ service.on(Placed, { emits: [Paid] }, (order, tx) => service.publish(tx, Paid(or
 const breakCommit = (tx: ClientBase) => tx.query("INSERT INTO entry VALUES ('a', 'a'), ('a', 'a')");
 
 const later = (work: () => unknown) => void setImmediate(() => void work());
+
+/** Like a callback of a pooled connection. */
+const elsewhere = AsyncResource.bind(later);
 
 async function* broken(): AsyncGenerator<string> {
   yield "a";
@@ -93,6 +97,7 @@ const expressStyles: Style<express.Response>[] = [
   ["a failed commit", 500, (response, tx) => breakCommit(tx).then(() => response.json({}))],
   ["two responses", 500, (response) => response.status(400).json({}).status(200).json({})],
   ["a callback", 201, (response, tx) => later(() => tx.query("SELECT", () => void response.sendStatus(201)))],
+  ["a callback in another context", 404, (response) => elsewhere(() => response.sendStatus(404))],
   ["a template", 200, (response) => response.render("package.json"), "page"],
   ["a missing template", 500, (response) => response.render("absent.json")],
   ["a file", 200, (response) => response.sendFile("package.json", { root: "." })],
@@ -147,6 +152,21 @@ const fastifyStyles: Style<FastifyReply>[] = [
   ["two responses", 500, (reply) => reply.code(400).send({}).code(201).send({})],
   ["a callback", 201, (reply) => later(() => reply.code(201).send("a")) ?? reply, "[a]"],
   ["a callback after an error", 500, (reply) => assert(later(() => reply.send("a")))],
+  [
+    "a refusal without return",
+    400,
+    (reply) => (void reply.code(400).send("no").code(201).header("location", "/new"), "yes"),
+    "[no]",
+  ],
+  ["a status after the payload", 400, (reply) => reply.send("no").code(400), "[no]"],
+  [
+    "an awaited header",
+    200,
+    async (reply) => {
+      await reply.header("a", "b");
+    },
+    "",
+  ],
   ["a stream", 200, () => Readable.from(["a", "b"]), "ab"],
   ["a Response", 201, () => new Response("ab", { status: 201 }), "ab"],
   ["a broken stream", 500, () => Readable.from(broken())],
@@ -203,17 +223,13 @@ test("Fastify: a route keeps its own hooks, types and instance", async () => {
   assert.equal(await database.count(id), 1);
 });
 
-for (const hook of ["preParsing", "onSend"]) {
-  test(`Fastify: ${hook} may precede or follow the route's options`, async () => {
-    const calls: string[] = [];
-    const own = { [hook]: async () => void calls.push(hook) };
-    for (const isEarlier of [true, false]) {
-      const [id, app] = [randomUUID(), fastify()];
-      const route = forFastify.idempotent(service, (_request, _reply, tx) => service.publish(tx, Paid({ id })));
-      const response = await app.post("/", isEarlier ? { ...own, ...route } : { ...route, ...own }).inject(order(id));
-      assert.deepEqual([response.statusCode, await database.count(id)], [200, 1]);
-    }
-    assert.equal(calls.length, 2);
+for (const hook of ["preParsing", "onSend"] as const) {
+  test(`Fastify: a copy of the route's options has ${hook}`, async (t) => {
+    const [app, own] = [fastify(), t.mock.fn(async () => {})];
+    const route = forFastify.idempotent(service, () => "a");
+    const copy = Object.fromEntries(Object.entries(route)) as typeof route;
+    copy[hook].unshift(own);
+    assert.deepEqual([(await app.post("/", copy).inject(order(randomUUID()))).body, own.mock.callCount()], ["a", 1]);
   });
 
   test(`Fastify: a route fails if its ${hook} is removed`, async () => {
@@ -330,6 +346,105 @@ for (const framework of ["Express", "Fastify"]) {
     assert.equal(await database.count(id), 0);
   });
 }
+
+interface Answer {
+  status(code: number): { send(body: string): unknown };
+}
+type Host = (
+  t: TestContext,
+  before: (response: Answer) => void,
+  route: (request: unknown, response: Answer, tx: ClientBase) => unknown,
+  own?: typeof service,
+) => Promise<string>;
+
+const hosts: Record<string, Host> = {
+  Express: (t, before, route, own = service) =>
+    listen(
+      t,
+      express().use((_, response, next) => (before(response), next()), forExpress.idempotent(own, route)),
+    ),
+  Fastify(t, before, route, own = service) {
+    const app = fastify({ forceCloseConnections: true }).addHook("onRequest", async (_, reply) => before(reply));
+    t.after(() => app.close());
+    return app.post("/", forFastify.idempotent(own, route)).listen({ host: "127.0.0.1", port: 0 });
+  },
+};
+for (const [name, host] of Object.entries(hosts)) {
+  for (const status of [408, 503]) {
+    test(`${name}: a timeout's own ${status} goes out, and rolls back`, async (t) => {
+      const [id, begun, answered, ended] = [randomUUID(), latch(), latch(), latch()];
+      t.after(answered.open);
+      const own = new Service("shop", pgDatabase(pool), { log: ended.open }).emits(Paid);
+      const expire = (response: Answer) => void begun.opened.then(() => void response.status(status).send("timeout"));
+      const url = await host(
+        t,
+        expire,
+        async (_, response, tx) => {
+          await own.publish(tx, Paid({ id }));
+          begun.open();
+          await answered.opened;
+          response.status(201).send("late");
+        },
+        own,
+      );
+      const response = await fetch(url, keyed(id));
+      answered.open();
+      await ended.opened;
+      assert.deepEqual([response.status, await response.text(), await database.count(id)], [status, "timeout", 0]);
+    });
+  }
+
+  test(`${name}: a route shares its response with middleware, and may answer through it`, async (t) => {
+    const [helpers, log] = [new WeakMap<Answer, () => unknown>(), t.mock.fn()];
+    const url = await host(
+      t,
+      (response) => void helpers.set(response, () => response.status(502).send("a")),
+      (_, response) => (helpers.get(response) ?? assert.fail())(),
+      new Service("shop", pgDatabase(pool), { log }),
+    );
+    assert.deepEqual([(await fetch(url, keyed(randomUUID()))).status, log.mock.callCount()], [502, 0]);
+  });
+
+  test(`${name}: a lost connection fails a route that is still waiting`, async (t) => {
+    const answered = latch();
+    t.after(answered.open);
+    const url = await host(
+      t,
+      () => {},
+      async (_, response, tx) => {
+        await tx.query("SET LOCAL idle_in_transaction_session_timeout = 1");
+        await answered.opened;
+        response.status(201).send("late");
+      },
+    );
+    assert.equal((await fetch(url, keyed(randomUUID()))).status, 500);
+  });
+}
+
+for (const status of [200, 500]) {
+  test(`Express: a finish listener sees the final ${status} of a stream, and can call helpers`, async (t) => {
+    const [seen, finished] = [[] as number[], latch()];
+    const route = forExpress.idempotent(service, async (_, response, tx) => {
+      const extended = Object.assign(response, { audit: () => seen.push(response.statusCode) });
+      response.on("finish", () => (seen.push(Number(response.headersSent)), extended.audit(), finished.open()));
+      if (status === 500) await breakCommit(tx);
+      await pipeline(Readable.from(["a"]), response);
+    });
+    await fetch(await listen(t, express().use(route)), keyed(randomUUID()));
+    await finished.opened;
+    assert.deepEqual(seen, [1, status]);
+  });
+}
+
+test("Express: a returned payload is refused", async (t) => {
+  const url = await listen(t, express().use(forExpress.idempotent(service, () => ({ a: 1 }))));
+  assert.match(await (await fetch(url, keyed(randomUUID()))).text(), /response.json/);
+});
+
+test("Fastify: a synchronous route may set only a status", async () => {
+  const route = forFastify.idempotent(service, (_, reply) => void reply.code(202));
+  assert.equal((await fastify().post("/", route).inject(order(randomUUID()))).statusCode, 202);
+});
 
 test("a route that never responds fails", async (t) => {
   const route = () => {

@@ -9,6 +9,7 @@ import { pgDatabase } from "malote/pg";
 import { Pool } from "pg";
 import { Webhook } from "standardwebhooks";
 import { z } from "zod";
+import { z as z3 } from "zod/v3";
 
 const require = createRequire(import.meta.resolve("malote"));
 const { parse, stringify } = require("./json.js") as typeof import("../dist/json.js");
@@ -121,6 +122,22 @@ test("a field that JSON cannot satisfy gets a warning", (t) => {
     mock.calls.map((call) => String(call.arguments[0]).split(" ")[0]),
     ["lines.at", "id"],
   );
+});
+
+test("the warning and the refusal of a date name the fix, in Zod 3 and 4", async (t) => {
+  const { mock } = t.mock.method(process, "emitWarning", () => {});
+  const safe = z3.tuple([z3.coerce.date(), z3.preprocess((text) => new Date(String(text)), z3.date())]).optional();
+  for (const [schema, fix] of [
+    [z3.object({ safe, at: z3.array(z3.date().refine(Boolean)) }), /use z.string\(\).datetime/],
+    [z.object({ at: z.array(z.date()) }), /use z.iso.datetime/],
+  ] as const) {
+    await assert.rejects(
+      encode(message<"a", unknown, unknown>("a", schema, { key: () => 1 }), { at: [new Date()] }),
+      fix,
+    );
+    assert.match(String(mock.calls.at(-1)?.arguments[0]), fix);
+  }
+  assert.equal(mock.callCount(), 2);
 });
 
 test("the guide's schemas for times accept an offset, and refuse what is not a time", async () => {

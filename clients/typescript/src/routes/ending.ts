@@ -37,21 +37,3 @@ export class AnsweredElsewhere extends Error {
   override name = "AnsweredElsewhere";
   override message = "the request was answered outside its idempotent route, which commits nothing";
 }
-
-/**
- * The route's reference to the response. Once it is revoked, a late callback cannot answer in place of the error
- * handler: assignments, the `writers` and the methods that middleware has added do nothing.
- */
-export function revocable<Target extends object>(target: Target, writers: string[]): [Target, revoke: () => void] {
-  let isRevoked = false;
-  const view: Target = new Proxy(target, {
-    get(_, name) {
-      const value: unknown = Reflect.get(target, name);
-      if (!isRevoked || typeof value !== "function" || typeof name !== "string") return value;
-      return writers.includes(name) || Object.hasOwn(target, name) ? () => view : value;
-    },
-    // EventEmitter counts its listeners in a property.
-    set: (_, name, value) => (isRevoked && name !== "_eventsCount") || Reflect.set(target, name, value),
-  });
-  return [view, () => (isRevoked = true)];
-}

@@ -3,10 +3,22 @@ import { finished, type Readable } from "node:stream";
 import type { NextFunction, Request, Response } from "express";
 import { UsageError } from "../errors.js";
 import { addedHeaders, type HttpResponse, ResponseBody } from "../http.js";
-import { AnsweredElsewhere, Ending, revocable } from "./ending.js";
+import { AnsweredElsewhere, Ending } from "./ending.js";
+import { filterCalls, isInRoute, isTimeout, runRoute } from "./origin.js";
 
-// The patched methods stay own properties of the response, so they are revoked too.
-const HEADER_WRITERS = ["setHeader", "setHeaders", "appendHeader", "removeHeader"];
+const WRITERS = [
+  "status",
+  "setHeader",
+  "setHeaders",
+  "appendHeader",
+  "removeHeader",
+  "writeHead",
+  "flushHeaders",
+  "write",
+  "end",
+];
+
+const isPayload = (value: unknown) => Array.isArray(value) || value?.constructor === Object;
 
 export function setHeaders(response: Response, headers: OutgoingHttpHeaders): void {
   for (const [name, value] of Object.entries(headers)) if (value !== undefined) response.setHeader(name, value);
@@ -18,11 +30,11 @@ export class HeldResponse {
   readonly #body = new ResponseBody();
   readonly #headers: OutgoingHttpHeaders;
   readonly #listeners: Set<unknown>;
-  readonly #view: Response;
-  readonly #revoke: () => void;
   #restore: (() => void) | undefined;
   #errorStatus: number | undefined;
   #isStreamed = false;
+  /** The buffer may hold the start of a timeout's answer. */
+  #hasForeignChunks = false;
 
   constructor(
     private readonly request: Request & { timedout?: boolean },
@@ -30,10 +42,8 @@ export class HeldResponse {
   ) {
     if (response.headersSent || request.timedout) throw new AnsweredElsewhere();
     this.#headers = structuredClone(response.getHeaders());
-    this.#listeners = new Set(["error", "finish", "close"].flatMap((event) => response.rawListeners(event)));
-    [this.#view, this.#revoke] = revocable(response, HEADER_WRITERS);
+    this.#listeners = new Set(["error", "finish", "close"].flatMap((event) => response.listeners(event)));
 
-    // The response itself is patched, because middleware keeps references to it.
     const methods = this.#methods();
     const original = Object.keys(methods).map((name) => [name, Reflect.get(response, name) as unknown] as const);
     const [{ next }, { statusCode }] = [request, response];
@@ -50,8 +60,11 @@ export class HeldResponse {
   }
 
   /** Returns what the route sends, once it has both returned and ended its response. */
-  async capture(route: (response: Response, next: NextFunction) => unknown, next: NextFunction): Promise<HttpResponse> {
-    await route(this.#view, this.#intercepting(next));
+  async capture(route: (next: NextFunction) => unknown, next: NextFunction): Promise<HttpResponse> {
+    const result = await runRoute(this.response, () => route(this.#intercepting(next)));
+    if (isPayload(result) && !this.#ending.hasResponded && !this.#isStreamed) {
+      this.#fail(new UsageError("an idempotent route must send its response; pass the result to response.json()"));
+    }
     await this.#ending.wait();
     if (this.request.timedout) throw new AnsweredElsewhere();
     return {
@@ -61,11 +74,12 @@ export class HeldResponse {
     };
   }
 
-  /** Leaves the response as it was, and out of the route's reach. */
-  release(): void {
-    this.#revoke();
-    this.#restore?.();
+  /** Leaves the response as it was. The route's late calls neither throw nor report success after a failure. */
+  release({ hasFailed }: { hasFailed: boolean }): void {
+    if (!this.#restore) return;
+    this.#restore();
     this.#restore = undefined;
+    filterCalls(this.response, WRITERS, (status) => !this.response.headersSent && (!hasFailed || status >= 400));
   }
 
   #intercepting(next: NextFunction): NextFunction {
@@ -77,12 +91,6 @@ export class HeldResponse {
 
   #methods(): object {
     const { request, response } = this;
-    const end = (receiver: Response, parameters: unknown[]) => {
-      const isTimeout = receiver !== this.#view && (response.statusCode >= 500 || request.timedout);
-      if (isTimeout && !this.#isStreamed) this.#sendNow(parameters);
-      else this.#end(parameters);
-      return receiver;
-    };
     return {
       flushHeaders() {},
       writeHead(this: Response, status: number, ...rest: (string | OutgoingHttpHeaders)[]) {
@@ -94,14 +102,18 @@ export class HeldResponse {
       },
       write: (...parameters: unknown[]) => {
         this.#isStreamed = true;
+        this.#hasForeignChunks ||= !isInRoute(response);
         return this.#write(parameters);
       },
-      end(this: Response, ...parameters: unknown[]) {
-        return end(this, parameters);
+      end: (...parameters: unknown[]) => {
+        const hasExpired = request.timedout ? !isInRoute(response) : isTimeout(response);
+        if (hasExpired && !this.#hasForeignChunks) this.#sendNow(parameters);
+        else this.#end(parameters);
+        return response;
       },
       destroy: (error: unknown = new Error("the response was destroyed")) => {
         this.#fail(error);
-        return this.#view;
+        return response;
       },
     };
   }
@@ -132,7 +144,7 @@ export class HeldResponse {
   #sendNow(parameters: unknown[]): void {
     const [status, headers] = [this.response.statusCode, this.response.getHeaders()];
     this.#fail(new AnsweredElsewhere());
-    this.release();
+    this.release({ hasFailed: true });
     setHeaders(this.response, headers);
     this.response.status(status).end(...(parameters as []));
   }
@@ -149,15 +161,17 @@ export class HeldResponse {
     this.response.once("close", () => this.#ending.hasResponded || this.#fail(new Error("the client disconnected")));
   };
 
-  /** pipeline() waits for these events, which would follow the commit. Earlier listeners get only the real ones. */
+  /** pipeline() waits for these events, which would follow the commit. Other listeners get only the real ones. */
   #notifyStreams(...events: string[]): void {
-    const added = (event: string) => this.response.rawListeners(event).filter((one) => !this.#listeners.has(one));
+    const added = (event: string) => this.response.listeners(event).filter((one) => !this.#listeners.has(one));
     // Only streams listen for a response's errors.
     if (added("error").length === 0) return;
     for (const event of events) {
       for (const listener of added(event) as (() => void)[]) {
+        // The names that Node.js and the package end-of-stream give to theirs.
+        if (listener.name !== `on${event}`) continue;
         this.response.off(event, listener);
-        process.nextTick(() => listener.call(this.#view));
+        process.nextTick(() => listener.call(this.response));
       }
     }
   }

@@ -2,10 +2,11 @@ import { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
 import { type Log, UsageError } from "../errors.js";
 import { addedHeaders, groupHeaders, type HttpResponse, readResponse } from "../http.js";
-import { AnsweredElsewhere, Ending, revocable } from "./ending.js";
+import { AnsweredElsewhere, Ending } from "./ending.js";
+import { filterCalls, isTimeout, runRoute } from "./origin.js";
 
 type Headers = ReturnType<FastifyReply["getHeaders"]>;
-type Route = (reply: FastifyReply) => unknown;
+type Route = () => unknown;
 
 const WRITERS = ["send", "code", "status", "header", "headers", "removeHeader", "type", "hijack", "callNotFound"];
 const BYPASSED =
@@ -21,6 +22,10 @@ export class HeldReply {
   #held: { payload: unknown; resolve(payload: unknown): void; reject(error: unknown): void } | undefined;
   #hasPassedHook = false;
   #hasTimedOut = false;
+  #phase: "running" | "committing" | "failed" = "running";
+  #isTouched = false;
+  /** Replaces `reply.send`. */
+  #divert: ((payload: unknown) => void) | undefined;
 
   constructor(private readonly reply: FastifyReply) {
     this.#headers = structuredClone(reply.getHeaders());
@@ -38,6 +43,7 @@ export class HeldReply {
     const { reply } = this;
     if (reply.sent) throw new AnsweredElsewhere();
     this.#guardRaw();
+    this.#patch();
     let payload = await this.#serialize(await this.#payloadOf(route));
     if (payload instanceof Response) {
       void reply.code(payload.status).headers(groupHeaders([...payload.headers]));
@@ -62,6 +68,9 @@ export class HeldReply {
   fail(error: unknown, log: Log): void {
     const { sent, statusCode } = this.reply;
     this.#intercept = undefined;
+    // After a lost connection, the route is still running.
+    this.#ending.fail(error);
+    this.#release("failed");
     if (sent || this.#hasTimedOut) return log("a route was rolled back", error);
     if (this.#held && error instanceof AnsweredElsewhere) return this.#held.resolve(this.#held.payload);
     // An error handler that sets no status must not inherit the route's success.
@@ -73,43 +82,47 @@ export class HeldReply {
   /** Returns the payload that the route sends or returns. */
   async #payloadOf(route: Route): Promise<unknown> {
     const [reply, ending] = [this.reply, this.#ending];
-    const [view, revoke] = revocable(reply, WRITERS);
-    let payload: unknown;
+    let first: { payload: unknown; status: number; headers: Headers } | undefined;
     let isAwaited = false;
-    const accept = (sent: unknown, receiver = view) => {
-      payload = sent;
-      if (sent instanceof Readable) sent.on("error", (error) => ending.fail(error));
-      if (!(sent instanceof Error)) return ending.respond();
-      ending.fail(sent);
-      if (receiver === view) return;
-      // A timeout's error does not wait for the route.
-      this.#hasTimedOut = true;
-      release();
-      this.#reset(500);
-      void reply.send(sent);
+    const accept = (payload: unknown) => {
+      first ??= { payload, status: reply.statusCode, headers: structuredClone(reply.getHeaders()) };
+      if (payload instanceof Readable) payload.on("error", (error) => ending.fail(error));
+      if (payload instanceof Error) ending.fail(payload);
+      else ending.respond();
     };
-    const restore = this.#replaceSend(accept);
-    const release = () => {
-      revoke();
-      restore();
-    };
+    this.#divert = (payload) =>
+      isTimeout(reply, payload instanceof Error ? 500 : reply.statusCode) ? this.#sendNow(payload) : accept(payload);
     // Awaiting a reply would wait for the response's end, which waits for the commit.
     // oxlint-disable-next-line unicorn/no-thenable
     Object.defineProperty(reply, "then", { configurable: true, get: () => void (isAwaited = true) });
-    try {
-      const returned = route(view);
-      const result = await returned;
-      if (reply.sent) ending.fail(new UsageError(BYPASSED));
-      // As in Fastify, a route responds later if it is synchronous, or if it returns or awaits its reply.
-      const mayBeLate = returned === undefined ? reply.statusCode !== 204 : isAwaited && reply.statusCode === 200;
-      const isLate = result === view || result === reply || (result === undefined && mayBeLate);
-      if (!isLate && !ending.hasResponded) accept(result);
-      await ending.wait();
-      return payload;
-    } finally {
-      release();
-      Reflect.deleteProperty(reply, "then");
-    }
+    const returned = runRoute(reply, route);
+    const result = await returned;
+    if (reply.sent) ending.fail(new UsageError(BYPASSED));
+    // A route that is synchronous or awaits its reply responds later, unless a status or a header is its response.
+    const mayBeLate = (returned === undefined || isAwaited) && !this.#isTouched;
+    const isLate = result === reply || (result === undefined && mayBeLate);
+    if (!isLate && !ending.hasResponded) accept(result);
+    await ending.wait();
+    this.#release("committing");
+    // The first send decides, but in `send(…).code(400)` it has only the default status.
+    if (first && first.status >= 400) this.#reset(first.status, first.headers);
+    else if (first && first.status !== 200 && reply.statusCode < 400) void reply.code(first.status);
+    return first?.payload;
+  }
+
+  /** A timeout's answer does not wait for the route. */
+  #sendNow(payload: unknown): void {
+    this.#hasTimedOut = true;
+    this.#ending.fail(payload instanceof Error ? payload : new AnsweredElsewhere());
+    this.#release("failed");
+    if (payload instanceof Error) this.#reset(this.reply.statusCode >= 400 ? this.reply.statusCode : 500);
+    void this.reply.send(payload);
+  }
+
+  #release(phase: "committing" | "failed"): void {
+    this.#phase = phase;
+    this.#divert = undefined;
+    Reflect.deleteProperty(this.reply, "then");
   }
 
   async #serialize(payload: unknown): Promise<unknown> {
@@ -120,29 +133,35 @@ export class HeldReply {
         ending.respond();
       });
     // If the serializer or an earlier hook fails, the error handler sends another payload.
-    const send = reply.send.bind(reply);
     let isReplaced = false;
-    const restore = this.#replaceSend((other) => {
+    this.#divert = (other) => {
       isReplaced = true;
-      void send(other);
-    });
-    try {
-      void send(payload);
-      await ending.wait();
-    } finally {
-      restore();
-    }
+      this.#forward(other);
+    };
+    this.#forward(payload);
+    await ending.wait();
+    this.#divert = undefined;
     if (isReplaced && reply.statusCode < 400) throw new AnsweredElsewhere();
     return this.#held?.payload;
   }
 
-  /** Returns the function that undoes it. */
-  #replaceSend(send: (payload: unknown, receiver: FastifyReply) => void): () => void {
-    this.reply.send = function (payload) {
-      send(payload, this);
-      return this;
+  #forward(payload: unknown): void {
+    void (Object.getPrototypeOf(this.reply) as FastifyReply).send.call(this.reply, payload);
+  }
+
+  #patch(): void {
+    const { reply } = this;
+    reply.send = (payload) => {
+      if (this.#divert) this.#divert(payload);
+      else this.#forward(payload);
+      return reply;
     };
-    return () => Reflect.deleteProperty(this.reply, "send");
+    // A late callback must neither change what commits, nor report success after a failure.
+    filterCalls(reply, WRITERS, (status) => {
+      this.#isTouched = true;
+      if (this.#phase === "running" || reply.sent) return true;
+      return this.#phase === "failed" && !this.#hasTimedOut && status >= 400;
+    });
   }
 
   /** A response that bypasses the hook is rolled back, so it must not report success. */
