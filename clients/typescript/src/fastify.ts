@@ -18,6 +18,7 @@ import { serve } from "./endpoint.js";
 import { UsageError } from "./errors.js";
 import { fromNode, groupHeaders, readBody } from "./http.js";
 import { type IdempotentOptions, runOnce } from "./idempotency.js";
+import { withHooks } from "./routes/fastify-hooks.js";
 import { HeldReply } from "./routes/fastify-reply.js";
 import type { Service } from "./service.js";
 
@@ -126,7 +127,10 @@ export function idempotent<Tx extends object>(
     return reply;
   }
 
-  return { ...options, handler, preParsing: [preParsing, keepBody].flat(), onSend: [onSend, hold].flat() };
+  return withHooks(
+    { ...options, handler },
+    { preParsing: [preParsing, keepBody].flat(), onSend: [onSend, hold].flat() },
+  );
 }
 
 /** `@fastify/multipart` ignores the parser's stream, and pipes `request.raw`. */

@@ -223,13 +223,17 @@ test("Fastify: a route keeps its own hooks, types and instance", async () => {
   assert.equal(await database.count(id), 1);
 });
 
-for (const hook of ["preParsing", "onSend"] as const) {
-  test(`Fastify: a copy of the route's options has ${hook}`, async (t) => {
-    const [app, own] = [fastify(), t.mock.fn(async () => {})];
-    const route = forFastify.idempotent(service, () => "a");
-    const copy = Object.fromEntries(Object.entries(route)) as typeof route;
-    copy[hook].unshift(own);
-    assert.deepEqual([(await app.post("/", copy).inject(order(randomUUID()))).body, own.mock.callCount()], ["a", 1]);
+for (const hook of ["preParsing", "onSend"]) {
+  test(`Fastify: ${hook} may precede or follow the route's options`, async () => {
+    const calls: string[] = [];
+    const own = { [hook]: async () => void calls.push(hook) };
+    for (const isEarlier of [true, false]) {
+      const [id, app] = [randomUUID(), fastify()];
+      const route = forFastify.idempotent(service, (_request, _reply, tx) => service.publish(tx, Paid({ id })));
+      const response = await app.post("/", isEarlier ? { ...own, ...route } : { ...route, ...own }).inject(order(id));
+      assert.deepEqual([response.statusCode, await database.count(id)], [200, 1]);
+    }
+    assert.equal(calls.length, 2);
   });
 
   test(`Fastify: a route fails if its ${hook} is removed`, async () => {
