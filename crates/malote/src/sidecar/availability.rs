@@ -13,6 +13,8 @@ use tokio::sync::{Notify, watch};
 
 const PROBE_INTERVAL: Duration = Duration::from_millis(250);
 const CONNECT_INTERVAL: Duration = Duration::from_secs(3);
+/// A probe that takes longer may have waited for a worker.
+const PROMPT: Duration = Duration::from_millis(200);
 
 #[derive(Clone)]
 pub(crate) struct Availability {
@@ -27,13 +29,18 @@ pub(crate) struct Availability {
 }
 
 impl Availability {
-    pub(super) fn new(endpoint: Arc<dyn Endpoint>, request_timeout: Duration) -> Self {
+    pub(crate) fn new(endpoint: Arc<dyn Endpoint>, request_timeout: Duration) -> Self {
         let (is_up, doubt, last_success, overload) = Default::default();
         Self { endpoint, is_up, doubt, last_success, overload, request_timeout }
     }
 
     pub(crate) fn shares_workers(&self) -> bool {
         self.endpoint.shares_workers()
+    }
+
+    pub(crate) async fn has_free_worker(&self) -> bool {
+        let begun = Instant::now();
+        self.endpoint.probe().await.is_ok() && begun.elapsed() < PROMPT
     }
 
     /// The application has handled an event.

@@ -310,7 +310,11 @@ impl PostgresApplication {
                 report.load.get_or_insert(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
                 return Ok(Ok(()));
             }
-            Response::Failure(failure) => failure,
+            Response::Failure(failure) => {
+                // it has found a worker, which is all that the limit is for
+                report.load = report.load.or(self.endpoint.shares_workers().then_some(Load::Light));
+                failure
+            }
             Response::Refused(why) => {
                 report.is_refusal = true;
                 Failure::retry(why)

@@ -120,7 +120,7 @@ async fn a_request_that_waited_for_a_worker_halves_the_default_concurrency() {
     sqlx::query("SELECT pg_sleep(0.25)").execute(&mut *tx).await.unwrap();
     tx.rollback().await.unwrap();
     call.answer(409, &[("malote-elapsed", "0"), ("retry-after", "3600")]);
-    let reduction = "wait for the application's workers; sending at most 8";
+    let reduction = "wait for the application's workers or pool; sending at most 8";
     wait_until("the log reports the reduction", async || scene.fleet.logs(), |log| log.contains(reduction)).await;
 }
 

@@ -62,12 +62,17 @@ impl CallLimit {
         self.window = self.window.map(|_| FIRST_WINDOW.max(running + 1));
     }
 
-    /// With shared workers, allows one more call, because the running ones may hang.
+    /// With shared workers, allows one more call, because a worker is free.
     pub fn widen(&mut self) {
         let wider = self.max.min(self.limit() + 1);
         if self.window.is_some() {
             (self.window, self.limit) = (Some(wider), self.limit.max(wider));
         }
+    }
+
+    /// Whether the limit is below the configured maximum.
+    pub fn is_reduced(&self) -> bool {
+        self.limit() < self.max
     }
 
     /// The end of the current pause, in which no call may begin.

@@ -3,7 +3,7 @@
 use crate::{consumer::lock, sidecar::Availability, supervise::Heartbeat};
 use malote_core::internal::delivery::{CallLimit, Load};
 use std::{
-    pin::pin,
+    convert::Infallible,
     sync::Mutex,
     time::{Duration, Instant},
 };
@@ -14,8 +14,8 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 const MAX_AHEAD: usize = 128;
 /// How often a reduced limit is logged.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
-/// After so long without progress, the calls on shared workers may be hanging.
-const STALL: Duration = Duration::from_secs(5);
+/// How long the first call in line waits before shared workers are probed.
+const STALL: Duration = Duration::from_millis(250);
 
 pub(in crate::consumer) struct CallSlots {
     slots: Semaphore,
@@ -24,6 +24,7 @@ pub(in crate::consumer) struct CallSlots {
     ahead: Semaphore,
     max_steps: usize,
     application: Option<Availability>,
+    widening: Semaphore,
 }
 
 struct SlotState {
@@ -31,8 +32,6 @@ struct SlotState {
     /// The semaphore's permits, free or not. They shrink to the limit as they are acquired.
     permits: usize,
     logged: Option<Instant>,
-    /// When a slot was last taken or added.
-    advanced: Instant,
 }
 
 pub(in crate::consumer) struct CallSlot<'c> {
@@ -43,9 +42,15 @@ impl CallSlots {
     pub fn new(max: usize, checks_ahead: bool, application: Option<Availability>) -> Self {
         let max = max.min(Semaphore::MAX_PERMITS - MAX_AHEAD);
         let max_steps = if checks_ahead { max + MAX_AHEAD } else { max };
-        let state =
-            Mutex::new(SlotState { limit: CallLimit::new(max), permits: max, logged: None, advanced: Instant::now() });
-        Self { slots: Semaphore::new(max), state, ahead: Semaphore::new(max_steps), max_steps, application }
+        let state = Mutex::new(SlotState { limit: CallLimit::new(max), permits: max, logged: None });
+        Self {
+            slots: Semaphore::new(max),
+            state,
+            ahead: Semaphore::new(max_steps),
+            max_steps,
+            application,
+            widening: Semaphore::new(1),
+        }
     }
 
     /// The most steps with a call that run at once.
@@ -70,25 +75,27 @@ impl CallSlots {
     }
 
     pub(super) async fn acquire(&self, heartbeat: &Heartbeat) -> CallSlot<'_> {
-        let (mut permit, shares_workers) = (None, self.application.as_ref().is_some_and(Availability::shares_workers));
+        let (mut permit, shared) = (None, self.application.as_ref().filter(|it| it.shares_workers()));
         loop {
             if permit.is_none() {
-                permit = if shares_workers {
-                    Box::pin(self.acquire_or_widen()).await
-                } else {
-                    self.slots.acquire().await.ok()
+                permit = match shared {
+                    Some(application) => tokio::select! {
+                        biased;
+                        permit = self.slots.acquire() => permit.ok(),
+                        never = Box::pin(self.widen_while_stalled(application)) => match never {},
+                    },
+                    None => self.slots.acquire().await.ok(),
                 };
             }
             let pause = {
                 let mut state = lock(&self.state);
-                state.limit.share_workers(shares_workers);
+                state.limit.share_workers(shared.is_some());
                 if state.permits > state.limit.limit() {
                     state.permits -= 1;
                     permit.take().into_iter().for_each(SemaphorePermit::forget);
                     continue;
                 }
-                state.advanced = Instant::now();
-                state.limit.paused_until(state.advanced)
+                state.limit.paused_until(Instant::now())
             };
             match pause {
                 Some(until) => heartbeat.idle(tokio::time::sleep_until(until.into())).await,
@@ -97,15 +104,17 @@ impl CallSlots {
         }
     }
 
-    async fn acquire_or_widen(&self) -> Option<SemaphorePermit<'_>> {
-        let mut acquired = pin!(self.slots.acquire());
+    /// Slow calls must not hold up the other keys while the application has a free worker.
+    async fn widen_while_stalled(&self, application: &Availability) -> Infallible {
+        let _only_one = self.widening.acquire().await;
         loop {
-            if let Ok(permit) = tokio::time::timeout(STALL, &mut acquired).await {
-                return permit.ok();
-            }
-            let mut state = lock(&self.state);
-            if state.advanced.elapsed() >= STALL && state.permits <= state.limit.limit() {
-                state.advanced = Instant::now();
+            tokio::time::sleep(STALL).await;
+            let can_widen = {
+                let state = lock(&self.state);
+                state.limit.is_reduced() && state.permits <= state.limit.limit()
+            };
+            if can_widen && application.has_free_worker().await {
+                let mut state = lock(&self.state);
                 state.limit.widen();
                 self.add_permits(&mut state);
             }
@@ -130,7 +139,7 @@ impl CallSlots {
             state.logged = Some(now);
             let cause = match load {
                 Load::TimedOut => "requests time out",
-                Load::Queued => "requests wait for the application's workers",
+                Load::Queued => "requests wait for the application's workers or pool",
                 _ => "the application answers with Retry-After",
             };
             tracing::warn!(
@@ -139,5 +148,56 @@ impl CallSlots {
                  application more workers"
             );
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sidecar::{Endpoint, FailedProbe, Request, Response};
+    use malote_core::BoxFuture;
+    use std::{future::pending, pin::pin, sync::Arc};
+    use tokio::sync::Notify;
+
+    struct Workers {
+        probed: Notify,
+        free: Semaphore,
+    }
+
+    impl Endpoint for Workers {
+        fn send<'a>(&'a self, _: Request<'a>) -> BoxFuture<'a, Response> {
+            Box::pin(pending())
+        }
+
+        fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>> {
+            self.probed.notify_one();
+            Box::pin(async {
+                drop(self.free.acquire().await);
+                Ok(())
+            })
+        }
+
+        fn refuses_connections(&self) -> BoxFuture<'_, bool> {
+            Box::pin(pending())
+        }
+
+        fn shares_workers(&self) -> bool {
+            true
+        }
+    }
+
+    #[tokio::test]
+    async fn a_call_overtakes_two_hanging_ones_only_once_a_probe_finds_a_free_worker() {
+        let workers = Arc::new(Workers { probed: Notify::new(), free: Semaphore::new(0) });
+        let calls = CallSlots::new(16, false, Some(Availability::new(workers.clone(), Duration::ZERO)));
+        let heartbeat = Heartbeat::detached();
+        let _hanging = [calls.acquire(&heartbeat).await, calls.acquire(&heartbeat).await];
+        let mut third = pin!(calls.acquire(&heartbeat));
+        tokio::select! {
+            _ = &mut third => panic!("a third call has begun without a free worker"),
+            () = workers.probed.notified() => workers.free.add_permits(1),
+        }
+        let _slot = third.await;
+        assert_eq!(calls.available(Instant::now()), 3);
     }
 }
