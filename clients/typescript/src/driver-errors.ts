@@ -35,7 +35,17 @@ export function rethrowOwn(error: unknown): never {
   const { originalCode: code = server.code, message = "" } = server;
   if (code === "P0002") throw new NotFound(message);
   if (code === "22023" && message.includes(" never waits for ")) throw new UnknownSignal(message);
+  if (code === "25P02") for (const layer of new Set([error as DriverError, server])) explainAbort(layer);
   throw error;
+}
+
+/** Changes only the text, so that the error keeps its class and SQLSTATE. */
+function explainAbort(error: DriverError): void {
+  const hint = "; an earlier SQL error was caught: rethrow it, or use a savepoint";
+  const { message = "" } = error;
+  error.stack &&= error.stack.replace(message, () => message + hint);
+  error.message = message + hint;
+  error.originalMessage &&= error.originalMessage + hint;
 }
 
 /** Returns the error for a log: itself, or a copy if it is or contains a driver's error. */

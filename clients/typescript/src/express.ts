@@ -23,14 +23,14 @@ export function idempotent<Tx extends object>(
   route: (request: Request, response: Response, tx: Tx, next: NextFunction) => unknown,
   { caller }: IdempotentOptions<Request> = {},
 ): RequestHandler {
-  return handler(service, async (request, response, next) => {
+  return handler(service, async (request, response, next, sent) => {
     const isParsed = request.readableDidRead;
     const body = await readBody(isParsed ? (keptBytes(request) ?? (await serializedBody(request))) : request);
     if (!isParsed && body?.length) request.body = body;
     let held: HeldResponse | undefined;
     try {
       const answer = await runOnce(service, fromNode(request, body), await caller?.(request), (tx) => {
-        held = new HeldResponse(request, response);
+        held = new HeldResponse(request, response, sent);
         return held.capture((ownNext) => route(request, response, tx, ownNext), next);
       });
       held?.release({ hasFailed: false });
@@ -44,14 +44,17 @@ export function idempotent<Tx extends object>(
 
 function handler<Tx extends object>(
   { log }: Service<Tx>,
-  answer: (request: Request, response: Response, next: NextFunction) => Promise<HttpResponse>,
+  answer: (request: Request, response: Response, next: NextFunction, sent: Promise<void>) => Promise<HttpResponse>,
 ): RequestHandler {
   return async (request, response, next) => {
+    let onSent = () => {};
+    const sent = new Promise<void>((resolve) => (onSent = resolve));
     try {
-      const { status, headers, body } = await answer(request, response, next);
+      const { status, headers, body } = await answer(request, response, next, sent);
       if (response.headersSent) return;
       setHeaders(response, groupHeaders(headers));
       response.status(status).end(body);
+      onSent();
     } catch (error) {
       if (response.headersSent || error instanceof AnsweredElsewhere) log("a route was rolled back", error);
       // Without an error, the next route would answer.

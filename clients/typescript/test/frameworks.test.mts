@@ -3,6 +3,7 @@ import { AsyncResource } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import type { Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { Readable } from "node:stream";
@@ -88,6 +89,22 @@ type Style<Response> = [
   body?: string,
 ];
 
+const flags = ({ headersSent, writableEnded, finished }: ServerResponse) => [headersSent, writableEnded, finished];
+
+async function checkFlags(raw: ServerResponse, send: () => unknown, isSent: () => boolean): Promise<void> {
+  assert.deepEqual([...flags(raw), isSent()], [false, false, false, false]);
+  send();
+  assert.deepEqual([...flags(raw), isSent()], [true, true, true, true]);
+  await new Promise<void>((resolve) =>
+    elsewhere(() => {
+      // A graceful shutdown must not take the connection for idle.
+      (Reflect.get(raw.req.socket, "server") as Server).closeIdleConnections();
+      resolve();
+    }),
+  );
+  assert(await new Promise((resolve) => elsewhere(() => resolve(isSent()))));
+}
+
 const expressStyles: Style<express.Response>[] = [
   ["json", 201, (response) => response.status(201).json({ a: 1 }), '{"a":1}'],
   ["no content", 204, (response) => response.sendStatus(204), ""],
@@ -98,6 +115,23 @@ const expressStyles: Style<express.Response>[] = [
   ["two responses", 500, (response) => response.status(400).json({}).status(200).json({})],
   ["a callback", 201, (response, tx) => later(() => tx.query("SELECT", () => void response.sendStatus(201)))],
   ["a callback in another context", 404, (response) => elsewhere(() => response.sendStatus(404))],
+  [
+    "flags after the response",
+    200,
+    (response) =>
+      checkFlags(
+        response,
+        () => response.send("a"),
+        () => response.headersSent,
+      ),
+    "a",
+  ],
+  [
+    "changes after the response",
+    201,
+    (response) => response.status(201).send("a").status(204).location("/new").end(),
+    "a",
+  ],
   ["a template", 200, (response) => response.render("package.json"), "page"],
   ["a missing template", 500, (response) => response.render("absent.json")],
   ["a file", 200, (response) => response.sendFile("package.json", { root: "." })],
@@ -166,6 +200,17 @@ const fastifyStyles: Style<FastifyReply>[] = [
       await reply.header("a", "b");
     },
     "",
+  ],
+  [
+    "flags after the response",
+    200,
+    (reply) =>
+      checkFlags(
+        reply.raw,
+        () => reply.send("a"),
+        () => reply.sent,
+      ),
+    "[a]",
   ],
   ["a stream", 200, () => Readable.from(["a", "b"]), "ab"],
   ["a Response", 201, () => new Response("ab", { status: 201 }), "ab"],
@@ -321,6 +366,37 @@ test("Express: after next(error), a callback cannot answer before a slow error h
   const { status } = await fetch(await listen(t, express().use(route, onError)), keyed(id));
   assert.deepEqual([status, await database.count(id)], [302, 0]);
 });
+
+for (const signal of [undefined, "route", "router"]) {
+  test(`Express: next(${signal}) before the response is refused`, async (t) => {
+    const id = randomUUID();
+    const route = forExpress.idempotent(service, async (_request, _response, tx, next) => {
+      await service.publish(tx, Paid({ id }));
+      next(signal);
+    });
+    const app = express()
+      .use(route)
+      .use((_, response) => response.redirect("/"));
+    assert.match(await (await fetch(await listen(t, app), keyed(id))).text(), /respond before it calls next/);
+    assert.equal(await database.count(id), 0);
+  });
+}
+
+for (const commits of [true, false]) {
+  test(`Express: next() after the response ${commits ? "follows the commit" : "is dropped by a rollback"}`, async (t) => {
+    const [id, seen] = [randomUUID(), [] as unknown[]];
+    const route = forExpress.idempotent(service, async (_request, response, tx, next) => {
+      await (commits ? service.publish(tx, Paid({ id })) : breakCommit(tx));
+      response.json({});
+      next();
+    });
+    const app = express()
+      .use(route)
+      .use((_, response) => void seen.push(response.headersSent, database.count(id)));
+    const { status } = await fetch(await listen(t, app), keyed(id));
+    assert.deepEqual([status, ...(await Promise.all(seen))], commits ? [200, true, 1] : [500]);
+  });
+}
 
 for (const framework of ["Express", "Fastify"]) {
   test(`${framework}: a timeout answers at once, and the route commits nothing`, async (t) => {

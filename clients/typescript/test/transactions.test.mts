@@ -102,7 +102,11 @@ for (const [name, connect] of Object.entries(drivers)) {
           Error,
           (tx, id) => driver.execute(tx, "-- again\nROLLBACK AND CHAIN").then(() => write(tx, id)),
         ],
-        ["a swallowed SQL error", /aborted/, (tx) => driver.execute(tx, "SELECT 1/0").then(null, () => {})],
+        [
+          "a swallowed SQL error",
+          /aborted.*rethrow it, or use a savepoint/s,
+          (tx) => driver.execute(tx, "SELECT 1/0").then(null, () => {}),
+        ],
         [
           "a write after ROLLBACK",
           Error,

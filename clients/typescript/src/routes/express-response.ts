@@ -4,6 +4,7 @@ import type { NextFunction, Request, Response } from "express";
 import { UsageError } from "../errors.js";
 import { addedHeaders, type HttpResponse, ResponseBody } from "../http.js";
 import { AnsweredElsewhere, Ending } from "./ending.js";
+import { overrideFlags } from "./flags.js";
 import { filterCalls, isInRoute, isTimeout, runRoute } from "./origin.js";
 
 const WRITERS = [
@@ -17,6 +18,9 @@ const WRITERS = [
   "write",
   "end",
 ];
+const EARLY_NEXT =
+  "an idempotent route must respond before it calls next(); " +
+  "respond in this route, or move idempotent() to the handler that responds";
 
 const isPayload = (value: unknown) => Array.isArray(value) || value?.constructor === Object;
 
@@ -31,7 +35,8 @@ export class HeldResponse {
   readonly #headers: OutgoingHttpHeaders;
   readonly #listeners: Set<unknown>;
   #restore: (() => void) | undefined;
-  #errorStatus: number | undefined;
+  /** Fixed by the first end(). */
+  #head: Omit<HttpResponse, "body"> | undefined;
   #isStreamed = false;
   /** The buffer may hold the start of a timeout's answer. */
   #hasForeignChunks = false;
@@ -39,6 +44,8 @@ export class HeldResponse {
   constructor(
     private readonly request: Request & { timedout?: boolean },
     private readonly response: Response,
+    /** Resolves once the committed response has been sent. */
+    private readonly sent: Promise<void>,
   ) {
     if (response.headersSent || request.timedout) throw new AnsweredElsewhere();
     this.#headers = structuredClone(response.getHeaders());
@@ -50,7 +57,11 @@ export class HeldResponse {
     Object.assign(response, methods).on("pipe", this.#watch);
     // render(), sendFile() and format() report their errors here.
     request.next = next && this.#intercepting(next);
+    // connect-timeout's error handler must still answer.
+    const isSent = () => this.#ending.hasResponded && (!request.timedout || isInRoute(response));
+    const restoreFlags = overrideFlags(response, isSent, () => isInRoute(response));
     this.#restore = () => {
+      restoreFlags();
       Object.assign(response, Object.fromEntries(original), { statusCode }).off("pipe", this.#watch);
       request.next = next;
       if (response.headersSent) return;
@@ -66,12 +77,8 @@ export class HeldResponse {
       this.#fail(new UsageError("an idempotent route must send its response; pass the result to response.json()"));
     }
     await this.#ending.wait();
-    if (this.request.timedout) throw new AnsweredElsewhere();
-    return {
-      status: this.#errorStatus ?? this.response.statusCode,
-      headers: addedHeaders(this.#headers, this.response.getHeaders()),
-      body: this.#body.bytes(),
-    };
+    if (this.request.timedout || !this.#head) throw new AnsweredElsewhere();
+    return { ...this.#head, body: this.#body.bytes() };
   }
 
   /** Leaves the response as it was. The route's late calls neither throw nor report success after a failure. */
@@ -85,7 +92,9 @@ export class HeldResponse {
   #intercepting(next: NextFunction): NextFunction {
     return (error?: unknown) => {
       if (error && error !== "route" && error !== "router") this.#fail(error);
-      else if (this.#restore) next(error);
+      else if (this.#ending.hasResponded) void this.sent.then(() => next(error));
+      // A later middleware's error would not reach the transaction.
+      else this.#fail(new UsageError(EARLY_NEXT));
     };
   }
 
@@ -135,7 +144,10 @@ export class HeldResponse {
 
   #end(parameters: unknown[]): void {
     this.#write(parameters);
-    if (this.response.statusCode >= 400) this.#errorStatus ??= this.response.statusCode;
+    this.#head ??= {
+      status: this.response.statusCode,
+      headers: addedHeaders(this.#headers, this.response.getHeaders()),
+    };
     if (!this.#ending.hasResponded) this.#ending.respond();
     if (this.#isStreamed) this.#notifyStreams("finish", "close");
   }

@@ -3,7 +3,8 @@ import type { FastifyReply } from "fastify";
 import { type Log, UsageError } from "../errors.js";
 import { addedHeaders, groupHeaders, type HttpResponse, readResponse } from "../http.js";
 import { AnsweredElsewhere, Ending } from "./ending.js";
-import { filterCalls, isTimeout, runRoute } from "./origin.js";
+import { overrideFlags } from "./flags.js";
+import { filterCalls, isInRoute, isTimeout, runRoute } from "./origin.js";
 
 type Headers = ReturnType<FastifyReply["getHeaders"]>;
 type Route = () => unknown;
@@ -24,6 +25,8 @@ export class HeldReply {
   #hasTimedOut = false;
   #phase: "running" | "committing" | "failed" = "running";
   #isTouched = false;
+  /** Set while the reply only looks sent. */
+  #restoreFlags: (() => void) | undefined;
   /** Replaces `reply.send`. */
   #divert: ((payload: unknown) => void) | undefined;
 
@@ -56,6 +59,7 @@ export class HeldReply {
 
   /** Sends the committed or stored response. */
   send({ status, headers, body }: HttpResponse): void {
+    this.#showRealFlags();
     if (this.reply.sent) return;
     this.#reset(status, groupHeaders(headers));
     if (this.#held) return this.#held.resolve(body);
@@ -66,6 +70,7 @@ export class HeldReply {
 
   /** Passes the error to the error handler after the rollback, unless the request already has an answer. */
   fail(error: unknown, log: Log): void {
+    this.#showRealFlags();
     const { sent, statusCode } = this.reply;
     this.#intercept = undefined;
     // After a lost connection, the route is still running.
@@ -85,6 +90,7 @@ export class HeldReply {
     let first: { payload: unknown; status: number; headers: Headers } | undefined;
     let isAwaited = false;
     const accept = (payload: unknown) => {
+      if (!first && this.#phase === "running") this.#lookSent();
       first ??= { payload, status: reply.statusCode, headers: structuredClone(reply.getHeaders()) };
       if (payload instanceof Readable) payload.on("error", (error) => ending.fail(error));
       if (payload instanceof Error) ending.fail(payload);
@@ -97,13 +103,14 @@ export class HeldReply {
     Object.defineProperty(reply, "then", { configurable: true, get: () => void (isAwaited = true) });
     const returned = runRoute(reply, route);
     const result = await returned;
-    if (reply.sent) ending.fail(new UsageError(BYPASSED));
+    if (!first && reply.sent) ending.fail(new UsageError(BYPASSED));
     // A route that is synchronous or awaits its reply responds later, unless a status or a header is its response.
     const mayBeLate = (returned === undefined || isAwaited) && !this.#isTouched;
     const isLate = result === reply || (result === undefined && mayBeLate);
     if (!isLate && !ending.hasResponded) accept(result);
     await ending.wait();
     this.#release("committing");
+    if (reply.sent) throw new UsageError(BYPASSED);
     // The first send decides, but in `send(…).code(400)` it has only the default status.
     if (first && first.status >= 400) this.#reset(first.status, first.headers);
     else if (first && first.status !== 200 && reply.statusCode < 400) void reply.code(first.status);
@@ -112,11 +119,23 @@ export class HeldReply {
 
   /** A timeout's answer does not wait for the route. */
   #sendNow(payload: unknown): void {
+    this.#showRealFlags();
     this.#hasTimedOut = true;
     this.#ending.fail(payload instanceof Error ? payload : new AnsweredElsewhere());
     this.#release("failed");
     if (payload instanceof Error) this.#reset(this.reply.statusCode >= 400 ? this.reply.statusCode : 500);
     void this.reply.send(payload);
+  }
+
+  /** `reply.sent` follows the raw flags. Once the route has ended, Fastify needs the real ones to serialize. */
+  #lookSent(): void {
+    const isOwn = () => isInRoute(this.reply);
+    this.#restoreFlags = overrideFlags(this.reply.raw, () => this.#phase === "running" || isOwn(), isOwn);
+  }
+
+  #showRealFlags(): void {
+    this.#restoreFlags?.();
+    this.#restoreFlags = undefined;
   }
 
   #release(phase: "committing" | "failed"): void {
@@ -159,7 +178,7 @@ export class HeldReply {
     // A late callback must neither change what commits, nor report success after a failure.
     filterCalls(reply, WRITERS, (status) => {
       this.#isTouched = true;
-      if (this.#phase === "running" || reply.sent) return true;
+      if (this.#phase === "running" || (reply.sent && !this.#restoreFlags)) return true;
       return this.#phase === "failed" && !this.#hasTimedOut && status >= 400;
     });
   }
