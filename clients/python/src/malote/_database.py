@@ -13,6 +13,7 @@ from ._errors import UsageError
 
 T = TypeVar("T")
 Tx = TypeVar("Tx")
+ThreadGuard = Callable[[], AbstractContextManager[None]]
 
 
 class Adapter(Protocol[Tx]):
@@ -73,13 +74,41 @@ def on_session(database: AsyncAdapter[Tx], session: Tx) -> AsyncAdapter[Tx]:
             f"session= must give the kind of session or connection that handlers get, not {type(session).__name__}"
         )
     adapter._shared_session = session
-    return Blocking(adapter) if isinstance(database, Blocking) else adapter
+    return _like(database, adapter)
 
 
-def is_private(database: AsyncAdapter[Tx], tx: Tx) -> bool:
-    """Whether the transaction is still open, and cannot hold earlier writes of the application."""
+def _like(database: AsyncAdapter[Tx], adapter: Any) -> AsyncAdapter[Tx]:
+    return Blocking(adapter) if isinstance(database, Blocking) else cast("AsyncAdapter[Tx]", adapter)
+
+
+def for_request(database: AsyncAdapter[Tx], *, may_commit: bool) -> AsyncAdapter[Tx]:
+    """Returns an adapter that leaves a scoped session open for the rest of the request."""
     adapter = adapter_of(database)
-    return not hasattr(adapter, "_is_private") or bool(adapter._is_private(tx))
+    return _like(database, adapter._for_request(may_commit)) if hasattr(adapter, "_for_request") else database
+
+
+async def resolve_scope(
+    database: AsyncAdapter[Tx], session: Tx | None
+) -> tuple[AsyncAdapter[Tx], Tx | None, ThreadGuard]:
+    """Resolves a scoped session in an ASGI request's task, because malote's task or thread would get another one.
+
+    Returns the adapter, the session to share, and a guard against writes that are left on a thread's session.
+    """
+    if not hasattr(adapter_of(database), "_resolve"):
+        return database, session, nullcontext
+    adapter, session, guard = await adapter_of(database)._resolve(session)
+    return _like(database, adapter), session, guard
+
+
+def has_route_savepoint(database: object) -> bool:
+    """Whether a savepoint undoes a refused route. Otherwise, a second transaction stores the refusal."""
+    return getattr(adapter_of(database), "_has_route_savepoint", True)
+
+
+def remember_objects(database: object) -> Callable[[], None]:
+    """Returns a function that makes a shared session's objects readable again after a rollback."""
+    adapter = adapter_of(database)
+    return adapter._remember() if hasattr(adapter, "_remember") else lambda: None
 
 
 def reopen(database: AsyncAdapter[Tx], tx: Tx) -> AbstractAsyncContextManager[None]:

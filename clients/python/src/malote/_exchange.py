@@ -20,10 +20,11 @@ from functools import partial
 from typing import Any
 
 from ._asgi import App, Event, Reader, Scope, Send, headers_of, send_response, start
-from ._database import T, Tx, on_session, reopen
+from ._database import AsyncAdapter, T, Tx, on_session, reopen, resolve_scope
 from ._errors import UsageError
+from ._handler import is_unstarted, route_calls
 from ._http import Request, Response, buffer
-from ._idempotency import Caller, run_in_slot, warn_if_hidden
+from ._idempotency import Caller, is_success, run_in_slot, warn_if_hidden
 from ._service import BaseService, Service, route_connections
 from ._slots import capacity_of, take_slot
 from ._threads import Workers, current_workers
@@ -47,6 +48,7 @@ class Exchange:
         self._outcome: Future[Response] = Future()
         self._replacement: Response | None = None
         self._store_separately: Callable[[Response], Awaitable[Response | None]] | None = None
+        self._answer: Callable[[BaseException, Send], Awaitable[None]] | None = None
         self._unrelated_error = sys.exc_info()[1]
         self._has_raised = self._has_answered = False
         self._reopen: Callable[[], AbstractAsyncContextManager[None]] = nullcontext
@@ -66,6 +68,7 @@ class Exchange:
     async def run(self, app: App, scope: Scope) -> None:
         scope["malote.exchange"] = self
         previous, connections = current_workers.set(self._workers), route_connections.set({})
+        calls = route_calls.set([])
         try:
             with suppress(_Answered):
                 async with self._background:
@@ -73,6 +76,7 @@ class Exchange:
         finally:
             current_workers.reset(previous)
             route_connections.reset(connections)
+            route_calls.reset(calls)
             await self._roll_back()
         if self._replacement:
             await send_response(self._send, self._replacement)
@@ -91,9 +95,10 @@ class Exchange:
         request, database = await self._request(), service._database
         if session is None:
             await self.reserve(service)
-        else:
+        database, session, self._workers.guard = await resolve_scope(database, session)
+        if session is not None:
+            self._store_separately = partial(self._store, service, database, request, caller)
             database = on_session(database, session)
-            self._store_separately = partial(self._store, service, request, caller)
         self._workers.reserve()
         _ask_for_whole_body(scope)
         lent: Future[Tx] = Future()
@@ -107,6 +112,8 @@ class Exchange:
             if response.is_failure:
                 for call in self._workers.abandoned:
                     await result(call)
+            if is_success(response) and any(map(is_unstarted, route_calls.get([]))):
+                raise UsageError("the route did not await publish, or another of malote's calls")
             return response
 
         work = run_in_slot(service.name, database, request, caller, route)
@@ -126,6 +133,7 @@ class Exchange:
     @asynccontextmanager
     async def around_route(self, answer: Callable[[BaseException, Send], Awaitable[None]]) -> AsyncIterator[None]:
         """Sees the route's exception before the application's dependencies and exception handlers do."""
+        self._answer = answer
         try:
             yield
         except BaseException as error:
@@ -173,15 +181,33 @@ class Exchange:
             raise UsageError("the route failed after its response had begun")
         elif not self._outcome.done():
             self._outcome.set_result(response)
-            other = await asyncio.shield(transaction)
+            try:
+                other = await asyncio.shield(transaction)
+            except Exception as error:
+                self._replacement = await self._answer_failed_commit(error)
+                # skips the background tasks
+                raise _Answered from None
             await self._background.enter_async_context(self._reopen())
             return other or response
         elif self._store_separately and response.status < 500:
             return await asyncio.shield(self._store_separately(response)) or response
         return response
 
+    async def _answer_failed_commit(self, error: Exception) -> Response:
+        """Asks the application's exception handlers, which the framework skips once a response has begun."""
+        events: list[Event] = []
+
+        async def collect(event: Event) -> None:
+            events.append(event)
+
+        if self._answer:
+            await self._answer(error, collect)
+        if not events or events[0]["status"] < 400:
+            raise error
+        return Response(events[0]["status"], headers_of(events[0]), b"".join(each.get("body", b"") for each in events))
+
     async def _store(
-        self, service: BaseService[Any], request: Request, caller: Caller, refusal: Response
+        self, service: BaseService[Tx], database: AsyncAdapter[Tx], request: Request, caller: Caller, refusal: Response
     ) -> Response | None:
         """Stores a refusal whose transaction has rolled back. If a repeat has run since, returns its answer."""
 
@@ -189,8 +215,8 @@ class Exchange:
             return refusal
 
         # Threads that hold a slot must not queue behind one that waits for it.
-        with await take_slot(capacity_of(service._database), may_block=False):
-            work = run_in_slot(service.name, service._database, request, caller, route)
+        with await take_slot(capacity_of(database), may_block=False):
+            work = run_in_slot(service.name, database, request, caller, route)
             return await start(service, self._threads, work)
 
     async def _roll_back(self) -> None:

@@ -45,6 +45,7 @@ class Incoming:
 
 
 current: ContextVar[Incoming | None] = ContextVar("malote", default=None)
+route_calls: ContextVar[list[Coroutine[Any, Any, object]]] = ContextVar("malote.route_calls")
 
 
 def delivery() -> Delivery:
@@ -57,7 +58,14 @@ def delivery() -> Delivery:
 def must_await(call: Coroutine[Any, Any, T]) -> Coroutine[Any, Any, T]:
     if (event := current.get()) and event.connection is not None:
         event.calls.append(call)
+    elif (calls := route_calls.get(None)) is not None:
+        # a task can outlive its request, so the list must not grow
+        calls[:] = [*filter(is_unstarted, calls), call]
     return call
+
+
+def is_unstarted(call: Coroutine[Any, Any, object]) -> bool:
+    return inspect.getcoroutinestate(call) == inspect.CORO_CREATED
 
 
 @dataclass(frozen=True)

@@ -7,7 +7,16 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from uuid import UUID
 
-from ._database import AsyncAdapter, Tx, finish, is_private, on_session, transact
+from ._database import (
+    AsyncAdapter,
+    Tx,
+    finish,
+    for_request,
+    has_route_savepoint,
+    on_session,
+    remember_objects,
+    transact,
+)
 from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response
 from ._service import Service, route_connections
@@ -24,6 +33,10 @@ class _Discard(Exception):
 
     def __init__(self, response: Response) -> None:
         self.response = response
+
+
+def is_success(response: Response) -> bool:
+    return response.status < 400 and not response.is_failure
 
 
 def warn_if_hidden(request: Request, status: int) -> None:
@@ -73,8 +86,11 @@ async def run_in_slot(
         problem = b'{"type":"about:blank","title":"Content Too Large","status":413}'
         return Response(413, [("Content-Type", "application/problem+json")], problem)
 
-    async def run_route(outer: Tx | None) -> Response:
-        own = await transact(database, outer, route, commit_if=lambda own: own.status < 400 and not own.is_failure)
+    is_safe, has_savepoint = request.method in ("GET", "HEAD", "OPTIONS"), has_route_savepoint(database)
+    database = for_request(database, may_commit=is_safe)
+
+    async def run_route(tx: Tx) -> Response:
+        own = await route(tx)
         if own.is_failure:
             warn_if_hidden(request, own.status)
         return own
@@ -87,8 +103,8 @@ async def run_in_slot(
             return Response(stored["status"], [tuple(pair) for pair in stored["headers"]], b64decode(stored["body"]))
         if own is None:
             with _in_route(service, await database.connection(tx)):
-                own = await run_route(tx)
-            if own.is_failure or (own.status >= 400 and not is_private(database, tx)):
+                own = await (transact(database, tx, run_route, is_success) if has_savepoint else run_route(tx))
+            if own.is_failure or (own.status >= 400 and not has_savepoint):
                 raise _Discard(own)
         await finish(database, tx, _FINISH, f"{own.status:d}", json.dumps(own.headers), b64encode(own.body).decode())
         return None
@@ -96,12 +112,19 @@ async def run_in_slot(
     async def attempt(own: Response | None = None) -> Response | None:
         return await transact(database, None, lambda tx: work(tx, own), commit_if=lambda answer: answer is None)
 
-    if request.method in ("GET", "HEAD", "OPTIONS"):
-        await run_route(None)
-        return None
+    restore, has_succeeded = remember_objects(database), False
     try:
-        return await attempt()
-    except _Discard as discarded:
-        refusal = discarded.response
-    # A second transaction stores only the refusal. If a repeat has begun since, that decides the answer.
-    return None if refusal.is_failure or refusal.status >= 500 else await attempt(refusal)
+        if is_safe:
+            has_succeeded = is_success(await transact(database, None, run_route, is_success))
+            return None
+        try:
+            answer = await attempt()
+            has_succeeded = answer is None
+            return answer
+        except _Discard as discarded:
+            refusal = discarded.response
+        # A second transaction stores only the refusal. If a repeat has begun since, that decides the answer.
+        return None if refusal.is_failure or refusal.status >= 500 else await attempt(refusal)
+    finally:
+        if not has_succeeded:
+            restore()

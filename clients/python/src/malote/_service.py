@@ -208,7 +208,8 @@ class BaseService(Generic[Tx]):
         connection, event = await self._database.connection(tx), current.get()
         if connection is None:
             raise UsageError(
-                f"expected a transaction, but this {type(tx).__name__} is not one, or is in autocommit mode"
+                f"expected a transaction, but this {type(tx).__name__} is not one, or is in autocommit mode; "
+                "pass an open transaction (in Django, call this inside atomic(), and not in on_commit)"
             )
         if event is None or event.connection is None:
             if writes and route_connections.get({}).get(self.name, connection) is not connection:

@@ -4,12 +4,16 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
 from sqlalchemy import Connection, Engine, event
-from sqlalchemy.exc import DBAPIError
-from sqlalchemy.orm import Session, SessionTransaction, SessionTransactionOrigin
+from sqlalchemy.exc import DBAPIError, InvalidRequestError
+from sqlalchemy.orm import Session, SessionTransaction, SessionTransactionOrigin, scoped_session
 
 from ._errors import UsageError
 from ._statements import ENDED, EndDetector, is_write
 
+BY_THREAD = (
+    "this session is scoped by thread, but an ASGI request uses several threads; "
+    "write on the route's tx, or pass as session= a dependency that yields a new Session"
+)
 _COMMIT = "malote commits this session; replace commit() with flush(), also in the functions that you call"
 _SECOND_CONNECTION = (
     "the session writes on a second connection, which would commit apart from malote's; "
@@ -17,9 +21,14 @@ _SECOND_CONNECTION = (
 )
 
 
+class _AlreadyBegun(UsageError, InvalidRequestError):
+    """The application may catch SQLAlchemy's class."""
+
+
 @contextmanager
-def guard(session: Session, engine: Engine, *, is_outermost: bool) -> Iterator[None]:
+def guard(session: Session, engine: Engine, *, is_outermost: bool, may_commit: bool) -> Iterator[None]:
     detector, seen = EndDetector(), set[Connection]()
+    earlier, original_begin = _connections(session), session.begin
     savepoint, has_tried_commit = session.get_nested_transaction(), False
 
     def listen(target: object, name: str, listener: Callable[..., None]) -> None:
@@ -27,7 +36,7 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool) -> Iterator[N
         listeners.callback(event.remove, target, name, listener)
 
     def watch(_session: object, _transaction: object, connection: Connection) -> None:
-        if connection not in seen:
+        if connection not in seen | earlier:
             seen.add(connection)
             listen(connection, "before_cursor_execute", check)
 
@@ -44,9 +53,19 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool) -> Iterator[N
             has_tried_commit = True
             raise UsageError(_COMMIT)
 
+    def begin(nested: bool = False) -> SessionTransaction:
+        if not nested:
+            raise _AlreadyBegun("a transaction is already begun by malote; remove begin(), or use begin_nested()")
+        return original_begin(nested=True)
+
     with ExitStack() as listeners:
+        # no event precedes SQLAlchemy's own error
+        if vars(session).setdefault("begin", begin) is begin:
+            listeners.callback(delattr, session, "begin")
+        for connection in earlier:
+            listen(connection, "before_cursor_execute", check)
         listen(session, "after_begin", watch)
-        if not is_outermost:
+        if not may_commit:
             listen(session, "before_commit", refuse_commit)
         yield
         if has_tried_commit:
@@ -71,6 +90,27 @@ def _refuse_late_use(session: Session, transaction: SessionTransaction) -> None:
     if session.info.get("malote.is_sealed") and transaction.origin is SessionTransactionOrigin.AUTOBEGIN:
         transaction.close()
         raise UsageError("this transaction has ended; later work needs its own session")
+
+
+@contextmanager
+def refuse_stray_writes(proxy: scoped_session[Session]) -> Iterator[None]:
+    """Fails a call that leaves writes on its thread's session, where malote would not commit them."""
+    # earlier writes may belong to another request
+    had_writes = proxy.registry.has() and _has_writes(proxy())
+    yield
+    if not had_writes and proxy.registry.has() and _has_writes(proxy()):
+        proxy.remove()
+        raise UsageError(BY_THREAD)
+
+
+def _has_writes(session: Session) -> bool:
+    is_pending = session.new or session.deleted or any(map(session.is_modified, session.dirty))
+    return bool(is_pending) or any(map(_has_written, _connections(session)))
+
+
+def _connections(session: Session) -> set[Connection]:
+    transaction = session.get_transaction()
+    return {entry[0] for entry in transaction._connections.values()} if transaction else set()
 
 
 def _has_written(connection: Connection) -> bool:

@@ -8,14 +8,18 @@ Calls from anywhere else pass through unchanged.
 import sys
 from collections.abc import Callable
 from concurrent.futures import Future
+from contextlib import nullcontext
 from contextvars import ContextVar
 from functools import cache, wraps
 from typing import Any
+
+from ._database import ThreadGuard
 
 
 class Workers:
     def __init__(self) -> None:
         self.limiter: object | None = None
+        self.guard: ThreadGuard = nullcontext
         self.abandoned: list[Future[None]] = []
         """The calls that were still running when their task was cancelled."""
 
@@ -51,7 +55,8 @@ def _install() -> None:
             if not finished.set_running_or_notify_cancel():
                 return None
             try:
-                return func(*args)
+                with workers.guard():
+                    return func(*args)
             finally:
                 finished.set_result(None)
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable
 from functools import cache, wraps
+from io import BytesIO
 from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar, overload
 
 import flask
@@ -71,26 +72,48 @@ def idempotent(
             async def route(tx: Tx) -> Response:
                 nonlocal own
                 try:
-                    own, is_failure = call(tx, *args, **kwargs), False
+                    own = call(tx, *args, **kwargs)
                 except HTTPException as aborted:
-                    own = flask.make_response(flask.current_app.handle_user_exception(aborted))
-                    is_failure = own.status_code < 400 and not _is_response(aborted)
+                    if not _is_response(aborted):
+                        raise
+                    own = _handle(aborted)
                 except Exception:
                     flask.after_this_request(after_exception)
                     raise
-                close = getattr(own.response, "close", lambda: None)
-                try:
-                    own.set_data(bytes(buffer(bytearray(), own.iter_encoded())))
-                finally:
-                    close()
-                return Response(own.status_code, list(own.headers), own.get_data(), is_failure)
+                return _read(own)
 
-            other = run(run_once(service, request, caller(), route, session() if session else None))
+            async def refuse(_: Tx) -> Response:
+                return refusal
+
+            identity, shared = caller(), session() if session else None
+            try:
+                other = run(run_once(service, request, identity, route, shared))
+            except HTTPException as aborted:
+                # after the rollback, so that an error handler can use the session, and commit it
+                own = _handle(aborted)
+                warn_if_hidden(request, own.status_code)
+                if not 400 <= own.status_code < 500:
+                    return own
+                refusal = _read(own)
+                other = run(run_once(service, request, identity, refuse, shared))
             return flask.Response(other.body, other.status, other.headers) if other else own
 
         return wrapper
 
     return decorate
+
+
+def _handle(aborted: HTTPException) -> flask.Response:
+    return flask.make_response(flask.current_app.handle_user_exception(aborted))
+
+
+def _read(response: flask.Response) -> Response:
+    close = getattr(response.response, "close", lambda: None)
+    try:
+        response.set_data(bytes(buffer(bytearray(), response.iter_encoded())))
+    finally:
+        close()
+    return Response(response.status_code, list(response.headers), response.get_data())
 
 
 def _is_response(aborted: HTTPException) -> bool:
@@ -102,6 +125,8 @@ def _request(request: flask.Request) -> Request:
     request.max_content_length = request.max_content_length or MAX_BODY_BYTES + 1
     is_multipart = request.mimetype == "multipart/form-data"
     body = _form(request) if is_multipart else request.get_data() or _form(request)
+    if not is_multipart:
+        request.stream = BytesIO(request.get_data())
     headers = {name.lower(): value for name, value in request.headers}
     return Request(request.method, target(request.root_path + request.path, request.query_string), headers, body)
 

@@ -21,7 +21,8 @@ class _Pooled:
     _pool: Any
     _shared_session: Any = None
 
-    def _is_private(self, tx: object) -> bool:
+    @property
+    def _has_route_savepoint(self) -> bool:
         return self._shared_session is None
 
     def _capacity(self) -> Capacity | None:

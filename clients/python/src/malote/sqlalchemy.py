@@ -6,17 +6,19 @@ import asyncio
 import inspect
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager, nullcontext
-from functools import cache
+from copy import copy
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import Connection, Engine, QueuePool, TextClause, exc, table, text
 from sqlalchemy.orm import Session
 from sqlalchemy.util import greenlet_spawn
 
-from ._database import as_text
+from ._database import ThreadGuard, as_text
 from ._errors import UsageError
 from ._redaction import own_statement
-from ._session_guard import guard, seal, unseal
+from ._session_guard import BY_THREAD, guard, refuse_stray_writes, seal, unseal
+from ._session_state import remember
 from ._slots import Capacity
 from ._statements import ENDED
 
@@ -35,6 +37,10 @@ class _Sessions:
     _shared_session: Any = None
     _makes_new_sessions = False
     _connects_eagerly = False
+    _is_for_request = False
+    _may_commit = False
+    # releasing one would fire the application's after_commit listeners
+    _has_route_savepoint = False
 
     def _idle_session(self) -> Session | None:
         """Samples the factory, which may return one session repeatedly, or one that has already run a statement."""
@@ -64,21 +70,48 @@ class _Sessions:
         engine = self._bind(session).engine
         # the application's session may have begun already, for example to load the user
         has_begun = is_nested or session.in_transaction()
-        if self._shared_session and not has_begun:
+        if self._is_for_request and not has_begun:
             # after a rollback, the application's `with session.begin()` would forbid storing the refusal
             session._trans_context_manager = None
         transaction = session.begin_nested() if is_nested else session.get_transaction() or session.begin()
+        is_private = self._makes_new_sessions and not is_nested and not self._shared_session
         try:
-            with transaction, guard(session, engine, is_outermost=not is_nested):
-                yield
+            with transaction, guard(session, engine, is_outermost=not is_nested, may_commit=self._may_commit):
+                try:
+                    yield
+                except BaseException:
+                    if is_private and self._is_for_request:
+                        # the rollback would expire objects that can never be reloaded
+                        session.expunge_all()
+                    raise
                 if has_begun:
                     self._check_active(session)
         finally:
-            if self._makes_new_sessions and not is_nested and not self._shared_session:
+            if is_private:
                 seal(session)
 
-    def _is_private(self, tx: object) -> bool:
-        return self._makes_new_sessions and not self._shared_session and _unwrap(tx).in_transaction()
+    def _for_request(self, may_commit: bool) -> _Sessions:
+        adapter = copy(self)
+        adapter._is_for_request, adapter._may_commit = True, may_commit
+        return adapter
+
+    def _remember(self) -> Callable[[], None]:
+        return remember(_unwrap(self._shared_session)) if self._shared_session else lambda: None
+
+    async def _resolve(self, given: Any) -> tuple[Any, Any, ThreadGuard]:
+        adapter = copy(self)
+        if factory := getattr(self._sessions, "session_factory", None):
+            # malote's own tasks and threads must not take a scoped session
+            adapter._sessions, adapter._makes_new_sessions = factory, True
+        proxy: Any = self._sessions if given is None else given
+        if not hasattr(proxy, "session_factory"):
+            return adapter, given, nullcontext
+        scope = getattr(proxy.registry, "scopefunc", None)
+        if isinstance(self, AsyncDatabase) or (scope and scope() == await asyncio.to_thread(scope)):
+            return adapter, proxy(), nullcontext
+        if given is not None:
+            raise UsageError(BY_THREAD)
+        return adapter, None, partial(refuse_stray_writes, proxy)
 
     def _can_share(self, session: object) -> bool:
         is_async = inspect.iscoroutinefunction(getattr(session, "commit", None))
@@ -161,7 +194,8 @@ class Database(_Sessions):
     def transaction(self, outer: Session | None) -> Iterator[Session]:
         given = outer or self._shared_session
         session = _unwrap(given or self._sessions())
-        with nullcontext() if given or session.in_transaction() else session, self._begin(session, outer is not None):
+        stays_open = given or session.in_transaction() or (self._is_for_request and not self._makes_new_sessions)
+        with nullcontext() if stays_open else session, self._begin(session, outer is not None):
             yield session
 
     def query(self, tx: Session, sql: str, *args: str | None) -> Any:
