@@ -608,3 +608,42 @@ test("Fetch: Next.js's redirect() passes only if no work is lost", async () => {
   );
   assert.equal(await database.count(id), 0);
 });
+
+for (const [name, begin] of Object.entries<(response: ServerResponse) => unknown>({
+  write: (response) => response.write(""),
+  writeHead: (response) => response.writeHead(200),
+  flushHeaders: (response) => response.flushHeaders(),
+})) {
+  test(`Express: the headers count as sent after ${name}()`, async (t) => {
+    const route = forExpress.idempotent(service, (_, response) => {
+      begin(response);
+      response.end(flags(response).join());
+    });
+    assert.equal(
+      await (await fetch(await listen(t, express().use(route)), keyed(randomUUID()))).text(),
+      "true,false,false",
+    );
+  });
+}
+
+test("Express: an error status after the body rolls back", async (t) => {
+  const id = randomUUID();
+  const route = forExpress.idempotent(service, async (_, response, tx) => {
+    await service.publish(tx, Paid({ id }));
+    response.json({}).status(400);
+  });
+  const { status } = await fetch(await listen(t, express().use(route)), keyed(id));
+  assert.deepEqual([status, await database.count(id)], [400, 0]);
+});
+
+test("Express: an error after the commit reaches the error handler", async (t) => {
+  const [late, seen] = [new Error("late"), [] as unknown[]];
+  const route = forExpress.idempotent(service, (_request, response, _tx, next) => {
+    response.once("finish", () => next(late)).json({});
+  });
+  const app = express()
+    .use(route)
+    .use((error: unknown, _request: unknown, _response: unknown, _next: unknown) => void seen.push(error));
+  const { status } = await fetch(await listen(t, app), keyed(randomUUID()));
+  assert.deepEqual([status, seen], [200, [late]]);
+});

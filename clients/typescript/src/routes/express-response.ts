@@ -37,6 +37,8 @@ export class HeldResponse {
   #restore: (() => void) | undefined;
   /** Fixed by the first end(). */
   #head: Omit<HttpResponse, "body"> | undefined;
+  #hasHead = false;
+  #isCaptured = false;
   #isStreamed = false;
   /** The buffer may hold the start of a timeout's answer. */
   #hasForeignChunks = false;
@@ -59,7 +61,12 @@ export class HeldResponse {
     request.next = next && this.#intercepting(next);
     // connect-timeout's error handler must still answer.
     const isSent = () => this.#ending.hasResponded && (!request.timedout || isInRoute(response));
-    const restoreFlags = overrideFlags(response, isSent, () => isInRoute(response));
+    const restoreFlags = overrideFlags(
+      response,
+      isSent,
+      () => isInRoute(response),
+      () => this.#hasHead,
+    );
     this.#restore = () => {
       restoreFlags();
       Object.assign(response, Object.fromEntries(original), { statusCode }).off("pipe", this.#watch);
@@ -78,7 +85,10 @@ export class HeldResponse {
     }
     await this.#ending.wait();
     if (this.request.timedout || !this.#head) throw new AnsweredElsewhere();
-    return { ...this.#head, body: this.#body.bytes() };
+    this.#isCaptured = true;
+    // `json(problem).status(400)` is still a refusal.
+    const status = [this.#head.status, this.response.statusCode].find((one) => one >= 400) ?? this.#head.status;
+    return { ...this.#head, status, body: this.#body.bytes() };
   }
 
   /** Leaves the response as it was. The route's late calls neither throw nor report success after a failure. */
@@ -91,7 +101,7 @@ export class HeldResponse {
 
   #intercepting(next: NextFunction): NextFunction {
     return (error?: unknown) => {
-      if (error && error !== "route" && error !== "router") this.#fail(error);
+      if (error && !this.#isCaptured && error !== "route" && error !== "router") this.#fail(error);
       else if (this.#ending.hasResponded) void this.sent.then(() => next(error));
       // A later middleware's error would not reach the transaction.
       else this.#fail(new UsageError(EARLY_NEXT));
@@ -101,16 +111,17 @@ export class HeldResponse {
   #methods(): object {
     const { request, response } = this;
     return {
-      flushHeaders() {},
-      writeHead(this: Response, status: number, ...rest: (string | OutgoingHttpHeaders)[]) {
+      flushHeaders: () => void (this.#hasHead = true),
+      writeHead: (status: number, ...rest: (string | OutgoingHttpHeaders)[]) => {
         const headers = rest.find((parameter) => typeof parameter === "object");
         if (Array.isArray(headers)) throw new UsageError("pass the headers of an idempotent route as an object");
         setHeaders(response, headers ?? {});
         response.statusCode = status;
-        return this;
+        this.#hasHead = true;
+        return response;
       },
       write: (...parameters: unknown[]) => {
-        this.#isStreamed = true;
+        this.#hasHead = this.#isStreamed = true;
         this.#hasForeignChunks ||= !isInRoute(response);
         return this.#write(parameters);
       },

@@ -3,10 +3,15 @@ import type { ServerResponse } from "node:http";
 type Flag = "headersSent" | "writableEnded" | "finished";
 
 /** Makes a held response look sent while `isSent` holds. Returns a function that undoes this. */
-export function overrideFlags(response: ServerResponse, isSent: () => boolean, isInRoute: () => boolean): () => void {
+export function overrideFlags(
+  response: ServerResponse,
+  isSent: () => boolean,
+  isInRoute: () => boolean,
+  hasHead = isSent,
+): () => void {
   // Node.js closes the connection of a finished response in a graceful shutdown, so only the route sees that flag.
   const restores = [
-    override(response, "headersSent", isSent),
+    override(response, "headersSent", () => isSent() || (hasHead() && isInRoute())),
     override(response, "writableEnded", isSent),
     override(response, "finished", () => isSent() && isInRoute()),
   ];
