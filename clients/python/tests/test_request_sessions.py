@@ -10,10 +10,10 @@ import flask
 import pytest
 from fastapi import BackgroundTasks, Depends, FastAPI, HTTPException, Response
 from shop import Order, Placed, Tx, new_key, orders
-from sqlalchemy import NullPool, event, make_url
+from sqlalchemy import Integer, NullPool, event, make_url
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.ext.asyncio import async_scoped_session, async_sessionmaker, create_async_engine
-from sqlalchemy.orm import scoped_session, sessionmaker
+from sqlalchemy.orm import DeclarativeBase, mapped_column, scoped_session, sessionmaker
 from test_asgi_transactions import post
 from test_sqlalchemy import engine_for
 
@@ -170,3 +170,51 @@ def test_an_error_names_the_fix(url: str, call: str, fix: str) -> None:
     service.on(Placed, emits=[Placed])(lambda event, tx: service.publish(getattr(tx, call)(), event))
     with pytest.raises(UsageError, match=fix):
         deliver(service, Placed())
+
+
+def test_an_error_handler_reloads_the_rows_of_a_shared_session(url: str, db: Tx) -> None:
+    class Base(DeclarativeBase):
+        pass
+
+    class Counter(Base):
+        __tablename__ = "counters"
+        id = mapped_column(Integer, primary_key=True)
+        count = mapped_column(Integer)
+
+    db.execute("CREATE TABLE counters AS SELECT 1 AS id, 0 AS count")
+    app, factory = flask.Flask(__name__), sessionmaker(engine_for(url))
+    with factory() as session:
+        counter = session.get_one(Counter, 1)
+        app.register_error_handler(403, lambda _: (str(counter.count), 403))
+
+        @app.post("/")
+        @malote.flask.idempotent(Service("shop", Database(factory)), session=lambda: session)
+        def refuse(tx: Any) -> None:
+            db.execute("UPDATE counters SET count = 10")
+            flask.abort(403)
+
+        assert app.test_client().post("/", headers=new_key()).text == "10"
+
+
+@pytest.mark.parametrize("has_begun", [False, True])
+@pytest.mark.parametrize("is_in_test", [False, True])
+def test_a_request_does_not_end_a_tests_transaction(url: str, db: Tx, has_begun: bool, is_in_test: bool) -> None:
+    app, session = serve_flask(
+        url, lambda tx: tx.add(Order(id=flask.request.args["s"])) or ("", flask.request.args["s"])
+    )
+    app.before_request(lambda: session.get(Order, "absent") if has_begun else None)
+    with engine_for(url).connect() as connection:
+        session.configure(bind=connection)
+        if is_in_test:
+            connection.begin()
+        for status, key in [(status, new_key()) for status in (200, 404, 201)]:
+            assert [app.test_client().post(f"/?s={status}", headers=key).status_code for _ in range(2)] == [status] * 2
+        assert sorted(connection.exec_driver_sql("SELECT id FROM orders").scalars()) == ["200", "201"]
+    assert orders(db) == ([] if is_in_test else ["200", "201"])
+
+
+def test_a_success_after_a_rollback_is_a_usage_error(url: str) -> None:
+    app, _ = serve_flask(url, lambda tx: tx.rollback() or "")
+    app.testing = True
+    with pytest.raises(UsageError):
+        app.test_client().post("/", headers=new_key())

@@ -18,7 +18,7 @@ from ._database import ThreadGuard, as_text
 from ._errors import UsageError
 from ._redaction import own_statement
 from ._session_guard import BY_THREAD, guard, refuse_stray_writes, seal, unseal
-from ._session_state import remember
+from ._session_state import restore_keys
 from ._slots import Capacity
 from ._statements import ENDED
 
@@ -67,16 +67,17 @@ class _Sessions:
 
     @contextmanager
     def _begin(self, session: Session, is_nested: bool) -> Iterator[None]:
-        engine = self._bind(session).engine
+        bind = self._bind(session)
         # the application's session may have begun already, for example to load the user
         has_begun = is_nested or session.in_transaction()
         if self._is_for_request and not has_begun:
             # after a rollback, the application's `with session.begin()` would forbid storing the refusal
             session._trans_context_manager = None
-        transaction = session.begin_nested() if is_nested else session.get_transaction() or session.begin()
+        needs_savepoint = is_nested or (self._is_for_request and _joins_outer_transaction(session, bind))
+        transaction = session.begin_nested() if needs_savepoint else session.get_transaction() or session.begin()
         is_private = self._makes_new_sessions and not is_nested and not self._shared_session
         try:
-            with transaction, guard(session, engine, is_outermost=not is_nested, may_commit=self._may_commit):
+            with transaction, guard(session, bind.engine, is_outermost=not is_nested, may_commit=self._may_commit):
                 try:
                     yield
                 except BaseException:
@@ -95,8 +96,9 @@ class _Sessions:
         adapter._is_for_request, adapter._may_commit = True, may_commit
         return adapter
 
-    def _remember(self) -> Callable[[], None]:
-        return remember(_unwrap(self._shared_session)) if self._shared_session else lambda: None
+    def _after_rollback(self) -> None:
+        if self._shared_session:
+            restore_keys(_unwrap(self._shared_session))
 
     async def _resolve(self, given: Any) -> tuple[Any, Any, ThreadGuard]:
         adapter = copy(self)
@@ -157,6 +159,8 @@ class _Sessions:
         return tx if isinstance(tx, Connection) else tx.connection({"bind": self._bind(tx)})
 
     def _query(self, tx: Session | Connection, sql: str, *args: str | None) -> Any:
+        if isinstance(tx, Session) and tx._trans_context_manager and not tx.in_transaction():
+            raise UsageError(ENDED)
         if isinstance(tx, Session) and not tx._flushing and (tx.new or tx.dirty or tx.deleted):
             self._check_active(tx)
             tx.flush()
@@ -229,6 +233,16 @@ class AsyncDatabase(_Sessions):
 
     async def connection(self, tx: Any) -> object | None:
         return await greenlet_spawn(self._identify, _unwrap(tx))
+
+
+def _joins_outer_transaction(session: Session, bind: Engine | Connection) -> bool:
+    """Whether the session's rollback, but not its commit, would end a transaction around it, such as a test's."""
+    if not isinstance(bind, Connection) or not bind.in_transaction():
+        return False
+    session.connection({"bind": bind})
+    transaction: Any = session.get_transaction()
+    _, _, commits, _ = transaction._connections[bind]
+    return not commits
 
 
 @cache
