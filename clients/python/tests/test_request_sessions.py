@@ -172,7 +172,7 @@ def test_an_error_names_the_fix(url: str, call: str, fix: str) -> None:
         deliver(service, Placed())
 
 
-def test_an_error_handler_reloads_the_rows_of_a_shared_session(url: str, db: Tx) -> None:
+def test_a_shared_sessions_rows_reload_while_it_is_open_and_stay_readable_afterwards(url: str, db: Tx) -> None:
     class Base(DeclarativeBase):
         pass
 
@@ -187,13 +187,20 @@ def test_an_error_handler_reloads_the_rows_of_a_shared_session(url: str, db: Tx)
         counter = session.get_one(Counter, 1)
         app.register_error_handler(403, lambda _: (str(counter.count), 403))
 
+        once = malote.flask.idempotent(Service("shop", Database(factory)), session=lambda: session)
+        app.post("/replayed")(once(lambda tx: ""))
+
         @app.post("/")
-        @malote.flask.idempotent(Service("shop", Database(factory)), session=lambda: session)
+        @once
         def refuse(tx: Any) -> None:
             db.execute("UPDATE counters SET count = 10")
             flask.abort(403)
 
         assert app.test_client().post("/", headers=new_key()).text == "10"
+        for _ in range(2):
+            session.refresh(counter)
+            app.test_client().post("/replayed", headers={"Idempotency-Key": "counter"})
+    assert counter.count == 10
 
 
 @pytest.mark.parametrize("has_begun", [False, True])
@@ -218,3 +225,13 @@ def test_a_success_after_a_rollback_is_a_usage_error(url: str) -> None:
     app.testing = True
     with pytest.raises(UsageError):
         app.test_client().post("/", headers=new_key())
+
+
+def test_a_shared_session_that_cannot_commit_is_refused_unless_a_test_asks_for_it(url: str, db: Tx) -> None:
+    app, factory = flask.Flask(__name__), sessionmaker(engine_for(url))
+    once = malote.flask.idempotent(Service("shop", Database(factory)), session=lambda: session)
+    app.post("/")(once(lambda tx: ""))
+    with engine_for(url).begin() as connection:
+        for mode, status in [("conditional_savepoint", 500), ("create_savepoint", 200)]:
+            with factory(bind=connection, join_transaction_mode=mode) as session:
+                assert app.test_client().post("/", headers=new_key()).status_code == status

@@ -105,8 +105,10 @@ def has_route_savepoint(database: object) -> bool:
     return getattr(adapter_of(database), "_has_route_savepoint", True)
 
 
-def after_rollback(database: object) -> None:
-    getattr(adapter_of(database), "_after_rollback", lambda: None)()
+def remember_objects(database: object) -> Callable[[], None]:
+    """Returns a function that makes a shared session's objects readable again after a rollback."""
+    adapter = adapter_of(database)
+    return adapter._remember() if hasattr(adapter, "_remember") else lambda: None
 
 
 def reopen(database: AsyncAdapter[Tx], tx: Tx) -> AbstractAsyncContextManager[None]:

@@ -10,11 +10,11 @@ from uuid import UUID
 from ._database import (
     AsyncAdapter,
     Tx,
-    after_rollback,
     finish,
     for_request,
     has_route_savepoint,
     on_session,
+    remember_objects,
     transact,
 )
 from ._errors import UsageError
@@ -112,7 +112,7 @@ async def run_in_slot(
     async def attempt(own: Response | None = None) -> Response | None:
         return await transact(database, None, lambda tx: work(tx, own), commit_if=lambda answer: answer is None)
 
-    has_succeeded = False
+    restore, has_succeeded = remember_objects(database), False
     try:
         if is_safe:
             has_succeeded = is_success(await transact(database, None, run_route, is_success))
@@ -127,4 +127,4 @@ async def run_in_slot(
         return None if refusal.is_failure or refusal.status >= 500 else await attempt(refusal)
     finally:
         if not has_succeeded:
-            after_rollback(database)
+            restore()

@@ -18,7 +18,7 @@ from ._database import ThreadGuard, as_text
 from ._errors import UsageError
 from ._redaction import own_statement
 from ._session_guard import BY_THREAD, guard, refuse_stray_writes, seal, unseal
-from ._session_state import restore_keys
+from ._session_state import remember
 from ._slots import Capacity
 from ._statements import ENDED
 
@@ -27,6 +27,10 @@ if TYPE_CHECKING:
     from sqlalchemy.ext.asyncio import AsyncEngine, AsyncSession
 
 _A_WRITE = table("outbox", schema="malote").update()
+_JOINED = (
+    "the session's connection is already in a transaction, which malote cannot commit; bind the session to the engine, "
+    'or in a test pass join_transaction_mode="create_savepoint"'
+)
 
 
 class _Sessions:
@@ -39,6 +43,7 @@ class _Sessions:
     _connects_eagerly = False
     _is_for_request = False
     _may_commit = False
+    _shares_by_scope = False
     # releasing one would fire the application's after_commit listeners
     _has_route_savepoint = False
 
@@ -74,6 +79,8 @@ class _Sessions:
             # after a rollback, the application's `with session.begin()` would forbid storing the refusal
             session._trans_context_manager = None
         needs_savepoint = is_nested or (self._is_for_request and _joins_outer_transaction(session, bind))
+        if needs_savepoint and not is_nested and self._shared_session and not self._shares_by_scope:
+            raise UsageError(_JOINED)
         transaction = session.begin_nested() if needs_savepoint else session.get_transaction() or session.begin()
         is_private = self._makes_new_sessions and not is_nested and not self._shared_session
         try:
@@ -96,9 +103,8 @@ class _Sessions:
         adapter._is_for_request, adapter._may_commit = True, may_commit
         return adapter
 
-    def _after_rollback(self) -> None:
-        if self._shared_session:
-            restore_keys(_unwrap(self._shared_session))
+    def _remember(self) -> Callable[[], None]:
+        return remember(_unwrap(self._shared_session)) if self._shared_session else lambda: None
 
     async def _resolve(self, given: Any) -> tuple[Any, Any, ThreadGuard]:
         adapter = copy(self)
@@ -110,6 +116,7 @@ class _Sessions:
             return adapter, given, nullcontext
         scope = getattr(proxy.registry, "scopefunc", None)
         if isinstance(self, AsyncDatabase) or (scope and scope() == await asyncio.to_thread(scope)):
+            adapter._shares_by_scope = given is None
             return adapter, proxy(), nullcontext
         if given is not None:
             raise UsageError(BY_THREAD)
