@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 _A_WRITE = table("outbox", schema="malote").update()
 _JOINED = (
     "the session's connection is already in a transaction, which malote cannot commit; bind the session to the engine, "
-    'or in a test pass join_transaction_mode="create_savepoint"'
+    'commit the connection first, or in a test pass join_transaction_mode="create_savepoint"'
 )
 
 
