@@ -46,15 +46,16 @@ async fn rows_of_other_programs_are_read() {
     assert_eq!(envelope(9).key, "behind");
 }
 
-/// Who holds gaps open is told by process, or by the name of a prepared transaction; also where it is in another
-/// database, as no gap is closed before it has ended.
+/// Who holds gaps open is told by process, or by the name of a prepared transaction. Those of other databases hold none.
 #[tokio::test]
 async fn holders_of_gaps_are_named() {
-    let server = servers::Postgres::builder().setting("max_prepared_transactions", "1");
+    let server = servers::Postgres::builder().setting("max_prepared_transactions", "2");
     let Some(server) = server.start_or_skip() else { return };
     let store = migrated(Postgres::builder(server.create_database("store").unwrap())).await;
     let other = migrated(Postgres::builder(server.create_database("other").unwrap())).await;
-    let mut holder = publishing(&other, "a", 1).await;
+    let _bystander = publishing(&other, "a", 1).await;
+    server.psql("other", "BEGIN; CREATE TABLE report (n int); PREPARE TRANSACTION 'report'").unwrap();
+    let mut holder = publishing(&store, "a", 1).await;
     let pid: i32 = sqlx::query_scalar("SELECT pg_backend_pid()").fetch_one(&mut *holder).await.unwrap();
     let insert = "BEGIN; INSERT INTO malote.outbox (type, payload) VALUES ('a.v1', '{}')";
     let mut connection = store.pool().acquire().await.unwrap();

@@ -31,6 +31,7 @@ mod managed;
 mod neighbours;
 mod old_partitions;
 mod order;
+mod other_databases;
 mod plans;
 mod polls;
 mod pooled;
