@@ -1,5 +1,5 @@
--- Who keeps gaps open: the three oldest transactions. A gap is closed once every transaction that had an id before
--- the gap was seen has ended, whatever it writes to, and in whichever database of the server. Each holds a lock on
+-- Who keeps gaps open: the three oldest transactions. A gap is closed once every transaction of this database
+-- that had an id before the gap was seen has ended, whatever it writes to. Each holds a lock on
 -- its id until it ends, a prepared one too (which has no process, so its name is told).
 SELECT holder
   FROM (SELECT DISTINCT ON (l.pid, p.gid) age(l.transactionid) AS age,
@@ -12,6 +12,7 @@ SELECT holder
           LEFT JOIN pg_stat_activity a ON a.pid = l.pid
           LEFT JOIN pg_prepared_xacts p ON l.pid IS NULL AND p.transaction = l.transactionid
          WHERE l.locktype = 'transactionid' AND l.mode = 'ExclusiveLock' AND l.granted AND (l.pid IS NOT NULL OR p.gid IS NOT NULL)
+           AND coalesce(a.datname, p.database, current_database()) = current_database()
          ORDER BY l.pid, p.gid, age(l.transactionid) DESC) AS held
  ORDER BY age DESC
  LIMIT 3

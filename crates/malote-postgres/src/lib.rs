@@ -44,6 +44,7 @@ mod executor;
 mod failover;
 mod flow;
 mod handover;
+mod horizon;
 mod hosts;
 mod idempotency;
 mod identifier;

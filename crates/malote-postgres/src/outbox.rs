@@ -13,11 +13,24 @@ use malote_core::{
     rows::Written,
 };
 use sqlx::{Row as _, postgres::PgRow};
-use std::sync::atomic::Ordering;
+use std::{sync::atomic::Ordering, time::Instant};
 
 impl Inner {
     /// `None` if the anchor does not hold.
     pub(crate) async fn read(&self, window: &Window, anchor: Anchor) -> Result<Option<Read>, StoreError> {
+        if window.gaps.is_empty() {
+            return self.read_snapshot(window, anchor).await;
+        }
+        // before the read, whose snapshot must show the rows of all transactions below the horizon
+        let horizon = self.horizon_if_due(anchor).await;
+        let horizon = horizon.map_err(|error| self.failed("listing running transactions", error))?;
+        let Some(mut read) = self.read_snapshot(window, anchor).await? else { return Ok(None) };
+        self.horizon_schedule().was_read(read.ended_below, Instant::now());
+        read.ended_below = read.ended_below.max(horizon.unwrap_or(0));
+        Ok(Some(read))
+    }
+
+    async fn read_snapshot(&self, window: &Window, anchor: Anchor) -> Result<Option<Read>, StoreError> {
         let read = self.read_window(|query| self.control_query(query), window, anchor);
         read.await.map_err(|error| self.failed("reading the outbox", error))
     }

@@ -57,6 +57,9 @@ impl Inner {
         let saved = self.store_cursor(lease, cursor, lasts, anchor).await;
         let saved = saved.map_err(|error| self.failed(format!("storing the cursor of relay {}", lease.name), error))?;
         self.leads(&lease.name, matches!(saved, SaveOutcome::Kept { .. }).then_some(lasts));
+        if let SaveOutcome::Kept { bound } = saved {
+            self.horizon_schedule().saved(bound);
+        }
         if self.wake.handover.is_check_due() {
             self.check_handover().await;
         }

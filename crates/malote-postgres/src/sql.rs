@@ -339,6 +339,7 @@ statements!(Statements in "":
     read_bounded,
     read_clock,
     read_gaps,
+    read_horizon,
     read_outbox,
     read_published_ends,
     read_tail,

@@ -35,7 +35,7 @@ pub struct Window {
 /// The result of reading a [`Window`] in one statement, and so in one snapshot.
 #[derive(Clone, Debug)]
 pub struct Observation<'a> {
-    /// Every transaction with a smaller id had ended when the snapshot was taken.
+    /// Every transaction of this database with a smaller id had ended when the snapshot was taken.
     pub ended_below: u64,
     /// The positions it showed, ascending.
     pub positions: &'a [i64],

@@ -16,6 +16,11 @@
 //! missing position already had a smaller id by then, which the outbox's column order ensures. The gap closes once a
 //! snapshot in which all transactions below the bound have ended still does not show the row. [`CursorTracker`] tracks
 //! this, and [`SendScheduler`] decides which rows to send now, with an in-flight limit per topic.
+//!
+//! Only transactions of the outbox's database can fill a gap. So a store may take the running transactions of the
+//! read's snapshot, or of an earlier one, and ignore those that it *knows* to be in another database. Every writer
+//! below the lowest remaining id had ended by that snapshot, so the read shows its rows. A later snapshot, or a list of
+//! this database's sessions, would miss a writer that commits just after the read's snapshot.
 
 mod cursor_tracker;
 mod pace;

@@ -39,7 +39,7 @@ pub enum LeaseOutcome {
 /// The result of reading the outbox.
 #[derive(Clone, Debug)]
 pub struct Read {
-    /// Every transaction with a smaller id had ended in the snapshot.
+    /// Every transaction of this database with a smaller id had ended in the snapshot.
     pub ended_below: u64,
     /// The rows by position, ascending.
     pub rows: Vec<Row>,

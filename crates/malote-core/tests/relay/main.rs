@@ -16,9 +16,22 @@ struct Model {
     next_xid: u64,
     next_seq: i64,
     running: Vec<(u64, Vec<i64>)>,
+    /// The running transactions of other databases.
+    foreign: Vec<u64>,
+    horizon: Horizon,
     visible: BTreeSet<i64>,
     /// In the order in which they were committed.
     committed: Vec<Vec<i64>>,
+}
+
+/// The query for the id below which this database's transactions have ended. Anything may happen between its steps.
+#[derive(Default)]
+enum Horizon {
+    #[default]
+    Unknown,
+    /// The running ids, and the next one.
+    Snapshot(Vec<u64>),
+    Known(u64),
 }
 
 impl Model {
@@ -49,8 +62,23 @@ impl Model {
     fn pick(&self, which: usize) -> Option<usize> {
         (!self.running.is_empty()).then(|| which % self.running.len())
     }
+    fn snapshot(&self) -> Vec<u64> {
+        self.running.iter().map(|r| r.0).chain(self.foreign.iter().copied()).chain([self.next_xid + 1]).collect()
+    }
+    /// Takes the query's next step. The view of sessions misses the `hidden` newest ones of other databases.
+    fn query_horizon(&mut self, hidden: usize) {
+        self.horizon = match &self.horizon {
+            Horizon::Snapshot(ids) => {
+                let shown = &self.foreign[..self.foreign.len().saturating_sub(hidden)];
+                let (next, running) = ids.split_last().unwrap();
+                Horizon::Known(*running.iter().filter(|id| !shown.contains(id)).min().unwrap_or(next))
+            }
+            _ => Horizon::Snapshot(self.snapshot()),
+        };
+    }
     fn ended_below(&self) -> u64 {
-        self.running.iter().map(|r| r.0).min().unwrap_or(self.next_xid + 1)
+        let xmin = self.snapshot().into_iter().min().unwrap();
+        if let Horizon::Known(horizon) = self.horizon { xmin.max(horizon) } else { xmin }
     }
     fn show(&self, window: &Window) -> Vec<i64> {
         self.visible
@@ -65,6 +93,9 @@ impl Model {
 #[derive(Clone, Debug)]
 enum Act {
     Begin,
+    BeginForeign,
+    EndForeign,
+    QueryHorizon(usize),
     Write(usize),
     End(usize, bool),
     Read(usize),
@@ -78,6 +109,9 @@ enum Act {
 fn act() -> impl Strategy<Value = Act> {
     prop_oneof![
         2 => Just(Act::Begin),
+        1 => Just(Act::BeginForeign),
+        1 => Just(Act::EndForeign),
+        4 => (0usize..2).prop_map(Act::QueryHorizon),
         4 => (0usize..8).prop_map(Act::Write),
         2 => (0usize..8, prop::bool::weighted(0.7)).prop_map(|(i, c)| Act::End(i, c)),
         4 => (1usize..6).prop_map(Act::Read),
@@ -101,7 +135,7 @@ proptest! {
     #![proptest_config(seeded(400))]
 
     #[test]
-    fn every_committed_row_is_sent_and_no_gap_stays(acts in proptest::collection::vec(act(), 0..120)) {
+    fn every_committed_row_is_sent_and_no_gap_stays(acts in proptest::collection::vec(act(), 0..160)) {
         check_schedule(acts)?;
     }
 }
@@ -111,7 +145,7 @@ proptest! {
 
     #[test]
     #[ignore = "make soak"]
-    fn soak_every_committed_row_is_sent_and_no_gap_stays(acts in proptest::collection::vec(act(), 0..120)) {
+    fn soak_every_committed_row_is_sent_and_no_gap_stays(acts in proptest::collection::vec(act(), 0..160)) {
         check_schedule(acts)?;
     }
 }
@@ -123,6 +157,12 @@ fn check_schedule(acts: Vec<Act>) -> Result<(), TestCaseError> {
     for act in acts {
         match act {
             Act::Begin => db.begin(),
+            Act::BeginForeign => {
+                let xid = db.xid();
+                db.foreign.push(xid);
+            }
+            Act::EndForeign => _ = db.foreign.pop(),
+            Act::QueryHorizon(hidden) => db.query_horizon(hidden),
             Act::Write(i) => db.write(i),
             Act::End(i, commit) => db.end(i, commit),
             Act::Read(limit) => {
@@ -157,7 +197,10 @@ fn check_schedule(acts: Vec<Act>) -> Result<(), TestCaseError> {
     while !db.running.is_empty() {
         db.end(0, true);
     }
+    // the transactions of other databases never end
     for _ in 0..4 {
+        db.horizon = Horizon::Snapshot(db.snapshot());
+        db.query_horizon(0);
         while read(&mut db, &mut tracker, 5, &mut sent, &mut queue) > 0 {}
         tracker.settle(&sorted(std::mem::take(&mut queue)));
         let ticket = tracker.ask_bound();

@@ -182,6 +182,7 @@ impl Builder {
             replanned: Instant::now().into(),
             connect_failure: Default::default(),
             has_large_rows: AtomicBool::default(),
+            horizon_schedule: Default::default(),
             expectations: Expectations::default(),
         }
     }

@@ -14,6 +14,7 @@ use crate::{
     append::AppendStatements,
     connect::ConnectionCutoff,
     control::Control,
+    horizon::HorizonSchedule,
     hosts::ServerRun,
     identifier::Identifier,
     pool::Pool,
@@ -80,6 +81,7 @@ pub(crate) struct Inner {
     pub(crate) replanned: Mutex<Instant>,
     /// Whether the last read had rows far above their share of the byte limit. The next read then sums sizes at once.
     pub(crate) has_large_rows: AtomicBool,
+    pub(crate) horizon_schedule: Mutex<HorizonSchedule>,
     /// Of the flows that begin with what is published here.
     pub(crate) expectations: Expectations,
 }
