@@ -49,6 +49,18 @@ async fn customer(edge: Edge, number: usize) -> String {
     edge.post("/payment", Some(&format!("payment-{number}")), &body, &[202]).await.id()
 }
 
+/// The sender of the payments of [`tenant_load`]. It has no account, so they move no money.
+pub const TENANT: &str = "tenant";
+
+/// Customers whose payments a fault can tell from those of [`load`].
+pub fn tenant_load(system: &System) -> Load<String> {
+    Load::new(system.edge("payment"), tenant_customer)
+}
+
+async fn tenant_customer(edge: Edge, number: usize) -> String {
+    edge.post("/payment", Some(&format!("tenant-{number}")), &body(1, TENANT, "bob"), &[202]).await.id()
+}
+
 /// How many payments have not ended, or have not been notified.
 pub async fn unfinished(system: &System) -> i64 {
     checker::payments::unfinished(&system.backend.databases()).await.expect("the databases are there")

@@ -30,6 +30,7 @@ pub enum Kind {
     FreezeProcess,
     HandlerOutage,
     BadEvents,
+    BadTenant,
     CutConnections,
     KillPostgres,
     FullDisk,
@@ -97,7 +98,7 @@ impl Kind {
         };
         let of_sidecars = [KillSidecar, FreezeSidecar, KillAdmitted, FreezeAdmitted, LateCommit];
         let of_example = match setup {
-            Setup::Kafka | Setup::SharedLog | Setup::SeparateLog => Vec::new(),
+            Setup::Kafka | Setup::SharedLog | Setup::SeparateLog => vec![BadTenant],
             Setup::Polyglot => of_sidecars.to_vec(),
             Setup::Purchase | Setup::PurchaseOnKafka => [&of_sidecars[..], &Self::OF_PURCHASE].concat(),
         };
@@ -140,6 +141,7 @@ impl Gate {
             Kind::FreezeProcess => return self.stop_process(Fault::Freeze(service)).await,
             Kind::HandlerOutage => return self.fail_handler().await,
             Kind::BadEvents => return self.send_bad_events().await,
+            Kind::BadTenant => return Box::pin(self.fail_tenant()).await,
             Kind::FullDisk => return self.fill_disk(service).await,
             Kind::LostSequence => return self.lose_sequence(reader).await,
             Kind::Restore => return self.restore(reader).await,

@@ -37,10 +37,12 @@ const LOOK_AFTER: Duration = Duration::from_secs(3);
 pub const STALL_LIMIT: Duration = Duration::from_secs(120);
 /// How long `status --check` may take to report harm that is already done.
 const ALARM_LIMIT: Duration = Duration::from_secs(15);
-const POLL: Duration = Duration::from_millis(700);
+pub const POLL: Duration = Duration::from_millis(700);
 
 pub struct Gate {
-    payments: Load<String>,
+    pub payments: Load<String>,
+    /// Those of the bad tenant.
+    pub tenant_payments: Load<String>,
     orders: Load<orders::Order>,
     large_orders: Load<orders::Order>,
     /// The orders that a fault has placed itself.
@@ -105,6 +107,7 @@ impl Gate {
         postgres.replicate();
         Some(Self {
             payments: payments::load(&system),
+            tenant_payments: payments::tenant_load(&system),
             orders: orders::plain_load(&system),
             stock: orders::fill_stock(&system, 1_000_000).await,
             large_orders: orders::large_load(&system),
@@ -133,6 +136,9 @@ impl Gate {
         }
         let target = Box::pin(self.inflict(kind)).await;
         let ended = Instant::now();
+        if kind == Kind::BadTenant {
+            Box::pin(self.until_tenant_recovers()).await;
+        }
         match Box::pin(self.recover(kind)).await {
             Ok(whole) => self.report.recovered(kind, target, whole - ended),
             Err(open) => self.report.violations.push(format!("no recovery from {kind:?} {target}: {open:#?}")),
@@ -282,7 +288,8 @@ impl Gate {
         let published = self.system.backend.topics().await;
         self.events.duplicates = published.duplicates;
         self.events.first.extend(published.first);
-        let (system, payments, orders) = (&self.system, self.payments.served(), self.all_orders());
+        let payments = [self.payments.served(), self.tenant_payments.served()].concat();
+        let (system, orders) = (&self.system, self.all_orders());
         self.report.signals = orders::signals(system).await;
         let books = checker::payments::Snapshot::read(&system.backend.databases()).await.expect("databases");
         let violations = &mut self.report.violations;

@@ -4,7 +4,7 @@ use crate::gate::Gate;
 use malote_testkit::wait::wait_until;
 
 /// Fails the writes that mention a text in the table `failing`.
-const FAIL: &str = "CREATE TABLE IF NOT EXISTS public.failing (text text);
+pub const FAIL: &str = "CREATE TABLE IF NOT EXISTS public.failing (text text);
     CREATE OR REPLACE FUNCTION public.fail() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
         IF EXISTS (SELECT FROM public.failing WHERE strpos(NEW::text, text) > 0) THEN
             RAISE USING ERRCODE = 'system_error', MESSAGE = 'the provider is down';
@@ -12,7 +12,7 @@ const FAIL: &str = "CREATE TABLE IF NOT EXISTS public.failing (text text);
         RETURN NEW;
     END$$;
     CREATE OR REPLACE TRIGGER fail BEFORE INSERT ON {table} FOR EACH ROW EXECUTE FUNCTION public.fail();
-    INSERT INTO public.failing VALUES ('')";
+    INSERT INTO public.failing VALUES ('{text}')";
 const SUSPENDED: &str = "SELECT count(*) FROM malote.parked WHERE class = 'suspended'";
 const ARRIVED: &str = "SELECT count(*) FROM malote.inbox";
 const DECIDED: &str = "SELECT count(*) FROM decisions";
@@ -46,7 +46,7 @@ impl Gate {
     /// Returns the service's database.
     async fn open_breaker(&mut self, service: &str, table: &str) -> String {
         let database = self.system.backend.database(service);
-        self.postgres.sql(&database, &FAIL.replace("{table}", table));
+        self.postgres.sql(&database, &FAIL.replace("{table}", table).replace("{text}", ""));
         for _ in 0..BURSTS {
             self.burst().await;
         }

@@ -2,6 +2,7 @@
 //! by itself or after the repair that `malote verify` or `malote status` names.
 #![allow(missing_docs)]
 
+mod bad_tenant;
 mod faults;
 mod gate;
 mod handlers;
@@ -83,7 +84,7 @@ mod own_broker {
                 deck.clone_from(&kinds);
                 dice.shuffle(&mut deck);
                 // first, because a run may end before the deck does
-                deck.sort_by_key(|kind| Kind::OF_PURCHASE.contains(kind));
+                deck.sort_by_key(|kind| Kind::OF_PURCHASE.contains(kind) || *kind == Kind::BadTenant);
             }
             let end = *end.get_or_insert_with(|| Instant::now() + Duration::from_secs(minutes * 60));
             deck.pop().filter(|_| minutes == 0 || Instant::now() < end)

@@ -1,22 +1,26 @@
 //! What a run of the gate prints.
 
 use crate::faults::Kind;
-use checker::orders::Arrival;
+use checker::{orders::Arrival, payments::MAX_HEALTHY_DELAY};
 use std::{collections::BTreeMap, time::Duration};
 
 const SHOWN_VIOLATIONS: usize = 20;
 
+#[derive(Default)]
 pub struct Report {
     seed: u64,
     /// From the end of each fault until no work was left.
     recoveries: BTreeMap<Kind, Vec<Duration>>,
     pub signals: BTreeMap<Arrival, usize>,
+    /// How many payments of the bad tenant have failed, and how long the others waited meanwhile.
+    pub failing_payments: usize,
+    pub healthy_delays: Vec<Duration>,
     pub violations: Vec<String>,
 }
 
 impl Report {
     pub fn new(seed: u64) -> Self {
-        Self { seed, recoveries: BTreeMap::new(), signals: BTreeMap::new(), violations: Vec::new() }
+        Self { seed, ..Self::default() }
     }
 
     pub fn recovered(&mut self, kind: Kind, target: &str, took: Duration) {
@@ -34,6 +38,15 @@ impl Report {
         let arrivals = [Arrival::Early, Arrival::OnTime, Arrival::Late, Arrival::Repeated];
         let [early, on_time, late, repeated] = arrivals.map(|arrival| self.signals.get(&arrival).copied().unwrap_or(0));
         println!("\nsignals in the histories: {early} early, {on_time} on time, {late} late, {repeated} repeated");
+        self.healthy_delays.sort();
+        if let Some(longest) = self.healthy_delays.last() {
+            let (healthy, failing) = (self.healthy_delays.len(), self.failing_payments);
+            let median = self.healthy_delays[healthy / 2];
+            println!(
+                "delay of {healthy} healthy payments among {failing} of a bad tenant: \
+                 median {median:.1?}, longest {longest:.1?}, bound {MAX_HEALTHY_DELAY:?}"
+            );
+        }
         println!("reported and repaired: {reported:?}");
         self.violations.iter().take(SHOWN_VIOLATIONS).for_each(|violation| println!("VIOLATION: {violation}"));
         let (faults, violations) = (self.recoveries.values().flatten().count(), self.violations.len());

@@ -1,5 +1,6 @@
 //! The invariants of the payment services.
 
+mod delays;
 mod snapshot;
 
 use crate::{
@@ -8,6 +9,7 @@ use crate::{
 };
 use std::collections::BTreeMap;
 
+pub use delays::{Delays, MAX_HEALTHY_DELAY};
 pub use snapshot::{Snapshot, pending_work, unfinished};
 
 /// Any payment that waits for a killed service may become overdue; the event causes no other.
