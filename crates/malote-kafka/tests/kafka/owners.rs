@@ -1,11 +1,12 @@
 //! Partitions without an owner, and offsets that the broker rejects.
 
 use crate::common::*;
-use malote_core::Transport;
+use malote_core::{RecordOffset, Transport};
 use malote_testkit::servers;
 use rdkafka::{
     Offset, TopicPartitionList,
     admin::{AdminOptions, NewPartitions},
+    mocking::MockCluster,
 };
 use std::time::Duration;
 
@@ -58,4 +59,31 @@ async fn a_tracked_member_skips_nothing_by_itself() {
     control.start(&[(after, 7)]).await.unwrap();
     assert_eq!(read(&mut member, 1).await[0].place.offset, 7);
     member.close().await;
+}
+
+/// Acknowledgements come faster than the broker answers their commits. A mock, because a real broker cannot be slowed.
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_commits_cost_no_membership_in_a_rebalance() {
+    let (mock, topics) = (MockCluster::new(1).unwrap(), ["t".to_owned()]);
+    mock.create_topic("t", 3, 1).unwrap();
+    let kafka = builder(&mock.bootstrap_servers()).set("session.timeout.ms", "6000").connect().unwrap();
+    let (mut first, control) = kafka.subscribe_tracked("slow", &topics).await.unwrap();
+    let control = control.unwrap();
+    let assigned = wait_until("it has all partitions", async || control.status().waiting, |all| all.len() == 3).await;
+    // the assignor moves the first partition
+    let assignment = assigned.iter().find(|at| at.partition == 2).unwrap().assignment;
+    mock.broker_round_trip_time(1, Duration::from_millis(200)).unwrap();
+
+    let (_second, other) = kafka.subscribe_tracked("slow", &topics).await.unwrap();
+    let other = other.unwrap();
+    let acknowledge = async {
+        let (mut pace, mut offset) = (tokio::time::interval(Duration::from_millis(10)), 0);
+        while other.status().waiting.is_empty() {
+            offset += 1;
+            first.acknowledge(&[RecordOffset { topic: "t".into(), partition: 2, offset, assignment }]).await.unwrap();
+            pace.tick().await;
+        }
+    };
+    soon("the second member's share", acknowledge).await;
+    assert_eq!(other.status().waiting.len(), 1, "the first member was expelled");
 }
