@@ -32,6 +32,8 @@ pub(super) struct GroupContext {
     pub(super) events: Events,
     /// The consumer that this is the context of.
     pub(super) consumer: OnceLock<Weak<BaseConsumer<GroupContext>>>,
+    /// Held from choosing the offsets of a commit until its end, so that none overtakes another.
+    pub(super) committing: Mutex<()>,
     queues: Mutex<PartitionQueues>,
     /// The number of assignments received, including empty ones.
     assignments: AtomicU32,
@@ -41,8 +43,8 @@ pub(super) struct GroupContext {
 impl GroupContext {
     /// `thread` is woken when a partition has records.
     pub(super) fn new(group: String, shared_state: Arc<SharedState>, thread: Thread, events: Events) -> Self {
-        let (limiter, consumer, queues, assignments) = Default::default();
-        Self { group, shared_state, limiter, events, consumer, queues, assignments, thread }
+        let (limiter, consumer, committing, queues, assignments) = Default::default();
+        Self { group, shared_state, limiter, events, consumer, committing, queues, assignments, thread }
     }
 
     pub(super) fn assignments(&self) -> u32 {
@@ -75,6 +77,8 @@ impl GroupContext {
     /// What was acknowledged is committed while the partitions are still ours; then they are forgotten. Returns those
     /// that the client was fetching.
     fn revoked(&self, consumer: &BaseConsumer<Self>, list: &TopicPartitionList) -> TopicPartitionList {
+        let is_lost = consumer.assignment_lost();
+        let _committing = (!is_lost).then(|| lock(&self.committing));
         let (mut due, mut fetched) = (Vec::new(), TopicPartitionList::new());
         for element in list.elements() {
             let at = (element.topic().to_owned(), element.partition());
@@ -85,7 +89,7 @@ impl GroupContext {
             }
             due.extend(self.shared_state.revoke(&at).map(|offset| (at, offset)));
         }
-        if consumer.assignment_lost() {
+        if is_lost {
             self.shared_state.set_membership(Membership::Lost);
         } else if !due.is_empty()
             && let Err(error) = consumer.commit(&self.commits(&due), CommitMode::Sync)
@@ -134,12 +138,6 @@ impl ConsumerContext for GroupContext {
 
 impl ClientContext for GroupContext {
     fn log(&self, level: RDKafkaLogLevel, facility: &str, text: &str) {
-        // The only report of a failed asynchronous commit: rust-rdkafka registers no commit callback with librdkafka. Its list
-        // of partitions may be truncated, so all are committed again.
-        if facility == "COMMITFAIL" {
-            let assigned = Vec::from_iter(self.queues().keys().cloned());
-            self.shared_state.undo(assigned.into_iter());
-        }
         let announced = self.events.on_log(&self.limiter, level, facility, text);
         if let Some((topic, id)) = announced.filter(|_| self.shared_state.tracked) {
             self.shared_state.observe_topic_id(topic, &id);

@@ -1,7 +1,7 @@
 //! The thread that owns the client.
 //!
 //! ```text
-//!   client ──▶ main queue: rebalances, commits, errors ───▶ served at every wake, always
+//!   client ──▶ main queue: rebalances, errors ────────────▶ served at every wake, always
 //!          └─▶ a queue per partition: records ────────────▶ read while the buffer has room
 //! ```
 //!
@@ -10,6 +10,7 @@
 //! instead would throw those away and read them again.
 
 use super::{
+    committer,
     context::{GroupContext, offsets},
     events::Events,
     lost_records,
@@ -20,7 +21,7 @@ use crate::config::Credentials;
 use malote_core::{Delivery, RawRecord, RecordOffset};
 use rdkafka::{
     ClientConfig, Message, Offset,
-    consumer::{BaseConsumer, CommitMode, Consumer, base_consumer::PartitionQueue},
+    consumer::{BaseConsumer, Consumer, base_consumer::PartitionQueue},
     error::{KafkaError, RDKafkaErrorCode},
     message::{BorrowedMessage, Headers},
 };
@@ -29,6 +30,7 @@ use std::{
     sync::{
         Arc,
         atomic::{AtomicBool, Ordering::SeqCst},
+        mpsc,
     },
     thread::{self, Thread},
     time::{Duration, Instant},
@@ -124,31 +126,38 @@ fn join(
     Ok(consumer)
 }
 
-fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, mut unowned: UnassignedWatch) {
-    let (mut committed, mut positioned, mut turn) = (Instant::now(), Instant::now(), 0);
-    while !stop.load(SeqCst) {
-        serve_events(&consumer);
-        start_partitions(&consumer);
-        let more = read(&consumer, &mut turn);
-        consumer.context().shared_state.announce();
-        if committed.elapsed() >= commit_every {
-            commit(&consumer, CommitMode::Async);
-            committed = Instant::now();
+fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, unowned: UnassignedWatch) {
+    let client = &consumer;
+    thread::scope(|scope| {
+        let (_serving, ended) = mpsc::channel();
+        let commit = move || committer::run(client, commit_every, &ended);
+        match thread::Builder::new().name("malote-kafka-ack".into()).spawn_scoped(scope, commit) {
+            Ok(_) => poll_until_stopped(client, stop, unowned),
+            Err(error) => client.context().shared_state.fail(format!("starting the thread for commits: {error}")),
         }
-        if consumer.context().shared_state.tracked && positioned.elapsed() >= POSITIONS_EVERY {
-            note_positions(&consumer);
-            positioned = Instant::now();
-        }
-        unowned.check(&consumer);
-        if !more {
-            thread::park_timeout(EVERY);
-        }
-    }
-    commit(&consumer, CommitMode::Sync);
+    });
     // they hold the consumer, which leaves the group when the last of its holders lets it go
     let queues = std::mem::take(&mut *consumer.context().queues());
     drop(queues);
     drop(consumer);
+}
+
+fn poll_until_stopped(consumer: &GroupClient, stop: &AtomicBool, mut unowned: UnassignedWatch) {
+    let (context, mut positioned, mut turn) = (consumer.context(), Instant::now(), 0);
+    while !stop.load(SeqCst) {
+        serve_events(consumer);
+        start_partitions(consumer);
+        let more = read(consumer, &mut turn);
+        context.shared_state.announce();
+        if context.shared_state.tracked && positioned.elapsed() >= POSITIONS_EVERY {
+            note_positions(consumer);
+            positioned = Instant::now();
+        }
+        unowned.check(consumer);
+        if !more {
+            thread::park_timeout(EVERY);
+        }
+    }
 }
 
 fn serve_events(consumer: &GroupClient) {
@@ -268,18 +277,6 @@ fn report(consumer: &GroupClient, error: &KafkaError) {
     match error {
         KafkaError::MessageConsumptionFatal(code) => consumer.context().shared_state.fail(code.to_string()),
         error => consumer.context().limiter.warn("receiving", format_args!("{error}")),
-    }
-}
-
-fn commit(consumer: &GroupClient, mode: CommitMode) {
-    let context = consumer.context();
-    let due = context.shared_state.due();
-    if due.is_empty() {
-        return;
-    }
-    if let Err(error) = consumer.commit(&context.commits(&due), mode) {
-        context.limiter.warn("commit", format_args!("{error}; it is tried again"));
-        context.shared_state.undo(due.into_iter().map(|(at, _)| at));
     }
 }
 

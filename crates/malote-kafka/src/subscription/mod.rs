@@ -4,6 +4,7 @@
 //! see [`member`]. What it reads waits in a bounded buffer. When that is full, records stay in the
 //! client's own queues, which are bounded too, and the broker is asked for no more.
 
+mod committer;
 mod context;
 mod control;
 mod events;
@@ -98,7 +99,7 @@ impl Subscription for KafkaSubscription {
     }
 
     fn acknowledge<'a>(&'a mut self, handled: &'a [RecordOffset]) -> BoxFuture<'a, Result<(), TransportError>> {
-        // the member's thread commits them with its next look
+        // the committer's thread commits them
         self.shared_state.acknowledge(handled);
         Box::pin(std::future::ready(Ok(())))
     }
