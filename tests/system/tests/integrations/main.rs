@@ -7,6 +7,7 @@ mod alarms;
 mod existing_service;
 mod failover;
 mod kafka;
+mod moves;
 mod runbooks;
 mod standby;
 mod telemetry;
