@@ -54,3 +54,23 @@ async fn a_locked_duplicate_delays_no_other_key() {
     scene.ping_keys(2..3).await;
     assert_eq!(scene.handle(200).await, 2);
 }
+
+/// The first sidecar has checked the backlog ahead, and its only slot stays in use.
+#[tokio::test(flavor = "multi_thread")]
+async fn requests_that_wait_for_a_slot_are_handed_over() {
+    const KEYS: i64 = 40;
+    let Some(mut scene) = Scene::start(&["--concurrency", "1"]).await else { return };
+    scene.ping_keys(0..KEYS).await;
+    let running = scene.next().await;
+    scene.until_rows("SELECT topic FROM malote.custody", 4).await;
+    scene.add_sidecar("second");
+    let mut delivered = vec![running.n(), scene.handle(200).await];
+    scene.admit(&running).await.unwrap().commit().await.unwrap();
+    running.answer(200, &[]);
+    for _ in 2..KEYS {
+        delivered.push(scene.handle(200).await);
+    }
+    delivered.sort_unstable();
+    assert_eq!(delivered, Vec::from_iter(0..KEYS));
+    assert!(!scene.fleet.logs().contains("did not stop cleanly"));
+}

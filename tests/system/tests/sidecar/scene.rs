@@ -29,6 +29,7 @@ pub struct Scene {
     pub db: PgPool,
     pub url: String,
     port: Port,
+    options: Vec<String>,
     calls: (mpsc::UnboundedSender<Call>, mpsc::UnboundedReceiver<Call>),
     server: Option<(CancellationToken, JoinHandle<()>)>,
     pub folder: tempfile::TempDir,
@@ -76,7 +77,6 @@ impl Scene {
     /// `settings` follow the service's store in `malote.toml`.
     pub async fn start_with(options: &[&str], settings: Option<&str>) -> Option<Self> {
         let (url, logs, port) = (migrated_database().await?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
-        let (to, store) = (format!("http://127.0.0.1:{}/events", port.number()), url.clone());
         let mut options = Vec::from_iter(options.iter().map(|option| (*option).to_owned()));
         for (unless, more) in [("--at-least-once", "--command do --command undo"), ("--timeout", "--timeout 1h")] {
             if !options.iter().any(|option| option == unless) {
@@ -88,17 +88,25 @@ impl Scene {
             std::fs::write(folder.join("malote.toml"), format!("[services.app]\nstore = '{url}'\n{settings}")).unwrap();
         }
         let (db, fleet) = (PgPool::connect(&url).await.unwrap(), Fleet::new(logs.path()));
-        let mut scene = Self { fleet, db, url, port, calls: mpsc::unbounded_channel(), server: None, folder: logs };
+        let mut scene =
+            Self { fleet, db, url, port, options, calls: mpsc::unbounded_channel(), server: None, folder: logs };
         scene.listen().await;
-        scene.fleet.add("sidecar", "/ready", move |http| {
+        scene.add_sidecar("sidecar");
+        scene.fleet.ready(0).await;
+        Some(scene)
+    }
+
+    /// Starts a replica. All share the endpoint.
+    pub fn add_sidecar(&mut self, name: &str) {
+        let (to, store) = (format!("http://127.0.0.1:{}/events", self.port.number()), self.url.clone());
+        let (options, folder) = (self.options.clone(), self.folder.path().to_owned());
+        self.fleet.add(name, "/ready", move |http| {
             let mut command = Command::new(system_tests::program("malote"));
             command.args(["sidecar", "--service", "app", "--type", "ping", "--to", &to, "--http", http]);
             command.args(["--store", &store, "--transport", &store]).args(&options).current_dir(&folder);
             command.env("MALOTE_TEST_TIMING", "quick");
             command
         });
-        scene.fleet.ready(0).await;
-        Some(scene)
     }
 
     /// Kills the sidecar, and expires its leases, so that a restart need not wait for them.

@@ -16,7 +16,18 @@ use malote_testkit::{
 };
 use std::{sync::Arc, time::Duration};
 
-on_each_store!(what_another_process_parked_is_not_passed);
+on_each_store!(what_another_process_parked_is_not_passed, a_hand_over_waits_only_for_running_calls);
+
+async fn a_hand_over_waits_only_for_running_calls<S: TestStore>(_: S) {
+    // one of any three partitions moves, and one stays
+    for busy in 0..3 {
+        for stops_early in [false, true] {
+            let store = S::fresh("caller").await.unwrap();
+            let calls = Box::pin(scenarios::hand_over::scale_out(store, log().await, busy, stops_early)).await;
+            assert_eq!(calls, 1, "the running call was repeated");
+        }
+    }
+}
 
 /// A log of two partitions, which are handed over at once.
 async fn log_of_two() -> Arc<dyn Transport> {

@@ -6,7 +6,7 @@ mod outage;
 mod prefixed;
 mod topics;
 
-use crate::common::scenarios::{killed, kills, rollout};
+use crate::common::scenarios::{hand_over, killed, kills, rollout};
 use malote::{Transport, kafka::Kafka, postgres::Postgres, sqlite::Sqlite};
 use malote_testkit::{
     child::{self, ChildProcess},
@@ -65,4 +65,12 @@ async fn what_only_the_new_release_handles_waits_for_it_on_kafka() {
     let kafka = connect(&bootstrap, &servers::unique("releases"), 8);
     let Some(rollout) = rollout::Rollout::<Sqlite>::on(kafka).await else { return };
     rollout::what_only_the_new_release_handles_waits_for_it(rollout).await;
+}
+
+/// On a slow machine the held call may outlast the hand-over's limit, so only the others are counted.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hand_over_repeats_no_waiting_call_on_kafka() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let store = <Sqlite as crate::common::TestStore>::fresh("caller").await.unwrap();
+    Box::pin(hand_over::scale_out(store, connect(&bootstrap, &servers::unique("scale"), 4), 0, false)).await;
 }
