@@ -36,6 +36,9 @@ pub trait PartitionControl: Send + Sync {
     fn start<'a>(&'a self, starts: &'a [(PartitionState, i64)]) -> BoxFuture<'a, Result<(), TransportError>>;
     /// Whether the member still has a partition under this assignment.
     fn owns(&self, topic: &str, partition: i32, assignment: u64) -> bool;
+    /// Gives up partitions that were [leaving](MemberStatus::leaving). The consumer has dropped their unacknowledged records, so
+    /// one that stays after all delivers those again. Revoked partitions are ignored.
+    fn release(&self, partitions: &[AssignedPartition]);
 }
 
 /// The state of a group member.
@@ -45,6 +48,8 @@ pub struct MemberStatus {
     pub membership: Membership,
     /// The partitions that wait for their start: new ones, and those whose next offset is no longer in the log.
     pub waiting: Vec<AssignedPartition>,
+    /// The partitions that move to another member once they are [released](PartitionControl::release), or after a time limit.
+    pub leaving: Vec<AssignedPartition>,
     /// For partitions that end in offsets without a record, such as transaction markers: the last of these, to be
     /// acknowledged like a record. All earlier records are acknowledged.
     pub trailing: Vec<RecordOffset>,
@@ -75,6 +80,23 @@ pub struct AssignedPartition {
     pub assignment: u64,
     /// Whether the broker rejected the offset at which the member was reading.
     pub rejected: bool,
+}
+
+impl AssignedPartition {
+    /// The partition and assignment of a record.
+    pub fn of(record: &RecordOffset) -> Self {
+        Self {
+            topic: record.topic.clone(),
+            partition: record.partition,
+            assignment: record.assignment,
+            rejected: false,
+        }
+    }
+
+    /// Whether a record was delivered under this assignment.
+    pub fn contains(&self, record: &RecordOffset) -> bool {
+        self.partition == record.partition && self.assignment == record.assignment && self.topic == record.topic
+    }
 }
 
 /// What the transport knows of a partition.

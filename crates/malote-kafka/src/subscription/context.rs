@@ -10,7 +10,7 @@ use rdkafka::{
     ClientContext, Offset, TopicPartitionList,
     config::RDKafkaLogLevel,
     consumer::{BaseConsumer, CommitMode, Consumer, ConsumerContext, base_consumer::PartitionQueue},
-    error::{KafkaError, RDKafkaErrorCode},
+    error::{KafkaError, KafkaResult, RDKafkaErrorCode},
     types::RDKafkaRespErr,
 };
 use std::{
@@ -20,7 +20,12 @@ use std::{
         atomic::{AtomicU32, Ordering::Relaxed},
     },
     thread::Thread,
+    time::{Duration, Instant},
 };
+
+/// How long a revoke waits for running calls. It is short, because the client fetches no partition meanwhile, and the group
+/// cannot rebalance.
+pub(super) const HANDOVER: Duration = Duration::from_secs(5);
 
 /// The queues of the partitions that are assigned.
 pub(super) type PartitionQueues = HashMap<TopicPartition, Arc<PartitionQueue<GroupContext>>>;
@@ -35,6 +40,8 @@ pub(super) struct GroupContext {
     /// Held from choosing the offsets of a commit until its end, so that none overtakes another.
     pub(super) committing: Mutex<()>,
     queues: Mutex<PartitionQueues>,
+    /// The revoke that the client has no answer to yet, and when it came.
+    revoking: Mutex<Option<(Vec<TopicPartition>, Instant)>>,
     /// The number of assignments received, including empty ones.
     assignments: AtomicU32,
     thread: Thread,
@@ -43,8 +50,8 @@ pub(super) struct GroupContext {
 impl GroupContext {
     /// `thread` is woken when a partition has records.
     pub(super) fn new(group: String, shared_state: Arc<SharedState>, thread: Thread, events: Events) -> Self {
-        let (limiter, consumer, committing, queues, assignments) = Default::default();
-        Self { group, shared_state, limiter, events, consumer, committing, queues, assignments, thread }
+        let (limiter, consumer, committing, queues, revoking, assignments) = Default::default();
+        Self { group, shared_state, limiter, events, consumer, committing, queues, revoking, assignments, thread }
     }
 
     pub(super) fn assignments(&self) -> u32 {
@@ -74,14 +81,52 @@ impl GroupContext {
         if self.shared_state.tracked { TopicPartitionList::new() } else { list.clone() }
     }
 
+    /// Defers the answer to a revoke while the consumer uses its partitions. The client keeps sending heartbeats.
+    fn begin_revoke(&self, consumer: &BaseConsumer<Self>, list: &TopicPartitionList) {
+        let partitions: Vec<_> = list.elements().iter().map(|at| (at.topic().to_owned(), at.partition())).collect();
+        self.shared_state.begin_leaving(&partitions);
+        *lock(&self.revoking) = Some((partitions, Instant::now()));
+        let is_closing = self.consumer.get().is_none_or(|client| client.strong_count() == 0);
+        if is_closing || consumer.assignment_lost() || !self.shared_state.awaits_release() {
+            self.finish_revoke(consumer);
+        }
+    }
+
+    /// Answers a pending revoke if it is due. Returns whether one is still pending.
+    pub(super) fn poll_revoke(&self, consumer: &BaseConsumer<Self>) -> bool {
+        let Some(waited) = lock(&self.revoking).as_ref().map(|(_, since)| since.elapsed()) else { return false };
+        if self.shared_state.awaits_release() {
+            if waited < HANDOVER {
+                return true;
+            }
+            self.limiter.warn(
+                "hand-over",
+                format_args!("calls or transactions outlast {HANDOVER:?}; the next owner may repeat them"),
+            );
+        }
+        self.finish_revoke(consumer);
+        false
+    }
+
+    /// Answers a pending revoke now.
+    pub(super) fn finish_revoke(&self, consumer: &BaseConsumer<Self>) {
+        let Some((partitions, _)) = lock(&self.revoking).take() else { return };
+        self.check_answer(consumer.incremental_unassign(&self.revoked(consumer, partitions)));
+    }
+
+    fn check_answer(&self, answered: KafkaResult<()>) {
+        if let Err(error) = answered {
+            self.shared_state.fail(format!("rebalancing: {error}"));
+        }
+    }
+
     /// What was acknowledged is committed while the partitions are still ours; then they are forgotten. Returns those
     /// that the client was fetching.
-    fn revoked(&self, consumer: &BaseConsumer<Self>, list: &TopicPartitionList) -> TopicPartitionList {
+    fn revoked(&self, consumer: &BaseConsumer<Self>, partitions: Vec<TopicPartition>) -> TopicPartitionList {
         let is_lost = consumer.assignment_lost();
         let _committing = (!is_lost).then(|| lock(&self.committing));
         let (mut due, mut fetched) = (Vec::new(), TopicPartitionList::new());
-        for element in list.elements() {
-            let at = (element.topic().to_owned(), element.partition());
+        for at in partitions {
             let queue = self.queues().remove(&at);
             drop(queue);
             if self.shared_state.is_reading(&at) {
@@ -126,12 +171,12 @@ impl ConsumerContext for GroupContext {
     /// partitions that it fetches, so these can be added later.
     fn rebalance(&self, consumer: &BaseConsumer<Self>, event: RDKafkaRespErr, list: &mut TopicPartitionList) {
         self.events.count();
-        let answered = match event {
-            RDKafkaRespErr::RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS => consumer.incremental_assign(&self.assigned(list)),
-            _ => consumer.incremental_unassign(&self.revoked(consumer, list)),
-        };
-        if let Err(error) = answered {
-            self.shared_state.fail(format!("rebalancing: {error}"));
+        self.finish_revoke(consumer);
+        match event {
+            RDKafkaRespErr::RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS => {
+                self.check_answer(consumer.incremental_assign(&self.assigned(list)));
+            }
+            _ => self.begin_revoke(consumer, list),
         }
     }
 }

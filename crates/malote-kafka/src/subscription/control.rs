@@ -45,6 +45,11 @@ impl PartitionControl for Control {
         Box::pin(std::future::ready(Ok(())))
     }
 
+    fn release(&self, partitions: &[AssignedPartition]) {
+        self.shared_state.release(partitions);
+        self.member.unpark();
+    }
+
     fn owns(&self, topic: &str, partition: i32, assignment: u64) -> bool {
         self.shared_state.owns(&(topic.to_owned(), partition), assignment)
     }

@@ -136,6 +136,7 @@ fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, unown
             Err(error) => client.context().shared_state.fail(format!("starting the thread for commits: {error}")),
         }
     });
+    consumer.context().finish_revoke(&consumer);
     // they hold the consumer, which leaves the group when the last of its holders lets it go
     let queues = std::mem::take(&mut *consumer.context().queues());
     drop(queues);
@@ -145,7 +146,13 @@ fn serve(consumer: GroupClient, stop: &AtomicBool, commit_every: Duration, unown
 fn poll_until_stopped(consumer: &GroupClient, stop: &AtomicBool, mut unowned: UnassignedWatch) {
     let (context, mut positioned, mut turn) = (consumer.context(), Instant::now(), 0);
     while !stop.load(SeqCst) {
+        // before the events, because the answer causes another
+        let is_revoking = context.poll_revoke(consumer);
         serve_events(consumer);
+        if is_revoking {
+            thread::park_timeout(EVERY);
+            continue;
+        }
         start_partitions(consumer);
         let more = read(consumer, &mut turn);
         context.shared_state.announce();
@@ -186,6 +193,8 @@ fn start_partitions(consumer: &GroupClient) {
 /// Stops a partition whose offset is not in the log, until the consumer starts it again.
 fn stop_partition(consumer: &GroupClient, at: &TopicPartition) {
     note_positions(consumer);
+    // the client would take the call below for the answer
+    consumer.context().finish_revoke(consumer);
     let shared_state = &consumer.context().shared_state;
     if shared_state.reject(at)
         && let Err(error) = consumer.incremental_unassign(&offsets(&[(at.clone(), 0)]))

@@ -6,7 +6,7 @@
 //! So every member checks, after each assignment and periodically, that all partitions of its topics have an owner. If
 //! one stays without, the member leaves and rejoins to force a rebalance. The query blocks, so it has its own thread.
 
-use super::context::GroupContext;
+use super::context::{GroupContext, HANDOVER};
 use crate::{
     log::LoggingContext,
     owners::{self, Ownership},
@@ -29,7 +29,7 @@ use std::{
 const SHORTEST: Duration = Duration::from_secs(1);
 /// The interval between checks otherwise.
 const LONGEST: Duration = Duration::from_secs(30);
-/// A live member triggers the second rebalance at once, so after this many checks none will.
+/// A live member triggers the second rebalance within [`HANDOVER`], so after that time and this many checks none will.
 const CHECKS: u32 = 3;
 
 type Owners = KafkaResult<Option<Ownership>>;
@@ -69,7 +69,7 @@ impl UnassignedWatch {
             Ok(Some(0)) => (self.seen, self.interval, wait) = (0, SHORTEST, LONGEST),
             Ok(Some(unowned)) => {
                 self.seen += 1;
-                if self.seen >= CHECKS {
+                if self.seen >= CHECKS && self.interval * (self.seen - 1) > HANDOVER {
                     self.rejoin(consumer, unowned);
                 }
             }

@@ -20,7 +20,8 @@ impl PartitionControl for Control {
     fn status(&self) -> MemberStatus {
         // an expired member rejoins in the same step in which it notices
         let membership = internal::Membership::Joined;
-        MemberStatus { membership, waiting: self.member.state().unstarted(), ..MemberStatus::default() }
+        let state = self.member.state();
+        MemberStatus { membership, waiting: state.unstarted(), leaving: state.leaving(), ..MemberStatus::default() }
     }
 
     fn changed(&self) -> BoxFuture<'_, ()> {
@@ -72,6 +73,12 @@ impl PartitionControl for Control {
             self.inner.members.wake_reader(std::slice::from_ref(&self.member));
             started.map_err(|e| TransportError::transient(format!("starting in group {:?}", self.member.group), e))
         })
+    }
+
+    fn release(&self, partitions: &[AssignedPartition]) {
+        // the writer transfers them at its next poll
+        self.member.state().release(partitions);
+        self.inner.members.wake_reader(std::slice::from_ref(&self.member));
     }
 
     fn owns(&self, topic: &str, partition: i32, assignment: u64) -> bool {

@@ -159,6 +159,29 @@ impl<T: Queued> KeyQueues<T> {
         }
     }
 
+    /// Removes and returns the waiting messages that match, also of running keys. The others keep their order and turns.
+    pub fn extract(&mut self, matches: impl Fn(&T) -> bool) -> Vec<T> {
+        let mut extracted = Vec::new();
+        for key in Vec::from_iter(self.keys.keys().copied()) {
+            let turn = self.make_running(key);
+            let Some(queue) = self.keys.get_mut(&key) else { continue };
+            let (taken, kept): (VecDeque<_>, VecDeque<_>) =
+                queue.entries.drain(..).partition(|entry| matches(&entry.message));
+            queue.entries = kept;
+            extracted.extend(taken.into_iter().map(|entry| *entry.message));
+            if let Some(turn) = turn {
+                self.make_ready(key, turn);
+            }
+        }
+        self.bytes -= extracted.iter().map(T::bytes).sum::<usize>();
+        extracted
+    }
+
+    /// The waiting messages of all keys.
+    pub fn messages(&self) -> impl Iterator<Item = &T> {
+        self.keys.values().flat_map(|queue| &queue.entries).map(|entry| &*entry.message)
+    }
+
     /// Whether nothing waits or runs.
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
@@ -314,6 +337,19 @@ mod tests {
         assert_eq!(run(&mut of_keys(&keys), BatchLimits { keys: 2, ..ALL }), [0, 1, 2, 4, 5]);
         assert_eq!(run(&mut of_keys(&keys), BatchLimits { bytes: 15, ..ALL }), [0, 1]);
         assert_eq!(run(&mut of_keys(&keys), BatchLimits { distinct_keys: true, ..ALL }), [0, 1, 3]);
+    }
+
+    #[test]
+    fn a_key_stays_running_when_its_waiting_messages_are_extracted() {
+        let mut queues = of_keys(&[1, 1, 2, 3, 3, 4]);
+        let (batch, _) = queues.take(0, BatchLimits { messages: 1, ..ALL });
+        assert_eq!(queues.extract(|message| message.1 < 4).len(), 3);
+        queues.push(Message(1, 6, 0), Instant::now());
+        assert_eq!((queues.count(0), queues.bytes()), ((2, 2), 40));
+        assert_eq!(run(&mut queues, ALL), [4, 5]);
+        queues.finish(batch, Vec::new(), |_| false, Instant::now());
+        assert_eq!(run(&mut queues, ALL), [6]);
+        assert!(queues.is_empty());
     }
 
     #[test]

@@ -80,9 +80,8 @@ impl SharedState {
     pub(super) fn revoke(&self, at: &TopicPartition) -> Option<i64> {
         let mut locked = self.locked();
         let progress = locked.assigned.remove(at);
-        locked.buffer.retain(|delivery| !is_of(&delivery.place, at));
-        locked.bytes = locked.buffer.iter().map(size).sum();
-        locked.count_held();
+        locked.tracking.leaving.remove(at);
+        locked.drop_buffered(at);
         self.changed.notify_one();
         progress.and_then(|progress| progress.due())
     }
@@ -96,7 +95,7 @@ impl SharedState {
     pub(super) fn push(&self, mut delivery: Delivery) -> bool {
         let mut locked = self.locked();
         let at = (delivery.place.topic.clone(), delivery.place.partition);
-        let is_current = !locked.tracking.recreated.contains(&at.0);
+        let is_current = !locked.tracking.recreated.contains(&at.0) && !locked.tracking.leaving.contains_key(&at);
         let progress = locked.assigned.get_mut(&at).filter(|progress| is_current && progress.phase == Phase::Reading);
         let Some(progress) = progress else { return false };
         progress.received = Some(delivery.place.offset + 1);
@@ -207,6 +206,12 @@ impl Partitions {
     fn is_full(&self) -> bool {
         let (records, bytes) = self.held_size;
         self.buffer.len() - records >= RECORDS || self.bytes - bytes >= BYTES
+    }
+
+    fn drop_buffered(&mut self, at: &TopicPartition) {
+        self.buffer.retain(|delivery| !is_of(&delivery.place, at));
+        self.bytes = self.buffer.iter().map(size).sum();
+        self.count_held();
     }
 
     fn count_held(&mut self) {

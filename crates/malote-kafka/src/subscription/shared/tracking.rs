@@ -31,17 +31,28 @@ pub(super) struct Tracking {
     topic_ids: HashMap<String, String>,
     /// The topics that have another id by now. Their records are dropped.
     pub(super) recreated: BTreeSet<String>,
+    /// The partitions of a pending revoke, and whether the consumer has yet to release each.
+    pub(super) leaving: HashMap<TopicPartition, bool>,
 }
 
 impl SharedState {
     pub(in crate::subscription) fn status(&self) -> MemberStatus {
         let locked = self.locked();
-        let Tracking { membership, recreated, .. } = &locked.tracking;
+        let Tracking { membership, recreated, leaving, .. } = &locked.tracking;
         let mut status = MemberStatus { membership: *membership, ..MemberStatus::default() };
         let mut is_drained = true;
         for ((topic, partition), progress) in &locked.assigned {
             let (partition, assignment, phase) = (*partition, progress.assignment, progress.phase);
-            if recreated.contains(topic) {
+            if let Some(&in_use) = leaving.get(&(topic.clone(), partition)) {
+                if in_use {
+                    status.leaving.push(AssignedPartition {
+                        topic: topic.clone(),
+                        partition,
+                        assignment,
+                        rejected: false,
+                    });
+                }
+            } else if recreated.contains(topic) {
                 is_drained &= progress.acknowledged >= progress.received;
             } else if let Some(offset) = progress.trailing() {
                 status.trailing.push(RecordOffset { topic: topic.clone(), partition, offset, assignment });
@@ -55,6 +66,32 @@ impl SharedState {
         // the buffered records of the old topic exist nowhere else, so they are handled first
         status.recreated = recreated.first().filter(|_| is_drained).cloned();
         status
+    }
+
+    /// Delivers no more of these partitions, and asks the consumer to release those that it has started.
+    pub(in crate::subscription) fn begin_leaving(&self, partitions: &[TopicPartition]) {
+        let mut locked = self.locked();
+        for at in partitions {
+            let in_use =
+                self.tracked && locked.assigned.get(at).is_some_and(|progress| progress.phase != Phase::Assigned);
+            locked.tracking.leaving.insert(at.clone(), in_use);
+            locked.drop_buffered(at);
+        }
+        self.changed.notify_one();
+    }
+
+    pub(in crate::subscription) fn release(&self, partitions: &[AssignedPartition]) {
+        let mut locked = self.locked();
+        for AssignedPartition { topic, partition, assignment, .. } in partitions {
+            let at = (topic.clone(), *partition);
+            if locked.assigned.get(&at).is_some_and(|progress| progress.assignment == *assignment) {
+                locked.tracking.leaving.entry(at).and_modify(|in_use| *in_use = false);
+            }
+        }
+    }
+
+    pub(in crate::subscription) fn awaits_release(&self) -> bool {
+        self.locked().tracking.leaving.values().any(|in_use| *in_use)
     }
 
     pub(in crate::subscription) fn set_membership(&self, membership: Membership) {

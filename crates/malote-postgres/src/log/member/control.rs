@@ -12,7 +12,8 @@ use std::{collections::HashMap, time::Duration};
 impl PartitionControl for Member {
     fn status(&self) -> MemberStatus {
         let shared = self.shared();
-        MemberStatus { membership: shared.membership, waiting: shared.state.unstarted(), ..MemberStatus::default() }
+        let (waiting, leaving) = (shared.state.unstarted(), shared.state.leaving());
+        MemberStatus { membership: shared.membership, waiting, leaving, ..MemberStatus::default() }
     }
 
     fn changed(&self) -> BoxFuture<'_, ()> {
@@ -62,6 +63,11 @@ impl PartitionControl for Member {
         shared.needs_poll = true;
         self.work.notify_one();
         Box::pin(std::future::ready(Ok(())))
+    }
+
+    fn release(&self, partitions: &[AssignedPartition]) {
+        self.shared().state.release(partitions);
+        self.work.notify_one();
     }
 
     fn owns(&self, topic: &str, partition: i32, assignment: u64) -> bool {

@@ -129,7 +129,7 @@ impl Session {
                 shared.state.assign(owned.into_iter().map(|(assigned, _)| assigned).collect());
             }
             let was_joined = std::mem::replace(&mut shared.membership, Membership::Joined) == Membership::Joined;
-            if !was_joined || !shared.state.unstarted().is_empty() {
+            if is_complete || !was_joined || !shared.state.unstarted().is_empty() {
                 member.changed.notify_one();
             }
             shared.learn_ends(ends)

@@ -19,11 +19,12 @@ use crate::consumer::{
     execute::ExecutionError,
     message::{RoutedMessage, Suspicion},
 };
-use malote_core::{Delivery, Envelope, RecordOffset, ServiceStore};
+use malote_core::{Delivery, Envelope, ProcessId, RecordOffset, ServiceStore, StoreError, Transaction};
 use std::{
     collections::{BTreeMap, HashMap},
     ops::ControlFlow,
 };
+use uuid::Uuid;
 
 /// The partitions from which records have come, by topic and number.
 #[derive(Default)]
@@ -94,6 +95,29 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(())
     }
 
+    /// Records that the `clean` partitions are given up without a crash, and that the `counted` runs will not take place.
+    pub(super) async fn end_custody(
+        &self,
+        partitions: &mut OwnedPartitions,
+        clean: &[(String, i32)],
+        counted: &[String],
+    ) -> Result<(), StoreError> {
+        let (store, name) = (&self.service.store, &self.service.name);
+        if !counted.is_empty() {
+            let mut tx = Box::pin(self.begin()).await?;
+            store.runs_ended(&mut tx, name, counted).await?;
+            tx.commit().await?;
+        }
+        if !clean.is_empty() {
+            partitions.owned.retain(|at, _| !clean.contains(at));
+            // a store releases all partitions of a holder, so these get one of their own
+            let holder = ProcessId(Uuid::now_v7());
+            store.take_custody(name, holder, clean).await?;
+            store.give_back(name, holder).await?;
+        }
+        Ok(())
+    }
+
     /// Marks the suspects that were in flight at a second crash, and those that the previous owner still has locked.
     pub(super) async fn examine_suspects(&self, messages: &mut [RoutedMessage<'_, S>]) -> ControlFlow<()> {
         let mut suspects: Vec<_> = messages.iter_mut().filter(|message| is_suspect(message)).collect();
@@ -134,6 +158,10 @@ impl<S: ServiceStore> Consumer<S> {
     pub(in crate::consumer) async fn until_unlocked(&self, message: &mut RoutedMessage<'_, S>) -> ControlFlow<()> {
         let event: Vec<&Envelope> = message.envelope().into_iter().collect();
         while self.locked(&event).await? == [true] {
+            // the lock of this process's own request is waited for
+            if message.is_locked && self.is_leaving(message) {
+                return ControlFlow::Continue(());
+            }
             self.heartbeat.advanced();
             // jitter, so that many do not ask at once
             let wait = self.timing().lock_poll.mul_f64(0.5 + fastrand::f64());

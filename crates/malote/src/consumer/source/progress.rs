@@ -1,6 +1,6 @@
 //! Tracks which offsets of each partition may be acknowledged, while records finish out of order.
 
-use malote_core::RecordOffset;
+use malote_core::{RecordOffset, internal::AssignedPartition};
 use std::collections::{HashMap, VecDeque};
 
 /// The received records of each partition, from the oldest unfinished one on.
@@ -54,6 +54,23 @@ impl Progress {
         }
         self.0.retain(|_, tracked| !tracked.records.is_empty());
         settled
+    }
+
+    /// The partitions with unacknowledged records.
+    pub(super) fn partitions(&self) -> impl Iterator<Item = AssignedPartition> {
+        self.0.iter().map(|((topic, partition), tracked)| AssignedPartition {
+            topic: topic.clone(),
+            partition: *partition,
+            assignment: tracked.assignment,
+            rejected: false,
+        })
+    }
+
+    /// Forgets the unacknowledged records of an assignment, and returns the last one's offset.
+    pub(super) fn forget(&mut self, assigned: &AssignedPartition) -> Option<i64> {
+        let at = (assigned.topic.clone(), assigned.partition);
+        self.0.get(&at).filter(|tracked| tracked.assignment == assigned.assignment)?;
+        self.0.remove(&at)?.records.back().map(|last| last.offset)
     }
 
     /// Returns the partitions with at least `from` unacknowledged records, and the highest count among the others.

@@ -164,12 +164,13 @@ impl<S: ServiceStore> Consumer<S> {
                 };
                 if idle { self.heartbeat.idle(next).await } else { next.await }
             };
-            let (mut deliveries, mut done) = (Vec::new(), Vec::new());
+            let (mut deliveries, mut done, mut is_reassigned) = (Vec::new(), Vec::new(), false);
             tokio::select! {
                 biased;
                 () = self.stop.cancelled() => return Ok(Ended::Stopped),
                 Some(()) = if_tracked(tracker, |tracker| tracker.outdated.cancelled()) => return Ok(Ended::Resubscribe),
                 Some(saved) = if_tracked(tracker, Tracker::saved) => done = saved,
+                Some(()) = if_tracked(tracker, |tracker| tracker.reassigned.notified()) => is_reassigned = true,
                 // before `next`, or open transactions would stand still for as long as records come
                 () = scheduler.next_event() => {}
                 next = next => deliveries = next?,
@@ -200,10 +201,16 @@ impl<S: ServiceStore> Consumer<S> {
             if !done.is_empty() {
                 scheduler.poll_during(self.acknowledge(subscription, &done)).await?;
             }
+            if let Some(tracker) = tracker {
+                if is_reassigned {
+                    Self::begin_hand_overs(tracker, scheduler);
+                }
+                self.finish_hand_overs(subscription, tracker, scheduler, &mut partitions).await?;
+            }
         }
     }
 
-    async fn acknowledge(
+    pub(super) async fn acknowledge(
         &self,
         subscription: &mut dyn Subscription,
         done: &[RecordOffset],

@@ -73,17 +73,13 @@ async fn what_another_process_parked_is_not_passed<S: TestStore>(a: S, c: S) {
     let at = begun[0];
     publish(&a, [Message::of(&ping(&key_in(moved, "k"), at + 2)).unwrap()]).await;
     // what they both call comes to an end in the old one first
+    old.fail([at]);
     old.release(at);
-    old.until_begun(at + 1).await;
-    new.release(at);
-    new.until_begun(at + 1).await;
-    old.fail([at + 1]);
-    old.release(at + 1);
     c.until_count("select count(*) from malote.inbox where state = 'parked'", 1).await;
     old.mend();
     new.release_all();
     old.release_all();
-    c.until_count("select count(*) from malote.inbox where state = 'parked'", 2).await;
+    c.until_count("select count(*) from malote.inbox where state = 'parked'", 3).await;
     c.retry_now(&act(), &Filter::default(), false).await.unwrap();
     let of_partition = |all: &[Pong]| numbers(all).into_iter().filter(|n| n / 100 == at / 100).collect::<Vec<_>>();
     let all = heard.until(|all| of_partition(all).len() == 3).await;

@@ -86,7 +86,7 @@ impl MemberState {
             }
             self.bytes -= buffered.size;
             if let Some(owned) = self.owned.get_mut(&buffered.partition) {
-                owned.delivered = buffered.delivery.place.offset + 1;
+                (owned.delivered, owned.in_use) = (buffered.delivery.place.offset + 1, true);
             }
             taken.push(buffered.delivery);
         }

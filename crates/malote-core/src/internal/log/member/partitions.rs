@@ -21,6 +21,8 @@ pub(super) struct Owned {
     pub(super) delivered: i64,
     /// Records below are acknowledged.
     acknowledged: i64,
+    /// Whether a record was delivered since the assignment or the last release.
+    pub(super) in_use: bool,
     /// Since when another member should have it.
     leaving: Option<Instant>,
     pub(super) phase: Phase,
@@ -53,6 +55,11 @@ pub struct Assigned {
 }
 
 impl Owned {
+    fn describe(&self) -> AssignedPartition {
+        let (topic, assignment) = (self.topic.clone(), self.epoch as u64);
+        AssignedPartition { topic, partition: self.number, assignment, rejected: false }
+    }
+
     /// Whether more of it may be buffered.
     pub(super) fn is_open(&self) -> bool {
         self.phase == Phase::Reading && self.leaving.is_none()
@@ -79,6 +86,7 @@ impl MemberState {
                 behind: true,
                 delivered: a.next,
                 acknowledged: a.next,
+                in_use: false,
                 leaving: None,
                 phase: if self.tracked { Phase::Assigned } else { Phase::Reading },
             });
@@ -100,13 +108,24 @@ impl MemberState {
             Phase::Reading => false,
             Phase::Hole(offset) => owned.acknowledged >= offset,
         });
-        let describe = |Owned { topic, number, epoch, .. }: &Owned| AssignedPartition {
-            topic: topic.clone(),
-            partition: *number,
-            assignment: *epoch as u64,
-            rejected: false,
-        };
-        unstarted.map(describe).collect()
+        unstarted.map(Owned::describe).collect()
+    }
+
+    /// The partitions whose transfer waits for [`release`](Self::release).
+    pub fn leaving(&self) -> Vec<AssignedPartition> {
+        self.owned.values().filter(|owned| owned.leaving.is_some() && owned.in_use).map(Owned::describe).collect()
+    }
+
+    /// Takes back the unacknowledged records of these partitions, which the consumer has dropped.
+    pub fn release(&mut self, partitions: &[AssignedPartition]) {
+        for at in partitions {
+            if let Some(held) = self.find_assigned(at)
+                && let Some(owned) = self.owned.get_mut(&held.partition)
+            {
+                (owned.delivered, owned.in_use) = (owned.acknowledged, false);
+                self.drop_buffered(held.partition);
+            }
+        }
     }
 
     /// The offset at which a partition has met a hole.
@@ -140,7 +159,7 @@ impl MemberState {
     /// Partitions that another member should have, once nothing of them is with the handler, or for too long.
     pub fn ready_to_transfer(&self, longest: Duration) -> Vec<Assignment> {
         let is_free = |owned: &Owned| {
-            let done = owned.acknowledged >= owned.delivered;
+            let done = if self.tracked { !owned.in_use } else { owned.acknowledged >= owned.delivered };
             owned.leaving.is_some_and(|since| done || since.elapsed() >= longest)
         };
         let free = self.owned.iter().filter(|(_, owned)| is_free(owned));

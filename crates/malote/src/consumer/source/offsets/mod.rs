@@ -10,6 +10,7 @@
 //! subscription.
 
 mod check;
+mod hand_over;
 mod save;
 mod start;
 
@@ -17,14 +18,18 @@ pub(super) use start::Decided;
 
 use crate::consumer::{Consumer, execute::ExecutionError};
 use chrono::{DateTime, Utc};
-use malote_core::{RecordOffset, ServiceStore, StoreError, inspect::InspectFuture, internal::PartitionControl};
+use malote_core::{
+    RecordOffset, ServiceStore, StoreError,
+    inspect::InspectFuture,
+    internal::{AssignedPartition, PartitionControl},
+};
 use std::{
     collections::HashMap,
     ops::ControlFlow,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::Instant,
 };
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
 
 /// The offsets of one subscription.
@@ -37,6 +42,10 @@ pub(in crate::consumer) struct Tracker {
     state: Mutex<State>,
     submitted: Notify,
     save_ended: Notify,
+    /// Partitions may be leaving or lost.
+    pub(super) reassigned: Notify,
+    /// The partitions that are being drained, for their running steps.
+    leaving: watch::Sender<Vec<AssignedPartition>>,
     /// A row is not as this subscription left it: what is in flight must not commit.
     pub(super) diverged: CancellationToken,
     /// A topic was recreated: the subscription ends in order.
@@ -114,9 +123,20 @@ impl<S: ServiceStore> Consumer<S> {
     /// Begins to track the offsets of a new subscription, if it has a `control`.
     pub(super) fn track(&self, control: Option<Arc<dyn PartitionControl>>) -> Option<Arc<Tracker>> {
         let tracker = control.map(|control| {
-            let (claimed, state, submitted, save_ended, diverged, outdated) = Default::default();
+            let (claimed, state, submitted, save_ended, reassigned, leaving, diverged, outdated) = Default::default();
             let owner = fastrand::i64(..);
-            Arc::new(Tracker { control, owner, claimed, state, submitted, save_ended, diverged, outdated })
+            Arc::new(Tracker {
+                control,
+                owner,
+                claimed,
+                state,
+                submitted,
+                save_ended,
+                reassigned,
+                leaving,
+                diverged,
+                outdated,
+            })
         });
         self.tracker.lock().unwrap_or_else(PoisonError::into_inner).clone_from(&tracker);
         tracker

@@ -31,6 +31,7 @@ impl<S: ServiceStore> Consumer<S> {
                 return ControlFlow::Break(());
             }
             tracker.submit(status.trailing);
+            tracker.reassigned.notify_one();
             let mut wait = PATIENCE;
             match status.membership {
                 Membership::Joining if subscribed.elapsed() < PATIENCE => {}
