@@ -51,7 +51,7 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(());
         }
         if slot.is_none() {
-            *slot = self.stop.run_until_cancelled(self.call_slot()).await;
+            *slot = self.stop.run_until_cancelled(self.unless_leaving(message, self.call_slot())).await.flatten();
             // a long wait could span a failover, or an operator's redrive
             if slot.is_some()
                 && checked.elapsed() > self.timing().offset_check
@@ -62,6 +62,9 @@ impl<S: ServiceStore> Consumer<S> {
         }
         if self.stop.is_cancelled() {
             return Err(ExecutionError::Stopped);
+        }
+        if self.is_leaving(message) {
+            return Err(ExecutionError::Leaving);
         }
         if !route.gate.permit(&mut message.state()) {
             return Ok(());

@@ -27,6 +27,8 @@ pub(in crate::consumer) enum ExecutionError {
     Fenced,
     /// A shutdown began before the call.
     Stopped,
+    /// A hand-over of its partition began before the call.
+    Leaving,
 }
 
 /// How an attempt at a message failed.
@@ -80,6 +82,7 @@ impl ExecutionError {
             Self::TimedOut => "a shared transaction timed out",
             Self::Fenced => "a claim has expired",
             Self::Stopped => "the process is stopping",
+            Self::Leaving => "its partition is being handed over",
         }
     }
 }

@@ -114,6 +114,7 @@ impl<S: ServiceStore> Consumer<S> {
             let Err(error) = tried else { return ControlFlow::Continue(()) };
             match error {
                 ExecutionError::Stopped => return ControlFlow::Break(()),
+                ExecutionError::Leaving => return ControlFlow::Continue(()),
                 ExecutionError::TimedOut if messages.len() > 1 => return ControlFlow::Continue(()),
                 ExecutionError::TimedOut => {
                     (drains, slow_permit) = (false, self.permits.try_slow());

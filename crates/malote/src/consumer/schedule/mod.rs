@@ -11,11 +11,13 @@
 //! | `transactions.rs` | when the next shared transaction starts, and with how many keys |
 //! | `permits.rs` | what a step needs before it starts |
 //! | `gate.rs`, `limiter.rs`, `calls.rs` | a type's circuit breaker; its limits; the slots for calls |
+//! | `hand_over.rs` | drops the records of partitions that are leaving |
 //! | `sweep.rs` | parks messages that should not wait in memory |
 
 mod batches;
 mod calls;
 mod gate;
+mod hand_over;
 mod limiter;
 mod permits;
 mod sweep;
@@ -35,7 +37,10 @@ use super::{
 use futures::{FutureExt, StreamExt, stream::FuturesUnordered};
 use malote_core::{
     BoxFuture, ServiceStore, Store,
-    internal::delivery::{Batch, BatchLimits, KeyQueues, Queued, State, Withheld},
+    internal::{
+        AssignedPartition,
+        delivery::{Batch, BatchLimits, KeyQueues, Queued, State, Withheld},
+    },
 };
 use permits::Permit;
 use std::{
@@ -111,6 +116,7 @@ pub(super) struct Scheduler<'c, S: Store> {
     /// When time alone allows something to start.
     wake: Option<Instant>,
     is_closed: bool,
+    leaving: Vec<hand_over::Leaving>,
     /// The offsets of the records that are not acknowledged.
     pub(super) progress: Progress,
 }
@@ -119,6 +125,7 @@ pub(super) struct Scheduler<'c, S: Store> {
 struct Step {
     class: Class,
     batch: Batch,
+    partitions: Vec<AssignedPartition>,
     messages: usize,
     since: Instant,
     /// Whether it holds one of the task's transaction slots.
@@ -149,12 +156,14 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             next_sweep: now,
             wake: None,
             is_closed: false,
+            leaving: Vec::new(),
             progress: Progress::default(),
         }
     }
 
     /// Queues messages. Their steps run while [`next_event`](Self::next_event) is awaited.
-    pub(super) fn add(&mut self, messages: Vec<RoutedMessage<'c, S>>) {
+    pub(super) fn add(&mut self, mut messages: Vec<RoutedMessage<'c, S>>) {
+        self.drop_leaving(&mut messages);
         self.last_arrival = Instant::now();
         messages.into_iter().for_each(|message| self.queues.push(message, self.last_arrival));
         self.dispatch();
@@ -232,10 +241,10 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             }
         }
         self.started += 1;
-        let number = self.started;
+        let (number, partitions) = (self.started, hand_over::partitions_of(&messages));
         self.steps.insert(
             number,
-            Step { class, batch, messages: messages.len(), since: now, is_transaction, has_overlapped },
+            Step { class, batch, partitions, messages: messages.len(), since: now, is_transaction, has_overlapped },
         );
         self.events.push(Box::pin(async move {
             let flow = match class {
@@ -271,6 +280,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
                 behind.for_each(|(other, _)| other.withhold(Withheld::Queued));
             }
         }
+        self.drop_leaving(&mut next);
         self.queues.finish(step.batch, next, RoutedMessage::is_finished, now);
     }
 
