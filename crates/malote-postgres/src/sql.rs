@@ -133,6 +133,7 @@ statements!(Statements in "":
     check_anchor_row,
     check_calls,
     check_deferred,
+    check_late_lanes,
     check_letter_lanes,
     check_skip,
     clear_uncalled,

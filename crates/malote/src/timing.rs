@@ -1,5 +1,6 @@
 //! The runtime's polling intervals and internal time limits. Only malote's own tests change them.
 
+use malote_core::internal::delivery::BreakerTiming;
 use std::{
     sync::LazyLock,
     time::{Duration, Instant},
@@ -49,6 +50,12 @@ pub struct Timing {
     pub spill_after: Duration,
     /// The interval between the probes of an open circuit breaker, and between the stages of its recovery.
     pub probe_interval: Duration,
+    /// How long many keys fail without a success before a circuit breaker opens.
+    pub breaker_grace: Duration,
+    /// The same for a few keys.
+    pub breaker_grace_of_few: Duration,
+    /// A failure that takes longer is treated like a timeout.
+    pub slow_failure: Duration,
     /// How long the checks or the results of effects wait for the group before them.
     pub effect_group_wait: Duration,
     /// How long a consumer begins transactions without checking that its database has not gone back. No failover is
@@ -110,6 +117,9 @@ impl Timing {
         handler_wait: HOUR,
         spill_after: HOUR,
         probe_interval: Duration::from_millis(50),
+        breaker_grace: Duration::ZERO,
+        breaker_grace_of_few: HOUR,
+        slow_failure: HOUR,
         effect_group_wait: Duration::from_millis(50),
         offset_check: Duration::from_secs(1),
         startup_retry: Duration::from_millis(50),
@@ -155,7 +165,10 @@ impl Default for Timing {
             max_gathering: Duration::from_millis(50),
             handler_wait: Duration::from_millis(50),
             spill_after: Duration::from_secs(1),
-            probe_interval: Duration::from_secs(1),
+            probe_interval: BreakerTiming::DEFAULT.interval,
+            breaker_grace: BreakerTiming::DEFAULT.grace,
+            breaker_grace_of_few: BreakerTiming::DEFAULT.grace_of_few,
+            slow_failure: Duration::from_secs(1),
             effect_group_wait: Duration::from_millis(50),
             offset_check: Duration::from_secs(1),
             startup_retry: Duration::from_secs(1),

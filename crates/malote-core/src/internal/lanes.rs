@@ -32,6 +32,8 @@ pub trait Lanes {
         claims: &'a [(Lane, i64)],
         lease: Duration,
     ) -> InspectFuture<'a, ()>;
+    /// Whether a lane has been due for longer than `delay`.
+    fn has_late_lanes<'a>(&'a self, consumer: &'a str, delay: Duration) -> InspectFuture<'a, bool>;
     /// Returns tokens to the retry budget.
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()>;
     /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,

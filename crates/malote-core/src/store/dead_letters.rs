@@ -1,7 +1,7 @@
 //! Dead letters, and their history.
 
 use super::Admission;
-use crate::{Class, RawRecord};
+use crate::{Class, RawRecord, internal::delivery::Symptom};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
@@ -107,7 +107,16 @@ pub struct FailureRecord {
 /// The failures of a message, preserved across dead-lettering and redrives.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct History(Vec<FailureRecord>);
+pub struct History(Vec<FailureRecord>, #[serde(skip)] Option<Symptom>);
+
+/// An entry as it is stored. Only the last one has a symptom.
+#[derive(Serialize, Deserialize)]
+struct StoredEntry<R> {
+    #[serde(flatten)]
+    record: R,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    symptom: Option<Symptom>,
+}
 
 impl History {
     /// The maximum number of entries. The oldest and the newest are kept.
@@ -123,6 +132,20 @@ impl History {
             self.0.remove(Self::ENTRIES / 2);
         }
         self.0.push(entry);
+        self.1 = None;
+    }
+
+    /// Adds a failed attempt with its symptom.
+    #[doc(hidden)]
+    pub fn push_with(&mut self, entry: FailureRecord, symptom: Option<Symptom>) {
+        self.push(entry);
+        self.1 = symptom;
+    }
+
+    /// The symptom of the last entry.
+    #[doc(hidden)]
+    pub fn symptom(&self) -> Option<Symptom> {
+        self.1
     }
 
     /// The entries, the oldest first.
@@ -137,12 +160,16 @@ impl History {
 
     /// Serializes the history for storage.
     pub fn to_json(&self) -> String {
-        serde_json::to_string(self).unwrap_or_else(|_| "[]".into())
+        let symptom = |number| self.1.filter(|_| number == self.0.len());
+        let entries = self.0.iter().zip(1..).map(|(record, number)| StoredEntry { record, symptom: symptom(number) });
+        serde_json::to_string(&Vec::from_iter(entries)).unwrap_or_else(|_| "[]".into())
     }
 
     /// Parses a stored history. Invalid JSON yields an empty history, so that it cannot block the message.
     pub fn from_json(text: &str) -> Self {
-        serde_json::from_str(text).unwrap_or_default()
+        let entries: Vec<StoredEntry<FailureRecord>> = serde_json::from_str(text).unwrap_or_default();
+        let symptom = entries.last().and_then(|last| last.symptom);
+        Self(entries.into_iter().map(|entry| entry.record).collect(), symptom)
     }
 }
 
@@ -181,6 +208,18 @@ impl DeadLetter {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_symptom_is_stored_but_not_shown_and_earlier_releases_ignore_it() {
+        let (mut history, entry) =
+            (History::default(), FailureRecord::failed(DateTime::UNIX_EPOCH, 1, Class::Transient, "no"));
+        history.push_with(entry.clone(), Some(Symptom::Slow));
+        assert_eq!(History::from_json(&history.to_json()).symptom(), Some(Symptom::Slow));
+        assert_eq!(serde_json::from_str::<Vec<FailureRecord>>(&history.to_json()).unwrap(), history.entries());
+        assert_eq!(serde_json::json!(history), serde_json::json!(history.entries()));
+        history.push(entry);
+        assert_eq!(History::from_json(&history.to_json()).symptom(), None);
+    }
 
     #[test]
     fn a_history_stays_bounded_and_keeps_both_ends() {

@@ -38,6 +38,11 @@ impl Lanes for Postgres {
         self.with_context("claiming limited messages", self.inner.claim_selected(consumer, lanes, request))
     }
 
+    fn has_late_lanes<'a>(&'a self, consumer: &'a str, delay: Duration) -> InspectFuture<'a, bool> {
+        let rows = self.inner.fetch_all(self.inner.sql.check_late_lanes.query().bind(consumer).bind(micros(delay)));
+        self.with_context("looking for late retries", async { rows.await.map(|rows| !rows.is_empty()) })
+    }
+
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         let expire = self.inner.sql.expire_claim.query().bind(consumer).bind(&lane.topic).bind(&lane.key).bind(epoch);
         self.with_context("ending a claim", async { self.inner.execute(expire).await.map(drop) })

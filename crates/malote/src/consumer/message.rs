@@ -7,7 +7,7 @@ use malote_core::{
     RecordOffset, RetryState, ServiceStore, Store, ToPark, cut_reason,
     inbox::is_sealed,
     inspect::ONLY_FOR,
-    internal::delivery::{Origin, State, Withheld},
+    internal::delivery::{Call, Origin, State, Symptom, Withheld},
     saga::Address,
     wire,
 };
@@ -37,6 +37,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) runs: u32,
     /// Set if it probes an open circuit breaker.
     pub(super) probe: Option<SemaphorePermit<'e>>,
+    /// Whether it is a probe that is expected to fail slowly.
+    pub(super) is_slow_probe: bool,
     /// Whether its call may have reached the other side.
     pub(super) was_called: AtomicBool,
     /// Whether it has had its turn in a batched push, and is sent singly from now on.
@@ -128,6 +130,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             is_locked: false,
             runs: 0,
             probe: None,
+            is_slow_probe: false,
             was_called: false.into(),
             was_batched: false,
             failed_batch: None,
@@ -186,6 +189,20 @@ impl<S: Store> RoutedMessage<'_, S> {
     /// Its earlier failures, if there are any.
     pub(super) fn history(&self) -> Option<&History> {
         self.parked().map(|parked| &parked.history).filter(|history| !history.is_empty())
+    }
+
+    /// How its last attempt has failed, if this is a retry. Earlier releases stored no symptom.
+    pub(super) fn symptom(&self) -> Option<Symptom> {
+        self.history()?.symptom().or((self.attempt().0 > 1).then_some(Symptom::Error))
+    }
+
+    /// What a call for it would be.
+    pub(super) fn call(&self) -> Call {
+        match self.origin() {
+            Origin::Transport => Call::First,
+            Origin::Parked if self.is_slow_probe => Call::Retry(Symptom::Slow),
+            Origin::Parked => self.symptom().map_or(Call::Resumed, Call::Retry),
+        }
     }
 
     pub(super) fn traits(&self) -> Traits {

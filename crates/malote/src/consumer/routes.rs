@@ -65,7 +65,7 @@ impl<S: ServiceStore> Routes<S> {
         for (index, key) in keys.into_iter().enumerate() {
             let (handled, is_pattern) =
                 (latest(service, key), service.application.is_some() && pattern::is_pattern(key));
-            let gate = || Arc::new(Gate::new(service, handled, has_breakers && !is_pattern));
+            let gate = || Arc::new(Gate::new(service, index, handled, has_breakers && !is_pattern));
             subscribed.push(Route::new(service, index, key, key, gates.entry(handled).or_insert_with(gate).clone()));
             patterns.extend(is_pattern.then_some(index));
         }
@@ -91,9 +91,10 @@ impl<S: ServiceStore> Routes<S> {
                 tracing::warn!(service = %service.name, "patterns have matched {MAX_MATCHED} types; further ones get no circuit breaker, pause or limit");
             }
             // the store keeps suspended messages by type, whatever their topic
-let gate = self.iter().find(|other| other.kind == kind).map(|other| other.gate.clone());
-let gate = gate.unwrap_or_else(|| Arc::new(Gate::new(service, kind, self.has_breakers)));
-            Route::new(service, self.subscribed.len() + slot, kind, &shared.kind, gate)
+            let gate = self.iter().find(|other| other.kind == kind).map(|other| other.gate.clone());
+            let index = self.subscribed.len() + slot;
+            let gate = gate.unwrap_or_else(|| Arc::new(Gate::new(service, index, kind, self.has_breakers)));
+            Route::new(service, index, kind, &shared.kind, gate)
         }))
     }
 }

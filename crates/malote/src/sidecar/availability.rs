@@ -6,6 +6,7 @@ use crate::{
     supervise::{Ended, Heartbeat},
 };
 use std::{
+    collections::BTreeMap,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -23,8 +24,8 @@ pub(crate) struct Availability {
     doubt: Arc<Notify>,
     /// When the application last handled an event.
     last_success: watch::Sender<Option<Instant>>,
-    /// Its last overload response since then, and until when that counts.
-    overload: watch::Sender<Option<(String, Instant)>>,
+    /// For each type, its last overload response since its last success, and until when that counts.
+    overload: watch::Sender<BTreeMap<String, (String, Instant)>>,
     request_timeout: Duration,
 }
 
@@ -44,21 +45,27 @@ impl Availability {
     }
 
     /// The application has handled an event.
-    pub(crate) fn alive(&self) {
+    pub(crate) fn alive(&self, kind: &str) {
         self.last_success.send_replace(Some(Instant::now()));
-        self.overload.send_replace(None);
+        self.overload.send_if_modified(|types| types.remove(kind).is_some());
     }
 
     /// The application is overloaded, and has asked for this delay.
-    pub(super) fn overloaded(&self, delay: Duration, why: &str) {
+    pub(super) fn overloaded(&self, kind: &str, delay: Duration, why: &str) {
         // long enough for the next request to be answered
         let until = Instant::now().checked_add(delay.saturating_add(self.request_timeout).saturating_mul(2));
-        self.overload.send_replace(until.map(|until| (why.to_owned(), until)));
+        self.overload.send_modify(|types| {
+            types.retain(|_, (_, until)| Instant::now() < *until);
+            types.extend(until.map(|until| (kind.to_owned(), (why.to_owned(), until))));
+        });
     }
 
-    /// The application's response, if it is overloaded and has handled nothing since.
+    /// The application's response, with the types for which it is overloaded and has handled nothing since.
     pub(crate) fn overload(&self) -> Option<String> {
-        self.overload.borrow().clone().filter(|(_, until)| Instant::now() < *until).map(|(why, _)| why)
+        let overload = self.overload.borrow();
+        let current = overload.iter().filter(|(_, (_, until))| Instant::now() < *until);
+        let (types, responses): (Vec<_>, Vec<_>) = current.map(|(kind, (why, _))| (kind.as_str(), why)).unzip();
+        Some(format!("{} for {}", responses.first()?, types.join(", ")))
     }
 
     /// Returns why the application is down. One that keeps handling events is only busy if the probe times out.

@@ -98,6 +98,8 @@ pub(crate) struct PushReport {
     pub(crate) failed_request: Option<i64>,
     /// Whether the response suggests a misconfigured endpoint.
     pub(crate) is_refusal: bool,
+    /// Whether the application is overloaded, and has asked for a delay.
+    pub(crate) is_throttled: bool,
     pub(crate) load: Option<Load>,
 }
 

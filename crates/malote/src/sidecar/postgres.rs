@@ -233,7 +233,7 @@ impl PostgresApplication {
             None => self.idempotency_key(event),
         };
         let response = self.endpoint.send(Request { event, idempotency_key, token, trace, timeout });
-        if let Err(why) = self.outcome(response, request, timeout, report).await? {
+        if let Err(why) = self.outcome(&event.kind, response, request, timeout, report).await? {
             return Ok(Err(why));
         }
         // `admit` refuses a command that another delivery has answered meanwhile
@@ -279,7 +279,8 @@ impl PostgresApplication {
                 Err(why) => return Ok(Err(why)),
             }
         }
-        Ok(self.outcome(self.endpoint.send_batch(requests), request, timeout, report).await?.map(|()| request))
+        let kind = events.first().map_or("", |event| &event.kind);
+        Ok(self.outcome(kind, self.endpoint.send_batch(requests), request, timeout, report).await?.map(|()| request))
     }
 
     fn timeout_of(&self, event: &Envelope) -> Duration {
@@ -294,6 +295,7 @@ impl PostgresApplication {
     /// Awaits a response. The inner error says why the application has not got the request.
     async fn outcome(
         &self,
+        kind: &str,
         response: BoxFuture<'_, Response>,
         request: i64,
         timeout: Duration,
@@ -303,10 +305,11 @@ impl PostgresApplication {
         let failure = match response.await {
             Response::Queued(response) => {
                 report.load = Some(Load::Queued);
-                return Box::pin(self.outcome(Box::pin(std::future::ready(*response)), request, timeout, report)).await;
+                return Box::pin(self.outcome(kind, Box::pin(std::future::ready(*response)), request, timeout, report))
+                    .await;
             }
             Response::Success => {
-                self.availability.alive();
+                self.availability.alive(kind);
                 report.load.get_or_insert(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
                 return Ok(Ok(()));
             }
@@ -320,8 +323,8 @@ impl PostgresApplication {
                 Failure::retry(why)
             }
             Response::Overloaded(delay, why) => {
-                report.load = Some(Load::RetryAfter(delay));
-                self.availability.overloaded(delay, &why);
+                report.is_throttled = true;
+                self.availability.overloaded(kind, delay, &why);
                 Failure::defer(delay, why)
             }
             Response::TimedOut(why) => {

@@ -1,55 +1,92 @@
 //! The circuit breaker of one handler in one process.
 //!
 //! ```text
-//!   Closed ──many keys fail in a row──▶ Open ──a call succeeds──▶ Recovering ──ten intervals──▶ Closed
-//!                                        ▲ one probe each interval    │ the rate doubles each interval
-//!                                        └──many keys fail in a row───┘
+//!   Closed ──an outage outlasts the grace period──▶ Open ──a call succeeds──▶ Recovering ──ten intervals──▶ Closed
 //! ```
 //!
-//! Bad messages and an outage look alike until another key succeeds. So probes try different messages, and the failures of a
-//! message that has been failing while others succeeded are no evidence.
+//! Bad messages and an outage look alike until another key succeeds. So an outage at first suspends only the messages that fail, and
+//! new keys are held back last: when many of them have failed, and the grace period is over.
 
+use super::Symptom;
 use std::{
     collections::HashSet,
     time::{Duration, Instant},
 };
 
-/// How many keys must fail with no success between them.
-const FAILING_KEYS: usize = 20;
-/// The same for an endpoint that has refused every request since the process started.
-const REFUSED_KEYS: usize = 3;
-/// For so many intervals, a success shows that the messages which were failing already are at fault.
-const SUCCESS_INTERVALS: u32 = 60;
+/// So many failing keys are an outage at once.
+const MANY: usize = 20;
+/// Fewer failures than this are no pattern.
+pub(super) const SEVERAL: usize = 3;
 const RECOVERY_INTERVALS: u32 = 10;
+
+/// The periods of a circuit breaker.
+#[derive(Clone, Copy, Debug)]
+pub struct BreakerTiming {
+    /// The time between two probes, and between the stages of a recovery.
+    pub interval: Duration,
+    /// How long a handler fails without a success before the breaker opens.
+    pub grace: Duration,
+    /// The same if only several keys fail.
+    pub grace_of_few: Duration,
+}
+
+impl BreakerTiming {
+    /// The periods outside tests.
+    pub const DEFAULT: Self = Self {
+        interval: Duration::from_secs(1),
+        grace: Duration::from_secs(60),
+        grace_of_few: Duration::from_secs(120),
+    };
+}
 
 /// Decides whether a handler is called, and whether its failures count.
 #[derive(Debug)]
 pub struct Breaker {
-    interval: Duration,
+    timing: BreakerTiming,
     phase: Phase,
-    /// The keys that have failed since the last success, up to the threshold.
-    failing: HashSet<u64>,
-    /// Likewise, the keys whose first attempt was refused.
-    refused: HashSet<u64>,
+    evidence: Evidence,
     last_success: Option<Instant>,
-    last_failure: Option<Instant>,
+    /// When the last failed attempt ended, and how.
+    last_failure: Option<(Instant, FailedAttempt)>,
+    next_probe: Option<Instant>,
+    /// When a new key was last let through.
+    last_new_key: Option<Instant>,
     picked_newest: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 enum Phase {
     Closed,
-    Open { since: Instant, next_probe: Instant, is_adopted: bool },
+    Open { since: Instant, is_adopted: bool },
     Recovering { since: Instant, step: u32, used: usize },
 }
 
-/// A retryable failure.
+/// The failures since the last success. Each set of keys is kept up to [`MANY`].
+#[derive(Debug, Default)]
+struct Evidence {
+    since: Option<Instant>,
+    keys: HashSet<u64>,
+    /// Those that have used no attempt. The others may have been failing beside healthy keys all along.
+    unblamed: HashSet<u64>,
+    /// Those whose message had not failed before.
+    new: HashSet<u64>,
+    /// Those of them that the endpoint has refused.
+    refused: HashSet<u64>,
+}
+
+/// A failure that is to be retried.
 #[derive(Clone, Copy, Debug)]
 pub struct FailedAttempt {
     /// Identifies the message's key.
     pub key: u64,
-    /// The time since the message first failed; `None` if this is its first failure.
-    pub failing_for: Option<Duration>,
+    /// The number of the attempt, from 1.
+    pub number: u32,
+    /// Whether the message has failed before.
+    pub is_retry: bool,
+    /// How it has failed.
+    pub symptom: Symptom,
+    /// How long the attempt took.
+    pub duration: Duration,
     /// Whether the response suggests a misconfigured endpoint.
     pub is_refusal: bool,
 }
@@ -61,7 +98,7 @@ pub struct Resume {
     pub count: usize,
     /// Which ones.
     pub pick: Pick,
-    /// Whether the breaker is open.
+    /// Whether there is an outage.
     pub is_probe: bool,
 }
 
@@ -75,32 +112,46 @@ pub enum Pick {
 }
 
 impl Breaker {
-    /// Creates a closed breaker. `interval` is the time between two probes.
-    pub fn new(interval: Duration) -> Self {
-        let (failing, refused, last_success, last_failure) = Default::default();
-        Self { interval, phase: Phase::Closed, failing, refused, last_success, last_failure, picked_newest: false }
+    /// Creates a closed breaker.
+    pub fn new(timing: BreakerTiming) -> Self {
+        let (evidence, last_success, last_failure, next_probe, last_new_key, picked_newest) = Default::default();
+        Self {
+            timing,
+            phase: Phase::Closed,
+            evidence,
+            last_success,
+            last_failure,
+            next_probe,
+            last_new_key,
+            picked_newest,
+        }
     }
 
-    /// Whether only probes are called.
+    /// Whether retries are suspended without an attempt.
     pub fn is_open(&self) -> bool {
         matches!(self.phase, Phase::Open { .. })
     }
 
-    /// Whether failures use no attempts.
+    /// Whether failures use no attempts, and suspended messages resume only as probes.
     pub fn is_outage(&self) -> bool {
-        self.is_open() || self.failing.len() >= FAILING_KEYS || self.is_refused()
+        self.is_open() || self.evidence.unblamed.len() >= MANY
+    }
+
+    /// Whether a probe is expected to fail slowly.
+    pub fn is_slow(&self) -> bool {
+        self.last_failure.is_some_and(|(_, failure)| failure.symptom == Symptom::Slow)
     }
 
     /// When it opened, if it is open and its endpoint refuses the requests.
     pub fn refused_since(&self) -> Option<Instant> {
         match self.phase {
-            Phase::Open { since, .. } if self.is_refused() => Some(since),
+            Phase::Open { since, .. } if self.is_misconfigured() || self.evidence.refused.len() >= MANY => Some(since),
             _ => None,
         }
     }
 
-    fn is_refused(&self) -> bool {
-        self.refused.len() >= if self.last_success.is_none() { REFUSED_KEYS } else { FAILING_KEYS }
+    fn is_misconfigured(&self) -> bool {
+        self.last_success.is_none() && self.evidence.refused.len() >= SEVERAL
     }
 
     /// When a message was last handled.
@@ -110,55 +161,88 @@ impl Breaker {
 
     /// Records that a message was handled.
     pub fn succeeded(&mut self, now: Instant) {
-        self.failing.clear();
-        self.refused.clear();
-        self.last_success = Some(now);
+        (self.evidence, self.last_success, self.next_probe) = (Evidence::default(), Some(now), None);
         if self.is_open() {
             self.phase = Phase::Recovering { since: now, step: 0, used: 0 };
         }
     }
 
-    /// Records a retryable failure.
-    pub fn failed(&mut self, now: Instant, FailedAttempt { key, failing_for, is_refusal }: FailedAttempt) {
-        self.last_failure = Some(now);
-        let quiet = self.quiet(now);
-        let is_known_bad = failing_for.is_some_and(|age| quiet < age.min(self.interval * SUCCESS_INTERVALS));
-        if !is_known_bad && self.failing.len() < FAILING_KEYS {
-            self.failing.insert(key);
+    /// Records a failure.
+    pub fn failed(&mut self, now: Instant, failure: FailedAttempt) {
+        self.last_failure = Some((now, failure));
+        let Evidence { since, keys, unblamed, new, refused } = &mut self.evidence;
+        *since = since.or(now.checked_sub(failure.duration).max(self.last_success));
+        let is_new = !failure.is_retry;
+        for (set, belongs) in
+            [(keys, true), (unblamed, failure.number == 1), (new, is_new), (refused, is_new && failure.is_refusal)]
+        {
+            if belongs && set.len() < MANY {
+                set.insert(failure.key);
+            }
         }
-        if is_refusal && failing_for.is_none() && self.refused.len() < FAILING_KEYS {
-            self.refused.insert(key);
+        if self.has_evidence(now) {
+            self.open(now, false);
         }
-        // a short burst of bad messages in a busy service stops no others
-        if self.is_outage() && !self.is_open() && quiet >= self.interval {
-            self.phase = Phase::Open { since: now, next_probe: now + self.interval, is_adopted: false };
+        if self.is_outage() {
+            self.next_probe.get_or_insert(now + self.timing.interval);
         }
     }
 
-    /// Adopts the outage of another process, unless a message has just succeeded here. Otherwise each process would spend attempts
-    /// on finding it again.
+    /// Adopts the outage of another process, unless a message has succeeded here lately. Otherwise each process would spend
+    /// attempts on finding it again.
     pub fn adopt(&mut self, now: Instant) {
-        if self.quiet(now) >= self.interval && !self.is_open() {
-            self.phase = Phase::Open { since: now, next_probe: now + self.interval, is_adopted: true };
-        }
+        self.open(now, true);
     }
 
     /// No message is suspended any more, so an adopted outage is over, unless this process has met it too.
-    pub fn end_adoption(&mut self) {
-        let has_evidence = self.failing.len() >= FAILING_KEYS || self.is_refused();
-        if matches!(self.phase, Phase::Open { is_adopted: true, .. }) && !has_evidence {
+    pub fn end_adoption(&mut self, now: Instant) {
+        if matches!(self.phase, Phase::Open { is_adopted: true, .. }) && !self.has_evidence(now) {
             self.phase = Phase::Closed;
         }
     }
 
-    /// The time since the last success.
-    fn quiet(&self, now: Instant) -> Duration {
-        self.last_success.map_or(Duration::MAX, |success| now.saturating_duration_since(success))
+    fn open(&mut self, now: Instant, is_adopted: bool) {
+        let BreakerTiming { interval, grace, .. } = self.timing;
+        if !self.is_open() && self.last_success.is_none_or(|success| now >= success + grace.max(interval)) {
+            (self.phase, self.next_probe) = (Phase::Open { since: now, is_adopted }, Some(now + interval));
+        }
     }
 
-    /// Whether a message that is no probe may be attempted. If so, it is counted.
-    pub fn permit(&mut self, now: Instant) -> bool {
-        !self.is_open() && self.take(now, 1) == 1
+    fn has_evidence(&self, now: Instant) -> bool {
+        self.evidence.unblamed.len() >= MANY && self.has_failed_for(self.timing.grace, now)
+            || self.evidence.keys.len() >= SEVERAL && self.has_failed_for(self.timing.grace_of_few, now)
+            || self.is_misconfigured()
+    }
+
+    fn has_failed_for(&self, period: Duration, now: Instant) -> bool {
+        self.evidence.since.is_some_and(|since| now >= since + period)
+    }
+
+    /// Whether a message is to be suspended without an attempt. A new key takes the place of every other probe, unless the
+    /// previous one may still be running: it is the likeliest to succeed.
+    pub fn refuses(&self, now: Instant, is_retry: bool) -> bool {
+        let pause =
+            self.last_failure.map_or(Duration::ZERO, |(_, failure)| failure.duration).max(self.timing.interval * 2);
+        match is_retry {
+            true => self.is_open(),
+            false => self.holds_new_keys(now) && self.last_new_key.is_some_and(|last| now < last + pause),
+        }
+    }
+
+    fn holds_new_keys(&self, now: Instant) -> bool {
+        self.is_open() && self.evidence.new.len() >= MANY && self.has_failed_for(self.timing.grace, now)
+    }
+
+    /// Whether a message that was not claimed as a probe may be attempted. If so, it is counted.
+    pub fn permit(&mut self, now: Instant, is_retry: bool) -> bool {
+        let permits = !self.refuses(now, is_retry);
+        if permits && !is_retry {
+            self.last_new_key = Some(now);
+            if self.holds_new_keys(now) {
+                self.next_probe = Some(now + self.timing.interval);
+            }
+        }
+        permits
     }
 
     /// Permits up to `limit` suspended messages. `random` is uniform in 0..1.
@@ -167,47 +251,47 @@ impl Breaker {
         if count == 0 {
             return None;
         }
-        let is_failing = self.last_failure.is_some_and(|at| now < at + self.interval * 2);
+        let is_failing = self.last_failure.is_some_and(|(at, _)| now < at + self.timing.interval * 2);
         self.picked_newest = !self.picked_newest;
-        let pick = match (self.is_open() || is_failing, self.picked_newest) {
+        let pick = match (self.is_outage() || is_failing, self.picked_newest) {
             (false, _) => Pick::From(0.0),
             (true, true) => Pick::Newest,
             (true, false) => Pick::From(random),
         };
-        Some(Resume { count, pick, is_probe: self.is_open() })
+        Some(Resume { count, pick, is_probe: self.is_outage() })
     }
 
     /// When [`resume`](Self::resume) permits a message.
     pub fn next_resume(&self, now: Instant) -> Instant {
         match self.phase {
-            Phase::Open { next_probe, .. } => next_probe,
-            Phase::Recovering { since, step, used } if used >= allowance(step) => since + self.interval * (step + 1),
+            _ if self.is_outage() => self.next_probe.unwrap_or(now),
+            Phase::Recovering { since, step, used } if used >= allowance(step) => {
+                since + self.timing.interval * (step + 1)
+            }
             _ => now,
         }
     }
 
     fn take(&mut self, now: Instant, limit: usize) -> usize {
-        match &mut self.phase {
-            Phase::Closed => limit,
-            Phase::Open { next_probe, .. } if now < *next_probe || limit == 0 => 0,
-            Phase::Open { next_probe, .. } => {
-                *next_probe = now + self.interval;
-                1
-            }
-            Phase::Recovering { since, step, used } => {
-                let current = now.saturating_duration_since(*since).div_duration_f64(self.interval) as u32;
-                if current >= RECOVERY_INTERVALS {
-                    self.phase = Phase::Closed;
-                    return limit;
-                }
-                if current > *step {
-                    (*step, *used) = (current, 0);
-                }
-                let count = limit.min(allowance(*step) - *used);
-                *used += count;
-                count
-            }
+        if limit == 0 || now < self.next_resume(now) {
+            return 0;
         }
+        if self.is_outage() {
+            self.next_probe = Some(now + self.timing.interval);
+            return 1;
+        }
+        let Phase::Recovering { since, step, used } = &mut self.phase else { return limit };
+        let current = now.saturating_duration_since(*since).div_duration_f64(self.timing.interval) as u32;
+        if current >= RECOVERY_INTERVALS {
+            self.phase = Phase::Closed;
+            return limit;
+        }
+        if current > *step {
+            (*step, *used) = (current, 0);
+        }
+        let count = limit.min(allowance(*step) - *used);
+        *used += count;
+        count
     }
 }
 
@@ -223,72 +307,87 @@ mod tests {
 
     const SECOND: Duration = Duration::from_secs(1);
 
-    fn fail(breaker: &mut Breaker, now: Instant, keys: Range<u64>, failing_for: Option<Duration>) {
-        keys.for_each(|key| breaker.failed(now, FailedAttempt { key, failing_for, is_refusal: false }));
+    const NEW: FailedAttempt = FailedAttempt {
+        key: 0,
+        number: 1,
+        is_retry: false,
+        symptom: Symptom::Error,
+        duration: Duration::ZERO,
+        is_refusal: false,
+    };
+    const RETRY: FailedAttempt = FailedAttempt { number: 2, is_retry: true, ..NEW };
+
+    fn closed() -> (Breaker, Instant) {
+        (Breaker::new(BreakerTiming::DEFAULT), Instant::now())
     }
 
-    fn open(now: Instant) -> Breaker {
-        let mut breaker = Breaker::new(SECOND);
-        fail(&mut breaker, now, 0..20, None);
-        breaker
+    fn fail(breaker: &mut Breaker, now: Instant, keys: Range<u64>, failure: FailedAttempt) {
+        keys.for_each(|key| breaker.failed(now, FailedAttempt { key, ..failure }));
+    }
+
+    fn open() -> (Breaker, Instant) {
+        let (mut breaker, now) = closed();
+        fail(&mut breaker, now, 0..19, NEW);
+        fail(&mut breaker, now + SECOND * 60, 19..20, NEW);
+        (breaker, now + SECOND * 60)
+    }
+
+    fn permits_new_keys(breaker: &mut Breaker, now: Instant) -> bool {
+        (0..100).all(|_| breaker.permit(now, false))
     }
 
     #[test]
-    fn it_opens_after_twenty_keys_without_a_success() {
-        let (mut breaker, now) = (Breaker::new(SECOND), Instant::now());
-        (0..100).for_each(|_| fail(&mut breaker, now, 0..19, None));
+    fn twenty_keys_are_an_outage_which_stops_new_keys_after_a_minute() {
+        let (mut breaker, now) = closed();
+        (0..100).for_each(|_| fail(&mut breaker, now, 0..19, NEW));
         breaker.succeeded(now);
-        fail(&mut breaker, now + SECOND, 20..39, None);
-        assert!(!breaker.is_outage() && breaker.permit(now));
-        fail(&mut breaker, now + SECOND, 39..40, None);
-        assert!(breaker.is_open() && !breaker.permit(now + SECOND * 100));
-    }
-
-    #[test]
-    fn a_short_burst_of_failures_stops_no_calls() {
-        let (mut breaker, now) = (Breaker::new(SECOND), Instant::now());
-        breaker.succeeded(now);
-        fail(&mut breaker, now + SECOND / 2, 0..1_000, None);
-        assert!(breaker.is_outage() && breaker.permit(now + SECOND / 2));
-        breaker.succeeded(now + SECOND / 2);
-        assert!(!breaker.is_outage() && (0..5_000).all(|_| breaker.permit(now + SECOND)));
-    }
-
-    #[test]
-    fn messages_that_failed_while_others_succeeded_are_no_evidence_for_a_minute() {
-        let (mut breaker, now) = (Breaker::new(SECOND), Instant::now());
-        breaker.succeeded(now);
-        fail(&mut breaker, now + SECOND * 59, 0..100, Some(SECOND * 600));
+        fail(&mut breaker, now, 20..39, NEW);
         assert!(!breaker.is_outage());
-        fail(&mut breaker, now + SECOND * 60, 0..100, Some(SECOND * 600));
-        assert!(breaker.is_open());
+        fail(&mut breaker, now + SECOND * 59, 39..40, NEW);
+        assert!(breaker.is_outage() && permits_new_keys(&mut breaker, now + SECOND * 59));
+        fail(&mut breaker, now + SECOND * 60, 40..41, NEW);
+        assert_eq!(
+            [60, 61, 61, 62, 63].map(|at| breaker.permit(now + SECOND * at, false)),
+            [false, true, false, false, true]
+        );
+    }
+
+    #[test]
+    fn the_retries_of_several_keys_open_it_after_two_minutes_and_stop_no_new_key() {
+        for (keys, opens) in [(2, false), (3, true), (100, true)] {
+            let (mut breaker, now) = closed();
+            [0, 119].into_iter().for_each(|at| fail(&mut breaker, now + SECOND * at, 0..keys, RETRY));
+            assert!(!breaker.is_outage());
+            fail(&mut breaker, now + SECOND * 120, 0..1, RETRY);
+            assert_eq!(breaker.refuses(now + SECOND * 120, true), opens);
+            assert!(permits_new_keys(&mut breaker, now + SECOND * 120));
+        }
     }
 
     #[test]
     fn six_hours_of_outage_permit_one_probe_a_second() {
-        let start = Instant::now();
-        let (mut breaker, mut picks) = (open(start), Vec::new());
+        let ((mut breaker, start), mut picks) = (open(), Vec::new());
         for now in (0..=6 * 3600 * 4).map(|quarter| start + SECOND / 4 * quarter) {
-            assert!(!breaker.permit(now));
+            assert!(!breaker.permit(now, true));
             let is_due = breaker.next_resume(now) <= now;
             let resume = breaker.resume(now, 100, 0.5);
             assert_eq!(resume.map(|resume| (resume.count, resume.is_probe)), is_due.then_some((1, true)));
             picks.extend(resume.map(|resume| resume.pick));
-            fail(&mut breaker, now, 0..1, None);
+            fail(&mut breaker, now, 0..1, NEW);
         }
         assert_eq!(picks, [Pick::Newest, Pick::From(0.5)].repeat(3 * 3600));
     }
 
     #[test]
     fn a_recovery_doubles_the_rate_and_resumes_the_oldest_first() {
-        let start = Instant::now();
-        let (mut breaker, fixed) = (open(start), start + SECOND * 5);
+        let (mut breaker, start) = open();
+        let fixed = start + SECOND * 5;
         breaker.succeeded(fixed);
         let resumed = (0..11).map(|second| {
             let now = fixed + SECOND * second;
             let resume = breaker.resume(now, 5_000, 0.5).unwrap();
             assert_eq!((resume.pick, resume.is_probe), (Pick::From(0.0), false));
-            assert_eq!(breaker.permit(now), second == 10);
+            assert!(permits_new_keys(&mut breaker, now));
             assert_eq!(breaker.next_resume(now), if second == 10 { now } else { now + SECOND });
             resume.count
         });
@@ -297,36 +396,29 @@ mod tests {
 
     #[test]
     fn only_a_process_without_a_recent_success_adopts_an_outage() {
-        let now = Instant::now() + SECOND;
-        for (success, adopts) in [(None, true), (Some(now - SECOND), true), (Some(now - SECOND / 2), false)] {
-            let mut breaker = Breaker::new(SECOND);
-            success.into_iter().for_each(|success| breaker.succeeded(success));
+        for (success, adopts) in [(None, true), (Some(0), true), (Some(1), false)] {
+            let (mut breaker, start) = closed();
+            let now = start + SECOND * 60;
+            success.into_iter().for_each(|at| breaker.succeeded(start + SECOND * at));
             breaker.adopt(now);
-            assert_eq!(breaker.is_open(), adopts);
-            breaker.end_adoption();
+            assert!(breaker.is_open() == adopts && permits_new_keys(&mut breaker, now));
+            breaker.end_adoption(now);
             assert!(!breaker.is_open());
         }
-        let mut own = open(now);
-        own.end_adoption();
+        let (mut own, now) = open();
+        own.end_adoption(now);
         assert!(own.is_open());
     }
 
     #[test]
-    fn refused_retries_show_no_misconfiguration() {
-        let (mut breaker, now) = (Breaker::new(SECOND), Instant::now());
-        (0..100)
-            .for_each(|key| breaker.failed(now, FailedAttempt { key, failing_for: Some(SECOND), is_refusal: true }));
-        assert!(breaker.is_open() && breaker.refused_since().is_none());
-    }
-
-    #[test]
-    fn three_refused_keys_suffice_until_the_first_success() {
-        let now = Instant::now();
-        for (has_succeeded, failing_for) in [(false, None), (true, None), (false, Some(SECOND))] {
-            let mut breaker = Breaker::new(SECOND);
+    fn three_refused_first_attempts_show_a_misconfiguration_until_the_first_success() {
+        for (has_succeeded, failure) in [(false, NEW), (true, NEW), (false, RETRY)] {
+            let (mut breaker, now) = closed();
             has_succeeded.then(|| breaker.succeeded(now));
-            (0..3).for_each(|key| breaker.failed(now + SECOND, FailedAttempt { key, failing_for, is_refusal: true }));
-            assert_eq!(breaker.refused_since().is_some(), !has_succeeded && failing_for.is_none());
+            for at in [0, 120] {
+                fail(&mut breaker, now + SECOND * at, 0..3, FailedAttempt { is_refusal: true, ..failure });
+                assert_eq!(breaker.refused_since().is_some(), !has_succeeded && !failure.is_retry);
+            }
         }
     }
 }

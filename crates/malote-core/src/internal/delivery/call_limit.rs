@@ -1,12 +1,8 @@
 //! Adapts the number of concurrent calls to an endpoint: it halves on overload, and grows by one after a round of successes.
 //! If calls occupy workers that users need too, it starts low and follows their use, like a TCP window.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-/// The pause after a first `Retry-After`. It doubles up to the requested delay while the next call gets one too.
-const FIRST_PAUSE: Duration = Duration::from_millis(100);
-/// A call that begins later than this after a pause shows that no calls were waiting.
-const PROMPT: Duration = Duration::from_secs(1);
 /// A quick success counts as so many slow ones.
 const LIGHT_WEIGHT: usize = 16;
 /// With fewer, one slow call would delay every other key.
@@ -23,13 +19,11 @@ pub enum Load {
     Queued,
     /// It timed out.
     TimedOut,
-    /// The endpoint is overloaded, and asks for this delay.
-    RetryAfter(Duration),
 }
 
-/// How many calls may run at once, and when.
+/// How many calls may run at once.
 #[derive(Clone, Copy, Debug)]
-pub struct CallLimit {
+pub(super) struct CallLimit {
     max: usize,
     limit: usize,
     /// With shared workers: the part of the limit that is known to be needed.
@@ -37,19 +31,22 @@ pub struct CallLimit {
     successes: usize,
     /// When the last overload was counted. Calls that began earlier report the same one.
     reduced: Option<Instant>,
-    pause: Duration,
-    paused_until: Option<Instant>,
 }
 
 impl CallLimit {
     /// Starts at the configured maximum.
     pub fn new(max: usize) -> Self {
-        Self { max, limit: max, window: None, successes: 0, reduced: None, pause: Duration::ZERO, paused_until: None }
+        Self { max, limit: max, window: None, successes: 0, reduced: None }
     }
 
     /// How many calls may run at once.
     pub fn limit(&self) -> usize {
         self.window.map_or(self.limit, |window| window.min(self.limit))
+    }
+
+    /// The configured maximum.
+    pub fn max(&self) -> usize {
+        self.max
     }
 
     /// Says whether calls share the endpoint's workers with its users.
@@ -63,8 +60,8 @@ impl CallLimit {
     }
 
     /// With shared workers, allows one more call, because a worker is free.
-    pub fn widen(&mut self) {
-        let wider = self.max.min(self.limit() + 1);
+    pub fn widen(&mut self, running: usize) {
+        let wider = self.max.min(self.limit().max(running) + 1);
         if self.window.is_some() {
             (self.window, self.limit) = (Some(wider), self.limit.max(wider));
         }
@@ -73,11 +70,6 @@ impl CallLimit {
     /// Whether the limit is below the configured maximum.
     pub fn is_reduced(&self) -> bool {
         self.limit() < self.max
-    }
-
-    /// The end of the current pause, in which no call may begin.
-    pub fn paused_until(&self, now: Instant) -> Option<Instant> {
-        self.paused_until.filter(|until| now < *until)
     }
 
     /// Records the end of a call.
@@ -89,33 +81,27 @@ impl CallLimit {
             if self.window.is_none_or(|window| window > self.limit) {
                 self.successes += if load == Load::Light { LIGHT_WEIGHT } else { 1 };
             }
-            self.pause = Duration::ZERO;
             if self.successes / LIGHT_WEIGHT >= self.limit {
                 (self.limit, self.successes) = (self.max.min(self.limit.saturating_add(1)), 0);
             }
             return;
         }
         (self.limit, self.successes, self.reduced) = ((self.limit() / 2).max(1), 0, Some(now));
-        if let Load::RetryAfter(delay) = load {
-            let was_waiting = self.paused_until.is_some_and(|until| begun < until + PROMPT);
-            self.pause = FIRST_PAUSE.max(self.pause * 2 * u32::from(was_waiting)).min(delay);
-            self.paused_until = Some(now + self.pause);
-        }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::time::Duration;
 
     const MS: Duration = Duration::from_millis(1);
-    const MINUTE: Duration = Duration::from_secs(60);
 
     #[test]
     fn a_round_of_timeouts_halves_the_limit_once_and_successes_restore_it() {
         let (mut calls, now) = (CallLimit::new(16), Instant::now());
         (0..16).for_each(|_| calls.report(now, now + MS, Load::TimedOut));
-        assert_eq!((calls.limit(), calls.paused_until(now)), (8, None));
+        assert_eq!(calls.limit(), 8);
         (0..8).for_each(|_| calls.report(now + MS * 2, now + MS * 3, Load::Light));
         assert_eq!(calls.limit(), 9);
         (0..1_000).for_each(|_| calls.report(now + MS * 2, now + MS * 3, Load::Light));
@@ -148,25 +134,7 @@ mod tests {
         calls.report(now, now, Load::Queued);
         assert!((0..1_000).all(|_| finish(&mut calls, 1) == 2));
         assert_eq!([2, 3, 3, 3].map(|running| finish(&mut calls, running)), [3, 3, 3, 4]);
-        (0..20).for_each(|_| calls.widen());
+        (0..20).for_each(|_| calls.widen(0));
         assert_eq!(calls.limit(), 16);
-    }
-
-    /// The pauses after calls that each get `Retry-After`, and begin `idle` after the previous pause.
-    fn pauses(idle: Duration) -> Vec<u128> {
-        let (mut calls, mut now) = (CallLimit::new(16), Instant::now());
-        let pauses = (0..12).map(|_| {
-            calls.report(now, now, Load::RetryAfter(MINUTE));
-            let pause = calls.paused_until(now).unwrap() - now;
-            now += pause + idle;
-            pause.as_millis()
-        });
-        pauses.collect()
-    }
-
-    #[test]
-    fn pauses_grow_to_the_requested_delay_only_while_calls_are_waiting() {
-        assert_eq!(pauses(MS), [100, 200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200, 60_000, 60_000]);
-        assert_eq!(pauses(MINUTE), [100; 12]);
     }
 }

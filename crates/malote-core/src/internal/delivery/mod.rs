@@ -1,5 +1,7 @@
 //! The decisions of the delivery engine. `malote`'s `consumer` module carries them out.
 //!
+//! All protections follow one rule: they slow what has failed, and healthy work keeps its share. `tests/scheduler` simulates them together.
+//!
 //! | file | decides |
 //! |---|---|
 //! | `state.rs` | the states of a message between its receipt and its commit |
@@ -7,6 +9,8 @@
 //! | `queues.rs` | which messages run next, in the order of each key |
 //! | `concurrency.rs` | how many transactions run at once |
 //! | `call_limit.rs` | how many calls run at once |
+//! | `slots.rs` | which call runs next |
+//! | `retries.rs` | which retries give way, and for how long |
 //! | `batch_size.rs` | how many events a sidecar sends in one request |
 //! | `rate.rs` | when a rate limit allows the next message |
 //! | `breaker.rs` | whether a handler is called at all |
@@ -18,16 +22,20 @@ mod call_limit;
 mod concurrency;
 mod queues;
 mod rate;
+mod retries;
 mod settle;
+mod slots;
 mod state;
 mod takeover;
 
 pub use batch_size::BatchSize;
-pub use breaker::{Breaker, FailedAttempt, Pick, Resume};
-pub use call_limit::{CallLimit, Load};
+pub use breaker::{Breaker, BreakerTiming, FailedAttempt, Pick, Resume};
+pub use call_limit::Load;
 pub use concurrency::Concurrency;
 pub use queues::{Batch, BatchLimits, KeyQueues, Queued};
 pub use rate::Rate;
+pub use retries::{Retries, Symptom};
 pub use settle::{Attempt, Facts, Fault, Verdict, settle};
+pub use slots::{Call, Demand, Slots};
 pub use state::{Inbox, Origin, State, Withheld};
 pub use takeover::{RENEWALS, Takeover};

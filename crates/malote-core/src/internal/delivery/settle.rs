@@ -55,7 +55,7 @@ pub struct Fault {
 }
 
 impl Fault {
-    /// Whether it uses an attempt and may be retried. Only such failures can show an outage.
+    /// Whether it uses an attempt and may be retried.
     pub fn is_retryable(&self) -> bool {
         !matches!(self.class, Class::Final | Class::Unhandled) && self.defer.is_none()
     }
@@ -127,6 +127,7 @@ pub fn settle(facts: &Facts, policy: &Policy, jitter: f64) -> Verdict {
         (Inbox::New, Attempt::Withheld(Withheld::Suspended)) => Verdict::Suspend { attempts },
         (Inbox::New, Attempt::Withheld(Withheld::Queued)) => Verdict::Retry { attempts, wait: Duration::ZERO },
         (Inbox::New, Attempt::Withheld(Withheld::Limited)) => Verdict::Limit { attempts },
+        (Inbox::New, Attempt::Withheld(Withheld::Postponed(wait))) => Verdict::Retry { attempts, wait },
     }
 }
 
@@ -161,7 +162,10 @@ mod tests {
 
     fn attempts() -> Vec<Attempt> {
         let mut all = vec![Attempt::Pending, Attempt::Called];
-        all.extend([Withheld::Suspended, Withheld::Queued, Withheld::Limited].map(Attempt::Withheld));
+        all.extend(
+            [Withheld::Suspended, Withheld::Queued, Withheld::Limited, Withheld::Postponed(DELAY)]
+                .map(Attempt::Withheld),
+        );
         for class in [Class::Conflict, Class::Transient, Class::Unknown, Class::Final, Class::Unhandled] {
             for (defer, is_lacking) in [(None, false), (Some(DELAY), false), (Some(DELAY), true)] {
                 let fault = Fault { class, defer, is_lacking };

@@ -6,6 +6,8 @@
 //!      └─────────────┴───────────────────▶ Withheld ┘
 //! ```
 
+use std::time::Duration;
+
 /// Where a message comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
@@ -49,6 +51,8 @@ pub enum Withheld {
     Queued,
     /// Its type is paused, or its limits do not allow it soon.
     Limited,
+    /// It is a retry that gives way to others, for this time.
+    Postponed(Duration),
 }
 
 /// What the inbox knows about a message.

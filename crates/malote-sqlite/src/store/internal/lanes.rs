@@ -41,6 +41,15 @@ impl Lanes for Sqlite {
         Box::pin(claim::claim_selected(self, "claiming limited messages", consumer, lanes, request))
     }
 
+    fn has_late_lanes<'a>(&'a self, consumer: &'a str, delay: Duration) -> InspectFuture<'a, bool> {
+        Box::pin(async move {
+            let next = sqlx::query_scalar(include_str!("../../../sql/next_due_lane.sql")).bind(record::text(consumer));
+            let next: Option<i64> =
+                next.fetch_one(&self.0.readers).await.map_err(failed("looking for late retries"))?;
+            Ok(next.is_some_and(|next| next < -millis(delay)))
+        })
+    }
+
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         const DOING: &str = "ending a claim";
         Box::pin(async move {

@@ -51,7 +51,8 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(());
         }
         if slot.is_none() {
-            *slot = self.stop.run_until_cancelled(self.unless_leaving(message, self.call_slot())).await.flatten();
+            let wait = self.engine.calls.acquire(route.gate.demand(message.call()));
+            *slot = self.stop.run_until_cancelled(self.unless_leaving(message, wait)).await.flatten();
             // a long wait could span a failover, or an operator's redrive
             if slot.is_some()
                 && checked.elapsed() > self.timing().offset_check
@@ -66,12 +67,16 @@ impl<S: ServiceStore> Consumer<S> {
         if self.is_leaving(message) {
             return Err(ExecutionError::Leaving);
         }
-        if !route.gate.permit(&mut message.state()) {
+        if !route.gate.permit(message) {
             return Ok(());
         }
         *message.state() = State::Calling;
         let was_called = message.was_called.swap(true, Relaxed);
+        let begun = Instant::now();
         let called = route.target.call(self, message, event).await;
+        if let Some(slot) = slot.as_ref().filter(|_| !matches!(called, Ok(CallResult::Settled(_)))) {
+            slot.ended(begun, called.as_ref().err());
+        }
         slot.take_if(|_| route.traits.is_idempotent);
         *message.state() = match called {
             Ok(CallResult::Settled(result)) => {

@@ -1,7 +1,10 @@
 //! Why a transaction did not commit, and how an attempt failed.
 
 use crate::no_connection;
-use malote_core::{Class, Failure, Store, StoreError, cut_reason, internal::delivery::Fault};
+use malote_core::{
+    Class, Failure, Store, StoreError, cut_reason,
+    internal::delivery::{Fault, Symptom},
+};
 use std::time::Duration;
 
 /// How many crashes a message may cause before it becomes a dead letter.
@@ -40,6 +43,9 @@ pub(in crate::consumer) struct HandlerError {
     pub failed_request: Option<i64>,
     /// Whether the response suggests a misconfigured endpoint.
     pub is_refusal: bool,
+    pub symptom: Symptom,
+    /// How long its handler or call has run.
+    pub duration: Duration,
 }
 
 impl From<StoreError> for ExecutionError {
@@ -96,7 +102,19 @@ impl From<StoreError> for HandlerError {
 impl HandlerError {
     pub fn new(class: Class, why: &str) -> Self {
         let fault = Fault { class, defer: None, is_lacking: false };
-        Self { fault, why: cut_reason(why), failed_request: None, is_refusal: false }
+        Self {
+            fault,
+            why: cut_reason(why),
+            failed_request: None,
+            is_refusal: false,
+            symptom: Symptom::Error,
+            duration: Duration::ZERO,
+        }
+    }
+
+    /// `None` for a rejection or a deliberate deferral, which say nothing against the handler.
+    pub fn retry_symptom(&self) -> Option<Symptom> {
+        (self.fault.is_retryable() || self.symptom == Symptom::Throttled).then_some(self.symptom)
     }
 
     /// Classifies the failure that a handler returned.

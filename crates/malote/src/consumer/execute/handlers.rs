@@ -32,7 +32,7 @@ impl<S: ServiceStore> Consumer<S> {
             match message.route {
                 Some(route) if *inbox == Inbox::Committed => route.target.committed(self, tx, message).await?,
                 Some(route) if !route.traits.has_call && *lane != LaneState::Busy => {
-                    route.gate.permit(&mut message.state());
+                    route.gate.permit(message);
                 }
                 _ => {}
             }

@@ -5,7 +5,7 @@ use crate::{
     telemetry::{self, metrics::messaging},
     timeout::with_timeout,
 };
-use malote_core::{Envelope, Outcome, ServiceStore};
+use malote_core::{Envelope, Outcome, ServiceStore, internal::delivery::Symptom};
 use std::{future::Future, time::Instant};
 use tracing::Instrument;
 
@@ -29,7 +29,11 @@ impl<S: ServiceStore> Consumer<S> {
             with_timeout(deadline, work).await
         };
         let outcome = guarded.instrument(span.clone()).await;
-        let outcome = outcome.map_err(|failure| HandlerError::from_failure(&self.service.store, failure));
+        let outcome = outcome.map_err(|failure| {
+            let duration = begun.elapsed();
+            let symptom = if duration >= self.timing().slow_failure { Symptom::Slow } else { Symptom::Error };
+            HandlerError { symptom, duration, ..HandlerError::from_failure(&self.service.store, failure) }
+        });
         let error = outcome.as_ref().err().map(|error| error.fault.class);
         if let Some(class) = error {
             span.record("error.type", class.as_str());

@@ -18,7 +18,7 @@ use malote_core::{
     Envelope, LaneState, ServiceStore,
     internal::{
         PendingCall,
-        delivery::{Inbox, Load, Origin, State, Withheld},
+        delivery::{Inbox, Origin, State, Withheld},
     },
 };
 use std::{ops::ControlFlow, sync::atomic::Ordering::Relaxed, time::Instant};
@@ -40,7 +40,7 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let mut count = 0;
         for (index, is_due) in self.which_are_due(messages).await?.into_iter().enumerate() {
-            if is_due && self.obstacle(&messages[index]).is_none() && route.gate.permit(&mut messages[index].state()) {
+            if is_due && self.obstacle(&messages[index]).is_none() && route.gate.permit(&messages[index]) {
                 messages.swap(count, index);
                 count += 1;
             }
@@ -51,6 +51,7 @@ impl<S: ServiceStore> Consumer<S> {
         let (batch, begun) = (&mut messages[..count], Instant::now());
         let (pushed, report) = self.request_batch(batch).await;
         report.load.into_iter().for_each(|load| self.engine.calls.report(&self.service.name, begun, load));
+        slot.iter().for_each(|slot| slot.ended(begun, pushed.as_ref().err()));
         slot.take_if(|_| route.traits.is_idempotent);
         match pushed {
             Ok(request) => {
@@ -59,7 +60,7 @@ impl<S: ServiceStore> Consumer<S> {
             }
             Err(ExecutionError::Handler(error)) => {
                 batch.iter_mut().for_each(|message| message.failed_batch = report.failed_request);
-                if !matches!(report.load, Some(Load::RetryAfter(_))) {
+                if !report.is_throttled {
                     self.adapt_batch_size(route, count, begun, Some(&error.why));
                 }
                 // single requests would wait for the batch's transaction, time out, and use an attempt
@@ -174,14 +175,10 @@ impl<S: ServiceStore> Consumer<S> {
         if !self.heartbeat.idle(application.have_committed(&requests)).await.unwrap_or(false) {
             return false;
         }
-        let (mut report, handled, now) = (Report::default(), Outcome::handled(Vec::new()), self.now());
+        let (mut report, handled) = (Report::default(), Outcome::handled(Vec::new()));
         for message in messages {
             self.log_pushed(message);
-            report.add(
-                &Member { message, inbox: Inbox::Committed, admitted: None, lane: LaneState::Free },
-                &handled,
-                now,
-            );
+            report.add(&Member { message, inbox: Inbox::Committed, admitted: None, lane: LaneState::Free }, &handled);
         }
         Box::pin(self.after_commit(messages, report)).await;
         true

@@ -2,7 +2,6 @@
 
 use super::{Consumer, RoutedMessage, retries::SettledClaim, settlement::Outcome, transaction::Member};
 use crate::consumer::lock;
-use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, Lane, LaneState, ServiceStore, Store,
     internal::delivery::{FailedAttempt, Origin, State, Verdict},
@@ -37,13 +36,15 @@ pub(super) struct Report {
 #[derive(Default)]
 struct RouteReport {
     has_succeeded: bool,
+    /// Whether a retry has succeeded.
+    has_recovered: bool,
     has_suspended: bool,
     has_limited: bool,
     failures: Vec<(FailedAttempt, String)>,
 }
 
 impl Report {
-    pub(super) fn add<S: Store>(&mut self, member: &Member<'_, '_, S>, outcome: &Outcome, now: DateTime<Utc>) {
+    pub(super) fn add<S: Store>(&mut self, member: &Member<'_, '_, S>, outcome: &Outcome) {
         let (message, verdict) = (member.message, outcome.verdict);
         let (is_handled, is_parked) = (verdict == Verdict::Handled, message.origin() == Origin::Parked);
         self.handled += u64::from(is_handled);
@@ -62,11 +63,16 @@ impl Report {
         report.has_succeeded |= is_handled && (!route.traits.has_call || message.was_called.load(Relaxed));
         report.has_suspended |= matches!(verdict, Verdict::Suspend { .. });
         report.has_limited |= matches!(verdict, Verdict::Limit { .. });
-        if let Some(error) = outcome.error.as_ref().filter(|error| !is_handled && error.fault.is_retryable()) {
-            let first = message.history().and_then(|history| history.entries().first());
-            let failing_for = first.map(|first| (now - first.at).to_std().unwrap_or_default());
+        let is_retry = message.symptom().is_some();
+        report.has_recovered |= is_handled && is_retry;
+        if let Some(error) = outcome.error.as_ref().filter(|_| !is_handled)
+            && let Some(symptom) = error.retry_symptom()
+        {
             let key = BuildHasherDefault::<DefaultHasher>::default().hash_one(&message.lane);
-            report.failures.push((FailedAttempt { key, failing_for, is_refusal: error.is_refusal }, error.why.clone()));
+            let (number, duration, is_refusal) = (message.attempt().0, error.duration, error.is_refusal);
+            report
+                .failures
+                .push((FailedAttempt { key, number, is_retry, symptom, duration, is_refusal }, error.why.clone()));
         }
     }
 }
@@ -83,10 +89,13 @@ impl<S: ServiceStore> Consumer<S> {
             engine.claims.end(&claim, next);
         }
         let has_failures = report.routes.values().any(|route| !route.failures.is_empty());
-        for (index, RouteReport { has_succeeded, has_suspended, has_limited, failures }) in report.routes {
+        for (index, RouteReport { has_succeeded, has_recovered, has_suspended, has_limited, failures }) in report.routes
+        {
             let route = &engine.routes[index];
             route.has_suspended.fetch_or(has_suspended, Relaxed);
             route.has_limited.fetch_or(has_limited, Relaxed);
+            let retries = failures.iter().filter(|(failure, _)| failure.is_retry).map(|_| true);
+            retries.chain(has_recovered.then_some(false)).for_each(|has_failed| route.gate.retries().ended(has_failed));
             // failures beside a success are those of bad messages
             if has_succeeded { route.gate.succeeded() } else { route.gate.failed(failures) }
         }

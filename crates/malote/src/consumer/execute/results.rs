@@ -18,7 +18,10 @@ use crate::{
     combiner::{Combiner, GroupLimits},
     consumer::lock,
 };
-use malote_core::{ServiceStore, Store, internal::delivery::State};
+use malote_core::{
+    ServiceStore, Store,
+    internal::delivery::{Origin, State},
+};
 use std::{
     collections::BTreeMap,
     ops::ControlFlow,
@@ -56,7 +59,7 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
 
     /// Records the result of a step's only message, together with those of other steps.
     pub(super) async fn record(&self, step: &mut Vec<RoutedMessage<'c, S>>) -> ControlFlow<(), Recorded> {
-        if self.consumer.permits.has_call_backlog() {
+        if self.consumer.origin == Origin::Transport && self.consumer.engine.calls.has_backlog() {
             tokio::time::sleep_until(self.next_group(Instant::now()).into()).await;
         }
         let message = step.remove(0);

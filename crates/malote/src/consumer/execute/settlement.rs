@@ -11,7 +11,7 @@ use crate::{
 };
 use malote_core::{
     AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,
-    internal::delivery::{Attempt, Facts, Inbox, Origin, State, Verdict, settle},
+    internal::delivery::{Attempt, Facts, Inbox, Origin, State, Symptom, Verdict, settle},
 };
 use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
@@ -98,7 +98,7 @@ impl<S: ServiceStore> Consumer<S> {
         emitted: &mut Emitted,
         report: &mut Report,
     ) -> Option<AttemptOutcome> {
-        report.add(member, &outcome, self.now());
+        report.add(member, &outcome);
         let (message, Outcome { verdict, error, is_unproven, events }) = (member.message, outcome);
         self.log(message, verdict, error.as_ref());
         let failure = |attempts, wait| self.retry_state(message, error.as_ref(), attempts, wait);
@@ -120,7 +120,8 @@ impl<S: ServiceStore> Consumer<S> {
             Verdict::Limit { attempts } => {
                 let wait = if self.service.store.internal().is_some() { SUSPENSION } else { LIMIT_RECHECK };
                 let retry = failure(attempts, wait.mul_f64(1.0 + fastrand::f64()));
-                Some(AttemptOutcome::Again(RetryState { class: Class::Limited, error: LIMITED.into(), ..retry }))
+                let error = if message.symptom() == Some(Symptom::Throttled) { retry.error } else { LIMITED.into() };
+                Some(AttemptOutcome::Again(RetryState { class: Class::Limited, error, ..retry }))
             }
             Verdict::DeadLetter { attempts, hold } => {
                 // crashed runs count here, though not for the policy
@@ -144,13 +145,16 @@ impl<S: ServiceStore> Consumer<S> {
         wait: Duration,
     ) -> RetryState {
         let mut history = message.history().cloned().unwrap_or_default();
-        let (class, why) = match error {
-            Some(error) => (error.fault.class, &*error.why),
-            None if message.was_batched => (Class::Transient, UNANSWERED),
-            None => (Class::Transient, QUEUED),
+        let last = message.symptom().and(message.history()).and_then(|history| history.entries().last());
+        let (class, why) = match (error, last) {
+            (Some(error), _) => (error.fault.class, &*error.why),
+            (None, Some(last)) => (last.what.parse().unwrap_or(Class::Transient), &*last.why),
+            _ if message.was_batched => (Class::Transient, UNANSWERED),
+            _ => (Class::Transient, QUEUED),
         };
-        if error.is_some() && class != Class::Unhandled {
-            history.push(FailureRecord::failed(self.now(), message.attempt().0, class, why));
+        if let Some(error) = error.filter(|_| class != Class::Unhandled) {
+            history
+                .push_with(FailureRecord::failed(self.now(), message.attempt().0, class, why), error.retry_symptom());
         } else if message.was_called.load(Relaxed) && message.route.is_some_and(|route| route.is_command) {
             // an empty history would allow a skip
             history.push(FailureRecord::failed(self.now(), message.attempt().0, Class::Unknown, UNRECORDED));

@@ -1,106 +1,119 @@
 //! The slots for the calls of a service's effects or pushes. First attempts and retries share them.
 
-use crate::{consumer::lock, sidecar::Availability, supervise::Heartbeat};
-use malote_core::internal::delivery::{CallLimit, Load};
+use crate::{
+    consumer::{execute::ExecutionError, lock},
+    sidecar::Availability,
+};
+use malote_core::internal::delivery::{self, Call, Demand, Load, Symptom};
 use std::{
     convert::Infallible,
     sync::Mutex,
     time::{Duration, Instant},
 };
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::{Semaphore, oneshot};
 
-/// How many steps may be checked or await their record, in addition to the running calls. With fewer, groups would be too small
+type Slots = delivery::Slots<oneshot::Sender<()>>;
+
+/// How many steps of a handler may be checked or await their record, in addition to the running calls. With fewer, groups would be too small
 /// to save anything, and each wait for a group would leave the application idle.
 const MAX_AHEAD: usize = 128;
 /// How often a reduced limit is logged.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
-/// How long the first call in line waits before shared workers are probed.
-const STALL: Duration = Duration::from_millis(250);
+/// With so many checked steps waiting for a slot, the application stays busy while results wait.
+const BACKLOG: usize = 48;
 
 pub(in crate::consumer) struct CallSlots {
-    slots: Semaphore,
-    state: Mutex<SlotState>,
-    /// Limits the steps that take their slot after their check.
-    ahead: Semaphore,
+    slots: Mutex<Slots>,
+    logged: Mutex<Option<Instant>>,
     max_steps: usize,
     application: Option<Availability>,
     widening: Semaphore,
 }
 
-struct SlotState {
-    limit: CallLimit,
-    /// The semaphore's permits, free or not. They shrink to the limit as they are acquired.
-    permits: usize,
-    logged: Option<Instant>,
+/// A slot, or the request for one.
+pub(in crate::consumer) struct CallSlot<'c> {
+    calls: &'c CallSlots,
+    demand: Demand,
+    request: Option<oneshot::Receiver<()>>,
 }
 
-pub(in crate::consumer) struct CallSlot<'c> {
-    _permit: Option<SemaphorePermit<'c>>,
+/// The most steps of a handler that checks ahead.
+pub(super) fn max_steps(calls: usize) -> usize {
+    calls.saturating_add(MAX_AHEAD).min(Semaphore::MAX_PERMITS)
+}
+
+impl CallSlot<'_> {
+    /// Records the end of its call.
+    pub fn ended(&self, begun: Instant, error: Option<&ExecutionError>) {
+        let symptom = match error {
+            None => None,
+            Some(ExecutionError::Handler(error)) => error.retry_symptom(),
+            Some(_) => return,
+        };
+        self.calls.update(|slots| slots.ended(self.demand, begun, Instant::now(), symptom));
+    }
+}
+
+impl Drop for CallSlot<'_> {
+    fn drop(&mut self) {
+        // under the lock, so that no grant comes in between
+        self.calls.update(|slots| match self.request.take().is_none_or(|mut request| request.try_recv().is_ok()) {
+            true => slots.release(self.demand),
+            false => slots.withdraw(self.demand, oneshot::Sender::is_closed),
+        });
+    }
 }
 
 impl CallSlots {
     pub fn new(max: usize, checks_ahead: bool, application: Option<Availability>) -> Self {
-        let max = max.min(Semaphore::MAX_PERMITS - MAX_AHEAD);
-        let max_steps = if checks_ahead { max + MAX_AHEAD } else { max };
-        let state = Mutex::new(SlotState { limit: CallLimit::new(max), permits: max, logged: None });
-        Self {
-            slots: Semaphore::new(max),
-            state,
-            ahead: Semaphore::new(max_steps),
-            max_steps,
-            application,
-            widening: Semaphore::new(1),
-        }
+        let (slots, logged) = (Mutex::new(Slots::new(max.min(Semaphore::MAX_PERMITS))), Mutex::default());
+        let max_steps = if checks_ahead { max_steps(max) } else { max };
+        Self { slots, logged, max_steps, application, widening: Semaphore::new(1) }
     }
 
-    /// The most steps with a call that run at once.
+    /// The most steps of a handler with a call that run at once.
     pub fn max_steps(&self) -> usize {
         self.max_steps
     }
 
-    /// How many calls may run now; 0 during a pause.
-    pub(super) fn available(&self, now: Instant) -> usize {
-        let limit = lock(&self.state).limit;
-        if limit.paused_until(now).is_some() { 0 } else { limit.limit() }
+    pub(super) fn read<T>(&self, read: impl FnOnce(&Slots) -> T) -> T {
+        read(&lock(&self.slots))
     }
 
-    /// How many slots retries may use. Hanging retries must leave some for first attempts.
-    pub(super) fn retry_share(&self) -> usize {
-        let limit = lock(&self.state).limit.limit();
-        (limit - limit.div_ceil(4)).max(1)
+    pub fn has_backlog(&self) -> bool {
+        self.read(Slots::waiting) >= BACKLOG
     }
 
-    pub(super) async fn acquire_ahead(&self) -> Option<SemaphorePermit<'_>> {
-        self.ahead.acquire().await.ok()
+    /// Waits for a slot. Cancel safe.
+    pub async fn acquire(&self, demand: Demand) -> CallSlot<'_> {
+        let ((grant, request), shared) =
+            (oneshot::channel(), self.application.as_ref().filter(|it| it.shares_workers()));
+        let mut slot = CallSlot { calls: self, demand, request: None };
+        let request = slot.request.insert(request);
+        self.update(|slots| {
+            slots.share_workers(shared.is_some());
+            slots.request(demand, grant);
+        });
+        let upkeep = async {
+            match shared {
+                _ if demand.call == Call::Retry(Symptom::Throttled) => Box::pin(self.end_pauses()).await,
+                Some(application) if !demand.call.has_window() => Box::pin(self.widen_while_stalled(application)).await,
+                _ => std::future::pending().await,
+            }
+        };
+        tokio::select! {
+            biased;
+            _ = request => {}
+            never = upkeep => match never {},
+        }
+        slot.request = None;
+        slot
     }
 
-    pub(super) async fn acquire(&self, heartbeat: &Heartbeat) -> CallSlot<'_> {
-        let (mut permit, shared) = (None, self.application.as_ref().filter(|it| it.shares_workers()));
+    async fn end_pauses(&self) -> Infallible {
         loop {
-            if permit.is_none() {
-                permit = match shared {
-                    Some(application) => tokio::select! {
-                        biased;
-                        permit = self.slots.acquire() => permit.ok(),
-                        never = Box::pin(self.widen_while_stalled(application)) => match never {},
-                    },
-                    None => self.slots.acquire().await.ok(),
-                };
-            }
-            let pause = {
-                let mut state = lock(&self.state);
-                state.limit.share_workers(shared.is_some());
-                if state.permits > state.limit.limit() {
-                    state.permits -= 1;
-                    permit.take().into_iter().for_each(SemaphorePermit::forget);
-                    continue;
-                }
-                state.limit.paused_until(Instant::now())
-            };
-            match pause {
-                Some(until) => heartbeat.idle(tokio::time::sleep_until(until.into())).await,
-                None => return CallSlot { _permit: permit },
-            }
+            tokio::time::sleep(Slots::THROTTLE_PAUSE).await;
+            self.update(|_| {});
         }
     }
 
@@ -108,39 +121,34 @@ impl CallSlots {
     async fn widen_while_stalled(&self, application: &Availability) -> Infallible {
         let _only_one = self.widening.acquire().await;
         loop {
-            tokio::time::sleep(STALL).await;
-            let can_widen = {
-                let state = lock(&self.state);
-                state.limit.is_reduced() && state.permits <= state.limit.limit()
-            };
-            if can_widen && application.has_free_worker().await {
-                let mut state = lock(&self.state);
-                state.limit.widen();
-                self.add_permits(&mut state);
+            tokio::time::sleep(Slots::STALL).await;
+            if self.read(Slots::is_stalled) && application.has_free_worker().await {
+                self.update(Slots::widen);
             }
         }
     }
 
-    fn add_permits(&self, state: &mut SlotState) {
-        self.slots.add_permits(state.limit.limit().saturating_sub(state.permits));
-        state.permits = state.permits.max(state.limit.limit());
+    /// Makes a change, and grants the slots that are free then.
+    fn update<T>(&self, change: impl FnOnce(&mut Slots) -> T) -> T {
+        let (mut slots, now) = (lock(&self.slots), Instant::now());
+        let result = change(&mut slots);
+        while let Some((_, grant)) = slots.grant(now) {
+            // a request is withdrawn when its receiver is dropped
+            let _ = grant.send(());
+        }
+        result
     }
 
     /// Adapts the limit to the end of a call.
     pub fn report(&self, service: &str, begun: Instant, load: Load) {
-        let (mut state, now) = (lock(&self.state), Instant::now());
-        let running = state.permits.saturating_sub(self.slots.available_permits());
-        state.limit.follow(running);
-        let before = state.limit.limit();
-        state.limit.report(begun, now, load);
-        let limit = state.limit.limit();
-        self.add_permits(&mut state);
-        if limit < before && state.logged.is_none_or(|logged| now > logged + LOG_INTERVAL) {
-            state.logged = Some(now);
+        let now = Instant::now();
+        let Some(limit) = self.update(|slots| slots.report(begun, now, load)) else { return };
+        let mut logged = lock(&self.logged);
+        if logged.is_none_or(|logged| now > logged + LOG_INTERVAL) {
+            *logged = Some(now);
             let cause = match load {
                 Load::TimedOut => "requests time out",
-                Load::Queued => "requests wait for the application's workers or pool",
-                _ => "the application answers with Retry-After",
+                _ => "requests wait for the application's workers or pool",
             };
             tracing::warn!(
                 service,
@@ -155,9 +163,12 @@ impl CallSlots {
 mod tests {
     use super::*;
     use crate::sidecar::{Endpoint, FailedProbe, Request, Response};
+    use futures::FutureExt;
     use malote_core::BoxFuture;
     use std::{future::pending, pin::pin, sync::Arc};
     use tokio::sync::Notify;
+
+    const FIRST: Demand = Demand { handler: 0, call: Call::First };
 
     struct Workers {
         probed: Notify,
@@ -190,14 +201,25 @@ mod tests {
     async fn a_call_overtakes_two_hanging_ones_only_once_a_probe_finds_a_free_worker() {
         let workers = Arc::new(Workers { probed: Notify::new(), free: Semaphore::new(0) });
         let calls = CallSlots::new(16, false, Some(Availability::new(workers.clone(), Duration::ZERO)));
-        let heartbeat = Heartbeat::detached();
-        let _hanging = [calls.acquire(&heartbeat).await, calls.acquire(&heartbeat).await];
-        let mut third = pin!(calls.acquire(&heartbeat));
+        let _hanging = [calls.acquire(FIRST).await, calls.acquire(FIRST).await];
+        let mut third = pin!(calls.acquire(FIRST));
         tokio::select! {
             _ = &mut third => panic!("a third call has begun without a free worker"),
             () = workers.probed.notified() => workers.free.add_permits(1),
         }
         let _slot = third.await;
-        assert_eq!(calls.available(Instant::now()), 3);
+        assert_eq!(calls.read(Slots::limit), 3);
+    }
+
+    #[tokio::test]
+    async fn a_cancelled_request_keeps_no_slot_whether_it_was_granted_or_not() {
+        let calls = CallSlots::new(1, false, None);
+        let slot = calls.acquire(FIRST).await;
+        assert!(calls.acquire(FIRST).now_or_never().is_none());
+        let mut granted = Box::pin(calls.acquire(FIRST));
+        assert!((&mut granted).now_or_never().is_none());
+        drop((slot, granted));
+        let slots = [(); 2].map(|()| calls.acquire(FIRST).now_or_never());
+        assert_eq!(slots.map(|slot| slot.is_some()), [true, false]);
     }
 }

@@ -1,40 +1,55 @@
 //! What one handler's messages must pass: its circuit breaker, and its concurrency and rate limits.
 
-use super::limiter::Limiter;
-use crate::{consumer::lock, service::Service};
+use super::{calls::max_steps, limiter::Limiter};
+use crate::{
+    consumer::{lock, message::RoutedMessage},
+    service::Service,
+};
 use malote_core::{
     Store,
     internal::{
         Limits,
-        delivery::{Breaker, FailedAttempt, Resume, State, Withheld},
+        delivery::{Breaker, BreakerTiming, Call, Demand, FailedAttempt, Resume, Retries, State, Withheld},
     },
 };
 use std::{
-    sync::{Arc, Mutex},
-    time::{Duration, Instant},
+    sync::{Arc, Mutex, MutexGuard},
+    time::Instant,
 };
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-/// How many probes may run at once. Hanging ones must leave slots for the retries of other handlers.
-const MAX_PROBES: usize = 3;
-
 pub(in crate::consumer) struct Gate {
     service: Arc<str>,
+    /// The index of its first route.
+    handler: usize,
     kind: String,
     /// With the latest error; `None` if it is switched off.
     breaker: Option<Mutex<(Breaker, String)>>,
+    /// Lets one suspended message at a time be a probe.
     probes: Semaphore,
+    retries: Mutex<Retries>,
+    /// Limits the steps that take their call slot after their check.
+    pub(super) ahead: Semaphore,
     pub limiter: Limiter,
 }
 
 impl Gate {
-    pub fn new<S: Store>(service: &Service<S>, kind: &str, has_breaker: bool) -> Self {
-        let breaker = has_breaker.then(|| (Breaker::new(service.settings.timing.probe_interval), String::new()));
+    pub fn new<S: Store>(service: &Service<S>, handler: usize, kind: &str, has_breaker: bool) -> Self {
+        let timing = &service.settings.timing;
+        let timing = BreakerTiming {
+            interval: timing.probe_interval,
+            grace: timing.breaker_grace,
+            grace_of_few: timing.breaker_grace_of_few,
+        };
+        let breaker = has_breaker.then(|| (Breaker::new(timing), String::new()));
         Self {
             service: service.name.clone(),
+            handler,
             kind: kind.to_owned(),
             breaker: breaker.map(Mutex::new),
-            probes: Semaphore::new(MAX_PROBES),
+            probes: Semaphore::new(1),
+            retries: Mutex::default(),
+            ahead: Semaphore::new(max_steps(service.settings.effects)),
             limiter: Limiter::new(service.limits.get(kind).copied().unwrap_or_default()),
         }
     }
@@ -58,18 +73,41 @@ impl Gate {
     }
 
     /// Whether a message may be attempted now. If a pause or the circuit breaker refuses, its state says so.
-    pub fn permit<R, E>(&self, state: &mut State<R, E>) -> bool {
+    pub fn permit<S: Store>(&self, message: &RoutedMessage<'_, S>) -> bool {
+        let mut state = message.state();
         if self.is_paused() {
             state.withhold(Withheld::Limited);
         }
-        let is_permitted = match state {
-            State::Permitted { is_probe: true } => return true,
-            State::Received => self.breaker(|breaker| breaker.permit(Instant::now())).unwrap_or(true),
-            _ if state.is_pending() => !self.is_open(),
-            _ => return false,
-        };
-        *state = if is_permitted { State::Permitted { is_probe: false } } else { State::Withheld(Withheld::Suspended) };
-        is_permitted
+        if state.is_pending() && !matches!(*state, State::Permitted { is_probe: true }) {
+            let decide = |breaker: &mut Breaker| match breaker.permit(Instant::now(), message.symptom().is_some()) {
+                true => State::Permitted { is_probe: breaker.is_open() },
+                false => State::Withheld(Withheld::Suspended),
+            };
+            *state = self.breaker(decide).unwrap_or(State::Permitted { is_probe: false });
+        }
+        state.is_pending()
+    }
+
+    /// Whether the circuit breaker would refuse a message now.
+    pub fn refuses<S: Store>(&self, message: &RoutedMessage<'_, S>, now: Instant) -> bool {
+        !matches!(*message.state(), State::Permitted { is_probe: true })
+            && self.breaker(|breaker| breaker.refuses(now, message.symptom().is_some())).unwrap_or(false)
+    }
+
+    /// How a retry gives way to others.
+    pub fn postponement<S: Store>(&self, message: &RoutedMessage<'_, S>, now: Instant) -> Withheld {
+        match self.is_outage() {
+            true => Withheld::Suspended,
+            false => Withheld::Postponed(self.retries().postpone(now, message.attempt().1, fastrand::f64())),
+        }
+    }
+
+    pub fn retries(&self) -> MutexGuard<'_, Retries> {
+        lock(&self.retries)
+    }
+
+    pub fn demand(&self, call: Call) -> Demand {
+        Demand { handler: self.handler, call }
     }
 
     pub fn is_open(&self) -> bool {
@@ -114,7 +152,7 @@ impl Gate {
     pub fn resume(&self, limit: usize) -> Option<Resume> {
         let resume = |breaker: &mut Breaker| breaker.resume(Instant::now(), limit, fastrand::f64());
         let permitted = if self.is_paused() { None } else { self.breaker(resume) };
-        permitted.unwrap_or_else(|| resume(&mut Breaker::new(Duration::MAX)))
+        permitted.unwrap_or_else(|| resume(&mut Breaker::new(BreakerTiming::DEFAULT)))
     }
 
     /// When [`resume`](Self::resume) permits a message.

@@ -39,7 +39,7 @@ use malote_core::{
     BoxFuture, ServiceStore, Store,
     internal::{
         AssignedPartition,
-        delivery::{Batch, BatchLimits, KeyQueues, Queued, State, Withheld},
+        delivery::{Batch, BatchLimits, Call, KeyQueues, Queued, State, Symptom, Withheld},
     },
 };
 use permits::Permit;
@@ -64,12 +64,21 @@ pub(super) enum Class {
     Shared,
     /// The route with this index has a call or limits.
     Route(usize),
+    /// Calls that follow a failure, with the index of their route.
+    Retry(usize, Symptom),
     /// First attempts that a sidecar may send in one request, with the index of their route.
     Batch(usize),
     /// A crash suspect that runs alone, with the index of its route.
     Isolated(Option<usize>),
     /// It waits until another transaction has released it.
     Locked,
+}
+
+impl Class {
+    /// The index of the route whose limits and call slots it waits for.
+    fn route(self) -> Option<usize> {
+        if let Self::Route(index) | Self::Retry(index, _) | Self::Batch(index) = self { Some(index) } else { None }
+    }
 }
 
 impl<S: Store> Queued for RoutedMessage<'_, S> {
@@ -81,7 +90,11 @@ impl<S: Store> Queued for RoutedMessage<'_, S> {
             _ if self.is_locked => Class::Locked,
             _ if self.suspicion == Suspicion::Isolated => Class::Isolated(route.map(|route| route.index)),
             Some(route) if route.batch_size.is_some() && may_batch(self) => Class::Batch(route.index),
-            Some(route) if route.traits.has_call || route.gate.is_limited() => Class::Route(route.index),
+            Some(route) if route.traits.has_call => match self.call() {
+                Call::Retry(symptom) => Class::Retry(route.index, symptom),
+                _ => Class::Route(route.index),
+            },
+            Some(route) if route.gate.is_limited() => Class::Route(route.index),
             _ => Class::Shared,
         }
     }
@@ -157,7 +170,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             wake: None,
             is_closed: false,
             leaving: Vec::new(),
-            progress: Progress::default(),
+            progress: Progress::new(consumer.service.application.is_some()),
         }
     }
 

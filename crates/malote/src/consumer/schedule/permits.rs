@@ -1,15 +1,22 @@
-//! What a step needs before it starts. All permits are granted in the order of their requests.
+//! What a step needs before it starts.
 
-use super::{CallSlot, Class, Consumer, limiter::LimitPermit};
-use malote_core::{ServiceStore, internal::delivery::Origin};
-use std::{sync::Arc, time::Instant};
-use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
+use super::{CallSlot, Class, Consumer, Gate, limiter::LimitPermit};
+use crate::consumer::routes::Route;
+use malote_core::{
+    ServiceStore,
+    internal::delivery::{Call, Origin},
+};
+use std::{
+    pin::pin,
+    time::{Duration, Instant},
+};
+use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// How many retries may run slow handlers at once. One more transaction is left for the others.
 const SLOW_RETRIES: usize = 4;
 
-/// With so many checked steps waiting for a call slot, the application stays busy while results wait.
-const CALL_BACKLOG: usize = 48;
+/// How long a retry keeps its call slot while it waits for the limits of its type.
+const LIMITS_PATIENCE: Duration = Duration::from_secs(1);
 
 /// The permits of one task.
 pub(in crate::consumer) struct TaskPermits {
@@ -17,9 +24,6 @@ pub(in crate::consumer) struct TaskPermits {
     slow_retries: Semaphore,
     /// Lets one crash suspect run at a time.
     isolated: Semaphore,
-    /// Lets one of the task's steps queue for a call slot, so that the other task's steps wait for few. Each waiting step holds a
-    /// reference.
-    call_queue: Arc<Mutex<()>>,
 }
 
 /// What one step holds.
@@ -37,11 +41,7 @@ impl TaskPermits {
     pub fn new(origin: Origin, transactions: usize) -> Self {
         let transactions = if origin == Origin::Parked { SLOW_RETRIES + 1 } else { transactions };
         let [transactions, slow_retries, isolated] = [transactions, SLOW_RETRIES, 1].map(Semaphore::new);
-        Self { transactions, slow_retries, isolated, call_queue: Arc::default() }
-    }
-
-    pub fn has_call_backlog(&self) -> bool {
-        Arc::strong_count(&self.call_queue) > CALL_BACKLOG
+        Self { transactions, slow_retries, isolated }
     }
 
     pub fn try_slow(&self) -> Option<SemaphorePermit<'_>> {
@@ -75,32 +75,44 @@ impl<S: ServiceStore> Consumer<S> {
         let route = match class {
             Class::Locked => return permit,
             Class::Shared => None,
-            Class::Route(index) | Class::Batch(index) => Some(index),
+            Class::Route(index) | Class::Retry(index, _) | Class::Batch(index) => Some(index),
             Class::Isolated(index) => {
                 others.extend(self.permits.isolated.acquire().await);
                 index
             }
         };
-        let route = route.map(|index| &self.engine.routes[index]);
-        if let Some(route) = route.filter(|route| route.gate.is_limited()) {
-            permit.gate = Some(route.gate.limiter.enter(&self.heartbeat).await);
+        let Some(Route { gate, traits, .. }) = route.map(|index| &self.engine.routes[index]) else {
+            return Permit { transaction: self.permits.transactions.acquire().await.ok(), _others: others, ..permit };
+        };
+        if let Class::Retry(_, symptom) = class {
+            permit.call = Some(self.engine.calls.acquire(gate.demand(Call::Retry(symptom))).await);
         }
-        let may_check_ahead =
-            self.origin == Origin::Transport && permit.gate.is_none() && !matches!(class, Class::Batch(_));
-        match route.map(|route| route.traits).filter(|traits| traits.has_call) {
-            None => permit.transaction = self.permits.transactions.acquire().await.ok(),
+        if gate.is_limited() {
+            permit.gate = Some(Box::pin(self.enter_limits(gate, &mut permit.call)).await);
+        }
+        let is_first = self.origin == Origin::Transport;
+        if !traits.has_call {
+            permit.transaction = self.permits.transactions.acquire().await.ok();
+        } else if traits.is_idempotent && is_first && permit.gate.is_none() && !matches!(class, Class::Batch(_)) {
             // checks and results then share statements while the calls run
-            Some(traits) if traits.is_idempotent && may_check_ahead => {
-                others.extend(self.engine.calls.acquire_ahead().await);
-            }
-            Some(_) => permit.call = Some(self.engine.calls.acquire(&self.heartbeat).await),
+            others.extend(gate.ahead.acquire().await);
+        } else if permit.call.is_none() {
+            let demand = gate.demand(if is_first { Call::First } else { Call::Resumed });
+            permit.call = Some(self.engine.calls.acquire(demand).await);
         }
         Permit { _others: others, ..permit }
     }
 
-    /// The slot for a call whose step has started without one.
-    pub(in crate::consumer) async fn call_slot(&self) -> CallSlot<'_> {
-        let _turn = self.permits.call_queue.clone().lock_owned().await;
-        self.engine.calls.acquire(&self.heartbeat).await
+    /// A retry takes its slot first, because it may wait long for one. Other steps take the limits first, so it must give the
+    /// slot up in the end.
+    async fn enter_limits<'c>(&'c self, gate: &'c Gate, slot: &mut Option<CallSlot<'c>>) -> LimitPermit<'c> {
+        let mut entering = pin!(gate.limiter.enter(&self.heartbeat));
+        if slot.is_some()
+            && let Ok(permit) = tokio::time::timeout(LIMITS_PATIENCE, &mut entering).await
+        {
+            return permit;
+        }
+        *slot = None;
+        entering.await
     }
 }

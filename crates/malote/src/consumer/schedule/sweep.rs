@@ -8,7 +8,7 @@ use crate::consumer::{message::RoutedMessage, routes::Route, source::Claim};
 use futures::FutureExt;
 use malote_core::{
     ServiceStore,
-    internal::delivery::{Origin, Queued, State, Withheld},
+    internal::delivery::{Origin, Queued, Slots, Symptom, Withheld},
 };
 use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
@@ -29,10 +29,10 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     /// How many lanes can be claimed. Those that cannot start soon would wait while their claims expire.
     pub(in crate::consumer) fn claimable(&self) -> usize {
         let (engine, keys) = (&self.consumer.engine, self.queues.len());
-        let limited = self.queues.classes().into_iter().filter(|class| self.is_limited(*class));
+        let limited = self.queues.classes().into_iter().filter(|class| self.is_limited(*class) || is_slow(*class));
         let throttled: usize = limited.map(|class| self.queues.count(class).0).sum();
         let calls = match engine.routes.iter().any(|route| route.traits.has_call) {
-            true => engine.calls.retry_share().saturating_sub(keys - throttled),
+            true => engine.calls.read(Slots::parked_share).saturating_sub(keys - throttled),
             false => usize::MAX,
         };
         let next_transaction = self.full_batch().messages.saturating_sub(self.queues.count(Class::Shared).0);
@@ -50,11 +50,16 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
 
     /// `None` while the claimed lanes keep the handler busy: each claim is a commit.
     fn room_for(&self, Route { gate, .. }: &Route<S>) -> Option<usize> {
-        if !gate.is_limited() {
+        let is_own = |index: usize| Arc::ptr_eq(&self.consumer.engine.routes[index].gate, gate);
+        let classes = self
+            .queues
+            .classes()
+            .into_iter()
+            .filter(|class| self.is_limited(*class) && class.route().is_some_and(is_own));
+        let ready: usize = classes.map(|class| self.queues.count(class).0).sum();
+        if ready == 0 && !gate.is_limited() {
             return Some(MAX_CLAIMS);
         }
-        let routes = self.consumer.engine.routes.iter().filter(|route| Arc::ptr_eq(&route.gate, gate));
-        let ready: usize = routes.map(|route| self.queues.count(Class::Route(route.index)).0).sum();
         let wanted = gate.limiter.messages_within(CLAIM_SLICE).min(MAX_THROTTLED_CLAIMS);
         (ready <= wanted / 2).then(|| wanted - ready)
     }
@@ -80,7 +85,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         for class in self.queues.classes() {
             for (position, key) in self.queues.ready_keys(class).enumerate() {
                 let Some((first, since)) = self.queues.waiting(key).next() else { continue };
-                if let Some(reason) = self.reason_to_withhold(class, position, first, now - since) {
+                if let Some(reason) = self.reason_to_withhold(class, position, first, since, now) {
                     first.withhold(reason);
                     withheld.push(key);
                 } else if let Some(claim) = first.claim().filter(|_| now > since + MAX_CLAIM_WAIT) {
@@ -98,7 +103,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         }
         expiring.iter().for_each(|(key, _)| self.queues.remove(*key));
         self.release(expiring.into_iter().map(|(_, claim)| claim).collect());
-        if self.consumer.origin == Origin::Transport && self.has_idle_capacity(now) {
+        if self.consumer.origin == Origin::Transport && self.has_idle_capacity() {
             self.spill_slow_keys(now);
         }
     }
@@ -109,15 +114,19 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         class: Class,
         position: usize,
         first: &RoutedMessage<'_, S>,
-        waited: Duration,
+        since: Instant,
+        now: Instant,
     ) -> Option<Withheld> {
-        let (Class::Route(index) | Class::Batch(index)) = class else { return None };
-        let (engine, route) = (&self.consumer.engine, &self.consumer.engine.routes[index]);
+        let (engine, route, waited) =
+            (&self.consumer.engine, &self.consumer.engine.routes[class.route()?], now - since);
         if route.gate.is_paused() {
             return Some(Withheld::Limited);
         }
-        if route.gate.is_open() && !matches!(*first.state(), State::Permitted { is_probe: true }) {
+        if route.gate.refuses(first, now) {
             return Some(Withheld::Suspended);
+        }
+        if is_slow(class) && waited >= SWEEP_INTERVAL && position >= engine.calls.read(Slots::slow_window) {
+            return Some(route.gate.postponement(first, now));
         }
         let delays_others = match self.consumer.origin {
             Origin::Parked => position >= MAX_THROTTLED_CLAIMS && waited >= SWEEP_INTERVAL || waited > MAX_CLAIM_WAIT,
@@ -129,7 +138,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
                 is_late && is_in_the_way && has_whole_key(first)
             }
         };
-        (route.gate.is_limited() && delays_others).then_some(Withheld::Limited)
+        (self.is_limited(class) && delays_others).then_some(Withheld::Limited)
     }
 
     /// Moves the queue of each key to its lane if it has waited long and stops the consumer from receiving.
@@ -154,14 +163,15 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     }
 
     /// Whether another key could start at once.
-    fn has_idle_capacity(&self, now: Instant) -> bool {
+    fn has_idle_capacity(&self) -> bool {
         let calls = self.steps.values().filter(|step| !step.is_transaction).count();
-        calls <= self.consumer.engine.calls.available(now)
+        calls <= self.consumer.engine.calls.read(Slots::limit)
             && self.queues.classes().into_iter().all(|class| self.is_limited(class))
     }
 
     fn is_limited(&self, class: Class) -> bool {
-        matches!(class, Class::Route(index) | Class::Batch(index) if self.consumer.engine.routes[index].gate.is_limited())
+        matches!(class, Class::Retry(_, Symptom::Throttled))
+            || class.route().is_some_and(|index| self.consumer.engine.routes[index].gate.is_limited())
     }
 
     /// Whether nothing more is received from the message's partition.
@@ -179,6 +189,10 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             self.events.push(Box::pin(self.consumer.release(claims).map(|_| Event::Released)));
         }
     }
+}
+
+fn is_slow(class: Class) -> bool {
+    matches!(class, Class::Retry(_, Symptom::Slow))
 }
 
 /// Whether later messages of its key will queue behind it once it is parked. Those of a saga have a lane of their own.

@@ -3,10 +3,11 @@
 //! | source | files |
 //! |---|---|
 //! | the transport | `receive.rs` is the loop. `route.rs`, `positions.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
-//! | due lanes | `parked.rs` is the loop. `suspended.rs` and `limited.rs` resume what circuit breakers and limits have parked, `claims.rs` keeps the claims, and `renewal.rs` renews them |
+//! | due lanes | `parked.rs` is the loop. `suspended.rs` and `limited.rs` resume what circuit breakers and limits have parked, `late.rs` postpones failing retries, `claims.rs` keeps the claims, and `renewal.rs` renews them |
 
 mod claims;
 mod crash_tracking;
+mod late;
 mod limited;
 mod offsets;
 mod parked;

@@ -4,7 +4,7 @@
 //! is fenced when it settles. A claim counts the start of a run, and its end resets the count. A head with an unfinished run is a
 //! crash suspect and runs alone; after three it becomes a dead letter, as records do (crash_tracking.rs).
 
-use super::suspended::Resumer;
+use super::{late::Lateness, suspended::Resumer};
 use crate::consumer::{
     Consumer,
     execute::ExecutionError,
@@ -48,6 +48,7 @@ struct Claiming {
     /// The average size of the messages of the last claim.
     message_bytes: usize,
     resumer: Resumer,
+    lateness: Lateness,
     takeover: Takeover,
 }
 
@@ -80,8 +81,16 @@ impl<S: ServiceStore> Consumer<S> {
 
     async fn claim_until_stopped<'c>(&'c self, scheduler: &mut Scheduler<'c, S>) -> ControlFlow<()> {
         let (next, resumer, takeover) = (Instant::now(), Resumer::default(), self.takeover());
-        let mut state =
-            Claiming { next, is_idle: false, turn: 0, limited_turn: 0, message_bytes: 1, resumer, takeover };
+        let mut state = Claiming {
+            next,
+            is_idle: false,
+            turn: 0,
+            limited_turn: 0,
+            message_bytes: 1,
+            lateness: Lateness::default(),
+            resumer,
+            takeover,
+        };
         while !self.stop.is_cancelled() {
             let now = Instant::now();
             if !scheduler.is_stuck(now) {
@@ -157,6 +166,7 @@ impl<S: ServiceStore> Consumer<S> {
                 _ => CLAIM_LINGER,
             };
         messages.extend(self.route_claimed(due).await?);
+        self.postpone_if_late(&mut state.lateness, &messages).await?;
         ControlFlow::Continue(messages)
     }
 

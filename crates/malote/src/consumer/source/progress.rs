@@ -3,14 +3,21 @@
 use malote_core::{RecordOffset, internal::AssignedPartition};
 use std::collections::{HashMap, VecDeque};
 
-/// The received records of each partition, from the oldest unfinished one on.
-#[derive(Default)]
-pub(in crate::consumer) struct Progress(HashMap<(String, i32), PartitionRecords>);
+/// How many records of a partition may overtake a sidecar's unfinished one. Elsewhere a record can crash the process, and must then
+/// be among the first of its partition to be found.
+const MAX_OVERTAKING: usize = 10_000;
 
+/// The received records of each partition, from the oldest unfinished one on, and how many of them may be overtaking.
+#[derive(Default)]
+pub(in crate::consumer) struct Progress(HashMap<(String, i32), PartitionRecords>, usize);
+
+#[derive(Default)]
 struct PartitionRecords {
     assignment: u64,
     /// In order of their offsets.
     records: VecDeque<TrackedRecord>,
+    /// How many of them are done.
+    done: usize,
 }
 
 struct TrackedRecord {
@@ -19,14 +26,24 @@ struct TrackedRecord {
 }
 
 impl Progress {
+    pub fn new(is_sidecar: bool) -> Self {
+        Self(HashMap::new(), if is_sidecar { MAX_OVERTAKING } else { 0 })
+    }
+
+    /// The records of a partition that count against the fetch limits.
+    fn counted(&self, tracked: &PartitionRecords) -> usize {
+        let is_held_up = tracked.records.front().is_some_and(|first| !first.done);
+        tracked.records.len() - if is_held_up { tracked.done.min(self.1) } else { 0 }
+    }
+
     /// Tracks a record. Those of an earlier assignment of its partition are forgotten: they are delivered again.
     pub(super) fn received(&mut self, place: &RecordOffset) {
         let at = (place.topic.clone(), place.partition);
         let assignment = place.assignment;
-        let tracked = self.0.entry(at).or_insert_with(|| PartitionRecords { assignment, records: VecDeque::new() });
+        let tracked = self.0.entry(at).or_insert_with(|| PartitionRecords { assignment, ..Default::default() });
         let follows = tracked.records.back().is_none_or(|last| last.offset < place.offset);
         if tracked.assignment != assignment || !follows {
-            *tracked = PartitionRecords { assignment, records: VecDeque::new() };
+            *tracked = PartitionRecords { assignment, ..Default::default() };
         }
         tracked.records.push_back(TrackedRecord { offset: place.offset, done: false });
     }
@@ -37,7 +54,7 @@ impl Progress {
         if tracked.assignment == place.assignment
             && let Ok(at) = tracked.records.binary_search_by_key(&place.offset, |record| record.offset)
         {
-            tracked.records[at].done = true;
+            tracked.done += usize::from(!std::mem::replace(&mut tracked.records[at].done, true));
         }
     }
 
@@ -50,7 +67,9 @@ impl Progress {
         });
         let settled = settled.collect();
         for tracked in self.0.values_mut() {
-            while tracked.records.pop_front_if(|record| record.done).is_some() {}
+            while tracked.records.pop_front_if(|record| record.done).is_some() {
+                tracked.done -= 1;
+            }
         }
         self.0.retain(|_, tracked| !tracked.records.is_empty());
         settled
@@ -75,10 +94,10 @@ impl Progress {
 
     /// Returns the partitions with at least `from` unacknowledged records, and the highest count among the others.
     pub(super) fn full(&self, from: usize) -> (Vec<(String, i32)>, usize) {
-        let (full, others): (Vec<_>, Vec<_>) = self.0.iter().partition(|(_, tracked)| tracked.records.len() >= from);
+        let (full, others): (Vec<_>, Vec<_>) = self.0.iter().partition(|(_, tracked)| self.counted(tracked) >= from);
         let mut full: Vec<_> = full.into_iter().map(|(at, _)| at.clone()).collect();
         full.sort_unstable();
-        (full, others.into_iter().map(|(_, tracked)| tracked.records.len()).max().unwrap_or(0))
+        (full, others.into_iter().map(|(_, tracked)| self.counted(tracked)).max().unwrap_or(0))
     }
 
     /// Whether some partition has at least `from` unacknowledged records, the first of them done.
@@ -90,12 +109,12 @@ impl Progress {
 
     /// The number of unacknowledged records in the partition of this offset.
     pub fn open_in(&self, offset: &RecordOffset) -> usize {
-        self.0.get(&(offset.topic.clone(), offset.partition)).map_or(0, |tracked| tracked.records.len())
+        self.0.get(&(offset.topic.clone(), offset.partition)).map_or(0, |tracked| self.counted(tracked))
     }
 
     /// The number of unacknowledged records.
     pub fn open(&self) -> usize {
-        self.0.values().map(|tracked| tracked.records.len()).sum()
+        self.0.values().map(|tracked| self.counted(tracked)).sum()
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A record is acknowledged only after its transaction has committed, and those of all earlier records of its partition
 //! (progress.rs), and after its offset is saved (offsets/). A crash leaves at most one full fetch per partition to redeliver, and
-//! another whose offsets were being saved.
+//! another whose offsets were being saved. A sidecar also leaves the records that have overtaken a slow request.
 
 use super::{crash_tracking::OwnedPartitions, offsets::Tracker, route::RoutedFetch};
 use crate::{

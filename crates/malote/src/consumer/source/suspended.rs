@@ -5,7 +5,7 @@ use malote_core::{
     BoxFuture, ClaimDue, Due, ServiceStore, Store,
     internal::{
         InternalStore, SuspendedType,
-        delivery::{self, Breaker, Pick},
+        delivery::{self, Pick},
     },
 };
 use std::{
@@ -24,7 +24,7 @@ pub(super) struct Resumer {
 
 impl<S: Store> Route<S> {
     fn may_resume(&self) -> bool {
-        self.has_suspended.load(Relaxed) && (self.gate.can_probe() || !self.gate.is_open())
+        self.has_suspended.load(Relaxed) && (self.gate.can_probe() || !self.gate.is_outage())
     }
 }
 
@@ -45,11 +45,11 @@ impl<S: ServiceStore> Consumer<S> {
             Vec::from_iter(types.iter().filter_map(|found| Some((self.engine.route(None, &found.kind)?, found))));
         for Route { gate, .. } in self.engine.routes.iter() {
             if !routes.iter().any(|(route, _)| Arc::ptr_eq(&route.gate, gate)) {
-                gate.breaker(Breaker::end_adoption);
+                gate.breaker(|breaker| breaker.end_adoption(Instant::now()));
             }
         }
         for (route, SuspendedType { cause, .. }) in routes {
-            if route.gate.is_open() || route.has_suspended.load(Relaxed) {
+            if route.gate.is_outage() || route.has_suspended.load(Relaxed) {
                 route.has_suspended.store(true, Relaxed);
                 continue;
             }
@@ -127,6 +127,7 @@ impl<S: ServiceStore> Consumer<S> {
 fn permit<'e, S: Store>(route: &'e Route<S>, messages: &mut [RoutedMessage<'e, S>], is_probe: bool) {
     for message in messages.iter_mut().filter(|message| message.state().is_pending()) {
         message.probe = is_probe.then(|| route.gate.probe()).flatten();
+        message.is_slow_probe = is_probe && route.gate.breaker(|breaker| breaker.is_slow()) == Some(true);
         *message.state() = delivery::State::Permitted { is_probe };
     }
 }

@@ -8,7 +8,7 @@ use crate::{
 };
 use malote_core::{
     BoxFuture, Class, Envelope, ServiceStore, Store, StoreError,
-    internal::delivery::{Load, State},
+    internal::delivery::{State, Symptom},
 };
 use std::{future::ready, sync::Arc, time::Instant};
 
@@ -38,8 +38,7 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 self.0.push(event, is_command, &message.lane, message.admission(), &mut report),
             );
             let pushed = pushed.await;
-            // a probe is expected to fail, and says nothing about the other types
-            if let Some(load) = report.load.filter(|load| *load != Load::TimedOut || message.probe.is_none()) {
+            if let Some(load) = report.load {
                 consumer.engine.calls.report(&consumer.service.name, begun, load);
             }
             match pushed {
@@ -47,8 +46,9 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 // like an unavailable store, an application that is down is not the message's fault
                 Ok(Err(why)) => Err(ExecutionError::Unavailable(why)),
                 Err(error) => {
-                    let PushReport { failed_request, is_refusal, .. } = report;
-                    Err(ExecutionError::Handler(HandlerError { failed_request, is_refusal, ..error }))
+                    let PushReport { failed_request, is_refusal, is_throttled, .. } = report;
+                    let symptom = if is_throttled { Symptom::Throttled } else { error.symptom };
+                    Err(ExecutionError::Handler(HandlerError { failed_request, is_refusal, symptom, ..error }))
                 }
             }
         })
@@ -94,7 +94,7 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
     ) -> BoxFuture<'t, Result<(), StoreError>> {
         let mut failed_requests = Vec::from_iter(message.failed_batch);
         if let State::Failed(error) = &*message.state() {
-            self.0.availability().alive();
+            self.0.availability().alive(message.kind().unwrap_or_default());
             self.0.wake_relay();
             tracing::warn!(
                 service = %consumer.service.name, event = message.message_ref(), key = message.lane.key,

@@ -1,0 +1,243 @@
+//! Shares a service's call slots among its handlers, and among first attempts and retries.
+//!
+//! A free slot goes to the queue with the fewest running calls. What has failed gets less:
+//!
+//! | calls | get |
+//! |---|---|
+//! | retries of a handler whose last retry has failed | one slot, and those that no other call waits for |
+//! | retries after a slow failure, of all handlers | one slot, and another with each success: they may occupy a worker for a whole timeout |
+//! | a handler's retries after `Retry-After` | as many slots as the application accepts |
+//! | handlers that have filled the slots with slow failures | three quarters of the slots |
+
+use super::{Load, Symptom, call_limit::CallLimit};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    time::{Duration, Instant},
+};
+
+/// What a call is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Call {
+    /// A record from the transport.
+    First,
+    /// A parked message that has not failed.
+    Resumed,
+    /// A parked message whose last attempt has failed in this way.
+    Retry(Symptom),
+}
+
+impl Call {
+    /// Whether it may have to wait although slots are free.
+    pub fn has_window(self) -> bool {
+        self == SLOW || self == THROTTLED
+    }
+}
+
+const SLOW: Call = Call::Retry(Symptom::Slow);
+const THROTTLED: Call = Call::Retry(Symptom::Throttled);
+
+/// The calls that wait in one queue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Demand {
+    /// Identifies their handler.
+    pub handler: usize,
+    /// What they are for.
+    pub call: Call,
+}
+
+/// The slots of a service in one process. `W` stands for a waiting call.
+pub struct Slots<W> {
+    limit: CallLimit,
+    /// Only those with waiting or running calls.
+    queues: BTreeMap<Demand, Queue<W>>,
+    handlers: BTreeMap<usize, Handler>,
+    turns: u64,
+    /// How many retries after a slow failure may run.
+    slow_window: usize,
+    last_prompt_answer: Option<Instant>,
+}
+
+struct Queue<W> {
+    waiting: VecDeque<W>,
+    running: usize,
+    /// When it last got a slot, or began to wait.
+    turn: u64,
+}
+
+#[derive(Default)]
+struct Handler {
+    last_success: Option<Instant>,
+    has_failed_retry: bool,
+    is_hanging: bool,
+    /// How many retries after `Retry-After` may run, beyond the first.
+    throttled_window: f64,
+    throttled_until: Option<Instant>,
+}
+
+impl<W> Slots<W> {
+    /// The pause between retries that keep getting `Retry-After`. While one waits, call [`grant`](Self::grant) this often.
+    pub const THROTTLE_PAUSE: Duration = Duration::from_millis(100);
+    /// How long calls wait before shared workers are probed.
+    pub const STALL: Duration = Duration::from_millis(250);
+
+    /// Creates at most `max` slots.
+    pub fn new(max: usize) -> Self {
+        let (queues, handlers) = Default::default();
+        Self { limit: CallLimit::new(max), queues, handlers, turns: 0, slow_window: 1, last_prompt_answer: None }
+    }
+
+    /// How many calls may run at once.
+    pub fn limit(&self) -> usize {
+        self.limit.limit()
+    }
+
+    /// How many parked messages may run, or wait for a slot. A hanging retry must not keep the others from being claimed.
+    pub fn parked_share(&self) -> usize {
+        three_quarters(self.limit.max()).min(self.limit() + 1) + self.running(|demand| demand.call == SLOW).min(1)
+    }
+
+    /// How many of a handler's retries after a slow failure may wait. Further ones are postponed.
+    pub fn slow_window(&self) -> usize {
+        self.slow_window
+    }
+
+    /// Says whether calls share the endpoint's workers with its users.
+    pub fn share_workers(&mut self, shares: bool) {
+        self.limit.share_workers(shares);
+    }
+
+    /// Whether a call waits that [`widen`](Self::widen) would help.
+    pub fn is_stalled(&self) -> bool {
+        self.limit.is_reduced() && self.has_waiting(|demand| !demand.call.has_window())
+    }
+
+    /// With shared workers, allows one more call, because a worker is free.
+    pub fn widen(&mut self) {
+        self.limit.widen(self.running(|_| true));
+    }
+
+    /// The number of waiting calls.
+    pub fn waiting(&self) -> usize {
+        self.queues.values().map(|queue| queue.waiting.len()).sum()
+    }
+
+    /// Queues a call.
+    pub fn request(&mut self, demand: Demand, waiter: W) {
+        self.handlers.entry(demand.handler).or_default();
+        let queue = Queue { waiting: VecDeque::new(), running: 0, turn: self.turns };
+        self.queues.entry(demand).or_insert(queue).waiting.push_back(waiter);
+    }
+
+    /// Removes calls that wait no longer.
+    pub fn withdraw(&mut self, demand: Demand, has_left: impl Fn(&W) -> bool) {
+        self.shrink(demand, |queue| queue.waiting.retain(|waiter| !has_left(waiter)));
+    }
+
+    /// Gives a slot to the next call, until [`release`](Self::release).
+    pub fn grant(&mut self, now: Instant) -> Option<(Demand, W)> {
+        let (running, hanging) = (self.running(|_| true), self.running(|demand| self.may_hang(demand)));
+        // a reduced limit must not be used up by calls that are expected to hang
+        let is_spare = running >= self.limit();
+        if is_spare && (running > hanging || running >= self.limit.max()) {
+            return None;
+        }
+        let slow = self.running(|demand| demand.call == SLOW);
+        let has_reserve = self.running(|demand| demand.call != SLOW && self.gives_way(demand)) == 0;
+        let is_allowed = |demand: Demand, queue: &Queue<W>| {
+            let handler = &self.handlers[&demand.handler];
+            match demand.call {
+                _ if self.may_hang(demand) && (is_spare || hanging >= three_quarters(self.limit())) => false,
+                SLOW => slow < self.slow_window,
+                THROTTLED => queue.running <= handler.throttled_window as usize && handler.throttled_until <= Some(now),
+                _ => true,
+            }
+        };
+        let (&demand, _) = (self.queues.iter())
+            .filter(|(demand, queue)| !queue.waiting.is_empty() && is_allowed(**demand, queue))
+            .min_by_key(|(demand, queue)| (self.gives_way(**demand) && !has_reserve, queue.running, queue.turn))?;
+        let queue = self.queues.get_mut(&demand)?;
+        self.turns += 1;
+        (queue.running, queue.turn) = (queue.running + 1, self.turns);
+        Some((demand, queue.waiting.pop_front()?))
+    }
+
+    /// Frees a slot.
+    pub fn release(&mut self, demand: Demand) {
+        self.shrink(demand, |queue| queue.running -= 1);
+        if demand.call == SLOW && self.queues.keys().all(|other| other.call != SLOW) {
+            self.slow_window = 1;
+        }
+    }
+
+    /// Records the end of a call that still has its slot. `symptom` is `None` if the message is not to be retried as a failure.
+    pub fn ended(&mut self, demand: Demand, begun: Instant, now: Instant, symptom: Option<Symptom>) {
+        if demand.call == SLOW {
+            let wider = self.slow_window.min(self.running(|other| other.call == SLOW)) + 1;
+            self.slow_window = if symptom.is_some() { (self.slow_window / 2).max(1) } else { wider };
+        }
+        let is_in_the_way = symptom == Some(Symptom::Slow) && self.has_waiting(|other| other.call == Call::First);
+        let share = three_quarters(self.limit.max()) as f64;
+        let handler = self.handlers.entry(demand.handler).or_default();
+        handler.is_hanging |= is_in_the_way && handler.last_success < Some(begun);
+        if symptom.is_none() {
+            (handler.last_success, handler.is_hanging) = (Some(now), false);
+        }
+        if let Call::Retry(_) = demand.call {
+            handler.has_failed_retry = symptom.is_some();
+        }
+        let window = &mut handler.throttled_window;
+        match (demand.call, symptom) {
+            (THROTTLED, None) => *window = share.min(*window + 1.0 / (*window + 1.0)),
+            (THROTTLED, Some(_)) if *window < 1.0 => handler.throttled_until = Some(now + Self::THROTTLE_PAUSE),
+            (THROTTLED, Some(_)) => *window /= 2.0,
+            _ => {}
+        }
+    }
+
+    /// Adapts the limit to a response. A timeout shows overload only if the slots are exhausted and no later call has overtaken
+    /// it. Otherwise its message hangs. Returns the limit if that reduces it.
+    pub fn report(&mut self, begun: Instant, now: Instant, load: Load) -> Option<usize> {
+        let running = self.running(|_| true);
+        let is_overtaken = self.last_prompt_answer > Some(begun + now.saturating_duration_since(begun) / 2);
+        let is_exhausted = self.has_waiting(|demand| !demand.call.has_window())
+            || self.running(|demand| demand.call != Call::First && demand.call != SLOW)
+                >= three_quarters(self.limit.max());
+        if load == Load::Light {
+            self.last_prompt_answer = Some(now);
+        }
+        self.limit.follow(running);
+        let before = self.limit();
+        if load != Load::TimedOut || is_exhausted && !is_overtaken {
+            self.limit.report(begun, now, load);
+        }
+        Some(self.limit()).filter(|limit| *limit < before)
+    }
+
+    fn may_hang(&self, demand: Demand) -> bool {
+        demand.call == SLOW || self.handlers[&demand.handler].is_hanging
+    }
+
+    fn gives_way(&self, demand: Demand) -> bool {
+        matches!(demand.call, Call::Retry(_)) && self.handlers[&demand.handler].has_failed_retry
+    }
+
+    fn has_waiting(&self, counts: impl Fn(Demand) -> bool) -> bool {
+        self.queues.iter().any(|(demand, queue)| counts(*demand) && !queue.waiting.is_empty())
+    }
+
+    fn running(&self, counts: impl Fn(Demand) -> bool) -> usize {
+        self.queues.iter().filter(|(demand, _)| counts(**demand)).map(|(_, queue)| queue.running).sum()
+    }
+
+    fn shrink(&mut self, demand: Demand, change: impl FnOnce(&mut Queue<W>)) {
+        let Some(queue) = self.queues.get_mut(&demand) else { return };
+        change(queue);
+        if queue.running == 0 && queue.waiting.is_empty() {
+            self.queues.remove(&demand);
+        }
+    }
+}
+
+fn three_quarters(slots: usize) -> usize {
+    (slots - slots.div_ceil(4)).max(1)
+}
