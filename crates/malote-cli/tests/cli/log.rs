@@ -39,6 +39,7 @@ async fn an_operator_creates_drains_and_tidies_the_log() {
     cli.prints(0, "log forget retired --force", &["Deleted"]);
     let records = take(member.as_mut(), 5, &Features::default()).await;
     acknowledge(member.as_mut(), &records).await;
+    join(&log, "malote-console-26f7236a555c", &["things"]).await.close().await;
     let said = cli.both(0, "log close");
     assert!(
         said.contains("every group has drained") && said.contains("no group has read \"unread\" (2 records)"),

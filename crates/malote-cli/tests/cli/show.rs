@@ -4,8 +4,10 @@ use crate::common::*;
 use malote::{Message, Outbox, Store as _, Transaction as _};
 use malote_console::index::Index;
 use malote_core::{Expectation, IdempotencyStore, RequestKey, StoredResponse};
+use malote_testkit::wait::wait_until;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use sqlx::{Connection as _, Executor as _, PgConnection};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -13,6 +15,7 @@ on_each_store!(
     what_does_not_move_is_told_with_the_command_that_helps,
     a_request_is_found_by_its_key_with_the_reason_of_the_refusal,
     a_beginning_is_enough_where_only_one_has_it,
+    old_events_are_found_beside_a_busy_key_however_their_headers_are_written,
 );
 
 async fn what_does_not_move_is_told_with_the_command_that_helps<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
@@ -129,4 +132,67 @@ async fn a_flow_has_not_ended_while_its_service_expects_an_outcome() {
     assert_eq!(cli.json("show payment-7")["stands"], "ended");
     cli.sql("ledger.db", "DROP TABLE malote_flow");
     cli.prints(0, "show payment-7", &["ledger may be expecting an outcome"]);
+}
+
+async fn old_events_are_found_beside_a_busy_key_however_their_headers_are_written<S: TestStore>(
+    cli: Cli,
+    ledger: Ledger<S>,
+) {
+    let table = if cli.store().starts_with("postgres") { "malote.outbox" } else { "malote_outbox" };
+    for (key, headers, count) in [
+        ("tenant-1", r#"{"correlationid":"import"}"#, 1),
+        ("tenant-1", "{}", 1_000),
+        ("tenant-2", r#"{"correlationid" : "import"}"#, 1),
+        ("tenant-2", "{}", 1),
+        ("tenant", r#"{"correlationid": "ros\u00e9\/1"}"#, 1),
+        ("latest", r#"{"subject":"import"}"#, 200),
+    ] {
+        let rows = vec![format!("('moved.v1', '{key}', '{headers}', '')"); count].join(",");
+        ledger.store.run(&format!("INSERT INTO {table} (type, key, headers, payload) VALUES {rows}")).await;
+    }
+    for (text, name, events) in [
+        ("imp", "import", 202),
+        ("tenant-1", "tenant-1", 200),
+        ("tenant", "tenant", 1),
+        ("ros", "rosé/1", 1),
+        ("rosé/", "rosé/1", 1),
+    ] {
+        let story = cli.json(&format!("show {text}"));
+        assert_eq!((story["id"].as_str(), rows(&story["moments"])), (Some(name), events), "{text}");
+    }
+    cli.complains(2, "show tenant-", &["tenant-1, tenant-2"]);
+    cli.complains(2, "show tenant_", &["no ID or key has this prefix"]);
+}
+
+const ROWS: i64 = 10_000;
+
+/// A session reports its statistics before it leaves `pg_stat_activity`.
+async fn rows_read(db: &mut PgConnection) -> i64 {
+    let mut number = async |sql: &'static str| sqlx::query_scalar::<_, i64>(sql).fetch_one(&mut *db).await.unwrap();
+    let sessions = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND usename IS NOT NULL";
+    wait_until("the command's sessions have ended", async || number(sessions).await, |count| *count == 1).await;
+    number("SELECT sum(seq_tup_read + coalesce(idx_tup_fetch, 0))::int8 FROM pg_stat_user_tables").await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lookup_without_an_index_scans_only_the_outbox_and_at_most_twice() {
+    let Some(url) = migrated_database("show").await else { return };
+    let (cli, mut db) = (Cli::new(&[]).env("MALOTE_STORE", &url), PgConnection::connect(&url).await.unwrap());
+    db.execute(sqlx::AssertSqlSafe(include_str!("show_retained.sql").replace(":rows", &ROWS.to_string())))
+        .await
+        .unwrap();
+    for (text, code, scans) in [
+        ("order-7-x", 0, 2),                            // a saga's key
+        ("order-8-x", 0, 2),                            // an ordering key
+        ("c4ca4238-a0b9-2382-0dcc-509a6f75849b", 0, 2), // an event
+        ("cfcd2084-95d5-65ef-66e7-dff9f98764da", 0, 2), // a correlation ID
+        ("c4ca4238", 0, 2),
+        ("order-8-", 0, 2),
+        ("nobody", 2, 1),
+    ] {
+        let before = rows_read(&mut db).await;
+        cli.ends(code, &format!("show {text}"));
+        let read = rows_read(&mut db).await - before;
+        assert!((1..=scans).contains(&(read / ROWS)), "{text}: {read} rows were read");
+    }
 }

@@ -4,8 +4,12 @@ use malote::{Clock as _, SystemClock, Transport as _};
 use malote_console::index::{Index, Published, follow};
 use malote_core::{Causation, Envelope, Message, Report, Sealer};
 use malote_sqlite::Embedded;
-use malote_testkit::wait::wait_until;
+use malote_testkit::{
+    conformance::transport::{ensure, numbers, publish},
+    wait::wait_until,
+};
 use std::{path::Path, sync::Arc, time::Duration};
+use test_support::log_capture::LogCapture;
 use tokio_util::sync::CancellationToken;
 
 const HOUR: Duration = Duration::from_secs(3600);
@@ -146,4 +150,33 @@ async fn the_topics_are_followed() {
         reads.await.unwrap();
     }
     assert_eq!(index.latest(1_000).await.unwrap().len(), 100);
+}
+
+#[tokio::test]
+async fn an_index_reports_what_expired_unread_and_continues() {
+    let (folder, capture) = (tempfile::tempdir().unwrap(), LogCapture::listen());
+    let (log_file, index_file) = (folder.path().join("log.db"), folder.path().join("index.db"));
+    let execute = |file: &Path, sql: &str| rusqlite::Connection::open(file).unwrap().execute_batch(sql).unwrap();
+    let log = Embedded::builder().lease(HOUR).partitions(1).open(log_file.clone()).await.unwrap();
+    ensure(&log, &["things"]).await;
+    for round in 1..=3 {
+        publish(&log, numbers("things", 0..7)).await;
+        execute(&log_file, "UPDATE record SET written_at = 0");
+        log.retain().await.unwrap();
+        publish(&log, (0..3).map(|_| envelope("a", Causation::default())).collect()).await;
+        if round == 3 {
+            // as release 0.4.0 left it
+            execute(&index_file, "DROP TABLE position");
+        }
+        let (index, stop) = (Index::open(&index_file).unwrap(), CancellationToken::new());
+        let reads = follow(index.clone(), Arc::new(log.clone()), vec!["things".into()], HOUR, stop.clone());
+        let reads = tokio::spawn(reads);
+        let indexed = async || index.latest(1_000).await.unwrap().len();
+        wait_until("the remaining events are in the index", indexed, |count| *count >= round * 3).await;
+        stop.cancel();
+        reads.await.unwrap();
+        let lines = capture.lines();
+        let missed = Vec::from_iter(lines.iter().filter_map(|line| line.strip_prefix(index.group())));
+        assert_eq!(missed, [" things 0 10 16", " things 0 20 26"][..round - 1]);
+    }
 }

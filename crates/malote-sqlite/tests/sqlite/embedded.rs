@@ -237,6 +237,32 @@ async fn records_stay_as_long_as_a_group_needs_them() {
     assert_eq!(patient.retain().await.unwrap(), 0, "not old enough");
 }
 
+#[tokio::test]
+async fn consoles_block_no_retention_and_their_groups_expire() {
+    let (folder, log) = new_log(builder().partitions(1).keep(Duration::ZERO)).await;
+    let (service, console) = ("malote-console-service", |n: u8| format!("malote-console-{n:012x}"));
+    let groups = || query::<i64>(folder.path(), "SELECT count(*) FROM consumer_group");
+    join(&log, service, &[TOPIC]).await.close().await;
+    publish(&log, numbers(TOPIC, 0..5)).await;
+    // 1 runs and acknowledges nothing, 2 has stopped, and 3 was killed
+    let mut running = join(&log, &console(1), &[TOPIC]).await;
+    receive(running.as_mut(), 5).await;
+    for n in [2, 3] {
+        let mut member = join(&log, &console(n), &[TOPIC]).await;
+        let records = receive(member.as_mut(), 5).await;
+        acknowledge(member.as_mut(), &records[..3]).await;
+        member.close().await;
+    }
+    let killed = "INSERT INTO member (consumer_group, expires_at) SELECT id, 0 FROM consumer_group WHERE name = ?1";
+    connect(folder.path()).execute(killed, [console(3)]).unwrap();
+    assert_eq!((log.retain().await.unwrap(), groups()), (0, 4), "they can still resume");
+
+    log.forget_group(service).await.unwrap();
+    log.retain().await.unwrap();
+    assert_eq!((query::<i64>(folder.path(), "SELECT count(*) FROM record"), groups()), (0, 1));
+    assert_eq!(query::<String>(folder.path(), "SELECT name FROM consumer_group"), console(1));
+}
+
 /// As fast as they came, not a load a minute.
 #[tokio::test]
 async fn old_records_go_by_themselves_however_many_there_are() {

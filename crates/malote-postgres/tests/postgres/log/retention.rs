@@ -155,3 +155,34 @@ async fn a_topic_that_a_running_group_no_longer_reads_can_be_forgotten() {
     fixture.pass_days(0, 0).await;
     assert_eq!((fixture.records().await, fixture.count("SELECT count(*) FROM log.assignment").await), (0, 4));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn consoles_block_no_retention_and_their_groups_expire() {
+    let Some(fixture) = Fixture::new().await else { return };
+    let (log, console) = (&fixture.log, |n: u8| format!("malote-console-{n:012x}"));
+    let groups = async || Vec::from_iter(log.status().await.unwrap().groups.into_iter().map(|g| (g.name, g.backlog)));
+    // 1 runs and acknowledges nothing, 2 has stopped, and 3 was killed
+    let _running = join(log, &console(1), &[TOPIC]).await;
+    let mut stopped = join(log, &console(2), &[TOPIC]).await;
+    fixture.publish(0..3).await;
+    fixture.drain(&console(2), stopped.as_mut(), 3).await;
+    stopped.close().await;
+    fixture.execute(&format!("SELECT log.join_group(log.incarnation(), '{}', 3, '{{1}}', -1)", console(3))).await;
+    fixture.publish(3..5).await;
+    fixture.pass_days(4, 5).await;
+    assert!(groups().await.contains(&(console(2), 2)), "it can still resume");
+
+    let service = "malote-console-service";
+    join(log, service, &[TOPIC]).await.close().await;
+    fixture.pass_days(4, 5).await;
+    let state = log.log_state().await.unwrap().unwrap();
+    assert_eq!(state.blocking, [(service.to_owned(), TOPIC.to_owned())]);
+    assert_eq!(Vec::from_iter(state.stopped.iter().map(|of| of.consumer.as_str())), [service]);
+
+    log.forget_group(service).await.unwrap();
+    fixture.pass_days(0, 0).await;
+    assert_eq!(groups().await, [(console(1), 0)]);
+    fixture.publish(5..6).await;
+    let mut returned = join(log, &console(2), &[TOPIC]).await;
+    assert_eq!(take(returned.as_mut(), 1, &Features::default()).await[0].place.offset, 5);
+}
