@@ -11,6 +11,7 @@ use malote::{
     inspect::{Finding, Severity},
     postgres::{Log, LogStatus},
 };
+use malote_core::internal::log::is_console_group;
 use std::time::{Duration, Instant};
 
 const DRAIN_POLL: Duration = Duration::from_millis(250);
@@ -191,6 +192,7 @@ async fn close(log: &Log, wait: Duration) -> Result<Exit, CommandError> {
     loop {
         let status = log.status().await.map_err(failed)?;
         let groups = status.groups.iter().filter(|group| group.backlog > 0);
+        let groups = groups.filter(|group| group.members > 0 || !is_console_group(&group.name));
         let behind: Vec<_> = groups.map(|group| format!("{:?} ({})", group.name, group.backlog)).collect();
         if behind.is_empty() {
             for topic in status.topics.iter().filter(|topic| topic.groups == 0 && topic.records > 0) {

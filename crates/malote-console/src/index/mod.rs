@@ -5,6 +5,7 @@
 //! not be read again from the topics.
 
 mod flows;
+mod positions;
 mod rates;
 mod read;
 
@@ -15,7 +16,7 @@ pub use read::follow;
 
 use crate::facts::Event;
 use chrono::{DateTime, Utc};
-use malote_core::Envelope;
+use malote_core::{Envelope, internal::log::console_group};
 use rusqlite::{Connection, OpenFlags, Row, params};
 use std::{
     collections::BTreeSet,
@@ -108,8 +109,7 @@ impl Index {
                     return Err(IndexError::Foreign(path.display().to_string()));
                 }
                 tx.execute_batch(include_str!("../../sql/schema.sql"))?;
-                let group = format!("malote-console-{}", &Uuid::now_v7().simple().to_string()[20..]);
-                tx.execute("INSERT INTO reader VALUES (?1)", [group])?;
+                tx.execute("INSERT INTO reader VALUES (?1)", [console_group(Uuid::now_v7())])?;
                 tx.pragma_update(None, "application_id", APPLICATION_ID)?;
                 tx.pragma_update(None, "user_version", VERSION)?;
             }
@@ -148,14 +148,7 @@ impl Index {
     /// # Errors
     /// When they could not be written; none of them is then.
     pub async fn add(&self, events: Vec<Published>) -> Result<(), IndexError> {
-        self.run(true, move |connection| {
-            let tx = connection.transaction()?;
-            for event in &events {
-                insert(&tx, event)?;
-            }
-            tx.commit()
-        })
-        .await
+        self.advance(events, Vec::new()).await
     }
 
     /// Deletes one batch of events from before a time, and returns how many.

@@ -1,10 +1,14 @@
 //! Fills the index: reads the topics as one more consumer group.
 
-use super::{Index, IndexError, Published};
+use super::{Index, IndexError, Published, positions};
 use chrono::TimeDelta;
 use malote::{Clock as _, SystemClock, Transport, TransportError, chain, retry::Backoff};
 use malote_core::{Delivery, RecordOffset, Subscription, wire};
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{
+    collections::BTreeMap,
+    sync::Arc,
+    time::{Duration, SystemTime},
+};
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
@@ -14,6 +18,9 @@ const BATCH: usize = 2_000;
 const LINGER: Duration = Duration::from_millis(500);
 const BACKOFF: Backoff = Backoff { first: Duration::from_millis(500), most: Duration::from_secs(30) };
 const PRUNE_EVERY: Duration = Duration::from_secs(600);
+
+/// The latest assignment of each topic and partition.
+type Assignments = BTreeMap<(String, i32), u64>;
 
 /// Reads these topics into the index until `stop`, and deletes events that are older than `keep`. Errors are logged
 /// and retried.
@@ -38,7 +45,10 @@ pub async fn follow(
 
 async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep: Duration) -> Result<(), String> {
     let describe = |error: TransportError| chain(&error);
+    index.run(true, positions::add_table).await.map_err(|error| error.to_string())?;
+    report_expired(index, transport, topics).await.map_err(|error| error.to_string())?;
     let mut subscription = transport.subscribe(index.group(), topics).await.map_err(describe)?;
+    let mut assignments = Assignments::new();
     let mut pruned = None::<Instant>;
     loop {
         if pruned.is_none_or(|at| at.elapsed() > PRUNE_EVERY) {
@@ -47,11 +57,39 @@ async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep:
         }
         let deliveries = subscription.next(BATCH).await.map_err(describe)?;
         let is_behind = deliveries.len() >= BATCH / 10;
+        if resumes_after_gap(index, &mut assignments, &deliveries).await.map_err(|error| error.to_string())? {
+            report_expired(index, transport, topics).await.map_err(|error| error.to_string())?;
+        }
         store_batch(index, &mut *subscription, deliveries).await?;
         if !is_behind {
             sleep(LINGER).await;
         }
     }
+}
+
+/// A member that was suspended may have joined again after its group had expired.
+async fn resumes_after_gap(
+    index: &Index,
+    known: &mut Assignments,
+    deliveries: &[Delivery],
+) -> Result<bool, IndexError> {
+    let mut has_gap = false;
+    for Delivery { place, .. } in deliveries {
+        if known.insert((place.topic.clone(), place.partition), place.assignment) != Some(place.assignment) {
+            has_gap |= index.has_gap_before(place.clone()).await?;
+        }
+    }
+    Ok(has_gap)
+}
+
+/// A gap alone proves no loss: on Kafka, transactions and compaction leave some.
+async fn report_expired(index: &Index, transport: &dyn Transport, topics: &[String]) -> Result<(), IndexError> {
+    let Some(groups) = transport.groups() else { return Ok(()) };
+    match groups.bounds(index.group(), topics, SystemTime::now()).await {
+        Ok(partitions) => index.skip_expired(partitions).await?,
+        Err(error) => tracing::warn!("cannot tell whether the event index has missed records: {}", chain(&error)),
+    }
+    Ok(())
 }
 
 async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec<Delivery>) -> Result<(), String> {
@@ -64,8 +102,8 @@ async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec
         }
         last.insert((place.topic.clone(), place.partition), place);
     }
-    index.add(events).await.map_err(|error| error.to_string())?;
     let places: Vec<RecordOffset> = last.into_values().collect();
+    index.advance(events, places.clone()).await.map_err(|error| error.to_string())?;
     from.acknowledge(&places).await.map_err(|error| chain(&error))
 }
 

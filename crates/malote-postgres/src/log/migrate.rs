@@ -36,6 +36,7 @@ const MIGRATIONS: &[(&str, &[&str])] = &[
     ("log_identities", &[include_str!("../../sql/log/0003_identities.sql")]),
     ("log_anchors", &[include_str!("../../sql/log/0004_anchors.sql")]),
     ("log_appends", &[include_str!("../../sql/log/0005_appends.sql")]),
+    ("log_v0_5_0", &[include_str!("../../sql/log/0006_v0_5_0.sql")]),
 ];
 
 /// The delay before a migration that could not lock a table is retried.

@@ -2,7 +2,11 @@
 
 use super::{LogInner, admin::OVERDUE_SECONDS, retention::RetentionState};
 use crate::record;
-use malote_core::{TransportError, inspect::Backlog, internal::diagnosis::LogState};
+use malote_core::{
+    TransportError,
+    inspect::Backlog,
+    internal::{diagnosis::LogState, log::is_console_group},
+};
 use sqlx::Row;
 
 impl LogInner {
@@ -11,7 +15,8 @@ impl LogInner {
         let RetentionState { is_closed, blocking, .. } = self.retention_state().await?;
         let tables = database.sql.status_tables.query().bind(OVERDUE_SECONDS);
         let expired_seconds = database.query_one(doing, tables, |row| row.try_get(1)).await?;
-        let stopped = database.query(doing, database.sql.status_stopped.query(), record::read::<Backlog>).await?;
+        let mut stopped = database.query(doing, database.sql.status_stopped.query(), record::read::<Backlog>).await?;
+        stopped.retain(|backlog| !is_console_group(&backlog.consumer));
         Ok(LogState { is_closed, blocking, expired_seconds, stopped })
     }
 }

@@ -1,24 +1,37 @@
 //! Deletes old records in bounded batches, except those that a group still needs.
 
 use super::{log, writer::LogTx};
+use malote_core::internal::log::is_console_group;
+use serde_json::Value;
 use std::time::Duration;
 
 /// Records that are removed at once. After a full load there may be more.
 pub(super) const BATCH: u64 = 1_000;
 
-/// Removes some records that are older than `keep` and that every group has acknowledged.
+/// Removes some records that are older than `keep` and that every group has acknowledged. Consoles do not count,
+/// and their groups expire.
 pub(super) fn retain(open: &LogTx<'_>, keep: Duration) -> rusqlite::Result<u64> {
     let keep = i64::try_from(keep.as_millis()).unwrap_or(i64::MAX);
+    let consoles = console_groups(open)?;
     let mut statement =
         open.connection.prepare_cached(include_str!("../../sql/embedded/list_acknowledged_offsets.sql"))?;
-    let floors = statement.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let floors = statement.query_map([&consoles], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let floors = floors.collect::<rusqlite::Result<Vec<(i64, i64)>>>()?;
     let mut removed = 0;
     for (partition, floor) in floors {
         let range = (log::at(partition, 0), log::at(partition, floor), keep, (BATCH - removed).cast_signed());
         removed += open.run(include_str!("../../sql/embedded/remove_records.sql"), range)? as u64;
     }
+    open.run(include_str!("../../sql/embedded/remove_expired_groups.sql"), [&consoles])?;
     Ok(removed)
+}
+
+/// Returns their IDs as a JSON array.
+fn console_groups(open: &LogTx<'_>) -> rusqlite::Result<String> {
+    let mut statement = open.connection.prepare_cached(include_str!("../../sql/embedded/list_groups.sql"))?;
+    let groups = statement.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let groups = groups.collect::<rusqlite::Result<Vec<(i64, String)>>>()?;
+    Ok(Value::from_iter(groups.iter().filter(|(_, name)| is_console_group(name)).map(|(id, _)| *id)).to_string())
 }
 
 #[cfg(test)]

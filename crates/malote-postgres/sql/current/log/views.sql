@@ -23,10 +23,11 @@ SELECT m.*, coalesce((SELECT h.expires_at FROM malote.heartbeat h WHERE h.member
                      > malote.clock(), false) AND m.incarnation = malote.incarnation() AS is_alive
   FROM malote.member m;
 
--- The groups that have not acknowledged an expired record. `segment` remains, because replacing a view cannot remove a column.
+-- The groups for which `retain` keeps an expired record. `segment` remains, because replacing a view cannot remove a column.
 CREATE VIEW malote.blocking_group WITH (security_invoker) AS
 SELECT DISTINCT NULL::smallint AS segment, g.name, t.name AS topic
   FROM malote.assignment_offset a JOIN malote.consumer_group g ON g.id = a.consumer_group
   JOIN malote.partition p ON p.id = a.partition JOIN malote.topic t ON t.id = p.topic
  WHERE (SELECT b.written_at FROM malote.batch b WHERE b.partition = p.id AND b.next > greatest(a.next, p.first) ORDER BY b.next LIMIT 1)
-       < (SELECT malote.retention_cutoff(malote.clock()));
+       < (SELECT malote.retention_cutoff(malote.clock()))
+   AND g.name !~ '^malote-console-[0-9a-f]{12}$';

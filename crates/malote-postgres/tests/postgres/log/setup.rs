@@ -51,7 +51,7 @@ async fn logs_and_a_store_share_a_database_by_schema() {
     let (usual, other) = (open("").await.unwrap(), open("partitions=7&log_schema=Other").await.unwrap());
     assert!(chain(&other.ensure(&[]).await.unwrap_err()).contains("malote log migrate"));
     let (first, again, _) = tokio::try_join!(usual.migrate(), usual.migrate(), other.migrate()).unwrap();
-    assert_eq!(first.max(again), 5);
+    assert_eq!(first.max(again), 6);
     ensure(&other, &[TOPIC]).await;
     assert!(usual.status().await.unwrap().topics.is_empty());
     assert_eq!(other.status().await.unwrap().topics[0].partitions, 7);

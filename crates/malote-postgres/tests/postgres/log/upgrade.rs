@@ -39,7 +39,7 @@ async fn an_upgrade_keeps_records_files_and_privileges_and_can_be_restored() {
     fixture.execute(&format!("CREATE ROLE {role} LOGIN; {grants}")).await;
     let files = "SELECT sum(pg_relation_filenode(tableoid)::int8)::int8 FROM log.batch";
     let before = fixture.count(files).await;
-    assert_eq!((fixture.log.migrate().await.unwrap(), fixture.count(files).await), (4, before));
+    assert_eq!((fixture.log.migrate().await.unwrap(), fixture.count(files).await), (5, before));
     fixture.dump_and_restore(&[]);
 
     fixture.log = builder(&format!("{}?user={role}", fixture.url)).connect().await.unwrap();
@@ -62,7 +62,7 @@ async fn an_upgrade_waits_for_a_dump_and_lets_appends_pass() {
         dump.commit().await.unwrap();
     };
     let (applied, ()) = tokio::join!(fixture.log.migrate(), meanwhile);
-    assert_eq!((applied.unwrap(), fixture.records().await), (4, 4));
+    assert_eq!((applied.unwrap(), fixture.records().await), (5, 4));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -8,12 +8,14 @@ CREATE OR REPLACE FUNCTION malote.retention_cutoff(moment timestamptz) RETURNS t
 $$;
 
 -- Deletes expired batches that every group has acknowledged, from the start of each partition. Returns whether there were any.
+-- It waits for no console, and deletes a stopped console's group once a new group would start at the same records.
 CREATE OR REPLACE FUNCTION malote.retain() RETURNS boolean
 LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET enable_sort = off SET jit = off
 SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
     max_rows CONSTANT integer := 10000;
     max_bytes CONSTANT integer := 32 << 20;
+    consoles CONSTANT bigint[] := ARRAY(SELECT id FROM malote.consumer_group WHERE name ~ '^malote-console-[0-9a-f]{12}$');
     cutoff timestamptz := malote.retention_cutoff(malote.clock());
     total_rows integer := 0;
     total_bytes bigint := 0;
@@ -26,7 +28,8 @@ BEGIN
     END IF;
     FOR due IN
         SELECT p.id, p.first, (SELECT min(coalesce(a.next, 0)) FROM malote.consumer_group g, LATERAL (
-                   SELECT next FROM malote.assignment_offset WHERE consumer_group = g.id AND partition = p.id OFFSET 0) a) AS acknowledged
+                   SELECT next FROM malote.assignment_offset WHERE consumer_group = g.id AND partition = p.id OFFSET 0) a
+                                WHERE g.id <> ALL (consoles)) AS acknowledged
           FROM malote.partition p
          WHERE (SELECT b.written_at FROM malote.batch b WHERE b.partition = p.id AND b.next > p.first ORDER BY b.next LIMIT 1) < cutoff
     LOOP
@@ -40,8 +43,15 @@ BEGIN
         CONTINUE WHEN reached IS NULL;
         DELETE FROM malote.batch WHERE partition = due.id AND next > due.first AND next <= reached;
         UPDATE malote.partition SET first = reached WHERE id = due.id;
+        DELETE FROM malote.group_offset WHERE consumer_group = ANY (consoles) AND partition = due.id AND next < reached;
         EXIT WHEN total_rows >= max_rows OR total_bytes >= max_bytes;
     END LOOP;
+    DELETE FROM malote.consumer_group WHERE id = ANY (ARRAY(
+        SELECT g.id FROM malote.consumer_group g
+         WHERE g.id = ANY (consoles) AND NOT EXISTS (SELECT FROM malote.member_lease m WHERE m.consumer_group = g.id AND m.is_alive)
+           AND NOT EXISTS (SELECT FROM malote.assignment_offset a JOIN malote.partition p ON p.id = a.partition
+                            WHERE a.consumer_group = g.id AND a.next > p.first OFFSET 0)
+           FOR UPDATE SKIP LOCKED));
     RETURN total_rows > 0;
 END $$;
 

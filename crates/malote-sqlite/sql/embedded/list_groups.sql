@@ -1,0 +1,2 @@
+-- All groups.
+SELECT id, name FROM consumer_group
