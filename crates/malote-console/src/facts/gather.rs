@@ -211,6 +211,10 @@ async fn add_outbox_rows(facts: &mut Facts, aliases: &[String], sources: Vec<(&S
 
 /// An outbox has no index on keys, so by default only its unpublished and its latest rows are searched.
 async fn outbox_rows(source: &Source<'_>, names: &[String], is_whole: bool) -> Vec<Event> {
+    if let Some(outbox) = source.outbox().filter(|_| is_whole) {
+        let rows = source.or_default(outbox.rows(names).await);
+        return rows.into_iter().map(|row| event(source.name, row)).collect();
+    }
     let mut rows = Vec::new();
     if let Some(store) = source.store().filter(|_| !is_whole && !names.is_empty()) {
         rows = source.or_default(store.newest(&Filter::default(), LATEST_ROWS).await);

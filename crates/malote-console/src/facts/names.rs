@@ -39,7 +39,7 @@ pub(super) async fn resolve(text: &str, index: Option<&Index>, sources: &[Source
     if resolved.names.is_empty() && !text.is_empty() {
         // an event that was lost on its way is in its outbox only
         let indexed = sources.iter().filter(|source| source.is_indexed);
-        let found = join_all(indexed.map(|source| complete(source, RowKind::Outbox, text))).await;
+        let found = join_all(indexed.map(|source| outbox_names(source, text))).await;
         resolved.names = best(text, found.into_iter().flatten().collect());
     }
     Ok(resolved)
@@ -58,6 +58,11 @@ pub(super) async fn names(
     let is_open = |source: &Source<'_>| names.is_empty() || !(source.is_indexed || names.contains(text));
     let live = join_all(sources.iter().map(|source| live_names(source, text, is_open(source)))).await;
     names.extend(live.into_iter().flatten());
+    if !text.is_empty() && !names.contains(text) {
+        let unindexed = sources.iter().filter(|source| !source.is_indexed);
+        let found = join_all(unindexed.map(|source| outbox_names(source, text))).await;
+        names.extend(found.into_iter().flatten());
+    }
     Ok(best(text, names))
 }
 
@@ -91,7 +96,7 @@ async fn add_requests(
     Ok(())
 }
 
-/// Sagas, and with `messages` also what is parked, dead or not in the index.
+/// Sagas, and with `messages` also what is parked, dead or recent.
 async fn live_names(source: &Source<'_>, text: &str, messages: bool) -> Vec<String> {
     let mut names = Vec::new();
     if let Some((store, (first, last))) = source.store().zip(id_range(text)) {
@@ -107,9 +112,6 @@ async fn live_names(source: &Source<'_>, text: &str, messages: bool) -> Vec<Stri
     names.extend(latest.flat_map(|row| [row.key, row.id]).filter(|name| name.starts_with(text)));
     names.extend(complete(source, RowKind::Parked, text).await);
     names.extend(complete(source, RowKind::Dead, text).await);
-    if !source.is_indexed {
-        names.extend(complete(source, RowKind::Outbox, text).await);
-    }
     names
 }
 
@@ -122,6 +124,13 @@ pub(super) async fn saga_aliases(source: &Source<'_>, name: &str) -> Vec<String>
         aliases.extend(source.or_default(operator.saga_key(id).await));
     }
     aliases
+}
+
+async fn outbox_names(source: &Source<'_>, text: &str) -> Vec<String> {
+    match source.outbox() {
+        Some(outbox) => source.or_default(outbox.complete(text, MAX_MATCHES).await),
+        None => complete(source, RowKind::Outbox, text).await,
+    }
 }
 
 async fn complete(source: &Source<'_>, rows: RowKind, text: &str) -> Vec<String> {

@@ -1,6 +1,6 @@
 //! A service's database during one lookup. It remembers a failed read, so that no answer is taken for an empty one.
 
-use super::Service;
+use super::{MAX_ROWS, Service};
 use crate::index::{Index, IndexError};
 use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::try_join_all;
@@ -8,6 +8,7 @@ use malote::{
     StoreError, chain,
     inspect::{Filter, Inspect},
 };
+use malote_core::internal::operator::{Operator, OutboxSearch};
 use std::sync::OnceLock;
 use uuid::Uuid;
 
@@ -19,6 +20,7 @@ pub(super) struct Source<'s> {
     /// Whether the index has the service's latest events.
     pub is_indexed: bool,
     store: Option<&'s dyn Inspect>,
+    outbox: Option<OutboxSearch<'s>>,
     error: OnceLock<String>,
 }
 
@@ -34,7 +36,8 @@ impl<'s> Source<'s> {
     async fn open(service: &'s Service, index: Option<&Index>, now: DateTime<Utc>) -> Result<Self, IndexError> {
         let error = OnceLock::new();
         let store = service.store().await.map_err(|why| error.set(why)).ok();
-        let mut source = Self { name: &service.name, is_indexed: index.is_some(), store, error };
+        let outbox = store.and_then(Operator::of).map(|operator| OutboxSearch::new(operator, MAX_ROWS as usize));
+        let mut source = Self { name: &service.name, is_indexed: index.is_some(), store, outbox, error };
         if let Some((store, index)) = store.zip(index)
             && let Some(event) = source.or_default(last_published(store, now).await)
         {
@@ -46,6 +49,11 @@ impl<'s> Source<'s> {
     /// `None` after a failure: each further read might wait for its own timeout.
     pub fn store(&self) -> Option<&'s dyn Inspect> {
         self.store.filter(|_| self.error.get().is_none())
+    }
+
+    /// `None` after a failure, and for a store that is not part of malote.
+    pub fn outbox(&self) -> Option<&OutboxSearch<'s>> {
+        self.store().and(self.outbox.as_ref())
     }
 
     /// Remembers a failure.

@@ -21,8 +21,13 @@ use sqlx::{AssertSqlSafe, Executor as _, postgres::PgRow};
 impl Executor for Postgres {
     fn run_query<'a>(&'a self, doing: &'a str, query: Query, rows: &'a mut dyn RowSink) -> InspectFuture<'a, ()> {
         self.with_context(doing, async move {
+            let is_scan = query.is_scan;
             let query = self.inner.bind_query(query)?;
-            let found = self.inner.inspection_session().await?.finish_with(query).await?;
+            let mut session = self.inner.inspection_session().await?;
+            if is_scan {
+                session.execute(self.inner.sql.set_scan_plans.text()).await?;
+            }
+            let found = session.finish_with(query).await?;
             decode(&found, rows)
         })
     }

@@ -129,6 +129,8 @@ statements! {
     save_skip_absence,
     save_skip_end,
     save_type_limit,
+    search_outbox,
+    search_outbox_prefix,
     set_offset,
     show_saga,
     status_backlogs,

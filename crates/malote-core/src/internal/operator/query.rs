@@ -11,6 +11,8 @@ pub struct Query {
     pub name: &'static str,
     /// `$1`, `$2` and so on.
     pub params: Vec<Param>,
+    /// Whether it has to read a whole table.
+    pub is_scan: bool,
     descending: bool,
     aggregate: Option<&'static str>,
 }
@@ -18,7 +20,12 @@ pub struct Query {
 impl Query {
     /// Names a statement.
     pub fn new(name: &'static str) -> Self {
-        Self { name, params: Vec::new(), descending: false, aggregate: None }
+        Self { name, params: Vec::new(), is_scan: false, descending: false, aggregate: None }
+    }
+
+    /// Names a statement that has to read a whole table.
+    pub fn scan(name: &'static str) -> Self {
+        Self { is_scan: true, ..Self::new(name) }
     }
 
     /// Adds the next parameter.
