@@ -16,6 +16,8 @@ on_each_store!(
     bad_messages_become_dead_letters_while_others_succeed,
     an_open_breaker_stops_no_other_handler,
     a_permanent_failure_is_a_dead_letter_during_an_outage,
+    an_outage_of_a_few_keys_uses_no_further_attempts,
+    failing_retries_leave_the_budget_to_other_handlers,
     deferrals_open_no_breaker,
     without_a_breaker_every_failure_counts,
     successful_retries_are_not_capped_by_the_budget,
@@ -194,6 +196,43 @@ async fn a_permanent_failure_is_a_dead_letter_during_an_outage<S: TestStore>(sce
     scene.store.until_count(DEAD, 1).await;
     running.stop().await;
     assert_eq!(scene.store.count(PARKED).await, KEYS);
+}
+
+async fn an_outage_of_a_few_keys_uses_no_further_attempts<S: TestStore>(scene: Scene<S>) {
+    let timing = Timing { breaker_grace_of_few: Duration::ZERO, ..Timing::QUICK };
+    scene.deliver(0..3).await;
+    let running = serve_with(timing, scene.effect()).await;
+    scene.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'suspended'", 3).await;
+    let attempts = async || scene.store.count("SELECT CAST(sum(attempts) AS bigint) FROM malote.parked").await;
+    let before = attempts().await;
+    scene.store.advance_clock(48 * HOUR).await;
+    scene.until_calls(10).await;
+    assert_eq!(attempts().await, before);
+    scene.fail(|_| None);
+    scene.store.until_count(DONE, 3).await;
+    running.stop().await;
+}
+
+/// The budget is not refilled, and all failing retries are due before the other handler's.
+async fn failing_retries_leave_the_budget_to_other_handlers<S: TestStore>(scene: Scene<S>) {
+    async fn other<T: Transaction>(pong: Pong, _: &mut T, provider: &Provider) -> Outcome<()> {
+        provider.failure.lock().unwrap()(pong.n).map_or(Ok(()), Err)
+    }
+    let service = scene.effect().on(with(scene.provider.clone(), other::<S::Tx>)).without_circuit_breaker();
+    let service =
+        service.retry(Policy::default().backoff(HOUR, HOUR)).retry_budget(Budget { per_second: 1e-9, burst: 80.0 });
+    let running = serve(service).await;
+    scene.deliver(0..100).await;
+    publish(&scene.store, [malote::Message::of(&Pong { key: "other".into(), n: -1 }).unwrap()]).await;
+    scene.store.until_count(PARKED, 101).await;
+    scene.fail(|n| if n < 0 { None } else { down(n) });
+    scene
+        .store
+        .execute("UPDATE malote.lane SET due_at = (SELECT max(due_at) FROM malote.lane) WHERE key = 'other'")
+        .await;
+    scene.store.advance_clock(2 * HOUR).await;
+    scene.store.until_count(DONE, 1).await;
+    running.stop().await;
 }
 
 async fn deferrals_open_no_breaker<S: TestStore>(scene: Scene<S>) {

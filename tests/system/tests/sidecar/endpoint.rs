@@ -89,27 +89,6 @@ async fn dead_letters_are_grouped_by_the_error_that_the_application_names() {
     assert_eq!(BTreeSet::from_iter(counts), [(true, Some(2)), (false, Some(1))].into());
 }
 
-/// With two slots, a 429 leaves one. Another status defers only its own event.
-#[tokio::test(flavor = "multi_thread")]
-async fn retry_after_slows_the_endpoint_only_with_429_or_503() {
-    for (status, is_slowed) in [(429, true), (503, true), (409, false)] {
-        let Some(mut scene) = Scene::start(&["--concurrency", "2"]).await else { return };
-        scene.ping([0]).await;
-        scene.next().await.answer(status, &[("retry-after", "3600")]);
-        scene.until_rows("SELECT what FROM malote.parked", 1).await;
-        scene.ping_keys(1..3).await;
-        let first = scene.next().await;
-        if !is_slowed {
-            scene.next().await;
-            continue;
-        }
-        scene.admit(&first).await.unwrap().commit().await.unwrap();
-        assert!(!scene.has_request(), "a second request after {status}");
-        first.answer(200, &[]);
-        scene.handle(200).await;
-    }
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_waited_for_a_worker_halves_the_default_concurrency() {
     let Some(mut scene) = Scene::start(&[]).await else { return };
@@ -157,7 +136,10 @@ async fn status_reports_an_application_that_is_overloaded_or_down() {
     scene.stop_listening().await;
     scene.until_rows(FINDINGS, 2).await;
     let status = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
-    assert!(status.contains("answered 429") && status.contains("the application task of"), "{status}");
+    assert!(
+        status.contains("answered 429") && status.contains("for ping") && status.contains("the application task of"),
+        "{status}"
+    );
     scene.listen().await;
     scene.ping_keys(1..2).await;
     scene.handle(200).await;

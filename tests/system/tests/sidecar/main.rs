@@ -9,6 +9,7 @@ mod deliveries;
 mod documents;
 mod endpoint;
 mod headers;
+mod isolation;
 mod outcomes;
 mod purchase;
 mod redrives;

@@ -30,6 +30,7 @@ pub struct Scene {
     pub url: String,
     port: Port,
     options: Vec<String>,
+    is_quick: bool,
     calls: (mpsc::UnboundedSender<Call>, mpsc::UnboundedReceiver<Call>),
     server: Option<(CancellationToken, JoinHandle<()>)>,
     pub folder: tempfile::TempDir,
@@ -76,6 +77,15 @@ impl Scene {
 
     /// `settings` follow the service's store in `malote.toml`.
     pub async fn start_with(options: &[&str], settings: Option<&str>) -> Option<Self> {
+        Self::create(options, settings, true).await
+    }
+
+    /// With the intervals and grace periods of production.
+    pub async fn in_real_time(options: &[&str]) -> Option<Self> {
+        Self::create(options, None, false).await
+    }
+
+    async fn create(options: &[&str], settings: Option<&str>, is_quick: bool) -> Option<Self> {
         let (url, logs, port) = (migrated_database().await?, tempfile::tempdir().unwrap(), Port::claim().unwrap());
         let mut options = Vec::from_iter(options.iter().map(|option| (*option).to_owned()));
         for (unless, more) in [("--at-least-once", "--command do --command undo"), ("--timeout", "--timeout 1h")] {
@@ -88,8 +98,17 @@ impl Scene {
             std::fs::write(folder.join("malote.toml"), format!("[services.app]\nstore = '{url}'\n{settings}")).unwrap();
         }
         let (db, fleet) = (PgPool::connect(&url).await.unwrap(), Fleet::new(logs.path()));
-        let mut scene =
-            Self { fleet, db, url, port, options, calls: mpsc::unbounded_channel(), server: None, folder: logs };
+        let mut scene = Self {
+            fleet,
+            db,
+            url,
+            port,
+            options,
+            is_quick,
+            calls: mpsc::unbounded_channel(),
+            server: None,
+            folder: logs,
+        };
         scene.listen().await;
         scene.add_sidecar("sidecar");
         scene.fleet.ready(0).await;
@@ -100,11 +119,12 @@ impl Scene {
     pub fn add_sidecar(&mut self, name: &str) {
         let (to, store) = (format!("http://127.0.0.1:{}/events", self.port.number()), self.url.clone());
         let (options, folder) = (self.options.clone(), self.folder.path().to_owned());
+        let timing = self.is_quick.then_some(("MALOTE_TEST_TIMING", "quick"));
         self.fleet.add(name, "/ready", move |http| {
             let mut command = Command::new(system_tests::program("malote"));
             command.args(["sidecar", "--service", "app", "--type", "ping", "--to", &to, "--http", http]);
             command.args(["--store", &store, "--transport", &store]).args(&options).current_dir(&folder);
-            command.env("MALOTE_TEST_TIMING", "quick");
+            command.env_remove("MALOTE_TEST_TIMING").envs(timing);
             command
         });
     }
