@@ -2,7 +2,7 @@
 
 use std::{
     fmt::Debug,
-    sync::{Arc, Mutex},
+    sync::{Arc, Mutex, OnceLock},
 };
 use tracing::{
     Event, Level, Metadata, Subscriber,
@@ -15,11 +15,15 @@ use tracing::{
 pub struct LogCapture(Arc<Mutex<Vec<String>>>);
 
 impl LogCapture {
-    /// Listens from now on, in all threads; once in a test program.
+    /// Listens from now on, in all threads. The tests of a program share the lines.
     pub fn listen() -> Self {
-        let capture = Self::default();
+static SHARED: OnceLock<LogCapture> = OnceLock::new();
+let install = || {
+let capture = Self::default();
         tracing::subscriber::set_global_default(capture.clone()).unwrap();
-        capture
+capture
+};
+SHARED.get_or_init(install).clone()
     }
 
     pub fn lines(&self) -> Vec<String> {

@@ -142,9 +142,10 @@ async fn old_events_are_found_beside_a_busy_key_however_their_headers_are_writte
     for (key, headers, count) in [
         ("tenant-1", r#"{"correlationid":"import"}"#, 1),
         ("tenant-1", "{}", 1_000),
-        ("tenant-2", r#"{"correlationid" : "import"}"#, 1),
+        ("tenant-2", r#"{"a":"correlationid","b":"","correlationid" : "import"}"#, 1),
         ("tenant-2", "{}", 1),
         ("tenant", r#"{"correlationid": "ros\u00e9\/1"}"#, 1),
+        ("decoy", r#"{"a":"correlationid","b":"","correlationid":"hidden","c":"correlationid"}"#, 1),
         ("latest", r#"{"subject":"import"}"#, 200),
     ] {
         let rows = vec![format!("('moved.v1', '{key}', '{headers}', '')"); count].join(",");
@@ -154,6 +155,7 @@ async fn old_events_are_found_beside_a_busy_key_however_their_headers_are_writte
         ("imp", "import", 202),
         ("tenant-1", "tenant-1", 200),
         ("tenant", "tenant", 1),
+        ("hid", "hidden", 1),
         ("ros", "rosé/1", 1),
         ("rosé/", "rosé/1", 1),
     ] {

@@ -263,6 +263,39 @@ async fn consoles_block_no_retention_and_their_groups_expire() {
     assert_eq!(query::<String>(folder.path(), "SELECT name FROM consumer_group"), console(1));
 }
 
+#[tokio::test]
+async fn a_console_whose_whole_backlog_expires_reports_it() {
+    let (_folder, log) = new_log(builder().partitions(1).keep(Duration::ZERO)).await;
+    let (console, capture) = ("malote-console-00000000000a", LogCapture::listen());
+    join(&log, "service", &[TOPIC]).await.close().await;
+    let mut member = join(&log, console, &[TOPIC]).await;
+    publish(&log, numbers(TOPIC, 0..3)).await;
+    receive(member.as_mut(), 3).await;
+    member.hold(&[(TOPIC.to_owned(), 0)]);
+    publish(&log, numbers(TOPIC, 3..5)).await;
+    log.forget_group("service").await.unwrap();
+    log.retain().await.unwrap();
+    member.hold(&[]);
+    let loss = format!("{console} {TOPIC} 0 3 4");
+    wait_until("the loss is logged", async || capture.lines().contains(&loss), |is_logged| *is_logged).await;
+}
+
+#[tokio::test]
+async fn a_recreated_group_reuses_no_assignment() {
+    let (_folder, log) = new_log(builder().partitions(1)).await;
+    let mut assignments = Vec::new();
+    for _ in 0..2 {
+        let mut member = join(&log, "g", &[TOPIC]).await;
+        if assignments.is_empty() {
+            publish(&log, numbers(TOPIC, 0..1)).await;
+        }
+        assignments.push(receive(member.as_mut(), 1).await[0].place.assignment);
+        member.close().await;
+        log.forget_group("g").await.unwrap();
+    }
+    assert_ne!(assignments[0], assignments[1]);
+}
+
 /// As fast as they came, not a load a minute.
 #[tokio::test]
 async fn old_records_go_by_themselves_however_many_there_are() {
@@ -314,7 +347,9 @@ async fn a_group_whose_records_are_gone_goes_on_at_the_oldest_and_says_so() {
     let mut later = join(&log, "later", &[TOPIC]).await;
     assert_eq!(receive(later.as_mut(), 17).await.len(), 17);
     later.close().await;
-    assert_eq!(logged.lines(), [format!("away {TOPIC} 0 20 32")], "the new group has missed nothing");
+    let mut lines = logged.lines();
+    lines.retain(|line| line.starts_with("away ") || line.starts_with("later "));
+    assert_eq!(lines, [format!("away {TOPIC} 0 20 32")], "the new group has missed nothing");
 }
 
 /// Somebody else holds the lock for a while: everything waits, and nothing is lost.

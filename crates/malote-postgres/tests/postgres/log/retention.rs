@@ -3,6 +3,7 @@
 use super::{Fixture, TOPIC};
 use malote_core::{Transport, inspect::Severity, relay::Cursor};
 use malote_testkit::{conformance::transport::*, servers, wait::wait_until};
+use test_support::log_capture::LogCapture;
 
 impl Fixture {
     /// Makes the records older, and applies retention until `left` of them remain.
@@ -185,4 +186,26 @@ async fn consoles_block_no_retention_and_their_groups_expire() {
     fixture.publish(5..6).await;
     let mut returned = join(log, &console(2), &[TOPIC]).await;
     assert_eq!(take(returned.as_mut(), 1, &Features::default()).await[0].place.offset, 5);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_console_whose_whole_backlog_expires_reports_it_and_has_none() {
+    let Some(fixture) = Fixture::new().await else { return };
+    let (log, console, capture) = (&fixture.log, "malote-console-00000000000a", LogCapture::listen());
+    let mut member = join(log, console, &[TOPIC]).await;
+    fixture.publish(0..3).await;
+    let records = take(member.as_mut(), 3, &Features::default()).await;
+    let partition = records[0].place.partition;
+    member.hold(&[(TOPIC.to_owned(), partition)]);
+    fixture.publish(3..5).await;
+    fixture.pass_days(8, 0).await;
+    member.hold(&[]);
+    let loss = format!("{console} {TOPIC} {partition} 3 4");
+    wait_until("the loss is logged", async || capture.lines().contains(&loss), |is_logged| *is_logged).await;
+    acknowledge(member.as_mut(), &records).await;
+    let committed = "SELECT count(*) FROM log.assignment_offset WHERE next = 3";
+    wait_until("the offset is committed", async || fixture.count(committed).await, |count| *count == 1).await;
+    assert_eq!(log.status().await.unwrap().groups[0].backlog, 0);
+    fixture.publish(5..6).await;
+    assert_eq!(take(member.as_mut(), 1, &Features::default()).await[0].place.offset, 5);
 }

@@ -76,3 +76,22 @@ async fn an_upgrade_interrupts_autovacuum() {
     start_slow_vacuum(&fixture.admin, "malote_log.topic").await;
     tokio::time::timeout(STALL_LIMIT, fixture.log.migrate()).await.expect("the migration ends").unwrap();
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restricted_role_starts_without_optional_migrations_only() {
+    let (Some(mut fixture), role) = (ring().await, servers::unique("service")) else { return };
+    let grant = |what| format!("GRANT {what} SCHEMA malote_log TO {role};");
+    let grants = ["USAGE ON", "ALL ON ALL TABLES IN", "EXECUTE ON ALL FUNCTIONS IN"].map(grant).concat();
+    fixture.execute(&format!("CREATE ROLE {role} LOGIN; {grants}")).await;
+    fixture.log = builder(&format!("{}?user={role}", fixture.url)).connect().await.unwrap();
+    fixture.log.migrate().await.unwrap_err();
+
+    let script = Log::builder("").migration_sql().unwrap();
+    let required = script.split_once("\n-- 6: ").unwrap().0.to_owned();
+    sqlx::raw_sql(sqlx::AssertSqlSafe(required)).execute(&fixture.admin).await.unwrap();
+    assert_eq!(fixture.log.migrate().await.unwrap(), 0);
+    let mut member = join(&fixture.log, "g", &[TOPIC]).await;
+    fixture.publish(3..4).await;
+    fixture.drain("g", member.as_mut(), 4).await;
+    fixture.pass_days(8, 0).await;
+}
