@@ -12,7 +12,10 @@ use malote_core::{
 };
 use rusqlite::{Connection, OptionalExtension};
 use serde_json::Value;
-use std::{collections::HashSet, time::Duration};
+use std::{
+    collections::HashSet,
+    time::{Duration, UNIX_EPOCH},
+};
 
 fn millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX / 4).min(i64::MAX / 4)
@@ -106,7 +109,9 @@ fn change(log: &mut LogTx<'_>, group: i64, decide: impl Fn(&Group) -> Vec<Share>
         Ok(Share { partition: row.get(0)?, topic: row.get(1)?, target, owner, epoch })
     })?;
     let shares = shares.collect::<rusqlite::Result<_>>()?;
-    for Share { partition, target, owner, epoch, .. } in decide(&Group { readers, shares, least_epoch: 0 }) {
+    // a group that is deleted and created again must not repeat its epochs
+    let least_epoch = UNIX_EPOCH.elapsed().map_or(0, |now| now.as_micros() as i64);
+    for Share { partition, target, owner, epoch, .. } in decide(&Group { readers, shares, least_epoch }) {
         log.run(include_str!("../../sql/embedded/save_share.sql"), (group, partition, target, owner, epoch))?;
     }
     log.run(include_str!("../../sql/embedded/bump_generation.sql"), [group])?;

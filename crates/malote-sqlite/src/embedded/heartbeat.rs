@@ -139,7 +139,7 @@ impl Heartbeats {
             let join = move |log: &mut LogTx<'_>| groups::join(log, &again.group, &again.topics, partitions, lease);
             let joined = writer.now(join)?;
             let mut state = member.state();
-            // a new group may begin with the epochs of the old one
+            // under an earlier release, a new group may begin with the epochs of the old one
             state.assign(Vec::new());
             if state.who.is_some() {
                 state.who = Some(joined);

@@ -72,12 +72,17 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
         any = true;
         let tracked = member.state().tracked;
         let read = records(connection, range.partition, range.from).and_then(|(rows, more)| {
-            let removed = tracked && rows.is_empty() && is_removed(connection, range)?;
-            Ok((rows, more, removed))
+            let next = if rows.is_empty() { next_offset(connection, range)? } else { range.from };
+            Ok((rows, more, (next > range.from).then_some(next)))
         });
         match read {
-            Ok((_, _, true)) => member.removed(range),
-            Ok((rows, more, false)) => {
+            Ok((_, _, Some(_))) if tracked => member.removed(range),
+            Ok((_, _, Some(next))) => {
+                if let Some(Loss { topic, partition, first, last }) = member.state().skip_removed(range, next) {
+                    tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
+                }
+            }
+            Ok((rows, more, None)) => {
                 if !tracked && let Some(Loss { topic, partition, first, last }) = member.state().loss(range, &rows) {
                     tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
                 }
@@ -93,9 +98,9 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
     any
 }
 
-/// Whether the first record of a range was written and is gone.
-fn is_removed(connection: &Connection, range: ReadRange) -> rusqlite::Result<bool> {
-    let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/is_removed.sql"))?;
+/// The offset of a range's first remaining record, or the end of its partition.
+fn next_offset(connection: &Connection, range: ReadRange) -> rusqlite::Result<i64> {
+    let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/find_next_offset.sql"))?;
     statement.query_row([range.partition, range.from], |row| row.get(0))
 }
 

@@ -99,6 +99,13 @@ impl Session {
                 shared.ends.remove(&range.partition);
                 if shared.state.tracked {
                     shared.state.removed(range);
+                    continue;
+                }
+                shared.needs_poll = true;
+                if let Some(end) = self.polled_ends.get(&range.partition)
+                    && let Some(Loss { topic, partition, first, last }) = shared.state.skip_removed(range, *end)
+                {
+                    tracing::error!(group = member.group, topic, partition, first, last, "{}", Loss::MESSAGE);
                 }
                 continue;
             }

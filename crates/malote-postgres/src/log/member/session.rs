@@ -11,7 +11,7 @@ use malote_core::{
 };
 use sqlx::{Row, postgres::PgRow};
 use std::{
-    collections::HashSet,
+    collections::{HashMap, HashSet},
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -31,6 +31,8 @@ pub(super) struct Session {
     last_complete_poll: Instant,
     /// Whether the last read left partitions unread.
     pub(super) has_backlog: bool,
+    /// The end offsets that polls have returned. Unlike those of notifications, they are certain.
+    pub(super) polled_ends: HashMap<i64, i64>,
 }
 
 /// The result of a poll.
@@ -62,6 +64,7 @@ impl Session {
             listener,
             snapshot: None,
             has_backlog: false,
+            polled_ends: HashMap::new(),
             last_complete_poll: Instant::now(),
         })
     }
@@ -122,6 +125,7 @@ impl Session {
             let mut shared = member.shared();
             shared.mark_committed(&commits);
             let ends: Vec<_> = owned.iter().map(|(a, end)| (a.partition, *end)).collect();
+            self.polled_ends.extend(ends.iter().copied());
             if is_complete {
                 self.last_complete_poll = Instant::now();
                 let held: HashSet<_> = owned.iter().map(|(a, _)| (a.partition, a.epoch)).collect();

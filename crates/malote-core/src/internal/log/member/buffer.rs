@@ -201,11 +201,21 @@ impl MemberState {
         any
     }
 
-    /// The records that are missing before the rows of a read. Retention causes no such loss, but an operator may.
+    /// The records that are missing before the rows of a read. An operator may have removed them, or retention for a console.
     pub fn loss(&self, range: ReadRange, rows: &[(i64, RawRecord)]) -> Option<Loss<'_>> {
         let Owned { topic, number, .. } = self.owned.get(&range.partition)?;
         let (oldest, _) = rows.first().filter(|(offset, _)| *offset > range.from)?;
         Some(Loss { topic, partition: *number, first: range.from, last: oldest - 1 })
+    }
+
+    /// Moves past the missing records from the start of `range` to before `next`, unless the partition has moved on.
+    pub fn skip_removed(&mut self, range: ReadRange, next: i64) -> Option<Loss<'_>> {
+        let owned = self.owned.get_mut(&range.partition)?;
+        if (owned.epoch, owned.fetch) != (range.epoch, range.from) || next <= range.from {
+            return None;
+        }
+        (owned.fetch, owned.behind) = (next, true);
+        Some(Loss { topic: &owned.topic, partition: owned.number, first: range.from, last: next - 1 })
     }
 
     /// Marks partitions as behind that end beyond what was read. Returns whether any was newly marked.
