@@ -106,7 +106,7 @@ impl Args {
             }
             Some(Command::Forget { group, force, .. }) => return forget(&log, group, *force).await,
             Some(Command::Close { wait }) => return close(&log, *wait).await,
-            Some(Command::Migrate { .. }) => match log.migrate().await.map_err(failed)? {
+            Some(Command::Migrate { .. }) => match log.migrate_all().await.map_err(failed)? {
                 0 => "The log's tables are up to date.".to_owned(),
                 steps => format!("The log's tables are up to date, {} applied.", count(steps.into(), "migration")),
             },

@@ -39,6 +39,9 @@ const MIGRATIONS: &[(&str, &[&str])] = &[
     ("log_v0_5_0", &[include_str!("../../sql/log/0006_v0_5_0.sql")]),
 ];
 
+/// How many migrations this release cannot run without. The later ones only change retention.
+const REQUIRED_MIGRATIONS: usize = 5;
+
 /// The delay before a migration that could not lock a table is retried.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
@@ -46,11 +49,22 @@ impl Log {
     /// Creates or upgrades the log's tables, and returns the number of migrations that were missing.
     ///
     /// Idempotent, and safe to run from several processes at once. If there is nothing to apply it only reads, and needs
-    /// no DDL privileges. An upgrade waits for transactions that use the tables, such as a dump.
+    /// no DDL privileges. An upgrade waits for transactions that use the tables, such as a dump. If the role may not
+    /// apply an upgrade that this release can run without, it logs a warning and returns 0.
     ///
     /// # Errors
     /// Fails if the server is a standby, the schema holds a store's tables, or the role may not create the tables.
     pub async fn migrate(&self) -> Result<u32, TransportError> {
+        self.migrate_at_least(REQUIRED_MIGRATIONS).await
+    }
+
+    /// For `malote log migrate`, which must fail if any migration stays missing.
+    #[doc(hidden)]
+    pub async fn migrate_all(&self) -> Result<u32, TransportError> {
+        self.migrate_at_least(MIGRATIONS.len()).await
+    }
+
+    async fn migrate_at_least(&self, required: usize) -> Result<u32, TransportError> {
         let (database, doing) = (&self.0.database, "migrating the log");
         let schema = database.schema();
         Postgres { inner: database.server().clone() }.takes_writes().await.map_err(transport_error)?;
@@ -73,10 +87,16 @@ impl Log {
         let statements = Statement::of(&format!("{lock}\n{}", script(schema)), &[]);
         loop {
             let apply = async {
-                let Err(error) = database.execute(&statements).await else { return Ok(Ok(true)) };
+                let Err(error) = database.execute(&statements).await else { return Ok(Ok(Some(missing as u32))) };
                 let advice = match sqlstate(&error).as_deref() {
                     // lock timeout, deadlock
-                    Some("55P03" | "40P01") => return Ok(Ok(false)),
+                    Some("55P03" | "40P01") => return Ok(Ok(None)),
+                    Some("42501") if applied.len() >= required => {
+                        tracing::warn!(
+                            "cannot upgrade the log {MISSING_PRIVILEGE}; until then, retention waits for consoles"
+                        );
+                        return Ok(Ok(Some(0)));
+                    }
                     Some("42501") => MISSING_PRIVILEGE.to_owned(),
                     // duplicate table
                     Some("42P07") if applied.is_empty() => schema_only_copy(schema),
@@ -84,8 +104,8 @@ impl Log {
                 };
                 Ok(Err(TransportError::permanent(format!("{doing} {advice}"), crate::Problem::from(error))))
             };
-            if database.run(doing, apply).await?? {
-                return Ok(missing as u32);
+            if let Some(count) = database.run(doing, apply).await?? {
+                return Ok(count);
             }
             tracing::info!("{doing} waits for transactions that use its tables");
             tokio::time::sleep(RETRY_DELAY).await;

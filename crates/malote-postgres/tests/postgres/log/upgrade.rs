@@ -90,6 +90,7 @@ async fn a_restricted_role_starts_without_optional_migrations_only() {
     let required = script.split_once("\n-- 6: ").unwrap().0.to_owned();
     sqlx::raw_sql(sqlx::AssertSqlSafe(required)).execute(&fixture.admin).await.unwrap();
     assert_eq!(fixture.log.migrate().await.unwrap(), 0);
+    fixture.log.migrate_all().await.unwrap_err();
     let mut member = join(&fixture.log, "g", &[TOPIC]).await;
     fixture.publish(3..4).await;
     fixture.drain("g", member.as_mut(), 4).await;
