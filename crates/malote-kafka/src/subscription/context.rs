@@ -92,12 +92,17 @@ impl GroupContext {
         }
     }
 
-    /// Answers a pending revoke if it is due. Returns whether one is still pending.
-    pub(super) fn poll_revoke(&self, consumer: &BaseConsumer<Self>) -> bool {
-        let Some(waited) = lock(&self.revoking).as_ref().map(|(_, since)| since.elapsed()) else { return false };
+    /// Whether a revoke is pending. The client would take any change of the assignment for its answer.
+    pub(super) fn is_revoking(&self) -> bool {
+        lock(&self.revoking).is_some()
+    }
+
+    /// Answers a pending revoke if it is due.
+    pub(super) fn poll_revoke(&self, consumer: &BaseConsumer<Self>) {
+        let Some(waited) = lock(&self.revoking).as_ref().map(|(_, since)| since.elapsed()) else { return };
         if self.shared_state.awaits_release() {
             if waited < HANDOVER {
-                return true;
+                return;
             }
             self.limiter.warn(
                 "hand-over",
@@ -105,7 +110,6 @@ impl GroupContext {
             );
         }
         self.finish_revoke(consumer);
-        false
     }
 
     /// Answers a pending revoke now.

@@ -147,9 +147,9 @@ fn poll_until_stopped(consumer: &GroupClient, stop: &AtomicBool, mut unowned: Un
     let (context, mut positioned, mut turn) = (consumer.context(), Instant::now(), 0);
     while !stop.load(SeqCst) {
         // before the events, because the answer causes another
-        let is_revoking = context.poll_revoke(consumer);
+        context.poll_revoke(consumer);
         serve_events(consumer);
-        if is_revoking {
+        if context.is_revoking() {
             thread::park_timeout(EVERY);
             continue;
         }

@@ -95,19 +95,23 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(())
     }
 
-    /// Records that the `clean` partitions are given up without a crash, and that the `counted` runs will not take place.
+    /// Records that the `counted` runs will not take place.
+    pub(super) async fn cancel_runs(&self, counted: &[String]) -> Result<(), StoreError> {
+        if !counted.is_empty() {
+            let mut tx = Box::pin(self.begin()).await?;
+            self.service.store.runs_ended(&mut tx, &self.service.name, counted).await?;
+            tx.commit().await?;
+        }
+        Ok(())
+    }
+
+    /// Records that the `clean` partitions are given up without a crash.
     pub(super) async fn end_custody(
         &self,
         partitions: &mut OwnedPartitions,
         clean: &[(String, i32)],
-        counted: &[String],
     ) -> Result<(), StoreError> {
         let (store, name) = (&self.service.store, &self.service.name);
-        if !counted.is_empty() {
-            let mut tx = Box::pin(self.begin()).await?;
-            store.runs_ended(&mut tx, name, counted).await?;
-            tx.commit().await?;
-        }
         if !clean.is_empty() {
             partitions.owned.retain(|at, _| !clean.contains(at));
             // a store releases all partitions of a holder, so these get one of their own

@@ -50,8 +50,8 @@ impl<S: ServiceStore> Consumer<S> {
             for leaving in scheduler.take_drained() {
                 let at = leaving.partition;
                 // suspects stay suspects for the next owner
-                if !leaving.has_suspects && tracker.owns(&at) {
-                    clean.push((at.topic.clone(), at.partition));
+                if !leaving.has_suspects {
+                    clean.push(at.clone());
                 }
                 counted.extend(leaving.counted);
                 drained.push(at);
@@ -64,8 +64,15 @@ impl<S: ServiceStore> Consumer<S> {
                 let saved = scheduler.poll_during(tracker.saved()).await;
                 scheduler.poll_during(self.acknowledge(subscription, &saved)).await?;
             }
+            let ending = async {
+                self.cancel_runs(&counted).await?;
+                // checked last: a partition that has moved during the waits is in its new owner's custody
+                clean.retain(|at| tracker.owns(at));
+                let partitions = Vec::from_iter(clean.into_iter().map(|at| (at.topic, at.partition)));
+                self.end_custody(owned, &partitions).await
+            };
             // waiting for SQLite's write lock is no stall
-            let ending = self.heartbeat.idle(Box::pin(self.end_custody(owned, &clean, &counted)));
+            let ending = self.heartbeat.idle(Box::pin(ending));
             if let Err(error) = scheduler.poll_during(ending).await {
                 tracing::warn!(service = %self.service.name, %error,
                     "a hand-over was not recorded; the next owner treats its first records as crash suspects");
