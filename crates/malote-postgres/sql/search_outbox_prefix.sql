@@ -9,7 +9,8 @@ WITH matching AS MATERIALIZED (
                            replace(replace(replace($1, '!', '!!'), '%', '!%'), '_', '!_') || '%' AS pattern) AS names
      WHERE CASE WHEN own_key LIKE pattern ESCAPE '!' AND own_key <> ALL ($4::text[]) THEN 'match'
                 WHEN $2 IS NOT NULL AND id BETWEEN $2 AND $3 AND id::text <> ALL ($4) THEN 'match'
-                WHEN (unparsed LIKE pattern ESCAPE '!' OR $6 AND strpos(unparsed, chr(92)) > 0)
+                WHEN (unparsed LIKE pattern ESCAPE '!' OR $6 AND strpos(unparsed, chr(92)) > 0
+                      OR split_part(headers::text, '"correlationid"', 3) <> '')
                      AND starts_with(headers ->> 'correlationid', $1) AND headers ->> 'correlationid' <> ALL ($4) THEN 'match'
            END = 'match'
 )
