@@ -1,4 +1,6 @@
 //! Carries out the core's decisions as `malote`'s consumer does, with a store that takes no time.
+//!
+//! It is one process whose handlers make calls. It has no partitions, batches or limits of types.
 
 use crate::{
     application::{Application, Response},
@@ -13,9 +15,7 @@ use std::{
 const TICK: u64 = 100;
 const CONCURRENCY: usize = 16;
 const MAX_CLAIMS: usize = 128;
-const MAX_THROTTLED_CLAIMS: usize = 16;
 const SLOW: Call = Call::Retry(Symptom::Slow);
-const THROTTLED: Call = Call::Retry(Symptom::Throttled);
 
 /// An event, and what has become of it.
 #[derive(Clone, Default)]
@@ -33,7 +33,6 @@ struct Handler {
     breaker: Breaker,
     retries: Retries,
     suspended: BTreeSet<usize>,
-    limited: BTreeSet<usize>,
     is_probing: bool,
 }
 
@@ -61,8 +60,8 @@ struct Engine<'w> {
 /// Runs until nothing is left, or two hours after the fix.
 pub fn run(workload: &Workload) -> Vec<Message> {
     let handler = |_| {
-        let (retries, suspended, limited, is_probing) = Default::default();
-        Handler { breaker: Breaker::new(BreakerTiming::DEFAULT), retries, suspended, limited, is_probing }
+        let (retries, suspended, is_probing) = Default::default();
+        Handler { breaker: Breaker::new(BreakerTiming::DEFAULT), retries, suspended, is_probing }
     };
     let (now, keys, waiting, claimed, running, due, stalled_since) = Default::default();
     let mut engine = Engine {
@@ -188,8 +187,15 @@ impl Engine<'_> {
         };
         let defer = retry_after.map(Duration::from_millis);
         self.settle(n, Attempt::Failed(Fault { class: Class::Transient, defer, is_lacking: false }));
-        let failure =
-            FailedAttempt { key, number: attempts + 1, is_retry, symptom, duration: now - begun, is_refusal: false };
+        let failure = FailedAttempt {
+            key,
+            number: attempts + 1,
+            is_retry,
+            is_last: self.messages[n].is_dead,
+            symptom,
+            duration: now - begun,
+            is_refusal: false,
+        };
         self.handler(n).breaker.failed(now, failure);
     }
 
@@ -216,7 +222,6 @@ impl Engine<'_> {
                 self.due.insert((self.now + wait.as_millis() as u64, n));
             }
             Verdict::Suspend { .. } => drop(handler.suspended.insert(n)),
-            Verdict::Limit { .. } => drop(handler.limited.insert(n)),
             Verdict::DeadLetter { .. } => message.is_dead = true,
             _ => message.handled = Some(self.now),
         }
@@ -253,10 +258,7 @@ impl Engine<'_> {
         for turn in first..first + kinds {
             match (turn % kinds).checked_sub(1) {
                 None => self.claim_due(),
-                Some(handler) => {
-                    self.claim_suspended(handler);
-                    self.claim_limited(handler);
-                }
+                Some(handler) => self.claim_suspended(handler),
             }
         }
     }
@@ -310,27 +312,16 @@ impl Engine<'_> {
         }
     }
 
-    fn claim_limited(&mut self, handler: usize) {
-        while let Some(&n) = self.handlers[handler].limited.first()
-            && self.waiting[&Demand { handler, call: THROTTLED }].len() <= MAX_THROTTLED_CLAIMS / 2
-            && self.claimable() > 0
-            && self.take_token(n)
-        {
-            self.handlers[handler].limited.pop_first();
-            self.schedule(n);
-        }
-    }
-
     /// Returns the retries to the store that would keep others from being claimed.
     fn sweep(&mut self) {
         let mut excess = Vec::new();
         for (demand, queue) in self.waiting.iter_mut().filter(|(demand, _)| demand.call.has_window()) {
-            let kept = if demand.call == SLOW { self.slots.slow_window() } else { MAX_THROTTLED_CLAIMS };
+            let kept = self.slots.max_waiting(demand.call);
             excess.extend(queue.drain(kept.min(queue.len())..).map(|n| (*demand, n)));
         }
         for (demand, n) in excess {
             self.slots.withdraw(demand, |waiter| *waiter == n);
-            if demand.call == SLOW { self.postpone(n) } else { self.settle(n, Attempt::Withheld(Withheld::Limited)) }
+            self.postpone(n);
         }
     }
 

@@ -78,14 +78,13 @@ fn failing_retries_do_not_hold_up_those_of_another_handler() {
 fn an_outage_gets_a_call_a_second_and_makes_no_dead_letter() {
     for_seeds(60, Workload::outage, |workload, messages| {
         let periods = &workload.outage.as_ref().unwrap().periods;
-        let recognised = periods[periods.len() - 1].start + 5 * MINUTE..workload.fix;
+        let recognised = periods[periods.len() - 1].start + 4 * MINUTE..workload.fix;
         let own = workload.events.iter().zip(messages).filter(|(event, _)| event.handler == 0);
-        let calls = own
-            .flat_map(|(_, message)| &message.responses)
-            .filter(|response| recognised.contains(&response.sent))
-            .count();
-        let rate = calls as f64 * SECOND as f64 / (recognised.end - recognised.start) as f64;
-        ensure(rate <= 1.5, || format!("{rate:.2} calls a second"))?;
+        let sent = own.flat_map(|(_, message)| &message.responses).map(|response| response.sent);
+        let mut sent = Vec::from_iter(sent.filter(|sent| recognised.contains(sent)));
+        sent.sort_unstable();
+        let burst = sent.windows(17).find(|calls| calls[16] - calls[0] < 10 * SECOND);
+        ensure(burst.is_none(), || format!("too many calls in ten seconds: {burst:?}"))?;
         // a flapping outage is in recovery from its first end on
         delay_is_bounded(workload, messages, |event| event.handler > 0 && event.at < periods[0].end)?;
         drains(workload, messages, DRAIN, 0)
@@ -103,17 +102,25 @@ fn a_backlog_does_not_overload_a_small_application() {
 #[test]
 fn a_lone_bad_message_becomes_a_dead_letter() {
     for defect in [Defect::Fails, Defect::Hangs] {
-        let events = vec![Event { at: 0, handler: 0, key: 0, work: 10, defect: Some(defect) }];
+        // the third does not make an outage of the dead letters before it
+        let events = Vec::from_iter((0..3).map(|key| Event {
+            at: key * 120 * MINUTE,
+            handler: 0,
+            key,
+            work: 10,
+            defect: Some(defect),
+        }));
         let workload = Workload {
             events,
             handlers: 1,
-            fix: 120 * MINUTE,
+            fix: 360 * MINUTE,
             timeout: 30 * SECOND,
             workers: 1,
             budget: 100.0,
             ..Workload::default()
         };
-        let message = run(&workload).remove(0);
-        assert_eq!((message.is_dead, message.responses.len()), (true, 20));
+        for message in run(&workload) {
+            assert_eq!((message.is_dead, message.responses.len()), (true, 20));
+        }
     }
 }

@@ -65,6 +65,7 @@ enum Phase {
 #[derive(Debug, Default)]
 struct Evidence {
     since: Option<Instant>,
+    /// Those that are still being retried.
     keys: HashSet<u64>,
     /// Those that have used no attempt. The others may have been failing beside healthy keys all along.
     unblamed: HashSet<u64>,
@@ -74,7 +75,7 @@ struct Evidence {
     refused: HashSet<u64>,
 }
 
-/// A failure that is to be retried.
+/// A retryable failure.
 #[derive(Clone, Copy, Debug)]
 pub struct FailedAttempt {
     /// Identifies the message's key.
@@ -83,6 +84,8 @@ pub struct FailedAttempt {
     pub number: u32,
     /// Whether the message has failed before.
     pub is_retry: bool,
+    /// Whether the message has become a dead letter.
+    pub is_last: bool,
     /// How it has failed.
     pub symptom: Symptom,
     /// How long the attempt took.
@@ -173,12 +176,17 @@ impl Breaker {
         let Evidence { since, keys, unblamed, new, refused } = &mut self.evidence;
         *since = since.or(now.checked_sub(failure.duration).max(self.last_success));
         let is_new = !failure.is_retry;
+        // a deferral uses no attempt, however often it is repeated
+        let is_unblamed = is_new || failure.number == 1 && failure.symptom != Symptom::Throttled;
         for (set, belongs) in
-            [(keys, true), (unblamed, failure.number == 1), (new, is_new), (refused, is_new && failure.is_refusal)]
+            [(&mut *keys, true), (unblamed, is_unblamed), (new, is_new), (refused, is_new && failure.is_refusal)]
         {
             if belongs && set.len() < MANY {
                 set.insert(failure.key);
             }
+        }
+        if failure.is_last {
+            keys.remove(&failure.key);
         }
         if self.has_evidence(now) {
             self.open(now, false);
@@ -311,6 +319,7 @@ mod tests {
         key: 0,
         number: 1,
         is_retry: false,
+        is_last: false,
         symptom: Symptom::Error,
         duration: Duration::ZERO,
         is_refusal: false,

@@ -49,6 +49,10 @@ impl CallLimit {
         self.max
     }
 
+    pub fn shares_workers(&self) -> bool {
+        self.window.is_some()
+    }
+
     /// Says whether calls share the endpoint's workers with its users.
     pub fn share_workers(&mut self, shares: bool) {
         self.window = shares.then(|| self.window.unwrap_or(FIRST_WINDOW));

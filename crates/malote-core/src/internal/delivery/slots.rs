@@ -4,10 +4,10 @@
 //!
 //! | calls | get |
 //! |---|---|
-//! | retries of a handler whose last retry has failed | one slot, and those that no other call waits for |
+//! | retries of handlers whose last retry has failed | one slot, and for each up to a quarter of the slots if no other call waits |
 //! | retries after a slow failure, of all handlers | one slot, and another with each success: they may occupy a worker for a whole timeout |
 //! | a handler's retries after `Retry-After` | as many slots as the application accepts |
-//! | handlers that have filled the slots with slow failures | three quarters of the slots |
+//! | handlers that only fail slowly while first attempts wait | three quarters of the slots |
 
 use super::{Load, Symptom, call_limit::CallLimit};
 use std::{
@@ -35,6 +35,9 @@ impl Call {
 
 const SLOW: Call = Call::Retry(Symptom::Slow);
 const THROTTLED: Call = Call::Retry(Symptom::Throttled);
+/// So many waiting retries keep an application busy that accepts them again.
+const MAX_THROTTLED: usize = 16;
+const WIDENING: Duration = Duration::from_secs(2);
 
 /// The calls that wait in one queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,6 +58,8 @@ pub struct Slots<W> {
     /// How many retries after a slow failure may run.
     slow_window: usize,
     last_prompt_answer: Option<Instant>,
+    /// Since when calls have been waiting for the limit.
+    waiting_since: Option<Instant>,
 }
 
 struct Queue<W> {
@@ -83,7 +88,15 @@ impl<W> Slots<W> {
     /// Creates at most `max` slots.
     pub fn new(max: usize) -> Self {
         let (queues, handlers) = Default::default();
-        Self { limit: CallLimit::new(max), queues, handlers, turns: 0, slow_window: 1, last_prompt_answer: None }
+        Self {
+            limit: CallLimit::new(max),
+            queues,
+            handlers,
+            turns: 0,
+            slow_window: 1,
+            last_prompt_answer: None,
+            waiting_since: None,
+        }
     }
 
     /// How many calls may run at once.
@@ -96,9 +109,18 @@ impl<W> Slots<W> {
         three_quarters(self.limit.max()).min(self.limit() + 1) + self.running(|demand| demand.call == SLOW).min(1)
     }
 
-    /// How many of a handler's retries after a slow failure may wait. Further ones are postponed.
-    pub fn slow_window(&self) -> usize {
-        self.slow_window
+    /// How many such calls of a handler may wait. Further ones are postponed.
+    pub fn max_waiting(&self, call: Call) -> usize {
+        match call {
+            SLOW => self.slow_window,
+            THROTTLED => MAX_THROTTLED,
+            _ => usize::MAX,
+        }
+    }
+
+    /// Whether a handler's call that is no retry waits for a slot.
+    pub fn is_awaited_by(&self, handler: usize) -> bool {
+        self.has_waiting(|demand| demand.handler == handler && !matches!(demand.call, Call::Retry(_)))
     }
 
     /// Says whether calls share the endpoint's workers with its users.
@@ -135,6 +157,8 @@ impl<W> Slots<W> {
 
     /// Gives a slot to the next call, until [`release`](Self::release).
     pub fn grant(&mut self, now: Instant) -> Option<(Demand, W)> {
+        self.waiting_since =
+            self.has_waiting(|demand| !demand.call.has_window()).then(|| self.waiting_since.unwrap_or(now));
         let (running, hanging) = (self.running(|_| true), self.running(|demand| self.may_hang(demand)));
         // a reduced limit must not be used up by calls that are expected to hang
         let is_spare = running >= self.limit();
@@ -142,19 +166,20 @@ impl<W> Slots<W> {
             return None;
         }
         let slow = self.running(|demand| demand.call == SLOW);
-        let has_reserve = self.running(|demand| demand.call != SLOW && self.gives_way(demand)) == 0;
+        let failing = self.running(|demand| demand.call != SLOW && self.gives_way(demand));
         let is_allowed = |demand: Demand, queue: &Queue<W>| {
             let handler = &self.handlers[&demand.handler];
             match demand.call {
                 _ if self.may_hang(demand) && (is_spare || hanging >= three_quarters(self.limit())) => false,
                 SLOW => slow < self.slow_window,
                 THROTTLED => queue.running <= handler.throttled_window as usize && handler.throttled_until <= Some(now),
-                _ => true,
+                // they would queue ahead of first attempts in an application with few workers
+                _ => !self.gives_way(demand) || queue.running < self.limit.max().div_ceil(4),
             }
         };
         let (&demand, _) = (self.queues.iter())
             .filter(|(demand, queue)| !queue.waiting.is_empty() && is_allowed(**demand, queue))
-            .min_by_key(|(demand, queue)| (self.gives_way(**demand) && !has_reserve, queue.running, queue.turn))?;
+            .min_by_key(|(demand, queue)| (self.gives_way(**demand) && failing > 0, queue.running, queue.turn))?;
         let queue = self.queues.get_mut(&demand)?;
         self.turns += 1;
         (queue.running, queue.turn) = (queue.running + 1, self.turns);
@@ -175,7 +200,8 @@ impl<W> Slots<W> {
             let wider = self.slow_window.min(self.running(|other| other.call == SLOW)) + 1;
             self.slow_window = if symptom.is_some() { (self.slow_window / 2).max(1) } else { wider };
         }
-        let is_in_the_way = symptom == Some(Symptom::Slow) && self.has_waiting(|other| other.call == Call::First);
+        let is_in_the_way =
+            symptom == Some(Symptom::Slow) && self.is_full(now) && self.has_waiting(|other| other.call == Call::First);
         let share = three_quarters(self.limit.max()) as f64;
         let handler = self.handlers.entry(demand.handler).or_default();
         handler.is_hanging |= is_in_the_way && handler.last_success < Some(begun);
@@ -199,9 +225,8 @@ impl<W> Slots<W> {
     pub fn report(&mut self, begun: Instant, now: Instant, load: Load) -> Option<usize> {
         let running = self.running(|_| true);
         let is_overtaken = self.last_prompt_answer > Some(begun + now.saturating_duration_since(begun) / 2);
-        let is_exhausted = self.has_waiting(|demand| !demand.call.has_window())
-            || self.running(|demand| demand.call != Call::First && demand.call != SLOW)
-                >= three_quarters(self.limit.max());
+        let is_exhausted =
+            self.is_full(now) || self.running(|demand| demand.call != Call::First) >= three_quarters(self.limit.max());
         if load == Load::Light {
             self.last_prompt_answer = Some(now);
         }
@@ -211,6 +236,11 @@ impl<W> Slots<W> {
             self.limit.report(begun, now, load);
         }
         Some(self.limit()).filter(|limit| *limit < before)
+    }
+
+    /// With shared workers, calls also wait briefly while the window widens.
+    fn is_full(&self, now: Instant) -> bool {
+        self.waiting_since.is_some_and(|since| !self.limit.shares_workers() || now > since + WIDENING)
     }
 
     fn may_hang(&self, demand: Demand) -> bool {

@@ -21,6 +21,7 @@ pub(super) struct Report {
     pub(super) reused_ids: Vec<Envelope>,
     pub(super) claims: Vec<SettledClaim>,
     handled: u64,
+    retries: u64,
     /// The lanes in which a message was parked or held.
     blocked: HashSet<Lane>,
     /// Retries that took a token of the retry budget, and did not fail.
@@ -48,6 +49,7 @@ impl Report {
         let (message, verdict) = (member.message, outcome.verdict);
         let (is_handled, is_parked) = (verdict == Verdict::Handled, message.origin() == Origin::Parked);
         self.handled += u64::from(is_handled);
+        self.retries += u64::from(message.attempt().0 > 1 && (is_handled || outcome.error.is_some()));
         self.refunds += u32::from(message.attempt().0 > 1 && (is_handled || outcome.error.is_none()));
         if verdict.blocks_lane() && !self.blocked.contains(&message.lane) {
             self.blocked.insert(message.lane.clone());
@@ -69,10 +71,12 @@ impl Report {
             && let Some(symptom) = error.retry_symptom()
         {
             let key = BuildHasherDefault::<DefaultHasher>::default().hash_one(&message.lane);
+            let is_last = matches!(verdict, Verdict::DeadLetter { .. });
             let (number, duration, is_refusal) = (message.attempt().0, error.duration, error.is_refusal);
-            report
-                .failures
-                .push((FailedAttempt { key, number, is_retry, symptom, duration, is_refusal }, error.why.clone()));
+            report.failures.push((
+                FailedAttempt { key, number, is_retry, is_last, symptom, duration, is_refusal },
+                error.why.clone(),
+            ));
         }
     }
 }
@@ -106,6 +110,7 @@ impl<S: ServiceStore> Consumer<S> {
         if self.origin == Origin::Parked || !report.blocked.is_empty() {
             engine.parked.notify_one();
         }
+        metrics::counter!("malote_retries_total", "consumer" => name.clone()).increment(report.retries);
         metrics::counter!("malote_duplicates_total", "consumer" => name.clone()).increment(report.duplicates);
         metrics::counter!("malote_consumed_total", "consumer" => name).increment(report.handled);
         self.report_reused_ids(&report.reused_ids).await;

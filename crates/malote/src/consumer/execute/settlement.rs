@@ -11,7 +11,7 @@ use crate::{
 };
 use malote_core::{
     AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,
-    internal::delivery::{Attempt, Facts, Inbox, Origin, State, Symptom, Verdict, settle},
+    internal::delivery::{Attempt, Facts, Inbox, Origin, State, Verdict, settle},
 };
 use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
@@ -120,8 +120,7 @@ impl<S: ServiceStore> Consumer<S> {
             Verdict::Limit { attempts } => {
                 let wait = if self.service.store.internal().is_some() { SUSPENSION } else { LIMIT_RECHECK };
                 let retry = failure(attempts, wait.mul_f64(1.0 + fastrand::f64()));
-                let error = if message.symptom() == Some(Symptom::Throttled) { retry.error } else { LIMITED.into() };
-                Some(AttemptOutcome::Again(RetryState { class: Class::Limited, error, ..retry }))
+                Some(AttemptOutcome::Again(RetryState { class: Class::Limited, error: LIMITED.into(), ..retry }))
             }
             Verdict::DeadLetter { attempts, hold } => {
                 // crashed runs count here, though not for the policy

@@ -21,7 +21,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 pub(in crate::consumer) struct Gate {
     service: Arc<str>,
     /// The index of its first route.
-    handler: usize,
+    pub(super) handler: usize,
     kind: String,
     /// With the latest error; `None` if it is switched off.
     breaker: Option<Mutex<(Breaker, String)>>,

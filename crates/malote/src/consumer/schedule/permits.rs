@@ -104,15 +104,15 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// A retry takes its slot first, because it may wait long for one. Other steps take the limits first, so it must give the
-    /// slot up in the end.
+    /// slot up if one of them needs it.
     async fn enter_limits<'c>(&'c self, gate: &'c Gate, slot: &mut Option<CallSlot<'c>>) -> LimitPermit<'c> {
         let mut entering = pin!(gate.limiter.enter(&self.heartbeat));
-        if slot.is_some()
-            && let Ok(permit) = tokio::time::timeout(LIMITS_PATIENCE, &mut entering).await
-        {
-            return permit;
+        while slot.is_some() {
+            if let Ok(permit) = tokio::time::timeout(LIMITS_PATIENCE, &mut entering).await {
+                return permit;
+            }
+            slot.take_if(|_| self.engine.calls.read(|slots| slots.is_awaited_by(gate.handler)));
         }
-        *slot = None;
         entering.await
     }
 }

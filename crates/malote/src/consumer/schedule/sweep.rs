@@ -8,7 +8,7 @@ use crate::consumer::{message::RoutedMessage, routes::Route, source::Claim};
 use futures::FutureExt;
 use malote_core::{
     ServiceStore,
-    internal::delivery::{Origin, Queued, Slots, Symptom, Withheld},
+    internal::delivery::{Call, Origin, Queued, Slots, Symptom, Withheld},
 };
 use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
@@ -29,7 +29,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     /// How many lanes can be claimed. Those that cannot start soon would wait while their claims expire.
     pub(in crate::consumer) fn claimable(&self) -> usize {
         let (engine, keys) = (&self.consumer.engine, self.queues.len());
-        let limited = self.queues.classes().into_iter().filter(|class| self.is_limited(*class) || is_slow(*class));
+        let limited = self.queues.classes().into_iter().filter(|class| self.is_limited(*class) || has_window(*class));
         let throttled: usize = limited.map(|class| self.queues.count(class).0).sum();
         let calls = match engine.routes.iter().any(|route| route.traits.has_call) {
             true => engine.calls.read(Slots::parked_share).saturating_sub(keys - throttled),
@@ -50,16 +50,12 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
 
     /// `None` while the claimed lanes keep the handler busy: each claim is a commit.
     fn room_for(&self, Route { gate, .. }: &Route<S>) -> Option<usize> {
-        let is_own = |index: usize| Arc::ptr_eq(&self.consumer.engine.routes[index].gate, gate);
-        let classes = self
-            .queues
-            .classes()
-            .into_iter()
-            .filter(|class| self.is_limited(*class) && class.route().is_some_and(is_own));
-        let ready: usize = classes.map(|class| self.queues.count(class).0).sum();
-        if ready == 0 && !gate.is_limited() {
+        if !gate.is_limited() {
             return Some(MAX_CLAIMS);
         }
+        let routes = self.consumer.engine.routes.iter().filter(|route| Arc::ptr_eq(&route.gate, gate));
+        let classes = routes.flat_map(|route| [Class::Route(route.index), Class::Retry(route.index, Symptom::Error)]);
+        let ready: usize = classes.map(|class| self.queues.count(class).0).sum();
         let wanted = gate.limiter.messages_within(CLAIM_SLICE).min(MAX_THROTTLED_CLAIMS);
         (ready <= wanted / 2).then(|| wanted - ready)
     }
@@ -125,7 +121,10 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         if route.gate.refuses(first, now) {
             return Some(Withheld::Suspended);
         }
-        if is_slow(class) && waited >= SWEEP_INTERVAL && position >= engine.calls.read(Slots::slow_window) {
+        if has_window(class)
+            && waited >= SWEEP_INTERVAL
+            && position >= engine.calls.read(|slots| slots.max_waiting(first.call()))
+        {
             return Some(route.gate.postponement(first, now));
         }
         let delays_others = match self.consumer.origin {
@@ -138,7 +137,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
                 is_late && is_in_the_way && has_whole_key(first)
             }
         };
-        (self.is_limited(class) && delays_others).then_some(Withheld::Limited)
+        (route.gate.is_limited() && !has_window(class) && delays_others).then_some(Withheld::Limited)
     }
 
     /// Moves the queue of each key to its lane if it has waited long and stops the consumer from receiving.
@@ -170,8 +169,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     }
 
     fn is_limited(&self, class: Class) -> bool {
-        matches!(class, Class::Retry(_, Symptom::Throttled))
-            || class.route().is_some_and(|index| self.consumer.engine.routes[index].gate.is_limited())
+        class.route().is_some_and(|index| self.consumer.engine.routes[index].gate.is_limited())
     }
 
     /// Whether nothing more is received from the message's partition.
@@ -191,8 +189,8 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     }
 }
 
-fn is_slow(class: Class) -> bool {
-    matches!(class, Class::Retry(_, Symptom::Slow))
+fn has_window(class: Class) -> bool {
+    matches!(class, Class::Retry(_, symptom) if Call::Retry(symptom).has_window())
 }
 
 /// Whether later messages of its key will queue behind it once it is parked. Those of a saga have a lane of their own.

@@ -55,6 +55,7 @@ struct Claiming {
 impl<S: ServiceStore> Consumer<S> {
     /// Runs until stopped; while the store is unavailable it waits.
     pub(crate) async fn retry(&self) {
+        metrics::counter!("malote_retries_total", "consumer" => self.service.name.to_string()).increment(0);
         // a parked start sends commands, whose replies a process without that version must know not to skip
         if self.service.parent.is_some() && Box::pin(self.announce_release()).await.is_break() {
             return;
@@ -189,13 +190,10 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Registers claims, and routes their messages. If the outcome of the claim is unknown, they are released.
     pub(super) async fn route_claimed(&self, due: Due) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
-        let retries = due.heads.iter().filter(|head| head.attempts > 1).count();
         let claims = Vec::from_iter(due.heads.into_iter().map(|head: Parked| self.engine.claims.begin(head)));
         if due.unheard {
             return self.release(claims).await.map_continue(|()| Vec::new());
         }
-        metrics::counter!("malote_retries_total", "consumer" => self.service.name.to_string())
-            .increment(retries as u64);
         // some may have no handler here; while the releases are unknown, those wait
         if !claims.is_empty()
             && let Err(error) = self.refresh_releases().await
