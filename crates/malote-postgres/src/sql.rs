@@ -183,6 +183,7 @@ statements!(Statements in "":
     doctor_space,
     doctor_tables,
     doctor_version,
+    end_backoffs,
     end_empty_lanes,
     end_flows,
     end_letter_lanes,

@@ -17,13 +17,13 @@ pub struct LogCapture(Arc<Mutex<Vec<String>>>);
 impl LogCapture {
     /// Listens from now on, in all threads. The tests of a program share the lines.
     pub fn listen() -> Self {
-static SHARED: OnceLock<LogCapture> = OnceLock::new();
-let install = || {
-let capture = Self::default();
-        tracing::subscriber::set_global_default(capture.clone()).unwrap();
-capture
-};
-SHARED.get_or_init(install).clone()
+        static SHARED: OnceLock<LogCapture> = OnceLock::new();
+        let install = || {
+            let capture = Self::default();
+            tracing::subscriber::set_global_default(capture.clone()).unwrap();
+            capture
+        };
+        SHARED.get_or_init(install).clone()
     }
 
     pub fn lines(&self) -> Vec<String> {

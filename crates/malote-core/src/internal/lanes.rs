@@ -34,6 +34,8 @@ pub trait Lanes {
     ) -> InspectFuture<'a, ()>;
     /// Whether a lane has been due for longer than `delay`.
     fn has_late_lanes<'a>(&'a self, consumer: &'a str, delay: Duration) -> InspectFuture<'a, bool>;
+    /// Among the next `limit` lanes, makes those due whose head is a failed message of this type. Deferrals keep their time.
+    fn end_backoffs<'a>(&'a self, consumer: &'a str, kind: &'a str, limit: u32) -> InspectFuture<'a, ()>;
     /// Returns tokens to the retry budget.
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()>;
     /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,

@@ -43,7 +43,8 @@ impl<'w> Application<'w> {
             None => (start + event.work, false, None),
             Some(Defect::Slow(time)) => (start + time, false, None),
             Some(Defect::Fails) => (start + event.work.min(300), true, None),
-            Some(Defect::FailsOnce) => (start + event.work, !is_retry, None),
+            Some(Defect::FailsOnce(_)) if is_retry => (start + event.work, false, None),
+            Some(Defect::FailsOnce(time)) => (start + time, true, None),
             Some(Defect::Throttled(delay)) => (start + event.work, true, Some(delay)),
             Some(Defect::Hangs) => (start + timeout, true, None),
         };

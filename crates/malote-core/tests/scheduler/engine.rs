@@ -196,7 +196,18 @@ impl Engine<'_> {
             duration: now - begun,
             is_refusal: false,
         };
+        let was_open = self.handler(n).breaker.is_open();
         self.handler(n).breaker.failed(now, failure);
+        if !was_open && self.handler(n).breaker.is_open() {
+            self.end_backoffs(demand.handler);
+        }
+    }
+
+    fn end_backoffs(&mut self, handler: usize) {
+        let has_failed = |n: usize| {
+            self.workload.events[n].handler == handler && self.messages[n].symptom() != Some(Symptom::Throttled)
+        };
+        self.due = self.due.iter().map(|&(due, n)| (if has_failed(n) { due.min(self.now) } else { due }, n)).collect();
     }
 
     fn settle(&mut self, n: usize, attempt: Attempt) {
@@ -290,19 +301,16 @@ impl Engine<'_> {
         let most = self.claimable();
         let Handler { suspended, breaker, .. } = &mut self.handlers[index];
         let Some(Resume { count, pick, is_probe }) = breaker.resume(now, most, self.random.f64()) else { return };
-        let picked: Vec<_> = match pick {
-            Pick::Newest => suspended
-                .iter()
-                .rev()
-                .filter(|n| self.messages[**n].responses.is_empty())
-                .take(count)
-                .copied()
-                .collect(),
+        let select = |pick| match pick {
+            Pick::Newest => Vec::from_iter(
+                suspended.iter().rev().filter(|n| self.messages[**n].responses.is_empty()).take(count).copied(),
+            ),
             Pick::From(at) => {
                 suspended.range(oldest + ((newest - oldest) as f64 * at) as usize..).take(count).copied().collect()
             }
         };
-        for n in if picked.is_empty() { suspended.iter().take(count).copied().collect() } else { picked } {
+        let picked = pick.with_fallbacks().map(select).find(|picked| !picked.is_empty()).unwrap();
+        for n in picked {
             if self.take_token(n) {
                 self.handlers[index].suspended.remove(&n);
                 self.handlers[index].is_probing |= is_probe;
@@ -316,7 +324,7 @@ impl Engine<'_> {
     fn sweep(&mut self) {
         let mut excess = Vec::new();
         for (demand, queue) in self.waiting.iter_mut().filter(|(demand, _)| demand.call.has_window()) {
-            let kept = self.slots.max_waiting(demand.call);
+            let kept = self.slots.max_waiting(*demand);
             excess.extend(queue.drain(kept.min(queue.len())..).map(|n| (*demand, n)));
         }
         for (demand, n) in excess {

@@ -40,7 +40,8 @@ fn delay_is_bounded(workload: &Workload, messages: &[Message], selects: impl Fn(
     let all = workload.events.iter().zip(messages).zip(undisturbed);
     all.filter(|((event, _), _)| selects(event)).try_for_each(|((event, message), undisturbed)| {
         let delay = message.handled.unwrap_or(u64::MAX).saturating_sub(undisturbed.handled.unwrap());
-        ensure(delay <= 2 * SECOND, || format!("{event:?} is delayed by {delay} ms"))
+        let own = if let Some(Defect::FailsOnce(time)) = event.defect { time } else { 0 };
+        ensure(delay <= own + 2 * SECOND, || format!("{event:?} is delayed by {delay} ms"))
     })
 }
 
@@ -87,7 +88,8 @@ fn an_outage_gets_a_call_a_second_and_makes_no_dead_letter() {
         ensure(burst.is_none(), || format!("too many calls in ten seconds: {burst:?}"))?;
         // a flapping outage is in recovery from its first end on
         delay_is_bounded(workload, messages, |event| event.handler > 0 && event.at < periods[0].end)?;
-        drains(workload, messages, DRAIN, 0)
+        let work: u64 = workload.events.iter().filter(|event| event.handler == 0).map(|event| event.work).sum();
+        drains(workload, messages, 2 * MINUTE + work, 0)
     });
 }
 

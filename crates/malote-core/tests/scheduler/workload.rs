@@ -15,8 +15,8 @@ pub enum Defect {
     Throttled(u64),
     /// It succeeds after this time.
     Slow(u64),
-    /// Only its first attempt fails.
-    FailsOnce,
+    /// Only its first attempt fails, after this time.
+    FailsOnce(u64),
 }
 
 #[derive(Clone, Debug)]
@@ -106,15 +106,10 @@ impl Workload {
         let mut workload = Self { handlers: 2, ..Self::new(random, MINUTE) };
         let (like, defect) = (Event { at: 0, handler: 0, key: 0, work: 20, defect: None }, Some(failure(random)));
         workload.stream(random, &like, 0..MINUTE, 300, 1 << 30);
+        let transient = Some(Defect::FailsOnce(one_of(random, [20, 1_100])));
         let gap = if defect == Some(Defect::Hangs) { SECOND } else { 60 };
         workload.stream(random, &Event { defect, ..like }, 0..MINUTE, gap, 1 << 30);
-        workload.stream(
-            random,
-            &Event { handler: 1, defect: Some(Defect::FailsOnce), ..like },
-            0..MINUTE,
-            3_000,
-            1 << 30,
-        );
+        workload.stream(random, &Event { handler: 1, defect: transient, ..like }, 0..MINUTE, 3_000, 1 << 30);
         workload.covered(random)
     }
 
@@ -159,14 +154,14 @@ impl Workload {
         self.events.sort_by_key(|event| event.at);
     }
 
-    /// Gives the application enough workers for all first attempts, and one for the reserve of the retries.
+    /// Gives the application enough workers for all first attempts, and one for each handler's retries.
     fn covered(self, random: &mut Rng) -> Self {
         let (mut changes, mut ends, mut work) = (Vec::new(), HashMap::new(), HashMap::new());
         for event in &self.events {
             let end: &mut u64 = ends.entry(event.key).or_default();
             let (start, time) = match self.defect(event, event.at).or(self.defect(event, event.at + SECOND)) {
                 Some(Defect::Hangs) => (event.at, self.timeout + SECOND),
-                Some(Defect::Slow(time)) => (event.at.max(*end), time + SECOND),
+                Some(Defect::Slow(time) | Defect::FailsOnce(time)) => (event.at.max(*end), time + SECOND),
                 _ => (event.at, 0),
             };
             *end = start + time;
@@ -176,7 +171,7 @@ impl Workload {
         changes.sort_unstable();
         let (_, long) = changes.iter().fold((0, 0), |(now, peak), (_, change)| (now + change, peak.max(now + change)));
         let quick = work.into_values().max().unwrap_or(0).div_ceil(SECOND);
-        Self { workers: long as usize + quick as usize + 1 + one_of(random, [0, 0, 2, 20]), ..self }
+        Self { workers: long as usize + quick as usize + self.handlers + one_of(random, [0, 0, 2, 20]), ..self }
     }
 
     /// The defect of an attempt that begins at `now`.

@@ -43,6 +43,11 @@ impl Lanes for Postgres {
         self.with_context("looking for late retries", async { rows.await.map(|rows| !rows.is_empty()) })
     }
 
+    fn end_backoffs<'a>(&'a self, consumer: &'a str, kind: &'a str, limit: u32) -> InspectFuture<'a, ()> {
+        let end = self.inner.sql.end_backoffs.query().bind(consumer).bind(text(kind)).bind(i64::from(limit));
+        self.with_context("making retries due", async { self.inner.execute(end).await.map(drop) })
+    }
+
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         let expire = self.inner.sql.expire_claim.query().bind(consumer).bind(&lane.topic).bind(&lane.key).bind(epoch);
         self.with_context("ending a claim", async { self.inner.execute(expire).await.map(drop) })

@@ -51,6 +51,8 @@ pub(super) struct Route<S: Store> {
     pub(super) shares_topic: bool,
     /// Whether it is no message of a saga, and its topic has those too.
     pub(super) is_beside_sagas: bool,
+    /// Whether its circuit breaker has opened since the last claim.
+    pub(super) has_opened: AtomicBool,
     /// Whether the store may have suspended messages of this type.
     pub(super) has_suspended: AtomicBool,
     /// Whether it may have messages that wait for the limits of this type.
@@ -142,6 +144,7 @@ impl<S: ServiceStore> Route<S> {
             is_command: registration.is_command(),
             shares_topic: neighbours().any(|other| latest(service, &other.name) != latest(service, kind)),
             is_beside_sagas: registration.reply_to.is_none() && neighbours().any(is_of_saga),
+            has_opened: AtomicBool::new(false),
             has_suspended: AtomicBool::new(false),
             has_limited: AtomicBool::new(false),
         }

@@ -201,7 +201,7 @@ async fn a_permanent_failure_is_a_dead_letter_during_an_outage<S: TestStore>(sce
 async fn an_outage_of_a_few_keys_uses_no_further_attempts<S: TestStore>(scene: Scene<S>) {
     let timing = Timing { breaker_grace_of_few: Duration::ZERO, ..Timing::QUICK };
     scene.deliver(0..3).await;
-    let running = serve_with(timing, scene.effect()).await;
+    let running = serve_with(timing, scene.effect().retry(Policy::default().backoff(HOUR, HOUR))).await;
     scene.store.until_count("SELECT count(*) FROM malote.parked WHERE class = 'suspended'", 3).await;
     let attempts = async || scene.store.count("SELECT CAST(sum(attempts) AS bigint) FROM malote.parked").await;
     let before = attempts().await;

@@ -114,6 +114,14 @@ pub enum Pick {
     From(f64),
 }
 
+impl Pick {
+    /// This pick, and those to try if it finds nothing. The latest failure is the likeliest to be transient.
+    pub fn with_fallbacks(self) -> impl Iterator<Item = Self> {
+        let (latest, oldest) = (Self::From(1.0), Self::From(0.0));
+        [Some(self), (self == Self::Newest).then_some(latest), (self != oldest).then_some(oldest)].into_iter().flatten()
+    }
+}
+
 impl Breaker {
     /// Creates a closed breaker.
     pub fn new(timing: BreakerTiming) -> Self {

@@ -5,7 +5,7 @@
 //! | calls | get |
 //! |---|---|
 //! | retries of handlers whose last retry has failed | one slot, and for each up to a quarter of the slots if no other call waits |
-//! | retries after a slow failure, of all handlers | one slot, and another with each success: they may occupy a worker for a whole timeout |
+//! | a handler's retries after a slow failure, which may occupy a worker for a whole timeout | one slot, and another with each success; one for all handlers whose retries fail too |
 //! | a handler's retries after `Retry-After` | as many slots as the application accepts |
 //! | handlers that only fail slowly while first attempts wait | three quarters of the slots |
 
@@ -55,8 +55,6 @@ pub struct Slots<W> {
     queues: BTreeMap<Demand, Queue<W>>,
     handlers: BTreeMap<usize, Handler>,
     turns: u64,
-    /// How many retries after a slow failure may run.
-    slow_window: usize,
     last_prompt_answer: Option<Instant>,
     /// Since when calls have been waiting for the limit.
     waiting_since: Option<Instant>,
@@ -74,6 +72,10 @@ struct Handler {
     last_success: Option<Instant>,
     has_failed_retry: bool,
     is_hanging: bool,
+    /// How many retries after a slow failure may run, beyond the first.
+    slow_window: usize,
+    /// Whether those fail even one at a time.
+    shares_slow_slot: bool,
     /// How many retries after `Retry-After` may run, beyond the first.
     throttled_window: f64,
     throttled_until: Option<Instant>,
@@ -88,15 +90,7 @@ impl<W> Slots<W> {
     /// Creates at most `max` slots.
     pub fn new(max: usize) -> Self {
         let (queues, handlers) = Default::default();
-        Self {
-            limit: CallLimit::new(max),
-            queues,
-            handlers,
-            turns: 0,
-            slow_window: 1,
-            last_prompt_answer: None,
-            waiting_since: None,
-        }
+        Self { limit: CallLimit::new(max), queues, handlers, turns: 0, last_prompt_answer: None, waiting_since: None }
     }
 
     /// How many calls may run at once.
@@ -110,9 +104,9 @@ impl<W> Slots<W> {
     }
 
     /// How many such calls of a handler may wait. Further ones are postponed.
-    pub fn max_waiting(&self, call: Call) -> usize {
-        match call {
-            SLOW => self.slow_window,
+    pub fn max_waiting(&self, demand: Demand) -> usize {
+        match demand.call {
+            SLOW => self.handlers.get(&demand.handler).map_or(0, |handler| handler.slow_window) + 1,
             THROTTLED => MAX_THROTTLED,
             _ => usize::MAX,
         }
@@ -165,13 +159,14 @@ impl<W> Slots<W> {
         if is_spare && (running > hanging || running >= self.limit.max()) {
             return None;
         }
-        let slow = self.running(|demand| demand.call == SLOW);
+        let reserved = self.running(|demand| demand.call == SLOW && self.handlers[&demand.handler].shares_slow_slot);
         let failing = self.running(|demand| demand.call != SLOW && self.gives_way(demand));
         let is_allowed = |demand: Demand, queue: &Queue<W>| {
             let handler = &self.handlers[&demand.handler];
             match demand.call {
                 _ if self.may_hang(demand) && (is_spare || hanging >= three_quarters(self.limit())) => false,
-                SLOW => slow < self.slow_window,
+                SLOW if handler.shares_slow_slot => reserved == 0,
+                SLOW => queue.running <= handler.slow_window,
                 THROTTLED => queue.running <= handler.throttled_window as usize && handler.throttled_until <= Some(now),
                 // they would queue ahead of first attempts in an application with few workers
                 _ => !self.gives_way(demand) || queue.running < self.limit.max().div_ceil(4),
@@ -189,17 +184,14 @@ impl<W> Slots<W> {
     /// Frees a slot.
     pub fn release(&mut self, demand: Demand) {
         self.shrink(demand, |queue| queue.running -= 1);
-        if demand.call == SLOW && self.queues.keys().all(|other| other.call != SLOW) {
-            self.slow_window = 1;
+        if demand.call == SLOW && !self.queues.contains_key(&demand) {
+            self.handlers.entry(demand.handler).or_default().slow_window = 0;
         }
     }
 
     /// Records the end of a call that still has its slot. `symptom` is `None` if the message is not to be retried as a failure.
     pub fn ended(&mut self, demand: Demand, begun: Instant, now: Instant, symptom: Option<Symptom>) {
-        if demand.call == SLOW {
-            let wider = self.slow_window.min(self.running(|other| other.call == SLOW)) + 1;
-            self.slow_window = if symptom.is_some() { (self.slow_window / 2).max(1) } else { wider };
-        }
+        let running = self.running(|other| other == demand);
         let is_in_the_way =
             symptom == Some(Symptom::Slow) && self.is_full(now) && self.has_waiting(|other| other.call == Call::First);
         let share = three_quarters(self.limit.max()) as f64;
@@ -213,6 +205,11 @@ impl<W> Slots<W> {
         }
         let window = &mut handler.throttled_window;
         match (demand.call, symptom) {
+            (SLOW, None) => {
+                (handler.slow_window, handler.shares_slow_slot) = (running.min(handler.slow_window + 1), false)
+            }
+            (SLOW, Some(_)) if handler.slow_window == 0 => handler.shares_slow_slot = true,
+            (SLOW, Some(_)) => handler.slow_window /= 2,
             (THROTTLED, None) => *window = share.min(*window + 1.0 / (*window + 1.0)),
             (THROTTLED, Some(_)) if *window < 1.0 => handler.throttled_until = Some(now + Self::THROTTLE_PAUSE),
             (THROTTLED, Some(_)) => *window /= 2.0,

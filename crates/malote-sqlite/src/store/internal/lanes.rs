@@ -50,6 +50,16 @@ impl Lanes for Sqlite {
         })
     }
 
+    fn end_backoffs<'a>(&'a self, consumer: &'a str, kind: &'a str, limit: u32) -> InspectFuture<'a, ()> {
+        const DOING: &str = "making retries due";
+        Box::pin(async move {
+            let mut tx = self.lock_unsynced(WriterKind::Task).await?;
+            let end = query(include_str!("../../../sql/end_backoffs.sql")).bind(record::text(consumer));
+            end.bind(record::text(kind)).bind(limit).execute(&mut *tx).await.map_err(failed(DOING))?;
+            tx.commit(DOING, || ()).await
+        })
+    }
+
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         const DOING: &str = "ending a claim";
         Box::pin(async move {

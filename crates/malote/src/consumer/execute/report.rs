@@ -100,8 +100,14 @@ impl<S: ServiceStore> Consumer<S> {
             route.has_limited.fetch_or(has_limited, Relaxed);
             let retries = failures.iter().filter(|(failure, _)| failure.is_retry).map(|_| true);
             retries.chain(has_recovered.then_some(false)).for_each(|has_failed| route.gate.retries().ended(has_failed));
+            let may_open = !failures.is_empty() && !route.gate.is_open();
             // failures beside a success are those of bad messages
-            if has_succeeded { route.gate.succeeded() } else { route.gate.failed(failures) }
+            if has_succeeded {
+                route.gate.succeeded()
+            } else {
+                route.gate.failed(failures)
+            }
+            route.has_opened.fetch_or(may_open && route.gate.is_open(), Relaxed);
         }
         if self.service.application.is_some() && (has_failures || *lock(&engine.is_refused)) {
             self.report_endpoint();

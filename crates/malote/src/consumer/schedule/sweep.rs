@@ -123,7 +123,7 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         }
         if has_window(class)
             && waited >= SWEEP_INTERVAL
-            && position >= engine.calls.read(|slots| slots.max_waiting(first.call()))
+            && position >= engine.calls.read(|slots| slots.max_waiting(route.gate.demand(first.call())))
         {
             return Some(route.gate.postponement(first, now));
         }

@@ -149,6 +149,7 @@ impl<S: ServiceStore> Consumer<S> {
 
     async fn claim_due(&self, state: &mut Claiming, request: &ClaimDue) -> ControlFlow<(), Vec<RoutedMessage<'_, S>>> {
         let (begun, retry_poll) = (Instant::now(), self.timing().retry_poll);
+        self.end_backoffs().await?;
         let mut messages = self.find_suspended(&mut state.resumer, request).await?;
         let claim = || Box::pin(self.try_claim_due(request, begun)) as BoxFuture<'_, Result<Due, _>>;
         let due = self.retry_store(claim).await?;

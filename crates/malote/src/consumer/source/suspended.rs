@@ -14,6 +14,9 @@ use std::{
     time::Instant,
 };
 
+/// How many lanes an opening circuit breaker examines. The others are suspended when they are due.
+const MAX_BACKOFFS: u32 = 1000;
+
 #[derive(Default)]
 pub(super) struct Resumer {
     /// When the store was last asked for suspended types.
@@ -64,6 +67,19 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(probes)
     }
 
+    /// Has a circuit breaker that has just opened suspend its handler's retries. In their backoff, they would neither be probed nor
+    /// resume after the fix.
+    pub(super) async fn end_backoffs(&self) -> ControlFlow<()> {
+        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
+        for route in self.engine.routes.iter() {
+            if route.has_opened.swap(false, Relaxed) {
+                let end = async || Ok(store.end_backoffs(&self.service.name, &route.kind, MAX_BACKOFFS).await?);
+                self.retry_store(|| Box::pin(end())).await?;
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
     /// When suspended messages can be claimed next; `None` if there are none.
     pub(super) fn next_resume(&self, now: Instant) -> Option<Instant> {
         let routes = self.engine.routes.iter().filter(|route| route.may_resume());
@@ -106,7 +122,6 @@ impl<S: ServiceStore> Consumer<S> {
         self.route_claimed(due).await
     }
 
-    /// Falls back to the oldest if `pick` finds none.
     async fn claim_suspended(
         &self,
         store: &dyn InternalStore,
@@ -114,13 +129,14 @@ impl<S: ServiceStore> Consumer<S> {
         pick: Pick,
         request: &ClaimDue,
     ) -> Result<Due, ExecutionError> {
-        const OLDEST: Pick = Pick::From(0.0);
         self.refund_retries().await?;
-        let due = store.claim_suspended(&self.service.name, kind, pick, request).await?;
-        match due.heads.is_empty() && pick != OLDEST {
-            true => Ok(store.claim_suspended(&self.service.name, kind, OLDEST, request).await?),
-            false => Ok(due),
+        for pick in pick.with_fallbacks() {
+            let due = store.claim_suspended(&self.service.name, kind, pick, request).await?;
+            if !due.heads.is_empty() {
+                return Ok(due);
+            }
         }
+        Ok(Due::default())
     }
 }
 
