@@ -242,7 +242,7 @@ async fn hangs_behind(ping: Ping, tx: &mut Tx, gate: &Arc<Semaphore>) -> Outcome
 async fn when_most_hang_after_a_death_the_others_have_connections(TwentyKeys { store, log }: TwentyKeys) {
     let gate = Arc::new(Semaphore::new(0));
     let worker = Service::new("worker", store.clone(), log.clone()).on(with(gate.clone(), hangs_behind));
-    let running = serve_with(IMPATIENT, worker.retry(on_request().deadline(HOUR))).await;
+    let running = serve_with(IMPATIENT, worker.retry(on_request().deadline(HOUR)).without_circuit_breaker()).await;
     store.until_count("SELECT count(*) FROM malote.parked", 20).await;
     deliver(&log, turns(20..40)).await;
     store.until_count("SELECT count(*) FROM malote.parked", 40).await;

@@ -9,7 +9,7 @@ const PARKED: &str = "SELECT what FROM malote.parked";
 const DEAD: &str = "SELECT reason FROM malote.dead";
 
 impl Scene {
-    async fn accept(&self, call: Call) {
+    async fn commit_and_answer(&self, call: Call) {
         self.admit(&call).await.unwrap().commit().await.unwrap();
         call.answer(200, &[]);
     }
@@ -24,7 +24,7 @@ impl Scene {
         }
         self.until_rows(&format!("{PARKED} WHERE key::int >= {HEALTHY}"), 0).await;
         for call in open {
-            self.accept(call).await;
+            self.commit_and_answer(call).await;
         }
     }
 
@@ -88,7 +88,7 @@ async fn hanging_retries_take_one_slot() {
         scene.handle_at_once(first..first + 7, |call| panic!("{} is a second retry", call.n())).await;
     }
     scene.until_rows(&format!("{PARKED} WHERE attempts = 1 AND error LIKE '%500%'"), 6).await;
-    scene.accept(hanging.remove(0)).await;
+    scene.commit_and_answer(hanging.remove(0)).await;
     for _ in 1..6 {
         scene.handle(200).await;
     }
