@@ -5,7 +5,11 @@
 
 use super::breaker::SEVERAL;
 use serde::{Deserialize, Serialize};
-use std::time::{Duration, Instant};
+use std::{
+    cmp::Reverse,
+    collections::BinaryHeap,
+    time::{Duration, Instant},
+};
 
 /// Postponed retries return about this far apart, since each costs a claim.
 const SPACING: Duration = Duration::from_millis(50);
@@ -34,8 +38,8 @@ pub struct Retries {
     /// The failures since the last success.
     failures: usize,
     last_admitted: Option<Instant>,
-    /// When the postponed retries will have returned.
-    horizon: Option<Instant>,
+    /// When the postponed retries are due.
+    postponed: BinaryHeap<Reverse<Instant>>,
 }
 
 impl Retries {
@@ -64,9 +68,27 @@ impl Retries {
     /// The delay for a message that has been failing for `age`. Recent failures return sooner, because they are more often
     /// transient. `jitter` is uniform in 0..1.
     pub fn postpone(&mut self, now: Instant, age: Duration, jitter: f64) -> Duration {
-        let backlog = self.horizon.map_or(Duration::ZERO, |horizon| horizon.saturating_duration_since(now));
-        let backlog = (backlog + SPACING).min(LONGEST);
-        self.horizon = Some(now + backlog);
-        age.clamp(Self::LATE, backlog.max(SHORTEST)).mul_f64(0.5 + jitter / 2.0)
+        while self.postponed.peek().is_some_and(|Reverse(due)| *due <= now) {
+            self.postponed.pop();
+        }
+        let backlog = SPACING * self.postponed.len() as u32;
+        let delay = age.clamp(Self::LATE, backlog.max(SHORTEST)).mul_f64(0.5 + jitter / 2.0);
+        if backlog < LONGEST {
+            self.postponed.push(Reverse(now + delay));
+        }
+        delay
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_postponement_grows_only_with_the_retries_that_are_still_postponed() {
+        let (mut retries, now, old) = (Retries::default(), Instant::now(), Duration::MAX);
+        assert!((0..20_000).all(|_| retries.postpone(now, Duration::ZERO, 1.0) == Retries::LATE));
+        assert_eq!(retries.postpone(now, old, 1.0), LONGEST);
+        assert_eq!(retries.postpone(now + Retries::LATE, old, 1.0), SHORTEST);
     }
 }

@@ -5,7 +5,7 @@
 //! | calls | get |
 //! |---|---|
 //! | retries of handlers whose last retry has failed | one slot, and for each up to a quarter of the slots if no other call waits |
-//! | a handler's retries after a slow failure, which may occupy a worker for a whole timeout | one slot, and another with each success; one for all handlers whose retries fail too |
+//! | a handler's retries after a slow failure, which may occupy a worker for a whole timeout | one slot, and another after each round of successes; one for all handlers whose retries fail too |
 //! | a handler's retries after `Retry-After` | as many slots as the application accepts |
 //! | handlers that only fail slowly while first attempts wait | three quarters of the slots |
 
@@ -72,13 +72,30 @@ struct Handler {
     last_success: Option<Instant>,
     has_failed_retry: bool,
     is_hanging: bool,
-    /// How many retries after a slow failure may run, beyond the first.
-    slow_window: usize,
+    /// How many retries after a slow failure may run.
+    slow_window: Window,
     /// Whether those fail even one at a time.
     shares_slow_slot: bool,
-    /// How many retries after `Retry-After` may run, beyond the first.
-    throttled_window: f64,
+    /// How many retries after `Retry-After` may run.
+    throttled_window: Window,
     throttled_until: Option<Instant>,
+}
+
+/// A number of calls that starts at one, grows by one after a round of successes while it is used, and halves after a failure.
+#[derive(Default)]
+struct Window {
+    growth: f64,
+}
+
+impl Window {
+    fn size(&self) -> usize {
+        self.growth as usize + 1
+    }
+
+    fn adapt(&mut self, has_succeeded: bool, running: usize) {
+        let wider = self.growth + 1.0 / self.size() as f64;
+        self.growth = if has_succeeded { wider.min(running as f64) } else { self.growth / 2.0 };
+    }
 }
 
 impl<W> Slots<W> {
@@ -106,7 +123,7 @@ impl<W> Slots<W> {
     /// How many such calls of a handler may wait. Further ones are postponed.
     pub fn max_waiting(&self, demand: Demand) -> usize {
         match demand.call {
-            SLOW => self.handlers.get(&demand.handler).map_or(0, |handler| handler.slow_window) + 1,
+            SLOW => self.handlers.get(&demand.handler).map_or(1, |handler| handler.slow_window.size()),
             THROTTLED => MAX_THROTTLED,
             _ => usize::MAX,
         }
@@ -166,8 +183,8 @@ impl<W> Slots<W> {
             match demand.call {
                 _ if self.may_hang(demand) && (is_spare || hanging >= three_quarters(self.limit())) => false,
                 SLOW if handler.shares_slow_slot => reserved == 0,
-                SLOW => queue.running <= handler.slow_window,
-                THROTTLED => queue.running <= handler.throttled_window as usize && handler.throttled_until <= Some(now),
+                SLOW => queue.running < handler.slow_window.size(),
+                THROTTLED => queue.running < handler.throttled_window.size() && handler.throttled_until <= Some(now),
                 // they would queue ahead of first attempts in an application with few workers
                 _ => !self.gives_way(demand) || queue.running < self.limit.max().div_ceil(4),
             }
@@ -185,7 +202,7 @@ impl<W> Slots<W> {
     pub fn release(&mut self, demand: Demand) {
         self.shrink(demand, |queue| queue.running -= 1);
         if demand.call == SLOW && !self.queues.contains_key(&demand) {
-            self.handlers.entry(demand.handler).or_default().slow_window = 0;
+            self.handlers.entry(demand.handler).or_default().slow_window = Window::default();
         }
     }
 
@@ -194,7 +211,6 @@ impl<W> Slots<W> {
         let running = self.running(|other| other == demand);
         let is_in_the_way =
             symptom == Some(Symptom::Slow) && self.is_full(now) && self.has_waiting(|other| other.call == Call::First);
-        let share = three_quarters(self.limit.max()) as f64;
         let handler = self.handlers.entry(demand.handler).or_default();
         handler.is_hanging |= is_in_the_way && handler.last_success < Some(begun);
         if symptom.is_none() {
@@ -203,17 +219,17 @@ impl<W> Slots<W> {
         if let Call::Retry(_) = demand.call {
             handler.has_failed_retry = symptom.is_some();
         }
-        let window = &mut handler.throttled_window;
-        match (demand.call, symptom) {
-            (SLOW, None) => {
-                (handler.slow_window, handler.shares_slow_slot) = (running.min(handler.slow_window + 1), false)
-            }
-            (SLOW, Some(_)) if handler.slow_window == 0 => handler.shares_slow_slot = true,
-            (SLOW, Some(_)) => handler.slow_window /= 2,
-            (THROTTLED, None) => *window = share.min(*window + 1.0 / (*window + 1.0)),
-            (THROTTLED, Some(_)) if *window < 1.0 => handler.throttled_until = Some(now + Self::THROTTLE_PAUSE),
-            (THROTTLED, Some(_)) => *window /= 2.0,
-            _ => {}
+        let window = match demand.call {
+            SLOW => &mut handler.slow_window,
+            THROTTLED => &mut handler.throttled_window,
+            _ => return,
+        };
+        let has_failed_alone = symptom.is_some() && window.size() == 1;
+        window.adapt(symptom.is_none(), running);
+        if demand.call == SLOW {
+            handler.shares_slow_slot = has_failed_alone;
+        } else if has_failed_alone {
+            handler.throttled_until = Some(now + Self::THROTTLE_PAUSE);
         }
     }
 
@@ -222,8 +238,11 @@ impl<W> Slots<W> {
     pub fn report(&mut self, begun: Instant, now: Instant, load: Load) -> Option<usize> {
         let running = self.running(|_| true);
         let is_overtaken = self.last_prompt_answer > Some(begun + now.saturating_duration_since(begun) / 2);
-        let is_exhausted =
-            self.is_full(now) || self.running(|demand| demand.call != Call::First) >= three_quarters(self.limit.max());
+        // retries that have succeeded one at a time do not hang
+        let has_widened = self.has_waiting(|demand| demand.call == SLOW && self.max_waiting(demand) > 2);
+        let is_exhausted = has_widened
+            || self.is_full(now)
+            || self.running(|demand| demand.call != Call::First) >= three_quarters(self.limit.max());
         if load == Load::Light {
             self.last_prompt_answer = Some(now);
         }
