@@ -14,6 +14,7 @@ use std::{
         Arc, Mutex,
         atomic::{AtomicBool, AtomicU32},
     },
+    time::Instant,
 };
 use tokio::sync::Notify;
 
@@ -31,6 +32,8 @@ pub(crate) struct Engine<S: Store> {
     pub(super) is_refused: Mutex<bool>,
     /// Stays set if the retry task is aborted, as after a failover.
     pub(super) is_retrying: AtomicBool,
+    /// When first attempts were last found waiting long for a transaction.
+    pub(super) last_backlog: Mutex<Option<Instant>>,
     /// Wakes the retry task.
     pub(super) parked: Notify,
     /// Turns keys into numbers.
@@ -58,6 +61,7 @@ impl<S: ServiceStore> Engine<S> {
             refunds,
             is_refused,
             is_retrying,
+            last_backlog: Mutex::default(),
             parked,
             hasher,
         })

@@ -1,10 +1,10 @@
 //! Decides when the next shared transaction starts, and how many keys it takes.
 
 use super::{Class, Scheduler, Step};
-use crate::gathering::Arrivals;
+use crate::{consumer::lock, gathering::Arrivals};
 use malote_core::{
     ServiceStore,
-    internal::delivery::{BatchLimits, Origin},
+    internal::delivery::{BatchLimits, Origin, Retries},
 };
 use std::time::{Duration, Instant};
 
@@ -40,15 +40,22 @@ impl<S: ServiceStore> Scheduler<'_, S> {
         let (consumer, full) = (self.consumer, self.full_batch());
         let (keys, waiting) = self.queues.count(Class::Shared);
         let first = self.queues.ready_keys(Class::Shared).next().and_then(|key| self.queues.waiting(key).next());
-        let (first, running) = (first?.1, self.shared_steps().count());
+        let ((message, first), running) = (first?, self.shared_steps().count());
+        if consumer.origin == Origin::Transport && now > first + Retries::LATE {
+            *lock(&consumer.engine.last_backlog) = Some(now);
+        }
+        // several transactions of failing retries would queue for connections ahead of first attempts
+        let gives_way =
+            message.symptom().is_some() && message.route.is_some_and(|route| route.gate.retries().are_failing());
         let count = waiting + self.shared_steps().map(|step| step.messages).sum::<usize>();
         let (timing, measurements) = (consumer.timing(), consumer.measurements());
         let max_wait = match consumer.origin {
             Origin::Transport => timing.handler_wait,
+            Origin::Parked if gives_way => timing.retry_tx_timeout,
             Origin::Parked => timing.handler_wait.min(timing.retry_tx_timeout),
         };
         let is_serial = measurements.is_serial();
-        let wanted = if is_serial { 1 } else { measurements.concurrency.transactions(count, max_wait) };
+        let wanted = if is_serial || gives_way { 1 } else { measurements.concurrency.transactions(count, max_wait) };
         let free = wanted.min(consumer.engine.capabilities.transactions).saturating_sub(running);
         let (due, limits) = match (free, consumer.origin) {
             // the running transactions may be slower than expected

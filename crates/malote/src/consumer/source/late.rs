@@ -1,6 +1,7 @@
-//! While due lanes are late, the retries of a handler that keeps failing give way, so that it cannot use up the budget and the slots.
+//! While due lanes or first attempts are late, the retries of a handler that keeps failing give way. Otherwise it would use up the
+//! budget, the slots or the connections.
 
-use crate::consumer::{Consumer, message::RoutedMessage, releases::is_due};
+use crate::consumer::{Consumer, lock, message::RoutedMessage, releases::is_due};
 use malote_core::{
     ServiceStore,
     internal::delivery::{Retries, State},
@@ -35,7 +36,8 @@ impl<S: ServiceStore> Consumer<S> {
                 lateness.is_late = self.retry_store(|| Box::pin(check())).await?;
             }
             let now = Instant::now();
-            if lateness.is_late && !route.gate.retries().admit_when_late(now) {
+            let has_backlog = lock(&self.engine.last_backlog).is_some_and(|found| now < found + Retries::LATE);
+            if (lateness.is_late || has_backlog) && !route.gate.retries().admit_when_late(now) {
                 message.withhold(route.gate.postponement(message, now));
             }
         }
