@@ -8,10 +8,11 @@ use crate::{
     record::column,
     sql::{Query, Statement, Statements},
     store::Inner,
+    timer::bind_scheduled,
     tx::ended_by_statement,
 };
 use malote_core::{
-    Envelope, Row, StoreError,
+    Envelope, Row, StoreError, When,
     rows::{Attributes, Written},
 };
 use sqlx::{PgConnection, Row as _, postgres::PgRow};
@@ -20,39 +21,41 @@ use uuid::Uuid;
 /// The inserts, each without and with `return_positions.sql`.
 pub(crate) struct AppendStatements {
     one: [Statement; 2],
-    many: [Statement; 2],
-    with_flows: [Statement; 2],
+    /// Indexed by whether it also begins flows, and whether it schedules events.
+    many: [[[Statement; 2]; 2]; 2],
+    pub(crate) end_flows_and_cancel: Statement,
 }
 
 impl AppendStatements {
     pub(crate) fn new(sql: &Statements) -> Self {
-        let both = |append: &Statement, anchor: &str| {
-            [append.clone(), sql.return_positions.with(&[("{anchor}", anchor)]).nest("{append}", append)]
+        let both = |append: &Statement| {
+            let anchor = [1, 2, 3].map(|n| format!("${}", append.parameters() + n)).join(", ");
+            [append.clone(), sql.return_positions.with(&[("{anchor}", &anchor)]).nest("{append}", append)]
         };
-        // the outbox's own parameters are $1 to $6
-        let with_flows = sql.append_outbox.with_cte(&sql.begin_flows.with(&[("$1", "$7")]));
+        let many = [&sql.append_outbox, &sql.append_outbox.with_cte("flows", &sql.begin_flows)];
         Self {
-            one: both(&sql.append_outbox_one, "$7, $8, $9"),
-            many: both(&sql.append_outbox, "$7, $8, $9"),
-            with_flows: both(&with_flows, "$8, $9, $10"),
+            one: both(&sql.append_outbox_one),
+            many: many.map(|append| [both(append), both(&append.with_cte("timers", &sql.insert_scheduled))]),
+            end_flows_and_cancel: sql.end_flows.with_cte("timers", &sql.cancel_scheduled),
         }
     }
 }
 
 impl Inner {
-    /// Writes envelopes to the outbox, and records the flows that they begin and end. Returns the events that begin one, and
+    /// Writes envelopes to the outbox, with `timers` and the flows that they begin and end. Returns the events that begin one, and
     /// the rows if they can be handed over.
     pub(crate) async fn publish(
         &self,
         connection: &mut PgConnection,
         envelopes: Vec<Envelope>,
+        timers: &[(When, &Envelope)],
         ticket: Option<Ticket>,
     ) -> Result<(Vec<Uuid>, Option<Inserted>), StoreError> {
         let published = envelopes.iter().map(|envelope| (envelope.id, &*envelope.kind, &*envelope.key));
         let flows = self.expectations.changes(published);
-        let ended = self.end_flows(connection, &flows.ended, &[]).await;
+        let ended = self.end_flows(connection, &flows.ended, &[], &[]).await;
         ended.map_err(|error| self.failed("noting that flows have ended", error))?;
-        let (headers, positions) = self.insert_events(connection, &envelopes, &flows.begun, ticket).await?;
+        let (headers, positions) = self.insert_events(connection, &envelopes, &flows.begun, timers, ticket).await?;
         let inserted = ticket.filter(|_| positions.len() == envelopes.len()).and_then(|ticket| {
             let rows = envelopes.into_iter().zip(&headers).zip(&positions);
             let rows = rows.map(|((envelope, headers), position)| as_read(envelope, headers, position));
@@ -66,7 +69,7 @@ impl Inner {
         if envelopes.is_empty() {
             return Ok(());
         }
-        self.insert_events(connection, envelopes, &NewFlows::new(), None).await.map(drop)
+        self.insert_events(connection, envelopes, &NewFlows::new(), &[], None).await.map(drop)
     }
 
     /// Returns each row's headers and, with a ticket, its position.
@@ -75,6 +78,7 @@ impl Inner {
         connection: &mut PgConnection,
         envelopes: &[Envelope],
         begun: &NewFlows,
+        timers: &[(When, &Envelope)],
         ticket: Option<Ticket>,
     ) -> Result<(Vec<String>, Vec<PgRow>), StoreError> {
         let doing = || format!("writing {} envelopes to the outbox", envelopes.len());
@@ -82,12 +86,17 @@ impl Inner {
             envelopes.iter().map(|e| serde_json::to_string(&Attributes::of(e))).collect();
         let headers = headers.map_err(|error| self.failed(doing(), unwritable(error)))?;
         let (sql, form) = (&self.appends, usize::from(ticket.is_some()));
-        let query = match (envelopes, headers.as_slice()) {
-            _ if !begun.is_empty() => bind_all(&sql.with_flows[form], envelopes, &headers)
-                .bind(flow::begun_rows(&self.defaults.encoding, begun)),
-            ([envelope], [headers]) => bind_one(&sql.one[form], envelope, headers),
-            _ => bind_all(&sql.many[form], envelopes, &headers),
+        let (has_flows, has_timers) = (!begun.is_empty(), !timers.is_empty());
+        let mut query = match (envelopes, headers.as_slice()) {
+            ([envelope], [headers]) if !has_flows && !has_timers => bind_one(&sql.one[form], envelope, headers),
+            _ => bind_all(&sql.many[usize::from(has_flows)][usize::from(has_timers)][form], envelopes, &headers),
         };
+        if has_flows {
+            query = query.bind(flow::begun_rows(&self.defaults.encoding, begun));
+        }
+        if has_timers {
+            query = bind_scheduled(query, timers).map_err(|error| self.failed(doing(), error))?;
+        }
         let written = match ticket {
             Some(ticket) => {
                 bind_anchor(query, ticket.anchor).fetch_all(connection).await.map(|rows| (rows.len() as u64, rows))

@@ -1,7 +1,7 @@
 //! `&mut Tx` as an sqlx executor.
 
-use crate::Tx;
-use futures::{future::BoxFuture, stream::BoxStream};
+use crate::{Tx, atomic::is_lock_timeout};
+use futures::{TryFutureExt, TryStreamExt, future::BoxFuture, stream::BoxStream};
 use sqlx::{
     Either, Error, Execute, Executor, Postgres, SqlStr,
     postgres::{PgQueryResult, PgRow, PgStatement, PgTypeInfo},
@@ -15,7 +15,13 @@ impl<'c> Executor<'c> for &'c mut Tx {
         'c: 'e,
         E: 'q + Execute<'q, Postgres>,
     {
-        (&mut **self).fetch_many(query)
+        let (connection, limit) = self.user_connection();
+        match limit.wait {
+            Some(_) => {
+                Box::pin(connection.fetch_many(query).inspect_err(|error| limit.has_expired |= is_lock_timeout(error)))
+            }
+            None => connection.fetch_many(query),
+        }
     }
 
     fn fetch_optional<'e, 'q: 'e, E>(self, query: E) -> BoxFuture<'e, Result<Option<PgRow>, Error>>
@@ -23,7 +29,13 @@ impl<'c> Executor<'c> for &'c mut Tx {
         'c: 'e,
         E: 'q + Execute<'q, Postgres>,
     {
-        (&mut **self).fetch_optional(query)
+        let (connection, limit) = self.user_connection();
+        match limit.wait {
+            Some(_) => Box::pin(
+                connection.fetch_optional(query).inspect_err(|error| limit.has_expired |= is_lock_timeout(error)),
+            ),
+            None => connection.fetch_optional(query),
+        }
     }
 
     fn prepare_with<'e>(self, sql: SqlStr, parameters: &'e [PgTypeInfo]) -> BoxFuture<'e, Result<PgStatement, Error>>

@@ -29,21 +29,24 @@ impl Inner {
         Value::from_iter(changes).to_string()
     }
 
-    /// Ends these flows, except those begun by one of the events `but`.
+    /// Ends these flows, except those begun by one of the events `but`, and cancels scheduled events.
     pub(crate) async fn end_flows(
         &self,
         connection: &mut PgConnection,
         flows: &BTreeSet<FlowKey>,
         but: &[Uuid],
+        cancelled: &[Uuid],
     ) -> Result<(), sqlx::Error> {
-        if flows.is_empty() {
+        if flows.is_empty() && cancelled.is_empty() {
             return Ok(());
         }
         let column = |of: &dyn Fn(&FlowKey) -> String| flows.iter().map(of).collect::<Vec<_>>();
-        let query = self.sql.end_flows.query().bind(column(&|flow| text(&flow.consumer)));
+        let statement = if cancelled.is_empty() { &self.sql.end_flows } else { &self.appends.end_flows_and_cancel };
+        let query = statement.query().bind(column(&|flow| text(&flow.consumer)));
         let query = query.bind(column(&|flow| text(&flow.begins)));
-        let query = query.bind(column(&|flow| self.defaults.encoding.key(&flow.key)));
-        query.bind(but).execute(connection).await.map(drop)
+        let query = query.bind(column(&|flow| self.defaults.encoding.key(&flow.key))).bind(but);
+        let query = if cancelled.is_empty() { query } else { query.bind(cancelled) };
+        query.execute(connection).await.map(drop)
     }
 }
 

@@ -6,16 +6,21 @@ use crate::{
     record::{self, text},
     store::{Inner, TxTimeouts, micros},
 };
-use malote_core::{IdempotencyStore, RequestClaim, RequestKey, Sealer, StoreError, StoredResponse};
+use malote_core::{
+    IdempotencyStore, RequestClaim, RequestKey, Sealer, StoreError, StoredResponse, internal::SHARED_LOCK_WAIT,
+};
 use sqlx::Row;
 use std::time::Duration;
 use uuid::Uuid;
 
 impl IdempotencyStore for Postgres {
     async fn begin_request(&self, sealer: Sealer, limit: Duration, is_shared: bool) -> Result<Tx, StoreError> {
-        let work = TxTimeouts::of_work(limit);
-        let limits = TxTimeouts { statement: work.statement.filter(|_| is_shared), lock: Some(limit), ..work };
-        Tx::begin_external(self.inner.clone(), sealer, limits).await
+        let (work, lock_wait) = (TxTimeouts::of_work(limit), is_shared.then_some(SHARED_LOCK_WAIT));
+        let limits =
+            TxTimeouts { statement: work.statement.filter(|_| is_shared), lock: lock_wait.or(Some(limit)), ..work };
+        let mut tx = Tx::begin_external(self.inner.clone(), sealer, limits).await?;
+        tx.lock_limit.wait = lock_wait;
+        Ok(tx)
     }
 
     async fn claim(

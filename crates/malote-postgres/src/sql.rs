@@ -38,9 +38,32 @@ impl Statement {
         self.with(&[(word, &other.0)])
     }
 
-    /// Prepends a data-modifying statement, so that both take one round trip.
-    pub(crate) fn with_cte(&self, other: &Self) -> Self {
-        Self(format!("WITH other AS ({})\n{}", other.0, self.0).into())
+    /// Prepends a data-modifying statement, so that both take one round trip. Its parameters follow those of `self`.
+    pub(crate) fn with_cte(&self, name: &str, other: &Self) -> Self {
+        let offset = self.parameters();
+        let renumbered = other.pieces().map(|(number, text)| match number {
+            Some(number) => format!("${}{text}", number + offset),
+            None => text.to_owned(),
+        });
+        let (comma, rest) = self.0.strip_prefix("WITH ").map_or(("", &*self.0), |rest| (",", rest));
+        Self(format!("WITH {name} AS ({}){comma}\n{rest}", renumbered.collect::<String>()).into())
+    }
+
+    pub(crate) fn parameters(&self) -> usize {
+        self.pieces().filter_map(|(number, _)| number).max().unwrap_or(0)
+    }
+
+    /// Splits the text before each parameter. A quoted name may contain a dollar sign, too.
+    fn pieces(&self) -> impl Iterator<Item = (Option<usize>, &str)> {
+        let mut is_quoted = false;
+        let pieces = self.0.split(move |character| {
+            is_quoted ^= character == '"';
+            character == '$' && !is_quoted
+        });
+        pieces.map(|piece| {
+            let text = piece.trim_start_matches(|character: char| character.is_ascii_digit());
+            (piece[..piece.len() - text.len()].parse().ok(), text)
+        })
     }
 
     /// Combines the columns of two queries that each return one row.

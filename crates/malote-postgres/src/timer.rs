@@ -5,6 +5,7 @@ use crate::{
     atomic::{SHORT_LOCK_WAIT, is_lock_timeout, literal},
     error::unwritable,
     record::column,
+    sql::Query,
     store::{Inner, micros},
     tx::still_open,
 };
@@ -43,17 +44,8 @@ impl Inner {
     ) -> Result<(), StoreError> {
         let Some((_, first)) = all.first() else { return Ok(()) };
         let doing = || format!("scheduling {}", first.kind);
-        let headers: Result<Vec<_>, _> =
-            all.iter().map(|(_, e)| serde_json::to_string(&Attributes::untimed(e))).collect();
-        let headers = headers.map_err(|e| self.failed(doing(), unwritable(e)))?;
-        let due = all.iter().map(|(when, _)| match *when {
-            When::At(at) => (Some(at), 0.0),
-            When::After(after) => (None, micros(after)),
-        });
-        let (at, after): (Vec<_>, Vec<_>) = due.unzip();
-        let query = self.sql.insert_scheduled.query().bind(column(all, |(_, e)| e.id)).bind(at).bind(after);
-        let query = query.bind(column(all, |(_, e)| &*e.kind)).bind(column(all, |(_, e)| &*e.topic));
-        let query = query.bind(column(all, |(_, e)| &*e.key)).bind(headers).bind(column(all, |(_, e)| &*e.payload));
+        let query =
+            bind_scheduled(self.sql.insert_scheduled.query(), all).map_err(|error| self.failed(doing(), error))?;
         let written = query.execute(connection).await.map_err(|error| self.failed(doing(), error))?;
         still_open(&written).map_err(|ended| ended.while_doing(doing()))
     }
@@ -127,6 +119,22 @@ impl Inner {
         let next: Option<i64> = row.map(|row| row.try_get("next")).transpose()?;
         Ok(next.map(|next| Duration::from_micros(next.max(0).cast_unsigned())))
     }
+}
+
+/// Binds the parameters of `insert_scheduled.sql`.
+pub(crate) fn bind_scheduled(query: Query, all: &[(When, &Envelope)]) -> Result<Query, sqlx::Error> {
+    let headers: Result<Vec<_>, _> = all.iter().map(|(_, e)| serde_json::to_string(&Attributes::untimed(e))).collect();
+    let due = all.iter().map(|(when, _)| match *when {
+        When::At(at) => (Some(at), 0.0),
+        When::After(after) => (None, micros(after)),
+    });
+    let (at, after): (Vec<_>, Vec<_>) = due.unzip();
+    let query = query.bind(column(all, |(_, e)| e.id)).bind(at).bind(after);
+    let query = query.bind(column(all, |(_, e)| &*e.kind)).bind(column(all, |(_, e)| &*e.topic));
+    Ok(query
+        .bind(column(all, |(_, e)| &*e.key))
+        .bind(headers.map_err(unwritable)?)
+        .bind(column(all, |(_, e)| &*e.payload)))
 }
 
 /// Decodes the row of `count_scheduled_due.sql`.

@@ -13,6 +13,9 @@
 //! * A `COMMIT` or `ROLLBACK` that its user sends as a statement ends it, and each further statement would be a
 //!   transaction of its own. So an event is written only where the mark of this one is found.
 
+mod lock_limit;
+mod timers;
+
 use crate::{
     Problem,
     error::class_of_commit,
@@ -20,6 +23,7 @@ use crate::{
     pool::Session,
     store::{Inner, TxTimeouts},
 };
+use lock_limit::LockLimit;
 use malote_core::{Class, Envelope, Event, Message, Sealer, StoreError, Transaction, When, internal::SagaNotes};
 use sqlx::{
     Connection, Executor, PgConnection,
@@ -30,6 +34,7 @@ use std::{
     ops::{Deref, DerefMut},
     sync::Arc,
 };
+use timers::LateTimers;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use uuid::Uuid;
 
@@ -56,6 +61,8 @@ pub struct Tx {
     only_by: Option<&'static str>,
     /// Whether its statements have a time limit.
     bounded: bool,
+    pub(crate) lock_limit: Box<LockLimit>,
+    late: Box<LateTimers>,
     /// Declared last, so it is released after the connection.
     permit: OwnedSemaphorePermit,
 }
@@ -67,7 +74,7 @@ impl Tx {
         sealer: Sealer,
         limits: TxTimeouts,
     ) -> Result<Self, StoreError> {
-        Self::begin(inner.request_permits.clone(), inner, sealer, limits).await
+        Self::begin_with(inner.request_permits.clone(), inner, sealer, limits).await
     }
 
     /// For handlers and background tasks.
@@ -76,10 +83,10 @@ impl Tx {
         sealer: Sealer,
         limits: TxTimeouts,
     ) -> Result<Self, StoreError> {
-        Self::begin(inner.handler_permits.clone(), inner, sealer, limits).await
+        Self::begin_with(inner.handler_permits.clone(), inner, sealer, limits).await
     }
 
-    async fn begin(
+    async fn begin_with(
         permits: Arc<Semaphore>,
         inner: Arc<Inner>,
         sealer: Sealer,
@@ -121,6 +128,8 @@ impl Tx {
             at_savepoint: None,
             only_by: None,
             bounded: limits.statement.is_some(),
+            lock_limit: Box::default(),
+            late: Box::default(),
             permit,
         };
         Ok((tx, rows))
@@ -153,26 +162,6 @@ impl Tx {
         Ok(id)
     }
 
-    /// Schedules the event in this transaction, for after a delay or at a time by the database's clock. It is never
-    /// sent early. Returns the envelope's id, for [`Tx::cancel`].
-    ///
-    /// # Errors
-    /// See [`Tx::publish`].
-    pub async fn schedule<E: Event>(&mut self, event: E, when: impl Into<When>) -> Result<Uuid, StoreError> {
-        let envelope = self.seal(&event, "scheduling")?;
-        let id = envelope.id;
-        Transaction::schedule(self, when.into(), envelope).await?;
-        Ok(id)
-    }
-
-    /// Cancels a scheduled event in this transaction. Returns `false` if it was already sent or cancelled.
-    ///
-    /// # Errors
-    /// When the statement fails.
-    pub async fn cancel(&mut self, id: Uuid) -> Result<bool, StoreError> {
-        Transaction::cancel(self, id).await
-    }
-
     /// Writes the events to the outbox in their order, in one statement; returns the envelopes' ids.
     ///
     /// # Errors
@@ -185,31 +174,6 @@ impl Tx {
         let ids = envelopes.iter().map(|envelope| envelope.id).collect();
         Transaction::append(self, envelopes).await?;
         Ok(ids)
-    }
-
-    /// [Schedules](Tx::schedule) the events for the same time, in one statement; returns the envelopes' ids, in their order.
-    ///
-    /// # Errors
-    /// See [`Tx::publish_all`].
-    pub async fn schedule_all<E: Event>(
-        &mut self,
-        events: impl IntoIterator<Item = E>,
-        when: impl Into<When>,
-    ) -> Result<Vec<Uuid>, StoreError> {
-        let (envelopes, when) = (self.seal_all(events, "scheduling")?, when.into());
-        self.check()?;
-        let all: Vec<_> = envelopes.iter().map(|envelope| (when, envelope)).collect();
-        self.inner.clone().schedule(self.own_connection(), &all).await?;
-        Ok(envelopes.iter().map(|envelope| envelope.id).collect())
-    }
-
-    /// [Cancels](Tx::cancel) scheduled events in one statement. Returns how many were still scheduled.
-    ///
-    /// # Errors
-    /// When the statement fails.
-    pub async fn cancel_all(&mut self, ids: &[Uuid]) -> Result<u64, StoreError> {
-        self.check()?;
-        self.inner.clone().cancel(self.own_connection(), ids).await
     }
 
     fn seal_all<E: Event>(
@@ -237,7 +201,7 @@ impl Tx {
         if self.attempts > 0 {
             return Err(Problem::Unended.while_doing("committing a transaction"));
         }
-        self.check()?;
+        self.write_late_timers().await?;
         // A limit would end the wait for a synchronous copy, too, and the commit would count as done without it.
         let statement = match (self.bounded, self.is_alive) {
             (true, true) => "SET LOCAL statement_timeout = 0; COMMIT",
@@ -297,8 +261,20 @@ impl Tx {
 
     /// For malote's own statements on the tables that `check_handover.sql` lists. They leave published rows unchanged.
     pub(crate) fn own_connection(&mut self) -> &mut PgConnection {
-        self.is_alive = false;
+        self.before_statement();
         &mut self.session
+    }
+
+    /// For any other statement, which may change or undo the rows that were published before it.
+    pub(crate) fn user_connection(&mut self) -> (&mut PgConnection, &mut LockLimit) {
+        self.inserted.take_if(|inserted| !inserted.is_empty());
+        self.before_statement();
+        (&mut self.session, &mut self.lock_limit)
+    }
+
+    fn before_statement(&mut self) {
+        self.is_alive = false;
+        self.lock_limit.end_loan();
     }
 
     /// After a statement that has written too few rows: fails if that is because the transaction had ended.
@@ -308,8 +284,15 @@ impl Tx {
     }
 
     async fn savepoint(&mut self, statement: &'static str) -> Result<(), StoreError> {
-        let done = Executor::execute(&mut **self, statement).await;
-        done.map(drop).map_err(|error| self.inner.failed("attempting a part of a transaction", error))
+        let done = Executor::execute(self.user_connection().0, statement).await;
+        done.map_err(|error| self.inner.failed("attempting a part of a transaction", error))?;
+        self.lock_limit.clear_suspicion();
+        Ok(())
+    }
+
+    async fn before_undo(&mut self) {
+        *self.late = LateTimers::default();
+        self.detect_lock_timeout().await;
     }
 
     /// Returns the sealer, to change the cause of events published from now on.
@@ -328,7 +311,9 @@ impl Transaction for Tx {
         // taken, because a cancelled call may still insert rows
         let earlier = self.inserted.take();
         let ticket = earlier.as_ref().and_then(|_| inner.wake.handover.ticket(&envelopes));
-        let (begun, inserted) = inner.publish(self.own_connection(), envelopes, ticket).await?;
+        self.before_statement();
+        let (begun, inserted) = inner.publish(&mut self.session, envelopes, &self.late.to_schedule(), ticket).await?;
+        self.late.scheduled.clear();
         self.inserted = earlier.zip(inserted).and_then(|(earlier, inserted)| earlier.merge(inserted));
         self.begun.extend(begun);
         (self.appended, self.is_alive) = (true, true);
@@ -336,18 +321,17 @@ impl Transaction for Tx {
     }
 
     async fn schedule(&mut self, when: When, envelope: Envelope) -> Result<(), StoreError> {
-        self.check()?;
+        self.write_late_timers().await?;
         let inner = self.inner.clone();
         inner.schedule(self.own_connection(), &[(when, &envelope)]).await
     }
 
     async fn cancel(&mut self, id: Uuid) -> Result<bool, StoreError> {
-        self.check()?;
-        let inner = self.inner.clone();
-        Ok(inner.cancel(self.own_connection(), &[id]).await? == 1)
+        Ok(self.cancel_all(&[id]).await? == 1)
     }
 
     async fn set_savepoint(&mut self) -> Result<(), StoreError> {
+        self.write_late_timers().await?;
         let moved = self.at_savepoint.replace(self.attempts).is_some();
         self.savepoint(match moved {
             true => "RELEASE SAVEPOINT malote_member; SAVEPOINT malote_member",
@@ -360,34 +344,41 @@ impl Transaction for Tx {
         // attempts that were given up half-way since then are undone with the rest
         self.attempts = self.at_savepoint.unwrap_or(0);
         const UNDO: &str = "ROLLBACK TO SAVEPOINT malote_member";
+        self.before_undo().await;
         match self.savepoint(UNDO).await {
             // of a statement that nobody waits for any more, and that has failed: the driver hands its error to
             // whoever comes next, and has sent nothing
-            Err(error) if error.class == Class::Transient => self.savepoint(UNDO).await,
-            done => done,
+            Err(error) if error.class == Class::Transient => self.savepoint(UNDO).await?,
+            done => done?,
         }
+        // reported once: the handler that saw the timeout is undone
+        self.lock_limit.check().inspect_err(|_| self.lock_limit.has_expired = false)
     }
 
     async fn begin_attempt(&mut self) -> Result<(), StoreError> {
+        self.write_late_timers().await?;
         self.savepoint("SAVEPOINT malote_attempt").await?;
         self.attempts += 1;
         Ok(())
     }
 
     async fn end_attempt(&mut self, keep: bool) -> Result<(), StoreError> {
+        if !keep {
+            self.before_undo().await;
+        }
         self.savepoint(match keep {
             true => "RELEASE SAVEPOINT malote_attempt",
             false => "ROLLBACK TO SAVEPOINT malote_attempt; RELEASE SAVEPOINT malote_attempt",
         })
         .await?;
         self.attempts -= 1;
-        Ok(())
+        self.lock_limit.check()
     }
 
     /// Otherwise each statement from here on would be a transaction of its own.
     fn check(&self) -> Result<(), StoreError> {
         match self.is_in_transaction() {
-            true => Ok(()),
+            true => self.lock_limit.check(),
             false => Err(Problem::Refused(ROLLED_BACK).while_doing("going on with a transaction")),
         }
     }
@@ -433,9 +424,9 @@ impl Deref for Tx {
 
 impl DerefMut for Tx {
     fn deref_mut(&mut self) -> &mut PgConnection {
-        // any statement may change or undo the rows that were published before it
-        self.inserted.take_if(|inserted| !inserted.is_empty());
-        self.own_connection()
+        let (connection, limit) = self.user_connection();
+        limit.lend(false);
+        connection
     }
 }
 

@@ -4,12 +4,26 @@ use super::StoredOffset;
 use crate::{Admitted, Envelope, Sealer, inspect::InspectFuture};
 use std::{any::Any, time::Duration};
 
+/// How long a shared transaction waits for a lock before it gives way: far below PostgreSQL's `deadlock_timeout`, and longer
+/// than a usual transaction holds its locks.
+pub const SHARED_LOCK_WAIT: Duration = Duration::from_millis(20);
+
 /// The combined start of a transaction.
 pub trait Admissions {
     /// Returns `None`, with nothing changed, if the caller has to use separate statements: in an embedded database, or
     /// after a lock wait or a lost connection. The transaction is the store's [`Store::Tx`](crate::Store::Tx).
     fn begin_admitting<'a>(&'a self, _: AdmissionRequest<'a>) -> InspectFuture<'a, Option<AdmittedBatch>> {
         Box::pin(std::future::ready(Ok(None)))
+    }
+
+    /// Whether transactions lock rows, rather than the whole database.
+    fn has_row_locks(&self) -> bool {
+        false
+    }
+
+    /// Applies [`AdmissionRequest::lock_wait`] to a transaction that has begun.
+    fn limit_lock_waits<'a>(&'a self, _tx: &'a mut (dyn Any + Send), _wait: Duration) -> InspectFuture<'a, ()> {
+        Box::pin(std::future::ready(Ok(())))
     }
 }
 
@@ -23,6 +37,8 @@ pub struct AdmissionRequest<'a> {
     pub sealer: Sealer,
     /// The timeout of each statement.
     pub timeout: Duration,
+    /// A longer wait for a lock is a conflict, even if a handler catches the error.
+    pub lock_wait: Option<Duration>,
     /// Whether to read the stored offsets too.
     pub reads_offsets: bool,
 }

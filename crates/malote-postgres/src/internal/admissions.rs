@@ -13,22 +13,23 @@ use malote_core::{
     Admission, chain,
     inbox::{Arrivals, InboxRow},
     inspect::InspectFuture,
-    internal::{AdmissionRequest, Admissions, AdmittedBatch},
+    internal::{AdmissionRequest, Admissions, AdmittedBatch, own_transaction},
 };
-use sqlx::{Row, ValueRef, postgres::PgRow};
-use std::sync::Once;
+use sqlx::{AssertSqlSafe, Executor, Row, ValueRef, postgres::PgRow};
+use std::{any::Any, sync::Once, time::Duration};
 
 /// The columns of `admit_batch.sql`, by which its rows differ from those of `list_offsets.sql`.
 const INBOX_COLUMNS: usize = 2;
 
 impl Admissions for Postgres {
     fn begin_admitting<'a>(&'a self, request: AdmissionRequest<'a>) -> InspectFuture<'a, Option<AdmittedBatch>> {
-        let AdmissionRequest { consumer, events, sealer, timeout, reads_offsets } = request;
+        let AdmissionRequest { consumer, events, sealer, timeout, lock_wait, reads_offsets } = request;
         self.with_context("beginning a transaction and admitting its events", async move {
             let arrivals = Arrivals::of(events);
             let asked = arrivals.rows();
             let statements = self.admission_statements(consumer, &asked, reads_offsets);
-            let begun = Tx::begin_and_run(self.inner.clone(), sealer, TxTimeouts::of_work(timeout), &statements).await;
+            let limits = TxTimeouts { lock: lock_wait, ..TxTimeouts::of_work(timeout) };
+            let begun = Tx::begin_and_run(self.inner.clone(), sealer, limits, &statements).await;
             let (mut tx, mut written) = match begun {
                 // a lock timeout or a dead connection; the separate statements report any error that lasts
                 Err(error @ (sqlx::Error::Io(_) | sqlx::Error::Database(_))) => {
@@ -43,6 +44,7 @@ impl Admissions for Postgres {
                 }
                 begun => begun?,
             };
+            tx.lock_limit.wait = lock_wait;
             let offsets = written.split_off(written.partition_point(|row| row.len() == INBOX_COLUMNS));
             let has_lanes = written.pop_if(|row| row.try_get_raw(0).is_ok_and(|id| id.is_null())).is_some();
             let new = which_are_new(&asked, &written, admission)?;
@@ -51,6 +53,20 @@ impl Admissions for Postgres {
             let has_shared_id = rows.iter().zip(events).any(|(admitted, event)| admitted.row.event_id != event.id);
             let offsets = record::read_all(&offsets)?;
             Ok(Some(AdmittedBatch { tx: Box::new(tx), rows, may_have_lanes: has_lanes || has_shared_id, offsets }))
+        })
+    }
+
+    fn has_row_locks(&self) -> bool {
+        true
+    }
+
+    fn limit_lock_waits<'a>(&'a self, tx: &'a mut (dyn Any + Send), wait: Duration) -> InspectFuture<'a, ()> {
+        Box::pin(async move {
+            let tx = own_transaction::<Tx>(tx)?;
+            tx.lock_limit.wait = Some(wait);
+            let set =
+                tx.own_connection().execute(AssertSqlSafe(format!("SET LOCAL lock_timeout = {}", wait.as_millis())));
+            set.await.map(drop).map_err(|error| self.inner.failed("beginning a shared transaction", error))
         })
     }
 }

@@ -79,9 +79,7 @@ impl Store for Postgres {
     }
 
     async fn end_flows(&self, tx: &mut Tx, flows: &BTreeSet<FlowKey>) -> Result<(), StoreError> {
-        let begun = tx.begun.clone();
-        let ended = self.inner.end_flows(tx.own_connection(), flows, &begun).await;
-        ended.map_err(|error| self.inner.failed("noting that flows have ended", error))
+        tx.end_flows(flows).await.map_err(|error| self.inner.failed("noting that flows have ended", error))
     }
 
     async fn take_lease(&self, name: &str, who: ProcessId, lasts: Duration) -> Result<LeaseOutcome, StoreError> {

@@ -11,7 +11,8 @@ use malote_testkit::conformance::messages::{CONSUMER, LONG, envelope, to_park};
 use sqlx::{Connection, postgres::PgPoolOptions};
 
 async fn begin(store: &Postgres, consumer: &str, events: &[&Envelope]) -> Option<AdmittedBatch> {
-    let request = AdmissionRequest { consumer, events, sealer: sealer(), timeout: LONG, reads_offsets: true };
+    let request =
+        AdmissionRequest { consumer, events, sealer: sealer(), timeout: LONG, lock_wait: None, reads_offsets: true };
     store.begin_admitting(request).await.unwrap()
 }
 

@@ -86,6 +86,24 @@ impl Tx {
         Ok(super::timer::cancel(self, &[id]).await? > 0)
     }
 
+    /// [Schedules](Tx::schedule) the event by the time of the commit, so that PostgreSQL needs no separate statement. Until then
+    /// your own SQL may not see its row. To undo it, use [`Tx::attempt`], and not a `SAVEPOINT` statement.
+    ///
+    /// # Errors
+    /// See [`Tx::publish`]. A later write or the commit may report the database's error.
+    pub async fn schedule_at_commit<E: Event>(&mut self, event: E, when: impl Into<When>) -> Result<Uuid, StoreError> {
+        self.schedule(event, when).await
+    }
+
+    /// [Cancels](Tx::cancel) a scheduled event in the manner of [`Tx::schedule_at_commit`]. It does not tell whether the event
+    /// was already sent.
+    ///
+    /// # Errors
+    /// When the transaction has failed.
+    pub async fn cancel_at_commit(&mut self, id: Uuid) -> Result<(), StoreError> {
+        self.cancel(id).await.map(drop)
+    }
+
     /// Writes the events to the outbox in their order, in one statement; returns the envelopes' ids.
     ///
     /// # Errors

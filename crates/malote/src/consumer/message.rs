@@ -45,6 +45,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) was_batched: bool,
     /// The number of that request, if the application has answered it with a failure.
     pub(super) failed_batch: Option<i64>,
+    /// Whether its shared transaction gave way, so that it needs one of its own.
+    pub(super) runs_alone: AtomicBool,
     state: Mutex<MessageState<S>>,
     record: RawRecord,
 }
@@ -134,6 +136,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             was_called: false.into(),
             was_batched: false,
             failed_batch: None,
+            runs_alone: false.into(),
             state,
             record,
         }

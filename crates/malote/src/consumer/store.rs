@@ -13,6 +13,7 @@ pub(super) struct Capabilities {
     /// How many transactions may run first attempts at once.
     pub(super) transactions: usize,
     pub(super) has_breakers: bool,
+    pub(super) has_row_locks: bool,
     untracked_warning: Once,
 }
 
@@ -34,7 +35,8 @@ impl Capabilities {
             );
         }
         let has_breakers = settings.circuit_breaker && store.internal().is_some();
-        Self { transactions: wanted.min(max).max(1), has_breakers, untracked_warning: Once::new() }
+        let has_row_locks = store.internal().is_some_and(|store| store.has_row_locks());
+        Self { transactions: wanted.min(max).max(1), has_breakers, has_row_locks, untracked_warning: Once::new() }
     }
 }
 

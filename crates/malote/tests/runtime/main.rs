@@ -30,6 +30,8 @@ mod idle;
 mod janitor;
 mod lanes;
 mod late_failures;
+mod late_timers;
+mod lock_waits;
 mod log_losses;
 mod many;
 mod map;

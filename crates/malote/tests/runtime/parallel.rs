@@ -69,16 +69,17 @@ struct Conflict {
     /// The length of `concurrent` when it ran again. Until then, the consumer may not know of the conflict.
     before_rerun: Arc<OnceLock<usize>>,
     clock: TxClock,
+    /// Decides how many messages share a transaction.
+    handler_time: Duration,
 }
 
 /// The first two transactions after the first batch meet, and one of them ends as if by a deadlock.
 async fn deadlocks_once(ping: Ping, tx: &mut Tx, conflict: &Conflict) -> Outcome {
-    let Conflict { active, concurrent, loser, before_rerun, clock } = conflict;
+    let Conflict { active, concurrent, loser, before_rerun, clock, handler_time } = conflict;
     if loser.get() == Some(&ping.n) {
         before_rerun.get_or_init(|| concurrent.all().len());
     }
-    // keeps transactions small, so that a batch takes several
-    clock.advance(Duration::from_millis(40));
+    clock.advance(*handler_time);
     let is_concurrent = active.fetch_add(1, Ordering::SeqCst) > 0;
     let id = sqlx::query_scalar("SELECT txid_current()").fetch_one(&mut **tx).await?;
     if is_concurrent {
@@ -93,19 +94,25 @@ async fn deadlocks_once(ping: Ping, tx: &mut Tx, conflict: &Conflict) -> Outcome
     Ok(())
 }
 
-#[tokio::test]
-async fn batches_that_have_conflicted_take_turns() {
-    let Some(store) = Postgres::fresh("seer").await else { return };
-    let (log, conflict) = (log().await, Conflict::default());
+/// The transaction of each handler that ran beside another after the conflict.
+async fn concurrent_after_conflict(handler_time: Duration) -> Option<Vec<i64>> {
+    let store = Postgres::fresh("seer").await?;
+    let (log, conflict) = (log().await, Conflict { handler_time, ..Conflict::default() });
     let seer = Service::new("seer", store.clone(), log.clone()).on(with(conflict.clone(), deadlocks_once));
     let running = serve_with(conflict.clock.timing(), seer).await;
-    for numbers in [0..FIRST, FIRST..800] {
+    for numbers in [0..FIRST, FIRST..400] {
         deliver(&log, numbers.clone().map(|n| ping(&format!("k{n}"), n))).await;
         store.until_count(DONE, numbers.end).await;
     }
     running.stop().await;
     let before_rerun = *conflict.before_rerun.get().expect("the loser ran again");
+    Some(conflict.concurrent.all().split_off(before_rerun))
+}
+
+#[tokio::test]
+async fn transactions_that_have_conflicted_take_turns() {
+    let Some(concurrent) = concurrent_after_conflict(Duration::from_secs(1)).await else { return };
     // the three that may have been running, and one that began just before
-    let transactions: HashSet<i64> = conflict.concurrent.all().into_iter().skip(before_rerun).collect();
+    let transactions: HashSet<i64> = concurrent.into_iter().collect();
     assert!(transactions.len() <= 4, "{} transactions ran beside another", transactions.len());
 }

@@ -5,33 +5,19 @@ use crate::{
     config::Limits,
     contracts::{Payment, PaymentOverdue, PaymentReceived, PaymentSettled},
     postgres,
-    request::PaymentRequest,
 };
-use axum::{
-    extract::State,
-    response::Response,
-    routing::{MethodRouter, post},
-};
+use axum::{response::Response, routing::MethodRouter};
 use chrono::Utc;
 use malote::{
     Outcome,
-    edge::{Attempt, Batch, Body, Problem},
+    edge::{Batch, Problem},
     postgres::{Postgres as Db, Tx},
 };
 use std::collections::HashMap;
 use uuid::Uuid;
 
 pub(super) fn route(limits: Limits) -> MethodRouter<Db> {
-    post(create).with_state((Batch::new(limits, insert), limits))
-}
-
-async fn create(
-    State((batch, limits)): State<(Batch<Db, Payment>, Limits)>,
-    attempt: Attempt<Db>,
-    Body(request): Body<PaymentRequest>,
-) -> Result<Response, Problem> {
-    let payment = request.check(limits.amount)?;
-    Ok(attempt.commit_in(&batch, payment).await)
+    postgres::payment::route(Batch::new(limits, insert), limits)
 }
 
 /// The payments of all waiting requests, their deadlines, events and responses are one transaction.
@@ -40,8 +26,10 @@ async fn insert(
     tx: &mut Tx,
     limits: &Limits,
 ) -> Result<Vec<(Response, PaymentReceived)>, Problem> {
-    let deadlines =
-        tx.schedule_all(column(payments, |payment| PaymentOverdue(payment.clone())), limits.deadline).await?;
+    let mut deadlines = Vec::new();
+    for payment in payments {
+        deadlines.push(tx.schedule_at_commit(PaymentOverdue(payment.clone()), limits.deadline).await?);
+    }
     sqlx::query(
         "INSERT INTO payments (id, amount, sender, receiver, deadline)
          SELECT unnest($1), unnest($2), unnest($3), unnest($4), unnest($5)",
@@ -65,14 +53,16 @@ pub(super) async fn settled(events: &[PaymentSettled], tx: &mut Tx) -> Outcome {
     );
     let ids = column(events, |PaymentSettled(payment)| payment.id.to_string());
     let mut ended: HashMap<String, Option<String>> = end.bind(&ids).fetch_all(&mut *tx).await?.into_iter().collect();
-    let mut deadlines = Vec::new();
     for (event, id) in events.iter().zip(&ids) {
         match ended.remove(id) {
-            Some(deadline) => deadlines.extend(deadline.and_then(|id| id.parse::<Uuid>().ok())),
+            Some(deadline) => {
+                if let Some(deadline) = deadline.and_then(|id| id.parse().ok()) {
+                    tx.cancel_at_commit(deadline).await?;
+                }
+            }
             // it has ended before, or does not exist
             None => postgres::payment::settled(PaymentSettled(event.0.clone()), tx).await?,
         }
     }
-    tx.cancel_all(&deadlines).await?;
     Ok(())
 }

@@ -43,8 +43,8 @@ pub async fn settle(PaymentApproved(payment): PaymentApproved, tx: &mut Tx) -> O
     }))
 }
 
-/// Locks both accounts in the order of their names, so that two single payments never wait for each other in a circle
-/// (batches may; malote then runs them in turns), and returns their balances in the order given.
+/// Locks both accounts in the order of their names, so that two payments never wait for each other in a circle,
+/// and returns their balances in the order given.
 async fn lock(from: &str, to: &str, tx: &mut Tx) -> Outcome<(Option<i64>, Option<i64>)> {
     if from < to {
         let from = balance(from, tx).await?;

@@ -30,7 +30,7 @@ use axum::{
 use chrono::{DateTime, Utc};
 use malote::{
     Failure, Outcome, Service, Transport,
-    edge::{Attempt, Body, Idempotency, Problem},
+    edge::{Attempt, Batch, Body, Idempotency, Problem},
 };
 use serde::Serialize;
 use serde_json::json;
@@ -90,7 +90,7 @@ async fn end(id: Uuid, status: &str, reason: Option<String>, tx: &mut Tx) -> Out
     let changed: Option<Option<String>> = change.bind(&id).bind(status).bind(&reason).fetch_optional(&mut *tx).await?;
     if let Some(deadline) = changed {
         if let Some(deadline) = deadline.and_then(|id| id.parse().ok()) {
-            tx.cancel(deadline).await?;
+            tx.cancel_at_commit(deadline).await?;
         }
         return Ok(());
     }
@@ -107,7 +107,7 @@ async fn end(id: Uuid, status: &str, reason: Option<String>, tx: &mut Tx) -> Out
 
 /// Its HTTP routes.
 pub fn routes(db: Db, limits: Limits, idempotency: Idempotency<Db>) -> Router {
-    routes_to(post(create).with_state((db.clone(), limits)), db, idempotency)
+    routes_to(route(Batch::per_item((db.clone(), limits), insert), limits), db, idempotency)
 }
 
 /// The same with another handler of new payments.
@@ -118,16 +118,27 @@ pub fn routes_to(create: MethodRouter<Db>, db: Db, idempotency: Idempotency<Db>)
     pay.merge(look).with_state(db)
 }
 
-/// The payment, its deadline, its event and the answer to the client are one transaction.
+/// The route that passes valid payments to `batch`.
+pub fn route(batch: Batch<Db, Payment>, limits: Limits) -> MethodRouter<Db> {
+    post(create).with_state((batch, limits))
+}
+
 async fn create(
-    State((db, limits)): State<(Db, Limits)>,
+    State((batch, limits)): State<(Batch<Db, Payment>, Limits)>,
     attempt: Attempt<Db>,
     Body(request): Body<PaymentRequest>,
 ) -> Result<Response, Problem> {
-    let payment = request.check(limits.amount)?;
-    let mut tx = attempt.begin().await?;
-    let deadline = tx.schedule(PaymentOverdue(payment.clone()), limits.deadline).await?;
-    let Payment { id, amount, from, to } = &payment;
+    Ok(attempt.commit_in(&batch, request.check(limits.amount)?).await)
+}
+
+/// The payment, its deadline, its event and the response commit together. Waiting requests share that transaction.
+async fn insert(
+    payment: &Payment,
+    tx: &mut Tx,
+    (db, limits): &(Db, Limits),
+) -> Result<(Response, PaymentReceived), Problem> {
+    let deadline = tx.schedule_at_commit(PaymentOverdue(payment.clone()), limits.deadline).await?;
+    let Payment { id, amount, from, to } = payment;
     sqlx::query("INSERT INTO payments (id, amount, sender, receiver, deadline) VALUES ($1, $2, $3, $4, $5)")
         .bind(id.to_string())
         .bind(amount)
@@ -136,10 +147,8 @@ async fn create(
         .bind(deadline.to_string())
         .execute(&mut *tx)
         .await
-        .map_err(|error| store_error(&db, "writing a payment down", error))?;
-    let response = accepted(*id);
-    tx.publish(PaymentReceived { payment, received_at: Utc::now() }).await?;
-    Ok(attempt.commit(tx, response).await)
+        .map_err(|error| store_error(db, "writing a payment down", error))?;
+    Ok((accepted(*id), PaymentReceived { payment: payment.clone(), received_at: Utc::now() }))
 }
 
 /// The response to a new payment.

@@ -14,7 +14,7 @@ mod shown {
 // <<< STORE
 use anyhow::Context;
 use axum::{Json, Router, extract::{Path, State}, http::StatusCode, response::Response, routing::post};
-use malote::edge::{Attempt, Idempotency, Problem, health_routes};
+use malote::edge::{Attempt, Batch, Idempotency, Problem, health_routes};
 use malote::{postgres::{Postgres, Tx}, prelude::*};
 use serde::{Deserialize, Serialize};
 use sqlx::PgPool;
@@ -70,14 +70,16 @@ async fn award(order: OrderPlaced, tx: &mut Tx, loyalty: &Loyalty) -> Outcome {
 }
 // >>>
 // <<< EDGE
-async fn refund(attempt: Attempt<Postgres>, Path(id): Path<i64>) -> Result<Response, Problem> {
-    let mut tx = attempt.begin().await?;
+async fn refund(State(refunds): State<Batch<Postgres, i64>>, attempt: Attempt<Postgres>, Path(id): Path<i64>) -> Response {
+    attempt.commit_in(&refunds, id).await
+}
+
+async fn insert_refund(&id: &i64, tx: &mut Tx, _: &()) -> Result<(StatusCode, RefundRequested), Problem> {
     let inserted = sqlx::query("INSERT INTO refunds SELECT id FROM orders WHERE id = $1").bind(id).execute(&mut *tx).await?;
     if inserted.rows_affected() == 0 {
         return Err(Problem::new(StatusCode::NOT_FOUND, "There is no such order."));
     }
-    tx.publish(RefundRequested { id }).await?;
-    Ok(attempt.commit(tx, StatusCode::ACCEPTED).await)
+    Ok((StatusCode::ACCEPTED, RefundRequested { id }))
 }
 // >>>
 // <<< MAIN
@@ -97,7 +99,7 @@ pub async fn main() -> anyhow::Result<()> {
     let runtime = Runtime::new().with(service);
 
     let routes = Router::new()
-        .route("/orders/{id}/refunds", post(refund))
+        .route("/orders/{id}/refunds", post(refund).with_state(Batch::per_item((), insert_refund)))
         .route_layer(Idempotency::new(store, "orders")) // applies to the routes above it
         .route("/orders", post(place))
         .with_state(app)

@@ -2,7 +2,8 @@
 //!
 //! A further transaction is worth its cost when messages would otherwise wait too long, or when a backlog fills it. But messages
 //! of different keys may update the same rows, and PostgreSQL takes a second to detect a deadlock. So after a conflict,
-//! transactions take turns, for longer each time.
+//! transactions take turns, for longer each time. A shared transaction that gives way is a cheaper conflict, and only makes
+//! shared transactions take turns.
 
 use std::time::Duration;
 
@@ -15,26 +16,71 @@ const MAX_SIZE_FACTOR: usize = 8;
 const PENALTY_GROWTH: usize = 8;
 /// A conflict after this many times the last penalty without one counts as a first conflict.
 const FORGIVEN_AFTER: usize = 16;
+/// A slower handler gains more from concurrent transactions than from shared ones.
+const SLOW_HANDLER: Duration = Duration::from_millis(5);
 
 /// The recent behaviour of a consumer's handlers.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Concurrency {
     /// A moving average of a handler's time for one message.
     per_message: Duration,
-    penalty: usize,
-    since_conflict: usize,
+    conflicts: Penalty,
+    lock_waits: Penalty,
+}
+
+/// For how many messages a restriction lasts.
+#[derive(Clone, Copy, Debug, Default)]
+struct Penalty {
+    length: usize,
+    elapsed: usize,
+}
+
+impl Penalty {
+    fn is_active(self) -> bool {
+        self.elapsed < self.length
+    }
+
+    fn impose(&mut self, messages: usize) {
+        if !self.is_active() {
+            let is_repeated = self.elapsed / FORGIVEN_AFTER < self.length;
+            let first = FIRST_PENALTY * (messages / 2).clamp(1, MAX_SIZE_FACTOR);
+            *self = Self {
+                length: if is_repeated { self.length.saturating_mul(PENALTY_GROWTH) } else { first },
+                elapsed: 0,
+            };
+        }
+    }
 }
 
 impl Concurrency {
     /// How many transactions should share `messages`, so that none waits longer than `max_wait`.
     pub fn transactions(&self, messages: usize, max_wait: Duration) -> usize {
         let by_time = (self.per_message.div_duration_f64(max_wait) * messages as f64).ceil() as usize;
-        if self.is_serial() { 1 } else { by_time.max(messages / MIN_MESSAGES).min(messages).max(1) }
+        if self.is_serial() || self.shares_in_turns() {
+            1
+        } else {
+            by_time.max(messages / MIN_MESSAGES).min(messages).max(1)
+        }
     }
 
     /// Whether transactions take turns because of a conflict.
     pub fn is_serial(&self) -> bool {
-        self.since_conflict < self.penalty
+        self.conflicts.is_active()
+    }
+
+    /// Whether quick handlers have one shared transaction at a time, because several have waited for each other.
+    pub fn shares_in_turns(&self) -> bool {
+        self.lock_waits.is_active() && self.may_share()
+    }
+
+    /// False for slow handlers after the same: they stay concurrent, with a transaction for each message.
+    pub fn may_share(&self) -> bool {
+        !self.lock_waits.is_active() || self.per_message < SLOW_HANDLER
+    }
+
+    /// Records that a shared transaction gave way while another was running.
+    pub fn gave_way(&mut self, messages: usize) {
+        self.lock_waits.impose(messages);
     }
 
     /// A handler's recent time for one message.
@@ -51,12 +97,11 @@ impl Concurrency {
 
     /// Records the end of a transaction, and whether it had a conflict while others were running.
     pub fn ended(&mut self, messages: usize, had_conflict: bool) {
-        self.since_conflict = self.since_conflict.saturating_add(messages);
-        if had_conflict && !self.is_serial() {
-            let is_repeated = self.since_conflict / FORGIVEN_AFTER < self.penalty;
-            let first = FIRST_PENALTY * (messages / 2).clamp(1, MAX_SIZE_FACTOR);
-            self.penalty = if is_repeated { self.penalty.saturating_mul(PENALTY_GROWTH) } else { first };
-            self.since_conflict = 0;
+        for penalty in [&mut self.conflicts, &mut self.lock_waits] {
+            penalty.elapsed = penalty.elapsed.saturating_add(messages);
+        }
+        if had_conflict {
+            self.conflicts.impose(messages);
         }
     }
 }
@@ -90,6 +135,18 @@ mod tests {
             concurrency.ended(500, is_concurrent);
         }
         assert_eq!(tried, 5);
+    }
+
+    #[test]
+    fn after_lock_waits_quick_handlers_take_turns_and_slow_ones_stop_sharing() {
+        let policy = |concurrency: &Concurrency| (concurrency.transactions(512, WAIT), concurrency.may_share());
+        for (micros, restricted) in [(100, (1, true)), (10_000, (103, false))] {
+            let mut concurrency = with_handler(micros);
+            concurrency.gave_way(2);
+            assert_eq!((policy(&concurrency), concurrency.is_serial()), (restricted, false));
+            concurrency.ended(FIRST_PENALTY, false);
+            assert_eq!(policy(&concurrency), policy(&with_handler(micros)));
+        }
     }
 
     #[test]

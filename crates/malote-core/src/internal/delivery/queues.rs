@@ -24,6 +24,10 @@ pub trait Queued {
     fn key(&self) -> u64;
     /// Its size in memory.
     fn bytes(&self) -> usize;
+    /// Whether it needs a batch to itself.
+    fn runs_alone(&self) -> bool {
+        false
+    }
 }
 
 /// The queues of all keys.
@@ -104,6 +108,11 @@ impl<T: Queued> KeyQueues<T> {
             let ready = self.ready.get(&class).filter(|_| batch.keys.len() < limits.keys.max(1));
             let new = ready.and_then(|ready| ready.by_turn.first_key_value());
             let key = match new.filter(|(turn, _)| following.first_key_value().is_none_or(|((at, _), ())| *turn < at)) {
+                Some((_, &key))
+                    if !taken.is_empty() && self.waiting(key).take(1).any(|(next, _)| next.runs_alone()) =>
+                {
+                    break;
+                }
                 Some((_, &key)) => {
                     self.make_running(key);
                     batch.keys.push(key);
@@ -116,7 +125,11 @@ impl<T: Queued> KeyQueues<T> {
             };
             let Some(entries) = self.keys.get_mut(&key).map(|queue| &mut queue.entries) else { break };
             taken.extend(entries.pop_front().inspect(|entry| batch.bytes += entry.message.bytes()));
-            if let Some(next) = entries.front().filter(|next| !limits.distinct_keys && next.message.class() == class) {
+            if taken.last().is_some_and(|entry: &Entry<T>| entry.message.runs_alone()) {
+                break;
+            }
+            let may_follow = |next: &T| !limits.distinct_keys && next.class() == class && !next.runs_alone();
+            if let Some(next) = entries.front().filter(|next| may_follow(&next.message)) {
                 following.insert((next.number, key), ());
             }
         }

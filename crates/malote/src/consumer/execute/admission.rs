@@ -25,6 +25,7 @@ impl<S: ServiceStore> Consumer<S> {
         &self,
         messages: &[RoutedMessage<'_, S>],
         limit: Duration,
+        lock_wait: Option<Duration>,
     ) -> Result<(S::Tx, Option<Admission>), StoreError> {
         if self.origin == Origin::Transport
             && let Some(store) = self.service.store.internal()
@@ -35,6 +36,7 @@ impl<S: ServiceStore> Consumer<S> {
                 events: &events(messages),
                 sealer: self.outbox.sealer(Causation::default()),
                 timeout: self.statement_timeout(limit),
+                lock_wait,
                 reads_offsets: check.is_due(),
             };
             // waiting for a connection is no stall
@@ -47,7 +49,11 @@ impl<S: ServiceStore> Consumer<S> {
             }
             self.doubt_offsets();
         }
-        Ok((self.begin_within(limit).await?, None))
+        let mut tx = self.begin_within(limit).await?;
+        if let Some((store, wait)) = self.service.store.internal().zip(lock_wait) {
+            store.limit_lock_waits(&mut tx, wait).await?;
+        }
+        Ok((tx, None))
     }
 
     /// Admits messages in a transaction that has begun.

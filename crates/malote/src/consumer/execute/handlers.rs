@@ -45,6 +45,7 @@ impl<S: ServiceStore> Consumer<S> {
         let is_late = || until.is_some_and(|until| self.tx_time() > until);
         let mut unit = self.shared_unit(tx, members, isolate).await.map_err(ExecutionError::Handler)?;
         let (handlers_begun, mut handled) = (self.tx_time(), 0);
+        let mut is_conflict_deferred = false;
         loop {
             match sequencer.next(skip, is_late) {
                 Step::SetSavepoint => tx.set_savepoint().await.map_err(ExecutionError::after_handler)?,
@@ -52,10 +53,13 @@ impl<S: ServiceStore> Consumer<S> {
                     let run = &members[range];
                     let has_call = run[0].message.traits().has_call;
                     handled += if has_call { 0 } else { run.len() };
-                    match self.apply(tx, run, unit.as_mut()).await {
+                    let applied = self.apply(tx, run, unit.as_mut()).await;
+                    is_conflict_deferred =
+                        isolate && has_call && applied.as_ref().is_err_and(HandlerError::is_conflict);
+                    match applied {
                         Ok(events) => sequencer.succeeded(events.into_iter().map(Outcome::handled)),
                         // a new transaction would repeat the calls of the others
-                        Err(error) if error.is_conflict() && isolate && has_call => {
+                        Err(error) if is_conflict_deferred => {
                             self.stop_sharing_results(&error.why);
                             sequencer.failed(error.deferred(), false);
                         }
@@ -65,7 +69,10 @@ impl<S: ServiceStore> Consumer<S> {
                         }
                     }
                 }
-                Step::RollBack(error) => undo(tx, &error).await?,
+                Step::RollBack(error) => match undo(tx, &error).await {
+                    Err(ExecutionError::Conflict(_)) if is_conflict_deferred => {}
+                    undone => undone?,
+                },
                 Step::Abort(error) => return Err(ExecutionError::Handler(error)),
                 Step::Done => break,
             }
@@ -142,6 +149,8 @@ fn sequenced<'m, S: ServiceStore>(&Member { message, lane, .. }: &Member<'m, '_,
 async fn undo(tx: &mut impl Transaction, error: &HandlerError) -> Result<(), ExecutionError> {
     tx.undo_to_savepoint().await.map_err(|failed| match ExecutionError::after_handler(failed) {
         ExecutionError::Handler(_) => ExecutionError::Handler(error.clone()),
+        // the handler has disguised a lock timeout as another failure
+        ExecutionError::Lost(timeout) if timeout.is_conflict() => ExecutionError::Conflict(timeout.why),
         ExecutionError::Lost(_) => ExecutionError::Lost(error.clone()),
         unavailable => unavailable,
     })

@@ -11,6 +11,10 @@ pub(in crate::consumer) struct Measurements {
     pub gathering: Gathering,
     /// Whether a transaction has had a conflict since a step last ended.
     pub has_conflict: bool,
+    /// The same for a shared transaction that gave way.
+    pub has_given_way: bool,
+    /// Whether recording a call's result has failed, so that each needs a savepoint.
+    pub isolates_results: bool,
     /// A moving average of the time that recording a call's result takes.
     pub record_time: Duration,
     /// Whether each such result needs a transaction of its own.

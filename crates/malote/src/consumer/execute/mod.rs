@@ -14,6 +14,7 @@
 //! | `pushes.rs` | a push of several events, and the read that confirms successful pushes |
 //! | `transaction.rs` | the only BEGIN … COMMIT around user code |
 //! | `admission.rs` | the inbox and the lanes, together with BEGIN where possible |
+//! | `lock_waits.rs` | makes a shared transaction give way |
 //! | `handlers.rs`, `invoke.rs` | runs the targets in order, with savepoints, deadlines and traces |
 //! | `settlement.rs` | turns the verdicts of [`settle`](malote_core::internal::delivery::settle) into rows |
 //! | `first_attempts.rs`, `retries.rs` | the statements for records from the transport, and for parked messages |
@@ -28,6 +29,7 @@ mod error;
 mod first_attempts;
 mod handlers;
 mod invoke;
+mod lock_waits;
 mod measurements;
 mod operations;
 mod own_ends;
@@ -121,6 +123,10 @@ impl<S: ServiceStore> Consumer<S> {
                     if slow_permit.is_none() {
                         return self.release(Vec::from_iter(part[0].claim().cloned())).await;
                     }
+                }
+                error if error.is_conflict() && part.len() > 1 && self.lock_wait(part, plan).is_some() => {
+                    self.give_way(part, error.why());
+                    return ControlFlow::Continue(());
                 }
                 // a message behind the claimed ones may be the cause
                 _ if std::mem::take(&mut drains) => {}

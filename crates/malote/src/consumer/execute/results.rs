@@ -2,12 +2,12 @@
 //!
 //! ```text
 //!   call a ──▶┐
-//!   call b ───┴─▶ BEGIN · admit all · SAVEPOINT · record a · SAVEPOINT · record b · COMMIT
+//!   call b ───┴─▶ BEGIN · admit all · record a · record b · COMMIT
 //! ```
 //!
-//! Recording consumes a result, so each has a savepoint: one that fails must not repeat the calls of the others. The shared
-//! transaction is tried once. If it fails, each message goes on alone. Results that have caused such a failure, or a conflict,
-//! would do so again, so the task then stops sharing.
+//! The shared transaction is tried once. If it fails, each message goes on alone. Recording consumes a result, so that repeats
+//! calls, and must not recur: after a first failure each result gets a savepoint, and after a failure despite those, or a
+//! conflict, the task stops sharing.
 //!
 //! Results that are recorded in batches outlast a rollback, and a message without a call has none to lose. Those form
 //! transactions of their own, which need neither precaution.
@@ -111,15 +111,19 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
             return messages.into_iter().map(|message| (message, Ok(()))).collect();
         }
         let is_shared = messages.len() > 1;
-        let isolate = is_shared && are_single;
+        let may_fail = self.consumer.origin == Origin::Parked || self.consumer.measurements().isolates_results;
+        let isolate = is_shared && are_single && may_fail;
         // each has a key of its own, so they may be sorted: a batch is a run of one type
         let mut numbered: Vec<_> = messages.into_iter().enumerate().collect();
         numbered.sort_by(|(_, one), (_, other)| one.kind().cmp(&other.kind()));
         let (places, messages): (Vec<_>, Vec<_>) = numbered.into_iter().unzip();
         // a timeout would repeat their calls
         let committed = Box::pin(self.consumer.transaction(&messages, Plan::unbounded(isolate))).await;
-        if isolate && let Err(ExecutionError::Handler(error)) = &committed {
-            self.consumer.stop_sharing_results(&error.why);
+        match committed.as_ref().err().filter(|_| are_single) {
+            Some(error) if is_shared && error.is_conflict() => self.consumer.stop_sharing_results(error.why()),
+            Some(ExecutionError::Handler(error)) if isolate => self.consumer.stop_sharing_results(&error.why),
+            Some(ExecutionError::Handler(_)) => self.consumer.measurements().isolates_results = true,
+            _ => {}
         }
         let (is_committed, mut own) = (committed.is_ok(), committed.err().filter(|_| !is_shared));
         let in_order: BTreeMap<_, _> = places.into_iter().zip(messages).collect();

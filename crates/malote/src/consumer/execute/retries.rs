@@ -39,7 +39,10 @@ impl<S: ServiceStore> Consumer<S> {
     /// the claimed messages are the suspects.
     pub(super) fn may_drain(&self, messages: &[RoutedMessage<'_, S>]) -> bool {
         let is_ordinary = |message: &RoutedMessage<'_, S>| {
-            message.class() == Class::Shared && message.suspicion == Suspicion::None && message.state().is_pending()
+            message.class() == Class::Shared
+                && message.suspicion == Suspicion::None
+                && !message.runs_alone()
+                && message.state().is_pending()
         };
         self.origin == Origin::Parked && !self.are_handlers_slow() && messages.iter().all(is_ordinary)
     }

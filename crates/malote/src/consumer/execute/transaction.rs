@@ -56,7 +56,8 @@ impl<S: ServiceStore> Consumer<S> {
         // The server needs the timeout too: a dropped transaction keeps its connection until its statement ends, and the process
         // may freeze. A timeout of first attempts is rare, and must not look like the failure of a message.
         let margin = Duration::from_secs((self.origin == Origin::Transport).into());
-        let (mut tx, admission) = Box::pin(self.begin_for(messages, timeout.saturating_add(margin))).await?;
+        let lock_wait = self.lock_wait(messages, plan);
+        let (mut tx, admission) = Box::pin(self.begin_for(messages, timeout.saturating_add(margin), lock_wait)).await?;
         // timed from after BEGIN, or waiting for the write lock would shrink the transactions of a busy store
         let (begun, mut report) = (self.tx_time(), Report::default());
         let work = async {

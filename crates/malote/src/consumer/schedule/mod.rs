@@ -47,7 +47,7 @@ use std::{
     collections::{BTreeMap, BTreeSet},
     future::Future,
     ops::ControlFlow,
-    sync::Arc,
+    sync::{Arc, atomic::Ordering::Relaxed},
     time::Instant,
 };
 
@@ -106,6 +106,10 @@ impl<S: Store> Queued for RoutedMessage<'_, S> {
     fn bytes(&self) -> usize {
         self.size()
     }
+
+    fn runs_alone(&self) -> bool {
+        self.runs_alone.load(Relaxed) && !matches!(*self.state(), State::Withheld(_))
+    }
 }
 
 fn may_batch<S: Store>(message: &RoutedMessage<'_, S>) -> bool {
@@ -143,8 +147,8 @@ struct Step {
     since: Instant,
     /// Whether it holds one of the task's transaction slots.
     is_transaction: bool,
-    /// Whether another such step has run beside it.
-    has_overlapped: bool,
+    /// The messages of the largest such step that has run beside it.
+    overlap: usize,
 }
 
 enum Event<'c, S: Store> {
@@ -246,18 +250,18 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         let (batch, messages) = self.queues.take(class, limits);
         let mut messages = batches::gather(messages);
         permit.begin(messages.len(), now);
-        let mut has_overlapped = false;
+        let mut overlap = 0;
         if is_transaction {
             consumer.measurements().gathering.began(messages.len(), now);
             for other in self.steps.values_mut().filter(|step| step.is_transaction) {
-                (other.has_overlapped, has_overlapped) = (true, true);
+                (other.overlap, overlap) = (other.overlap.max(messages.len()), overlap.max(other.messages));
             }
         }
         self.started += 1;
         let (number, partitions) = (self.started, hand_over::partitions_of(&messages));
         self.steps.insert(
             number,
-            Step { class, batch, partitions, messages: messages.len(), since: now, is_transaction, has_overlapped },
+            Step { class, batch, partitions, messages: messages.len(), since: now, is_transaction, overlap },
         );
         self.events.push(Box::pin(async move {
             let flow = match class {
@@ -273,8 +277,11 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
     fn ended(&mut self, step: Step, messages: Vec<RoutedMessage<'c, S>>, now: Instant) {
         if step.is_transaction {
             let mut measurements = self.consumer.measurements();
-            let had_conflict = std::mem::take(&mut measurements.has_conflict) && step.has_overlapped;
+            let had_conflict = std::mem::take(&mut measurements.has_conflict) && step.overlap > 0;
             measurements.concurrency.ended(step.messages, had_conflict);
+            if std::mem::take(&mut measurements.has_given_way) && step.overlap > 1 {
+                measurements.concurrency.gave_way(step.messages);
+            }
         }
         let (finished, mut next): (Vec<_>, Vec<_>) = messages.into_iter().partition(RoutedMessage::is_finished);
         if !finished.is_empty() {

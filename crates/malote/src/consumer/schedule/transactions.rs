@@ -12,13 +12,17 @@ use std::time::{Duration, Instant};
 const MAX_BYTES: usize = 4 << 20;
 /// While transactions take turns after a conflict, another starts only after this time.
 const SERIAL_WAIT: Duration = Duration::from_secs(5);
+/// The same while only shared transactions take turns. They shrink if they take longer.
+const SHARED_TURN: Duration = Duration::from_millis(500);
 /// A transaction that outlasts the longest deadline by this may hang.
 const STUCK_MARGIN: Duration = Duration::from_secs(1);
 
 impl<S: ServiceStore> Scheduler<'_, S> {
     /// The bounds of a transaction that may take all ready keys.
     pub(in crate::consumer) fn full_batch(&self) -> BatchLimits {
-        let messages = self.consumer.measurements().size.0.min(self.consumer.service.settings.batch);
+        let measurements = self.consumer.measurements();
+        let size = if measurements.concurrency.may_share() { measurements.size.0 } else { 1 };
+        let messages = size.min(self.consumer.service.settings.batch);
         BatchLimits { messages, keys: usize::MAX, bytes: MAX_BYTES, distinct_keys: false }
     }
 
@@ -61,7 +65,10 @@ impl<S: ServiceStore> Scheduler<'_, S> {
             // the running transactions may be slower than expected
             (0, _) => {
                 let latest = self.shared_steps().map(|step| step.since).max().unwrap_or(now);
-                (first.max(latest) + if is_serial { max_wait.max(SERIAL_WAIT) } else { max_wait }, full)
+                let sharing =
+                    self.shared_steps().filter(|step| step.messages > 1 && measurements.concurrency.shares_in_turns());
+                let due = first.max(latest) + if is_serial { max_wait.max(SERIAL_WAIT) } else { max_wait };
+                (sharing.map(|step| step.since + SHARED_TURN).fold(due, Instant::max), full)
             }
             (_, Origin::Transport) => {
                 let arrivals = Arrivals { count, first, last: self.last_arrival };

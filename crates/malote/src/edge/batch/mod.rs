@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   a b c ──▶ BEGIN · handler([a b c]) · events · responses · COMMIT
-//!               │ it fails, panics or is slow, or a key is taken: ROLLBACK
+//!               │ it fails, panics, is slow or waits for a lock, or a key is taken: ROLLBACK
 //!               ▼
 //!             a, b and c alone, side by side, each as `Attempt::commit` would
 //! ```
@@ -18,18 +18,27 @@ use super::{
 };
 use crate::{
     combiner::{Combiner, GroupLimits},
+    consumer::lock,
     telemetry,
 };
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
-use handler::{BatchFn, Typed, WriteItems};
+use handler::{BatchFn, Handler, Reply, Typed};
 use malote_core::{Causation, Class, Events, IdempotencyStore, StoreError, TraceContext, Transaction};
-use std::{marker::PhantomData, panic::AssertUnwindSafe, slice, sync::Arc, time::Duration};
+use std::{
+    marker::PhantomData,
+    panic::AssertUnwindSafe,
+    slice,
+    sync::{Arc, Mutex},
+    time::{Duration, Instant},
+};
 use tokio::time::timeout;
-use tracing::Instrument;
+use tracing::{Instrument, Span};
 
 /// The most requests in a transaction.
 const MAX_REQUESTS: usize = 256;
+/// A handler that is too slow for so many in a transaction gains more from concurrent ones.
+const MIN_REQUESTS: usize = 8;
 /// The longest that a request waits for others, under load.
 const MAX_GATHERING: Duration = Duration::from_millis(50);
 
@@ -53,23 +62,24 @@ const MAX_GATHERING: Duration = Duration::from_millis(50);
 ///     attempt.commit_in(&batch, transfer).await
 /// }
 ///
-/// async fn insert(transfers: &[Transfer], tx: &mut Tx, _: &()) -> Result<Vec<(StatusCode, Transfer)>, Problem> {
-///     let (amounts, receivers): (Vec<i64>, Vec<&str>) = transfers.iter().map(|t| (t.amount, &*t.to)).unzip();
-///     sqlx::query("insert into transfers (amount, receiver) select unnest($1), unnest($2)")
-///         .bind(amounts).bind(receivers).execute(&mut *tx).await?;
-///     Ok(transfers.iter().map(|transfer| (StatusCode::ACCEPTED, transfer.clone())).collect())
+/// async fn insert(transfer: &Transfer, tx: &mut Tx, _: &()) -> Result<(StatusCode, Transfer), Problem> {
+///     sqlx::query("insert into transfers (amount, receiver) values ($1, $2)")
+///         .bind(transfer.amount).bind(&transfer.to).execute(&mut *tx).await?;
+///     Ok((StatusCode::ACCEPTED, transfer.clone()))
 /// }
 ///
 /// fn routes(store: Postgres) -> Router {
 ///     let once = Idempotency::new(store, "bank").single_commit();
-///     Router::new().route("/transfers", post(create)).route_layer(once).with_state(Batch::new((), insert))
+///     Router::new().route("/transfers", post(create)).route_layer(once).with_state(Batch::per_item((), insert))
 /// }
 /// # }
 /// ```
 pub struct Batch<S: IdempotencyStore, T>(Arc<Shared<S, T>>);
 
 struct Shared<S: IdempotencyStore, T> {
-    handler: Box<dyn WriteItems<T, S::Tx>>,
+    handler: Handler<T, S::Tx>,
+    /// A moving average of the time that a handler for one item takes.
+    item_time: Mutex<Duration>,
     combiner: Combiner<Request<S, T>, GroupResult<S, T>>,
 }
 
@@ -82,6 +92,7 @@ type GroupResult<S, T> = Result<Response, Request<S, T>>;
 struct Member<S: IdempotencyStore> {
     claim: Arc<WonClaim<S>>,
     trace: Option<TraceContext>,
+    span: Span,
 }
 
 /// Why a handler's transaction is not to be committed.
@@ -118,23 +129,41 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
     /// request; events that it publishes itself have no trace if the transaction is shared.
     ///
     /// To refuse one item, write nothing for it and return a 4xx response, which is stored like any other. If the handler
-    /// fails, panics, returns a response that a repeat should not get (5xx, 401, 405, 408, 425, 429), or takes longer than a
-    /// tenth of [`Limits::work_time`](super::Limits::work_time), the transaction is rolled back and the handler is called
+    /// fails, panics, returns a response that a repeat should not get (5xx, 401, 405, 408, 425, 429), waits 20 ms for a lock, or
+    /// takes longer than a tenth of [`Limits::work_time`](super::Limits::work_time), the transaction is rolled back and the handler is called
     /// again for each item alone. So it must change nothing outside its transaction.
     pub fn new<X, F, R, E>(state: X, handler: F) -> Self
+    where
+        X: Send + Sync + 'static,
+        F: for<'t> BatchFn<'t, [T], S::Tx, X, Vec<(R, E)>> + Send + Sync + 'static,
+        R: IntoResponse + 'static,
+        E: Events,
+    {
+        Self::of(Handler::AllItems(Box::new(Typed(state, handler, PhantomData::<fn((R, E))>))))
+    }
+
+    /// `handler` is an `async fn(item: &T, tx: &mut Tx, state: &X) -> Result<(impl IntoResponse, impl Events), Problem>`. It is
+    /// called for each item of a transaction in turn, in the trace of its request, and sees the changes of the earlier ones.
+    ///
+    /// It **may run again** for an item, in the cases that [`Batch::new`] lists, so it must change nothing outside its
+    /// transaction. A slow handler gets smaller transactions, which run side by side.
+    pub fn per_item<X, F, R, E>(state: X, handler: F) -> Self
     where
         X: Send + Sync + 'static,
         F: for<'t> BatchFn<'t, T, S::Tx, X, (R, E)> + Send + Sync + 'static,
         R: IntoResponse + 'static,
         E: Events,
     {
-        let handler = Box::new(Typed(state, handler, PhantomData::<fn((R, E))>));
-        Self(Arc::new(Shared { handler, combiner: Combiner::default() }))
+        Self::of(Handler::EachItem(Box::new(Typed(state, handler, PhantomData::<fn((R, E))>))))
+    }
+
+    fn of(handler: Handler<T, S::Tx>) -> Self {
+        Self(Arc::new(Shared { handler, item_time: Mutex::default(), combiner: Combiner::default() }))
     }
 
     /// Runs in a task of its own, because the request may lead others, and its timeout must not cancel them.
     pub(super) async fn submit(&self, claim: Arc<WonClaim<S>>, item: T) -> Response {
-        let (shared, member) = (self.0.clone(), Member { claim, trace: telemetry::current() });
+        let (shared, member) = (self.0.clone(), Member { claim, trace: telemetry::current(), span: Span::current() });
         let errors = member.claim.errors.clone();
         match tokio::spawn(errors.collect(async move { shared.run(member, item).await }).in_current_span()).await {
             Ok(response) => response,
@@ -147,11 +176,26 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
 impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
     async fn run(&self, member: Member<S>, item: T) -> Response {
         let edge = member.claim.edge.clone();
-        let limits = GroupLimits { size: MAX_REQUESTS, wait: shared_time(&edge), gather: MAX_GATHERING };
+        let limits = self.limits(&edge);
+        if limits.size < MIN_REQUESTS {
+            return Box::pin(self.run_alone(member, item)).await;
+        }
         match self.combiner.run((member, item), limits, |requests| self.run_group(&edge, requests)).await {
             Some(Ok(response)) => response,
             Some(Err((member, item))) => Box::pin(self.run_alone(member, item)).await,
             None => Stage::Unknown.as_response(),
+        }
+    }
+
+    fn limits(&self, edge: &Idempotency<S>) -> GroupLimits {
+        let limits = GroupLimits { size: MAX_REQUESTS, wait: shared_time(edge), gather: MAX_GATHERING };
+        match self.handler {
+            Handler::AllItems(_) => limits,
+            Handler::EachItem(_) => {
+                let wait = turn(edge);
+                let size = wait.div_duration_f32(*lock(&self.item_time)) as usize;
+                GroupLimits { size: size.min(limits.size), wait, ..limits }
+            }
         }
     }
 
@@ -227,6 +271,24 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
         }
     }
 
+    async fn replies(&self, tx: &mut S::Tx, members: &[Member<S>], items: &[T]) -> Result<Vec<Reply>, Problem> {
+        let handler = match &self.handler {
+            Handler::AllItems(handler) => return handler.write(items, tx).await,
+            Handler::EachItem(handler) => handler,
+        };
+        let mut replies = Vec::with_capacity(items.len());
+        for (Member { claim, trace, span }, item) in members.iter().zip(items) {
+            tx.sealer().cause.trace = trace.clone();
+            let begun = Instant::now();
+            replies.push(handler.write(item, tx).instrument(span.clone()).await?);
+            // if the handler has ended the transaction, the next one's statements would autocommit
+            tx.check()?;
+            let mut average = lock(&self.item_time);
+            *average = (*average * 15 + begun.elapsed().min(turn(&claim.edge))) / 16;
+        }
+        Ok(replies)
+    }
+
     /// Runs the handler, and appends the events that it returns.
     async fn write(
         &self,
@@ -234,13 +296,13 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
         members: &[Member<S>],
         items: &[T],
     ) -> Result<Vec<BufferedResponse>, Refusal> {
-        let replies = self.handler.write(items, tx).await?;
+        let replies = self.replies(tx, members, items).await?;
         if replies.len() != items.len() {
             tracing::error!("the handler of a batch returned {} results for {} items", replies.len(), items.len());
             return Err(Problem::internal().into());
         }
         let (mut responses, mut envelopes) = (Vec::new(), Vec::new());
-        for (Member { claim, trace }, (response, messages)) in members.iter().zip(replies) {
+        for (Member { claim, trace, .. }, (response, messages)) in members.iter().zip(replies) {
             let status = response.status();
             if status.is_server_error() || (status.is_client_error() && !is_final(status)) {
                 return Err(Refusal::Unstored(Box::new(response)));
@@ -259,6 +321,11 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
 /// How long a shared transaction may take. It leaves its requests the time to run alone.
 fn shared_time<S>(edge: &Idempotency<S>) -> Duration {
     edge.limits.work_time / 10
+}
+
+/// How long a handler for one item should run in a transaction, over all items. The next transaction then begins beside it.
+fn turn<S>(edge: &Idempotency<S>) -> Duration {
+    shared_time(edge) / 10
 }
 
 /// Commits for all members, unless one has timed out. Returns their stages, or `None` if they are open again.

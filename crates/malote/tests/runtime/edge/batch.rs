@@ -61,6 +61,7 @@ async fn write<T: RawSql>(keys: &[String], tx: &mut T, shared: &Shared) -> Resul
                 tx.run("insert into payment values (null, null, null)".into()).await.map(|()| StatusCode::OK)?
             }
             "late" => tx.run("insert into child values (1)".into()).await.map(|()| StatusCode::OK)?,
+            "locked" => tx.run("update item set touched = touched + 1".into()).await.map(|()| StatusCode::OK)?,
             "panic" => panic!("as the test wants it"),
             "missing" => continue,
             "ended" => tx.run("rollback".into()).await.map(|()| StatusCode::OK)?,
@@ -71,21 +72,34 @@ async fn write<T: RawSql>(keys: &[String], tx: &mut T, shared: &Shared) -> Resul
     Ok(written)
 }
 
+async fn write_item<T: RawSql>(key: &String, tx: &mut T, shared: &Shared) -> Result<Written, Problem> {
+    write(std::slice::from_ref(key), tx, shared).await?.pop().ok_or_else(Problem::internal)
+}
+
 struct Process {
+    is_per_item: bool,
     shared: Shared,
     url: String,
 }
 
 impl Process {
     async fn start<S: Bank>(layer: Idempotency<S>) -> Self {
+        Self::with_handler(layer, false).await
+    }
+
+    async fn with_handler<S: Bank>(layer: Idempotency<S>, is_per_item: bool) -> Self {
         let shared = Shared { submitted: Log::default(), batches: Log::default(), gate: Arc::new(Semaphore::new(0)) };
-        let state = (Batch::<S, String>::new(shared.clone(), write::<S::Tx>), shared.clone());
+        let batch = match is_per_item {
+            true => Batch::<S, String>::per_item(shared.clone(), write_item::<S::Tx>),
+            false => Batch::new(shared.clone(), write::<S::Tx>),
+        };
+        let state = (batch, shared.clone());
         let layer = layer.limits(Setup::default().limits).unwrap();
         let router = Router::new().route("/", post(create::<S>)).route_layer(layer).with_state(state);
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/", listener.local_addr().unwrap());
         tokio::spawn(axum::serve(listener, router).into_future());
-        Self { shared, url }
+        Self { is_per_item, shared, url }
     }
 
     fn send(&self, key: &str) -> tokio::task::JoinHandle<Reply> {
@@ -107,7 +121,7 @@ impl Process {
         self.shared.gate.add_permits(1);
         assert_eq!(gate.await.unwrap().status, 202);
         let replies = join_all(replies).await.into_iter().map(Result::unwrap).collect();
-        assert_eq!(self.shared.batches.all()[batches + 1], keys);
+        assert_eq!(self.shared.batches.all()[batches + 1], if self.is_per_item { &keys[..1] } else { keys });
         replies
     }
 }
@@ -138,10 +152,16 @@ async fn waiting_requests_share_a_transaction<S: Bank>() {
 }
 
 async fn a_request_that_fails_fails_alone<S: Bank>() {
+    for is_per_item in [false, true] {
+        Box::pin(fails_alone::<S>(is_per_item)).await;
+    }
+}
+
+async fn fails_alone<S: Bank>(is_per_item: bool) {
     let Some(store) = bank::<S>().await else { return };
     store.execute("create table parent (id int primary key)").await;
     store.execute("create table child (id int references parent deferrable initially deferred)").await;
-    let process = Process::start(Idempotency::new(store.clone(), "bank").single_commit()).await;
+    let process = Process::with_handler(Idempotency::new(store.clone(), "bank").single_commit(), is_per_item).await;
     for (bad, status) in [
         ("problem", 409),
         ("fault", 502),
@@ -161,6 +181,37 @@ async fn a_request_that_fails_fails_alone<S: Bank>() {
         assert_eq!((again.status, again.replayed), (status, status == 409), "{bad}");
     }
     store.until_no_transaction_is_open().await;
+}
+
+#[tokio::test]
+async fn requests_with_a_handler_for_one_item_share_a_transaction() {
+    let Some(store) = bank::<Postgres>().await else { return };
+    let process = Process::with_handler(Idempotency::new(store.clone(), "bank").single_commit(), true).await;
+    let keys = ["a", "refused", "b"];
+    for (key, reply) in keys.into_iter().zip(process.send_together(&keys, async {}).await) {
+        assert_eq!((reply.status, &*reply.body), (if key == "refused" { 403 } else { 202 }, &*format!("{key:?}")));
+        assert_eq!(process.send(key).await.unwrap(), reply.again());
+        assert_eq!((store.payments(key).await, events(&store, key).await), (1, 1));
+    }
+    assert_eq!(store.count("select count(distinct xmin::text) from payment").await, 2);
+}
+
+#[tokio::test]
+async fn a_request_that_waits_for_a_lock_waits_alone() {
+    for is_per_item in [false, true] {
+        let Some(store) = bank::<Postgres>().await else { return };
+        store.execute("create table item as select 0 as touched").await;
+        let process = Process::with_handler(Idempotency::new(store.clone(), "bank").single_commit(), is_per_item).await;
+        let mut application = store.pool().begin().await.unwrap();
+        sqlx::query("select from item for update").execute(&mut *application).await.unwrap();
+        let release = async {
+            store.until_count("select count(*) from malote.outbox where key in ('a', 'b')", 2).await;
+            application.commit().await.unwrap();
+        };
+        let (replies, ()) = tokio::join!(process.send_together(&["a", "locked", "b"], async {}), release);
+        assert_eq!(replies.iter().map(|reply| reply.status).collect::<Vec<_>>(), [202, 200, 202]);
+        assert_eq!(store.count("select count(*) from item where touched = 1").await, 1);
+    }
 }
 
 /// Only on PostgreSQL can another process write while a batch waits at the gate.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 const CALLS: i64 = 8;
 /// The results that cannot be recorded the first time: a failure, a conflict, and a statement that fails.
-const BAD: [i64; 3] = [2, 4, 5];
+const BAD: [i64; 3] = [CALLS + 2, CALLS + 4, CALLS + 5];
 pub(super) const TOGETHER: Timing = Timing { effect_group_wait: HOUR, ..Timing::QUICK };
 
 /// Holds all calls until each has begun, and returns when their results are committed.
@@ -23,8 +23,8 @@ async fn record_or_fail<T: RawSql>(ping: Ping, tx: &mut T, done: &Log<i64>) -> O
     let is_first = !done.all().contains(&ping.n);
     done.add(ping.n);
     tx.run(format!("insert into recorded values ({})", ping.n)).await?;
-    match ping.n {
-        2 if is_first => Err(Failure::retry("not now")),
+    match ping.n - CALLS {
+        -3 | 2 if is_first => Err(Failure::retry("not now")),
         4 if is_first => {
             Err(StoreError { doing: "recording".into(), class: Class::Conflict, source: "no".into() }.into())
         }
@@ -33,7 +33,7 @@ async fn record_or_fail<T: RawSql>(ping: Ping, tx: &mut T, done: &Log<i64>) -> O
     }
 }
 
-async fn a_result_that_fails_repeats_no_other_call<S: TestStore>() {
+async fn only_the_first_result_that_fails_repeats_other_calls<S: TestStore>() {
     let Some(scene) = Scene::<S>::create().await else { return };
     scene.caller.execute("create table recorded (n int)").await;
     let provider = Provider::default();
@@ -41,21 +41,26 @@ async fn a_result_that_fails_repeats_no_other_call<S: TestStore>() {
     let caller = caller.effect(with(provider.clone(), call), with(scene.done.clone(), record_or_fail::<S::Tx>));
     let running = start_with(TOGETHER, scene.runtime(caller.on(with(scene.done.clone(), tick::<S::Tx>)))).await;
     call_together(&scene, &provider, 0..CALLS).await;
+    call_together(&scene, &provider, CALLS..2 * CALLS).await;
     running.stop().await;
-    for n in 0..CALLS {
-        assert_eq!(provider.times(n), 1 + usize::from(BAD.contains(&n)), "calls of {n}");
+    for n in 0..2 * CALLS {
+        match n < CALLS {
+            // the first failure finds no savepoints
+            true => assert!(provider.times(n) <= 2, "calls of {n}"),
+            false => assert_eq!(provider.times(n), 1 + usize::from(BAD.contains(&n)), "calls of {n}"),
+        }
         assert_eq!(scene.caller.count(&format!("select count(*) from recorded where n = {n}")).await, 1);
     }
 }
 
 #[tokio::test]
-async fn a_result_that_fails_repeats_no_other_call_on_sqlite() {
-    Box::pin(a_result_that_fails_repeats_no_other_call::<Sqlite>()).await;
+async fn only_the_first_result_that_fails_repeats_other_calls_on_sqlite() {
+    Box::pin(only_the_first_result_that_fails_repeats_other_calls::<Sqlite>()).await;
 }
 
 #[tokio::test]
-async fn a_result_that_fails_repeats_no_other_call_on_postgres() {
-    Box::pin(a_result_that_fails_repeats_no_other_call::<Postgres>()).await;
+async fn only_the_first_result_that_fails_repeats_other_calls_on_postgres() {
+    Box::pin(only_the_first_result_that_fails_repeats_other_calls::<Postgres>()).await;
 }
 
 /// Takes two hours for each of the second round of results.
@@ -121,6 +126,21 @@ async fn a_result_that_is_blocked_does_not_stop_all_calls() {
     scene.heard(5).await;
     cues.release_all();
     running.stop().await;
+}
+
+#[tokio::test]
+async fn results_give_way_when_one_waits_for_a_lock() {
+    let Some((scene, running, provider, _)) = on_cue(16, TOGETHER).await else { return };
+    scene.caller.execute("create unique index on recorded (n)").await;
+    let mut application = scene.caller.pool().begin().await.unwrap();
+    sqlx::query("insert into recorded values (3)").execute(&mut *application).await.unwrap();
+    let release = async {
+        scene.heard.until(|all| all.len() as i64 == CALLS - 1).await;
+        application.rollback().await.unwrap();
+    };
+    tokio::join!(Box::pin(call_together(&scene, &provider, 0..CALLS)), release);
+    running.stop().await;
+    assert!((0..CALLS).all(|n| provider.times(n) <= 2));
 }
 
 #[tokio::test]

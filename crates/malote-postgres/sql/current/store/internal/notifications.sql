@@ -25,7 +25,8 @@ BEGIN
         RETURN;
     END IF;
     IF current_setting('max_prepared_transactions') = '0'
-       AND current_setting('lock_timeout')::interval NOT BETWEEN '1 ms' AND '999 ms'
+       -- malote's shared transactions have this mark, and run again after a timeout
+       AND (current_setting('lock_timeout')::interval NOT BETWEEN '1 ms' AND '999 ms' OR current_setting('transaction_deferrable')::bool)
        AND pg_notification_queue_usage() < 0.25
     THEN
         -- the channel has the schema's name without quotes, and is truncated as by LISTEN

@@ -1,0 +1,98 @@
+//! A shared transaction gives way when it waits for a lock, whatever its handler does with the error.
+
+use crate::common::*;
+use malote::{
+    Failure, Outcome, Service, Timing,
+    postgres::{Postgres, Tx},
+    with,
+};
+
+const TOUCH: &str = "UPDATE item SET touched = touched + 1 WHERE n = $1";
+/// No other timeout ends the wait.
+const PATIENT: Timing = Timing { shared_tx_timeout: HOUR, retry_tx_timeout: HOUR, ..Timing::QUICK };
+
+/// The key says how it treats an error.
+async fn touch(ping: Ping, tx: &mut Tx, runs: &Log<i64>) -> Outcome {
+    runs.add(ping.n);
+    let (update, reject) = (sqlx::query(TOUCH).bind(ping.n), |_| Failure::reject("no such item"));
+    match &*ping.key {
+        "retried" if runs.all().len() <= 2 => return Err(Failure::retry("not yet")),
+        "rejects" => drop(update.execute(&mut *tx).await.map_err(reject)?),
+        "rejects on the connection" => drop(update.execute(&mut **tx).await.map_err(reject)?),
+        "ignores" => drop(update.execute(&mut **tx).await),
+        "attempt" => drop(tx.attempt(async |tx| update.execute(&mut *tx).await).await),
+        "attempt on the connection" => drop(tx.attempt(async |tx| update.execute(&mut **tx).await).await),
+        "nested" => {
+            let mut nested = tx.begin().await?;
+            match update.execute(&mut *nested).await {
+                Ok(_) => nested.commit().await?,
+                Err(_) => nested.rollback().await?,
+            }
+        }
+        "savepoint" => {
+            sqlx::query("SAVEPOINT own").execute(&mut *tx).await?;
+            if update.execute(&mut *tx).await.is_err() {
+                sqlx::query("ROLLBACK TO own").execute(&mut *tx).await?;
+            }
+        }
+        _ => drop(update.execute(&mut *tx).await?),
+    }
+    Ok(())
+}
+
+async fn touch_all(pings: &[Ping], tx: &mut Tx, runs: &Log<i64>) -> Outcome {
+    for ping in pings {
+        touch(ping.clone(), tx, runs).await?;
+    }
+    Ok(())
+}
+
+/// The application locks the last item and then the first, and the messages of one key lock them in the opposite order.
+async fn meets_the_application(key: &str, messages: i64) {
+    let Some(store) = Postgres::fresh("stock").await else { return };
+    store.execute("CREATE TABLE item (n int8 PRIMARY KEY, touched int8 NOT NULL DEFAULT 0)").await;
+    store.execute(&format!("INSERT INTO item SELECT generate_series(1, {messages})")).await;
+    let (log, runs) = (log().await, Log::default());
+    let service = Service::new("stock", store.clone(), log.clone());
+    let service = match key {
+        "batch" => service.on_batch(with(runs.clone(), touch_all)),
+        _ => service.on(with(runs.clone(), touch)),
+    };
+    // otherwise a counted attempt is a dead letter
+    let policy = if key == "retried" { quick() } else { quick().attempts(1) };
+    let running = serve_with(PATIENT, service.retry(policy)).await;
+    let mut application = store.pool().begin().await.unwrap();
+    let lock = |n: i64| sqlx::query("SELECT FROM item WHERE n = $1 FOR UPDATE").bind(n);
+    lock(messages).execute(&mut *application).await.unwrap();
+    deliver(&log, (1..=messages).map(|n| ping(key, n))).await;
+    store.until_count("SELECT count(*) FROM item WHERE touched = 1", messages - 1).await;
+    runs.until(|all| all.iter().filter(|n| **n == messages).count() > usize::from(messages == 3 && key != "retried"))
+        .await;
+    lock(1).execute(&mut *application).await.unwrap();
+    application.commit().await.unwrap();
+    store.until_count("SELECT count(*) FROM malote.inbox WHERE state = 'done'", messages).await;
+    running.stop().await;
+    assert_eq!(store.count("SELECT count(*) FROM item WHERE touched = 1").await, messages, "{key}");
+}
+
+#[tokio::test]
+async fn every_kind_of_shared_transaction_gives_way_without_using_an_attempt() {
+    for (key, messages) in [("handler", 3), ("batch", 3), ("batch", 118), ("retried", 3)] {
+        Box::pin(meets_the_application(key, messages)).await;
+    }
+}
+
+#[tokio::test]
+async fn a_handler_cannot_act_on_the_lock_timeout_of_a_shared_transaction() {
+    for key in [
+        "rejects",
+        "rejects on the connection",
+        "ignores",
+        "attempt",
+        "attempt on the connection",
+        "nested",
+        "savepoint",
+    ] {
+        Box::pin(meets_the_application(key, 3)).await;
+    }
+}
