@@ -7,6 +7,7 @@ use uuid::Uuid;
 const REPLIES: &str =
     "SELECT concat_ws(' ', type, topic, key, convert_from(payload, 'UTF8'), headers ->> 'malotesagaoperation')
     FROM malote.outbox WHERE type LIKE '%done' ORDER BY seq";
+const ORIGIN: &str = "1.0.aaaaaaaaaaaaaaaa";
 
 fn operation(name: &str) -> String {
     format!("{}:{name}:1:step", Uuid::nil())
@@ -20,6 +21,16 @@ impl Scene {
             "malotesagaoperation": operation(kind), "malotesagaundoes": (kind == "undo").then(|| operation("do")),
         });
         self.execute(&format!("SELECT malote.publish('{kind}', '{{}}', 'k', headers => '{headers}')")).await;
+    }
+
+    /// Sends a step of the service's own saga. Like a coordinator's command, it has a UUIDv7.
+    async fn own_command(&self, step: &str, key: &str, payload: &str) {
+        let headers = json!({
+            "source": "app", "malotesaga": "s", "malotesagaversion": "1", "malotesagaid": Uuid::nil(),
+            "malotesagaoperation": operation("do") + step, "malotesagaorigin": ORIGIN,
+        });
+        let values = format!("'{}', 'do', '{key}', '{headers}', '{payload}'", Uuid::now_v7());
+        self.execute(&format!("INSERT INTO malote.outbox (id, type, key, headers, payload) VALUES ({values})")).await;
     }
 
     async fn insert_saga(&self, origin: &str) {
@@ -50,6 +61,9 @@ async fn a_command_commits_with_one_reply_which_its_repeat_gets_too() {
     let twice = run(&mut tx, "SELECT malote.reply('done', '{}'); SELECT malote.reply('done', '{}')").await;
     assert!(twice.unwrap_err().contains("twice"));
     tx.rollback().await.unwrap();
+    let mut tx = scene.admit(&call).await.unwrap();
+    run(&mut tx, "SAVEPOINT s; SELECT malote.reply('done', '{}'); ROLLBACK TO s").await.unwrap();
+    assert!(tx.commit().await.unwrap_err().to_string().contains("reply() was not called"));
     scene.reply(call, "done").await;
     scene.command("do").await;
     assert_eq!(scene.until_rows(REPLIES, 2).await, vec![format!("done replies k [1] {}", operation("do")); 2]);
@@ -164,4 +178,100 @@ async fn a_pending_command_is_not_delivered_again() {
     scene.execute("SELECT malote.send_reply(consumer, 'r', 'done', '[1]', 'replies') FROM malote.operation").await;
     scene.command("do").await;
     assert_eq!(scene.until_rows(REPLIES, 2).await, vec![format!("done replies k [1] {}", operation("do")); 2]);
+}
+
+/// Each transaction that the sidecar could begin for a command would wait for one of the test's locks.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_command_takes_no_transaction_of_the_sidecar() {
+    let Some(mut scene) = Scene::start(&[]).await else { return };
+    scene.insert_saga(ORIGIN).await;
+    scene.own_command("1", "k", "1").await;
+    let call = scene.next().await;
+    let mut tx = scene.admit(&call).await.unwrap();
+    run(&mut tx, "SELECT malote.reply('done', '{}')").await.unwrap();
+    tx.commit().await.unwrap();
+
+    let mut locks = scene.db.begin().await.unwrap();
+    run(&mut locks, "LOCK malote.inbox IN SHARE MODE").await.unwrap();
+    for step in ["1", "2"] {
+        let name = format!(r#"malote operation "malote". app {}{step}"#, operation("do"));
+        run(&mut locks, &format!("SELECT pg_advisory_xact_lock(hashtextextended('{name}', 0))")).await.unwrap();
+    }
+    call.answer(200, &[]);
+    scene.own_command("2", "k", "2").await;
+    let next = scene.next().await;
+    assert_eq!(next.event()["data"], 2);
+    // `admit` shows that the lock has the right name
+    let release = async {
+        let waiting =
+            "SELECT query FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory'";
+        scene.until_rows(waiting, 1).await;
+        locks.rollback().await.unwrap();
+    };
+    tokio::join!(scene.reply(next, "done"), release);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_command_that_is_overtaken_during_its_request_is_settled_from_its_operation() {
+    // the overtaking command's payload and call (a compensation has neither), then the replies and the inbox state
+    for (other, replies, state) in [
+        (Some(("1", "reply('done', '{}')")), 2, "done"),
+        (Some(("1", "reply_later('r')")), 0, "done"),
+        (Some(("2", "reply('done', '{}')")), 1, "dead"),
+        (None, 1, "done"),
+    ] {
+        let Some(mut scene) = Scene::start(&["--concurrency", "4", "--attempts", "1"]).await else { return };
+        scene.insert_saga(ORIGIN).await;
+        scene.own_command("", "late", "1").await;
+        let late = scene.next().await;
+        match other {
+            Some((payload, _)) => scene.own_command("", "k", payload).await,
+            None => scene.command("undo").await,
+        }
+        let call = scene.next().await;
+        let mut tx = scene.admit(&call).await.unwrap();
+        let function = other.map_or("reply('undone', '{}')", |(_, function)| function);
+        run(&mut tx, &format!("SELECT malote.{function}")).await.unwrap();
+        tx.commit().await.unwrap();
+        call.answer(200, &[]);
+        assert!(scene.admit(&late).await.is_none());
+        let row =
+            format!("SELECT state::text FROM malote.inbox WHERE event_id = '{}'", late.event()["id"].as_str().unwrap());
+        late.answer(200, &[]);
+        assert_eq!(scene.until_rows(&row, 1).await, [state], "{other:?}");
+        scene.until_rows(REPLIES, replies).await;
+        scene
+            .until_rows("SELECT reason FROM malote.dead WHERE reason NOT LIKE '%neither executed nor answered%'", 0)
+            .await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_command_that_is_not_admitted_is_a_dead_letter_until_its_repeat_is_answered() {
+    let Some(mut scene) = Scene::start(&["--attempts", "1"]).await else { return };
+    scene.insert_saga(ORIGIN).await;
+    scene.own_command("", "k", "1").await;
+    scene.next().await.answer(200, &[]);
+    let letters = "SELECT reason FROM malote.dead";
+    assert!(scene.until_rows(letters, 1).await[0].contains("has committed no inbox row"));
+    scene.own_command("", "k", "1").await;
+    let repeat = scene.next().await;
+    scene.reply(repeat, "done").await;
+    scene.until_rows(letters, 0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_command_that_commits_after_its_response_has_one_reply() {
+    let Some(mut scene) = Scene::start(&["--attempts", "1"]).await else { return };
+    scene.insert_saga(ORIGIN).await;
+    scene.own_command("1", "k", "1").await;
+    let call = scene.next().await;
+    let mut tx = scene.admit(&call).await.unwrap();
+    call.answer(200, &[]);
+    scene.until_blocked().await;
+    run(&mut tx, "SELECT malote.reply('done', '{}')").await.unwrap();
+    tx.commit().await.unwrap();
+    scene.own_command("2", "k", "2").await;
+    assert_eq!(scene.next().await.event()["data"], 2);
+    scene.until_rows(REPLIES, 1).await;
 }
