@@ -16,14 +16,14 @@ mod availability;
 pub(crate) mod coordinator;
 mod declared;
 #[cfg(feature = "postgres")]
+mod mount;
+#[cfg(feature = "postgres")]
 mod postgres;
 
 pub(crate) use availability::Availability;
 pub use declared::{must_lead_to, report_drift};
 #[cfg(feature = "postgres")]
-pub use postgres::{
-    Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_batch, set_position,
-};
+pub use mount::{Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_batch, set_position};
 
 use crate::any_handler::CallResult;
 use malote_core::{
@@ -34,10 +34,10 @@ use std::time::Duration;
 /// The connection to an application.
 pub trait Endpoint: Send + Sync + 'static {
     /// Sends one request, within its timeout.
-    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response>;
+    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Exchange>;
     /// Sends events of one type in one request, within the timeout that they share.
-    fn send_batch<'a>(&'a self, _requests: Vec<Request<'a>>) -> BoxFuture<'a, Response> {
-        Box::pin(async { Response::Failure(Failure::retry("the endpoint takes no batches")) })
+    fn send_batch<'a>(&'a self, _requests: Vec<Request<'a>>) -> BoxFuture<'a, Exchange> {
+        Box::pin(async { Response::Failure(Failure::retry("the endpoint takes no batches")).into() })
     }
     /// Returns why the application is down, if it is.
     fn probe(&self) -> BoxFuture<'_, Result<(), FailedProbe>>;
@@ -71,12 +71,24 @@ pub struct Request<'a> {
     pub timeout: Duration,
 }
 
+/// A finished request.
+pub struct Exchange {
+    /// How it has ended.
+    pub response: Response,
+    /// Whether it has waited for one of the application's workers.
+    pub is_queued: bool,
+}
+
+impl From<Response> for Exchange {
+    fn from(response: Response) -> Self {
+        Self { response, is_queued: false }
+    }
+}
+
 /// How a request has ended.
 pub enum Response {
     /// The application reports success.
     Success,
-    /// It has given this response after a wait for one of its workers.
-    Queued(Box<Self>),
     /// The application has failed, rejected or deferred the event.
     Failure(Failure),
     /// It has failed with a status that suggests a wrong URL, or a missing login or header.

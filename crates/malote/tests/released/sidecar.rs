@@ -6,7 +6,7 @@ use malote::{
     inspect::{AuditInfo, Filter, Inspect, Redrive},
     postgres::{self, Postgres},
     retry::Policy,
-    sidecar::{self, Endpoint, Request, Response, Subscriptions},
+    sidecar::{self, Endpoint, Exchange, Request, Response, Subscriptions},
 };
 use malote_core::{
     BoxFuture,
@@ -62,11 +62,11 @@ impl Application {
 }
 
 impl Endpoint for Application {
-    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response> {
+    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Exchange> {
         Box::pin(async move {
             let Parcel { key, n } = serde_json::from_slice(&request.event.payload).unwrap();
             let token = request.token.unwrap();
-            match (self.has_faults, key.as_str()) {
+            let response = match (self.has_faults, key.as_str()) {
                 _ if request.event.kind == Weigh::TYPE => {
                     self.defer(&token, &key).await;
                     Response::Success
@@ -82,7 +82,8 @@ impl Endpoint for Application {
                     self.handle(&token, n).await;
                     Response::Success
                 }
-            }
+            };
+            response.into()
         })
     }
 

@@ -5,7 +5,7 @@ use malote::{
     Outbox, Service, Timing,
     postgres::{self, Postgres},
     saga::{Command, Never, Saga, Sagas, step},
-    sidecar::{self, Endpoint, Request, Response, Subscriptions},
+    sidecar::{self, Endpoint, Exchange, Request, Response, Subscriptions},
     with,
 };
 use malote_core::{BoxFuture, EventType, ProcessId, Store, internal::document::Document};
@@ -33,8 +33,8 @@ impl Command for Reserve {
 struct Application;
 
 impl Endpoint for Application {
-    fn send<'a>(&'a self, _: Request<'a>) -> BoxFuture<'a, Response> {
-        Box::pin(async { Response::Success })
+    fn send<'a>(&'a self, _: Request<'a>) -> BoxFuture<'a, Exchange> {
+        Box::pin(async { Response::Success.into() })
     }
     fn probe(&self) -> BoxFuture<'_, Result<(), sidecar::FailedProbe>> {
         Box::pin(async { Ok(()) })

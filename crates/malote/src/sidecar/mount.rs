@@ -1,0 +1,116 @@
+//! Turns a service into a sidecar, as its settings say.
+
+use super::{Endpoint, postgres::PostgresApplication};
+use crate::{HandlerLimits, Service};
+use malote_core::{
+    EventType,
+    retry::Policy,
+    topology::{Contract, ServiceTopology},
+};
+use malote_postgres::Postgres;
+use std::{collections::HashMap, sync::Arc, time::Duration};
+
+const MAX_BATCH: usize = 1000;
+
+/// What a sidecar delivers, and how.
+pub struct Subscriptions {
+    /// The events.
+    pub events: Vec<EventType>,
+    /// The commands, to which the application replies.
+    pub commands: Vec<EventType>,
+    /// Whether a successful response suffices, without an inbox row.
+    pub at_least_once: bool,
+    /// The time limit of a request.
+    pub timeout: Duration,
+    /// The types that have settings of their own.
+    pub by_type: HashMap<String, TypeSettings>,
+}
+
+/// How a sidecar delivers one type.
+pub struct TypeSettings {
+    /// The time limit of a request.
+    pub timeout: Duration,
+    /// The retry policy.
+    pub policy: Policy,
+    /// The concurrency and rate limits.
+    pub limits: HandlerLimits,
+}
+
+/// Makes `service` the sidecar of the application at `endpoint`.
+pub fn mount(
+    service: Service<Postgres>,
+    endpoint: Arc<dyn Endpoint>,
+    subscriptions: Subscriptions,
+) -> Service<Postgres> {
+    let application = PostgresApplication::new(&service, endpoint, &subscriptions);
+    let Subscriptions { events, commands, by_type, .. } = subscriptions;
+    let mut service = mount_publisher(service).push_to(Arc::new(application), events, commands);
+    for (kind, TypeSettings { policy, limits, .. }) in by_type {
+        service.routes.get_mut(&kind).into_iter().for_each(|registration| registration.policy = Some(policy));
+        service.limits.insert(kind, limits);
+    }
+    service
+}
+
+/// Makes `service` the sidecar of an application that consumes nothing.
+pub fn mount_publisher(mut service: Service<Postgres>) -> Service<Postgres> {
+    service.settings.declares_topics = false;
+    service.load_documents = Some(|store, name| Box::pin(store.saga_documents(name)));
+    service
+}
+
+/// What a sidecar's settings declare about its application.
+pub struct Declaration {
+    /// The types that it consumes and emits.
+    pub topology: ServiceTopology,
+    /// Consumed types that the sidecar does not deliver.
+    pub undelivered: Vec<EventType>,
+    /// Warnings about the settings, each with its fix.
+    pub warnings: Vec<String>,
+    /// The name and version of each of its sagas.
+    pub sagas: Vec<(String, u32)>,
+    /// Whether the settings list saga documents.
+    pub has_saga_files: bool,
+    /// The commands that other services answer.
+    pub foreign_commands: Vec<EventType>,
+    /// Types, each with what its key stands for.
+    pub keys: Vec<(String, String)>,
+}
+
+/// Adds a declaration to a mounted sidecar, which stores it. The subscriptions stay those of [`mount`].
+pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Service<Postgres> {
+    let Declaration { topology: declared, undelivered, warnings, sagas, has_saga_files, foreign_commands, keys } =
+        declaration;
+    service.is_declared = declared != ServiceTopology::default();
+    let topology = &mut service.topology;
+    (topology.emits, topology.terminal) = (declared.emits, declared.terminal);
+    for route in declared.routes {
+        let own = topology.routes.iter_mut().find(|own| own.consumes == route.consumes);
+        own.map_or(&mut topology.emits, |own| &mut own.emits).extend(route.emits);
+    }
+    (service.undelivered, service.warnings) = (undelivered, warnings);
+    (service.declared_sagas, service.foreign_commands) = (sagas, foreign_commands);
+    service.has_saga_files = has_saga_files;
+    for (kind, key) in keys {
+        let mut contract = Contract::default();
+        contract.key = Some(key);
+        service.contracts.declare(&kind, contract);
+    }
+    service
+}
+
+/// Sets the start position and the projection of the subscription with this key.
+pub fn set_position(
+    service: &mut Service<Postgres>,
+    key: &str,
+    start: Option<crate::StartPosition>,
+    projection: Option<String>,
+) {
+    service.positions.starts.extend(start.map(|start| (key.to_owned(), start)));
+    service.positions.projections.extend(projection.map(|name| (key.to_owned(), name)));
+}
+
+/// Sends up to `max` events of the subscription with this key in one request.
+pub fn set_batch(service: &mut Service<Postgres>, key: &str, max: usize) {
+    service.batch_sizes.insert(key.to_owned(), max.min(MAX_BATCH));
+}
