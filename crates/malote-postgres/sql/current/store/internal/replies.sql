@@ -5,6 +5,7 @@ DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
     reply_key constant text := CASE WHEN NOT malote.is_blank(key) THEN btrim(key) ELSE admission ->> 'key' END;
     reply_id uuid;
+    ignored text;
 BEGIN
     IF admission IS NULL THEN
         RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() needs an admitted command',
@@ -19,12 +20,16 @@ BEGIN
         PERFORM malote.report_mistake(type, 'the key is blank, or has outer spaces that reply() removes',
             'Omit it to use the command''s key.');
     END IF;
-    reply_id := malote.publish_bytes(type, payload, reply_key, topic, (admission -> 'address')::json);
+    -- the address comes from the sidecar, and inherited headers are not checked again
+    ignored := set_config('malote_admission.current',
+                          jsonb_set(admission, '{headers}', coalesce(admission -> 'headers', '{}') || (admission -> 'address'))::text, true);
+    reply_id := malote.publish_event(type, payload, reply_key, topic, NULL, NULL, NULL);
     UPDATE malote.operation o
        SET type = $1, topic = coalesce($4, malote.declared_topic($1, NULL)), key = reply_key,
            content_type = 'application/json', payload = $2
      WHERE o.consumer = admission ->> 'consumer' AND o.id = admission ->> 'operation';
-    PERFORM set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true);
+    ignored := set_config('malote_admission.answered', concat(admission ->> 'consumer', ' ', admission ->> 'operation'), true);
+    ignored := set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true);
     RETURN reply_id;
 END
 $$;
@@ -35,6 +40,9 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- finish_handler checks the reply, and the transaction cannot commit without it
     IF current_setting('malote_admission.awaits', true) = 'finish_handler' THEN
+        RETURN NULL;
+    -- saves the query for the transaction's last reply
+    ELSIF current_setting('malote_admission.answered', true) = NEW.consumer || ' ' || NEW.id THEN
         RETURN NULL;
     END IF;
     IF EXISTS (SELECT FROM malote.operation o WHERE o.consumer = NEW.consumer AND o.id = NEW.id AND o.topic = '') THEN
