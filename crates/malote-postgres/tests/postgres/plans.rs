@@ -39,7 +39,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("admit_events", Pool, &[CONSUMER, IDS, DAYS, TEXTS]),
     ("find_in_inbox", Pool, &[CONSUMER, IDS, DAYS]),
     ("find_earlier_success", Pool, &[CONSUMER, ID, TEXT, TEXT, TEXT, TEXT]),
-    ("check_calls", Pool, &[CONSUMER, IDS, DAYS, TOPICS, KEYS]),
+    ("check_calls", Pool, &[CONSUMER, IDS, DAYS, TOPICS, KEYS, "'{new,NULL}'::text[]", IDS, TEXTS]),
     ("check_request_committed", Pool, &[CONSUMER, IDS, DAYS, NUMBERS]),
     ("mark_inbox", Pool, &[CONSUMER, IDS, DAYS, TEXT]),
     ("renew_inbox", Pool, &[CONSUMER, IDS, DAYS]),

@@ -20,7 +20,7 @@ impl ParkingStore for Sqlite {
         }
     }
     async fn is_awaited(&self, consumer: &str, event: &Envelope, lane: &Lane) -> Result<Option<bool>, StoreError> {
-        Ok(self.due_calls(consumer, &[PendingCall::new(event, lane)]).await?.pop())
+        Ok(self.due_calls(consumer, &[PendingCall::new(event, lane)]).await?.pop().map(|check| check.is_due))
     }
     async fn park(&self, tx: &mut Tx, consumer: &str, letters: &[ToPark]) -> Result<(), StoreError> {
         if letters.is_empty() {

@@ -41,6 +41,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) is_slow_probe: bool,
     /// Whether its call may have reached the other side.
     pub(super) was_called: AtomicBool,
+    /// Whether the read before its call has found its operation and its saga in order, so that no transaction has to.
+    pub(super) is_prechecked: AtomicBool,
     /// Whether it has had its turn in a batched push, and is sent singly from now on.
     pub(super) was_batched: bool,
     /// The number of that request, if the application has answered it with a failure.
@@ -134,6 +136,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             probe: None,
             is_slow_probe: false,
             was_called: false.into(),
+            is_prechecked: false.into(),
             was_batched: false,
             failed_batch: None,
             runs_alone: false.into(),

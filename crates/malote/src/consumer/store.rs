@@ -2,10 +2,7 @@
 
 use super::{Consumer, execute::ExecutionError, message::RoutedMessage};
 use crate::service::Service;
-use malote_core::{
-    Envelope, LaneState, ServiceStore, Transaction, TransportError,
-    internal::{PendingCall, Tracked},
-};
+use malote_core::{Envelope, LaneState, ServiceStore, Transaction, TransportError, internal::Tracked};
 use std::sync::Once;
 
 /// Resolved once, when the service starts.
@@ -71,7 +68,7 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(true);
         }
         if let Some(store) = store.internal() {
-            return self.check_call(store, PendingCall::new(event, &message.lane)).await;
+            return self.check_call(store, message, event).await;
         }
         if let Some(is_due) = store.is_awaited(name, event, &message.lane).await? {
             return Ok(is_due);

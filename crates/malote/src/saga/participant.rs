@@ -11,6 +11,7 @@
 
 use super::{
     Prefetch, UnitOfWork,
+    notes::execute,
     repeats::{repeat_reply, require_own_saga},
     seal,
 };
@@ -25,7 +26,8 @@ use malote_core::{
     Outcome, ServiceStore, Store, Transaction,
     inspect::ONLY_FOR,
     internal::{
-        Deferral, ReplyRoute, check_reference, reply_attributes, saga_origins::Origin, saga_repeats::Fingerprint,
+        Deferral, ReplyRoute, check_reference, operator::Query, reply_attributes, saga_origins::Origin,
+        saga_repeats::Fingerprint,
     },
     saga::{Address, Answer, Command, CommandType, OperationState},
 };
@@ -129,6 +131,22 @@ async fn is_deferred<S: ServiceStore>(store: &S, tx: &mut S::Tx, service: &str, 
 }
 
 impl<S: ServiceStore> UnitOfWork<'_, S> {
+    /// The envelopes to publish for a command whose operation is answered, deferred or called off.
+    pub(crate) async fn settle_if_stored(
+        &mut self,
+        tx: &mut S::Tx,
+        command: &Envelope,
+    ) -> Outcome<Option<Vec<Envelope>>> {
+        let Some(address) = Address::of(command).map_err(rejected)? else { return Ok(None) };
+        // Unless the operation is stored, a late `admit` may hold its lock while it waits for this transaction's inbox row.
+        let id = self.store.internal().map(|internal| internal.stored_key(&address.operation.to_string()));
+        let query = Query::new("load_operations").bind(self.service).bind(Vec::from_iter(id));
+        if !execute(self.store, tx, "looking for a command's operation", query).await? {
+            return Ok(None);
+        }
+        Ok(self.begin_operation(tx, command, &address).await?.err())
+    }
+
     /// `Ok` if the operation is to be executed, after cancelling the one that it compensates. Otherwise `Err`, with the
     /// envelopes to publish instead.
     async fn begin_operation(

@@ -103,6 +103,16 @@ pub enum Response {
     Unreachable(String),
 }
 
+/// What is pushed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PushKind {
+    Event,
+    /// A command whose operation a transaction must check before the request.
+    Command,
+    /// A forward command whose operation was just found to be unknown.
+    NewCommand,
+}
+
 /// What a push has learned besides its outcome.
 #[derive(Default)]
 pub(crate) struct PushReport {
@@ -121,7 +131,7 @@ pub(crate) trait Application<S: Store>: Send + Sync {
     fn push<'a>(
         &'a self,
         event: &'a Envelope,
-        is_command: bool,
+        kind: PushKind,
         lane: &'a Lane,
         parked: Option<Admission>,
         report: &'a mut PushReport,

@@ -1,9 +1,9 @@
 //! Pushes events to an application that shares the service's PostgreSQL database.
 
-use super::{Application, Availability, Endpoint, Exchange, PushReport, Request, Response, Subscriptions};
+use super::{Application, Availability, Endpoint, Exchange, PushKind, PushReport, Request, Response, Subscriptions};
 use crate::{
     Outbox, Service,
-    any_handler::{CallResult, RecordResult, cause_of, rejected},
+    any_handler::{CallResult, cause_of, rejected},
     saga::begin_external,
 };
 use malote_core::{
@@ -92,29 +92,25 @@ impl PostgresApplication {
         token.map(Some).map_err(|error| chain(&*error))
     }
 
-    /// The stored reply, or none, if the command's operation is answered or compensated already.
-    async fn settled(&self, event: &Envelope, address: Option<&Address>) -> Outcome<Option<RecordResult<Postgres>>> {
-        let Some(address) = address else { return Ok(None) };
-        Ok(begin_external(&self.outbox, &self.service, event, address).await?.err())
-    }
-
     async fn request(
         &self,
         event: &Envelope,
-        is_command: bool,
+        kind: PushKind,
         lane: &Lane,
         parked: Option<Admission>,
         report: &mut PushReport,
     ) -> Outcome<Result<CallResult<Postgres>, String>> {
+        let is_command = kind != PushKind::Event;
         let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
         let (address, consumer, cause) = (address.as_ref(), &*self.service, cause_of(event));
         let timeout = self.timeout_of(event);
         let deadline = Instant::now() + timeout + STORE_MARGIN;
-        let Ok(settled) = timeout_at(deadline, self.settled(event, address)).await else {
-            return Ok(Err(STORE_TIMED_OUT.into()));
-        };
-        if let Some(result) = settled? {
-            return Ok(Ok(CallResult::Settled(result)));
+        if let (PushKind::Command, Some(address)) = (kind, address) {
+            let begun = timeout_at(deadline, begin_external(&self.outbox, &self.service, event, address));
+            let Ok(begun) = begun.await else { return Ok(Err(STORE_TIMED_OUT.into())) };
+            if let Err(instead) = begun? {
+                return Ok(Ok(CallResult::Settled(instead)));
+            }
         }
         let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
         let attempt = Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout };
@@ -132,15 +128,8 @@ impl PostgresApplication {
             None => self.idempotency_key(event),
         };
         let response = self.endpoint.send(Request { event, idempotency_key, token, trace, timeout });
-        if let Err(why) = self.outcome(&event.kind, response, request, timeout, report).await? {
-            return Ok(Err(why));
-        }
-        // `admit` refuses a command that another delivery has answered meanwhile
-        let accepted = CallResult::Accepted { needs_row: !self.at_least_once, request };
-        match timeout_at(deadline, self.settled(event, address)).await {
-            Ok(settled) => Ok(Ok(settled?.map_or(accepted, CallResult::Single))),
-            Err(_) => Ok(Err(STORE_TIMED_OUT.into())),
-        }
+        let sent = self.outcome(&event.kind, response, request, timeout, report).await?;
+        Ok(sent.map(|()| CallResult::Accepted { needs_row: !self.at_least_once, request }))
     }
 
     async fn request_batch(
@@ -248,12 +237,12 @@ impl Application<Postgres> for PostgresApplication {
     fn push<'a>(
         &'a self,
         event: &'a Envelope,
-        is_command: bool,
+        kind: PushKind,
         lane: &'a Lane,
         parked: Option<Admission>,
         report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
-        Box::pin(self.request(event, is_command, lane, parked, report))
+        Box::pin(self.request(event, kind, lane, parked, report))
     }
 
     fn push_batch<'a>(

@@ -7,7 +7,7 @@ use crate::shared::{
 };
 use malote::{
     Failure,
-    sidecar::{Endpoint, FailedProbe, Request, Response},
+    sidecar::{Endpoint, Exchange, FailedProbe, Request, Response},
 };
 use malote_core::{BoxFuture, internal::text::APPLICATION_ERROR};
 use reqwest::{
@@ -83,11 +83,11 @@ impl HttpEndpoint {
         Ok(self.application.signed(Method::POST, &id, body).header(CONTENT_TYPE, cloud_event::BATCH_MEDIA_TYPE))
     }
 
-    async fn post(&self, post: Result<RequestBuilder, String>, timeout: Duration) -> Response {
+    async fn post(&self, post: Result<RequestBuilder, String>, timeout: Duration) -> Exchange {
         let began = Instant::now();
         let sent = match post {
             Ok(post) => self.application.send(post.timeout(timeout)).await,
-            Err(why) => return Response::Failure(Failure::reject(why)),
+            Err(why) => return Response::Failure(Failure::reject(why)).into(),
         };
         match sent {
             Ok(mut response) => {
@@ -102,14 +102,14 @@ impl HttpEndpoint {
                 if (response.status() == StatusCode::SERVICE_UNAVAILABLE || response.status().is_redirection())
                     && let Err(FailedProbe { why, .. }) = self.probe().await
                 {
-                    return Response::Unreachable(why);
+                    return Response::Unreachable(why).into();
                 }
                 let response = interpret(response.status(), response.headers(), SystemTime::now());
-                if is_queued { Response::Queued(Box::new(response)) } else { response }
+                Exchange { response, is_queued }
             }
-            Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)),
-            Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)),
-            Err(error) => Response::Lost(self.application.describe(error, timeout)),
+            Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)).into(),
+            Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)).into(),
+            Err(error) => Response::Lost(self.application.describe(error, timeout)).into(),
         }
     }
 
@@ -130,12 +130,12 @@ impl HttpEndpoint {
 }
 
 impl Endpoint for HttpEndpoint {
-    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Response> {
+    fn send<'a>(&'a self, request: Request<'a>) -> BoxFuture<'a, Exchange> {
         let timeout = request.timeout;
         Box::pin(self.post(self.build(request), timeout))
     }
 
-    fn send_batch<'a>(&'a self, requests: Vec<Request<'a>>) -> BoxFuture<'a, Response> {
+    fn send_batch<'a>(&'a self, requests: Vec<Request<'a>>) -> BoxFuture<'a, Exchange> {
         let timeout = requests.first().map(|request| request.timeout).unwrap_or_default();
         Box::pin(self.post(self.build_batch(requests), timeout))
     }

@@ -4,7 +4,7 @@ use crate::store::{Sqlite, failed, inbox, parking};
 use malote_core::{
     LaneState,
     inspect::InspectFuture,
-    internal::{Calls, PendingCall},
+    internal::{CallCheck, Calls, PendingCall},
 };
 
 impl Calls for Sqlite {
@@ -12,7 +12,7 @@ impl Calls for Sqlite {
         1
     }
 
-    fn due_calls<'a>(&'a self, consumer: &'a str, calls: &'a [PendingCall]) -> InspectFuture<'a, Vec<bool>> {
+    fn due_calls<'a>(&'a self, consumer: &'a str, calls: &'a [PendingCall]) -> InspectFuture<'a, Vec<CallCheck>> {
         const CHECKING: &str = "checking whether calls are due";
         Box::pin(async move {
             let mut reader = Box::pin(self.0.readers.acquire()).await.map_err(failed(CHECKING))?;
@@ -23,7 +23,8 @@ impl Calls for Sqlite {
                 let lanes: Vec<_> = calls.iter().map(|call| call.lane.clone()).collect();
                 states = parking::lanes(&mut reader, consumer, &lanes).await?;
             }
-            Ok(calls.iter().zip(states).map(|(call, lane)| lane != LaneState::Busy && !call.is_known(&rows)).collect())
+            let due = calls.iter().zip(states).map(|(call, lane)| lane != LaneState::Busy && !call.is_known(&rows));
+            Ok(due.map(|is_due| CallCheck { is_due, is_prechecked: false }).collect())
         })
     }
 }

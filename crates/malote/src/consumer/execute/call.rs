@@ -12,8 +12,8 @@ use crate::{
     consumer::schedule::CallSlot,
 };
 use malote_core::{
-    ServiceStore,
-    internal::{InternalStore, PendingCall, delivery::State},
+    Envelope, ServiceStore,
+    internal::{CallCheck, InternalStore, PendingCall, delivery::State},
 };
 use std::{
     sync::atomic::Ordering::Relaxed,
@@ -21,7 +21,7 @@ use std::{
 };
 
 /// The calls that wait to learn whether they are due.
-pub(in crate::consumer) type CallChecks = Combiner<PendingCall, Result<bool, ExecutionError>>;
+pub(in crate::consumer) type CallChecks = Combiner<PendingCall, Result<CallCheck, ExecutionError>>;
 
 impl<S: ServiceStore> Consumer<S> {
     /// Makes a message's call, unless it is a duplicate, its lane is blocked or its circuit breaker is open. The outcome stays in
@@ -46,7 +46,9 @@ impl<S: ServiceStore> Consumer<S> {
         if !self.is_call_due(message, event).await? {
             return Ok(());
         }
-        if let Some(error) = self.lost_end(std::slice::from_ref(message)).await? {
+        if !message.is_prechecked.load(Relaxed)
+            && let Some(error) = self.lost_end(std::slice::from_ref(message)).await?
+        {
             *message.state() = State::Failed(error);
             return Ok(());
         }
@@ -94,7 +96,7 @@ impl<S: ServiceStore> Consumer<S> {
         &self,
         store: &dyn InternalStore,
         calls: &[PendingCall],
-    ) -> Result<Vec<bool>, ExecutionError> {
+    ) -> Result<Vec<CallCheck>, ExecutionError> {
         self.check_offsets_if_due().await?;
         // waiting for a connection is no stall
         Ok(self.heartbeat.idle(store.due_calls(&self.service.name, calls)).await?)
@@ -104,7 +106,8 @@ impl<S: ServiceStore> Consumer<S> {
     pub(in crate::consumer) async fn check_call(
         &self,
         store: &dyn InternalStore,
-        call: PendingCall,
+        message: &RoutedMessage<'_, S>,
+        event: &Envelope,
     ) -> Result<bool, ExecutionError> {
         let check = |calls: Vec<PendingCall>| async move {
             match self.due_calls(store, &calls).await {
@@ -117,7 +120,10 @@ impl<S: ServiceStore> Consumer<S> {
             wait: self.timing().effect_group_wait,
             gather: Duration::ZERO,
         };
-        let due = self.call_checks.run(call, limits, check).await;
-        due.unwrap_or_else(|| Err(ExecutionError::Unavailable("its check was cancelled".into())))
+        let due = self.call_checks.run(self.pending_call(message, event), limits, check).await;
+        let CallCheck { is_due, is_prechecked } =
+            due.unwrap_or_else(|| Err(ExecutionError::Unavailable("its check was cancelled".into())))?;
+        message.is_prechecked.store(is_prechecked, Relaxed);
+        Ok(is_due)
     }
 }

@@ -12,7 +12,7 @@ use crate::{
 use malote_core::{
     Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
     inspect::{AuditInfo, Filter, ONLY_FOR},
-    internal::{InternalStore, StoredRecord},
+    internal::{InternalStore, PendingCall, StoredRecord, saga_origins::Origin},
     saga::{Address, OperationId, OperationState},
     wire,
 };
@@ -28,6 +28,20 @@ impl<S: ServiceStore> Consumer<S> {
             && has(FIRST)
             && !has(ONLY_FOR)
             && self.tracker().is_some_and(|tracker| tracker.is_exclusive(offset, event.time))
+    }
+
+    /// What to read before a call. A command needs no lock for that if `admit` checks its operation again. A compensation must
+    /// first write that its command is called off.
+    pub(super) fn pending_call(&self, message: &RoutedMessage<'_, S>, event: &Envelope) -> PendingCall {
+        let mut call = PendingCall { saga: self.own_end(message), ..PendingCall::new(event, &message.lane) };
+        if message.route.is_some_and(|route| route.is_command && route.traits.is_idempotent)
+            && let Ok(Some(Address { operation, undoes: None, .. })) = Address::of(event)
+        {
+            let origin = Origin::of(event).filter(|_| event.source == *self.service.name);
+            call.saga = origin.map(|origin| (operation.saga, origin));
+            call.operation = Some(operation);
+        }
+        call
     }
 
     /// Records a skip instead of a call's result, if a parked command has had no call and its compensation waits behind it.

@@ -95,7 +95,8 @@ impl<S: ServiceStore> Consumer<S> {
         let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(Vec::new()) };
         let calls: Vec<_> =
             messages.iter().filter_map(|message| Some(PendingCall::new(message.envelope()?, &message.lane))).collect();
-        self.retry_store(|| Box::pin(self.due_calls(store, &calls))).await
+        let checks = self.retry_store(|| Box::pin(self.due_calls(store, &calls))).await?;
+        ControlFlow::Continue(checks.iter().map(|check| check.is_due).collect())
     }
 
     /// Returns the number of the request if the application has reported success.
@@ -190,7 +191,7 @@ impl<S: ServiceStore> Consumer<S> {
         let event = message.envelope()?;
         let has_writes = self.origin == Origin::Parked
             || message.suspicion != Suspicion::None
-            || message.route?.is_command
+            || (message.route?.is_command && !message.is_prechecked.load(Relaxed))
             || self.service.ended_by(event).next().is_some();
         (!has_writes).then_some((event, request))
     }

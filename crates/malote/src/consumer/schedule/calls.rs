@@ -162,7 +162,7 @@ impl CallSlots {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sidecar::{Endpoint, FailedProbe, Request, Response};
+    use crate::sidecar::{Endpoint, Exchange, FailedProbe, Request};
     use futures::FutureExt;
     use malote_core::BoxFuture;
     use std::{future::pending, pin::pin, sync::Arc};
@@ -176,7 +176,7 @@ mod tests {
     }
 
     impl Endpoint for Workers {
-        fn send<'a>(&'a self, _: Request<'a>) -> BoxFuture<'a, Response> {
+        fn send<'a>(&'a self, _: Request<'a>) -> BoxFuture<'a, Exchange> {
             Box::pin(pending())
         }
 

@@ -2,15 +2,19 @@
 
 use super::{Applied, Consumer, ExecutionError, HandlerError, Messages, RoutedMessage, Target, Traits};
 use crate::{
-    any_handler::CallResult,
+    any_handler::{CallResult, set_cause},
     saga::UnitOfWork,
-    sidecar::{Application, PushReport},
+    sidecar::{Application, PushKind, PushReport},
 };
 use malote_core::{
     BoxFuture, Class, Envelope, ServiceStore, Store, StoreError,
     internal::delivery::{State, Symptom},
 };
-use std::{future::ready, sync::Arc, time::Instant};
+use std::{
+    future::ready,
+    sync::{Arc, atomic::Ordering::Relaxed},
+    time::Instant,
+};
 
 const NOT_ADMITTED: &str = "the application answered with success, but has committed no inbox row: it has not called \
     malote.admit(token), has rolled back, or has answered first. Work that it commits without admit is repeated at each \
@@ -31,12 +35,13 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
     ) -> BoxFuture<'t, Result<CallResult<S>, ExecutionError>> {
         Box::pin(async move {
             let (mut report, begun) = (PushReport::default(), Instant::now());
-            let is_command = message.route.is_some_and(|route| route.is_command);
-            let pushed = consumer.invoke(
-                event,
-                &[],
-                self.0.push(event, is_command, &message.lane, message.admission(), &mut report),
-            );
+            let kind = match message.route.is_some_and(|route| route.is_command) {
+                true if message.is_prechecked.load(Relaxed) => PushKind::NewCommand,
+                true => PushKind::Command,
+                false => PushKind::Event,
+            };
+            let pushed =
+                consumer.invoke(event, &[], self.0.push(event, kind, &message.lane, message.admission(), &mut report));
             let pushed = pushed.await;
             if let Some(load) = report.load {
                 consumer.engine.calls.report(&consumer.service.name, begun, load);
@@ -64,7 +69,7 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
         let applied = match *messages[0].0.state() {
             // with its row, it would not have been applied
             State::Called(CallResult::Accepted { needs_row: true, .. }) => {
-                Err(HandlerError { is_refusal: true, ..HandlerError::new(Class::Transient, NOT_ADMITTED) })
+                return Box::pin(consumer.settle_unadmitted(tx, messages[0]));
             }
             State::Called(CallResult::Accepted { needs_row: false, .. }) => Ok(vec![Vec::new()]),
             _ => return Box::pin(consumer.record_single(tx, messages[0])),
@@ -109,5 +114,20 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
             }
             Ok(())
         })
+    }
+}
+
+impl<S: ServiceStore> Consumer<S> {
+    /// A success without an inbox row is the application's mistake, unless `admit` has refused a command because of its operation.
+    async fn settle_unadmitted(&self, tx: &mut S::Tx, (message, event): (&RoutedMessage<'_, S>, &Envelope)) -> Applied {
+        if message.route.is_some_and(|route| route.is_command) {
+            set_cause(tx, event);
+            let store = &self.service.store;
+            let settled = UnitOfWork::new(store, &self.service.name).settle_if_stored(tx, event).await;
+            if let Some(instead) = settled.map_err(|failure| HandlerError::from_failure(store, failure))? {
+                return Ok(vec![instead]);
+            }
+        }
+        Err(HandlerError { is_refusal: true, ..HandlerError::new(Class::Transient, NOT_ADMITTED) })
     }
 }

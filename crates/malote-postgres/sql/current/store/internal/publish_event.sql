@@ -55,7 +55,8 @@ BEGIN
     -- No rule applies to the attributes that a sidecar passes on, so they need reading only near the size limit.
     -- In the size, no text counts more than twice.
     IF coalesce(headers::text, '{}') = '{}' AND id_argument IS NULL
-       AND (inherited - '{source,correlationid,causationid,traceparent,tracestate}'::text[] = '{}') IS NOT FALSE
+       AND (inherited - '{source,correlationid,causationid,traceparent,tracestate,malotesaga,malotesagaversion,malotesagaid,
+                          malotesagaoperation,malotesagaundoes,malotesagaorigin}'::text[] = '{}') IS NOT FALSE
        AND octet_length(payload) < 900000 AND octet_length(concat(type, key, admission_text)) < 40000 AND getdatabaseencoding() = 'UTF8'
     THEN
         headers := coalesce(inherited::json, '{}');
