@@ -1,4 +1,4 @@
-//! Tests of the handlers, the map and the round-trip budget. `tests/system` has the other tests of running services.
+//! Tests of the handlers, the map and the cost budgets. `tests/system` has the other tests of running services.
 #![allow(missing_docs, clippy::duplicate_mod)]
 
 #[cfg(feature = "postgres")]

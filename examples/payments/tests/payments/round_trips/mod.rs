@@ -3,6 +3,7 @@
 //!
 //! `--nocapture` prints the path. `PAYMENTS` names another build of the program, such as an earlier release.
 
+mod cost;
 mod path;
 mod wire;
 
@@ -10,6 +11,7 @@ use malote_testkit::{fleet::Fleet, proxy::Proxy, servers, wait::wait_until};
 use serde_json::{Value, json};
 use std::{
     env,
+    net::SocketAddr,
     process::Command,
     sync::{Arc, Mutex},
     time::Duration,
@@ -25,7 +27,7 @@ const MAX_PAYMENTS: usize = 150;
 /// Makes concurrent round trips overlap in the trace.
 const LATENCY: Duration = Duration::from_millis(1);
 
-/// The three services on the path, each behind recording proxies.
+/// Services, each behind recording proxies.
 struct Services {
     fleet: Fleet,
     trace: Arc<Mutex<Trace>>,
@@ -34,17 +36,28 @@ struct Services {
 }
 
 impl Services {
+    /// Starts the three services on the path.
     async fn start(settings: &'static [(&'static str, &'static str)]) -> Option<Self> {
+        Self::start_with(&["payment", "fraud", "ledger"], LATENCY, settings).await
+    }
+
+    async fn start_with(
+        names: &[&'static str],
+        latency: Duration,
+        settings: &'static [(&'static str, &'static str)],
+    ) -> Option<Self> {
         let server = servers::postgres()?;
         let (_, address) = server.base().rsplit_once('@').unwrap();
-        let network = Proxy::before(address.parse().unwrap(), LATENCY).await.unwrap();
+        let network = Proxy::before(address.parse().unwrap(), latency).await.unwrap();
+        // even without a delay, that proxy waits for a tick of the timer
+        let upstream = if latency.is_zero() { address.parse::<SocketAddr>().unwrap().port() } else { network.port() };
         let (folder, trace) = (tempfile::tempdir().unwrap(), Arc::new(Mutex::new(Trace::default())));
         let mut fleet = Fleet::new(folder.path());
         let log = servers::fresh_database("log")?;
-        for service in ["payment", "fraud", "ledger"] {
+        for &service in names {
             let mut variables = vec![("MALOTE_DATA", folder.path().display().to_string())];
             for (name, url) in [("MALOTE_STORE", &servers::fresh_database(service)?), ("MALOTE_TRANSPORT", &log)] {
-                let port = wire::record(Link { service, to_log: *url == log }, network.port(), trace.clone()).await;
+                let port = wire::record(Link { service, to_log: *url == log }, upstream, trace.clone()).await;
                 variables.push((name, url.replace(address, &format!("127.0.0.1:{port}")) + "?sslmode=disable"));
             }
             fleet.add(service, "/ready", move |http| {

@@ -28,6 +28,8 @@ pub struct Trip {
     /// The `start` of the first round trip of its transaction.
     pub transaction: u64,
     pub ends_transaction: bool,
+    /// How many statements the server has completed, including BEGIN and COMMIT.
+    pub statements: usize,
     pub sql: String,
     pub sent: String,
     pub received: String,
@@ -141,6 +143,8 @@ impl Session {
         let trip = &mut trace.trips[index];
         trip.end = Some(end);
         trip.received.push_str(body);
+        // CommandComplete, or PortalSuspended if the client limits the rows
+        trip.statements += usize::from(matches!(kind, b'C' | b's'));
         trip.ends_transaction = kind == b'Z' && body == "I";
     }
 }
