@@ -77,10 +77,11 @@ start_contestant() {
   esac
 }
 
+# stop_contestant [SIGNAL]
 stop_contestant() {
   local process stopping=()
   for process in "${SERVICES[@]}" workflow; do
-    stop "$process" &
+    stop "$process" "${1:-TERM}" &
     stopping+=($!)
   done
   stop restate KILL
@@ -102,7 +103,7 @@ pids() {
 processes_of() {
   case $(name_of "$1") in
     restate) echo "postgres=$(pids postgres) services=$(pids workflow) broker=$(pids restate)" ;;
-    *-postgres | *-publish-in) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}")" ;;
+    *-postgres | *-publish-in | malote-0.4.0) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}")" ;;
     dbos | floor) echo "postgres=$(pids postgres) services=$(pids workflow)" ;;
     *) echo "postgres=$(pids postgres) services=$(pids "${SERVICES[@]}") broker=$(pids kafka) redis=$(pids redis)" ;;
   esac

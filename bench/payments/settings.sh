@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # The benchmark's variables, as in ../README.md, and its folders. Sourced from the repository's root, after scripts/lib.sh.
 
-: "${CONTESTANTS:=malote-ordinary-postgres malote-ordinary malote-publish-in polling polling-wake restate dbos floor malote-postgres malote batched}"
+: "${CONTESTANTS:=malote-ordinary-postgres malote-0.4.0 malote-ordinary malote-publish-in polling polling-wake restate dbos floor malote-postgres malote batched}"
 : "${CASES:=1 16 64 256 1024 rate100 delay16 hot64 large64}"
-: "${ROUNDS:=3}" "${LENGTH:=15}" "${WARM_UP:=5}" "${BROKER_WARM_UP:=60}" "${LARGE_ROWS:=5000000}" "${FIRST_PORT:=26000}"
+: "${ROUNDS:=5}" "${LENGTH:=15}" "${WARM_UP:=5}" "${BROKER_WARM_UP:=60}" "${LARGE_ROWS:=5000000}" "${FIRST_PORT:=26000}"
 
 RESTATE_VERSION=1.8.1
 export RESTATE_SERVER PROGRAMS RESULTS
@@ -20,6 +20,7 @@ label_of() { echo "$(name_of "$1")${1#"${1%%,*}"}"; }
 role_of() {
   case ${1%%,*} in
     malote | malote-postgres | malote-ordinary | malote-ordinary-postgres | malote-publish-in | ?*=?*) echo malote ;;
+    malote-0.4.0) echo release ;;
     polling | batched | restate | dbos) echo peer ;;
     polling-wake) echo variant ;;
     floor) echo floor ;;
@@ -30,7 +31,7 @@ role_of() {
 # variable_of CONTESTANT NAME: the value that the contestant gives the variable, if any.
 variable_of() { tr , '\n' <<<"$1" | sed -n "2,\$s/^$2=//p"; }
 
-uses_log() { [[ $(name_of "$1") =~ -postgres$|-publish-in$ ]]; }
+uses_log() { [[ $(name_of "$1") =~ -postgres$|-publish-in$|^malote-0\.4\.0$ ]]; }
 
 # Prints whether the contestant handles messages in batches: true or false.
 batches_of() {
@@ -46,10 +47,9 @@ batches_of() {
 # With CASES=headline, each contestant runs only the cases of its table in docs/performance.md.
 cases_of() {
   case $CASES:$(batches_of "$1"):$(name_of "$1") in
-    headline:true:*) echo 16 64 256 delay16 ;;
-    headline:*:floor) ;;
-    headline:*-publish-in) echo 1 16 rate100 ;;
-    headline:*) echo 1 16 64 rate100 delay16 ;;
+    headline:true:*) echo 16 64 ;;
+    headline:*:floor | headline:*-publish-in) ;;
+    headline:*) echo 1 16 64 rate100 ;;
     *) echo "$CASES" ;;
   esac
 }

@@ -14,7 +14,7 @@ import (
 
 // A transaction gets an id when it writes, so the ids count commits. PostgreSQL 18 has no wal_sync: it is 0 there.
 const serverCounters = `SELECT pg_snapshot_xmax(pg_current_snapshot())::text::float8, coalesce((to_jsonb(w) ->> 'wal_sync')::float8, 0),
-	pg_current_wal_insert_lsn() - '0/0', (SELECT sum(deadlocks) FROM pg_stat_database) FROM pg_stat_wal AS w`
+	pg_current_wal_insert_lsn() - '0/0' FROM pg_stat_wal AS w`
 
 const countConnections = `SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND application_name <> 'load'`
 
@@ -32,9 +32,9 @@ func (t *turn) counters(server *pgx.Conn) map[string]float64 {
 	all["cpu.idle"], all["cpu.stolen"] = sumTicks(machine[4:6]), sumTicks(machine[8:9])
 	all["context_switches"] = must.Get(strconv.ParseFloat(machine[slices.Index(machine, "ctxt")+1], 64))
 
-	var commits, fsyncs, wal, deadlocks float64
-	must.Do(server.QueryRow(ctx, serverCounters).Scan(&commits, &fsyncs, &wal, &deadlocks))
-	all["commits"], all["fsyncs"], all["wal_bytes"], all["deadlocks"] = commits, fsyncs, wal, deadlocks
+	var commits, fsyncs, wal float64
+	must.Do(server.QueryRow(ctx, serverCounters).Scan(&commits, &fsyncs, &wal))
+	all["commits"], all["fsyncs"], all["wal_bytes"] = commits, fsyncs, wal
 	return all
 }
 

@@ -17,6 +17,7 @@ import (
 	"log"
 	"os"
 	"strconv"
+	"sync"
 	"time"
 
 	"malote.dev/bench/payments/must"
@@ -33,9 +34,11 @@ func main() {
 	case "warm":
 		warmBroker(must.Get(time.ParseDuration(args[0] + "s")))
 	case "reset":
+		var all sync.WaitGroup
+		all.Go(resetRedis)
+		all.Go(resetBroker)
 		resetDatabases(args[0])
-		resetRedis()
-		resetBroker()
+		all.Wait()
 	case "fill":
 		fill(must.Get(strconv.Atoi(args[0])))
 	case "delay":

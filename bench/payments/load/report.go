@@ -11,7 +11,8 @@ import (
 const absent = "–"
 
 func report(all results) {
-	fmt.Print("Payments a second, and p50/p99 from the POST to the final state. Medians of the rounds; ratios are of rates.\n\n")
+	fmt.Print("Payments a second, and p50/p99 from the POST to the final state. Medians of the rounds.\n" +
+		"A ratio is the median of the rounds' ratios, with their range: of rates or, at a fixed rate, of p50, where lower is better.\n\n")
 	printComparison("One message at a time", all.where(func(r result) bool { return !r.Batches }))
 	printComparison("Batches", all.where(func(r result) bool { return r.Batches }))
 	printCosts(all)
@@ -31,7 +32,7 @@ func printComparison(title string, all results) {
 	for _, contestant := range all.contestants() {
 		printRow(cells(contestant, func(name string) string { return rateAndLatency(all.rounds(contestant, name)) })...)
 	}
-	for _, role := range []string{"peer", "variant"} {
+	for _, role := range []string{"peer", "variant", "release"} {
 		peers := all.withRole(role).contestants()
 		if len(peers) == 0 {
 			continue
@@ -86,24 +87,32 @@ func rateAndLatency(rounds results) string {
 
 // ratio compares a build of malote with the fastest of peers or, on large tables, with itself on empty ones.
 func ratio(all results, build string, peers []string, caseName string) string {
-	c, rate := parseScenario(caseName), all.rounds(build, caseName).median("rate")
-	best, against := 0.0, ""
+	c, own := parseScenario(caseName), all.rounds(build, caseName)
+	key, prefix, sign := "rate", "", 1.0
+	if c.isOpenLoop() {
+		key, prefix, sign = "p50", "p50 ", -1.0
+	}
+	var best results
+	var against string
 	if c.kind == "large" {
-		best, against = all.rounds(build, scenario{size: c.size}.name()).median("rate"), "itself, empty tables"
+		best, against = all.rounds(build, scenario{size: c.size}.name()), "itself, empty tables"
 	}
 	for _, peer := range peers {
-		if peerRate := all.rounds(peer, caseName).median("rate"); peerRate > best {
-			best, against = peerRate, peer
+		rounds := all.rounds(peer, caseName)
+		if len(rounds) > 0 && (len(best) == 0 || sign*rounds.median(key) > sign*best.median(key)) {
+			best, against = rounds, peer
 		}
 	}
-	switch {
-	case rate == 0 || best == 0 || c.isOpenLoop():
+	ratios := own.ratios(best, key)
+	if len(ratios) == 0 {
 		return absent
-	case slices.Equal(peers, []string{against}):
-		return fmt.Sprintf("**%.2f**", rate/best)
-	default:
-		return fmt.Sprintf("**%.2f** (%s)", rate/best, against)
 	}
+	cell := fmt.Sprintf("%s**%.2f** (%.2f–%.2f), p99 %s against %s ms",
+		prefix, middle(ratios), ratios[0], ratios[len(ratios)-1], medians(own, "p99"), medians(best, "p99"))
+	if !slices.Equal(peers, []string{against}) {
+		cell += " (" + against + ")"
+	}
+	return cell
 }
 
 // medians joins those of the keys with slashes.

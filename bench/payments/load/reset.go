@@ -30,6 +30,10 @@ func emptyDatabase(name string) {
 		execute("postgres", "CREATE DATABASE "+name)
 		return
 	}
+	// most turns leave `dbos` or `log` unused
+	if queryNumber(name, "SELECT count(*) FROM pg_stat_user_tables") == 0 {
+		return
+	}
 	// otherwise autovacuum would clean the catalogs during a measurement
 	execute(name, dropSchemas, "VACUUM")
 }

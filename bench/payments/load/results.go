@@ -81,8 +81,23 @@ func (all results) sorted(key string) (values []float64) {
 }
 
 // median is 0 where there are no values.
-func (all results) median(key string) float64 {
-	values := all.sorted(key)
+func (all results) median(key string) float64 { return middle(all.sorted(key)) }
+
+// ratios divides a key's values by those of the others in the same round, and returns the lowest ratio first.
+func (all results) ratios(others results, key string) (values []float64) {
+	for _, r := range all {
+		for _, other := range others {
+			if other.Round == r.Round {
+				values = append(values, r.Values[key]/other.Values[key])
+			}
+		}
+	}
+	slices.Sort(values)
+	return values
+}
+
+// middle returns the median of sorted values.
+func middle(values []float64) float64 {
 	if len(values) == 0 {
 		return 0
 	}

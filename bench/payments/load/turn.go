@@ -37,7 +37,7 @@ func parseTurn(args []string) *turn {
 	t := &turn{}
 	flags := flag.NewFlagSet("turn", flag.ExitOnError)
 	flags.StringVar(&t.contestant, "contestant", "", "its name in the results")
-	flags.StringVar(&t.role, "role", "", "malote, peer, variant or floor")
+	flags.StringVar(&t.role, "role", "", "malote, release, peer, variant or floor")
 	flags.BoolVar(&t.batches, "batches", false, "whether it handles messages in batches")
 	flags.StringVar(&t.url, "url", "", "where payments are posted")
 	flags.StringVar(&t.out, "out", "", "the folder of the results")
