@@ -10,6 +10,7 @@ from harness.system import System
 # These test the sidecar, the SQL functions, or code that all adapters of a library share. For each commit, only a
 # language's first adapter runs them. Any other scenario, and so any new one, runs on every adapter.
 SHARED = {
+    "test_a_batch_keeps_a_stricter_lock_timeout",
     "test_a_cancelled_saga_is_compensated",
     "test_a_command_after_its_compensation_is_not_executed",
     "test_a_deferral_uses_no_attempt",
@@ -25,9 +26,12 @@ SHARED = {
     "test_a_saga_starts_before_the_schema_can_compare_it",
     "test_an_effect_has_one_key_and_is_recorded_once",
     "test_an_invalid_payload_is_rejected_without_its_values",
+    "test_each_opening_call_guards_the_commit",
+    "test_events_are_handled_before_the_schema_has_the_prepared_calls",
     "test_schemas_describe_the_payloads_and_allow_added_fields",
     "test_the_declaration_lists_emitted_types_and_required_outcomes",
     "test_the_declaration_lists_the_handlers",
+    "test_the_events_of_a_batch_that_gave_way_wait_alone_and_use_no_attempt",
     "test_without_a_secret_nothing_is_accepted",
 }
 

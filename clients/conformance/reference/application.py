@@ -74,7 +74,14 @@ class Handler:
 
     def publish(self, name: str, due_at: datetime | None = None) -> str:
         trace = {name: self.trace.get(name) for name in ("traceparent", "tracestate")}
-        message = [name, self.result(), self.job["key"], None, json.dumps({"source": "conformance", **trace}), due_at]
+        message = [
+            name,
+            self.result(),
+            self.job["key"],
+            "results",
+            json.dumps({"source": "conformance", **trace}),
+            due_at,
+        ]
         if self.position:
             return str(call(self.db, "publish_for", 1 if DEFECT == "one_cause" else self.position, *message, None))
         query = "SELECT malote.publish(%s, %s, %s, topic => %s, headers => %s::json, due_at => %s)"
@@ -144,8 +151,11 @@ class Handler:
             case "sql" | "commit" | "rollback":
                 self.db.execute(argument or name)
             case "try":
-                with suppress(Exception):
+                try:
                     self.run([argument])
+                except Exception as error:
+                    if self.position and isinstance(error, psycopg.errors.LockNotAvailable):
+                        raise
             case _:
                 raise Boom("private detail")
 
@@ -246,7 +256,12 @@ def endpoint(request: Request) -> Response:
     if request.method == "GET":
         return Response(200, {"content-type": "application/json"}, DECLARATION)
     with HANDLERS:
-        return handle_batch(request) if "-batch+json" in request.headers["content-type"] else handle_event(request)
+        if "-batch+json" not in request.headers["content-type"]:
+            return handle_event(request)
+        try:
+            return handle_batch(request)
+        except psycopg.errors.LockNotAvailable:
+            return Response(409, {"malote-error": "BatchLockTimeout"})
 
 
 def respond(request: Request) -> Response:
