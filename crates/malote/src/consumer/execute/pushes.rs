@@ -24,6 +24,8 @@ use malote_core::{
 use std::{ops::ControlFlow, sync::atomic::Ordering::Relaxed, time::Instant};
 
 const NOT_ADMITTED: &str = "the application answered with success, but has not committed malote.begin_batch(tokens)";
+/// The `Malote-Error` of a batch that has waited too long for a lock.
+const GAVE_WAY: &str = "BatchLockTimeout";
 
 impl<S: ServiceStore> Consumer<S> {
     /// Runs a step whose messages have one route and distinct keys. Those that it leaves unsettled are then sent singly.
@@ -51,7 +53,9 @@ impl<S: ServiceStore> Consumer<S> {
         let (batch, begun) = (&mut messages[..count], Instant::now());
         let (pushed, report) = self.request_batch(batch).await;
         report.load.into_iter().for_each(|load| self.engine.calls.report(&self.service.name, begun, load));
-        slot.iter().for_each(|slot| slot.ended(begun, pushed.as_ref().err()));
+        if !matches!(&pushed, Err(ExecutionError::Handler(error)) if error.why.contains(GAVE_WAY)) {
+            slot.iter().for_each(|slot| slot.ended(begun, pushed.as_ref().err()));
+        }
         slot.take_if(|_| route.traits.is_idempotent);
         match pushed {
             Ok(request) => {
@@ -144,6 +148,9 @@ impl<S: ServiceStore> Consumer<S> {
         let Some(mut size) = route.batch_size.as_ref().map(lock) else { return };
         let (service, r#type) = (&self.service.name, &route.kind);
         match failure.map(|why| (why, size.failed(events, begun, Instant::now()))) {
+            Some((why, pause)) if why.contains(GAVE_WAY) => {
+                tracing::debug!(%service, r#type, events, ?pause, "a batch waited for a lock; sending its events singly")
+            }
             Some((why, Some(pause))) => tracing::warn!(
                 %service, r#type,
                 "batches keep failing, so events are sent singly for {pause:?}: {why}. If single events succeed, check that \

@@ -36,3 +36,26 @@ BEGIN
        AND l.dead > 0 AND admission ? 'own_id';
 END
 $$;
+
+-- Sets a timeout for the rest of the transaction, unless the application has set a shorter one.
+CREATE OR REPLACE FUNCTION malote.limit_timeout(setting text, milliseconds text) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN CASE WHEN current_setting(setting)::interval NOT BETWEEN interval '1 millisecond' AND milliseconds::bigint * interval '1 millisecond'
+                THEN set_config(setting, milliseconds, true) END;
+END
+$$;
+
+-- Does not check the signature.
+CREATE OR REPLACE FUNCTION malote.token_fields(token text) RETURNS text
+LANGUAGE sql STABLE AS $$ SELECT convert_from(decode(split_part(token, '.', 2), 'base64'), 'UTF8') $$;
+
+-- Keeps the fields of a batch's tokens for publish_for, and returns the batch's own admission.
+CREATE OR REPLACE FUNCTION malote.store_batch(fields text[]) RETURNS text
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    PERFORM set_config('malote_admission.batch_' || n % 16, string_agg(line, E'\n' ORDER BY n), true)
+       FROM unnest(fields) WITH ORDINALITY AS t (line, n) GROUP BY n % 16;
+    RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true);
+END
+$$;

@@ -54,7 +54,7 @@ $$;
 -- As in malote_core's derived_id.rs, the id follows from the cause, the subject (topic, type and key), and the number of
 -- events with that subject so far.
 --
--- One setting lists the subjects of the first 32 events. Further ones are counted in 256 settings, so that each stays short. Those
+-- One setting lists the subjects of the first 250 events. Further ones are counted in 256 settings, so that each stays short. Those
 -- last as long as the session, and PostgreSQL 15 scans all settings after each function with a SET clause.
 -- Both counts are added, because a transaction may have begun with the function of migration 16.
 CREATE OR REPLACE FUNCTION malote.derived_id(admission jsonb, subject text) RETURNS uuid
@@ -75,8 +75,8 @@ BEGIN
     ELSE
         counts := coalesce(nullif(current_setting(setting, true), ''), '{}');
         counted := coalesce((counts ->> hash)::integer, 0) + 1;
-        number := counted + coalesce(cardinality(array_positions(string_to_array(listed, ' '), hash)), 0);
-        IF octet_length(listed) > 1024 THEN
+        number := counted + coalesce(octet_length(listed) - octet_length(replace(listed, hash, '')), 0) / 32;
+        IF octet_length(listed) > 8192 THEN
             ignored := set_config(setting, (counts || jsonb_build_object(hash, counted))::text, true);
         ELSE
             ignored := set_config('malote_admission.ids', concat(listed, ' ', hash), true);

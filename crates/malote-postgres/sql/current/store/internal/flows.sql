@@ -55,6 +55,15 @@ BEGIN
 END
 $$;
 
+-- False if track_flows has nothing to do for this type.
+CREATE OR REPLACE FUNCTION malote.may_have_flows(event_type text) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM FROM malote.setting WHERE left(name, 5) = 'flow:' AND (strpos(name, event_type) > 0 OR name LIKE E'%\\\\%');
+    RETURN FOUND;
+END
+$$;
+
 -- As end_flows.sql, for the flows that a token names, in the application's transaction. If the sidecar ended them afterwards, a
 -- crash would leave them open, and it would also end a flow that the handler has just begun.
 --

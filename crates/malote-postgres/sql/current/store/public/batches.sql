@@ -11,7 +11,10 @@ DECLARE
     fields text[];
     admissions jsonb[];
     admission jsonb;
-    conflicts integer[];
+    inserted malote.inbox[];
+    conflicts integer[] := '{}';
+    has_command boolean;
+    has_flows boolean;
     number integer;
     ignored text;
 BEGIN
@@ -32,25 +35,30 @@ BEGIN
             HINT = 'The application and the sidecar''s --store must use the same database and schema.';
     END IF;
     admissions := fields::jsonb[];
-    IF EXISTS (SELECT FROM unnest(admissions) a WHERE a ? 'address') THEN
+    SELECT bool_or(a ? 'address'), bool_or(a ? 'flows') INTO has_command, has_flows FROM unnest(admissions) a;
+    IF has_command THEN
         RAISE invalid_parameter_value USING MESSAGE = 'begin_batch(): a command cannot be part of a batch';
     END IF;
 
     -- the trigger's condition
     ignored := set_config('malote_admission.statement', 'begin_batch', true);
-    -- in the order of admit_events.sql, so that two batches do not deadlock
-    WITH event AS (
-        SELECT DISTINCT ON (1, 2, 3) a ->> 'consumer' AS consumer, (a ->> 'id')::uuid AS event_id, (a ->> 'day')::date AS day,
-               a ->> 'source' AS source, (a ->> 'request')::bigint AS request, n
+    -- In the order of admit_events.sql, so that two batches do not deadlock. RETURNING ends the trigger's condition, because the
+    -- first row suffices to guard the commit. The same statement restores it, before an immediate trigger requeues that row.
+    WITH new AS (
+        INSERT INTO malote.inbox AS i (consumer, event_id, day, source, request, at)
+        SELECT a ->> 'consumer', (a ->> 'id')::uuid, (a ->> 'day')::date, a ->> 'source', (a ->> 'request')::bigint, (SELECT malote.clock())
           FROM unnest(admissions) WITH ORDINALITY AS t (a, n) ORDER BY 1, 2, 3, n
-    ), inserted AS (
-        INSERT INTO malote.inbox (consumer, event_id, day, source, request, at)
-        SELECT consumer, event_id, day, source, request, (SELECT malote.clock()) FROM event
-        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING consumer, event_id, day
+        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING i, (SELECT set_config('malote_admission.statement', '', true))
     )
-    SELECT ARRAY(SELECT generate_series(1, cardinality(admissions))
-                 EXCEPT SELECT n FROM event JOIN inserted USING (consumer, event_id, day) ORDER BY 1)
-      INTO conflicts;
+    SELECT coalesce(array_agg(i), '{}'), set_config('malote_admission.statement', 'begin_batch', true) INTO inserted, ignored FROM new;
+    IF cardinality(inserted) < cardinality(admissions) THEN
+        conflicts := ARRAY(
+            SELECT generate_series(1, cardinality(admissions))
+            EXCEPT
+            SELECT min(n) FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
+              JOIN unnest(inserted) i ON (i.consumer, i.event_id, i.day) = (a ->> 'consumer', (a ->> 'id')::uuid, (a ->> 'day')::date)
+             GROUP BY i.consumer, i.event_id, i.day ORDER BY 1);
+    END IF;
     -- a duplicate, a retry, or an id that another source has used
     FOREACH number IN ARRAY conflicts LOOP
         IF NOT malote.admit(tokens ->> (number - 1)) THEN
@@ -60,11 +68,7 @@ BEGIN
     END LOOP;
 
     -- the timeout and the lanes: as in admit, in the order of pin_lanes.sql
-    IF current_setting('idle_in_transaction_session_timeout')::interval
-       NOT BETWEEN interval '1 millisecond' AND (admissions[1] ->> 'timeout_ms')::bigint * interval '1 millisecond'
-    THEN
-        ignored := set_config('idle_in_transaction_session_timeout', admissions[1] ->> 'timeout_ms', true);
-    END IF;
+    ignored := malote.limit_timeout('idle_in_transaction_session_timeout', admissions[1] ->> 'timeout_ms');
     FOR admission IN
         SELECT a FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
          WHERE EXISTS (SELECT FROM malote.lane) AND n <> ALL (conflicts)
@@ -77,24 +81,36 @@ BEGIN
         END IF;
     END LOOP;
 
+    -- From here, locks are taken in the events' order, which defeats the application's own. The batch must give way before
+    -- PostgreSQL looks for a deadlock, and chooses the other transaction.
+    IF cardinality(admissions) > 1 THEN
+        ignored := malote.limit_timeout('lock_timeout', '20');
+    END IF;
     -- see migration 35
-    PERFORM malote.end_flows(t.token)
-       FROM ROWS FROM (unnest(admissions), json_array_elements_text(tokens)) AS t (a, token) WHERE t.a ? 'flows';
+    IF has_flows THEN
+        PERFORM malote.end_flows(t.token)
+           FROM ROWS FROM (unnest(admissions), json_array_elements_text(tokens)) AS t (a, token) WHERE t.a ? 'flows';
+    END IF;
 
-    PERFORM set_config('malote_admission.batch_' || n % 16, string_agg(line, E'\n' ORDER BY n), true)
-       FROM unnest(fields) WITH ORDINALITY AS t (line, n) GROUP BY n % 16;
-    RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true) IS NOT NULL;
+    RETURN malote.store_batch(fields) IS NOT NULL;
 END
 $$;
 
 -- derived_id counts by cause, so the ids are those of single deliveries, in whichever order the positions are used.
+--
+-- The batch's admission remembers each type and topic that has passed publish_event and has no flows, with the topic to store.
+-- Further plain events of that type skip those checks.
 CREATE OR REPLACE FUNCTION malote.publish_for(
     "position" integer, type text, payload text, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
     due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
 ) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    batch constant text := nullif(current_setting('malote_admission.current', true), '');
-    size constant integer := (batch::jsonb -> 'batch')::integer;
+    batch jsonb := nullif(current_setting('malote_admission.current', true), '');
+    size constant integer := (batch -> 'batch')::integer;
+    route constant text := ARRAY[type, topic];
+    is_plain constant boolean := num_nonnulls(headers, due_at, id) = 0;
+    fields text;
+    admission jsonb;
     event_id uuid;
     ignored text;
 BEGIN
@@ -104,10 +120,30 @@ BEGIN
     ELSIF ($1 BETWEEN 1 AND size) IS NOT TRUE THEN
         RAISE invalid_parameter_value USING MESSAGE = format('publish_for(): the position must be between 1 and %s', size);
     END IF;
-    ignored := set_config('malote_admission.current',
-        split_part(current_setting('malote_admission.batch_' || $1 % 16), E'\n', ($1 + 15) / 16), true);
+    IF batch ? 'packed' THEN
+        batch := malote.store_batch(ARRAY(
+            SELECT malote.token_fields(unnest(string_to_array(current_setting('malote_admission.tokens'), ' ')))));
+    END IF;
+    fields := split_part(current_setting('malote_admission.batch_' || $1 % 16), E'\n', ($1 + 15) / 16);
+    -- the limits are those of publish_event
+    IF is_plain AND batch ? route AND malote.identifier_fault(key) IS NULL
+       AND octet_length(payload) < 900000 AND octet_length(type || key || fields) < 40000
+    THEN
+        admission := fields;
+        IF admission -> 'headers' ? 'correlationid' THEN
+            ignored := malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
+            event_id := malote.derived_id(admission, json_build_array(coalesce(topic, type), type, key)::text);
+            INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
+            VALUES (event_id, type, batch ->> route, key, (admission ->> 'headers')::json, convert_to(payload, 'UTF8'));
+            RETURN event_id;
+        END IF;
+    END IF;
+    ignored := set_config('malote_admission.current', fields, true);
     event_id := malote.publish_payload(type, payload, key, topic, headers, due_at, id);
-    ignored := set_config('malote_admission.current', batch, true);
+    IF is_plain AND NOT batch ? route AND getdatabaseencoding() = 'UTF8' AND NOT malote.may_have_flows(type) THEN
+        batch := batch || jsonb_build_object(route, coalesce(topic, nullif(malote.declared_topic(type, NULL), type)));
+    END IF;
+    ignored := set_config('malote_admission.current', batch::text, true);
     RETURN event_id;
 END
 $$;

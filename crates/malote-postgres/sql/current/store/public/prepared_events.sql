@@ -1,0 +1,121 @@
+-- Cheaper forms of the opening and closing calls, for a library that reads its tokens. They save parsing JSON, and running
+-- PL/pgSQL for each event. The caller could write all of these rows itself, so its arguments are trusted.
+
+-- begin_handler for the first attempt at an event that ends no flow. The further arguments are fields of the token.
+CREATE OR REPLACE FUNCTION malote.begin_event(
+    token text, consumer text, topic text, timeout_ms text, request bigint, id uuid, day date, source text, lane text
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    fields text;
+    ignored text;
+BEGIN
+    IF concat(current_setting('malote_admission.awaits', true), current_setting('malote_admission.current', true)) <> '' THEN
+        RETURN malote.begin_handler(token);
+    END IF;
+    ignored := set_config('malote_admission.awaits', 'finish_handler', true) || set_config('malote_admission.statement', 'begin_event', true);
+    INSERT INTO malote.inbox (consumer, request, event_id, day, source)
+    SELECT $2, $5, $6, $7, $8 FROM malote.token_key k
+     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1)
+    ON CONFLICT (consumer, event_id, day) DO NOTHING;
+    IF NOT FOUND THEN
+        ignored := malote.clear_admission();
+        RETURN malote.begin_handler(token);
+    END IF;
+    fields := set_config('malote_admission.current', convert_from(decode(body, 'base64'), 'UTF8'), true);
+    IF current_setting('idle_in_transaction_session_timeout') = '0' THEN
+        ignored := set_config('idle_in_transaction_session_timeout', timeout_ms, true);
+    ELSE
+        ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms);
+    END IF;
+    PERFORM FROM malote.lane l WHERE l.consumer = $2 AND l.topic = $3 AND l.key = $9 FOR KEY SHARE;
+    IF FOUND THEN
+        PERFORM malote.enter_lane(fields::jsonb);
+    END IF;
+    RETURN true;
+END
+$$;
+
+-- The same for begin_batch, whose comments apply. Any existing inbox row makes it false; the single deliveries then decide.
+CREATE OR REPLACE FUNCTION malote.begin_events(
+    tokens text[], consumer text, topic text, timeout_ms text, requests bigint[], ids uuid[], days date[], sources text[], lanes text[]
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    signing_key constant bytea := (SELECT k.secret FROM malote.token_key k);
+    inserted bigint;
+    lane_key text;
+    ignored text;
+BEGIN
+    PERFORM FROM unnest(tokens) token
+     WHERE encode(sha256(signing_key || sha256(signing_key || substr(convert_to(token, 'UTF8'), 66))), 'hex') IS DISTINCT FROM split_part(token, '.', 1);
+    IF FOUND OR (cardinality(tokens) > 1) IS NOT TRUE THEN
+        RETURN malote.begin_batch(to_json(tokens));
+    END IF;
+    ignored := malote.guard_commit('finish_handler') || set_config('malote_admission.statement', 'begin_batch', true);
+    WITH new AS (
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request, at)
+        SELECT $2, unnest(ids), unnest(days), unnest(sources), unnest(requests), (SELECT malote.clock()) ORDER BY 2, 3
+        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING (SELECT set_config('malote_admission.statement', '', true))
+    )
+    SELECT count(*), set_config('malote_admission.statement', 'begin_batch', true) INTO inserted, ignored FROM new;
+    IF inserted <> cardinality(tokens) THEN
+        RETURN malote.refuse_request();
+    END IF;
+    FOR lane_key IN
+        SELECT l.key FROM malote.lane l WHERE l.consumer = $2 AND l.topic = $3 AND l.key = ANY (lanes) ORDER BY l.key COLLATE "C" FOR KEY SHARE
+    LOOP
+        PERFORM malote.enter_lane(malote.token_fields(tokens[n])::jsonb) FROM unnest(array_positions(lanes, lane_key)) n;
+    END LOOP;
+    ignored := concat(malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms), malote.limit_timeout('lock_timeout', '20'));
+    -- publish_for unpacks them if it is called
+    ignored := set_config('malote_admission.tokens', array_to_string(tokens, ' '), true);
+    RETURN set_config('malote_admission.current', concat('{"batch": ', inserted, ', "packed": true}'), true) IS NOT NULL;
+END
+$$;
+
+-- finish_handler for a library that has held back its handlers' last events. It has checked their keys and payloads, and has
+-- taken their IDs and headers from the tokens. Only what depends on the database is decided here, once for each type.
+--
+-- The library cannot count events that the transaction has published already, so after one, these take the ordinary path.
+-- They do not notify the relay: the sidecar wakes it.
+CREATE OR REPLACE FUNCTION malote.finish_with_event(type text, topic text, id uuid, key text, headers json, payload bytea) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF current_setting('malote_admission.statement', true) IS DISTINCT FROM 'begin_event'
+       OR current_setting('malote_admission.ids', true) <> '' OR getdatabaseencoding() <> 'UTF8'
+    THEN
+        PERFORM malote.publish_event(type, payload, key, topic, NULL, NULL, NULL);
+        RETURN malote.finish_handler();
+    END IF;
+    topic := nullif(malote.declared_topic(type, topic), CASE WHEN topic IS NULL THEN type END);
+    INSERT INTO malote.outbox (type, topic, id, key, headers, payload) VALUES ($1, $2, $3, $4, $5, $6);
+    RETURN malote.track_flows(type) IS NOT NULL AND malote.clear_admission();
+END
+$$;
+
+-- `types` and `topics` have an element for each type, and the other arrays one for each event. A position is 0 outside a batch.
+CREATE OR REPLACE FUNCTION malote.finish_with_events(
+    types text[], topics text[], type_numbers integer[], positions integer[], ids uuid[], keys text[], headers text[], payloads bytea[]
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    is_plain boolean := (current_setting('malote_admission.ids', true) <> '') IS NOT TRUE AND getdatabaseencoding() = 'UTF8';
+    stored_topics text[];
+BEGIN
+    FOR n IN 1 .. cardinality(types) LOOP
+        stored_topics[n] := nullif(malote.declared_topic(types[n], topics[n]), CASE WHEN topics[n] IS NULL THEN types[n] END);
+        is_plain := is_plain AND NOT malote.may_have_flows(types[n]);
+    END LOOP;
+    IF is_plain THEN
+        INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
+        SELECT unnest(ids), types[unnest(type_numbers)], stored_topics[unnest(type_numbers)], unnest(keys), unnest(headers)::json,
+               unnest(payloads);
+    ELSE
+        PERFORM CASE e.place WHEN 0 THEN malote.publish_event(types[e.n], e.payload, e.key, topics[e.n], NULL, NULL, NULL)
+                ELSE malote.publish_for(e.place, types[e.n], convert_from(e.payload, 'UTF8'), e.key, topics[e.n]) END
+           FROM unnest(type_numbers, positions, keys, payloads) AS e (n, place, key, payload);
+    END IF;
+    RETURN malote.finish_handler();
+END
+$$;
