@@ -238,7 +238,7 @@ func TestPgxAddsTwoRoundTripsToAHandler(t *testing.T) {
 	malote.On(s, func(ctx context.Context, tx pgx.Tx, e placed) error {
 		return pgx.BeginFunc(ctx, tx, func(savepoint pgx.Tx) error { return s.Publish(ctx, savepoint, billed(e)) })
 	}, malote.Emits(billed{}))
-	for range 2 { // the first delivery prepares the statements
+	for range 3 { // the first deliveries inspect the schema and prepare the statements
 		var token string
 		must(0, pool.QueryRow(t.Context(), "SELECT malote.test_token('billing', gen_random_uuid(), 'placed.v1', 'o', false)").Scan(&token))
 		w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/", strings.NewReader(`{"type":"placed.v1","data":{"Order":"o"}}`))

@@ -3,10 +3,13 @@ package malote
 import (
 	"context"
 	"encoding/json"
+	"strings"
 	"time"
 
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
+
+	"malote.invalid/malote/internal/pipeline"
 )
 
 // Metadata holds the CloudEvents attributes of a delivered message.
@@ -69,11 +72,15 @@ func (d delivery) begin() Query {
 	if !d.isBatch {
 		return Query{"SELECT malote.begin_handler($1::text)::text", []any{d.events[0].Token}}
 	}
+	return Query{"SELECT malote.begin_batch($1::text::json)::text", []any{jsonText(d.tokens())}}
+}
+
+func (d delivery) tokens() []string {
 	tokens := make([]string, len(d.events))
 	for i := range d.events {
 		tokens[i] = d.events[i].Token
 	}
-	return Query{"SELECT malote.begin_batch($1::text::json)::text", []any{jsonText(tokens)}}
+	return tokens
 }
 
 func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
@@ -92,7 +99,15 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 			return err
 		}
 	}
-	return s.db.Transact(ctx, d.begin(), func(tx Tx, admitted string) error {
+	if len(d.events) > 1 {
+		ctx = pipeline.ForBatch(ctx)
+	}
+	begin, admissions := s.opening(d)
+	err = s.db.Transact(ctx, begin, func(tx Tx, result string) error {
+		admitted, canPrepare := strings.CutSuffix(result, hasPrepared)
+		if canPrepare {
+			s.canPrepare.Store(true)
+		}
 		if admitted != "true" {
 			return errNotAdmitted
 		}
@@ -101,12 +116,34 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 			if d.isBatch {
 				current.position = i + 1
 			}
+			if admissions != nil {
+				current.admission = &admissions[i]
+			}
 			if err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) }); err != nil {
 				return err
 			}
 		}
 		return nil
 	}, "SELECT malote.finish_handler()")
+	// the schema, the grants or the declarations may have changed
+	if state := pipeline.SQLState(err); state != "" && state != pipeline.LockTimeout {
+		s.canPrepare.Store(false)
+		s.accepted.Clear()
+	}
+	return err
+}
+
+// opening returns the opening call, and the events' admissions if it is a prepared one.
+func (s *Service[Tx]) opening(d delivery) (Query, []admission) {
+	if s.canPrepare.Load() {
+		if admissions := readAdmissions(d.events); admissions != nil {
+			return d.beginPrepared(admissions), admissions
+		}
+	} else if _, ok := s.db.(pipeliner[Tx]); ok {
+		begin := d.begin()
+		return Query{begin.SQL + probePrepared, begin.Args}, nil
+	}
+	return d.begin(), nil
 }
 
 // continueTrace makes the sender's span current, unless a middleware has started a span in that trace.

@@ -51,6 +51,11 @@ func (s *Service[Tx]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	err := s.deliver(r.Context(), d)
+	if len(d.events) > 1 && gaveWay(err) {
+		w.Header().Set("Malote-Error", "BatchLockTimeout")
+		w.WriteHeader(http.StatusConflict)
+		return
+	}
 	status := statusOf(err, d.isBatch, w.Header())
 	if status == http.StatusInternalServerError {
 		s.logger().ErrorContext(r.Context(), "malote: handler failed",

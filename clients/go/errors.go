@@ -9,6 +9,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"time"
+
+	"malote.invalid/malote/internal/pipeline"
 )
 
 // RejectError is the error of [Reject].
@@ -32,11 +34,17 @@ func Defer(delay time.Duration) error { return &DeferError{delay} }
 var ErrNotFound = fail("NotFound", "not found")
 
 func markNotFound(err error) error {
-	var failed interface{ SQLState() string }
-	if errors.As(err, &failed) && failed.SQLState() == "P0002" {
+	if pipeline.SQLState(err) == "P0002" {
 		return fmt.Errorf("%w: %w", ErrNotFound, err)
 	}
 	return err
+}
+
+// gaveWay reports whether a batch may have ended by its lock timeout. A handler that drops the error leaves only an
+// aborted transaction; any other cause of that shows in the single deliveries.
+func gaveWay(err error) bool {
+	state := pipeline.SQLState(err)
+	return state == pipeline.LockTimeout || state == "25P02"
 }
 
 // A failure is an error of this package, with its name for the sidecar.

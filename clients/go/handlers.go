@@ -1,6 +1,7 @@
 package malote
 
 import (
+	"cmp"
 	"context"
 
 	"malote.invalid/malote/internal/payload"
@@ -20,7 +21,8 @@ type Replies struct{ Done, Refused Message }
 // On registers the handler of an event. Its transaction commits if it returns nil, and rolls back after an error or
 // a panic. The handler must not end the transaction itself.
 func On[Tx any, E Message](s *Service[Tx], handle func(ctx context.Context, tx Tx, event E) error, options ...HandlerOption) {
-	register(s, noCall[E], handle, options)
+	h := register(s, noCall[E], handle, options)
+	h.Batch = cmp.Or(h.Batch, s.batch)
 }
 
 // Effect registers an external call for an event. The call runs outside any transaction and may be repeated, always

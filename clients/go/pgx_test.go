@@ -45,7 +45,7 @@ func TestPgxBatches(t *testing.T) {
 			tx.Exec(ctx, "INSERT INTO work VALUES (1)")
 		}
 	}
-	many := strings.Repeat("m", 300)
+	many := strings.Repeat("m", 1100)
 	for name, test := range map[string]struct {
 		between work
 		keys    string

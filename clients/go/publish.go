@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"malote.invalid/malote/internal/payload"
+	"malote.invalid/malote/internal/pipeline"
 )
 
 type publication struct {
@@ -83,17 +84,27 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 	}
 	args = append(args, headers, dueAt, p.id)
 	const parameters = "$1::text, $2::text, $3::text, topic => $4::text, headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text"
+	function := "malote.publish(" + parameters + ")"
 	if current.position > 0 {
-		const function = "malote.publish_for($8::int, " + parameters + ")"
-		args = append(args, current.position)
-		// A late failure is harmless here: the batch fails, and its events are delivered singly.
-		db, canEnqueue := s.db.(pipeliner[Tx])
-		if canEnqueue && dueAt == nil && current.tx == any(tx) && db.Enqueue(tx, asciiQuery("SELECT "+function, args)) {
+		function, args = "malote.publish_for($8::int, "+parameters+")", append(args, current.position)
+	}
+	// A single event's handler must see a refusal, so only what will pass is postponed. In a batch, a late failure is
+	// harmless: the events are then delivered singly.
+	_, isAccepted := s.accepted.Load(args[0])
+	if isAccepted && current.isDelivery && dueAt == nil && current.tx == any(tx) && ctx.Err() == nil {
+		var prepared *pipeline.Event
+		if headers == nil && p.id == nil {
+			prepared = current.prepare(args)
+		}
+		if (prepared != nil || current.position > 0) && s.postpone(tx, prepared, function, args) {
 			return "", nil
 		}
-		return s.call(ctx, tx, function, args...)
 	}
-	return s.call(ctx, tx, "malote.publish("+parameters+")", args...)
+	id, err := s.call(ctx, tx, function, args...)
+	if err == nil && !isAccepted {
+		s.accepted.Store(args[0], true)
+	}
+	return id, err
 }
 
 func (s *Service[Tx]) reply(ctx context.Context, tx Tx, command *subscription, reply Message) error {
@@ -101,8 +112,9 @@ func (s *Service[Tx]) reply(ctx context.Context, tx Tx, command *subscription, r
 		return fail("InvalidReply", "the handler of %s returned %T, which is not among its Replies", command.Type, reply)
 	}
 	args, err := s.encode(reply)
-	if err == nil {
-		_, err = s.call(ctx, tx, "malote.reply($1::text, $2::text, $3::text, $4::text)", args...)
+	const function = "malote.reply($1::text, $2::text, $3::text, $4::text)"
+	if err == nil && !s.postpone(tx, nil, function, args) {
+		_, err = s.call(ctx, tx, function, args...)
 	}
 	return err
 }

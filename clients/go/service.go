@@ -12,6 +12,9 @@ import (
 	"reflect"
 	"strings"
 	"sync"
+	"sync/atomic"
+
+	"malote.invalid/malote/internal/pipeline"
 )
 
 // A Message is an event, a command or a reply: a struct whose JSON is the payload, with value receivers.
@@ -40,9 +43,9 @@ type Database[Tx any] interface {
 	Same(a, b Tx) bool
 }
 
-// A pipeliner is a [Database] that can postpone a statement whose result is unused.
+// A pipeliner is a [Database] that can postpone a statement whose result is unused. Its arguments may also be slices.
 type pipeliner[Tx any] interface {
-	Enqueue(tx Tx, query Query) bool
+	Enqueue(tx Tx, call pipeline.Call) bool
 }
 
 // A Service is the [net/http.Handler] to which the sidecar delivers. It is safe for concurrent use.
@@ -57,11 +60,16 @@ type Service[Tx any] struct {
 	isDeclared   bool
 	checkedReply optionalFunction
 	inspected    map[reflect.Type]bool
+	// Whether the database has the functions of prepared.go.
+	canPrepare atomic.Bool
+	// The types that malote.publish has accepted since the last SQL error.
+	accepted sync.Map
 }
 
 type settings struct {
 	verifier   verifier
 	skipVerify bool
+	batch      int
 	logger     func() *slog.Logger
 }
 
@@ -76,6 +84,12 @@ func Secrets(secrets ...string) Option {
 // InsecureSkipVerify accepts unsigned requests. Use it only where nothing but the sidecar can reach the endpoint.
 func InsecureSkipVerify() Option {
 	return func(s *settings) { s.skipVerify = true }
+}
+
+// DefaultBatch applies [Batch] to each handler of [On] that does not have that option. Batch(1) exempts a handler.
+func DefaultBatch(size int) Option {
+	require(size > 0, "the batch size must be positive")
+	return func(s *settings) { s.batch = size }
 }
 
 // Logger replaces [slog.Default] as the log of failures.

@@ -16,7 +16,8 @@ import (
 type scope struct {
 	tx         any
 	isDelivery bool
-	position   int // in a batch, from 1
+	position   int        // in a batch, from 1
+	admission  *admission // nil unless events can be prepared
 	isOver     atomic.Bool
 }
 
@@ -62,11 +63,15 @@ func (s *Service[Tx]) call(ctx context.Context, tx Tx, function string, args ...
 	return result, err
 }
 
+func isASCII(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r == 0 || r > unicode.MaxASCII })
+}
+
 // asciiQuery sends other text as Base64. pgx sets no client_encoding, so the server would read UTF-8 in its own encoding.
 func asciiQuery(sql string, args []any) Query {
 	args = slices.Clone(args)
 	for i, arg := range args {
-		if text, _ := arg.(string); strings.ContainsFunc(text, func(r rune) bool { return r == 0 || r > unicode.MaxASCII }) {
+		if text, _ := arg.(string); !isASCII(text) {
 			parameter := fmt.Sprintf("$%d::text", i+1)
 			sql = strings.ReplaceAll(sql, parameter, "convert_from(decode("+parameter+", 'base64'), 'UTF8')")
 			args[i] = base64.StdEncoding.EncodeToString([]byte(text))

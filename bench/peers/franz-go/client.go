@@ -27,17 +27,13 @@ func service(db *pgxpool.Pool, name, topic, batch string) *malote.Service[pgx.Tx
 	pingTopic = topic
 	size, err := strconv.Atoi(batch)
 	check(err)
-	options := []malote.HandlerOption{malote.Emits(pong{})}
-	if size > 1 {
-		options = append(options, malote.Batch(size))
-	}
-	s := malote.New(name, malotepgx.Database(db))
+	s := malote.New(name, malotepgx.Database(db), malote.DefaultBatch(size))
 	s.Emits(pong{}, malote.Terminal())
 	malote.On(s, func(ctx context.Context, tx pgx.Tx, event ping) error {
 		if err := writeEffect(ctx, tx, event); err != nil {
 			return err
 		}
 		return s.Publish(ctx, tx, pong(event))
-	}, options...)
+	}, malote.Emits(pong{}))
 	return s
 }

@@ -10,28 +10,29 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"malote.invalid/malote"
+	"malote.invalid/malote/internal/pipeline"
 )
 
-const maxQueued = 256
+const maxQueued = 1024
 
 var errBusy = errors.New("malote: the transaction is in use; close its rows and batches, and wait for goroutines that use it")
 
 // A lease lends a connection to one statement at a time, until its transaction ends.
 type lease struct {
-	ctx  context.Context
-	conn *pgxpool.Conn
-	root pgx.Tx
+	ctx     context.Context
+	conn    *pgxpool.Conn
+	root    pgx.Tx
+	isBatch bool
 
 	mutex   sync.Mutex
 	isEnded bool
 	// A statement is running, or its results are open. Nothing else may touch the connection.
 	isBusy bool
-	// The publications of a batch, which share one round trip.
-	queued pgx.Batch
+	// Publications that wait for the commit. Only in a batch may other statements overtake them.
+	queued []pipeline.Call
 	// Set once the handler may use savepoints, which would not undo queued statements.
 	isDirect bool
-	// The failure of a queued statement. It fails the transaction, whatever the handler returns.
+	// The failure of a queued statement, or a batch's lock timeout. It fails the transaction, whatever the handler returns.
 	err error
 }
 
@@ -55,13 +56,17 @@ func orderOf(sql string) order {
 	return overtakesQueue
 }
 
-func (l *lease) enqueue(query malote.Query) bool {
+func (l *lease) enqueue(call pipeline.Call) bool {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	if l.isEnded || l.isDirect || l.queued.Len() >= maxQueued {
+	if l.isEnded || l.isDirect || len(l.queued) >= maxQueued {
 		return false
 	}
-	l.queued.Queue(query.SQL, query.Args...)
+	// the direct call reports these
+	if !l.isBatch && (l.isBusy || l.root.Conn().PgConn().TxStatus() != 'T') {
+		return false
+	}
+	l.queued = append(l.queued, call)
 	return true
 }
 
@@ -82,19 +87,30 @@ func (l *lease) release() {
 	l.isBusy = false
 }
 
+// note keeps a handler from recovering from a lock timeout, which its event alone would not have had.
+func (l *lease) note(err error) error {
+	if err != nil && l.isBatch && pipeline.SQLState(err) == pipeline.LockTimeout {
+		l.mutex.Lock()
+		defer l.mutex.Unlock()
+		l.err = cmp.Or(l.err, err)
+	}
+	return err
+}
+
 func use[T any](l *lease, o order, statement func() (T, error)) (result T, err error) {
 	if err := l.acquire(o); err != nil {
 		return result, err
 	}
 	defer l.release()
-	return statement()
+	result, err = statement()
+	return result, l.note(err)
 }
 
 // expose precedes statements that bypass the lease. It returns false if the transaction has ended.
 func (l *lease) expose() bool {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	if err := l.prepare(endsQueue); l.queued.Len() > 0 {
+	if err := l.prepare(endsQueue); len(l.queued) > 0 {
 		l.err = cmp.Or(l.err, err)
 	}
 	return !l.isEnded
@@ -113,25 +129,50 @@ func (l *lease) prepare(o order) error {
 		l.isEnded = true
 		l.root.Rollback(l.ctx)
 		return pgx.ErrTxClosed
-	case o != overtakesQueue && l.queued.Len() > 0 && l.err == nil:
-		l.err = l.root.SendBatch(l.ctx, &l.queued).Close()
-		l.queued = pgx.Batch{}
+	case (o != overtakesQueue || !l.isBatch) && len(l.queued) > 0 && l.err == nil:
+		l.err = l.root.SendBatch(l.ctx, batchOf(l.queued)).Close()
+		l.queued = nil
 	}
 	return l.err
 }
 
+func batchOf(calls []pipeline.Call) *pgx.Batch {
+	batch := new(pgx.Batch)
+	for _, call := range calls {
+		sql, args := call.Statement()
+		batch.Queue(sql, args...)
+	}
+	return batch
+}
+
 // commit does nothing after a failure of the work.
-func (l *lease) commit(failure error) error {
+func (l *lease) commit(last string, failure error) error {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	if failure != nil {
 		return cmp.Or(l.err, failure)
 	}
+	calls := l.queued
+	l.queued = nil
 	if err := l.prepare(followsQueue); err != nil {
 		return err
 	}
-	l.isEnded = true
-	return l.root.Commit(l.ctx)
+	if len(calls) == 0 {
+		l.isEnded = true
+		return l.root.Commit(l.ctx)
+	}
+	// pgx does not learn of this COMMIT. That is safe: a handler that has bypassed the lease has no queue.
+	batch := new(pgx.Batch)
+	if sql, args := pipeline.Closing(calls); sql != "" {
+		batch.Queue(sql, args...)
+	} else {
+		batch = batchOf(calls)
+		batch.Queue(last)
+	}
+	batch.Queue("COMMIT")
+	err := l.root.SendBatch(l.ctx, batch).Close()
+	l.isEnded = err == nil
+	return err
 }
 
 func (l *lease) rollback(ctx context.Context) error {

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"malote.invalid/malote"
+	"malote.invalid/malote/internal/pipeline"
 	"malote.invalid/malote/internal/share"
 )
 
@@ -42,12 +43,12 @@ func (d database) transact(ctx context.Context, first malote.Query, work func(pg
 	}
 	defer conn.Release()
 	results := conn.SendBatch(ctx, &batch)
-	l := &lease{ctx: ctx, conn: conn, root: results.Tx()}
+	l := &lease{ctx: ctx, conn: conn, root: results.Tx(), isBatch: pipeline.IsBatch(ctx)}
 	defer l.rollback(ctx)
 	if err := results.Close(); err != nil {
 		return err
 	}
-	return l.commit(work(&borrowed{l.root, l}, result.String))
+	return l.commit(last, work(&borrowed{l.root, l}, result.String))
 }
 
 func (database) Query(ctx context.Context, tx pgx.Tx, query malote.Query) (string, error) {
@@ -61,7 +62,7 @@ func (database) Query(ctx context.Context, tx pgx.Tx, query malote.Query) (strin
 func (database) Same(a, b pgx.Tx) bool { return a == b || a.Conn() == b.Conn() }
 
 // Enqueue postpones a statement until the commit at the latest, or returns false.
-func (database) Enqueue(tx pgx.Tx, query malote.Query) bool {
+func (database) Enqueue(tx pgx.Tx, call pipeline.Call) bool {
 	own, ok := tx.(*borrowed)
-	return ok && own.enqueue(query)
+	return ok && own.enqueue(call)
 }

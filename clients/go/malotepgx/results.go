@@ -40,11 +40,12 @@ func (r *openRows) closeIfFailed() {
 type openRow struct {
 	pgx.Row
 	release func()
+	note    func(error) error
 }
 
 func (r *openRow) Scan(into ...any) error {
 	defer r.release()
-	return r.Row.Scan(into...)
+	return r.note(r.Row.Scan(into...))
 }
 
 type openBatch struct {

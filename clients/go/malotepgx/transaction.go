@@ -73,7 +73,10 @@ func (tx *borrowed) Query(ctx context.Context, sql string, args ...any) (pgx.Row
 		return pgx.FailedBatchResults(new(pgx.Batch), err).Query()
 	}
 	rows, err := tx.Tx.Query(ctx, sql, args...)
-	open := &openRows{rows, sync.OnceFunc(tx.release)}
+	open := &openRows{rows, sync.OnceFunc(func() {
+		tx.note(rows.Err())
+		tx.release()
+	})}
 	open.closeIfFailed()
 	return open, err
 }
@@ -82,7 +85,7 @@ func (tx *borrowed) QueryRow(ctx context.Context, sql string, args ...any) pgx.R
 	if err := tx.acquire(orderOf(sql)); err != nil {
 		return pgx.FailedBatchResults(new(pgx.Batch), err).QueryRow()
 	}
-	return &openRow{tx.Tx.QueryRow(ctx, sql, args...), sync.OnceFunc(tx.release)}
+	return &openRow{tx.Tx.QueryRow(ctx, sql, args...), sync.OnceFunc(tx.release), tx.note}
 }
 
 func (tx *borrowed) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchResults {
@@ -92,6 +95,6 @@ func (tx *borrowed) SendBatch(ctx context.Context, batch *pgx.Batch) pgx.BatchRe
 	results := tx.Tx.SendBatch(ctx, batch)
 	return &openBatch{results, sync.OnceValue(func() error {
 		defer tx.release()
-		return results.Close()
+		return tx.note(results.Close())
 	})}
 }

@@ -8,6 +8,8 @@ import (
 	"io"
 	"regexp"
 	"strings"
+
+	"malote.invalid/malote/internal/pipeline"
 )
 
 // Guard wraps a connector for [database/sql.OpenDB]. It refuses COMMIT and ROLLBACK statements in the transactions of
@@ -53,8 +55,9 @@ type guardedConn struct {
 
 type guardedTx struct {
 	driver.Tx
-	conn *guardedConn
-	err  error
+	conn    *guardedConn
+	err     error
+	isBatch bool
 }
 
 func (tx *guardedTx) Commit() error {
@@ -75,7 +78,7 @@ func (c *guardedConn) BeginTx(ctx context.Context, options driver.TxOptions) (dr
 	if err != nil || ctx.Value(guardKey{}) == nil {
 		return tx, err
 	}
-	c.tx = &guardedTx{Tx: tx, conn: c}
+	c.tx = &guardedTx{Tx: tx, conn: c, isBatch: pipeline.IsBatch(ctx)}
 	return c.tx, nil
 }
 
@@ -106,18 +109,28 @@ func (c *guardedConn) check(sql string) error {
 	return c.tx.err
 }
 
+// note keeps a handler from recovering from a lock timeout, which its event alone would not have had.
+func (c *guardedConn) note(err error) error {
+	if c.tx != nil && c.tx.isBatch && pipeline.SQLState(err) == pipeline.LockTimeout {
+		c.tx.err = err
+	}
+	return err
+}
+
 func (c *guardedConn) ExecContext(ctx context.Context, sql string, args []driver.NamedValue) (driver.Result, error) {
 	if err := c.check(sql); err != nil {
 		return nil, err
 	}
-	return c.contextConn.ExecContext(ctx, sql, args)
+	result, err := c.contextConn.ExecContext(ctx, sql, args)
+	return result, c.note(err)
 }
 
 func (c *guardedConn) QueryContext(ctx context.Context, sql string, args []driver.NamedValue) (driver.Rows, error) {
 	if err := c.check(sql); err != nil {
 		return nil, err
 	}
-	return c.contextConn.QueryContext(ctx, sql, args)
+	rows, err := c.contextConn.QueryContext(ctx, sql, args)
+	return rows, c.note(err)
 }
 
 func (c *guardedConn) PrepareContext(ctx context.Context, sql string) (driver.Stmt, error) {

@@ -157,3 +157,11 @@ def test_the_core_needs_no_optional_package() -> None:
     absent = ["opentelemetry", "psycopg", "sqlalchemy", "django", "flask", "starlette"]
     program = f"import sys; sys.modules |= dict.fromkeys({absent}); import malote.asgi, malote.wsgi, malote.testing"
     subprocess.run([sys.executable, "-c", program], check=True)
+
+
+def test_the_services_batch_size_applies_only_to_event_handlers_without_their_own() -> None:
+    plain, own, effect = (Service("s", Database(ConnectionPool(open=False)), batch=100) for _ in range(3))
+    plain.on(Placed)(store)
+    own.on(Placed, batch=1)(store)
+    effect.effect(Placed, lambda event, key: key)(lambda event, key, tx: None)
+    assert [one.declaration()["consumes"][0].get("batch") for one in (plain, own, effect)] == [100, 1, None]

@@ -1,5 +1,6 @@
 import { brand } from "./copies.js";
 import type { CommandOptions, Subscription } from "./declaration.js";
+import { isLockTimeout } from "./driver-errors.js";
 import { Defer, InvalidMessage, NoHandler, Reject, UsageError } from "./errors.js";
 import { decode, encode, type Message } from "./message.js";
 import { replyKeys } from "./reply-keys.js";
@@ -42,6 +43,9 @@ brand({ Pending });
 
 class NotAdmitted extends Error {}
 
+/** A batch has waited too long for a lock. The sidecar sends its events singly. */
+export class BatchLockTimeout extends Error {}
+
 export function routeOf<Tx extends object>(service: Service<Tx>, type: string): Route<Tx> {
   const route = service.registry.routes.get(type);
   if (!route) throw new NoHandler(`${service.name} has no handler for ${type}`);
@@ -58,6 +62,10 @@ export async function dispatch<Tx extends object>(
   const steps: Awaited<ReturnType<typeof prepare<Tx>>>[] = [];
   for (const attempt of attempts) steps.push(await prepare(routeOf(service, attempt.event.type), attempt, isBatch));
   const tokens = attempts.map(({ token }) => token);
+  // A handler must not recover from a timeout that its event alone would not have had.
+  const giveWayAfter = (errors: unknown[]) => {
+    if (attempts.length > 1 && errors.some(isLockTimeout)) throw new BatchLockTimeout();
+  };
   try {
     await transactions.run(async (scope) => {
       const { tx, guard } = scope;
@@ -67,11 +75,12 @@ export async function dispatch<Tx extends object>(
       if (admitted !== "true") throw new NotAdmitted();
       for (const [index, { route, event, input }] of steps.entries()) {
         if (isBatch) scope.position = index + 1;
-        const handle = () => guard.supervise(() => route.handle(input, tx, event));
+        const handle = () =>
+          guard.supervise(() => route.handle(input, tx, event)).finally(() => giveWayAfter(guard.errors));
         const result = unlessRefusal(await inSpan(`process ${event.type}`, event.trace, handle));
         if (route.replies && result instanceof Pending) {
           await replyLater(service, tx, result, await replyKeys(route.type, event.data, route.replies));
-        } else if (route.replies) await reply(service, tx, route.replies, result);
+        } else if (route.replies) return replyAndFinish(service, tx, route.replies, result);
         else if (result instanceof Pending) throw new UsageError("only a command's handler can return Pending");
         else if (isMessage(result) && service.registry.emitted.has(result.type)) {
           throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
@@ -82,6 +91,7 @@ export async function dispatch<Tx extends object>(
     return true;
   } catch (error) {
     if (error instanceof NotAdmitted) return false;
+    giveWayAfter([error]);
     throw error;
   }
 }
@@ -97,11 +107,18 @@ async function prepare<Tx>(route: Route<Tx>, attempt: Attempt, isBatch: boolean)
   return { route, event, input: route.call ? await inSpan(`call ${event.type}`, event.trace, call) : data };
 }
 
-async function reply<Tx extends object>(service: Service<Tx>, tx: Tx, replies: CommandOptions, result: unknown) {
+async function replyAndFinish<Tx extends object>(
+  service: Service<Tx>,
+  tx: Tx,
+  replies: CommandOptions,
+  result: unknown,
+) {
   const type = isMessage(result) && [replies.done, replies.refused].find((one) => one?.type === result.type);
   if (!type) throw new UsageError('a command handler must return a message of the type "done" or "refused"');
   const { payload } = await encode(type, result.data);
-  const sql = "malote.reply($1::text, $2::text, NULL::text, $3::text)";
+  // CASE fixes the order of the calls.
+  const sql =
+    "CASE WHEN malote.reply($1::text, $2::text, NULL::text, $3::text) IS NOT NULL THEN malote.finish_handler() END";
   await service.transactions.select(tx, sql, type.type, payload, type.topic);
 }
 

@@ -25,6 +25,11 @@ function serverError(error: unknown): DriverError | undefined {
   return [...layers].findLast((layer) => layer?.originalCode ?? layer?.code);
 }
 
+export function isLockTimeout(error: unknown): boolean {
+  const server = serverError(error);
+  return (server?.originalCode ?? server?.code) === "55P03";
+}
+
 /** Rethrows the error of one of the library's statements without its parameters, since the application may log it. */
 export function rethrowOwn(error: unknown): never {
   const server = serverError(error);

@@ -1,7 +1,7 @@
 // The endpoint that the sidecar calls.
 
 import { createHash } from "node:crypto";
-import { type Attempt, dispatch } from "./dispatch.js";
+import { type Attempt, BatchLockTimeout, dispatch } from "./dispatch.js";
 import { className, Defer, Reject } from "./errors.js";
 import { type HttpRequest, type HttpResponse, respond } from "./http.js";
 import { parse } from "./json.js";
@@ -40,6 +40,7 @@ async function answer<Tx extends object>(service: Service<Tx>, request: HttpRequ
   try {
     return respond((await dispatch(service, attempts, isBatch)) || !isBatch ? 204 : 409);
   } catch (error) {
+    if (error instanceof BatchLockTimeout) return respond(409, { "malote-error": "BatchLockTimeout" });
     if (error instanceof Reject) return respond(422, { "malote-reject": headerValue(error.message) || "rejected" });
     if (error instanceof Defer)
       return respond(409, { "retry-after": String(Math.min(Math.max(Math.ceil(error.seconds), 1), 3600)) });

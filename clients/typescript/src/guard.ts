@@ -72,6 +72,11 @@ export class Guard {
     return this.#started > finished;
   }
 
+  /** The errors of all queries, including those that the application has caught. */
+  get errors(): unknown[] {
+    return [...this.#failed.values()];
+  }
+
   assertIdle(): void {
     if (this.#running.size > 0) throw new MissingAwait();
     if (this.unexecuted.size > 0) throw new MissingAwait("a query was built but never ran");

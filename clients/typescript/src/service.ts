@@ -22,6 +22,8 @@ export interface ServiceOptions {
   verifySignatures?: boolean;
   /** Receives failures and refused requests. Defaults to `console.error`. */
   log?: Log;
+  /** The default `batch` of event handlers. `batch: 1` exempts a handler. */
+  batch?: number;
 }
 
 export interface PublishOptions {
@@ -84,7 +86,7 @@ export class Service<Tx extends object> {
   on<Data>(type: Incoming<Data>, options: HandlerOptions, handler: Handler<Data, Tx>): this;
   on<Data>(type: Incoming<Data>, ...rest: [Handler<Data, Tx>] | [HandlerOptions, Handler<Data, Tx>]): this {
     const [options, handle] = rest.length === 1 ? [{}, rest[0]] : rest;
-    return this.#subscribe({ type, options, handle });
+    return this.#subscribe({ type, options: { ...options, batch: options.batch ?? this.#options.batch }, handle });
   }
 
   /** Adds the handler of a saga's command. It returns the reply, or `Pending`. */

@@ -199,3 +199,13 @@ test("keyedBy is declared only where it is given", () => {
   const keys = service.declaration().emits?.map((entry) => entry.keyed_by);
   assert.deepEqual(keys, ["order", undefined]);
 });
+
+test("the service's batch size applies only to event handlers without their own", () => {
+  const type = (name: string) => message(name, z.object({ id: z.string() }), { key: "id" });
+  const service = new Service("shop", pgDatabase(new Pool()), { batch: 100 })
+    .on(type("a.v1"), () => {})
+    .on(type("b.v1"), { batch: 1 }, () => {})
+    .effect(type("c.v1"), { call: () => {}, record: () => {} });
+  const sizes = service.declaration().consumes?.map((entry) => entry.batch);
+  assert.deepEqual(sizes, [100, 1, undefined]);
+});

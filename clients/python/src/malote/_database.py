@@ -160,7 +160,7 @@ def as_text(value: Any) -> Any:
     return str(value, "utf-8") if isinstance(value, bytes | memoryview) else value
 
 
-async def finish(database: AsyncAdapter[Tx], tx: Tx, sql: str, *args: str) -> None:
+async def finish(database: AsyncAdapter[Tx], tx: Tx, sql: str, *args: str | None) -> None:
     """Runs the statement that permits the commit."""
     try:
         await database.query(tx, sql, *args)

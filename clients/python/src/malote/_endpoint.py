@@ -10,6 +10,7 @@ from . import _signature
 from ._errors import Defer, Reject
 from ._handler import Delivery, Incoming
 from ._http import MAX_BODY_BYTES, Request, Response
+from ._locks import BatchLockTimeout
 from ._message import parse_float
 from ._redaction import redact
 from ._service import BaseService
@@ -56,6 +57,8 @@ async def _deliver(service: BaseService[Any], events: list[Incoming]) -> Respons
     first = events[0]
     try:
         is_admitted = await service._handler(first.delivery.type).handle(service._database, events)
+    except BatchLockTimeout:
+        return Response(409, [("Malote-Error", "BatchLockTimeout")])
     except Reject as reject:
         return Response(422, [("Malote-Reject", _header_value(str(reject)) or "no reason given")])
     except Defer as defer:

@@ -4,6 +4,7 @@ import inspect
 import json
 import time
 from collections.abc import Callable, Coroutine, Mapping, Sequence
+from contextlib import nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any
@@ -11,9 +12,14 @@ from typing import Any
 from . import _tracing
 from ._database import AsyncAdapter, Blocking, T, Tx, finish, transact
 from ._errors import UsageError
+from ._locks import give_way_if_timed_out, giving_way
 from ._message import Message, decode, encode, routing
 from ._pending import Deferral, reply_keys
 from ._slots import capacity_of, take_slot
+
+# CASE fixes the order of the calls
+_REPLY_AND_FINISH = """SELECT CASE WHEN malote.reply(%s::text, %s::text, NULL::text, %s::text) IS NOT NULL
+    THEN malote.finish_handler()::text END"""
 
 
 @dataclass(frozen=True)
@@ -103,7 +109,12 @@ class Handler:
             for event, message in zip(events, messages, strict=True):
                 event.connection = await database.connection(tx)
                 reply = await _invoke(database, event, self.function, message, *results, tx)
-                await self._reply(database, tx, message, reply)
+                give_way_if_timed_out()
+                if type(reply) in self.replies:
+                    route = routing(type(reply))
+                    await finish(database, tx, _REPLY_AND_FINISH, route.type, encode(reply), route.topic)
+                    return True
+                await self._end_without_reply(database, tx, message, reply)
             await finish(database, tx, "SELECT malote.finish_handler()::text")
             return True
 
@@ -112,14 +123,11 @@ class Handler:
             slot = await take_slot(capacity, may_block=isinstance(database, Blocking), is_handler=True)
         finally:
             first.queued = time.monotonic() - began
-        with slot:
+        with slot, giving_way() if len(events) > 1 else nullcontext():
             return await transact(database, outer, work, commit_if=bool)
 
-    async def _reply(self, database: AsyncAdapter[Tx], tx: Tx, command: Message, reply: Any) -> None:
-        if type(reply) in self.replies:
-            sql, route = "SELECT malote.reply(%s::text, %s::text, NULL::text, %s::text)::text", routing(type(reply))
-            await database.query(tx, sql, route.type, encode(reply), route.topic)
-        elif isinstance(reply, Pending):
+    async def _end_without_reply(self, database: AsyncAdapter[Tx], tx: Tx, command: Message, reply: Any) -> None:
+        if isinstance(reply, Pending):
             if not self.replies:
                 raise UsageError(f"the handler of {self.model.__name__} returned Pending, but answers no command")
             await self.deferral.store(database, tx, reply.reference, reply_keys(command, self.replies))

@@ -7,11 +7,13 @@ isinstance checks, and its cursors refer to it, so they end with it.
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import cache
+from inspect import iscoroutine
 from typing import Any
 
 from psycopg.pq import TransactionStatus
 
 from ._errors import UsageError
+from ._locks import noted, noting
 from ._statements import ENDED
 
 
@@ -45,7 +47,9 @@ def _lease_class(base: Any) -> type:
             # Every statement passes here, under the connection's lock.
             if self.pgconn.transaction_status == TransactionStatus.IDLE:
                 raise UsageError(ENDED)
-            return original(self).wait(*args, **kwargs)
+            with noting():
+                result = original(self).wait(*args, **kwargs)
+            return noted(result) if iscoroutine(result) else result
 
         def __repr__(self) -> str:
             return f"<transaction on {self._malote_original!r}>"

@@ -60,10 +60,19 @@ class PublishOptions(TypedDict, total=False):
 
 class BaseService(Generic[Tx]):
     def __init__(
-        self, name: str, database: AsyncAdapter[Tx], *, secrets: str | None = None, verify_signatures: bool = True
+        self,
+        name: str,
+        database: AsyncAdapter[Tx],
+        *,
+        secrets: str | None = None,
+        verify_signatures: bool = True,
+        batch: int | None = None,
     ) -> None:
-        """`secrets` defaults to the environment variable MALOTE_WEBHOOK_SECRETS."""
+        """`secrets` defaults to the environment variable MALOTE_WEBHOOK_SECRETS. `batch` is the default for `on`."""
+        if batch is not None and batch < 1:
+            raise UsageError("batch must be positive")
         self.name = name
+        self._batch = batch
         self._database = database
         secrets = os.environ.get("MALOTE_WEBHOOK_SECRETS", "") if secrets is None else secrets
         self._secrets = parse_secrets(secrets) if verify_signatures else None
@@ -97,7 +106,9 @@ class BaseService(Generic[Tx]):
         self, model: type[M], *, batch: int | None = None, **options: Unpack[HandlerOptions]
     ) -> Callable[[Callable[[M, Tx], R]], Callable[[M, Tx], R]]:
         """Registers `handler(event, tx)`. With `batch`, up to that many events share a transaction."""
-        return lambda function: self._register(model, function, batch=batch, **options)
+        return lambda function: self._register(
+            model, function, batch=self._batch if batch is None else batch, **options
+        )
 
     def answer(
         self, model: type[M], *, done: type[Message] | None = None, refused: type[Message] | None = None
@@ -266,12 +277,18 @@ class Service(BaseService[Tx]):
     """A service on a blocking driver. Under ASGI, its handlers run in threads."""
 
     def __init__(
-        self, name: str, database: Adapter[Tx], *, secrets: str | None = None, verify_signatures: bool = True
+        self,
+        name: str,
+        database: Adapter[Tx],
+        *,
+        secrets: str | None = None,
+        verify_signatures: bool = True,
+        batch: int | None = None,
     ) -> None:
-        """`secrets` defaults to the environment variable MALOTE_WEBHOOK_SECRETS."""
+        """`secrets` defaults to the environment variable MALOTE_WEBHOOK_SECRETS. `batch` is the default for `on`."""
         if inspect.iscoroutinefunction(database.query):
             raise UsageError("an AsyncDatabase needs an AsyncService")
-        super().__init__(name, Blocking(database), secrets=secrets, verify_signatures=verify_signatures)
+        super().__init__(name, Blocking(database), secrets=secrets, verify_signatures=verify_signatures, batch=batch)
 
     def publish(self, tx: Tx | BareConnection, message: Message, **options: Unpack[PublishOptions]) -> UUID:
         """Publishes the message if `tx` commits, and returns its ID. A repeated `id` publishes nothing."""

@@ -3,11 +3,12 @@
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 
-from sqlalchemy import Connection, Engine, event
+from sqlalchemy import Connection, Engine, ExceptionContext, event
 from sqlalchemy.exc import DBAPIError, InvalidRequestError
 from sqlalchemy.orm import Session, SessionTransaction, SessionTransactionOrigin, scoped_session
 
 from ._errors import UsageError
+from ._locks import note
 from ._statements import ENDED, EndDetector, is_write
 
 BY_THREAD = (
@@ -58,6 +59,9 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool, may_commit: b
             raise _AlreadyBegun("a transaction is already begun by malote; remove begin(), or use begin_nested()")
         return original_begin(nested=True)
 
+    # SQLAlchemy has this event only for a whole engine
+    if not event.contains(engine, "handle_error", _note_error):
+        event.listen(engine, "handle_error", _note_error)
     with ExitStack() as listeners:
         # no event precedes SQLAlchemy's own error
         if vars(session).setdefault("begin", begin) is begin:
@@ -73,6 +77,10 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool, may_commit: b
         session.flush()
         if is_outermost and any(_has_written(other) for other in seen if other.engine is not engine):
             raise UsageError(_SECOND_CONNECTION)
+
+
+def _note_error(context: ExceptionContext) -> None:
+    note(context.original_exception)
 
 
 def seal(session: Session) -> None:

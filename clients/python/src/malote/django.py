@@ -19,6 +19,7 @@ from ._endpoint import respond
 from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response, form_body, is_same_path
 from ._idempotency import Caller, run_once
+from ._locks import noting
 from ._redaction import own_statement
 from ._service import Service
 from ._slots import Capacity
@@ -72,7 +73,8 @@ def _guard(using: str) -> Iterator[None]:
                 raise transaction.TransactionManagementError(ENDED)
         elif is_write(str(sql)):
             _warn_of_write(wrapper.alias, using)
-        return execute(sql, params, many, context)
+        with noting():
+            return execute(sql, params, many, context)
 
     with ExitStack() as stack:
         for wrapper in connections.all():

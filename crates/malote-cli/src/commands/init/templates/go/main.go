@@ -63,7 +63,8 @@ func newApp(ctx context.Context) (app, error) {
 	if err != nil {
 		return app{}, err
 	}
-	a := app{malote.New("{{name}}", malotepgx.Database(pool))}
+	// Under a backlog, up to 100 events share a transaction.
+	a := app{malote.New("{{name}}", malotepgx.Database(pool), malote.DefaultBatch(100))}
 	a.Emits(GreetingRequested{})
 	a.Emits(GreetingSent{}, malote.Terminal())
 	malote.On(a.Service, a.greet, malote.Emits(GreetingSent{}), malote.CannotFail())

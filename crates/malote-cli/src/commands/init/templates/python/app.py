@@ -27,7 +27,8 @@ class GreetingSent(Greeting, type="greeting.sent.v1"):
 
 
 pool = ConnectionPool(os.environ["DATABASE_URL"], min_size=1, max_size=10, open=False)
-service = Service("{{name}}", Database(pool))
+# Under a backlog, up to 100 events share a transaction.
+service = Service("{{name}}", Database(pool), batch=100)
 service.emits(GreetingRequested)
 service.emits(GreetingSent, terminal=True)
 

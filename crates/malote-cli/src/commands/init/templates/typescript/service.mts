@@ -14,7 +14,8 @@ const connectionString = process.env.DATABASE_URL;
 if (!connectionString) throw new Error("DATABASE_URL is not set; run `malote dev`, or `malote dev -- npm test`");
 export const pool = new Pool({ connectionString });
 
-export const service = new Service("{{name}}", pgDatabase(pool));
+// Under a backlog, up to 100 events share a transaction.
+export const service = new Service("{{name}}", pgDatabase(pool), { batch: 100 });
 service.emits(GreetingRequested);
 service.emits(GreetingSent, { terminal: true });
 
