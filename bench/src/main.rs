@@ -77,7 +77,7 @@ async fn measure(group: &str) -> Fallible<Vec<Row>> {
         // it rests while malote works, and is not to be taken for dead
         server = server.setting("wal_level", "logical").setting("wal_sender_timeout", "0");
     }
-    if group == "log" {
+    if matches!(group, "log" | "python-sagas") {
         server = server.setting("shared_preload_libraries", "pg_stat_statements");
     }
     if group.starts_with("sidecar") {
@@ -126,6 +126,7 @@ fn both(mut sqlite: Vec<Row>, postgres: Vec<Row>) -> Vec<Row> {
 
 fn help() {
     println!("{:12}  whole payments on PostgreSQL and Kafka, against a polling outbox, Restate and DBOS", "payments");
+    println!("{:12}  PostgreSQL's instructions for an event of the Go library, against budgets", "instructions");
     for (name, what) in GROUPS {
         println!("{name:12}  {what}");
     }

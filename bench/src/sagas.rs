@@ -188,6 +188,8 @@ pub async fn in_python(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let peer = |is_malote: bool| if is_malote { "python" } else { "dbos" };
     let run = async |is_malote: bool| dbos::run(server, peer(is_malote), (sagas, CALLERS), ["waiting", "burst"]).await;
     let samples = rounds::alternate(run).await?;
+    let [statements] = dbos::figures(server, "python", (sagas, CALLERS), ["statements"]).await?;
+    println!("A saga of five steps in Python, eight at a time, takes {statements:.0} statements.\n");
     let row = |mode: usize, load: &str| {
         let samples = Vec::from_iter(samples.iter().map(|(malote, dbos)| (malote[mode], dbos[mode])));
         let what = format!("Sagas of five steps in Python, {load}, against DBOS for Python");

@@ -3,7 +3,7 @@
 //
 //	handler declare SERVICE      TOPIC     BATCH
 //	handler serve   SERVICE      TOPIC     BATCH DATABASE_URL ADDRESS
-//	handler receive DATABASE_URL ADDRESS   BOOTSTRAP
+//	handler receive DATABASE_URL ADDRESS   [BOOTSTRAP]
 //	handler consume DATABASE_URL BOOTSTRAP TOPIC
 //	handler forward ADDRESS      BOOTSTRAP TOPIC
 package main
@@ -104,7 +104,11 @@ func main() {
 		check(http.ListenAndServe(os.Args[6], service(connect(os.Args[5]), os.Args[2], os.Args[3], os.Args[4])))
 	case "receive":
 		db := connect(os.Args[2])
-		startRelay(db, os.Args[4])
+		if len(os.Args) > 4 {
+			startRelay(db, os.Args[4])
+		} else {
+			createOutbox(db)
+		}
 		receive(db, os.Args[3])
 	case "consume":
 		db := connect(os.Args[2])

@@ -13,11 +13,15 @@ const (
 	pollInterval = 50 * time.Millisecond
 )
 
-// startRelay creates the outbox, and publishes its rows until the program ends.
-func startRelay(db *pgxpool.Pool, bootstrap string) {
+func createOutbox(db *pgxpool.Pool) {
 	_, err := db.Exec(ctx, `CREATE TABLE outbox (seq bigserial PRIMARY KEY, id uuid NOT NULL DEFAULT gen_random_uuid(),
 		type text NOT NULL, key text NOT NULL, payload json NOT NULL)`)
 	check(err)
+}
+
+// startRelay creates the outbox, and publishes its rows until the program ends.
+func startRelay(db *pgxpool.Pool, bootstrap string) {
+	createOutbox(db)
 	producer, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.ProducerLinger(0))
 	check(err)
 	go func() {

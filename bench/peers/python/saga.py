@@ -1,7 +1,8 @@
 """The workflows of ../dbos/saga.py as sagas of malote: saga.py postgresql://... SAGAS CALLERS MODE...
 
 Runs the application in this process and $MALOTE_BINARY as its sidecar, with the log in the same database.
-For each mode, prints the seconds from the first start to the last end.
+For each mode, prints the seconds from the first start to the last end. The mode `statements` runs as `waiting`,
+and prints the statements for each saga instead; the server must preload pg_stat_statements.
 """
 
 import os
@@ -86,7 +87,21 @@ def start(cents: int) -> threading.Event:
     return ends[order.id]
 
 
+def count_statements() -> int:
+    with connections.connection() as tx:
+        tx.execute("CREATE EXTENSION IF NOT EXISTS pg_stat_statements")
+        [(calls,)] = tx.execute(
+            """SELECT sum(calls) FROM pg_stat_statements JOIN pg_database d ON d.oid = dbid
+                WHERE toplevel AND datname = current_database()"""
+        )
+    return int(calls)
+
+
 def run(mode: str, count: int) -> float:
+    if mode == "statements":
+        before = count_statements()
+        run("waiting", count)
+        return (count_statements() - before) / count
     with ThreadPoolExecutor(callers) as pool:
         began = time.monotonic()
         if mode == "waiting":

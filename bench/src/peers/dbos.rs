@@ -9,9 +9,19 @@ use tokio::process::Command;
 pub async fn run<const N: usize>(
     server: &servers::Postgres,
     peer: &str,
-    (sagas, callers): (i64, i64),
+    load: (i64, i64),
     modes: [&str; N],
 ) -> Fallible<[Duration; N]> {
+    Ok(figures(server, peer, load, modes).await?.map(Duration::from_secs_f64))
+}
+
+/// The number that the peer prints for each mode.
+pub async fn figures<const N: usize>(
+    server: &servers::Postgres,
+    peer: &str,
+    (sagas, callers): (i64, i64),
+    modes: [&str; N],
+) -> Fallible<[f64; N]> {
     let url = server.create_database(&servers::unique(peer))?.replace("postgres://", "postgresql://");
     let home = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut python = Command::new(super::installed(peer).await?.join("venv/bin/python"));
@@ -25,6 +35,6 @@ pub async fn run<const N: usize>(
         return Err(String::from_utf8_lossy(&ended.stderr).into());
     }
     let text = String::from_utf8(ended.stdout)?;
-    let times = text.split_whitespace().map(|seconds| seconds.parse().map(Duration::from_secs_f64));
-    times.collect::<Result<Vec<_>, _>>()?.try_into().map_err(|_| format!("expected {N} times: {text}").into())
+    let numbers = text.split_whitespace().map(str::parse::<f64>);
+    numbers.collect::<Result<Vec<_>, _>>()?.try_into().map_err(|_| format!("expected {N} numbers: {text}").into())
 }
