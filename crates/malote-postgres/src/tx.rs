@@ -274,7 +274,7 @@ impl Tx {
 
     fn before_statement(&mut self) {
         self.is_alive = false;
-        self.lock_limit.end_loan();
+        self.lock_limit.end_loan(&self.session);
     }
 
     /// After a statement that has written too few rows: fails if that is because the transaction had ended.
@@ -352,7 +352,7 @@ impl Transaction for Tx {
             done => done?,
         }
         // reported once: the handler that saw the timeout is undone
-        self.lock_limit.check().inspect_err(|_| self.lock_limit.has_expired = false)
+        self.lock_limit.check(&self.session).inspect_err(|_| self.lock_limit.has_expired = false)
     }
 
     async fn begin_attempt(&mut self) -> Result<(), StoreError> {
@@ -372,13 +372,13 @@ impl Transaction for Tx {
         })
         .await?;
         self.attempts -= 1;
-        self.lock_limit.check()
+        self.lock_limit.check(&self.session)
     }
 
     /// Otherwise each statement from here on would be a transaction of its own.
     fn check(&self) -> Result<(), StoreError> {
         match self.is_in_transaction() {
-            true => self.lock_limit.check(),
+            true => self.lock_limit.check(&self.session),
             false => Err(Problem::Refused(ROLLED_BACK).while_doing("going on with a transaction")),
         }
     }

@@ -45,6 +45,69 @@ ALTER TABLE malote.registration ADD held_by text, ADD is_copy boolean;
 -- A function may call one that is created after it.
 SET LOCAL check_function_bodies = off;
 
+-- From current/store/internal/admission.sql.
+-- Parts of admit() and begin_batch().
+
+-- With autocommit, an event would count as handled before the application's work has begun. A statement that also does the work
+-- needs no BEGIN, so this refuses only a single SELECT that calls no other function.
+CREATE OR REPLACE FUNCTION malote.refuse_autocommit(statement text) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    query constant text := regexp_replace(statement, '--[^\n]*|/\*([^*]|\*+[^*/])*\*+/', ' ', 'g');
+BEGIN
+    IF query ~* '^\s*select\M[^;]*\madmit"?\s*\([^;]*[\s;]*$' AND query !~* '\m(?!(admit|cast|from|select)\M)\w+"?\s*\(' THEN
+        RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
+            HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+    END IF;
+END
+$$;
+
+-- Returns false. An application that ignores this result must not repeat the effect.
+CREATE OR REPLACE FUNCTION malote.refuse_request() RETURNS boolean
+LANGUAGE sql VOLATILE AS $$ SELECT set_config('transaction_read_only', 'on', true) IS NULL $$;
+
+-- Keeps the order between an admitted event and redrives in its lane, which the caller has locked.
+CREATE OR REPLACE FUNCTION malote.enter_lane(admission jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF (admission ->> 'id')::uuid <> (
+        SELECT p.event_id FROM malote.parked p
+         WHERE p.consumer = admission ->> 'consumer' AND p.topic = admission ->> 'topic' AND p.key = admission ->> 'lane'
+         ORDER BY p.n LIMIT 1)
+    THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'admit(): an earlier event with this key has just been redriven',
+            HINT = 'Roll back. The sidecar retries this event after that one.';
+    END IF;
+    -- as in record_overtaking.sql; a retry is counted when the sidecar settles it
+    UPDATE malote.lane l SET passed = l.passed + 1
+     WHERE l.consumer = admission ->> 'consumer' AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane'
+       AND l.dead > 0 AND admission ? 'own_id';
+END
+$$;
+
+-- Sets a timeout for the rest of the transaction, unless the application has set a shorter one.
+CREATE OR REPLACE FUNCTION malote.limit_timeout(setting text, milliseconds text) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN CASE WHEN current_setting(setting)::interval NOT BETWEEN interval '1 millisecond' AND milliseconds::bigint * interval '1 millisecond'
+                THEN set_config(setting, milliseconds, true) END;
+END
+$$;
+
+-- Does not check the signature.
+CREATE OR REPLACE FUNCTION malote.token_fields(token text) RETURNS text
+LANGUAGE sql STABLE AS $$ SELECT convert_from(decode(split_part(token, '.', 2), 'base64'), 'UTF8') $$;
+
+-- Keeps the fields of a batch's tokens for publish_for, and returns the batch's own admission.
+CREATE OR REPLACE FUNCTION malote.store_batch(fields text[]) RETURNS text
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    PERFORM set_config('malote_admission.batch_' || n % 16, string_agg(line, E'\n' ORDER BY n), true)
+       FROM unnest(fields) WITH ORDINALITY AS t (line, n) GROUP BY n % 16;
+    RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true);
+END
+$$;
+
 -- From current/store/internal/admit_batch.sql.
 -- admit_events.sql as a function, whose plans are kept although its call shares a message with BEGIN. For malote's own use.
 -- Returns the new rows, and a row of NULLs if the consumer has any lane. That query has its own snapshot, so it sees the lanes
@@ -164,6 +227,196 @@ BEGIN
 END
 $$;
 
+-- From current/store/internal/event_ids.sql.
+-- Records a given id, and returns the event's id: the given one if it is a UUID that `keeps_uuid` allows and no other
+-- recorded event has, and otherwise the hash. It waits for a transaction that has recorded the same id.
+-- The id is NULL if the event needs a generated one.
+CREATE OR REPLACE FUNCTION malote.claim_id(
+    given text, source text, topic text, type text, key text, payload bytea, due_at timestamptz, keeps_uuid boolean, is_header boolean,
+    destination text, OUT id uuid, OUT is_repeat boolean
+) LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    given_uuid constant uuid := CASE WHEN given ~* '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN given END;
+    digits constant text := encode(sha256(convert_to(
+        to_json(ARRAY[source, topic, type, coalesce(given_uuid::text, given)])::text, 'UTF8')), 'hex');
+    -- version 8; consumers deduplicate by it, so it must never change
+    own_hash constant uuid := left(digits, 12) || '8' || substr(digits, 13, 3) || '8' || substr(digits, 16, 15);
+    own_resolved constant bytea := substr(sha256(convert_to(
+        to_json(ARRAY[source, destination, type, coalesce(given_uuid::text, given)])::text, 'UTF8')), 1, 16);
+    key_hash constant bytea := sha256(convert_to(coalesce(key, ''), 'UTF8'));
+    content_hash constant bytea := sha256(sha256(payload) || coalesce(timestamptz_send(due_at), ''));
+    own_checksum constant bytea := substr(key_hash, 1, 4) || substr(content_hash, 1, 4);
+    fix constant text := 'An id identifies one event. Pass the identifier of an entity as the key.';
+    first record;
+BEGIN
+    FOREACH id IN ARRAY ARRAY[coalesce(CASE WHEN keeps_uuid THEN given_uuid END, own_hash), own_hash] LOOP
+        INSERT INTO malote.publisher_given_id (hash, event_id, checksum, expires_at, resolved)
+        VALUES (own_hash, id, own_checksum, greatest(now(), due_at) + interval '30 days', own_resolved) ON CONFLICT DO NOTHING;
+        is_repeat := NOT FOUND;
+        IF NOT is_repeat THEN
+            RETURN;
+        END IF;
+        SELECT g.event_id, g.checksum, g.header_may_repeat INTO first FROM malote.publisher_given_id g
+         WHERE g.hash = own_hash OR g.resolved = own_resolved;
+        CONTINUE WHEN NOT FOUND;
+        id := first.event_id;
+        IF first.checksum = own_checksum THEN
+            RETURN;
+        ELSIF is_header AND first.header_may_repeat AND NOT malote.is_strict_mode(type) THEN
+            RAISE WARNING 'header "id" was already published with other content; this call publishes a new event'
+                USING DETAIL = format('The first event, of type "%s", is %s.', type, id),
+                      HINT = 'Pass the argument "id" to publish once, or rename the header.';
+            id := NULL;
+            is_repeat := false;
+        ELSIF substr(first.checksum, 1, 4) <> substr(key_hash, 1, 4) THEN
+            PERFORM malote.report_mistake(type, 'the id was already published with another key; this call publishes nothing', fix);
+        ELSE
+            -- no error in strict mode either: a provider may count its attempts in the payload
+            RAISE WARNING 'the id was already published with another payload or due_at; this call publishes nothing'
+                USING DETAIL = format('The first event, of type "%s", is %s.', type, id), HINT = fix;
+        END IF;
+        RETURN;
+    END LOOP;
+    RAISE unique_violation USING MESSAGE = format('event id %s was given to another event', id);
+END
+$$;
+
+-- As in malote_core's derived_id.rs, the id follows from the cause, the subject (topic, type and key), and the number of
+-- events with that subject so far.
+--
+-- One setting lists the subjects of the first 250 events. Further ones are counted in 256 settings, so that each stays short. Those
+-- last as long as the session, and PostgreSQL 15 scans all settings after each function with a SET clause.
+-- Both counts are added, because a transaction may have begun with the function of migration 16.
+CREATE OR REPLACE FUNCTION malote.derived_id(admission jsonb, subject text) RETURNS uuid
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    hash constant text := left(encode(sha256(convert_to((admission ->> 'id_seed') || subject, 'UTF8')), 'hex'), 32);
+    setting constant text := 'malote_admission.ids_' || left(hash, 2);
+    listed constant text := current_setting('malote_admission.ids', true);
+    counts jsonb;
+    counted integer;
+    number integer;
+    random text;
+    ignored text;
+BEGIN
+    IF concat(listed, current_setting(setting, true)) = '' THEN
+        number := 1;
+        ignored := set_config('malote_admission.ids', hash, true);
+    ELSE
+        counts := coalesce(nullif(current_setting(setting, true), ''), '{}');
+        counted := coalesce((counts ->> hash)::integer, 0) + 1;
+        number := counted + coalesce(octet_length(listed) - octet_length(replace(listed, hash, '')), 0) / 32;
+        IF octet_length(listed) > 8192 THEN
+            ignored := set_config(setting, (counts || jsonb_build_object(hash, counted))::text, true);
+        ELSE
+            ignored := set_config('malote_admission.ids', concat(listed, ' ', hash), true);
+        END IF;
+    END IF;
+    random := encode(sha256(concat(hash, number)::bytea), 'hex');
+    RETURN concat(lpad(to_hex((admission ->> 'id_millis')::bigint), 12, '0'), '7', left(random, 3), '8', right(random, 15))::uuid;
+END
+$$;
+
+-- From current/store/internal/flows.sql.
+-- The rules of must_lead_to, for events that are published or admitted in SQL.
+
+-- SECURITY DEFINER, so that a writer needs no privileges beyond the outbox. It acts only on the row that the calling
+-- transaction has just inserted.
+--
+-- A rule is a row of `setting` named flow:["SERVICE","FIRST TYPE",["END TYPE",…]], and its value is the time limit in
+-- microseconds.
+CREATE OR REPLACE FUNCTION malote.track_flows(event_type text) RETURNS void
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    rule record;
+    event record;
+    last_seq bigint;
+BEGIN
+    -- most types have no rule; a backslash may be an escape in the type
+    PERFORM FROM malote.setting WHERE strpos(name, event_type) > 0 OR name LIKE E'%\\\\%';
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    FOR rule IN
+        SELECT r ->> 0 AS consumer, r ->> 1 AS begins, r -> 2 ? event_type AS ends, within
+          -- OFFSET keeps the planner from repeating the cast for each use
+          FROM (SELECT substr(name, 6)::jsonb, value FROM malote.setting WHERE left(name, 5) = 'flow:' ORDER BY name OFFSET 0) AS s (r, within)
+         WHERE r ->> 1 = event_type OR r -> 2 ? event_type
+    LOOP
+        last_seq := currval('malote.outbox_seq_seq');
+        SELECT o.id, coalesce(o.key, o.id::text) AS key INTO event
+          FROM malote.outbox o WHERE o.seq = last_seq AND o.tx = pg_current_xact_id() AND o.type = event_type;
+        EXIT WHEN NOT FOUND;
+        -- the store shortens such keys with a hash that PostgreSQL lacks
+        IF octet_length(event.key) > 1024 THEN
+            RAISE WARNING 'must_lead_to does not track event %: its key is longer than 1024 bytes', event.id;
+            EXIT;
+        END IF;
+        -- it would run as the owner, whoever has created it
+        LOCK TABLE malote.flow IN ROW EXCLUSIVE MODE;
+        IF EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'malote.flow'::regclass AND NOT tgisinternal) THEN
+            RAISE object_not_in_prerequisite_state USING MESSAGE = 'the table malote.flow has a trigger; drop it';
+        END IF;
+        IF rule.ends THEN
+            WITH ended AS (
+                DELETE FROM malote.flow f
+                 WHERE f.ended_at IS NULL AND f.key = event.key AND f.consumer = rule.consumer AND f.type = rule.begins
+                RETURNING f.*
+            )
+            INSERT INTO malote.flow (consumer, type, key, event_id, begun_at, due_at, ended_at)
+            SELECT consumer, type, key, event_id, begun_at, due_at, malote.clock() FROM ended WHERE due_at <= malote.clock();
+        END IF;
+        IF rule.begins = event_type THEN
+            INSERT INTO malote.flow (consumer, type, key, event_id, begun_at, due_at)
+            SELECT rule.consumer, rule.begins, event.key, event.id, at, at + rule.within * interval '1 microsecond'
+              FROM malote.clock() AS at;
+        END IF;
+    END LOOP;
+END
+$$;
+
+-- False if track_flows has nothing to do for this type.
+CREATE OR REPLACE FUNCTION malote.may_have_flows(event_type text) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM FROM malote.setting WHERE left(name, 5) = 'flow:' AND (strpos(name, event_type) > 0 OR name LIKE E'%\\\\%');
+    RETURN FOUND;
+END
+$$;
+
+-- As end_flows.sql, for the flows that a token names, in the application's transaction. If the sidecar ended them afterwards, a
+-- crash would leave them open, and it would also end a flow that the handler has just begun.
+--
+-- SECURITY DEFINER, so that the application's role needs no further grant. An application's connection would keep a generic
+-- plan from when the table was empty (decision 40).
+CREATE OR REPLACE FUNCTION malote.end_flows(token text) RETURNS void
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    admission jsonb;
+BEGIN
+    PERFORM FROM malote.token_key k
+     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'end_flows(): the token is not from a sidecar of this database';
+    END IF;
+    -- a trigger would run as the owner
+    LOCK TABLE malote.flow IN ROW EXCLUSIVE MODE;
+    IF EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'malote.flow'::regclass AND NOT tgisinternal) THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'the table malote.flow has a trigger; drop it';
+    END IF;
+    admission := convert_from(decode(body, 'base64'), 'UTF8');
+    WITH ended AS (
+        DELETE FROM malote.flow f
+         WHERE f.ended_at IS NULL AND f.key = admission -> 'flows' ->> 'key' AND f.consumer = admission ->> 'consumer'
+           AND admission -> 'flows' -> 'types' ? f.type
+        RETURNING f.*
+    )
+    INSERT INTO malote.flow (consumer, type, key, event_id, begun_at, due_at, ended_at)
+    SELECT consumer, type, key, event_id, begun_at, due_at, malote.clock() FROM ended WHERE due_at <= malote.clock();
+END
+$$;
+
 -- From current/store/internal/grant_like.sql.
 -- For privileges.sql: gives a new table the privileges of an existing one, so that restricted roles keep working.
 CREATE OR REPLACE FUNCTION malote.grant_like(new regclass, existing regclass) RETURNS void LANGUAGE plpgsql
@@ -178,6 +431,44 @@ BEGIN
         EXECUTE format('GRANT %s ON %s TO %s', privilege.privilege_type, new, privilege.role);
     END LOOP;
 END $$;
+
+-- From current/store/internal/notifications.sql.
+-- An idle relay asks the writers of the outbox's next 32 positions to notify it. The request runs out by itself, so a relay
+-- that is busy, frozen or gone causes no further notifications.
+--
+-- Both functions are SECURITY DEFINER, so that writers and relays need no privileges on the sequences.
+
+-- A writer takes its position and then reads the request; this does the reverse. So every writer above `after` sees it.
+CREATE OR REPLACE FUNCTION malote.request_notifications(OUT after bigint, OUT until bigint)
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    SELECT setval('malote.notify_until', last_value - (NOT is_called)::int + 32) INTO until FROM malote.outbox_seq_seq;
+    SELECT last_value - (NOT is_called)::int INTO after FROM malote.outbox_seq_seq;
+END
+$$;
+
+-- Does nothing where NOTIFY could make the caller's transaction fail:
+--
+--   * a transaction that has notified cannot be prepared;
+--   * notifying transactions commit one at a time, and a short lock_timeout could expire in that wait;
+--   * a listener that does not read lets the server's queue fill up.
+CREATE OR REPLACE FUNCTION malote.notify_relay() RETURNS void
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- the function behind pg_sequences; a SELECT from the sequence would take a predicate lock
+    IF coalesce(pg_sequence_last_value('malote.notify_until'), 0) - currval('malote.outbox_seq_seq') NOT BETWEEN 0 AND 31 THEN
+        RETURN;
+    END IF;
+    IF current_setting('max_prepared_transactions') = '0'
+       -- malote's shared transactions have this mark, and run again after a timeout
+       AND (current_setting('lock_timeout')::interval NOT BETWEEN '1 ms' AND '999 ms' OR current_setting('transaction_deferrable')::bool)
+       AND pg_notification_queue_usage() < 0.25
+    THEN
+        -- the channel has the schema's name without quotes, and is truncated as by LISTEN
+        PERFORM pg_notify(replace('malote.outbox', '"', '')::name::text, '');
+    END IF;
+END
+$$;
 
 -- From current/store/internal/publish_event.sql.
 -- The path of publish() and reply(). Error messages never quote the payload.
@@ -237,7 +528,8 @@ BEGIN
     -- No rule applies to the attributes that a sidecar passes on, so they need reading only near the size limit.
     -- In the size, no text counts more than twice.
     IF coalesce(headers::text, '{}') = '{}' AND id_argument IS NULL
-       AND (inherited - '{source,correlationid,causationid,traceparent,tracestate}'::text[] = '{}') IS NOT FALSE
+       AND (inherited - '{source,correlationid,causationid,traceparent,tracestate,malotesaga,malotesagaversion,malotesagaid,
+                          malotesagaoperation,malotesagaundoes,malotesagaorigin}'::text[] = '{}') IS NOT FALSE
        AND octet_length(payload) < 900000 AND octet_length(concat(type, key, admission_text)) < 40000 AND getdatabaseencoding() = 'UTF8'
     THEN
         headers := coalesce(inherited::json, '{}');
@@ -344,6 +636,7 @@ DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
     reply_key constant text := CASE WHEN NOT malote.is_blank(key) THEN btrim(key) ELSE admission ->> 'key' END;
     reply_id uuid;
+    ignored text;
 BEGIN
     IF admission IS NULL THEN
         RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() needs an admitted command',
@@ -358,12 +651,16 @@ BEGIN
         PERFORM malote.report_mistake(type, 'the key is blank, or has outer spaces that reply() removes',
             'Omit it to use the command''s key.');
     END IF;
-    reply_id := malote.publish_bytes(type, payload, reply_key, topic, (admission -> 'address')::json);
+    -- the address comes from the sidecar, and inherited headers are not checked again
+    ignored := set_config('malote_admission.current',
+                          jsonb_set(admission, '{headers}', coalesce(admission -> 'headers', '{}') || (admission -> 'address'))::text, true);
+    reply_id := malote.publish_event(type, payload, reply_key, topic, NULL, NULL, NULL);
     UPDATE malote.operation o
        SET type = $1, topic = coalesce($4, malote.declared_topic($1, NULL)), key = reply_key,
            content_type = 'application/json', payload = $2
      WHERE o.consumer = admission ->> 'consumer' AND o.id = admission ->> 'operation';
-    PERFORM set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true);
+    ignored := set_config('malote_admission.answered', concat(admission ->> 'consumer', ' ', admission ->> 'operation'), true);
+    ignored := set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true);
     RETURN reply_id;
 END
 $$;
@@ -374,6 +671,9 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- finish_handler checks the reply, and the transaction cannot commit without it
     IF current_setting('malote_admission.awaits', true) = 'finish_handler' THEN
+        RETURN NULL;
+    -- saves the query for the transaction's last reply
+    ELSIF current_setting('malote_admission.answered', true) = NEW.consumer || ' ' || NEW.id THEN
         RETURN NULL;
     END IF;
     IF EXISTS (SELECT FROM malote.operation o WHERE o.consumer = NEW.consumer AND o.id = NEW.id AND o.topic = '') THEN
@@ -1016,7 +1316,10 @@ DECLARE
     fields text[];
     admissions jsonb[];
     admission jsonb;
-    conflicts integer[];
+    inserted malote.inbox[];
+    conflicts integer[] := '{}';
+    has_command boolean;
+    has_flows boolean;
     number integer;
     ignored text;
 BEGIN
@@ -1037,25 +1340,30 @@ BEGIN
             HINT = 'The application and the sidecar''s --store must use the same database and schema.';
     END IF;
     admissions := fields::jsonb[];
-    IF EXISTS (SELECT FROM unnest(admissions) a WHERE a ? 'address') THEN
+    SELECT bool_or(a ? 'address'), bool_or(a ? 'flows') INTO has_command, has_flows FROM unnest(admissions) a;
+    IF has_command THEN
         RAISE invalid_parameter_value USING MESSAGE = 'begin_batch(): a command cannot be part of a batch';
     END IF;
 
     -- the trigger's condition
     ignored := set_config('malote_admission.statement', 'begin_batch', true);
-    -- in the order of admit_events.sql, so that two batches do not deadlock
-    WITH event AS (
-        SELECT DISTINCT ON (1, 2, 3) a ->> 'consumer' AS consumer, (a ->> 'id')::uuid AS event_id, (a ->> 'day')::date AS day,
-               a ->> 'source' AS source, (a ->> 'request')::bigint AS request, n
+    -- In the order of admit_events.sql, so that two batches do not deadlock. RETURNING ends the trigger's condition, because the
+    -- first row suffices to guard the commit. The same statement restores it, before an immediate trigger requeues that row.
+    WITH new AS (
+        INSERT INTO malote.inbox AS i (consumer, event_id, day, source, request, at)
+        SELECT a ->> 'consumer', (a ->> 'id')::uuid, (a ->> 'day')::date, a ->> 'source', (a ->> 'request')::bigint, (SELECT malote.clock())
           FROM unnest(admissions) WITH ORDINALITY AS t (a, n) ORDER BY 1, 2, 3, n
-    ), inserted AS (
-        INSERT INTO malote.inbox (consumer, event_id, day, source, request, at)
-        SELECT consumer, event_id, day, source, request, (SELECT malote.clock()) FROM event
-        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING consumer, event_id, day
+        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING i, (SELECT set_config('malote_admission.statement', '', true))
     )
-    SELECT ARRAY(SELECT generate_series(1, cardinality(admissions))
-                 EXCEPT SELECT n FROM event JOIN inserted USING (consumer, event_id, day) ORDER BY 1)
-      INTO conflicts;
+    SELECT coalesce(array_agg(i), '{}'), set_config('malote_admission.statement', 'begin_batch', true) INTO inserted, ignored FROM new;
+    IF cardinality(inserted) < cardinality(admissions) THEN
+        conflicts := ARRAY(
+            SELECT generate_series(1, cardinality(admissions))
+            EXCEPT
+            SELECT min(n) FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
+              JOIN unnest(inserted) i ON (i.consumer, i.event_id, i.day) = (a ->> 'consumer', (a ->> 'id')::uuid, (a ->> 'day')::date)
+             GROUP BY i.consumer, i.event_id, i.day ORDER BY 1);
+    END IF;
     -- a duplicate, a retry, or an id that another source has used
     FOREACH number IN ARRAY conflicts LOOP
         IF NOT malote.admit(tokens ->> (number - 1)) THEN
@@ -1065,11 +1373,7 @@ BEGIN
     END LOOP;
 
     -- the timeout and the lanes: as in admit, in the order of pin_lanes.sql
-    IF current_setting('idle_in_transaction_session_timeout')::interval
-       NOT BETWEEN interval '1 millisecond' AND (admissions[1] ->> 'timeout_ms')::bigint * interval '1 millisecond'
-    THEN
-        ignored := set_config('idle_in_transaction_session_timeout', admissions[1] ->> 'timeout_ms', true);
-    END IF;
+    ignored := malote.limit_timeout('idle_in_transaction_session_timeout', admissions[1] ->> 'timeout_ms');
     FOR admission IN
         SELECT a FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
          WHERE EXISTS (SELECT FROM malote.lane) AND n <> ALL (conflicts)
@@ -1082,24 +1386,36 @@ BEGIN
         END IF;
     END LOOP;
 
+    -- From here, locks are taken in the events' order, which defeats the application's own. The batch must give way before
+    -- PostgreSQL looks for a deadlock, and chooses the other transaction.
+    IF cardinality(admissions) > 1 THEN
+        ignored := malote.limit_timeout('lock_timeout', '20');
+    END IF;
     -- see migration 35
-    PERFORM malote.end_flows(t.token)
-       FROM ROWS FROM (unnest(admissions), json_array_elements_text(tokens)) AS t (a, token) WHERE t.a ? 'flows';
+    IF has_flows THEN
+        PERFORM malote.end_flows(t.token)
+           FROM ROWS FROM (unnest(admissions), json_array_elements_text(tokens)) AS t (a, token) WHERE t.a ? 'flows';
+    END IF;
 
-    PERFORM set_config('malote_admission.batch_' || n % 16, string_agg(line, E'\n' ORDER BY n), true)
-       FROM unnest(fields) WITH ORDINALITY AS t (line, n) GROUP BY n % 16;
-    RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true) IS NOT NULL;
+    RETURN malote.store_batch(fields) IS NOT NULL;
 END
 $$;
 
 -- derived_id counts by cause, so the ids are those of single deliveries, in whichever order the positions are used.
+--
+-- The batch's admission remembers each type and topic that has passed publish_event and has no flows, with the topic to store.
+-- Further plain events of that type skip those checks.
 CREATE OR REPLACE FUNCTION malote.publish_for(
     "position" integer, type text, payload text, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
     due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
 ) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    batch constant text := nullif(current_setting('malote_admission.current', true), '');
-    size constant integer := (batch::jsonb -> 'batch')::integer;
+    batch jsonb := nullif(current_setting('malote_admission.current', true), '');
+    size constant integer := (batch -> 'batch')::integer;
+    route constant text := ARRAY[type, topic];
+    is_plain constant boolean := num_nonnulls(headers, due_at, id) = 0;
+    fields text;
+    admission jsonb;
     event_id uuid;
     ignored text;
 BEGIN
@@ -1109,10 +1425,30 @@ BEGIN
     ELSIF ($1 BETWEEN 1 AND size) IS NOT TRUE THEN
         RAISE invalid_parameter_value USING MESSAGE = format('publish_for(): the position must be between 1 and %s', size);
     END IF;
-    ignored := set_config('malote_admission.current',
-        split_part(current_setting('malote_admission.batch_' || $1 % 16), E'\n', ($1 + 15) / 16), true);
+    IF batch ? 'packed' THEN
+        batch := malote.store_batch(ARRAY(
+            SELECT malote.token_fields(unnest(string_to_array(current_setting('malote_admission.tokens'), ' ')))));
+    END IF;
+    fields := split_part(current_setting('malote_admission.batch_' || $1 % 16), E'\n', ($1 + 15) / 16);
+    -- the limits are those of publish_event
+    IF is_plain AND batch ? route AND malote.identifier_fault(key) IS NULL
+       AND octet_length(payload) < 900000 AND octet_length(type || key || fields) < 40000
+    THEN
+        admission := fields;
+        IF admission -> 'headers' ? 'correlationid' THEN
+            ignored := malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
+            event_id := malote.derived_id(admission, json_build_array(coalesce(topic, type), type, key)::text);
+            INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
+            VALUES (event_id, type, batch ->> route, key, (admission ->> 'headers')::json, convert_to(payload, 'UTF8'));
+            RETURN event_id;
+        END IF;
+    END IF;
+    ignored := set_config('malote_admission.current', fields, true);
     event_id := malote.publish_payload(type, payload, key, topic, headers, due_at, id);
-    ignored := set_config('malote_admission.current', batch, true);
+    IF is_plain AND NOT batch ? route AND getdatabaseencoding() = 'UTF8' AND NOT malote.may_have_flows(type) THEN
+        batch := batch || jsonb_build_object(route, coalesce(topic, nullif(malote.declared_topic(type, NULL), type)));
+    END IF;
+    ignored := set_config('malote_admission.current', batch::text, true);
     RETURN event_id;
 END
 $$;
@@ -1265,6 +1601,129 @@ BEGIN
         RAISE integrity_constraint_violation USING MESSAGE = 'finish_handler(): a command was admitted, but reply() was not called';
     END IF;
     RETURN malote.clear_admission();
+END
+$$;
+
+-- From current/store/public/prepared_events.sql.
+-- Cheaper forms of the opening and closing calls, for a library that reads its tokens. They save parsing JSON, and running
+-- PL/pgSQL for each event. The caller could write all of these rows itself, so its arguments are trusted.
+
+-- begin_handler for the first attempt at an event that ends no flow. The further arguments are fields of the token.
+CREATE OR REPLACE FUNCTION malote.begin_event(
+    token text, consumer text, topic text, timeout_ms text, request bigint, id uuid, day date, source text, lane text
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    fields text;
+    ignored text;
+BEGIN
+    IF concat(current_setting('malote_admission.awaits', true), current_setting('malote_admission.current', true)) <> '' THEN
+        RETURN malote.begin_handler(token);
+    END IF;
+    ignored := set_config('malote_admission.awaits', 'finish_handler', true) || set_config('malote_admission.statement', 'begin_event', true);
+    INSERT INTO malote.inbox (consumer, request, event_id, day, source)
+    SELECT $2, $5, $6, $7, $8 FROM malote.token_key k
+     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1)
+    ON CONFLICT (consumer, event_id, day) DO NOTHING;
+    IF NOT FOUND THEN
+        ignored := malote.clear_admission();
+        RETURN malote.begin_handler(token);
+    END IF;
+    fields := set_config('malote_admission.current', convert_from(decode(body, 'base64'), 'UTF8'), true);
+    IF current_setting('idle_in_transaction_session_timeout') = '0' THEN
+        ignored := set_config('idle_in_transaction_session_timeout', timeout_ms, true);
+    ELSE
+        ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms);
+    END IF;
+    PERFORM FROM malote.lane l WHERE l.consumer = $2 AND l.topic = $3 AND l.key = $9 FOR KEY SHARE;
+    IF FOUND THEN
+        PERFORM malote.enter_lane(fields::jsonb);
+    END IF;
+    RETURN true;
+END
+$$;
+
+-- The same for begin_batch, whose comments apply. Any existing inbox row makes it false; the single deliveries then decide.
+CREATE OR REPLACE FUNCTION malote.begin_events(
+    tokens text[], consumer text, topic text, timeout_ms text, requests bigint[], ids uuid[], days date[], sources text[], lanes text[]
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    signing_key constant bytea := (SELECT k.secret FROM malote.token_key k);
+    inserted bigint;
+    lane_key text;
+    ignored text;
+BEGIN
+    PERFORM FROM unnest(tokens) token
+     WHERE encode(sha256(signing_key || sha256(signing_key || substr(convert_to(token, 'UTF8'), 66))), 'hex') IS DISTINCT FROM split_part(token, '.', 1);
+    IF FOUND OR (cardinality(tokens) > 1) IS NOT TRUE THEN
+        RETURN malote.begin_batch(to_json(tokens));
+    END IF;
+    ignored := malote.guard_commit('finish_handler') || set_config('malote_admission.statement', 'begin_batch', true);
+    WITH new AS (
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request, at)
+        SELECT $2, unnest(ids), unnest(days), unnest(sources), unnest(requests), (SELECT malote.clock()) ORDER BY 2, 3
+        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING (SELECT set_config('malote_admission.statement', '', true))
+    )
+    SELECT count(*), set_config('malote_admission.statement', 'begin_batch', true) INTO inserted, ignored FROM new;
+    IF inserted <> cardinality(tokens) THEN
+        RETURN malote.refuse_request();
+    END IF;
+    FOR lane_key IN
+        SELECT l.key FROM malote.lane l WHERE l.consumer = $2 AND l.topic = $3 AND l.key = ANY (lanes) ORDER BY l.key COLLATE "C" FOR KEY SHARE
+    LOOP
+        PERFORM malote.enter_lane(malote.token_fields(tokens[n])::jsonb) FROM unnest(array_positions(lanes, lane_key)) n;
+    END LOOP;
+    ignored := concat(malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms), malote.limit_timeout('lock_timeout', '20'));
+    -- publish_for unpacks them if it is called
+    ignored := set_config('malote_admission.tokens', array_to_string(tokens, ' '), true);
+    RETURN set_config('malote_admission.current', concat('{"batch": ', inserted, ', "packed": true}'), true) IS NOT NULL;
+END
+$$;
+
+-- finish_handler for a library that has held back its handlers' last events. It has checked their keys and payloads, and has
+-- taken their IDs and headers from the tokens. Only what depends on the database is decided here, once for each type.
+--
+-- The library cannot count events that the transaction has published already, so after one, these take the ordinary path.
+-- They do not notify the relay: the sidecar wakes it.
+CREATE OR REPLACE FUNCTION malote.finish_with_event(type text, topic text, id uuid, key text, headers json, payload bytea) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF current_setting('malote_admission.statement', true) IS DISTINCT FROM 'begin_event'
+       OR current_setting('malote_admission.ids', true) <> '' OR getdatabaseencoding() <> 'UTF8'
+    THEN
+        PERFORM malote.publish_event(type, payload, key, topic, NULL, NULL, NULL);
+        RETURN malote.finish_handler();
+    END IF;
+    topic := nullif(malote.declared_topic(type, topic), CASE WHEN topic IS NULL THEN type END);
+    INSERT INTO malote.outbox (type, topic, id, key, headers, payload) VALUES ($1, $2, $3, $4, $5, $6);
+    RETURN malote.track_flows(type) IS NOT NULL AND malote.clear_admission();
+END
+$$;
+
+-- `types` and `topics` have an element for each type, and the other arrays one for each event. A position is 0 outside a batch.
+CREATE OR REPLACE FUNCTION malote.finish_with_events(
+    types text[], topics text[], type_numbers integer[], positions integer[], ids uuid[], keys text[], headers text[], payloads bytea[]
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    is_plain boolean := (current_setting('malote_admission.ids', true) <> '') IS NOT TRUE AND getdatabaseencoding() = 'UTF8';
+    stored_topics text[];
+BEGIN
+    FOR n IN 1 .. cardinality(types) LOOP
+        stored_topics[n] := nullif(malote.declared_topic(types[n], topics[n]), CASE WHEN topics[n] IS NULL THEN types[n] END);
+        is_plain := is_plain AND NOT malote.may_have_flows(types[n]);
+    END LOOP;
+    IF is_plain THEN
+        INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
+        SELECT unnest(ids), types[unnest(type_numbers)], stored_topics[unnest(type_numbers)], unnest(keys), unnest(headers)::json,
+               unnest(payloads);
+    ELSE
+        PERFORM CASE e.place WHEN 0 THEN malote.publish_event(types[e.n], e.payload, e.key, topics[e.n], NULL, NULL, NULL)
+                ELSE malote.publish_for(e.place, types[e.n], convert_from(e.payload, 'UTF8'), e.key, topics[e.n]) END
+           FROM unnest(type_numbers, positions, keys, payloads) AS e (n, place, key, payload);
+    END IF;
+    RETURN malote.finish_handler();
 END
 $$;
 

@@ -5,7 +5,7 @@ use super::Tx;
 use crate::{Problem, error::sqlstate};
 use futures::future::BoxFuture;
 use malote_core::{Class, StoreError};
-use sqlx::{Connection, Executor, Postgres};
+use sqlx::{Connection, Executor, PgConnection, Postgres};
 use std::time::{Duration, Instant};
 
 /// The evidence of a timeout. Errors on the bare connection are invisible here, so their duration stands in for them.
@@ -30,15 +30,15 @@ impl LockLimit {
         self.loan = self.wait.map(|_| Loan { since: Instant::now(), is_nested });
     }
 
-    pub(super) fn end_loan(&mut self) {
+    pub(super) fn end_loan(&mut self, connection: &PgConnection) {
         (self.has_expired, self.had_slow_loan) =
-            (self.may_have_expired(), self.had_slow_loan || self.slow_loan().is_some());
+            (self.may_have_expired(connection), self.had_slow_loan || self.slow_loan().is_some());
         self.loan = None;
     }
 
-    pub(super) fn check(&self) -> Result<(), StoreError> {
+    pub(super) fn check(&self, connection: &PgConnection) -> Result<(), StoreError> {
         let expired = || Problem::Refused("it waited for a lock").while_doing("running a shared transaction");
-        if self.may_have_expired() { Err(StoreError { class: Class::Conflict, ..expired() }) } else { Ok(()) }
+        if self.may_have_expired(connection) { Err(StoreError { class: Class::Conflict, ..expired() }) } else { Ok(()) }
     }
 
     /// A statement has succeeded, so no earlier loan has aborted the transaction.
@@ -46,8 +46,9 @@ impl LockLimit {
         self.had_slow_loan = false;
     }
 
-    fn may_have_expired(&self) -> bool {
-        self.has_expired || self.slow_loan().is_some_and(|loan| loan.is_nested)
+    /// A nested transaction that was dropped has left its rollback in the write buffer.
+    fn may_have_expired(&self, connection: &PgConnection) -> bool {
+        self.has_expired || self.slow_loan().is_some_and(|loan| loan.is_nested || connection.should_flush())
     }
 
     fn slow_loan(&self) -> Option<&Loan> {
@@ -64,9 +65,22 @@ impl Tx {
         Box::pin(connection.begin())
     }
 
+    /// The same.
+    #[doc(hidden)]
+    pub fn transaction<'a, F, R, E>(&'a mut self, callback: F) -> impl Future<Output = Result<R, E>> + Send + 'a
+    where
+        F: for<'c> FnOnce(&'c mut sqlx::Transaction<'_, Postgres>) -> BoxFuture<'c, Result<R, E>> + Send + Sync + 'a,
+        R: Send + 'a,
+        E: From<sqlx::Error> + Send + 'a,
+    {
+        let (connection, limit) = self.user_connection();
+        limit.lend(true);
+        connection.transaction(callback)
+    }
+
     /// Before a rollback to a savepoint: a slow loan that has aborted the transaction counts as a timeout.
     pub(super) async fn detect_lock_timeout(&mut self) {
-        self.lock_limit.end_loan();
+        self.lock_limit.end_loan(&self.session);
         if self.lock_limit.had_slow_loan
             && let Err(error) = self.own_connection().execute("SELECT").await
         {

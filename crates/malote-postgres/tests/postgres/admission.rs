@@ -8,7 +8,7 @@ use malote_core::{
 };
 use malote_postgres::{Builder, Postgres, Tx};
 use malote_testkit::conformance::messages::{CONSUMER, LONG, envelope, to_park};
-use sqlx::{Connection, postgres::PgPoolOptions};
+use sqlx::postgres::PgPoolOptions;
 
 async fn begin(store: &Postgres, consumer: &str, events: &[&Envelope]) -> Option<AdmittedBatch> {
     let request =

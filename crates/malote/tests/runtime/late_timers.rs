@@ -1,7 +1,8 @@
 //! `schedule_at_commit` and `cancel_at_commit` leave the same rows as `schedule` and `cancel`.
 
 use crate::common::*;
-use malote::{FlowKey, Outbox, Store, Transaction, postgres::Postgres};
+use malote::{Outbox, Store, Transaction, postgres::Postgres};
+use malote_core::FlowKey;
 use std::collections::BTreeSet;
 use uuid::Uuid;
 

@@ -2,11 +2,13 @@
 
 use crate::common::*;
 use malote::{
-    Failure, Outcome, Service, Timing,
+    Failure, Outcome, Policy, Service, Timing,
     postgres::{Postgres, Tx},
     with,
 };
+use std::time::Duration;
 
+const SOON: Duration = Duration::from_millis(5);
 const TOUCH: &str = "UPDATE item SET touched = touched + 1 WHERE n = $1";
 /// No other timeout ends the wait.
 const PATIENT: Timing = Timing { shared_tx_timeout: HOUR, retry_tx_timeout: HOUR, ..Timing::QUICK };
@@ -27,6 +29,15 @@ async fn touch(ping: Ping, tx: &mut Tx, runs: &Log<i64>) -> Outcome {
             match update.execute(&mut *nested).await {
                 Ok(_) => nested.commit().await?,
                 Err(_) => nested.rollback().await?,
+            }
+        }
+        "callback" => {
+            drop(tx.transaction(move |nested| Box::pin(sqlx::query(TOUCH).bind(ping.n).execute(&mut **nested))).await)
+        }
+        "dropped" => {
+            let mut nested = sqlx::Connection::begin(&mut **tx).await?;
+            if update.execute(&mut *nested).await.is_ok() {
+                nested.commit().await?;
             }
         }
         "savepoint" => {
@@ -58,16 +69,17 @@ async fn meets_the_application(key: &str, messages: i64) {
         "batch" => service.on_batch(with(runs.clone(), touch_all)),
         _ => service.on(with(runs.clone(), touch)),
     };
-    // otherwise a counted attempt is a dead letter
-    let policy = if key == "retried" { quick() } else { quick().attempts(1) };
+    // one more counted attempt would make a dead letter
+    let policy = Policy::default().attempts(if key == "retried" { 3 } else { 1 }).backoff(SOON, SOON);
     let running = serve_with(PATIENT, service.retry(policy)).await;
     let mut application = store.pool().begin().await.unwrap();
     let lock = |n: i64| sqlx::query("SELECT FROM item WHERE n = $1 FOR UPDATE").bind(n);
     lock(messages).execute(&mut *application).await.unwrap();
     deliver(&log, (1..=messages).map(|n| ping(key, n))).await;
     store.until_count("SELECT count(*) FROM item WHERE touched = 1", messages - 1).await;
-    runs.until(|all| all.iter().filter(|n| **n == messages).count() > usize::from(messages == 3 && key != "retried"))
-        .await;
+    let waiting =
+        "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'transactionid'";
+    store.until_count(waiting, 1).await;
     lock(1).execute(&mut *application).await.unwrap();
     application.commit().await.unwrap();
     store.until_count("SELECT count(*) FROM malote.inbox WHERE state = 'done'", messages).await;
@@ -91,6 +103,8 @@ async fn a_handler_cannot_act_on_the_lock_timeout_of_a_shared_transaction() {
         "attempt",
         "attempt on the connection",
         "nested",
+        "callback",
+        "dropped",
         "savepoint",
     ] {
         Box::pin(meets_the_application(key, 3)).await;

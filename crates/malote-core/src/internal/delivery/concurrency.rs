@@ -26,6 +26,8 @@ pub struct Concurrency {
     per_message: Duration,
     conflicts: Penalty,
     lock_waits: Penalty,
+    /// Whether handlers were slow when that penalty began. Later they may only seem so, because they wait for locks.
+    were_slow: bool,
 }
 
 /// For how many messages a restriction lasts.
@@ -70,16 +72,19 @@ impl Concurrency {
 
     /// Whether quick handlers have one shared transaction at a time, because several have waited for each other.
     pub fn shares_in_turns(&self) -> bool {
-        self.lock_waits.is_active() && self.may_share()
+        self.lock_waits.is_active() && self.per_message < SLOW_HANDLER
     }
 
     /// False for slow handlers after the same: they stay concurrent, with a transaction for each message.
     pub fn may_share(&self) -> bool {
-        !self.lock_waits.is_active() || self.per_message < SLOW_HANDLER
+        !self.lock_waits.is_active() || !self.were_slow || self.per_message < SLOW_HANDLER
     }
 
     /// Records that a shared transaction gave way while another was running.
     pub fn gave_way(&mut self, messages: usize) {
+        if !self.lock_waits.is_active() {
+            self.were_slow = self.per_message >= SLOW_HANDLER;
+        }
         self.lock_waits.impose(messages);
     }
 

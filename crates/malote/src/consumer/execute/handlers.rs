@@ -12,7 +12,7 @@ use crate::{
 };
 use malote_core::{
     LaneState, ServiceStore, Transaction,
-    internal::delivery::{Inbox, Origin, Verdict},
+    internal::delivery::{Inbox, Origin, Queued, Verdict},
     sequence::{Message, Sequencer, Skipped, Step},
 };
 use std::time::Instant;
@@ -52,7 +52,8 @@ impl<S: ServiceStore> Consumer<S> {
                 Step::Run(range) => {
                     let run = &members[range];
                     let has_call = run[0].message.traits().has_call;
-                    handled += if has_call { 0 } else { run.len() };
+                    // a message that runs alone is expected to wait for a lock
+                    handled += if has_call || run[0].message.runs_alone() { 0 } else { run.len() };
                     let applied = self.apply(tx, run, unit.as_mut()).await;
                     is_conflict_deferred =
                         isolate && has_call && applied.as_ref().is_err_and(HandlerError::is_conflict);

@@ -2,7 +2,7 @@
 
 use crate::gathering::Gathering;
 use malote_core::{internal::delivery::Concurrency, isolation::TransactionSize};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 #[derive(Default)]
 pub(in crate::consumer) struct Measurements {
@@ -17,14 +17,18 @@ pub(in crate::consumer) struct Measurements {
     pub isolates_results: bool,
     /// A moving average of the time that recording a call's result takes.
     pub record_time: Duration,
-    /// Whether each such result needs a transaction of its own.
-    pub records_alone: bool,
+    /// Until when each such result needs a transaction of its own.
+    pub records_alone_until: Option<Instant>,
 }
 
 impl Measurements {
     /// Whether transactions take turns, because of a conflict.
     pub fn is_serial(&self) -> bool {
         self.has_conflict || self.concurrency.is_serial()
+    }
+
+    pub fn records_alone(&self) -> bool {
+        self.records_alone_until.is_some_and(|until| Instant::now() < until)
     }
 
     pub fn recorded(&mut self, took: Duration) {

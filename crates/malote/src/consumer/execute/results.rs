@@ -7,7 +7,7 @@
 //!
 //! The shared transaction is tried once. If it fails, each message goes on alone. Recording consumes a result, so that repeats
 //! calls, and must not recur: after a first failure each result gets a savepoint, and after a failure despite those, or a
-//! conflict, the task stops sharing.
+//! conflict, sharing pauses.
 //!
 //! Results that are recorded in batches outlast a rollback, and a message without a call has none to lose. Those form
 //! transactions of their own, which need neither precaution.
@@ -31,6 +31,8 @@ use std::{
 
 /// The most savepoints in a transaction. PostgreSQL caches 64 subtransactions of each, and slows all sessions beyond that.
 const MAX_SAVEPOINTS: usize = 60;
+/// Long, because the next failure may repeat calls again.
+const SHARING_PAUSE: Duration = Duration::from_secs(3600);
 
 /// Whether a message is committed. If not, the error if it is the message's own.
 type Recorded = Result<(), Option<ExecutionError>>;
@@ -89,7 +91,7 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
         let wait = timing.effect_group_wait;
         let size = match is_single {
             false => self.consumer.service.settings.batch,
-            true if measurements.records_alone => 1,
+            true if measurements.records_alone() => 1,
             // they are recorded one after the other, so slow ones are better off in transactions side by side
             true => {
                 let each = measurements.record_time.max(Duration::from_micros(1));
@@ -120,6 +122,8 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
         // a timeout would repeat their calls
         let committed = Box::pin(self.consumer.transaction(&messages, Plan::unbounded(isolate))).await;
         match committed.as_ref().err().filter(|_| are_single) {
+            // no result is consumed yet
+            Some(ExecutionError::Conflict(_)) if !isolate => {}
             Some(error) if is_shared && error.is_conflict() => self.consumer.stop_sharing_results(error.why()),
             Some(ExecutionError::Handler(error)) if isolate => self.consumer.stop_sharing_results(&error.why),
             Some(ExecutionError::Handler(_)) => self.consumer.measurements().isolates_results = true,
@@ -133,8 +137,11 @@ impl<'c, S: ServiceStore> CallResults<'c, S> {
 
 impl<S: ServiceStore> Consumer<S> {
     pub(super) fn stop_sharing_results(&self, why: &str) {
-        if !std::mem::replace(&mut self.measurements().records_alone, true) {
-            tracing::warn!(service = %self.service.name, "effect results no longer share transactions in this process: {why}");
+        let mut measurements = self.measurements();
+        if !measurements.records_alone() {
+            (measurements.records_alone_until, measurements.isolates_results) =
+                (Some(Instant::now() + SHARING_PAUSE), true);
+            tracing::warn!(service = %self.service.name, "effect results are recorded singly for an hour in this process: {why}");
         }
     }
 }

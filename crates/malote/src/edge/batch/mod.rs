@@ -37,8 +37,8 @@ use tracing::{Instrument, Span};
 
 /// The most requests in a transaction.
 const MAX_REQUESTS: usize = 256;
-/// A handler that is too slow for so many in a transaction gains more from concurrent ones.
-const MIN_REQUESTS: usize = 8;
+/// A slower handler for one item gains more from concurrent transactions than from a shared one.
+const SLOW_ITEM: Duration = Duration::from_millis(3);
 /// The longest that a request waits for others, under load.
 const MAX_GATHERING: Duration = Duration::from_millis(50);
 
@@ -146,7 +146,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
     /// called for each item of a transaction in turn, in the trace of its request, and sees the changes of the earlier ones.
     ///
     /// It **may run again** for an item, in the cases that [`Batch::new`] lists, so it must change nothing outside its
-    /// transaction. A slow handler gets smaller transactions, which run side by side.
+    /// transaction. While it takes over 3 ms on average, each request has its own transaction.
     pub fn per_item<X, F, R, E>(state: X, handler: F) -> Self
     where
         X: Send + Sync + 'static,
@@ -177,7 +177,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
     async fn run(&self, member: Member<S>, item: T) -> Response {
         let edge = member.claim.edge.clone();
         let limits = self.limits(&edge);
-        if limits.size < MIN_REQUESTS {
+        if *lock(&self.item_time) > SLOW_ITEM {
             return Box::pin(self.run_alone(member, item)).await;
         }
         match self.combiner.run((member, item), limits, |requests| self.run_group(&edge, requests)).await {
@@ -192,7 +192,8 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
         match self.handler {
             Handler::AllItems(_) => limits,
             Handler::EachItem(_) => {
-                let wait = turn(edge);
+                // a group should end before the next one begins beside it
+                let wait = limits.wait / 10;
                 let size = wait.div_duration_f32(*lock(&self.item_time)) as usize;
                 GroupLimits { size: size.min(limits.size), wait, ..limits }
             }
@@ -277,14 +278,14 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
             Handler::EachItem(handler) => handler,
         };
         let mut replies = Vec::with_capacity(items.len());
-        for (Member { claim, trace, span }, item) in members.iter().zip(items) {
+        for (Member { trace, span, .. }, item) in members.iter().zip(items) {
             tx.sealer().cause.trace = trace.clone();
             let begun = Instant::now();
             replies.push(handler.write(item, tx).instrument(span.clone()).await?);
             // if the handler has ended the transaction, the next one's statements would autocommit
             tx.check()?;
             let mut average = lock(&self.item_time);
-            *average = (*average * 15 + begun.elapsed().min(turn(&claim.edge))) / 16;
+            *average = (*average * 31 + begun.elapsed().min(SLOW_ITEM * 8)) / 32;
         }
         Ok(replies)
     }
@@ -321,11 +322,6 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
 /// How long a shared transaction may take. It leaves its requests the time to run alone.
 fn shared_time<S>(edge: &Idempotency<S>) -> Duration {
     edge.limits.work_time / 10
-}
-
-/// How long a handler for one item should run in a transaction, over all items. The next transaction then begins beside it.
-fn turn<S>(edge: &Idempotency<S>) -> Duration {
-    shared_time(edge) / 10
 }
 
 /// Commits for all members, unless one has timed out. Returns their stages, or `None` if they are open again.

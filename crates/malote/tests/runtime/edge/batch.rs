@@ -62,6 +62,7 @@ async fn write<T: RawSql>(keys: &[String], tx: &mut T, shared: &Shared) -> Resul
             }
             "late" => tx.run("insert into child values (1)".into()).await.map(|()| StatusCode::OK)?,
             "locked" => tx.run("update item set touched = touched + 1".into()).await.map(|()| StatusCode::OK)?,
+            key if key.starts_with("slow") => tx.run("select pg_sleep(0.025)".into()).await.map(|()| StatusCode::OK)?,
             "panic" => panic!("as the test wants it"),
             "missing" => continue,
             "ended" => tx.run("rollback".into()).await.map(|()| StatusCode::OK)?,
@@ -72,8 +73,12 @@ async fn write<T: RawSql>(keys: &[String], tx: &mut T, shared: &Shared) -> Resul
     Ok(written)
 }
 
+#[allow(clippy::ptr_arg)] // the type of the items
 async fn write_item<T: RawSql>(key: &String, tx: &mut T, shared: &Shared) -> Result<Written, Problem> {
-    write(std::slice::from_ref(key), tx, shared).await?.pop().ok_or_else(Problem::internal)
+    write(std::slice::from_ref(key), tx, shared)
+        .await?
+        .pop()
+        .ok_or_else(|| Problem::new(StatusCode::INTERNAL_SERVER_ERROR, "No result."))
 }
 
 struct Process {
@@ -121,7 +126,9 @@ impl Process {
         self.shared.gate.add_permits(1);
         assert_eq!(gate.await.unwrap().status, 202);
         let replies = join_all(replies).await.into_iter().map(Result::unwrap).collect();
-        assert_eq!(self.shared.batches.all()[batches + 1], if self.is_per_item { &keys[..1] } else { keys });
+        if !self.is_per_item {
+            assert_eq!(self.shared.batches.all()[batches + 1], keys);
+        }
         replies
     }
 }
@@ -194,6 +201,18 @@ async fn requests_with_a_handler_for_one_item_share_a_transaction() {
         assert_eq!((store.payments(key).await, events(&store, key).await), (1, 1));
     }
     assert_eq!(store.count("select count(distinct xmin::text) from payment").await, 2);
+}
+
+#[tokio::test]
+async fn requests_with_a_slow_handler_for_one_item_run_side_by_side() {
+    let Some(store) = bank::<Postgres>().await else { return };
+    let process = Process::with_handler(Idempotency::new(store, "bank").single_commit(), true).await;
+    join_all((0..6).map(|n| process.send(&format!("slow{n}")))).await;
+    let held = process.send("gate");
+    process.shared.batches.until(|all| all.iter().any(|keys| keys[0] == "gate")).await;
+    assert_eq!(process.send("a").await.unwrap().status, 202);
+    process.shared.gate.add_permits(1);
+    assert_eq!(held.await.unwrap().status, 202);
 }
 
 #[tokio::test]

@@ -82,7 +82,8 @@ async fn results_share_a_transaction_while_they_are_quick_to_record() {
     let running = start_with(Timing { effect_group_wait: HOUR, ..clock.timing() }, scene.runtime(caller)).await;
     for (round, transactions) in [(0, 1), (1, 1), (2, CALLS)] {
         Box::pin(call_together(&scene, &provider, round * CALLS..(round + 1) * CALLS)).await;
-        let count = format!("select count(distinct tx) from recorded where round = {round}");
+        // a savepoint would give its rows another xmin
+        let count = format!("select count(distinct (tx, xmin::text)) from recorded where round = {round}");
         assert_eq!(scene.caller.count(&count).await, transactions, "round {round}");
     }
     running.stop().await;
