@@ -10,7 +10,6 @@ from harness.system import System
 # These test the sidecar, the SQL functions, or code that all adapters of a library share. For each commit, only a
 # language's first adapter runs them. Any other scenario, and so any new one, runs on every adapter.
 SHARED = {
-    "test_a_batch_keeps_a_stricter_lock_timeout",
     "test_a_cancelled_saga_is_compensated",
     "test_a_command_after_its_compensation_is_not_executed",
     "test_a_deferral_uses_no_attempt",
@@ -32,6 +31,7 @@ SHARED = {
     "test_the_declaration_lists_emitted_types_and_required_outcomes",
     "test_the_declaration_lists_the_handlers",
     "test_the_events_of_a_batch_that_gave_way_wait_alone_and_use_no_attempt",
+    "test_the_functions_set_no_lock_timeout",
     "test_without_a_secret_nothing_is_accepted",
 }
 

@@ -192,6 +192,8 @@ def handle_event(request: Request) -> Response:
 def handle_batch(request: Request) -> Response:
     events = json.loads(request.body)
     with connect() as db:
+        if len(events) > 1:
+            db.execute("SET LOCAL lock_timeout = 20")
         if not call(db, "begin_batch", json.dumps([event["maloteattempt"] for event in events])):
             raise Abort(Response(409))
         for position, event in enumerate(events, 1):

@@ -16,7 +16,23 @@ ROWS = """SELECT json_build_array(
             FROM malote.outbox WHERE headers ->> 'causationid' = ANY (%(ids)s) ORDER BY seq),
     ARRAY(SELECT to_jsonb(i) - 'at' FROM malote.inbox i WHERE event_id::text = ANY (%(ids)s) ORDER BY event_id))"""
 BY_SQL = "sql:INSERT INTO marker SELECT NULL WHERE publish_result() IS NULL"
+# Whether an adapter holds a batch's events back. The prepared calls are optional for any other application.
+HOLDS = dict.fromkeys(["pgx", "psycopg", "psycopg-async", "pg-fetch", "drizzle-fastify"], True) | dict.fromkeys(
+    ["sql", "sqlalchemy", "sqlalchemy-async", "django", "prisma-express"], False
+)
+RECORD_WRITERS = r"""CREATE TABLE writer (name text, event jsonb);
+    CREATE FUNCTION record_writer() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$
+    DECLARE
+        stack text;
+    BEGIN
+        GET DIAGNOSTICS stack = PG_CONTEXT;
+        INSERT INTO public.writer VALUES (substring(stack FROM 'function malote\.(\w+)'), to_jsonb(NEW));
+        RETURN NULL;
+    END $$;
+    CREATE TRIGGER record_writer AFTER INSERT ON malote.inbox FOR EACH ROW EXECUTE FUNCTION record_writer()"""
 STEPS = {
+    "before_a_query": ["publish", "sql:SELECT 1", "publish"],
+    "hidden_savepoint": ["publish", "sql:/* select */ SavePoint s", "publish", "sql:ROLLBACK TO s"],
     "one": ["publish"],
     "repeated": ["publish"] * 3,
     "before_a_statement": ["publish", "sql:SET LOCAL work_mem = 1000", "publish"],
@@ -29,6 +45,7 @@ def warm(system: System, request: pytest.FixtureRequest) -> Iterator[System]:
     """A library may take the ordinary functions until it knows the schema and the type."""
     for _ in range(2):
         assert system.request(signed(system.event_request(Job("publish")))).status == 204
+    assert system.request(signed(system.batch_request([Job(), Job()]))).status == 204
     remove = "DELETE FROM malote.setting WHERE starts_with(name, 'flow:') AND %s RETURNING name, value"
     rules = system.db.execute(remove, [request.param == "without_flows"]).fetchall()
     yield system
@@ -75,6 +92,48 @@ def compare(system: System, jobs: list[Job], status: int = 204) -> None:
 def test_ids_rows_and_order_are_those_of_plain_sql(warm: System, size: int) -> None:
     for steps in STEPS.values():
         compare(warm, [Job(*steps) for _ in range(size)])
+
+
+@pytest.fixture
+def holds(system: System, pytestconfig: pytest.Config) -> Iterator[bool]:
+    """Records which function writes each row."""
+    if (adapter := pytestconfig.getoption("start").split()[-1]) not in HOLDS:
+        pytest.skip("the prepared calls are optional")
+    system.db.execute(RECORD_WRITERS)
+    # a transaction for each table, which cannot deadlock with the sidecar
+    system.db.execute(RECORD_WRITERS.splitlines()[-1].replace("inbox", "outbox"))
+    yield HOLDS[adapter]
+    for table in ["inbox", "outbox"]:
+        system.db.execute(f"DROP TRIGGER record_writer ON malote.{table}")
+    system.db.execute("DROP FUNCTION record_writer; DROP TABLE writer")
+
+
+@pytest.mark.parametrize("warm", ["without_flows"], indirect=True)
+def test_the_prepared_calls_write_the_rows(warm: System, holds: bool) -> None:
+    writers = "SELECT DISTINCT name FROM writer WHERE strpos(event::text, %s) > 0"
+    jobs = [Job("publish", "sql:SELECT 1", "publish") for _ in range(3)]
+    compare(warm, jobs)
+    names = warm.values(writers, jobs[-1].id)
+    assert ("begin_events" in names, "finish_with_events" in names) == (True, holds), names
+    # with the sidecar's own token
+    job = Job("write", "publish")
+    assert warm.deliver(job) == ("done", ONCE)
+    assert "begin_event" in warm.values(writers, job.id)
+
+
+def test_a_held_event_has_the_trace_of_an_ordinary_one(warm: System) -> None:
+    traces = "SELECT DISTINCT headers ->> 'traceparent' FROM malote.outbox WHERE headers ->> 'causationid' = %s"
+    held, flushed = Job("publish"), Job("publish", "sql:SAVEPOINT s", "publish")
+    for job in [held, flushed]:
+        compare(warm, [job, Job()])
+    [of_held], [ordinary] = warm.values(traces, held.id), warm.values(traces, flushed.id)
+    assert bool(of_held) == bool(ordinary)
+
+
+def test_a_later_handler_neither_undoes_nor_overtakes_held_events(warm: System) -> None:
+    undone = ["sql:SAVEPOINT s", "publish", "sql:SELECT 1", "sql:ROLLBACK TO s"]
+    for later in [Job(*undone), Job("publish", key='a "b", {c}\\')]:
+        compare(warm, [Job("publish", "publish"), later, Job("publish")])
 
 
 def test_a_function_that_publishes_keeps_its_place_among_the_librarys_events(warm: System) -> None:
@@ -127,12 +186,16 @@ OPENING_CALLS = {
 }
 
 
+def opening_call(function: str) -> str:
+    return f"""SELECT malote.{function}({OPENING_CALLS[function]})
+        FROM (SELECT array_agg(id) AS ids, array_agg(malote.test_token('s', id, 't', 'k')) AS tokens
+                FROM unnest(ARRAY[gen_random_uuid(), gen_random_uuid()]) id) events"""
+
+
 @pytest.mark.parametrize("function", OPENING_CALLS)
 def test_each_opening_call_guards_the_commit(system: System, function: str) -> None:
     immediate = "SET CONSTRAINTS ALL IMMEDIATE"
-    begin = f"""SELECT malote.{function}({OPENING_CALLS[function]})
-        FROM (SELECT array_agg(id) AS ids, array_agg(malote.test_token('s', id, 't', 'k')) AS tokens
-                FROM unnest(ARRAY[gen_random_uuid(), gen_random_uuid()]) id) events"""
+    begin = opening_call(function)
     for statements in [[begin], [immediate, begin], [begin, immediate]]:
         with psycopg.connect(system.url) as db:
             for statement in statements:

@@ -7,6 +7,7 @@ from harness.jobs import Job
 from harness.process import wait_for
 from harness.system import BATCH, NOTHING, ONCE, System, signed
 from scenarios.test_batches import send_together
+from scenarios.test_equivalence import OPENING_CALLS, opening_call
 
 
 def lock(row: Job) -> str:
@@ -62,12 +63,9 @@ def test_the_events_of_a_batch_that_gave_way_wait_alone_and_use_no_attempt(syste
     wait_for("a batch", has_sent_a_batch)
 
 
-@pytest.mark.parametrize(
-    ("own", "size", "limit"), [("0", 2, "20ms"), ("1s", 2, "20ms"), ("9ms", 2, "9ms"), ("0", 1, "0")]
-)
-def test_a_batch_keeps_a_stricter_lock_timeout(system: System, own: str, size: int, limit: str) -> None:
-    tokens = "SELECT json_agg(malote.test_token('s', gen_random_uuid(), 't', 'k')) FROM generate_series(1, %s)"
+@pytest.mark.parametrize("function", OPENING_CALLS)
+def test_the_functions_set_no_lock_timeout(system: System, function: str) -> None:
+    """A handler of plain SQL, or of an earlier library, could catch the timeout and commit."""
     with system.db.transaction(force_rollback=True):
-        system.values("SELECT set_config('lock_timeout', %s, true)", own)
-        system.values(f"SELECT malote.begin_batch(({tokens}))", size)
-        assert system.values("SHOW lock_timeout") == [limit]
+        assert system.values(opening_call(function)) == [True]
+        assert system.values("SHOW lock_timeout") == ["0"]

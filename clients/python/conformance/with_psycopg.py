@@ -45,5 +45,5 @@ def create(
     return respond(job, request)
 
 
-jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), Connection.execute, publish_elsewhere)
+jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), lambda tx, sql: tx.execute(sql), publish_elsewhere)
 asyncio.run(serve(app))

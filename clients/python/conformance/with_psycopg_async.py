@@ -51,5 +51,5 @@ async def main() -> None:
         await serve(app)
 
 
-jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), AsyncConnection.execute, publish_elsewhere)
+jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), lambda tx, sql: tx.execute(sql), publish_elsewhere)
 asyncio.run(main())
