@@ -135,15 +135,21 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 
 // opening returns the opening call, and the events' admissions if it is a prepared one.
 func (s *Service[Tx]) opening(d delivery) (Query, []admission) {
-	if s.canPrepare.Load() {
-		if admissions := readAdmissions(d.events); admissions != nil {
-			return d.beginPrepared(admissions), admissions
-		}
-	} else if _, ok := s.db.(pipeliner[Tx]); ok {
+	if !s.canPrepare.Load() {
 		begin := d.begin()
 		return Query{begin.SQL + probePrepared, begin.Args}, nil
 	}
-	return d.begin(), nil
+	admissions := readAdmissions(d.events)
+	if admissions == nil {
+		return d.begin(), nil
+	}
+	begin := d.beginPrepared(admissions)
+	if _, takesSlices := s.db.(pipeliner[Tx]); !takesSlices {
+		for i, arg := range begin.Args {
+			begin.Args[i] = withoutSlice(arg)
+		}
+	}
+	return begin, admissions
 }
 
 // continueTrace makes the sender's span current, unless a middleware has started a span in that trace.

@@ -44,7 +44,7 @@ func markNotFound(err error) error {
 // aborted transaction; any other cause of that shows in the single deliveries.
 func gaveWay(err error) bool {
 	state := pipeline.SQLState(err)
-	return state == pipeline.LockTimeout || state == "25P02"
+	return state == pipeline.LockTimeout || state == pipeline.Aborted
 }
 
 // A failure is an error of this package, with its name for the sidecar.

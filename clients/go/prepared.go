@@ -91,6 +91,26 @@ func (d delivery) beginPrepared(all []admission) Query {
 	}
 }
 
+var arrayEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
+
+// withoutSlice turns a slice into an array literal.
+func withoutSlice(arg any) any {
+	var elements []string
+	switch values := arg.(type) {
+	case []string:
+		for _, value := range values {
+			elements = append(elements, `"`+arrayEscapes.Replace(value)+`"`)
+		}
+	case []int64:
+		for _, value := range values {
+			elements = append(elements, strconv.FormatInt(value, 10))
+		}
+	default:
+		return arg
+	}
+	return "{" + strings.Join(elements, ",") + "}"
+}
+
 // prepare takes the result of encode. It returns nil if malote.publish might refuse the event, change it or warn of it.
 func (s *scope) prepare(encoded []any) *pipeline.Event {
 	if s.admission == nil {

@@ -29,6 +29,9 @@ func (d database) Transact(ctx context.Context, first malote.Query, work func(pg
 
 // transact sends BEGIN with the first statement, and COMMIT with the last. If that one fails, the server skips the COMMIT.
 func (d database) transact(ctx context.Context, first malote.Query, work func(pgx.Tx, string) error, last string) error {
+	if pipeline.IsBatch(ctx) {
+		first.SQL = pipeline.LimitLocks(first.SQL)
+	}
 	var options pgx.TxOptions
 	if last != "" {
 		options.CommitQuery = last + "; COMMIT"

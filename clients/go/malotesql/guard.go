@@ -14,6 +14,7 @@ import (
 
 // Guard wraps a connector for [database/sql.OpenDB]. It refuses COMMIT and ROLLBACK statements in the transactions of
 // handlers and idempotent routes. database/sql does not notice them, and would commit each later statement on its own.
+// It also lets a batch give way when it waits for a lock.
 func Guard(connector driver.Connector) driver.Connector { return guard{connector} }
 
 type guard struct{ driver.Connector }
@@ -44,20 +45,25 @@ type contextConn interface {
 	driver.Pinger
 }
 
-// guardKey marks the context that begins a transaction of malote.
+// guardKey marks the context that begins a transaction of malote. Its value is a *bool that receives givesWay.
 type guardKey struct{}
 
 // database/sql serializes the calls of a guardedConn.
 type guardedConn struct {
 	contextConn
 	tx *guardedTx
+	// ROLLBACK TO has been prepared, so it can run unseen.
+	hidesRecovery bool
 }
 
 type guardedTx struct {
 	driver.Tx
-	conn    *guardedConn
-	err     error
-	isBatch bool
+	conn *guardedConn
+	err  error
+	// It is a batch with a lock timeout.
+	givesWay bool
+	// The error that has aborted it was not that timeout.
+	mayRecover bool
 }
 
 func (tx *guardedTx) Commit() error {
@@ -75,10 +81,12 @@ func (tx *guardedTx) Rollback() error {
 
 func (c *guardedConn) BeginTx(ctx context.Context, options driver.TxOptions) (driver.Tx, error) {
 	tx, err := c.contextConn.BeginTx(ctx, options)
-	if err != nil || ctx.Value(guardKey{}) == nil {
+	givesWay, isOwn := ctx.Value(guardKey{}).(*bool)
+	if err != nil || !isOwn {
 		return tx, err
 	}
-	c.tx = &guardedTx{Tx: tx, conn: c, isBatch: pipeline.IsBatch(ctx)}
+	*givesWay = pipeline.IsBatch(ctx) && !c.hidesRecovery
+	c.tx = &guardedTx{Tx: tx, conn: c, givesWay: *givesWay}
 	return c.tx, nil
 }
 
@@ -86,7 +94,8 @@ var (
 	// Everything between the first and the last dollar quote counts as quoted, so that no valid statement is refused.
 	quotesAndComments = regexp.MustCompile(`(?s)\b[eE]'(\\.|''|[^'\\])*'|'[^']*'|"[^"]*"|\$\w*\$.*\$\w*\$|--[^\n]*|/\*.*?\*/`)
 	// After a semicolon, END may close a function's body.
-	ending = regexp.MustCompile(`(^\s*end|(^|;)\s*(commit|rollback|abort))(\s+(work|transaction|and|no|chain))*\s*(;|$)`)
+	ending   = regexp.MustCompile(`(^\s*end|(^|;)\s*(commit|rollback|abort))(\s+(work|transaction|and|no|chain))*\s*(;|$)`)
+	recovery = regexp.MustCompile(`(^|;)\s*rollback(\s+(work|transaction))?\s+to\b`)
 )
 
 func endsTransaction(sql string) bool {
@@ -99,26 +108,45 @@ func endsTransaction(sql string) bool {
 	return false
 }
 
-func (c *guardedConn) check(sql string) error {
+func recovers(sql string) bool {
+	sql = strings.ToLower(sql)
+	return strings.Contains(sql, "rollback") && recovery.MatchString(quotesAndComments.ReplaceAllString(sql, " "))
+}
+
+func (c *guardedConn) check(ctx context.Context, sql string) error {
 	if c.tx == nil {
 		return nil
 	}
 	if endsTransaction(sql) {
 		c.tx.err = errors.New("malote: a handler must not commit or roll back; return an error, or use a savepoint")
 	}
+	if c.tx.err == nil && c.tx.givesWay && recovers(sql) {
+		// The errors of rows and prepared statements bypass note. After one, this fails, and the batch gives way.
+		if !c.tx.mayRecover {
+			_, c.tx.err = c.contextConn.ExecContext(ctx, "SELECT 1", nil)
+		}
+		c.tx.mayRecover = false
+	}
 	return c.tx.err
 }
 
+// The server reports it even in an aborted transaction.
+const syntaxError = "42601"
+
 // note keeps a handler from recovering from a lock timeout, which its event alone would not have had.
 func (c *guardedConn) note(err error) error {
-	if c.tx != nil && c.tx.isBatch && pipeline.SQLState(err) == pipeline.LockTimeout {
-		c.tx.err = err
+	if err != nil && c.tx != nil && c.tx.givesWay {
+		if state := pipeline.SQLState(err); state == pipeline.LockTimeout {
+			c.tx.err = err
+		} else if state != "" && state != pipeline.Aborted && state != syntaxError {
+			c.tx.mayRecover = true
+		}
 	}
 	return err
 }
 
 func (c *guardedConn) ExecContext(ctx context.Context, sql string, args []driver.NamedValue) (driver.Result, error) {
-	if err := c.check(sql); err != nil {
+	if err := c.check(ctx, sql); err != nil {
 		return nil, err
 	}
 	result, err := c.contextConn.ExecContext(ctx, sql, args)
@@ -126,7 +154,7 @@ func (c *guardedConn) ExecContext(ctx context.Context, sql string, args []driver
 }
 
 func (c *guardedConn) QueryContext(ctx context.Context, sql string, args []driver.NamedValue) (driver.Rows, error) {
-	if err := c.check(sql); err != nil {
+	if err := c.check(ctx, sql); err != nil {
 		return nil, err
 	}
 	rows, err := c.contextConn.QueryContext(ctx, sql, args)
@@ -134,7 +162,13 @@ func (c *guardedConn) QueryContext(ctx context.Context, sql string, args []drive
 }
 
 func (c *guardedConn) PrepareContext(ctx context.Context, sql string) (driver.Stmt, error) {
-	if err := c.check(sql); err != nil {
+	if recovers(sql) {
+		c.hidesRecovery = true
+		if c.tx != nil && c.tx.givesWay {
+			c.tx.err = errors.New("malote: a batch has prepared ROLLBACK TO, so its events are delivered singly")
+		}
+	}
+	if err := c.check(ctx, sql); err != nil {
 		return nil, err
 	}
 	if conn, ok := c.contextConn.(driver.ConnPrepareContext); ok {

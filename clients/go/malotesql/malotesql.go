@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"malote.invalid/malote"
+	"malote.invalid/malote/internal/pipeline"
 	"malote.invalid/malote/internal/share"
 )
 
@@ -24,11 +25,15 @@ func (d database) Transact(ctx context.Context, first malote.Query, work func(*s
 }
 
 func (d database) transact(ctx context.Context, first malote.Query, work func(*sql.Tx, string) error, last string) error {
-	tx, err := d.db.BeginTx(context.WithValue(ctx, guardKey{}, true), nil)
+	var givesWay bool
+	tx, err := d.db.BeginTx(context.WithValue(ctx, guardKey{}, &givesWay), nil)
 	if err != nil {
 		return err
 	}
 	defer tx.Rollback()
+	if givesWay {
+		first.SQL = pipeline.LimitLocks(first.SQL)
+	}
 	result, err := d.Query(ctx, tx, first)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ import type { CommandOptions, Subscription } from "./declaration.js";
 import { isLockTimeout } from "./driver-errors.js";
 import { Defer, InvalidMessage, NoHandler, Reject, UsageError } from "./errors.js";
 import { decode, encode, type Message } from "./message.js";
+import { type Call, HeldEvents, holders } from "./prepared.js";
 import { replyKeys } from "./reply-keys.js";
 import type { Service } from "./service.js";
 import { inSpan, type Trace } from "./tracing.js";
@@ -69,10 +70,11 @@ export async function dispatch<Tx extends object>(
   try {
     await transactions.run(async (scope) => {
       const { tx, guard } = scope;
-      const admitted = isBatch
-        ? await transactions.select(tx, "malote.begin_batch($1::text::json)", JSON.stringify(tokens))
-        : await transactions.select(tx, "malote.begin_handler($1::text)", tokens[0]);
-      if (admitted !== "true") throw new NotAdmitted();
+      const select = (...call: Call) => transactions.select(tx, ...call);
+      const admissions = await transactions.opening.admit(select, tokens, isBatch);
+      if (!admissions) throw new NotAdmitted();
+      const holder = holders.get(guard.track);
+      if (holder && admissions.length > 1) holder.held = new HeldEvents(admissions);
       for (const [index, { route, event, input }] of steps.entries()) {
         if (isBatch) scope.position = index + 1;
         const handle = () =>
@@ -86,7 +88,7 @@ export async function dispatch<Tx extends object>(
           throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
         }
       }
-      await transactions.select(tx, "malote.finish_handler()");
+      if (!(await holder?.held?.finish(select))) await select("malote.finish_handler()");
     }, "handler");
     return true;
   } catch (error) {

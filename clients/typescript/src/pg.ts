@@ -1,7 +1,8 @@
-import type { ClientBase, Pool, PoolClient } from "pg";
+import type { ClientBase, Pool, PoolClient, QueryResult } from "pg";
 import { shared } from "./copies.js";
 import type { Database, Track } from "./database.js";
 import { TransactionEnded, UsageError } from "./errors.js";
+import { type Call, type HeldEvents, holders } from "./prepared.js";
 import { continuesAfterRollback } from "./statements.js";
 
 const ignore = (): void => {};
@@ -65,12 +66,16 @@ function isInTransaction(client: Partial<ClientBase> | undefined): boolean {
   return status === "T" || status === "E";
 }
 
+function textOf(parameters: unknown[]): string {
+  const [config] = parameters as [string | { text?: string } | undefined];
+  return typeof config === "string" ? config : (config?.text ?? "");
+}
+
 /** The client for one transaction. A later query would run in autocommit mode, or in another request's transaction. */
 function guarded(client: PoolClient, track: Track, isOpen: () => boolean): ClientBase {
   let isRefused = false;
   const send = (parameters: unknown[]): unknown => {
-    const [config] = parameters as [string | { text?: string } | undefined];
-    isRefused ||= continuesAfterRollback(typeof config === "string" ? config : (config?.text ?? ""));
+    isRefused ||= continuesAfterRollback(textOf(parameters));
     if (isRefused || !isOpen() || !isInTransaction(client)) throw new TransactionEnded();
     return client.query(...(parameters as [string]));
   };
@@ -81,9 +86,19 @@ function guarded(client: PoolClient, track: Track, isOpen: () => boolean): Clien
     previous = result.catch(() => (isOpen() ? client.query("") : undefined)).catch(ignore);
     return result;
   };
+  const holder: { held?: HeldEvents } = {};
+  holders.set(track, holder);
+  const selectBy =
+    (run: typeof send) =>
+    async (...[sql, ...values]: Call) => {
+      const result = await track(async () => run([{ text: `SELECT (${sql})::text AS value`, values, types }]));
+      return (result as QueryResult<{ value: string | null }>).rows[0]?.value ?? null;
+    };
   const query = (...parameters: unknown[]): unknown => {
     // A cursor or stream is returned at once.
-    if ("submit" in Object(parameters[0])) return send(parameters);
+    const isStream = "submit" in Object(parameters[0]);
+    holder.held?.before(textOf(parameters), selectBy(isStream ? send : enqueue));
+    if (isStream) return send(parameters);
     if (typeof parameters.at(-1) !== "function") return track(() => enqueue(parameters));
     const callback = parameters.pop() as (error: unknown, result?: unknown) => void;
     return void track(() => enqueue(parameters)).then((result) => callback(null, result), callback);

@@ -10,6 +10,7 @@ import type { Delivery, Pending, Route } from "./dispatch.js";
 import { redact } from "./driver-errors.js";
 import type { Log } from "./errors.js";
 import { encode, type Message, type MessageType } from "./message.js";
+import { holders } from "./prepared.js";
 import type { Saga } from "./saga/builder.js";
 import { Sagas } from "./saga/instances.js";
 import { activeTrace } from "./tracing.js";
@@ -147,6 +148,12 @@ export class Service<Tx extends object> {
       // In a handler or request the source is known, and a call without headers is faster.
       const attributes = { ...(!scope?.role && { source: this.name }), ...activeTrace(), ...options.headers };
       const headers = Object.keys(attributes).length > 0 ? JSON.stringify(attributes) : undefined;
+      if (scope?.position && scope.tx === tx && !scope.guard.ended && (dueAt ?? options.id) === undefined) {
+        const id = holders
+          .get(scope.guard.track)
+          ?.held?.add(scope.position, type.type, payload, key, type.topic, headers);
+        if (id) return id;
+      }
       const start = scope?.position ? `publish_for(${scope.position}, ` : "publish(";
       const sql = `malote.${start}$1::text, $2::text, key => $3::text, topic => $4::text,
         headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text)`;

@@ -4,9 +4,8 @@ import type { Database } from "./database.js";
 import { rethrowOwn } from "./driver-errors.js";
 import { type Log, TransactionEnded, UsageError } from "./errors.js";
 import { Guard } from "./guard.js";
+import { type Call, Opening } from "./prepared.js";
 import { Shares } from "./shares.js";
-
-type Call = [expression: string, ...parameters: (string | undefined)[]];
 
 const XID = "pg_current_xact_id()";
 
@@ -35,6 +34,7 @@ const pools = shared("pools.v1", new WeakMap<object, unknown>());
 
 /** Runs a service's transactions, and the SQL functions in them. */
 export class Transactions<Tx extends object> {
+  readonly opening = new Opening();
   readonly #functions = new Map<string, boolean>();
   #hasWarned = false;
 
@@ -118,7 +118,11 @@ export class Transactions<Tx extends object> {
   }
 
   /** Calls an SQL function in the caller's transaction. Inside a handler, that must be the handler's own. */
-  call<Result>(tx: Tx, read: (text: string) => Result, prepare: (scope?: Scope<Tx>) => Promise<Call>): Promise<Result> {
+  call<Result>(
+    tx: Tx,
+    read: (text: string) => Result,
+    prepare: (scope?: Scope<Tx>) => Promise<Call | string>,
+  ): Promise<Result> {
     const { scopes, lastCalls } = this.#pool;
     const candidates = [scopes.get(tx), ...this.#enclosing()].filter((one) => one?.service === this.service);
     const scope = candidates.find((one) => one?.role) ?? candidates.find((one) => one?.tx === tx);
@@ -129,7 +133,10 @@ export class Transactions<Tx extends object> {
       if (scope && xid && xid !== (await this.select(scope.tx, XID))) {
         throw new UsageError(`use the ${scope.role}'s transaction: another one would commit even if it fails`);
       }
-      const [sql, ...parameters] = await prepare(scope);
+      const call = await prepare(scope);
+      // A held event needs no statement.
+      if (typeof call === "string") return call;
+      const [sql, ...parameters] = call;
       const result = await (xid
         ? this.select(tx, `CASE ${XID}::text WHEN $${parameters.length + 1} THEN ${sql} END`, ...parameters, xid)
         : this.select(tx, sql, ...parameters));

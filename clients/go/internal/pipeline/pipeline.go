@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // A Call is a statement whose result is unused, so that it can wait for the commit.
@@ -85,8 +86,19 @@ func ForBatch(ctx context.Context) context.Context { return context.WithValue(ct
 // IsBatch reports whether ctx comes from [ForBatch].
 func IsBatch(ctx context.Context) bool { return ctx.Value(batchKey{}) != nil }
 
+// LimitLocks makes a batch's opening statement set the lock timeout first. Only an adapter that notices a caught
+// timeout may use it.
+func LimitLocks(opening string) string {
+	return `SELECT CASE WHEN set_config('lock_timeout', CASE WHEN current_setting('lock_timeout')::interval
+		BETWEEN '1ms' AND '20ms' THEN current_setting('lock_timeout') ELSE '20ms' END, true) IS NOT NULL
+		THEN ` + strings.TrimPrefix(opening, "SELECT ") + " END"
+}
+
 // LockTimeout is the SQLSTATE with which a batch gives way.
 const LockTimeout = "55P03"
+
+// Aborted is the SQLSTATE of a statement that follows an error.
+const Aborted = "25P02"
 
 // SQLState returns the code of a server's error, or "".
 func SQLState(err error) string {

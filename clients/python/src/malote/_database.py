@@ -160,10 +160,10 @@ def as_text(value: Any) -> Any:
     return str(value, "utf-8") if isinstance(value, bytes | memoryview) else value
 
 
-async def finish(database: AsyncAdapter[Tx], tx: Tx, sql: str, *args: str | None) -> None:
+async def finish(database: AsyncAdapter[Tx], tx: Tx, sql: str, *args: str | None) -> str | None:
     """Runs the statement that permits the commit."""
     try:
-        await database.query(tx, sql, *args)
+        return await database.query(tx, sql, *args)
     except Exception as error:
         if sqlstate(error) == "42501" and "malote" in str(error).partition("\n")[0]:
             raise UsageError("after SET ROLE, restore the role before returning, or give it malote's grants") from error

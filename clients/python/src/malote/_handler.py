@@ -1,7 +1,6 @@
 """Runs a handler in its transaction."""
 
 import inspect
-import json
 import time
 from collections.abc import Callable, Coroutine, Mapping, Sequence
 from contextlib import nullcontext
@@ -15,6 +14,7 @@ from ._errors import UsageError
 from ._locks import give_way_if_timed_out, giving_way
 from ._message import Message, decode, encode, routing
 from ._pending import Deferral, reply_keys
+from ._prepared import HeldEvents, Opening
 from ._slots import capacity_of, take_slot
 
 # CASE fixes the order of the calls
@@ -89,6 +89,7 @@ class Handler:
     replies: tuple[type[Message], ...]
     declaration: dict[str, Any]
     deferral: Deferral = field(default_factory=Deferral)
+    opening: Opening = field(default_factory=Opening)
 
     async def handle(self, database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None = None) -> bool:
         """Returns whether the events were admitted."""
@@ -99,13 +100,12 @@ class Handler:
         results = [await _invoke(database, first, self.call, messages[0], first.idempotency_key)] if self.call else []
 
         async def work(tx: Tx) -> bool:
-            if first.position:
-                tokens = json.dumps([event.token for event in events])
-                admitted = await database.query(tx, "SELECT malote.begin_batch(%s::text::json)::text", tokens)
-            else:
-                admitted = await database.query(tx, "SELECT malote.begin_handler(%s::text)::text", first.token)
-            if admitted != "true":
+            admissions = await self.opening.admit(database, tx, [event.token for event in events], bool(first.position))
+            if admissions is None:
                 return False
+            held = None
+            if len(admissions) > 1 and hasattr(tx, "_malote_held"):
+                held = tx._malote_held = HeldEvents(database, admissions)
             for event, message in zip(events, messages, strict=True):
                 event.connection = await database.connection(tx)
                 reply = await _invoke(database, event, self.function, message, *results, tx)
@@ -115,7 +115,8 @@ class Handler:
                     await finish(database, tx, _REPLY_AND_FINISH, route.type, encode(reply), route.topic)
                     return True
                 await self._end_without_reply(database, tx, message, reply)
-            await finish(database, tx, "SELECT malote.finish_handler()::text")
+            if not (held and await held.finish(tx)):
+                await finish(database, tx, "SELECT malote.finish_handler()::text")
             return True
 
         capacity, began = capacity_of(database) if outer is None else None, time.monotonic()

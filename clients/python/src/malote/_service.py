@@ -18,6 +18,7 @@ from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, r
 from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
 from ._handler import Handler, Incoming, Pending, current, must_await
 from ._message import M, Message, encode, key_of, note_handled, routing, schema, warn_of_risks, without_defaults
+from ._prepared import HeldEvents
 from ._signature import parse_secrets
 from .saga._builder import S, Saga
 from .saga._instances import AsyncSagas, Sagas
@@ -246,6 +247,10 @@ class BaseService(Generic[Tx]):
         own = _tracing.headers(only_recorded=True) if event else {"source": self.name, **_tracing.headers()}
         attributes = json.dumps({**own, **headers}) if own or headers else None
         args = (route.type, encode(message), key_of(message), route.topic, attributes, *_due(when))
+        held: HeldEvents | None = getattr(tx, "_malote_held", None)
+        is_plain = when is None and id is None
+        if held and is_plain and event and event.position and (derived := held.add(event.position, *args[:5])):
+            return derived
         call = (_PUBLISH_FOR, str(event.position)) if event and event.position else (_PUBLISH,)
         return UUID(await self._database.query(tx, *call, *args, None if id is None else str(id)))
 

@@ -33,6 +33,8 @@ View = TypeVar("View", bound=Callable[..., Any])
 class Database:
     """For a Service. `using` is an alias in the setting DATABASES."""
 
+    _notes_lock_timeouts = True
+
     def __init__(self, using: str = DEFAULT_DB_ALIAS) -> None:
         self._using = using
 

@@ -19,6 +19,7 @@ from ._slots import Capacity
 
 class _Pooled:
     _pool: Any
+    _notes_lock_timeouts = True
     _shared_session: Any = None
 
     @property

@@ -43,6 +43,7 @@ class _Sessions:
     _connects_eagerly = False
     _is_for_request = False
     _may_commit = False
+    _notes_lock_timeouts = True
     _shares_by_scope = False
     # releasing one would fire the application's after_commit listeners
     _has_route_savepoint = False

@@ -81,11 +81,6 @@ BEGIN
         END IF;
     END LOOP;
 
-    -- From here, locks are taken in the events' order, which defeats the application's own. The batch must give way before
-    -- PostgreSQL looks for a deadlock, and chooses the other transaction.
-    IF cardinality(admissions) > 1 THEN
-        ignored := malote.limit_timeout('lock_timeout', '20');
-    END IF;
     -- see migration 35
     IF has_flows THEN
         PERFORM malote.end_flows(t.token)
