@@ -1386,11 +1386,6 @@ BEGIN
         END IF;
     END LOOP;
 
-    -- From here, locks are taken in the events' order, which defeats the application's own. The batch must give way before
-    -- PostgreSQL looks for a deadlock, and chooses the other transaction.
-    IF cardinality(admissions) > 1 THEN
-        ignored := malote.limit_timeout('lock_timeout', '20');
-    END IF;
     -- see migration 35
     IF has_flows THEN
         PERFORM malote.end_flows(t.token)
@@ -1675,7 +1670,7 @@ BEGIN
     LOOP
         PERFORM malote.enter_lane(malote.token_fields(tokens[n])::jsonb) FROM unnest(array_positions(lanes, lane_key)) n;
     END LOOP;
-    ignored := concat(malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms), malote.limit_timeout('lock_timeout', '20'));
+    ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms);
     -- publish_for unpacks them if it is called
     ignored := set_config('malote_admission.tokens', array_to_string(tokens, ' '), true);
     RETURN set_config('malote_admission.current', concat('{"batch": ', inserted, ', "packed": true}'), true) IS NOT NULL;
@@ -1686,7 +1681,7 @@ $$;
 -- taken their IDs and headers from the tokens. Only what depends on the database is decided here, once for each type.
 --
 -- The library cannot count events that the transaction has published already, so after one, these take the ordinary path.
--- They do not notify the relay: the sidecar wakes it.
+-- They need not notify the relay: the sidecar wakes it.
 CREATE OR REPLACE FUNCTION malote.finish_with_event(type text, topic text, id uuid, key text, headers json, payload bytea) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -1707,14 +1702,18 @@ CREATE OR REPLACE FUNCTION malote.finish_with_events(
     types text[], topics text[], type_numbers integer[], positions integer[], ids uuid[], keys text[], headers text[], payloads bytea[]
 ) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    is_plain boolean := (current_setting('malote_admission.ids', true) <> '') IS NOT TRUE AND getdatabaseencoding() = 'UTF8';
+    is_plain constant boolean := (current_setting('malote_admission.ids', true) <> '') IS NOT TRUE AND getdatabaseencoding() = 'UTF8';
+    has_flows boolean := false;
     stored_topics text[];
 BEGIN
     FOR n IN 1 .. cardinality(types) LOOP
         stored_topics[n] := nullif(malote.declared_topic(types[n], topics[n]), CASE WHEN topics[n] IS NULL THEN types[n] END);
-        is_plain := is_plain AND NOT malote.may_have_flows(types[n]);
+        has_flows := has_flows OR malote.may_have_flows(types[n]);
     END LOOP;
-    IF is_plain THEN
+    IF is_plain AND has_flows THEN
+        PERFORM malote.append_event(e.id, types[e.n], stored_topics[e.n], e.key, e.attributes::json, e.payload)
+           FROM unnest(type_numbers, ids, keys, headers, payloads) AS e (n, id, key, attributes, payload);
+    ELSIF is_plain THEN
         INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
         SELECT unnest(ids), types[unnest(type_numbers)], stored_topics[unnest(type_numbers)], unnest(keys), unnest(headers)::json,
                unnest(payloads);
