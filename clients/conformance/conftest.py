@@ -26,7 +26,7 @@ SHARED = {
     "test_an_effect_has_one_key_and_is_recorded_once",
     "test_an_invalid_payload_is_rejected_without_its_values",
     "test_each_opening_call_guards_the_commit",
-    "test_events_are_handled_before_the_schema_has_the_prepared_calls",
+    "test_events_are_handled_before_the_schema_has_the_fast_path",
     "test_schemas_describe_the_payloads_and_allow_added_fields",
     "test_the_declaration_lists_emitted_types_and_required_outcomes",
     "test_the_declaration_lists_the_handlers",

@@ -104,9 +104,9 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 	}
 	begin, admissions := s.opening(d)
 	err = s.db.Transact(ctx, begin, func(tx Tx, result string) error {
-		admitted, canPrepare := strings.CutSuffix(result, hasPrepared)
-		if canPrepare {
-			s.canPrepare.Store(true)
+		admitted, hasFastPath := strings.CutSuffix(result, fastPathMark)
+		if hasFastPath {
+			s.hasFastPath.Store(true)
 		}
 		if admitted != "true" {
 			return errNotAdmitted
@@ -127,23 +127,23 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 	}, "SELECT malote.finish_handler()")
 	// the schema, the grants or the declarations may have changed
 	if state := pipeline.SQLState(err); state != "" && state != pipeline.LockTimeout {
-		s.canPrepare.Store(false)
+		s.hasFastPath.Store(false)
 		s.accepted.Clear()
 	}
 	return err
 }
 
-// opening returns the opening call, and the events' admissions if it is a prepared one.
+// opening returns the opening call, and the events' admissions if it takes the fast path.
 func (s *Service[Tx]) opening(d delivery) (Query, []admission) {
-	if !s.canPrepare.Load() {
+	if !s.hasFastPath.Load() {
 		begin := d.begin()
-		return Query{begin.SQL + probePrepared, begin.Args}, nil
+		return Query{begin.SQL + probeFastPath, begin.Args}, nil
 	}
 	admissions := readAdmissions(d.events)
 	if admissions == nil {
 		return d.begin(), nil
 	}
-	begin := d.beginPrepared(admissions)
+	begin := d.beginFast(admissions)
 	if _, takesSlices := s.db.(pipeliner[Tx]); !takesSlices {
 		for i, arg := range begin.Args {
 			begin.Args[i] = withoutSlice(arg)

@@ -31,7 +31,7 @@ func TestNoBatchOnDatabaseSQLRecoversFromItsLockTimeout(t *testing.T) {
 			tx.Exec("ROLLBACK TO s")
 			return nil
 		}, malote.Batch(2))
-		for range 2 { // the ordinary opening call, and the prepared one
+		for range 2 { // the ordinary opening call, and the fast one
 			var body string
 			must(0, other.QueryRow(t.Context(), `SELECT json_agg(json_build_object('type', 'placed.v1', 'data', json_build_object('Order', n::text),
 				'maloteattempt', malote.test_token('billing', gen_random_uuid(), 'placed.v1', n::text)))::text FROM generate_series(1, 2) n`).Scan(&body))

@@ -92,11 +92,11 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 	// harmless: the events are then delivered singly.
 	_, isAccepted := s.accepted.Load(args[0])
 	if isAccepted && current.isDelivery && dueAt == nil && current.tx == any(tx) && ctx.Err() == nil {
-		var prepared *pipeline.Event
+		var plain *pipeline.Event
 		if headers == nil && p.id == nil {
-			prepared = current.prepare(args)
+			plain = current.plainEvent(args)
 		}
-		if (prepared != nil || current.position > 0) && s.postpone(tx, prepared, function, args) {
+		if (plain != nil || current.position > 0) && s.postpone(tx, plain, function, args) {
 			return "", nil
 		}
 	}

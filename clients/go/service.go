@@ -60,8 +60,8 @@ type Service[Tx any] struct {
 	isDeclared   bool
 	checkedReply optionalFunction
 	inspected    map[reflect.Type]bool
-	// Whether the database has the functions of prepared.go.
-	canPrepare atomic.Bool
+	// Whether the database has the functions of fastpath.go.
+	hasFastPath atomic.Bool
 	// The types that malote.publish has accepted since the last SQL error.
 	accepted sync.Map
 }

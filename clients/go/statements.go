@@ -17,7 +17,7 @@ type scope struct {
 	tx         any
 	isDelivery bool
 	position   int        // in a batch, from 1
-	admission  *admission // nil unless events can be prepared
+	admission  *admission // nil outside the fast path
 	isOver     atomic.Bool
 }
 

@@ -16,7 +16,7 @@ ROWS = """SELECT json_build_array(
             FROM malote.outbox WHERE headers ->> 'causationid' = ANY (%(ids)s) ORDER BY seq),
     ARRAY(SELECT to_jsonb(i) - 'at' FROM malote.inbox i WHERE event_id::text = ANY (%(ids)s) ORDER BY event_id))"""
 BY_SQL = "sql:INSERT INTO marker SELECT NULL WHERE publish_result() IS NULL"
-# Whether an adapter holds a batch's events back. The prepared calls are optional for any other application.
+# Whether an adapter holds a batch's events back. The fast path is optional for any other application.
 HOLDS = dict.fromkeys(["pgx", "psycopg", "psycopg-async", "pg-fetch", "drizzle-fastify"], True) | dict.fromkeys(
     ["sql", "sqlalchemy", "sqlalchemy-async", "django", "prisma-express"], False
 )
@@ -98,7 +98,7 @@ def test_ids_rows_and_order_are_those_of_plain_sql(warm: System, size: int) -> N
 def holds(system: System, pytestconfig: pytest.Config) -> Iterator[bool]:
     """Records which function writes each row."""
     if (adapter := pytestconfig.getoption("start").split()[-1]) not in HOLDS:
-        pytest.skip("the prepared calls are optional")
+        pytest.skip("the fast path is optional")
     system.db.execute(RECORD_WRITERS)
     # a transaction for each table, which cannot deadlock with the sidecar
     system.db.execute(RECORD_WRITERS.splitlines()[-1].replace("inbox", "outbox"))
@@ -109,7 +109,7 @@ def holds(system: System, pytestconfig: pytest.Config) -> Iterator[bool]:
 
 
 @pytest.mark.parametrize("warm", ["without_flows"], indirect=True)
-def test_the_prepared_calls_write_the_rows(warm: System, holds: bool) -> None:
+def test_the_fast_path_writes_the_rows(warm: System, holds: bool) -> None:
     writers = "SELECT DISTINCT name FROM writer WHERE strpos(event::text, %s) > 0"
     jobs = [Job("publish", "sql:SELECT 1", "publish") for _ in range(3)]
     compare(warm, jobs)
@@ -167,7 +167,7 @@ def test_a_token_of_another_database_is_refused_in_any_place(warm: System) -> No
     assert [warm.changes(job) for job in jobs] == [NOTHING, NOTHING]
 
 
-def test_events_are_handled_before_the_schema_has_the_prepared_calls(system: System) -> None:
+def test_events_are_handled_before_the_schema_has_the_fast_path(system: System) -> None:
     names = ["begin_event", "begin_events", "finish_with_event", "finish_with_events"]
     system.db.execute(";".join(f"ALTER FUNCTION malote.{name} RENAME TO no_{name}" for name in names))
     try:

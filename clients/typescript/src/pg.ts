@@ -2,7 +2,7 @@ import type { ClientBase, Pool, PoolClient, QueryResult } from "pg";
 import { shared } from "./copies.js";
 import type { Database, Track } from "./database.js";
 import { TransactionEnded, UsageError } from "./errors.js";
-import { type Call, type HeldEvents, holders } from "./prepared.js";
+import { type Call, type HeldEvents, holders } from "./fast-path.js";
 import { continuesAfterRollback } from "./statements.js";
 
 const ignore = (): void => {};

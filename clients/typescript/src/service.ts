@@ -9,8 +9,8 @@ import {
 import type { Delivery, Pending, Route } from "./dispatch.js";
 import { redact } from "./driver-errors.js";
 import type { Log } from "./errors.js";
+import { holders } from "./fast-path.js";
 import { encode, type Message, type MessageType } from "./message.js";
-import { holders } from "./prepared.js";
 import type { Saga } from "./saga/builder.js";
 import { Sagas } from "./saga/instances.js";
 import { activeTrace } from "./tracing.js";

@@ -3,8 +3,8 @@ import { shared } from "./copies.js";
 import type { Database } from "./database.js";
 import { rethrowOwn } from "./driver-errors.js";
 import { type Log, TransactionEnded, UsageError } from "./errors.js";
+import { type Call, Opening } from "./fast-path.js";
 import { Guard } from "./guard.js";
-import { type Call, Opening } from "./prepared.js";
 import { Shares } from "./shares.js";
 
 const XID = "pg_current_xact_id()";

@@ -11,10 +11,10 @@ from typing import Any
 from . import _tracing
 from ._database import AsyncAdapter, Blocking, T, Tx, finish, transact
 from ._errors import UsageError
+from ._fast_path import HeldEvents, Opening
 from ._locks import give_way_if_timed_out, giving_way
 from ._message import Message, decode, encode, routing
 from ._pending import Deferral, reply_keys
-from ._prepared import HeldEvents, Opening
 from ._slots import capacity_of, take_slot
 
 # CASE fixes the order of the calls

@@ -16,8 +16,8 @@ from psycopg.pq import TransactionStatus
 
 from ._database import run
 from ._errors import UsageError
+from ._fast_path import may_overtake
 from ._locks import noted, noting
-from ._prepared import may_overtake
 from ._statements import ENDED
 
 _overtakes = ContextVar("malote.overtakes", default=False)

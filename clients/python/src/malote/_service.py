@@ -16,9 +16,9 @@ from typing_extensions import Unpack
 from . import _tracing
 from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
 from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
+from ._fast_path import HeldEvents
 from ._handler import Handler, Incoming, Pending, current, must_await
 from ._message import M, Message, encode, key_of, note_handled, routing, schema, warn_of_risks, without_defaults
-from ._prepared import HeldEvents
 from ._signature import parse_secrets
 from .saga._builder import S, Saga
 from .saga._instances import AsyncSagas, Sagas

@@ -39,7 +39,7 @@ func (*roundTrips) TraceBatchQuery(context.Context, *pgx.Conn, pgx.TraceBatchQue
 func (*roundTrips) TraceBatchEnd(context.Context, *pgx.Conn, pgx.TraceBatchEndData)     {}
 
 // A service's first delivery takes the ordinary functions, so the second, of the same tokens, must write its rows.
-func TestPreparedCallsTakeTwoRoundTripsAndWriteTheSameRows(t *testing.T) {
+func TestFastPathTakesTwoRoundTripsAndWritesTheSameRows(t *testing.T) {
 	address := createDatabase(t)
 	admin := must(pgx.Connect(t.Context(), address))
 	defer admin.Close(t.Context())
@@ -85,8 +85,8 @@ func TestPreparedCallsTakeTwoRoundTripsAndWriteTheSameRows(t *testing.T) {
 				ARRAY(SELECT (consumer, event_id, day, state, source, request) FROM malote.inbox ORDER BY 1),
 				ARRAY(SELECT (type, key, event_id) FROM malote.flow ORDER BY 1), ARRAY(SELECT passed FROM malote.lane))`))
 		}
-		if ordinary, prepared := deliver(), deliver(); ordinary != prepared || trips.String() != expected {
-			t.Errorf("%s, %d events: %s\n%s\n%s", mode, size, trips, ordinary, prepared)
+		if ordinary, fast := deliver(), deliver(); ordinary != fast || trips.String() != expected {
+			t.Errorf("%s, %d events: %s\n%s\n%s", mode, size, trips, ordinary, fast)
 		}
 	}
 	several := []malote.Message{placed{"a"}, billed{"a"}, placed{"a"}}

@@ -1,4 +1,4 @@
-// The library's part of the protocol's prepared calls. Whatever is not plain takes the ordinary functions.
+// The library's part of the protocol's fast path. Whatever is not plain takes the ordinary functions.
 
 import { isAscii } from "node:buffer";
 import { createHash } from "node:crypto";
@@ -54,23 +54,23 @@ const columns = <Name extends string>(rows: Record<NoInfer<Name>, Value>[], ...n
   names.map((name) => array(rows.map((row) => row[name])));
 const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
 
-/** Makes the opening call. An ordinary one also asks whether the schema has the prepared calls. */
+/** Makes the opening call. An ordinary one also asks whether the schema has the fast path. */
 export class Opening {
-  #canPrepare = false;
+  #hasFastPath = false;
 
   /** Returns undefined for a refusal, and no admissions after an ordinary call. */
   async admit(select: Select, tokens: string[], isBatch: boolean): Promise<Admission[] | undefined> {
-    const admissions = this.#canPrepare ? read(tokens) : [];
+    const admissions = this.#hasFastPath ? read(tokens) : [];
     const [call, ...parameters] = openingCall(tokens, admissions, isBatch);
-    let sql = this.#canPrepare ? call : call + PROBE;
+    let sql = this.#hasFastPath ? call : call + PROBE;
     if (tokens.length > 1) sql = `CASE WHEN ${LIMIT_LOCKS} IS NOT NULL THEN ${sql} END`;
     try {
       const result = await select(sql, ...parameters);
-      this.#canPrepare ||= result === "true+";
+      this.#hasFastPath ||= result === "true+";
       return result?.startsWith("true") ? admissions : undefined;
     } catch (error) {
       // The schema or the grants may have changed.
-      this.#canPrepare = false;
+      this.#hasFastPath = false;
       throw error;
     }
   }

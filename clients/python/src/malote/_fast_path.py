@@ -1,4 +1,4 @@
-"""The library's part of the protocol's prepared calls. Whatever is not plain takes the ordinary functions."""
+"""The library's part of the protocol's fast path. Whatever is not plain takes the ordinary functions."""
 
 import json
 import re
@@ -47,17 +47,17 @@ _MAY_AFFECT_EVENTS = re.compile("malote|outbox|set_config", re.IGNORECASE)
 
 
 class Opening:
-    """Makes the opening call. An ordinary one also asks whether the schema has the prepared calls."""
+    """Makes the opening call. An ordinary one also asks whether the schema has the fast path."""
 
-    _can_prepare = False
+    _has_fast_path = False
 
     async def admit(
         self, database: AsyncAdapter[Tx], tx: Tx, tokens: Sequence[str | None], is_batch: bool
     ) -> list[Admission] | None:
         """Returns None for a refusal, and no admissions after an ordinary call."""
-        admissions = _read(tokens) if self._can_prepare else []
+        admissions = _read(tokens) if self._has_fast_path else []
         call, args = _opening_call(tokens, admissions, is_batch)
-        if not self._can_prepare:
+        if not self._has_fast_path:
             call += _PROBE
         if len(tokens) > 1 and getattr(adapter_of(database), "_notes_lock_timeouts", False):
             call = f"CASE WHEN {_LIMIT_LOCKS} IS NOT NULL THEN {call} END"
@@ -65,9 +65,9 @@ class Opening:
             result = await database.query(tx, f"SELECT {call}", *args)
         except Exception:
             # the schema or the grants may have changed
-            self._can_prepare = False
+            self._has_fast_path = False
             raise
-        self._can_prepare |= result == "true+"
+        self._has_fast_path |= result == "true+"
         return admissions if result in ("true", "true+") else None
 
 

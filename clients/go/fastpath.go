@@ -23,9 +23,9 @@ const (
 
 // The schema of 0.4.0 lacks the functions, and another encoding may refuse a payload. This is appended to the opening call.
 const (
-	hasPrepared   = "+"
-	probePrepared = " || CASE WHEN getdatabaseencoding() = 'UTF8'" +
-		" AND has_function_privilege(to_regproc('malote.finish_with_events')::oid, 'EXECUTE') THEN '" + hasPrepared + "' ELSE '' END"
+	fastPathMark  = "+"
+	probeFastPath = " || CASE WHEN getdatabaseencoding() = 'UTF8'" +
+		" AND has_function_privilege(to_regproc('malote.finish_with_events')::oid, 'EXECUTE') THEN '" + fastPathMark + "' ELSE '' END"
 )
 
 var (
@@ -71,7 +71,7 @@ func readAdmissions(events []cloudEvent) []admission {
 	return all
 }
 
-func (d delivery) beginPrepared(all []admission) Query {
+func (d delivery) beginFast(all []admission) Query {
 	first, timeout := all[0], strconv.Itoa(all[0].Timeout)
 	if !d.isBatch {
 		return Query{
@@ -111,8 +111,8 @@ func withoutSlice(arg any) any {
 	return "{" + strings.Join(elements, ",") + "}"
 }
 
-// prepare takes the result of encode. It returns nil if malote.publish might refuse the event, change it or warn of it.
-func (s *scope) prepare(encoded []any) *pipeline.Event {
+// plainEvent takes the result of encode. It returns nil if malote.publish might refuse the event, change it or warn of it.
+func (s *scope) plainEvent(encoded []any) *pipeline.Event {
 	if s.admission == nil {
 		return nil
 	}
