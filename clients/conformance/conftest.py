@@ -12,6 +12,7 @@ from harness.system import System
 SHARED = {
     "test_a_cancelled_saga_is_compensated",
     "test_a_command_after_its_compensation_is_not_executed",
+    "test_a_command_takes_the_ordinary_functions",
     "test_a_deferral_uses_no_attempt",
     "test_a_deferred_reply_for_another_key_is_refused",
     "test_a_deferred_reply_is_sent_once",

@@ -3,6 +3,7 @@ package malote_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"regexp"
@@ -62,7 +63,9 @@ func TestFastPathTakesTwoRoundTripsAndWritesTheSameRows(t *testing.T) {
 		pool := must(pgxpool.NewWithConfig(t.Context(), config))
 		defer pool.Close()
 		s := malote.New("billing", malotepgx.Database(pool), malote.InsecureSkipVerify(), malote.DefaultBatch(size))
+		var kept pgx.Tx
 		malote.On(s, func(ctx context.Context, tx pgx.Tx, _ placed) error {
+			kept = tx
 			for _, event := range emitted {
 				must(0, s.Publish(ctx, tx, event))
 			}
@@ -87,6 +90,10 @@ func TestFastPathTakesTwoRoundTripsAndWritesTheSameRows(t *testing.T) {
 		}
 		if ordinary, fast := deliver(), deliver(); ordinary != fast || trips.String() != expected {
 			t.Errorf("%s, %d events: %s\n%s\n%s", mode, size, trips, ordinary, fast)
+		}
+		objects := kept.LargeObjects()
+		if _, err := objects.Create(t.Context(), 0); !errors.Is(err, pgx.ErrTxClosed) {
+			t.Errorf("a large object after the commit: %v", err)
 		}
 	}
 	several := []malote.Message{placed{"a"}, billed{"a"}, placed{"a"}}

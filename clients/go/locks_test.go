@@ -21,6 +21,8 @@ func TestNoBatchOnDatabaseSQLRecoversFromItsLockTimeout(t *testing.T) {
 	other := must(pgx.Connect(t.Context(), address))
 	defer other.Close(t.Context())
 	must(other.Exec(t.Context(), "SELECT pg_advisory_lock(2)"))
+	must(other.Exec(t.Context(), "CREATE TABLE once (n int UNIQUE)"))
+	const duplicate = "INSERT INTO once VALUES (1), (1) RETURNING n"
 	const lock = "SELECT pg_advisory_xact_lock(n)::text FROM generate_series(1, 2) n"
 	expect := func(status int, pool *sql.DB, work func(*sql.Tx)) {
 		t.Helper()
@@ -55,6 +57,9 @@ func TestNoBatchOnDatabaseSQLRecoversFromItsLockTimeout(t *testing.T) {
 		defer pool.Close()
 		expect(204, pool, func(*sql.Tx) {})
 		expect(204, pool, func(tx *sql.Tx) { tx.Exec("SELECT 1 / 0") })
+		expect(204, pool, func(tx *sql.Tx) { must(tx.Prepare(duplicate)).Exec() })
+		expect(204, pool, func(tx *sql.Tx) { must(tx.Prepare(duplicate)).QueryRow().Scan(new(int)) })
+		expect(204, pool, func(tx *sql.Tx) { tx.Prepare("SELECT missing") })
 		expect(409, pool, func(tx *sql.Tx) { tx.QueryRow(lock).Scan(new(string)) })
 		expect(409, pool, func(tx *sql.Tx) {
 			if statement, err := tx.Prepare(lock); err == nil {
@@ -64,6 +69,14 @@ func TestNoBatchOnDatabaseSQLRecoversFromItsLockTimeout(t *testing.T) {
 		must(pool.Prepare("ROLLBACK TO s"))
 		expect(204, pool, hasNoLimit)
 	}
+	strict := sql.OpenDB(malotesql.Guard(stdlib.GetConnector(*must(pgx.ParseConfig(address + "&lock_timeout=15")))))
+	defer strict.Close()
+	expect(204, strict, func(tx *sql.Tx) {
+		var limit string
+		if tx.QueryRow("SHOW lock_timeout").Scan(&limit); limit != "15ms" {
+			t.Errorf("a stricter timeout became %q", limit)
+		}
+	})
 	unguarded := must(sql.Open("pgx", address))
 	defer unguarded.Close()
 	expect(204, unguarded, hasNoLimit)

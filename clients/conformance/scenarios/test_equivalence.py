@@ -4,6 +4,7 @@ import json
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
+from uuid import uuid4
 
 import psycopg
 import pytest
@@ -145,6 +146,29 @@ def test_a_function_that_publishes_keeps_its_place_among_the_librarys_events(war
         compare(warm, [Job(*steps, key="shared")])
 
 
+OVERTAKERS = {
+    "own_id": "SELECT malote.publish_for(1, 'job.done.v1', '{}', $1, 'results', id => gen_random_uuid()::text)",
+    "insert": """INSERT INTO malote.outbox (type, topic, key, payload)
+                 VALUES ('job.done.v1', 'results', $1, '{}') RETURNING id""",
+}
+
+
+@pytest.mark.parametrize("warm", ["without_flows"], indirect=True)
+@pytest.mark.parametrize(("overtaker", "then"), [("own_id", "SELECT 1"), ("insert", "SAVEPOINT s")])
+def test_no_function_overtakes_the_events_of_a_batch(warm: System, overtaker: str, then: str) -> None:
+    create = "CREATE OR REPLACE FUNCTION overtake(text) RETURNS uuid LANGUAGE sql SECURITY DEFINER"
+    warm.db.execute(f"{create} AS $body${OVERTAKERS[overtaker]}$body$")
+    key = str(uuid4())
+    job = Job("publish", f"sql:INSERT INTO marker SELECT NULL WHERE overtake('{key}') IS NULL", f"sql:{then}", key=key)
+    batch = signed(warm.batch_request([job, Job()]))
+    if warm.request(batch).status != 204:
+        # the library has stopped holding, until its restart
+        status = warm.request(batch).status
+        warm.application.restart()
+        assert status == 204
+    assert warm.values("SELECT payload = '{}' FROM malote.outbox WHERE key = %s ORDER BY seq", key) == [False, True]
+
+
 @pytest.mark.parametrize("others", [0, 2])
 @pytest.mark.parametrize(("key", "status"), [('ç "a"', 204), ("undefined", 500), ("[object Object]", 500)])
 def test_a_key_is_judged_as_by_plain_sql(warm: System, others: int, key: str, status: int) -> None:
@@ -202,3 +226,15 @@ def test_each_opening_call_guards_the_commit(system: System, function: str) -> N
                 db.execute(statement)
             with pytest.raises(psycopg.errors.InvalidTransactionTermination):
                 db.commit()
+
+
+@pytest.mark.parametrize("function", ["begin_event", "begin_events"])
+def test_a_command_takes_the_ordinary_functions(system: System, function: str) -> None:
+    begin = opening_call(function).replace("id, 't', 'k')", "id, 't', 'k', true)")
+    with system.db.transaction(force_rollback=True):
+        if function == "begin_events":
+            with pytest.raises(psycopg.errors.InvalidParameterValue, match="a command"):
+                system.values(begin)
+        else:
+            assert system.values(begin) == [True]
+            assert system.values("SELECT count(*) FROM malote.operation WHERE consumer = 's'") == [1]

@@ -10,6 +10,7 @@ from sqlalchemy.orm import DeclarativeBase, Mapped, mapped_column
 from standardwebhooks import Webhook
 
 from malote import Message
+from malote._handler import Delivery, Incoming
 
 SECRET = "whsec_" + "A" * 32
 Tx = Connection[Any]
@@ -54,3 +55,12 @@ def sidecar_request(db: Tx, **data: str) -> tuple[str, dict[str, str]]:
     body = json.dumps({"type": "order.placed.v1", "data": data})
     [(token,)] = db.execute("SELECT malote.test_token('shop', %s, 'order.placed.v1', 'o1', false)", [uuid4()])
     return body, {"malote-attempt": token, **sign(body)}
+
+
+async def deliver_batch(service: Any, db: Tx) -> None:
+    name, events = "order.placed.v1", []
+    for position in [1, 2]:
+        id = str(uuid4())
+        [(token,)] = db.execute("SELECT malote.test_token('shop', %s, %s, %s, false)", [id, name, id])
+        events.append(Incoming(Delivery(id, name, id, {}), {"order": id}, token, {}, id, position=position))
+    assert await service._handler(name).handle(service._database, events)

@@ -16,9 +16,11 @@ from django.urls import path
 from django.utils.decorators import method_decorator
 from django.views import View
 from psycopg.conninfo import conninfo_to_dict
-from shop import SECRET, Confirmed, Placed, Tx, new_key, orders, sidecar_request
+from shop import SECRET, Confirmed, Placed, Tx, deliver_batch, new_key, orders, sidecar_request
 
 from malote import Service, UsageError
+from malote._database import run
+from malote._locks import BatchLockTimeout
 from malote.django import Database, idempotent, middleware
 from malote.testing import deliver
 
@@ -350,3 +352,28 @@ class TestInOneTransaction(TestCase):
             assert deliver(service, Placed(order=id.hex), id=id).is_duplicate
             assert [post("/sync", str(id), key).status_code for _ in range(2)] == [201, 201]
         connection.check_constraints()
+
+
+@pytest.mark.parametrize("way", ["callproc", "copy", "fetch"])
+def test_no_batch_recovers_from_its_lock_timeout(db: Tx, way: str) -> None:
+    batched, lock = Service("shop", Database(), secrets=SECRET), "SELECT pg_advisory_xact_lock(7)"
+
+    @batched.on(Placed)
+    def recover(event: Placed, tx: Any) -> None:
+        with (
+            suppress(Exception),
+            transaction.atomic(),
+            tx.chunked_cursor() if way == "fetch" else tx.cursor() as cursor,
+        ):
+            if way == "callproc":
+                cursor.callproc("pg_advisory_xact_lock", [7])
+            elif way == "copy":
+                with cursor.copy(f"COPY ({lock}) TO STDOUT") as copy:
+                    list(copy)
+            else:
+                cursor.execute(lock)
+                cursor.fetchall()
+
+    db.execute("SELECT pg_advisory_lock(7)")
+    with pytest.raises(BatchLockTimeout):
+        run(deliver_batch(batched, db))
