@@ -59,6 +59,7 @@ func Emits(messages ...Message) HandlerOption {
 }
 
 // Batch lets up to size events share a request and a transaction. After a failure, they are delivered singly.
+// They also share now() and SET LOCAL settings, such as those for row-level security.
 func Batch(size int) HandlerOption {
 	require(size > 0, "the batch size must be positive")
 	return func(s *subscription) { s.Batch = size }

@@ -114,7 +114,8 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 		for i, run := range steps {
 			current := scope{tx: tx, isDelivery: true}
 			if d.isBatch {
-				current.position = i + 1
+				_, wasOvertaken := s.overtaken.Load(d.events[0].Type)
+				current.position, current.isDirect = i+1, wasOvertaken || !s.hasFastPath.Load()
 			}
 			if admissions != nil {
 				current.admission = &admissions[i]
@@ -125,8 +126,9 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 		}
 		return nil
 	}, "SELECT malote.finish_handler()")
-	// the schema, the grants or the declarations may have changed
-	if state := pipeline.SQLState(err); state != "" && state != pipeline.LockTimeout {
+	if state := pipeline.SQLState(err); state == pipeline.Overtaken && d.isBatch {
+		s.overtaken.Store(d.events[0].Type, true)
+	} else if mayBeOutdated(state) {
 		s.hasFastPath.Store(false)
 		s.accepted.Clear()
 	}

@@ -72,11 +72,11 @@ func readAdmissions(events []cloudEvent) []admission {
 }
 
 func (d delivery) beginFast(all []admission) Query {
-	first, timeout := all[0], strconv.Itoa(all[0].Timeout)
+	first := all[0]
 	if !d.isBatch {
 		return Query{
-			"SELECT malote.begin_event($1::text, $2::text, $3::text, $4::text, $5::bigint, $6::uuid, $7::date, $8::text, $9::text)::text",
-			[]any{d.events[0].Token, first.Consumer, first.Topic, timeout, first.Request, first.ID, first.Day, first.Source, first.Lane},
+			"SELECT malote.begin_event($1::text, $2::text, $3::text, $4::int, $5::bigint, $6::uuid, $7::date, $8::text, $9::text)::text",
+			[]any{d.events[0].Token, first.Consumer, first.Topic, first.Timeout, first.Request, first.ID, first.Day, first.Source, first.Lane},
 		}
 	}
 	var requests []int64
@@ -86,8 +86,8 @@ func (d delivery) beginFast(all []admission) Query {
 		sources, lanes = append(sources, a.Source), append(lanes, a.Lane)
 	}
 	return Query{
-		"SELECT malote.begin_events($1::text[], $2::text, $3::text, $4::text, $5::bigint[], $6::text[]::uuid[], $7::text[]::date[], $8::text[], $9::text[])::text",
-		[]any{d.tokens(), first.Consumer, first.Topic, timeout, requests, ids, days, sources, lanes},
+		"SELECT malote.begin_events($1::text[], $2::text, $3::text, $4::int, $5::bigint[], $6::text[]::uuid[], $7::text[]::date[], $8::text[], $9::text[])::text",
+		[]any{d.tokens(), first.Consumer, first.Topic, first.Timeout, requests, ids, days, sources, lanes},
 	}
 }
 
@@ -137,4 +137,10 @@ func (s *Service[Tx]) postpone(tx Tx, event *pipeline.Event, function string, ar
 		query := asciiQuery("SELECT "+function, args)
 		return query.SQL, query.Args
 	}})
+}
+
+// mayBeOutdated reports whether an SQLSTATE can follow from a change of the schema, the grants or the declarations.
+func mayBeOutdated(state string) bool {
+	const syntaxOrAccess, invalidSchema, invalidParameter = "42", "3F000", "22023"
+	return strings.HasPrefix(state, syntaxOrAccess) || state == invalidSchema || state == invalidParameter
 }

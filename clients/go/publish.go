@@ -91,7 +91,7 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 	// A single event's handler must see a refusal, so only what will pass is postponed. In a batch, a late failure is
 	// harmless: the events are then delivered singly.
 	_, isAccepted := s.accepted.Load(args[0])
-	if isAccepted && current.isDelivery && dueAt == nil && current.tx == any(tx) && ctx.Err() == nil {
+	if isAccepted && current.isDelivery && !current.isDirect && dueAt == nil && current.tx == any(tx) && ctx.Err() == nil {
 		var plain *pipeline.Event
 		if headers == nil && p.id == nil {
 			plain = current.plainEvent(args)

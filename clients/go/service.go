@@ -62,8 +62,10 @@ type Service[Tx any] struct {
 	inspected    map[reflect.Type]bool
 	// Whether the database has the functions of fastpath.go.
 	hasFastPath atomic.Bool
-	// The types that malote.publish has accepted since the last SQL error.
+	// The types that malote.publish has accepted with the current schema and declarations.
 	accepted sync.Map
+	// The types in whose batches SQL has published ahead of held events.
+	overtaken sync.Map
 }
 
 type settings struct {

@@ -18,6 +18,7 @@ type scope struct {
 	isDelivery bool
 	position   int        // in a batch, from 1
 	admission  *admission // nil outside the fast path
+	isDirect   bool       // no event may be held
 	isOver     atomic.Bool
 }
 

@@ -30,6 +30,8 @@ type lease struct {
 	isBusy bool
 	// Publications that wait for the commit. Only in a batch may other statements overtake them.
 	queued []pipeline.Call
+	// A statement has overtaken the queue, which is valid only if that has published nothing.
+	isOvertaken bool
 	// Set once the handler may use savepoints, which would not undo queued statements.
 	isDirect bool
 	// The failure of a queued statement, or a batch's lock timeout. It fails the transaction, whatever the handler returns.
@@ -130,14 +132,20 @@ func (l *lease) prepare(o order) error {
 		l.root.Rollback(l.ctx)
 		return pgx.ErrTxClosed
 	case (o != overtakesQueue || !l.isBatch) && len(l.queued) > 0 && l.err == nil:
-		l.err = l.root.SendBatch(l.ctx, batchOf(l.queued)).Close()
-		l.queued = nil
+		l.err = l.root.SendBatch(l.ctx, l.batchOf(l.queued)).Close()
+		l.queued, l.isOvertaken = nil, false
+	case len(l.queued) > 0 && !l.isOvertaken && l.err == nil:
+		l.isOvertaken = true
+		_, l.err = l.root.Exec(l.ctx, "SELECT malote.mark_outbox()")
 	}
 	return l.err
 }
 
-func batchOf(calls []pipeline.Call) *pgx.Batch {
+func (l *lease) batchOf(calls []pipeline.Call) *pgx.Batch {
 	batch := new(pgx.Batch)
+	if l.isOvertaken {
+		batch.Queue("SELECT malote.check_outbox_mark()")
+	}
 	for _, call := range calls {
 		sql, args := call.Statement()
 		batch.Queue(sql, args...)
@@ -162,11 +170,11 @@ func (l *lease) commit(last string, failure error) error {
 		return l.root.Commit(l.ctx)
 	}
 	// pgx does not learn of this COMMIT. That is safe: a handler that has bypassed the lease has no queue.
-	batch := new(pgx.Batch)
+	batch := l.batchOf(nil)
 	if sql, args := pipeline.Closing(calls); sql != "" {
 		batch.Queue(sql, args...)
 	} else {
-		batch = batchOf(calls)
+		batch = l.batchOf(calls)
 		batch.Queue(last)
 	}
 	batch.Queue("COMMIT")

@@ -52,7 +52,12 @@ func (tx *borrowed) Conn() *pgx.Conn {
 }
 
 func (tx *borrowed) LargeObjects() pgx.LargeObjects {
-	tx.expose()
+	if !tx.expose() {
+		// pgx may not have seen the COMMIT. A failed batch supplies a closed transaction.
+		var batch pgx.Batch
+		batch.BeginTx(pgx.TxOptions{})
+		return pgx.FailedBatchResults(&batch, pgx.ErrTxClosed).Tx().LargeObjects()
+	}
 	return tx.Tx.LargeObjects()
 }
 

@@ -121,7 +121,7 @@ func (c *guardedConn) check(ctx context.Context, sql string) error {
 		c.tx.err = errors.New("malote: a handler must not commit or roll back; return an error, or use a savepoint")
 	}
 	if c.tx.err == nil && c.tx.givesWay && recovers(sql) {
-		// The errors of rows and prepared statements bypass note. After one, this fails, and the batch gives way.
+		// The errors of later rows and of COPY bypass note. After one, this fails, and the batch gives way.
 		if !c.tx.mayRecover {
 			_, c.tx.err = c.contextConn.ExecContext(ctx, "SELECT 1", nil)
 		}
@@ -171,6 +171,19 @@ func (c *guardedConn) PrepareContext(ctx context.Context, sql string) (driver.St
 	if err := c.check(ctx, sql); err != nil {
 		return nil, err
 	}
+	stmt, err := c.prepare(ctx, sql)
+	if err != nil {
+		return nil, c.note(err)
+	}
+	switch stmt := stmt.(type) {
+	case driver.NamedValueChecker, columnConverter: // a wrapper would hide their conversions
+	case contextStmt:
+		return &guardedStmt{stmt, c}, nil
+	}
+	return stmt, nil
+}
+
+func (c *guardedConn) prepare(ctx context.Context, sql string) (driver.Stmt, error) {
 	if conn, ok := c.contextConn.(driver.ConnPrepareContext); ok {
 		return conn.PrepareContext(ctx, sql)
 	}
@@ -194,4 +207,29 @@ func (c *guardedConn) ResetSession(ctx context.Context) error {
 func (c *guardedConn) IsValid() bool {
 	conn, ok := c.contextConn.(driver.Validator)
 	return !ok || conn.IsValid()
+}
+
+type columnConverter interface {
+	ColumnConverter(index int) driver.ValueConverter
+}
+
+type contextStmt interface {
+	driver.Stmt
+	driver.StmtExecContext
+	driver.StmtQueryContext
+}
+
+type guardedStmt struct {
+	contextStmt
+	conn *guardedConn
+}
+
+func (s *guardedStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
+	result, err := s.contextStmt.ExecContext(ctx, args)
+	return result, s.conn.note(err)
+}
+
+func (s *guardedStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {
+	rows, err := s.contextStmt.QueryContext(ctx, args)
+	return rows, s.conn.note(err)
 }

@@ -42,6 +42,9 @@ export class Pending {
 
 brand({ Pending });
 
+/** The routes in whose batches SQL has published ahead of held events. They hold no more. */
+const overtaken = new WeakSet<object>();
+
 class NotAdmitted extends Error {}
 
 /** A batch has waited too long for a lock. The sidecar sends its events singly. */
@@ -74,11 +77,19 @@ export async function dispatch<Tx extends object>(
       const admissions = await transactions.opening.admit(select, tokens, isBatch);
       if (!admissions) throw new NotAdmitted();
       const holder = holders.get(guard.track);
-      if (holder && admissions.length > 1) holder.held = new HeldEvents(admissions);
+      const [first] = steps;
+      if (holder && first && admissions.length > 1 && !overtaken.has(first.route)) {
+        holder.held = new HeldEvents(admissions, () => overtaken.add(first.route));
+      }
       for (const [index, { route, event, input }] of steps.entries()) {
         if (isBatch) scope.position = index + 1;
         const handle = () =>
-          guard.supervise(() => route.handle(input, tx, event)).finally(() => giveWayAfter(guard.errors));
+          guard
+            .supervise(() => route.handle(input, tx, event))
+            .finally(() => {
+              giveWayAfter(guard.errors);
+              holder?.held?.throwIfFailed();
+            });
         const result = unlessRefusal(await inSpan(`process ${event.type}`, event.trace, handle));
         if (route.replies && result instanceof Pending) {
           await replyLater(service, tx, result, await replyKeys(route.type, event.data, route.replies));

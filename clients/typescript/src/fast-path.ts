@@ -4,6 +4,7 @@ import { isAscii } from "node:buffer";
 import { createHash } from "node:crypto";
 import { shared } from "./copies.js";
 import type { Track } from "./database.js";
+import { rethrowOwn } from "./driver-errors.js";
 import { UsageError } from "./errors.js";
 
 export type Call = [expression: string, ...parameters: (string | undefined)[]];
@@ -26,16 +27,16 @@ const casts = (types: string) =>
     .split(" ")
     .map((type, index) => `$${index + 1}::text::${type}`)
     .join(", ");
-const BEGIN_EVENT = `malote.begin_event(${casts("text text text text bigint uuid date text text")})`;
-const BEGIN_EVENTS = `malote.begin_events(${casts("text[] text text text bigint[] uuid[] date[] text[] text[]")})`;
+const BEGIN_EVENT = `malote.begin_event(${casts("text text text int bigint uuid date text text")})`;
+const BEGIN_EVENTS = `malote.begin_events(${casts("text[] text text int bigint[] uuid[] date[] text[] text[]")})`;
 const PROBE = `::text || CASE WHEN getdatabaseencoding() = 'UTF8'
   AND has_function_privilege(to_regproc('malote.finish_with_events')::oid, 'EXECUTE') THEN '+' ELSE '' END`;
 const LIMIT_LOCKS = `set_config('lock_timeout', CASE WHEN current_setting('lock_timeout')::interval
   BETWEEN '1ms' AND '20ms' THEN current_setting('lock_timeout') ELSE '20ms' END, true)`;
 
-/** Had a function called publish_for unseen, the held events' IDs and order would be wrong. The result is then NULL. */
+/** Had a function published unseen, the held events' IDs and order would be wrong. The result is then NULL. */
 const ifFirst = (sql: string) =>
-  `CASE WHEN coalesce(current_setting('malote_admission.ids', true), '') = '' THEN (${sql}) END`;
+  `CASE WHEN coalesce(current_setting('malote_admission.ids', true), '') = '' AND malote.mark_outbox() THEN (${sql}) END`;
 const FLUSH = ifFirst(`SELECT count(malote.publish_for(n, type, convert_from(payload, 'UTF8'), key, topic, own::json))
   FROM unnest(${casts("text[] text[] int[] text[] bytea[] text[]")}) AS e (type, topic, n, key, payload, own)`);
 const FINISH = ifFirst(`malote.finish_with_events(${casts("text[] text[] int[] int[] uuid[] text[] text[] bytea[]")})`);
@@ -112,10 +113,14 @@ export const holders = shared("holders.v1", new WeakMap<Track, { held?: HeldEven
 /** A batch's events that wait for the closing call. A flush ends the holding, so neither happens inside a savepoint. */
 export class HeldEvents {
   #isOpen = true;
+  #failure: { error: unknown } | undefined;
   #events: Record<"type" | "topic" | "position" | "id" | "key" | "headers" | "payload" | "own", Value>[] = [];
   readonly #counts = new Map<string, number>();
 
-  constructor(private readonly admissions: Admission[]) {}
+  constructor(
+    private readonly admissions: Admission[],
+    private readonly onOvertaken: () => void,
+  ) {}
 
   /** Returns the event's ID, or undefined if the caller must publish it. `own` has its headers. */
   add(position: number, type: string, json: string, key = "", topic?: string, own?: string): string | undefined {
@@ -142,10 +147,19 @@ export class HeldEvents {
     this.#isOpen = false;
     if (this.#events.length === 0) return;
     select(FLUSH, ...columns(this.#events, "type", "topic", "position", "key", "payload", "own")).then(
-      (written) => written && (this.#events = []),
-      // The events remain, so `finish` throws.
-      () => {},
+      (written) => {
+        if (written) this.#events = [];
+        else this.onOvertaken();
+      },
+      (error: unknown) => {
+        this.#failure = { error };
+      },
     );
+  }
+
+  /** After a failed flush, the handler has seen only an aborted transaction. */
+  throwIfFailed(): void {
+    if (this.#failure) rethrowOwn(this.#failure.error);
   }
 
   /** Makes the closing call if any event is held. */
@@ -157,6 +171,7 @@ export class HeldEvents {
     const numbers = array(events.map((event) => routes.findIndex(({ type }) => type === event.type) + 1));
     const rest = columns(events, "position", "id", "key", "headers", "payload");
     if (wasOpen && (await select(FINISH, ...columns(routes, "type", "topic"), numbers, ...rest))) return true;
+    if (wasOpen) this.onOvertaken();
     throw new UsageError("the batch's events could not be published in order, so they are delivered singly");
   }
 }

@@ -97,6 +97,9 @@ func LimitLocks(opening string) string {
 // LockTimeout is the SQLSTATE with which a batch gives way.
 const LockTimeout = "55P03"
 
+// Overtaken is the SQLSTATE of malote.check_outbox_mark.
+const Overtaken = "27000"
+
 // Aborted is the SQLSTATE of a statement that follows an error.
 const Aborted = "25P02"
 

@@ -17,17 +17,18 @@ Admission = dict[str, Any]
 _OF_EVENT = ("request", "id", "day", "source", "lane")
 # any further field marks a retry, a command, the end of a flow, or a feature of a later sidecar
 _FIELDS = {*_OF_EVENT, "consumer", "topic", "timeout_ms", "own_id", "headers", "id_seed", "id_millis"}
-_BEGIN_EVENT = """malote.begin_event(%s::text, %s::text, %s::text, %s::text, %s::text::bigint, %s::text::uuid,
+_BEGIN_EVENT = """malote.begin_event(%s::text, %s::text, %s::text, %s::text::int, %s::text::bigint, %s::text::uuid,
     %s::text::date, %s::text, %s::text)::text"""
-_BEGIN_EVENTS = """malote.begin_events(%s::text::text[], %s::text, %s::text, %s::text, %s::text::bigint[],
+_BEGIN_EVENTS = """malote.begin_events(%s::text::text[], %s::text, %s::text, %s::text::int, %s::text::bigint[],
     %s::text::uuid[], %s::text::date[], %s::text::text[], %s::text::text[])::text"""
 _PROBE = """ || CASE WHEN getdatabaseencoding() = 'UTF8'
     AND has_function_privilege(to_regproc('malote.finish_with_events')::oid, 'EXECUTE') THEN '+' ELSE '' END"""
 _LIMIT_LOCKS = """set_config('lock_timeout', CASE WHEN current_setting('lock_timeout')::interval
     BETWEEN '1ms' AND '20ms' THEN current_setting('lock_timeout') ELSE '20ms' END, true)"""
 
-# Had a function called publish_for unseen, the held events' IDs and order would be wrong. The result is then NULL.
-_IF_FIRST = "SELECT CASE WHEN coalesce(current_setting('malote_admission.ids', true), '') = '' THEN ({})::text END"
+# Had a function published unseen, the held events' IDs and order would be wrong. The result is then NULL.
+_IF_FIRST = """SELECT CASE WHEN coalesce(current_setting('malote_admission.ids', true), '') = ''
+    AND malote.mark_outbox() THEN ({})::text END"""
 _FLUSH = _IF_FIRST.format("""SELECT
     count(malote.publish_for(n, type, convert_from(payload, 'UTF8'), key, topic, own::json))
     FROM unnest(%s::text::text[], %s::text::text[], %s::text::int[], %s::text::text[], %s::text::bytea[],
@@ -50,6 +51,8 @@ class Opening:
     """Makes the opening call. An ordinary one also asks whether the schema has the fast path."""
 
     _has_fast_path = False
+    # until SQL overtakes the handler's events
+    may_hold = True
 
     async def admit(
         self, database: AsyncAdapter[Tx], tx: Tx, tokens: Sequence[str | None], is_batch: bool
@@ -118,9 +121,9 @@ class HeldEvents:
     That ends the holding, so no event is held or flushed inside a savepoint.
     """
 
-    def __init__(self, database: AsyncAdapter[Any], admissions: list[Admission]) -> None:
+    def __init__(self, database: AsyncAdapter[Any], admissions: list[Admission], opening: Opening) -> None:
         self.is_open = True
-        self._database, self._admissions = database, admissions
+        self._database, self._admissions, self._opening = database, admissions, opening
         self._events: list[tuple[object, ...]] = []
         self._counts: Counter[str] = Counter()
 
@@ -153,11 +156,13 @@ class HeldEvents:
         return id
 
     async def flush(self, tx: object) -> None:
-        was_open, self.is_open = self.is_open, False
-        if was_open and self._events:
+        """The caller has cleared `is_open`, before it waited for the connection."""
+        if self._events:
             types, topics, positions, _, keys, _, payloads, own = map(_array, zip(*self._events, strict=True))
             if await self._database.query(tx, _FLUSH, types, topics, positions, keys, payloads, own):
                 self._events.clear()
+            else:
+                self._opening.may_hold = False
 
     async def finish(self, tx: object) -> bool:
         """Makes the closing call if any event is held."""
@@ -168,6 +173,8 @@ class HeldEvents:
         rows = [(routes.index(event[:2]) + 1, *event[2:-1]) for event in self._events]
         columns = [*zip(*routes, strict=True), *zip(*rows, strict=True)]
         # a handler may have caught the failure or cancellation of a flush
-        if not was_open or not await finish(self._database, tx, _FINISH, *map(_array, columns)):
-            raise UsageError(_UNWRITTEN)
-        return True
+        if was_open:
+            if await finish(self._database, tx, _FINISH, *map(_array, columns)):
+                return True
+            self._opening.may_hold = False
+        raise UsageError(_UNWRITTEN)

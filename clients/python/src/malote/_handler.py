@@ -104,8 +104,8 @@ class Handler:
             if admissions is None:
                 return False
             held = None
-            if len(admissions) > 1 and hasattr(tx, "_malote_held"):
-                held = tx._malote_held = HeldEvents(database, admissions)
+            if len(admissions) > 1 and self.opening.may_hold and hasattr(tx, "_malote_held"):
+                held = tx._malote_held = HeldEvents(database, admissions, self.opening)
             for event, message in zip(events, messages, strict=True):
                 event.connection = await database.connection(tx)
                 reply = await _invoke(database, event, self.function, message, *results, tx)

@@ -5,7 +5,7 @@ isinstance checks, and its cursors refer to it, so they end with it.
 """
 
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import asynccontextmanager, contextmanager, nullcontext
 from contextvars import ContextVar
 from functools import cache
 from inspect import iscoroutine
@@ -16,17 +16,19 @@ from psycopg.pq import TransactionStatus
 
 from ._database import run
 from ._errors import UsageError
-from ._fast_path import may_overtake
-from ._locks import noted, noting
+from ._fast_path import HeldEvents, may_overtake
+from ._locks import lock_watch
 from ._statements import ENDED
 
 _overtakes = ContextVar("malote.overtakes", default=False)
+_has_lock = ContextVar("malote.has_lock", default=False)
 
 
 @contextmanager
 def lease(connection: Any) -> Iterator[Any]:
     tx: Any = object.__new__(_lease_class(connection.__class__))
     tx.__dict__, tx._malote_original, tx._malote_held = vars(connection), connection, None
+    tx._malote_watch = lock_watch.get()
     try:
         yield tx
     finally:
@@ -50,9 +52,14 @@ def _announcing(tx: Any, query: object) -> Iterator[None]:
 
 
 @asynccontextmanager
-async def _flush_and_lock(tx: Any) -> AsyncIterator[None]:
-    await tx._malote_held.flush(tx)
+async def _lock_and_flush(tx: Any, held: HeldEvents) -> AsyncIterator[None]:
+    """Takes the lock once, so that no later call runs between the flush and its statement."""
     async with vars(tx)["lock"]:
+        previous = _has_lock.set(True)
+        try:
+            await held.flush(tx)
+        finally:
+            _has_lock.reset(previous)
         yield
 
 
@@ -69,7 +76,7 @@ def _lease_class(base: Any) -> type:
             return await base.execute(tx, query, *args, **kwargs)
 
     class Lease(base):  # type: ignore[misc]
-        __slots__ = ("_malote_held", "_malote_original")
+        __slots__ = ("_malote_held", "_malote_original", "_malote_watch")
 
         @property
         def pgconn(self) -> Any:
@@ -81,10 +88,13 @@ def _lease_class(base: Any) -> type:
 
         @property
         def lock(self) -> Any:
+            if _has_lock.get():
+                return nullcontext()
             # Psycopg takes it before every statement. Only `execute` shows the text, so any other may be a savepoint.
             if self._malote_held and self._malote_held.is_open and not _overtakes.get():
+                self._malote_held.is_open = False
                 if is_async:
-                    return _flush_and_lock(self)
+                    return _lock_and_flush(self, self._malote_held)
                 run(self._malote_held.flush(self))
             return vars(self)["lock"]
 
@@ -92,9 +102,10 @@ def _lease_class(base: Any) -> type:
             # Every statement passes here, under the connection's lock.
             if self.pgconn.transaction_status == TransactionStatus.IDLE:
                 raise UsageError(ENDED)
-            with noting():
+            watch = self._malote_watch
+            with watch.noting() if watch else nullcontext():
                 result = original(self).wait(*args, **kwargs)
-            return noted(result) if iscoroutine(result) else result
+            return watch.noted(result) if watch and iscoroutine(result) else result
 
         def __repr__(self) -> str:
             return f"<transaction on {self._malote_original!r}>"

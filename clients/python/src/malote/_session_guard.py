@@ -2,13 +2,14 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from weakref import WeakKeyDictionary
 
 from sqlalchemy import Connection, Engine, ExceptionContext, event
 from sqlalchemy.exc import DBAPIError, InvalidRequestError
 from sqlalchemy.orm import Session, SessionTransaction, SessionTransactionOrigin, scoped_session
 
 from ._errors import UsageError
-from ._locks import note
+from ._locks import LockWatch, lock_watch
 from ._statements import ENDED, EndDetector, is_write
 
 BY_THREAD = (
@@ -21,6 +22,8 @@ _SECOND_CONNECTION = (
     "pass the engine of your writes as engine=, and use another session for another database"
 )
 
+_lock_watches: WeakKeyDictionary[Connection, LockWatch] = WeakKeyDictionary()
+
 
 class _AlreadyBegun(UsageError, InvalidRequestError):
     """The application may catch SQLAlchemy's class."""
@@ -31,6 +34,7 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool, may_commit: b
     detector, seen = EndDetector(), set[Connection]()
     earlier, original_begin = _connections(session), session.begin
     savepoint, has_tried_commit = session.get_nested_transaction(), False
+    locks = lock_watch.get()
 
     def listen(target: object, name: str, listener: Callable[..., None]) -> None:
         event.listen(target, name, listener)
@@ -43,6 +47,8 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool, may_commit: b
 
     def check(connection: Connection, _cursor: object, statement: str, *_: object) -> None:
         if connection.engine is engine:
+            if locks:
+                _lock_watches[connection] = locks
             if detector.has_ended(connection.connection.driver_connection):
                 raise UsageError(ENDED)
         elif is_write(statement):
@@ -80,7 +86,8 @@ def guard(session: Session, engine: Engine, *, is_outermost: bool, may_commit: b
 
 
 def _note_error(context: ExceptionContext) -> None:
-    note(context.original_exception)
+    if context.connection is not None and (locks := _lock_watches.get(context.connection)):
+        locks.note(context.original_exception)
 
 
 def seal(session: Session) -> None:

@@ -9,6 +9,7 @@ from typing import Any, TypeVar, cast
 from django.core.handlers.wsgi import WSGIRequest
 from django.db import DEFAULT_DB_ALIAS, OperationalError, connections, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.utils import DatabaseErrorWrapper
 from django.http import HttpRequest, HttpResponse, RawPostDataException
 from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
@@ -19,7 +20,7 @@ from ._endpoint import respond
 from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response, form_body, is_same_path
 from ._idempotency import Caller, run_once
-from ._locks import noting
+from ._locks import LockWatch, lock_watch
 from ._redaction import own_statement
 from ._service import Service
 from ._slots import Capacity
@@ -75,15 +76,43 @@ def _guard(using: str) -> Iterator[None]:
                 raise transaction.TransactionManagementError(ENDED)
         elif is_write(str(sql)):
             _warn_of_write(wrapper.alias, using)
-        with noting():
-            return execute(sql, params, many, context)
+        return execute(sql, params, many, context)
 
     with ExitStack() as stack:
         for wrapper in connections.all():
             # execute_wrapper() would remove a wrapper that a `connection_created` receiver has added since
             wrapper.execute_wrappers.append(check)
             stack.callback(wrapper.execute_wrappers.remove, check)
+        if watch := lock_watch.get():
+            own = connections[using]
+            stack.enter_context(_replacing(own, "wrap_database_errors", _NotingWrapper(own, watch)))
+            # Django does not wrap COPY, but every statement of Psycopg 3 passes here
+            if wait := getattr(own.connection, "wait", None):
+                stack.enter_context(_replacing(own.connection, "wait", watch.noting()(wait)))
         yield
+
+
+class _NotingWrapper(DatabaseErrorWrapper):
+    def __init__(self, wrapper: BaseDatabaseWrapper, watch: LockWatch) -> None:
+        super().__init__(wrapper)
+        self._watch = watch
+
+    def __exit__(self, exc_type: Any, exc_value: Any, traceback: Any) -> None:
+        self._watch.note(exc_value)
+        super().__exit__(exc_type, exc_value, traceback)
+
+
+@contextmanager
+def _replacing(target: object, name: str, value: object) -> Iterator[None]:
+    previous = vars(target).get(name)
+    setattr(target, name, value)
+    try:
+        yield
+    finally:
+        if previous is None:
+            delattr(target, name)
+        else:
+            setattr(target, name, previous)
 
 
 @cache

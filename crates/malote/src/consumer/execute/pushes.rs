@@ -148,8 +148,11 @@ impl<S: ServiceStore> Consumer<S> {
         let Some(mut size) = route.batch_size.as_ref().map(lock) else { return };
         let (service, r#type) = (&self.service.name, &route.kind);
         match failure.map(|why| (why, size.failed(events, begun, Instant::now()))) {
-            Some((why, pause)) if why.contains(GAVE_WAY) => {
-                tracing::debug!(%service, r#type, events, ?pause, "a batch waited for a lock; sending its events singly")
+            Some((why, Some(pause))) if why.contains(GAVE_WAY) => {
+                tracing::info!(%service, r#type, "batches keep waiting for locks, so events are sent singly for {pause:?}")
+            }
+            Some((why, None)) if why.contains(GAVE_WAY) => {
+                tracing::debug!(%service, r#type, events, "a batch waited for a lock; sending its events singly")
             }
             Some((why, Some(pause))) => tracing::warn!(
                 %service, r#type,
