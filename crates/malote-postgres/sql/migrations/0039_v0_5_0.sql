@@ -1567,53 +1567,52 @@ BEGIN
 END
 $$;
 
--- From current/store/public/handlers.sql.
--- A handler that cannot commit early: see internal/commit_guard.sql.
-
-CREATE OR REPLACE FUNCTION malote.begin_handler(token text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    ignored text;
-BEGIN
-    ignored := malote.guard_commit('finish_handler');
-    IF malote.admit(token) THEN
-        RETURN true;
-    END IF;
-    ignored := malote.clear_admission();
-    RETURN false;
-END
-$$;
-
-CREATE OR REPLACE FUNCTION malote.finish_handler() RETURNS boolean
-LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb;
-BEGIN
-    IF admission IS NULL OR current_setting('malote_admission.awaits', true) IS DISTINCT FROM 'finish_handler' THEN
-        RAISE object_not_in_prerequisite_state USING MESSAGE = 'finish_handler(): no handler is running in this transaction',
-            HINT = 'A handler must not commit or roll back. Stop if begin_handler() or begin_batch() returns false.';
-    ELSIF admission ? 'address' AND NOT admission ? 'has_reply' THEN
-        RAISE integrity_constraint_violation USING MESSAGE = 'finish_handler(): a command was admitted, but reply() was not called';
-    END IF;
-    RETURN malote.clear_admission();
-END
-$$;
-
--- From current/store/public/prepared_events.sql.
+-- From current/store/public/fast_path.sql.
 -- Cheaper forms of the opening and closing calls, for a library that reads its tokens. They save parsing JSON, and running
 -- PL/pgSQL for each event. The caller could write all of these rows itself, so its arguments are trusted.
 
+-- Notes the session's last position in the outbox, and returns whether it is that of the transaction's previous mark. So a library
+-- learns whether anything has overtaken the events that it holds. SECURITY DEFINER, because writers cannot read the sequence.
+CREATE OR REPLACE FUNCTION malote.mark_outbox() RETURNS boolean
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    previous constant text := current_setting('malote_admission.mark', true);
+    latest bigint;
+BEGIN
+    BEGIN
+        latest := currval('malote.outbox_seq_seq');
+    EXCEPTION WHEN object_not_in_prerequisite_state THEN
+        -- the session has not appended yet
+        latest := 0;
+    END;
+    RETURN set_config('malote_admission.mark', latest::text, true) IS NOT DISTINCT FROM previous;
+END
+$$;
+
+-- For a library that sends COMMIT before it reads the result.
+CREATE OR REPLACE FUNCTION malote.check_outbox_mark() RETURNS void
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NOT malote.mark_outbox() THEN
+        RAISE triggered_data_change_violation USING MESSAGE = 'SQL has published ahead of the events that the batch holds',
+            HINT = 'The events are delivered singly.';
+    END IF;
+END
+$$;
+
 -- begin_handler for the first attempt at an event that ends no flow. The further arguments are fields of the token.
 CREATE OR REPLACE FUNCTION malote.begin_event(
-    token text, consumer text, topic text, timeout_ms text, request bigint, id uuid, day date, source text, lane text
+    token text, consumer text, topic text, timeout_ms integer, request bigint, id uuid, day date, source text, lane text
 ) RETURNS boolean LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
     body constant text := split_part(token, '.', 2);
-    fields text;
+    fields constant text := convert_from(decode(body, 'base64'), 'UTF8');
     ignored text;
 BEGIN
-    IF concat(current_setting('malote_admission.awaits', true), current_setting('malote_admission.current', true)) <> '' THEN
+    IF concat(current_setting('malote_admission.awaits', true), current_setting('malote_admission.current', true)) <> ''
+       OR strpos(fields, '"address"') > 0 OR strpos(fields, '"flows"') > 0
+    THEN
         RETURN malote.begin_handler(token);
     END IF;
     ignored := set_config('malote_admission.awaits', 'finish_handler', true) || set_config('malote_admission.statement', 'begin_event', true);
@@ -1625,11 +1624,11 @@ BEGIN
         ignored := malote.clear_admission();
         RETURN malote.begin_handler(token);
     END IF;
-    fields := set_config('malote_admission.current', convert_from(decode(body, 'base64'), 'UTF8'), true);
+    ignored := set_config('malote_admission.current', fields, true);
     IF current_setting('idle_in_transaction_session_timeout') = '0' THEN
-        ignored := set_config('idle_in_transaction_session_timeout', timeout_ms, true);
+        ignored := set_config('idle_in_transaction_session_timeout', timeout_ms::text, true);
     ELSE
-        ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms);
+        ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms::text);
     END IF;
     PERFORM FROM malote.lane l WHERE l.consumer = $2 AND l.topic = $3 AND l.key = $9 FOR KEY SHARE;
     IF FOUND THEN
@@ -1641,7 +1640,7 @@ $$;
 
 -- The same for begin_batch, whose comments apply. Any existing inbox row makes it false; the single deliveries then decide.
 CREATE OR REPLACE FUNCTION malote.begin_events(
-    tokens text[], consumer text, topic text, timeout_ms text, requests bigint[], ids uuid[], days date[], sources text[], lanes text[]
+    tokens text[], consumer text, topic text, timeout_ms integer, requests bigint[], ids uuid[], days date[], sources text[], lanes text[]
 ) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
@@ -1650,9 +1649,11 @@ DECLARE
     lane_key text;
     ignored text;
 BEGIN
+    ignored := malote.mark_outbox();
     PERFORM FROM unnest(tokens) token
      WHERE encode(sha256(signing_key || sha256(signing_key || substr(convert_to(token, 'UTF8'), 66))), 'hex') IS DISTINCT FROM split_part(token, '.', 1);
-    IF FOUND OR (cardinality(tokens) > 1) IS NOT TRUE THEN
+    -- a batch has one type, so its first token stands for all
+    IF FOUND OR (cardinality(tokens) > 1) IS NOT TRUE OR malote.token_fields(tokens[1])::jsonb ?| '{address,flows}' THEN
         RETURN malote.begin_batch(to_json(tokens));
     END IF;
     ignored := malote.guard_commit('finish_handler') || set_config('malote_admission.statement', 'begin_batch', true);
@@ -1670,7 +1671,7 @@ BEGIN
     LOOP
         PERFORM malote.enter_lane(malote.token_fields(tokens[n])::jsonb) FROM unnest(array_positions(lanes, lane_key)) n;
     END LOOP;
-    ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms);
+    ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms::text);
     -- publish_for unpacks them if it is called
     ignored := set_config('malote_admission.tokens', array_to_string(tokens, ' '), true);
     RETURN set_config('malote_admission.current', concat('{"batch": ', inserted, ', "packed": true}'), true) IS NOT NULL;
@@ -1723,6 +1724,38 @@ BEGIN
            FROM unnest(type_numbers, positions, keys, payloads) AS e (n, place, key, payload);
     END IF;
     RETURN malote.finish_handler();
+END
+$$;
+
+-- From current/store/public/handlers.sql.
+-- A handler that cannot commit early: see internal/commit_guard.sql.
+
+CREATE OR REPLACE FUNCTION malote.begin_handler(token text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    ignored text;
+BEGIN
+    ignored := malote.guard_commit('finish_handler');
+    IF malote.admit(token) THEN
+        RETURN true;
+    END IF;
+    ignored := malote.clear_admission();
+    RETURN false;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.finish_handler() RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb;
+BEGIN
+    IF admission IS NULL OR current_setting('malote_admission.awaits', true) IS DISTINCT FROM 'finish_handler' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'finish_handler(): no handler is running in this transaction',
+            HINT = 'A handler must not commit or roll back. Stop if begin_handler() or begin_batch() returns false.';
+    ELSIF admission ? 'address' AND NOT admission ? 'has_reply' THEN
+        RAISE integrity_constraint_violation USING MESSAGE = 'finish_handler(): a command was admitted, but reply() was not called';
+    END IF;
+    RETURN malote.clear_admission();
 END
 $$;
 
