@@ -2,8 +2,9 @@
 
 use crate::common::*;
 use malote::{
-    Failure, Outcome, Policy, Service, Timing,
+    Failure, Outcome, Service, Timing,
     postgres::{Postgres, Tx},
+    retry::Policy,
     with,
 };
 use std::time::Duration;
