@@ -26,8 +26,9 @@ pub struct Concurrency {
     per_message: Duration,
     conflicts: Penalty,
     lock_waits: Penalty,
-    /// Whether handlers were slow when that penalty began. Later they may only seem so, because they wait for locks.
-    were_slow: bool,
+    /// Whether all handlers have been slow since a transaction gave way. The average cannot tell: concurrent handlers seem slow
+    /// while they wait for each other.
+    are_all_slow: bool,
 }
 
 /// For how many messages a restriction lasts.
@@ -77,14 +78,12 @@ impl Concurrency {
 
     /// False for slow handlers after the same: they stay concurrent, with a transaction for each message.
     pub fn may_share(&self) -> bool {
-        !self.lock_waits.is_active() || !self.were_slow || self.per_message < SLOW_HANDLER
+        !self.lock_waits.is_active() || !self.are_all_slow
     }
 
     /// Records that a shared transaction gave way while another was running.
     pub fn gave_way(&mut self, messages: usize) {
-        if !self.lock_waits.is_active() {
-            self.were_slow = self.per_message >= SLOW_HANDLER;
-        }
+        self.are_all_slow = self.per_message >= SLOW_HANDLER;
         self.lock_waits.impose(messages);
     }
 
@@ -97,6 +96,9 @@ impl Concurrency {
     pub fn measured(&mut self, messages: usize, took: Duration) {
         if let Some(each) = took.checked_div(u32::try_from(messages).unwrap_or(u32::MAX)) {
             self.per_message = self.per_message / 2 + each / 2;
+            if self.are_all_slow && each < SLOW_HANDLER {
+                (self.are_all_slow, self.per_message) = (false, each);
+            }
         }
     }
 
@@ -152,6 +154,14 @@ mod tests {
             concurrency.ended(FIRST_PENALTY, false);
             assert_eq!(policy(&concurrency), policy(&with_handler(micros)));
         }
+    }
+
+    #[test]
+    fn handlers_that_are_slow_only_beside_each_other_share_again() {
+        let mut concurrency = with_handler(50_000);
+        concurrency.gave_way(2);
+        concurrency.measured(1, Duration::from_millis(1));
+        assert!(concurrency.may_share() && concurrency.shares_in_turns());
     }
 
     #[test]

@@ -8,6 +8,7 @@
 //! ```
 
 mod handler;
+mod item_times;
 
 use super::{
     Idempotency, Problem,
@@ -24,6 +25,7 @@ use crate::{
 use axum::response::{IntoResponse, Response};
 use futures::FutureExt;
 use handler::{BatchFn, Handler, Reply, Typed};
+use item_times::ItemTimes;
 use malote_core::{Causation, Class, Events, IdempotencyStore, StoreError, TraceContext, Transaction};
 use std::{
     marker::PhantomData,
@@ -37,8 +39,6 @@ use tracing::{Instrument, Span};
 
 /// The most requests in a transaction.
 const MAX_REQUESTS: usize = 256;
-/// A slower handler for one item gains more from concurrent transactions than from a shared one.
-const SLOW_ITEM: Duration = Duration::from_millis(3);
 /// The longest that a request waits for others, under load.
 const MAX_GATHERING: Duration = Duration::from_millis(50);
 
@@ -78,8 +78,7 @@ pub struct Batch<S: IdempotencyStore, T>(Arc<Shared<S, T>>);
 
 struct Shared<S: IdempotencyStore, T> {
     handler: Handler<T, S::Tx>,
-    /// A moving average of the time that a handler for one item takes.
-    item_time: Mutex<Duration>,
+    item_times: Mutex<ItemTimes>,
     combiner: Combiner<Request<S, T>, GroupResult<S, T>>,
 }
 
@@ -146,7 +145,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
     /// called for each item of a transaction in turn, in the trace of its request, and sees the changes of the earlier ones.
     ///
     /// It **may run again** for an item, in the cases that [`Batch::new`] lists, so it must change nothing outside its
-    /// transaction. While it takes over 3 ms on average, each request has its own transaction.
+    /// transaction. While it always takes over 3 ms, each request has its own transaction.
     pub fn per_item<X, F, R, E>(state: X, handler: F) -> Self
     where
         X: Send + Sync + 'static,
@@ -158,7 +157,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
     }
 
     fn of(handler: Handler<T, S::Tx>) -> Self {
-        Self(Arc::new(Shared { handler, item_time: Mutex::default(), combiner: Combiner::default() }))
+        Self(Arc::new(Shared { handler, item_times: Mutex::default(), combiner: Combiner::default() }))
     }
 
     /// Runs in a task of its own, because the request may lead others, and its timeout must not cancel them.
@@ -177,7 +176,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
     async fn run(&self, member: Member<S>, item: T) -> Response {
         let edge = member.claim.edge.clone();
         let limits = self.limits(&edge);
-        if *lock(&self.item_time) > SLOW_ITEM {
+        if limits.size < 2 {
             return Box::pin(self.run_alone(member, item)).await;
         }
         match self.combiner.run((member, item), limits, |requests| self.run_group(&edge, requests)).await {
@@ -194,7 +193,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
             Handler::EachItem(_) => {
                 // a group should end before the next one begins beside it
                 let wait = limits.wait / 10;
-                let size = wait.div_duration_f32(*lock(&self.item_time)) as usize;
+                let size = lock(&self.item_times).group_size(wait);
                 GroupLimits { size: size.min(limits.size), wait, ..limits }
             }
         }
@@ -284,8 +283,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
             replies.push(handler.write(item, tx).instrument(span.clone()).await?);
             // if the handler has ended the transaction, the next one's statements would autocommit
             tx.check()?;
-            let mut average = lock(&self.item_time);
-            *average = (*average * 31 + begun.elapsed().min(SLOW_ITEM * 8)) / 32;
+            lock(&self.item_times).record(begun.elapsed());
         }
         Ok(replies)
     }

@@ -62,7 +62,7 @@ async fn write<T: RawSql>(keys: &[String], tx: &mut T, shared: &Shared) -> Resul
             }
             "late" => tx.run("insert into child values (1)".into()).await.map(|()| StatusCode::OK)?,
             "locked" => tx.run("update item set touched = touched + 1".into()).await.map(|()| StatusCode::OK)?,
-            key if key.starts_with("slow") => tx.run("select pg_sleep(0.025)".into()).await.map(|()| StatusCode::OK)?,
+            key if key.starts_with("slow") => tx.run("select pg_sleep(0.004)".into()).await.map(|()| StatusCode::OK)?,
             "panic" => panic!("as the test wants it"),
             "missing" => continue,
             "ended" => tx.run("rollback".into()).await.map(|()| StatusCode::OK)?,
@@ -207,7 +207,7 @@ async fn requests_with_a_handler_for_one_item_share_a_transaction() {
 async fn requests_with_a_slow_handler_for_one_item_run_side_by_side() {
     let Some(store) = bank::<Postgres>().await else { return };
     let process = Process::with_handler(Idempotency::new(store, "bank").single_commit(), true).await;
-    join_all((0..6).map(|n| process.send(&format!("slow{n}")))).await;
+    join_all((0..16).map(|n| process.send(&format!("slow{n}")))).await;
     let held = process.send("gate");
     process.shared.batches.until(|all| all.iter().any(|keys| keys[0] == "gate")).await;
     assert_eq!(process.send("a").await.unwrap().status, 202);

@@ -9,6 +9,7 @@ use super::{
 };
 use malote_testkit::{servers, wait::wait_until};
 use serde_json::{Value, json};
+use sqlx::{Connection, PgConnection};
 use std::{
     collections::{BTreeMap, HashSet},
     time::Duration,
@@ -56,8 +57,8 @@ impl Services {
         let first = self.trace.lock().unwrap().trips.len();
         (0..SERVICES.len()).for_each(|service| signal(service, "STOP"));
         let (mut requests, mut ids) = (Vec::new(), Vec::new());
-        for _ in 0..payments {
-            requests.push(post(&self.fleet.base(0)).await);
+        for number in 0..payments {
+            requests.push(post(&self.fleet.base(0), number).await);
         }
         for (service, last_write) in STAGES {
             signal(service, "CONT");
@@ -75,9 +76,10 @@ impl Services {
 }
 
 /// Returns when the kernel has the request, which an HTTP client would not reveal.
-async fn post(base: &str) -> TcpStream {
+async fn post(base: &str, number: usize) -> TcpStream {
     let address = base.trim_start_matches("http://");
-    let body = json!({"amount": 1, "from": "alice", "to": "bob"}).to_string();
+    let body =
+        json!({"amount": 1, "from": format!("a{}", 2 * number), "to": format!("a{}", 2 * number + 1)}).to_string();
     let request = format!(
         "POST /payment HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\nIdempotency-Key: {}\r\n\
          Content-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
@@ -124,6 +126,13 @@ fn carrying(trips: &[Trip], ids: &[String]) -> Vec<Trip> {
 /// Cold connections and a stalled process only add to the cost, so `quorum` samples within the budget suffice.
 async fn assert_budget(payments: usize, budget: Cost, quorum: usize) {
     let Some(services) = Services::start_with(&SERVICES, Duration::ZERO, &[]).await else { return };
+    // each payment has its own accounts, because lock waits depend on timing
+    let accounts = sqlx::query("INSERT INTO accounts SELECT 'a' || n, 1000, 1000 FROM generate_series(0, 2 * $1) n");
+    accounts
+        .bind(payments as i64)
+        .execute(&mut PgConnection::connect(&services.stores[2]).await.unwrap())
+        .await
+        .unwrap();
     // after it, every consumer has its partitions
     let mut trips = services.settle(1).await;
     let (mut samples, mut within_budget) = (0, 0);

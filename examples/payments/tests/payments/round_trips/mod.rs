@@ -19,7 +19,7 @@ use std::{
 use tempfile::TempDir;
 use wire::{Link, Trace, Trip};
 
-const BUDGET: usize = 30;
+const BUDGET: usize = 28;
 /// Cold connections, timers and a stalled process add round trips to a stage, so its shortest samples count. This many
 /// must agree, because a poll occasionally replaces a wake-up.
 const QUORUM: usize = 5;
@@ -30,6 +30,8 @@ const LATENCY: Duration = Duration::from_millis(1);
 /// Services, each behind recording proxies.
 struct Services {
     fleet: Fleet,
+    /// The URL of each one's database.
+    stores: Vec<String>,
     trace: Arc<Mutex<Trace>>,
     _network: Proxy,
     _folder: TempDir,
@@ -54,9 +56,10 @@ impl Services {
         let (folder, trace) = (tempfile::tempdir().unwrap(), Arc::new(Mutex::new(Trace::default())));
         let mut fleet = Fleet::new(folder.path());
         let log = servers::fresh_database("log")?;
-        for &service in names {
+        let stores = names.iter().map(|service| servers::fresh_database(service)).collect::<Option<Vec<_>>>()?;
+        for (&service, store) in names.iter().zip(&stores) {
             let mut variables = vec![("MALOTE_DATA", folder.path().display().to_string())];
-            for (name, url) in [("MALOTE_STORE", &servers::fresh_database(service)?), ("MALOTE_TRANSPORT", &log)] {
+            for (name, url) in [("MALOTE_STORE", store), ("MALOTE_TRANSPORT", &log)] {
                 let port = wire::record(Link { service, to_log: *url == log }, upstream, trace.clone()).await;
                 variables.push((name, url.replace(address, &format!("127.0.0.1:{port}")) + "?sslmode=disable"));
             }
@@ -71,7 +74,7 @@ impl Services {
         for index in 0..fleet.size() {
             fleet.ready(index).await;
         }
-        Some(Self { fleet, trace, _network: network, _folder: folder })
+        Some(Self { fleet, stores, trace, _network: network, _folder: folder })
     }
 
     /// Posts a payment, waits for its final commit, and returns the stages of its path.
@@ -101,7 +104,7 @@ fn undisturbed_path(payments: &[Vec<Vec<Trip>>]) -> Vec<&Trip> {
 }
 
 #[tokio::test]
-async fn a_lone_payment_takes_at_most_30_sequential_round_trips() {
+async fn a_lone_payment_takes_at_most_28_sequential_round_trips() {
     let Some(services) = Services::start(&[]).await else { return };
     let mut payments = Vec::new();
     // further samples can only lower the count, so stopping early does not change the verdict
