@@ -19,10 +19,10 @@ use tokio::{
     net::TcpStream,
 };
 
-const LONE_BUDGET: Cost = Cost { statements: 55, commits: 16 };
+const LONE_BUDGET: Cost = Cost { statements: 55, commits: 13 };
 const BURST: usize = 32;
 /// For the whole burst.
-const BURST_BUDGET: Cost = Cost { statements: 25 * BURST, commits: 4 * BURST };
+const BURST_BUDGET: Cost = Cost { statements: 17 * BURST, commits: 3 * BURST / 2 };
 const MAX_SAMPLES: usize = 30;
 
 const SERVICES: [&str; 4] = ["payment", "fraud", "ledger", "notification"];
