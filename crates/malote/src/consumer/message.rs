@@ -47,6 +47,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) was_batched: bool,
     /// The number of that request, if the application has answered it with a failure.
     pub(super) failed_batch: Option<i64>,
+    /// Whether a handler for one message has begun it.
+    pub(super) has_run: AtomicBool,
     /// Whether its shared transaction gave way, so that it needs one of its own.
     pub(super) runs_alone: AtomicBool,
     state: Mutex<MessageState<S>>,
@@ -139,6 +141,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             is_prechecked: false.into(),
             was_batched: false,
             failed_batch: None,
+            has_run: false.into(),
             runs_alone: false.into(),
             state,
             record,

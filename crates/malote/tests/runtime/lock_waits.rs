@@ -2,12 +2,12 @@
 
 use crate::common::*;
 use malote::{
-    Failure, Outcome, Service, Timing,
+    Failure, Outcome, Service, Timing, Transport,
     postgres::{Postgres, Tx},
     retry::Policy,
     with,
 };
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 const SOON: Duration = Duration::from_millis(5);
 const TOUCH: &str = "UPDATE item SET touched = touched + 1 WHERE n = $1";
@@ -20,8 +20,8 @@ async fn touch(ping: Ping, tx: &mut Tx, runs: &Log<i64>) -> Outcome {
     let (update, reject) = (sqlx::query(TOUCH).bind(ping.n), |_| Failure::reject("no such item"));
     match &*ping.key {
         "retried" if runs.all().len() <= 2 => return Err(Failure::retry("not yet")),
-        "rejects" => drop(update.execute(&mut *tx).await.map_err(reject)?),
-        "rejects on the connection" => drop(update.execute(&mut **tx).await.map_err(reject)?),
+        "rejects" => _ = update.execute(&mut *tx).await.map_err(reject)?,
+        "rejects on the connection" => _ = update.execute(&mut **tx).await.map_err(reject)?,
         "ignores" => drop(update.execute(&mut **tx).await),
         "attempt" => drop(tx.attempt(async |tx| update.execute(&mut *tx).await).await),
         "attempt on the connection" => drop(tx.attempt(async |tx| update.execute(&mut **tx).await).await),
@@ -47,7 +47,7 @@ async fn touch(ping: Ping, tx: &mut Tx, runs: &Log<i64>) -> Outcome {
                 sqlx::query("ROLLBACK TO own").execute(&mut *tx).await?;
             }
         }
-        _ => drop(update.execute(&mut *tx).await?),
+        _ => _ = update.execute(&mut *tx).await?,
     }
     Ok(())
 }
@@ -59,9 +59,9 @@ async fn touch_all(pings: &[Ping], tx: &mut Tx, runs: &Log<i64>) -> Outcome {
     Ok(())
 }
 
-/// The application locks the last item and then the first, and the messages of one key lock them in the opposite order.
-async fn meets_the_application(key: &str, messages: i64) {
-    let Some(store) = Postgres::fresh("stock").await else { return };
+/// Starts a service with an item for each message.
+async fn stock(key: &str, messages: i64) -> Option<(Postgres, Arc<dyn Transport>, Running, Log<i64>)> {
+    let store = Postgres::fresh("stock").await?;
     store.execute("CREATE TABLE item (n int8 PRIMARY KEY, touched int8 NOT NULL DEFAULT 0)").await;
     store.execute(&format!("INSERT INTO item SELECT generate_series(1, {messages})")).await;
     let (log, runs) = (log().await, Log::default());
@@ -72,7 +72,12 @@ async fn meets_the_application(key: &str, messages: i64) {
     };
     // one more counted attempt would make a dead letter
     let policy = Policy::default().attempts(if key == "retried" { 3 } else { 1 }).backoff(SOON, SOON);
-    let running = serve_with(PATIENT, service.retry(policy)).await;
+    Some((store, log, serve_with(PATIENT, service.retry(policy)).await, runs))
+}
+
+/// The application locks the last item and then the first, and the messages of one key lock them in the opposite order.
+async fn meets_the_application(key: &str, messages: i64) {
+    let Some((store, log, running, _)) = Box::pin(stock(key, messages)).await else { return };
     let mut application = store.pool().begin().await.unwrap();
     let lock = |n: i64| sqlx::query("SELECT FROM item WHERE n = $1 FOR UPDATE").bind(n);
     lock(messages).execute(&mut *application).await.unwrap();
@@ -109,5 +114,20 @@ async fn a_handler_cannot_act_on_the_lock_timeout_of_a_shared_transaction() {
         "savepoint",
     ] {
         Box::pin(meets_the_application(key, 3)).await;
+    }
+}
+
+#[tokio::test]
+async fn messages_behind_the_one_that_waits_share_again() {
+    for (key, transactions) in [("handler", 2), ("batch", 3)] {
+        let Some((store, log, running, runs)) = Box::pin(stock(key, 8)).await else { return };
+        let mut application = store.pool().begin().await.unwrap();
+        sqlx::query("SELECT FROM item FOR UPDATE").execute(&mut *application).await.unwrap();
+        deliver(&log, (1..=8).map(|n| ping(key, n))).await;
+        runs.until(|all| all.len() >= 2).await;
+        application.commit().await.unwrap();
+        store.until_count("SELECT count(*) FROM item WHERE touched = 1", 8).await;
+        running.stop().await;
+        assert_eq!(store.count("SELECT count(DISTINCT xmin::text) FROM item").await, transactions, "{key}");
     }
 }

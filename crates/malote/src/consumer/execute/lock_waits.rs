@@ -5,7 +5,10 @@ use malote_core::{
     ServiceStore,
     internal::{SHARED_LOCK_WAIT, delivery::State},
 };
-use std::{sync::atomic::Ordering::Relaxed, time::Duration};
+use std::{
+    sync::{Once, atomic::Ordering::Relaxed},
+    time::Duration,
+};
 
 /// The most messages that run alone after one lock wait. A larger transaction is first divided into parts of this size.
 const MAX_ALONE: usize = 32;
@@ -23,14 +26,25 @@ impl<S: ServiceStore> Consumer<S> {
         Some(if route.traits.has_call { RESULT_LOCK_WAIT } else { SHARED_LOCK_WAIT })
     }
 
-    /// Prepares the messages of a transaction that gave way for their return to the queues.
+    /// Prepares the messages of a transaction that gave way for their return to the queues. Those that it had not reached may
+    /// share again, or a row that all of them change would end all sharing.
     pub(super) fn give_way(&self, messages: &[RoutedMessage<'_, S>], why: &str) {
         tracing::debug!(service = %self.service.name, messages = messages.len(), "a shared transaction gave way: {why}");
+        static EXPLANATION: Once = Once::new();
+        EXPLANATION.call_once(|| {
+            tracing::info!(
+                service = %self.service.name,
+                "a shared transaction gave way to another one; PostgreSQL logs such lock timeouts, but they use no attempts"
+            );
+        });
+        let reached = Vec::from_iter(messages.iter().filter(|message| message.has_run.load(Relaxed)));
+        // any message of a batch handler may be the one that waits
+        let size = if reached.is_empty() { messages.len().div_ceil(2) } else { MAX_ALONE };
         let mut measurements = self.measurements();
         measurements.has_given_way = true;
-        measurements.size.0 = measurements.size.0.min(MAX_ALONE);
-        if messages.len() <= MAX_ALONE {
-            messages.iter().for_each(|message| message.runs_alone.store(true, Relaxed));
+        measurements.size.0 = measurements.size.0.min(size);
+        if reached.len() <= MAX_ALONE {
+            reached.into_iter().chain(messages.first()).for_each(|message| message.runs_alone.store(true, Relaxed));
         }
     }
 }

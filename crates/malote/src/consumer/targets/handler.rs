@@ -6,7 +6,7 @@ use crate::{
     saga::{Prefetch, UnitOfWork},
 };
 use malote_core::{BoxFuture, Envelope, Failure, ServiceStore, Store, Transaction};
-use std::sync::Arc;
+use std::sync::{Arc, atomic::Ordering::Relaxed};
 
 pub(super) struct HandlerTarget<S: Store>(pub(super) Arc<dyn Handle<S>>);
 
@@ -27,6 +27,7 @@ impl<S: ServiceStore> Target<S> for HandlerTarget<S> {
         unit: Option<&'t mut UnitOfWork<'_, S>>,
     ) -> BoxFuture<'t, Applied> {
         let (message, event) = messages[0];
+        message.has_run.store(true, Relaxed);
         let is_redriven = message.is_redriven();
         let handled = async move {
             set_cause(tx, event);
