@@ -118,7 +118,7 @@ fn as_expected(what: &str, cost: f64, expected: f64) {
 /// Each partition is taken into custody once. Here and below, each ping ends in an entry of `done`.
 async fn warm_up<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>) {
     ask(asker, (0..100).map(|n| ping(&format!("k{n}"), n))).await;
-    done.until(|all| all.len() == 100).await;
+    done.until(|all| all.len() >= 100).await;
 }
 
 /// The statements for a ping that comes alone. `statements` counts those run since it was last called.
@@ -137,7 +137,7 @@ async fn measure_together<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>, state
     statements();
     let since = Region::new(ALLOCATOR);
     ask(asker, (0..2_000).map(|n| ping(&format!("k{}", n % 100), n))).await;
-    done.until(|all| all.len() == before + 2_000).await;
+    done.until(|all| all.len() >= before + 2_000).await;
     let allocations = (since.change().allocations + since.change().reallocations) as f64 / 2_000.0;
     (statements() / 2_000.0, allocations)
 }

@@ -92,7 +92,7 @@ async fn the_server_limits_a_request_that_others_may_wait_for() {
         let mut tx = store.begin_request(sealer(), Duration::from_secs(20), is_shared).await.unwrap();
         let limits = "SELECT current_setting('lock_timeout'), current_setting('idle_in_transaction_session_timeout')";
         let (lock, idle): (String, String) = sqlx::query_as(limits).fetch_one(&mut *tx).await.unwrap();
-        assert_eq!((&*lock, &*idle), ("20s", "25s"));
+        assert_eq!((&*lock, &*idle), (if is_shared { "20ms" } else { "20s" }, "25s"));
     }
 }
 

@@ -85,10 +85,10 @@ async fn a_command_that_times_out_before_its_call_uses_no_attempt() {
     let (Some(store), log) = (Postgres::fresh("worker").await, log().await) else { return };
     let service = Service::new("worker", store.clone(), log.clone()).command_effect(charge, charged);
     let running = serve(service.retry(Policy::default().deadline(Duration::from_secs(2)))).await;
-    let mut blocker = store.pool().begin().await.unwrap();
-    sqlx::query("LOCK malote.operation").execute(&mut *blocker).await.unwrap();
     let event = sealed(&ping("k", 0));
     let operation = OperationId { saga: event.id, leg: LegId::of("charge"), direction: Direction::Do, attempt: 1 };
+    let mut blocker = store.begin_bounded(sealer(), HOUR).await.unwrap();
+    malote_core::saga::SagaStore::recall(&store, &mut blocker, "worker", &operation).await.unwrap();
     let headers = Address { definition: "order".into(), version: 1, operation, undoes: None }.headers();
     deliver_envelopes(&log, [Envelope { headers, ..event }]).await;
     assert_eq!(attempts_after_a_failure(&store).await, 0);

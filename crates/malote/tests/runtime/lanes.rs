@@ -67,11 +67,13 @@ fn change(key: &str) -> String {
 /// Who is well waits for the other transaction, so that this one has its first lane by then.
 type Gate = Arc<(Log<i64>, Notify)>;
 
-async fn work(ping: Ping, _: &mut Tx, gate: &Gate) -> Outcome {
+async fn work(ping: Ping, tx: &mut Tx, gate: &Gate) -> Outcome {
     match &*ping.key {
         "a" => Err(Failure::reject("bad")),
         "b" => Err(Failure::retry("away")),
         _ => {
+            // only the order of the lanes is to prevent a deadlock here
+            sqlx::query("SET LOCAL lock_timeout = 0").execute(&mut *tx).await?;
             gate.0.add(ping.n);
             gate.1.notified().await;
             Ok(())

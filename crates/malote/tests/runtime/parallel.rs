@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{
-    Outcome, Service, Transaction,
+    Outcome, Service,
     postgres::{Postgres, Tx},
     with,
 };
@@ -31,7 +31,11 @@ struct Seen {
 }
 
 /// After the first batch, waits until `together` handlers have run at once.
-async fn see<T: Transaction>(ping: Ping, _: &mut T, (seen, together): &(Seen, usize)) -> Outcome {
+async fn see<T: RawSql>(ping: Ping, tx: &mut T, (seen, together): &(Seen, usize)) -> Outcome {
+    if *together > 1 {
+        // a second run would look like a change of order
+        tx.run("SET LOCAL lock_timeout = 0".into()).await?;
+    }
     let active = seen.active.fetch_add(1, Ordering::SeqCst) + 1;
     seen.peak.send_modify(|peak| *peak = active.max(*peak));
     seen.peak.subscribe().wait_for(|peak| ping.n < FIRST || peak >= together).await?;

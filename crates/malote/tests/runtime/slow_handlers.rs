@@ -180,6 +180,7 @@ async fn all_but_one_wait(ping: Ping, tx: &mut Tx, waits: &Log<i64>) -> Outcome 
     fails_first(&ping, tx).await?;
     if ping.n != 7 {
         waits.add(ping.n);
+        sqlx::query("SET LOCAL lock_timeout = 0").execute(&mut *tx).await?;
         sqlx::query("UPDATE account SET balance = 1").execute(&mut **tx).await?;
     }
     effect(ping, tx).await

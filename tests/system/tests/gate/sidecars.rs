@@ -6,10 +6,10 @@ use system_tests::{Fault, polyglot};
 /// Short enough that the faults outlast it.
 pub const OPTIONS: &[&str] = &["--timeout", "3s"];
 
-/// Holds every application's transaction right after `begin_handler`, while the table `held` has a row.
+/// Holds every application's transaction right after its opening call, while the table `held` has a row.
 const HOLD: &str = r"CREATE TABLE IF NOT EXISTS public.held ();
     CREATE OR REPLACE FUNCTION public.hold() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
-        WHILE current_query() ~ 'begin_handler\(' AND EXISTS (SELECT FROM public.held) LOOP PERFORM pg_sleep(0.02); END LOOP;
+        WHILE current_query() ~ 'begin_(handler|event)\(' AND EXISTS (SELECT FROM public.held) LOOP PERFORM pg_sleep(0.02); END LOOP;
         RETURN NULL;
     END$$;
     CREATE OR REPLACE TRIGGER hold AFTER INSERT ON malote.inbox EXECUTE FUNCTION public.hold();
