@@ -6,6 +6,7 @@ from base64 import b64decode
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from hashlib import sha256
+from threading import Lock
 from typing import Any
 from uuid import UUID
 
@@ -126,6 +127,8 @@ class HeldEvents:
         self._database, self._admissions, self._opening = database, admissions, opening
         self._events: list[tuple[object, ...]] = []
         self._counts: Counter[str] = Counter()
+        # for a handler's threads; never held while waiting for the connection
+        self._lock = Lock()
 
     def add(
         self, position: int, type: str, payload: str, key: str | None, topic: str | None, own: str | None
@@ -149,14 +152,23 @@ class HeldEvents:
         data = "\\x" + payload.encode().hex()
         # malote.derived_id
         subject = sha256((cause["id_seed"] + json.dumps([destination, type, key])).encode()).hexdigest()[:32]
-        self._counts[subject] += 1
-        random = sha256(f"{subject}{self._counts[subject]}".encode()).hexdigest()
-        id = UUID(f"{cause['id_millis']:012x}7{random[:3]}8{random[-15:]}")
-        self._events.append((type, topic, position, id, key, headers, data, own))
+        with self._lock:
+            if not self.is_open:
+                return None
+            self._counts[subject] += 1
+            random = sha256(f"{subject}{self._counts[subject]}".encode()).hexdigest()
+            id = UUID(f"{cause['id_millis']:012x}7{random[:3]}8{random[-15:]}")
+            self._events.append((type, topic, position, id, key, headers, data, own))
         return id
 
+    def close(self) -> bool:
+        """Ends the holding, and returns whether it was open."""
+        with self._lock:
+            was_open, self.is_open = self.is_open, False
+        return was_open
+
     async def flush(self, tx: object) -> None:
-        """The caller has cleared `is_open`, before it waited for the connection."""
+        """The caller has called `close`, and has the connection's lock."""
         if self._events:
             types, topics, positions, _, keys, _, payloads, own = map(_array, zip(*self._events, strict=True))
             if await self._database.query(tx, _FLUSH, types, topics, positions, keys, payloads, own):
@@ -166,7 +178,7 @@ class HeldEvents:
 
     async def finish(self, tx: object) -> bool:
         """Makes the closing call if any event is held."""
-        was_open, self.is_open = self.is_open, False
+        was_open = self.close()
         if not self._events:
             return False
         routes = list(dict.fromkeys(event[:2] for event in self._events))

@@ -55,12 +55,25 @@ def _announcing(tx: Any, query: object) -> Iterator[None]:
 async def _lock_and_flush(tx: Any, held: HeldEvents) -> AsyncIterator[None]:
     """Takes the lock once, so that no later call runs between the flush and its statement."""
     async with vars(tx)["lock"]:
-        previous = _has_lock.set(True)
-        try:
-            await held.flush(tx)
-        finally:
-            _has_lock.reset(previous)
+        await _flush_under_lock(tx, held)
         yield
+
+
+@contextmanager
+def _lock_and_flush_blocking(tx: Any, held: HeldEvents) -> Iterator[None]:
+    """Closes under the lock, so that a thread that finds the holding closed waits for the flush."""
+    with vars(tx)["lock"]:
+        if held.close():
+            run(_flush_under_lock(tx, held))
+        yield
+
+
+async def _flush_under_lock(tx: Any, held: HeldEvents) -> None:
+    previous = _has_lock.set(True)
+    try:
+        await held.flush(tx)
+    finally:
+        _has_lock.reset(previous)
 
 
 @cache
@@ -92,10 +105,10 @@ def _lease_class(base: Any) -> type:
                 return nullcontext()
             # Psycopg takes it before every statement. Only `execute` shows the text, so any other may be a savepoint.
             if self._malote_held and self._malote_held.is_open and not _overtakes.get():
-                self._malote_held.is_open = False
-                if is_async:
-                    return _lock_and_flush(self, self._malote_held)
-                run(self._malote_held.flush(self))
+                if not is_async:
+                    return _lock_and_flush_blocking(self, self._malote_held)
+                self._malote_held.close()
+                return _lock_and_flush(self, self._malote_held)
             return vars(self)["lock"]
 
         def wait(self, *args: Any, **kwargs: Any) -> Any:
