@@ -193,11 +193,12 @@ def test_a_token_of_another_database_is_refused_in_any_place(warm: System) -> No
 
 def test_events_are_handled_before_the_schema_has_the_fast_path(system: System) -> None:
     names = ["begin_event", "begin_events", "finish_with_event", "finish_with_events"]
+    names += ["mark_outbox", "check_outbox_mark"]
     system.db.execute(";".join(f"ALTER FUNCTION malote.{name} RENAME TO no_{name}" for name in names))
     try:
         system.application.restart()
         for size in [1, 1, 1, 2]:
-            compare(system, [Job("publish") for _ in range(size)])
+            compare(system, [Job("publish", "sql:SELECT 1") for _ in range(size)])
     finally:
         system.db.execute(";".join(f"ALTER FUNCTION malote.no_{name} RENAME TO {name}" for name in names))
     assert system.deliver(Job("write", "publish")) == ("done", ONCE)
