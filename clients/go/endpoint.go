@@ -84,10 +84,7 @@ func writeProblem(w http.ResponseWriter, status int) {
 func readDelivery(header http.Header, body []byte) (delivery, bool) {
 	// The sidecar's --header may replace the media type. Unlike Idempotency-Key, Webhook-Id is signed.
 	d := delivery{isBatch: len(body) > 0 && body[0] == '[', key: header.Get("Webhook-Id")}
-	if !d.isBatch {
-		body = fmt.Appendf(nil, "[%s]", body)
-	}
-	if json.Unmarshal(body, &d.events) != nil || len(d.events) == 0 || !d.isBatch && len(d.events) > 1 {
+	if unmarshalEvents(body, d.isBatch, &d.events) != nil || len(d.events) == 0 {
 		return d, false
 	}
 	first := &d.events[0]
@@ -96,7 +93,7 @@ func readDelivery(header http.Header, body []byte) (delivery, bool) {
 	}
 	// few handlers need the other attributes
 	attributes := sync.OnceValue(func() (all []map[string]any) {
-		_ = json.Unmarshal(body, &all) // it can only skip a number of the payload
+		_ = unmarshalEvents(body, d.isBatch, &all) // it can only skip a number of the payload
 		return all
 	})
 	for i := range d.events {
@@ -104,6 +101,14 @@ func readDelivery(header http.Header, body []byte) (delivery, bool) {
 		d.events[i].attributes = func() map[string]any { return attributes()[i] }
 	}
 	return d, first.Token != ""
+}
+
+func unmarshalEvents[T any](body []byte, isBatch bool, events *[]T) error {
+	if isBatch {
+		return json.Unmarshal(body, events)
+	}
+	*events = make([]T, 1)
+	return json.Unmarshal(body, &(*events)[0])
 }
 
 // statusOf returns the status for a delivery's result, and sets its headers.

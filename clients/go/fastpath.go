@@ -5,7 +5,6 @@ package malote
 import (
 	"encoding/base64"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 // Well within the sizes for which malote.publish does not measure an event.
 const (
 	maxPlainToken   = 16_000
+	maxPlainName    = 249
 	maxPlainKey     = 1_000
 	maxPlainPayload = 200_000
 )
@@ -28,12 +28,15 @@ const (
 		" AND has_function_privilege(to_regproc('malote.finish_with_events')::oid, 'EXECUTE') THEN '" + fastPathMark + "' ELSE '' END"
 )
 
-var (
-	plainName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`)
-	// as in malote.identifier_fault
-	plainKey    = regexp.MustCompile(`^[a-zA-Z0-9_:/-]+$`)
-	missingKeys = []string{"undefined", "null", "None", "NaN", "00000000-0000-0000-0000-000000000000"}
-)
+// as in malote.identifier_fault
+var missingKeys = []string{"undefined", "null", "None", "NaN", "00000000-0000-0000-0000-000000000000"}
+
+const alphanumeric = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+
+// isWord reports whether text has 1 to limit characters of the alphabet.
+func isWord(text, alphabet string, limit int) bool {
+	return text != "" && len(text) <= limit && strings.TrimLeft(text, alphabet) == ""
+}
 
 // An admission is the content of a token. The database checks its signature.
 type admission struct {
@@ -118,8 +121,8 @@ func (s *scope) plainEvent(encoded []any) *pipeline.Event {
 	}
 	name, data, key, headers := encoded[0].(string), encoded[1].(string), encoded[2].(string), string(s.admission.Headers)
 	topic, _ := encoded[3].(string)
-	isPlain := plainName.MatchString(name) && strings.Contains(headers, `"correlationid":`) &&
-		len(key) <= maxPlainKey && plainKey.MatchString(key) && !slices.Contains(missingKeys, key) &&
+	isPlain := isWord(name, alphanumeric+"._-", maxPlainName) && strings.Contains(headers, `"correlationid":`) &&
+		isWord(key, alphanumeric+"_:/-", maxPlainKey) && !slices.Contains(missingKeys, key) &&
 		len(data) <= maxPlainPayload && strings.HasPrefix(data, "{") && !strings.Contains(data, `"Buffer"`) && utf8.ValidString(data)
 	if !isPlain {
 		return nil
