@@ -74,12 +74,12 @@ async fn refund(State(refunds): State<Batch<Postgres, i64>>, attempt: Attempt<Po
     attempt.commit_in(&refunds, id).await
 }
 
-async fn insert_refund(&id: &i64, tx: &mut Tx, _: &()) -> Result<(StatusCode, RefundRequested), Problem> {
+async fn insert_refund(&id: &i64, tx: &mut Tx, _: &()) -> Result<(StatusCode, Option<RefundRequested>), Problem> {
     let inserted = sqlx::query("INSERT INTO refunds SELECT id FROM orders WHERE id = $1").bind(id).execute(&mut *tx).await?;
     if inserted.rows_affected() == 0 {
-        return Err(Problem::new(StatusCode::NOT_FOUND, "There is no such order."));
+        return Ok((StatusCode::NOT_FOUND, None)); // an Err would roll back the other requests too
     }
-    Ok((StatusCode::ACCEPTED, RefundRequested { id }))
+    Ok((StatusCode::ACCEPTED, Some(RefundRequested { id })))
 }
 // >>>
 // <<< MAIN

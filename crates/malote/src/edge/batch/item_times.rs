@@ -4,27 +4,30 @@ use std::time::Duration;
 
 /// A slower handler gains more from concurrent transactions than from a shared one.
 const SLOW: Duration = Duration::from_millis(3);
-/// Sharing stops after so many slow items in a row.
-const STOP_AFTER: u32 = 16;
-/// It is tried again after so many: on a saturated server, the concurrent transactions themselves make a handler slow.
+/// Sharing stops while so many of the last 32 items were slow. The average would not do: one stall dominates it.
+const MIN_SLOW: u32 = 26;
+/// It is tried again after so many items: on a saturated server, the concurrent transactions themselves make a handler slow.
 const RETRY_AFTER: u32 = 2048;
 
 /// The recent run times of a handler for one item.
 #[derive(Default)]
 pub(super) struct ItemTimes {
     average: Duration,
-    slow_in_a_row: u32,
+    /// A bit for each of the last items, set if it was slow.
+    slow: u32,
+    items: u32,
 }
 
 impl ItemTimes {
     pub(super) fn record(&mut self, took: Duration) {
         self.average = (self.average * 15 + took) / 16;
-        self.slow_in_a_row = if took > SLOW { (self.slow_in_a_row + 1) % RETRY_AFTER } else { 0 };
+        self.items = (self.items + 1) % RETRY_AFTER;
+        self.slow = if self.items == 0 { 0 } else { self.slow << 1 | u32::from(took > SLOW) };
     }
 
     /// How many items should share a transaction of about this duration.
     pub(super) fn group_size(&self, duration: Duration) -> usize {
-        if self.slow_in_a_row >= STOP_AFTER { 1 } else { duration.div_duration_f32(self.average) as usize }
+        if self.slow.count_ones() >= MIN_SLOW { 1 } else { duration.div_duration_f32(self.average) as usize }
     }
 }
 
@@ -33,12 +36,14 @@ mod tests {
     use super::*;
 
     /// The percentage of items that share, if they take these milliseconds shared and alone, after a slow start.
+    /// Every tenth is refused at once.
     fn percent_shared(shared: u64, alone: u64) -> usize {
         let mut times = ItemTimes::default();
         (0..100).for_each(|_| times.record(SLOW * 2));
-        let sharing = (0..100_000).filter(|_| {
+        let sharing = (0..100_000).filter(|number| {
             let shares = times.group_size(Duration::from_millis(100)) > 1;
-            times.record(Duration::from_millis(if shares { shared } else { alone }));
+            let took = Duration::from_millis(if shares { shared } else { alone });
+            times.record(if number % 10 == 0 { Duration::ZERO } else { took });
             shares
         });
         sharing.count() / 1_000
@@ -46,6 +51,6 @@ mod tests {
 
     #[test]
     fn only_a_handler_that_is_slow_by_itself_stops_sharing() {
-        assert_eq!([percent_shared(1, 1), percent_shared(1, 10), percent_shared(10, 10)], [99, 98, 0]);
+        assert_eq!([percent_shared(1, 1), percent_shared(1, 10), percent_shared(10, 10)], [99, 98, 1]);
     }
 }

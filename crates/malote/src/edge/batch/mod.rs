@@ -41,6 +41,8 @@ use tracing::{Instrument, Span};
 const MAX_REQUESTS: usize = 256;
 /// The longest that a request waits for others, under load.
 const MAX_GATHERING: Duration = Duration::from_millis(50);
+/// The same with a handler for one item, whose own statements cost as much in a larger group.
+const MAX_ITEM_GATHERING: Duration = Duration::from_millis(10);
 
 /// Writes the items of many requests in one transaction; see [`Attempt::commit_in`](super::Attempt::commit_in). Cheap to
 /// clone; clones share their transactions.
@@ -145,7 +147,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Batch<S, T> {
     /// called for each item of a transaction in turn, in the trace of its request, and sees the changes of the earlier ones.
     ///
     /// It **may run again** for an item, in the cases that [`Batch::new`] lists, so it must change nothing outside its
-    /// transaction. While it always takes over 3 ms, each request has its own transaction.
+    /// transaction. While it usually takes over 3 ms, each request has its own transaction.
     pub fn per_item<X, F, R, E>(state: X, handler: F) -> Self
     where
         X: Send + Sync + 'static,
@@ -194,7 +196,7 @@ impl<S: IdempotencyStore, T: Send + Sync + 'static> Shared<S, T> {
                 // a group should end before the next one begins beside it
                 let wait = limits.wait / 10;
                 let size = lock(&self.item_times).group_size(wait);
-                GroupLimits { size: size.min(limits.size), wait, ..limits }
+                GroupLimits { size: size.min(limits.size), wait, gather: MAX_ITEM_GATHERING }
             }
         }
     }
