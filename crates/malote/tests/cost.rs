@@ -125,8 +125,9 @@ async fn warm_up<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>) {
 async fn measure_alone<T: Clone + Debug>(asker: &Sqlite, done: &Log<T>, statements: impl Fn() -> f64) -> f64 {
     statements();
     for n in 0..40 {
+        let before = done.all().len();
         ask(asker, [ping(&format!("k{n}"), n)]).await;
-        done.until(|all| all.len() == 101 + n as usize).await;
+        done.until(|all| all.len() > before).await;
     }
     statements() / 40.0
 }

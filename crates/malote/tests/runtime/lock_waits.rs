@@ -41,6 +41,12 @@ async fn touch(ping: Ping, tx: &mut Tx, runs: &Log<i64>) -> Outcome {
                 nested.commit().await?;
             }
         }
+        "always waits" => {
+            let timeout =
+                "DO $$ BEGIN IF current_setting('lock_timeout') = '20ms' THEN RAISE lock_not_available; END IF; END $$";
+            sqlx::query(timeout).execute(&mut *tx).await?;
+            update.execute(&mut *tx).await?;
+        }
         "savepoint" => {
             sqlx::query("SAVEPOINT own").execute(&mut *tx).await?;
             if update.execute(&mut *tx).await.is_err() {
@@ -130,4 +136,14 @@ async fn messages_behind_the_one_that_waits_share_again() {
         running.stop().await;
         assert_eq!(store.count("SELECT count(DISTINCT xmin::text) FROM item").await, transactions, "{key}");
     }
+}
+
+#[tokio::test]
+async fn a_handler_that_always_gives_way_runs_most_messages_once() {
+    let Some((store, log, running, runs)) = Box::pin(stock("always waits", 64)).await else { return };
+    deliver(&log, (1..=64).map(|n| ping("always waits", n))).await;
+    store.until_count("SELECT count(*) FROM item WHERE touched = 1", 64).await;
+    running.stop().await;
+    let reruns = runs.all().len() - 64;
+    assert!((1..=40).contains(&reruns), "{reruns} reruns");
 }

@@ -29,6 +29,8 @@ pub struct Concurrency {
     /// Whether all handlers have been slow since a transaction gave way. The average cannot tell: concurrent handlers seem slow
     /// while they wait for each other.
     are_all_slow: bool,
+    /// Whether that transaction had a batch handler. It seems slower the less it shares, so it never counts as slow.
+    is_batched: bool,
 }
 
 /// For how many messages a restriction lasts.
@@ -73,7 +75,7 @@ impl Concurrency {
 
     /// Whether quick handlers have one shared transaction at a time, because several have waited for each other.
     pub fn shares_in_turns(&self) -> bool {
-        self.lock_waits.is_active() && self.per_message < SLOW_HANDLER
+        self.lock_waits.is_active() && !self.is_slow()
     }
 
     /// False for slow handlers after the same: they stay concurrent, with a transaction for each message.
@@ -82,9 +84,14 @@ impl Concurrency {
     }
 
     /// Records that a shared transaction gave way while another was running.
-    pub fn gave_way(&mut self, messages: usize) {
-        self.are_all_slow = self.per_message >= SLOW_HANDLER;
+    pub fn gave_way(&mut self, messages: usize, is_batched: bool) {
+        self.is_batched = is_batched;
+        self.are_all_slow = self.is_slow();
         self.lock_waits.impose(messages);
+    }
+
+    fn is_slow(&self) -> bool {
+        !self.is_batched && self.per_message >= SLOW_HANDLER
     }
 
     /// A handler's recent time for one message.
@@ -145,11 +152,13 @@ mod tests {
     }
 
     #[test]
-    fn after_lock_waits_quick_handlers_take_turns_and_slow_ones_stop_sharing() {
+    fn after_lock_waits_quick_and_batch_handlers_take_turns_and_slow_ones_stop_sharing() {
         let policy = |concurrency: &Concurrency| (concurrency.transactions(512, WAIT), concurrency.may_share());
-        for (micros, restricted) in [(100, (1, true)), (10_000, (103, false))] {
+        for (micros, is_batched, restricted) in
+            [(100, false, (1, true)), (10_000, true, (1, true)), (10_000, false, (103, false))]
+        {
             let mut concurrency = with_handler(micros);
-            concurrency.gave_way(2);
+            concurrency.gave_way(2, is_batched);
             assert_eq!((policy(&concurrency), concurrency.is_serial()), (restricted, false));
             concurrency.ended(FIRST_PENALTY, false);
             assert_eq!(policy(&concurrency), policy(&with_handler(micros)));
@@ -159,7 +168,7 @@ mod tests {
     #[test]
     fn handlers_that_are_slow_only_beside_each_other_share_again() {
         let mut concurrency = with_handler(50_000);
-        concurrency.gave_way(2);
+        concurrency.gave_way(2, false);
         concurrency.measured(1, Duration::from_millis(1));
         assert!(concurrency.may_share() && concurrency.shares_in_turns());
     }

@@ -52,8 +52,9 @@ impl<S: ServiceStore> Consumer<S> {
                 Step::Run(range) => {
                     let run = &members[range];
                     let has_call = run[0].message.traits().has_call;
-                    // a message that runs alone is expected to wait for a lock
-                    handled += if has_call || run[0].message.runs_alone() { 0 } else { run.len() };
+                    // a message that runs alone is expected to wait for a lock, which says little about the others
+                    let is_atypical = run[0].message.runs_alone() && !self.measurements().always_gives_way();
+                    handled += if has_call || is_atypical { 0 } else { run.len() };
                     let applied = self.apply(tx, run, unit.as_mut()).await;
                     is_conflict_deferred =
                         isolate && has_call && applied.as_ref().is_err_and(HandlerError::is_conflict);

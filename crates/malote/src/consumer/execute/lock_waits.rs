@@ -37,14 +37,17 @@ impl<S: ServiceStore> Consumer<S> {
                 "a shared transaction gave way to another one; PostgreSQL logs such lock timeouts, but they use no attempts"
             );
         });
-        let reached = Vec::from_iter(messages.iter().filter(|message| message.has_run.load(Relaxed)));
+        let reached = Vec::from_iter(messages.iter().filter(|message| message.has_run.swap(false, Relaxed)));
         // any message of a batch handler may be the one that waits
         let size = if reached.is_empty() { messages.len().div_ceil(2) } else { MAX_ALONE };
         let mut measurements = self.measurements();
-        measurements.has_given_way = true;
-        measurements.size.0 = measurements.size.0.min(size);
+        measurements.gave_way(size);
         if reached.len() <= MAX_ALONE {
-            reached.into_iter().chain(messages.first()).for_each(|message| message.runs_alone.store(true, Relaxed));
+            // otherwise every message would run twice
+            let prefix = if measurements.always_gives_way() && !reached.is_empty() { MAX_ALONE } else { 1 };
+            for message in reached.into_iter().chain(messages.iter().take(prefix)) {
+                message.runs_alone.store(true, Relaxed);
+            }
         }
     }
 }

@@ -82,7 +82,7 @@ impl<S: ServiceStore> Consumer<S> {
             let mut measurements = self.measurements();
             measurements.gathering.ended(asked.elapsed().saturating_sub(report.in_targets), Instant::now());
             if !messages.iter().any(|message| message.traits().has_call && message.state().has_begun()) {
-                measurements.size = measurements.size.after(messages.len(), self.tx_time() - begun);
+                measurements.committed(messages.len(), self.tx_time() - begun);
             }
         }
         Box::pin(self.after_commit(messages, report)).await;

@@ -280,7 +280,8 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
             let had_conflict = std::mem::take(&mut measurements.has_conflict) && step.overlap > 0;
             measurements.concurrency.ended(step.messages, had_conflict);
             if std::mem::take(&mut measurements.has_given_way) && step.overlap > 1 {
-                measurements.concurrency.gave_way(step.messages);
+                let is_batched = messages.iter().any(|message| message.traits().is_batched);
+                measurements.concurrency.gave_way(step.messages, is_batched);
             }
         }
         let (finished, mut next): (Vec<_>, Vec<_>) = messages.into_iter().partition(RoutedMessage::is_finished);

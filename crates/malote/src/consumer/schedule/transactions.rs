@@ -20,9 +20,7 @@ const STUCK_MARGIN: Duration = Duration::from_secs(1);
 impl<S: ServiceStore> Scheduler<'_, S> {
     /// The bounds of a transaction that may take all ready keys.
     pub(in crate::consumer) fn full_batch(&self) -> BatchLimits {
-        let measurements = self.consumer.measurements();
-        let size = if measurements.concurrency.may_share() { measurements.size.0 } else { 1 };
-        let messages = size.min(self.consumer.service.settings.batch);
+        let messages = self.consumer.measurements().max_messages().min(self.consumer.service.settings.batch);
         BatchLimits { messages, keys: usize::MAX, bytes: MAX_BYTES, distinct_keys: false }
     }
 
