@@ -207,6 +207,7 @@ statements!(Statements in "":
     doctor_tables,
     doctor_version,
     end_backoffs,
+    wake_compensated,
     end_empty_lanes,
     end_flows,
     end_letter_lanes,

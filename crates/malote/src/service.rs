@@ -51,6 +51,8 @@ pub struct Service<S: Store> {
     pub(crate) limits: BTreeMap<String, HandlerLimits>,
     /// The most events in a sidecar's request, by subscription.
     pub(crate) batch_sizes: BTreeMap<String, usize>,
+    /// A sidecar's commands whose handlers have no effect outside their transaction.
+    pub(crate) transactional: Vec<String>,
     /// When each throttled type was last seen waiting for its limits.
     pub(crate) reached_limits: std::sync::Mutex<BTreeMap<String, std::time::Instant>>,
     pub(crate) positions: positions::PositionSettings,
@@ -129,6 +131,7 @@ impl<S: Store> Service<S> {
             routes: HashMap::new(),
             limits: BTreeMap::new(),
             batch_sizes: BTreeMap::new(),
+            transactional: Vec::new(),
             reached_limits: Default::default(),
             positions: Default::default(),
             guard: None,

@@ -41,8 +41,15 @@ pub trait Lanes {
     /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,
     /// redriven and attempted commands stay.
     fn merge_repeats<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, ()>;
-    /// Whether a claimed command is known to have had no call, and its compensation waits behind it.
-    fn may_skip(&self, n: i64) -> InspectFuture<'_, bool>;
+    /// Makes those of these lanes due whose head is a failed command of one of `kinds`, with its compensation behind it.
+    fn wake_compensated<'a>(
+        &'a self,
+        consumer: &'a str,
+        lanes: &'a [Lane],
+        kinds: &'a [String],
+    ) -> InspectFuture<'a, ()>;
+    /// Whether a claimed command is transactional or known to have had no call, and its compensation waits behind it.
+    fn may_skip(&self, n: i64, is_transactional: bool) -> InspectFuture<'_, bool>;
     /// Withdraws all such knowledge, after a failover that may have lost commits.
     fn clear_uncalled<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, ()>;
     /// Returns the dead letters of these lanes.

@@ -32,6 +32,8 @@ pub(crate) struct Exchange<S> {
     pub deadline: Option<Duration>,
     pub policy: Option<Policy>,
     pub local: bool,
+    /// Whether a missing reply makes the saga stuck, also before the pivot.
+    pub stuck_on_failure: bool,
     /// Whether a failure to build the command or to apply a reply is a fault; see `faults.rs`.
     pub(super) fallible: bool,
     /// The field names of the success answer.
@@ -97,6 +99,7 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
             deadline,
             policy,
             local,
+            stuck_on_failure: false,
             fallible: false,
             fields,
             write: Box::new(write),
@@ -133,6 +136,7 @@ impl<S: Clone + 'static> Exchange<S> {
             deadline: None,
             policy: None,
             local: false,
+            stuck_on_failure: false,
             fallible: true,
             fields: &[],
             write: Box::new(write),

@@ -33,11 +33,13 @@ impl<S> Transition<'_, S> {
             self.resolve_kept_signals();
             let legs = self.legs_of(stage);
             let fault = legs.iter().copied().find(|at| self.instance.legs[*at].has_fault());
-            let failed = legs.iter().copied().find(|at| self.instance.legs[*at].is_open(Direction::Do));
+            let failed = legs.iter().copied().filter(|at| self.instance.legs[*at].is_open(Direction::Do));
+            // a parallel step's refusal ends the wait for a fix
+            let failed = failed.min_by_key(|at| self.awaits_fix(*at));
             if let Some(failed) = fault.or(failed) {
                 let leg = &self.instance.legs[failed];
                 let reason = format!("{}: {}", leg.id, leg.state.reason().unwrap_or_default());
-                return match fault.is_none() && self.may_turn_back() {
+                return match fault.is_none() && !self.awaits_fix(failed) && self.may_turn_back() {
                     true => self.start_compensation(reason),
                     false => self.set_stuck(reason),
                 };
@@ -47,6 +49,11 @@ impl<S> Transition<'_, S> {
             }
         }
         self.end(Status::Completed, EntryKind::Completed);
+    }
+
+    fn awaits_fix(&self, at: LegIndex) -> bool {
+        matches!(self.instance.legs[at].state, StepState::Unknown { .. })
+            && self.step(at).is_some_and(|(_, step)| step.forward.stuck_on_failure)
     }
 
     /// The last stage of which a step was reached.

@@ -78,8 +78,19 @@ impl Lanes for Postgres {
         self.with_context("merging repeated commands", async { self.inner.execute(merge).await.map(drop) })
     }
 
-    fn may_skip(&self, n: i64) -> InspectFuture<'_, bool> {
-        let rows = self.inner.fetch_all(self.inner.sql.check_skip.query().bind(n));
+    fn wake_compensated<'a>(
+        &'a self,
+        consumer: &'a str,
+        lanes: &'a [Lane],
+        kinds: &'a [String],
+    ) -> InspectFuture<'a, ()> {
+        let (topics, keys) = names(lanes);
+        let wake = self.inner.sql.wake_compensated.query().bind(consumer).bind(topics).bind(keys).bind(kinds);
+        self.with_context("making compensated commands due", async { self.inner.execute(wake).await.map(drop) })
+    }
+
+    fn may_skip(&self, n: i64, is_transactional: bool) -> InspectFuture<'_, bool> {
+        let rows = self.inner.fetch_all(self.inner.sql.check_skip.query().bind(n).bind(is_transactional));
         self.with_context("looking for a command's compensation", async { rows.await.map(|rows| !rows.is_empty()) })
     }
 

@@ -13,6 +13,7 @@ const SHORTHANDS: &str = r#"{"saga": "short", "version": 1, "key": "n", "state":
     "steps": [{"parallel": [{"sleep": "1h 30m", "when": {"all": [{"any": [{"path": "state.n", "in": [10, 9, "a"]}]}]}}]},
               {"send": "work", "fields": ["n", "note?"], "done": {"note": {"nullable": "reply.note"}, "more": {"fields": ["a"]}},
                "retry": {"deadline": "60s"}, "pivot": false, "undo": [{"send": "work", "retry": {}, "fields": {"x": {"fields": {}}}}]},
+              {"send": "work", "name": "function", "stuck_on_failure": true},
               {"wait": "go", "name": "go", "within": "48h", "done": [], "when": {"path": "state.n", "eq": {"path": "state.n"}}}],
     "on_end": {"completed": {"publish": "ended", "fields": ["n"]}, "abandoned": null}}"#;
 
@@ -40,6 +41,7 @@ fn edits(value: &Value) -> Vec<Value> {
                 ("within", json!("30s")),
                 ("retry", json!({})),
                 ("optional", json!(false)),
+                ("stuck_on_failure", json!(true)),
             ];
             found.extend(added.map(|(name, member)| with(value, name, member)));
             for (name, member) in members {

@@ -23,7 +23,10 @@ mod postgres;
 pub(crate) use availability::Availability;
 pub use declared::{must_lead_to, report_drift};
 #[cfg(feature = "postgres")]
-pub use mount::{Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_batch, set_position};
+pub use mount::{
+    Declaration, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_batch, set_position,
+    set_transactional,
+};
 
 use crate::any_handler::CallResult;
 use malote_core::{

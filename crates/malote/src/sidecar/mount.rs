@@ -114,3 +114,8 @@ pub fn set_position(
 pub fn set_batch(service: &mut Service<Postgres>, key: &str, max: usize) {
     service.batch_sizes.insert(key.to_owned(), max.min(MAX_BATCH));
 }
+
+/// Names the commands whose handlers have no effect outside their transaction, so that a compensation need not wait for their success.
+pub fn set_transactional(service: &mut Service<Postgres>, commands: Vec<String>) {
+    service.transactional = commands;
+}

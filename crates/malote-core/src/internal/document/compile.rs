@@ -21,7 +21,8 @@ const MAX_REASON: usize = 500;
 
 type StateFn<T> = Box<dyn Fn(&State) -> Result<T, String> + Send + Sync>;
 
-/// `policy` replaces the retry policy of every command.
+/// `policy` replaces the retry policy of every command, and `stuck_on_failure`: the laws then cover the compensation that
+/// follows the cancellation of a stuck saga.
 pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     let model = Arc::clone(&document.model);
     let mut saga = Saga::named(document.name(), document.version()).validated_by(move |state: &mut State| {
@@ -45,9 +46,15 @@ fn step(document: &Document, step: &Step, policy: Option<Policy>) -> StepDef<Sta
         when: condition(undo),
         on_request: undo.on_request,
     };
+    let mut forward = exchange(document, step, &step.request, policy);
+    if step.stuck_on_failure && policy.is_none() {
+        forward.stuck_on_failure = true;
+        // the participant retries, so a resend would only queue
+        forward.policy.get_or_insert(Policy::default().attempts(1));
+    }
     StepDef {
         name: step.name.clone(),
-        forward: exchange(document, step, &step.request, policy),
+        forward,
         parts: step.each.clone().map(|each| Box::new(move |state: &State| each.names(state)) as StateFn<Vec<String>>),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),

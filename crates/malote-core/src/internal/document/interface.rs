@@ -78,6 +78,12 @@ impl Document {
         kinds.map(|kind| self.command_type(kind)).collect()
     }
 
+    /// The commands of function steps and of their compensations.
+    pub fn function_commands(&self) -> Vec<CommandType> {
+        let requests = self.model.steps().filter(|step| step.stuck_on_failure).flat_map(Step::requests);
+        requests.filter_map(|request| request.command()).map(|kind| self.command_type(kind)).collect()
+    }
+
     /// Its commands and end events.
     pub fn written(&self) -> Vec<Payload> {
         let payload = |place: String, kind: &str, mapping: &Mapping| Payload {

@@ -64,6 +64,8 @@ pub(super) struct Step {
     pub optional: bool,
     #[serde(skip_serializing_if = "Not::not")]
     pub nothing_to_undo: bool,
+    #[serde(skip_serializing_if = "Not::not")]
+    pub stuck_on_failure: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undo: Vec<Request>,
 }

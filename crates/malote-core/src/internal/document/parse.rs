@@ -12,14 +12,16 @@ use super::{
     value::Mapping,
 };
 use crate::{envelope::is_topic, retry::Policy, saga::Status};
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 const MAX_STEPS: usize = 100;
 const MAX_COMPENSATIONS: usize = 10;
 const MAX_FIELDS: usize = 500;
+/// The default `within` with `stuck_on_failure`, which outlasts a restart of the application.
+const UNTIL_STUCK: Duration = Duration::from_secs(300);
 
 const COMMAND: &[&str] = &["send", "fields", "done", "refused", "within", "retry", "when"];
-const STEP: &[&str] = &["name", "each", "pivot", "optional", "undo", "nothing_to_undo"];
+const STEP: &[&str] = &["name", "each", "pivot", "optional", "undo", "nothing_to_undo", "stuck_on_failure"];
 const WAIT: &[&str] = &["name", "wait", "refused_by", "within", "done", "refused", "when", "optional"];
 const SLEEP: &[&str] = &["name", "sleep", "when"];
 
@@ -119,6 +121,7 @@ fn step(node: &Node<'_>, messages: &Messages) -> Result<Step, String> {
         pivot: object.or_default("pivot", Node::boolean)?,
         optional: object.or_default("optional", Node::boolean)?,
         nothing_to_undo: object.or_default("nothing_to_undo", Node::boolean)?,
+        stuck_on_failure: object.or_default("stuck_on_failure", Node::boolean)?,
         undo: object.or_default("undo", |undo| compensations(undo, messages, each.is_some()))?,
         each,
     })
@@ -153,7 +156,11 @@ fn command(object: &Object<'_>, messages: &Messages) -> Result<Action, String> {
         return Err(node.error(format!("`messages` has no entry {send:?} with its reply type under `done`{hint}")));
     }
     let policy = object.optional("retry", policy)?;
-    let within = object.optional("within", interval)?.unwrap_or(Interval(policy.unwrap_or_default().deadline));
+    let deadline = match policy {
+        None if object.or_default("stuck_on_failure", Node::boolean)? => UNTIL_STUCK,
+        _ => policy.unwrap_or_default().deadline,
+    };
+    let within = object.optional("within", interval)?.unwrap_or(Interval(deadline));
     Ok(Action::Send { send, within, retry: policy.map(Retry) })
 }
 

@@ -108,7 +108,12 @@ impl Lanes for Sqlite {
         })
     }
 
-    fn may_skip(&self, n: i64) -> InspectFuture<'_, bool> {
+    /// Only a sidecar has transactional calls, and it needs PostgreSQL.
+    fn wake_compensated<'a>(&'a self, _: &'a str, _: &'a [Lane], _: &'a [String]) -> InspectFuture<'a, ()> {
+        Box::pin(std::future::ready(Ok(())))
+    }
+
+    fn may_skip(&self, n: i64, _: bool) -> InspectFuture<'_, bool> {
         Box::pin(async move {
             let found = query(include_str!("../../../sql/check_skip.sql")).bind(n).fetch_optional(self.pool()).await;
             Ok(found.map_err(failed("looking for a command's compensation"))?.is_some())

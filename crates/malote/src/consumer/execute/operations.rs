@@ -44,23 +44,27 @@ impl<S: ServiceStore> Consumer<S> {
         call
     }
 
-    /// Records a skip instead of a call's result, if a parked command has had no call and its compensation waits behind it.
+    /// Records a skip instead of a call's result, if a parked command cannot have had an effect and its compensation waits behind it.
+    /// That transaction also revokes the tokens of earlier pushes.
     pub(super) async fn skip_if_compensated(
         &self,
         message: &RoutedMessage<'_, S>,
         event: &Envelope,
     ) -> Result<Option<RecordResult<S>>, ExecutionError> {
-        let parked = message.parked().filter(|parked| parked.history.is_empty() && !message.was_called.load(Relaxed));
+        let is_transactional = self.service.transactional.contains(&event.kind);
+        let parked = message
+            .parked()
+            .filter(|parked| is_transactional || (parked.history.is_empty() && !message.was_called.load(Relaxed)));
         let (Some(parked), Some(internal), Ok(Some(Address { operation, undoes: None, .. }))) =
             (parked, self.service.store.internal(), Address::of(event))
         else {
             return Ok(None);
         };
-        if !self.heartbeat.idle(internal.may_skip(parked.n)).await? {
+        if !self.heartbeat.idle(internal.may_skip(parked.n, is_transactional)).await? {
             return Ok(None);
         }
         let (store, service) = (self.service.store.clone(), self.service.name.clone());
-        tracing::info!(%service, %operation, "skipping a command that has had no call, because its compensation is waiting");
+        tracing::info!(%service, %operation, "skipping a command that has had no effect, because its compensation is waiting");
         Ok(Some(Box::new(move |tx| {
             Box::pin(async move { Ok(store.call_off(tx, &service, &operation).await.map(|()| Vec::new())?) })
         })))
@@ -69,8 +73,14 @@ impl<S: ServiceStore> Consumer<S> {
     /// A command has queued in each lane of `repeated`, and was handled in each of `answered`.
     pub(super) async fn tidy_commands(&self, repeated: BTreeSet<Lane>, answered: BTreeSet<Lane>) {
         let (Some(store), service) = (self.service.store.internal(), &self.service.name) else { return };
+        let (repeated, transactional) = (Vec::from_iter(repeated), &self.service.transactional);
+        if !(repeated.is_empty() || transactional.is_empty())
+            && let Err(error) = store.wake_compensated(service, &repeated, transactional).await
+        {
+            tracing::debug!(%service, "could not end the backoff of compensated commands: {}", chain(&error));
+        }
         if !repeated.is_empty()
-            && let Err(error) = store.merge_repeats(service, &Vec::from_iter(repeated)).await
+            && let Err(error) = store.merge_repeats(service, &repeated).await
         {
             tracing::debug!(%service, "could not merge repeated commands: {}", chain(&error));
         }

@@ -118,7 +118,9 @@ impl<'c, S: ServiceStore> Scheduler<'c, S> {
         if route.gate.is_paused() {
             return Some(Withheld::Limited);
         }
-        if route.gate.refuses(first, now) {
+        // its step skips it if it is compensated, and otherwise asks the circuit breaker
+        let may_be_skipped = first.parked().is_some() && self.consumer.service.transactional.contains(&route.kind);
+        if !may_be_skipped && route.gate.refuses(first, now) {
             return Some(Withheld::Suspended);
         }
         if has_window(class)

@@ -2,7 +2,10 @@ use super::{
     super::{Samples, State},
     *,
 };
-use crate::saga::{ErasedSaga, Input, Reply, Saga, Send, Status, Stored};
+use crate::{
+    inspect::AuditInfo,
+    saga::{ErasedSaga, Input, Reply, Saga, SagaAction, Send, Status, Stored},
+};
 use fastrand::Rng;
 use uuid::Uuid;
 
@@ -315,4 +318,44 @@ fn a_document_without_problems_never_reads_an_unset_field() {
         }
     }
     assert!(accepted > 20, "{accepted}");
+}
+
+const FUNCTION: &str = "{'send':'do','stuck_on_failure':true,'undo':[{'send':'undo'}]}";
+
+/// The first command has missed its deadline in one run, and is a dead letter in the other.
+fn failed(steps: &str) -> [Run; 2] {
+    let [mut late, mut dead] = [(); 2].map(|()| Run::start(&document(steps), "{'id':'k'}"));
+    late.feed(Input::Deadline(late.instance.legs[0].doing.timer.clone().unwrap()));
+    dead.feed(Input::GivenUp { operation: dead.sent[0].address.operation.clone(), reason: "a bug".into() });
+    [late, dead]
+}
+
+#[test]
+fn a_failing_function_makes_the_saga_stuck_until_it_replies() {
+    for steps in [FUNCTION, "{'send':'do','stuck_on_failure':true,'pivot':true}"] {
+        for (reply, status) in [("did", Status::Completed), ("no", Status::Compensated)] {
+            for mut run in failed(steps) {
+                assert_eq!((run.instance.status, run.sent.len()), (Status::Stuck, 1), "{steps}");
+                run.reply(reply, "{}");
+                assert_eq!(run.instance.status, status, "{steps}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_cancellation_or_a_parallel_refusal_compensates_a_failing_function() {
+    for is_cancelled in [false, true] {
+        for mut run in failed(&format!("{{'parallel':[{FUNCTION},{{SEND,'name':'b'}}]}}")) {
+            assert_eq!(run.instance.status, Status::Stuck);
+            run.sent.remove(0);
+            run.reply(if is_cancelled { "did" } else { "no" }, "{}");
+            if is_cancelled {
+                assert_eq!(run.instance.status, Status::Stuck);
+                run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::TurnBack));
+            }
+            run.reply("undone", "{}");
+            assert_eq!(run.instance.status, Status::Compensated);
+        }
+    }
 }

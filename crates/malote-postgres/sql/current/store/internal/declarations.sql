@@ -45,6 +45,10 @@ BEGIN
         RETURN coalesce(topic, type);
     ELSIF NOT malote.is_strict_mode(NULL) THEN
         RETURN coalesce(topic, type);
+    ELSIF (topic IS NOT NULL OR declared = '[]') AND EXISTS (SELECT FROM malote.setting WHERE name = 'declaration-pending') THEN
+        -- the declaration is read from the running application, which may publish before it listens
+        RAISE WARNING 'event type "%" is not declared on topic "%" yet', type, coalesce(topic, type);
+        RETURN coalesce(topic, type);
     ELSIF declared = '[]' THEN
         RAISE invalid_parameter_value USING MESSAGE = format('event type "%s" is not declared', type),
             HINT = format('Correct the type, or add it to the service''s "emits". Declared types: %s.',

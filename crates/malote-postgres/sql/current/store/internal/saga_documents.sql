@@ -82,7 +82,8 @@ BEGIN
         retry := nullif(step -> 'retry', 'null');
         result := result || malote.stated_members(step || jsonb_build_object(
             'name', CASE WHEN has_names THEN coalesce(step ->> 'name', step ->> 'send', step ->> 'wait', 'sleep') ELSE step ->> 'name' END,
-            'within', malote.canonical_duration(coalesce(step ->> 'within', retry ->> 'deadline', CASE WHEN step ? 'send' THEN '30s' END)),
+            'within', malote.canonical_duration(coalesce(step ->> 'within', retry ->> 'deadline',
+                CASE WHEN step -> 'stuck_on_failure' = 'true' AND retry IS NULL THEN '5m' WHEN step ? 'send' THEN '30s' END)),
             'sleep', malote.canonical_duration(step ->> 'sleep'),
             'retry', CASE WHEN retry IS NOT NULL THEN jsonb_build_object(
                 'attempts', coalesce(nullif(retry -> 'attempts', 'null'), '20'),
