@@ -5,6 +5,8 @@ pub mod demo;
 mod parameters;
 pub mod retry;
 pub mod sources;
+#[cfg(not(files_only))]
+pub mod sql;
 pub mod store;
 #[cfg(not(files_only))]
 pub mod table;

@@ -26,6 +26,17 @@ impl From<TransportError> for OpenError {
     }
 }
 
+#[cfg(not(files_only))]
+impl From<sqlx::Error> for OpenError {
+    fn from(error: sqlx::Error) -> Self {
+        // class 42: a missing privilege or table
+        match error.as_database_error().and_then(|error| error.code()).is_some_and(|code| code.starts_with("42")) {
+            true => Self::Permanent(format!("{error}; `malote grants` prints the privileges that each role needs")),
+            false => Self::Transient(error.to_string()),
+        }
+    }
+}
+
 /// The name of a service's database in the readiness report.
 pub fn database(service: &str) -> String {
     format!("{service} database")

@@ -161,6 +161,11 @@ pub fn without_postgres() -> StoreError {
 
 #[cfg(not(files_only))]
 impl Server {
+    /// The transport URL of a log in this database.
+    pub fn log_url(&self) -> &str {
+        &self.url
+    }
+
     /// The schemas of the application's tables, as the URLs of Prisma and JDBC name them.
     pub fn application_schemas(&self) -> Vec<String> {
         let parameters = self.url.split_once('?').map_or("", |(_, query)| query).split('&');

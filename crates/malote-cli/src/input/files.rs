@@ -13,6 +13,11 @@ pub trait Files {
     /// Returns a file's text; `None` if this is an earlier version that lacks the file.
     fn text(&self, path: &Path) -> io::Result<Option<String>>;
 
+    /// False for a version in the history.
+    fn is_current(&self) -> bool {
+        true
+    }
+
     /// The text of a file that may be unrelated to the project.
     fn peek(&self, path: &Path) -> Option<String> {
         self.text(path).ok()?

@@ -16,6 +16,8 @@ pub struct Property {
     pub is_required: bool,
     /// The fields that it must have as an object.
     pub required: Vec<String>,
+    /// The fields that it declares as an object.
+    pub members: BTreeSet<String>,
 }
 
 impl Schema {
@@ -52,7 +54,14 @@ fn property(root: &Value, role: Role, path: &[String]) -> Option<Property> {
     }
     let required = shapes.iter().filter(|shape| shape.kind == Kind::Object).map(|shape| shape.required());
     let required = required.reduce(|one, other| &one & &other).into_iter().flatten().map(str::to_owned).collect();
-    Some(Property { types: shapes.iter().map(|shape| type_name(shape)).collect(), is_declared, is_required, required })
+    let members = shapes.iter().flat_map(|shape| shape.names()).map(str::to_owned).collect();
+    Some(Property {
+        types: shapes.iter().map(|shape| type_name(shape)).collect(),
+        is_declared,
+        is_required,
+        required,
+        members,
+    })
 }
 
 fn child<'a>(shape: &Shape<'a>, role: Role, name: &str) -> Option<Node<'a>> {

@@ -121,6 +121,9 @@ pub struct Answer {
     pub refused: Option<String>,
     /// The topic of the replies [default: as for an emitted type]
     pub reply_topic: Option<String>,
+    /// Whether the handler has no effect outside its transaction. A failing command is then skipped when its compensation arrives.
+    #[serde(default)]
+    pub transactional: bool,
 }
 
 #[derive(Clone, Deserialize)]

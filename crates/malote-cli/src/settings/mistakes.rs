@@ -142,6 +142,7 @@ pub fn check_sidecar(settings: &Settings, name: &str, sidecar: &sidecar::Setting
         ("attempts", sidecar.attempts.is_some()),
         ("hold", sidecar.hold),
         ("no_circuit_breaker", sidecar.no_circuit_breaker),
+        ("no_idle_probes", sidecar.no_idle_probes),
     ];
     no_effect(&place, &set, "unless `to` names the application's endpoint")
 }

@@ -29,35 +29,41 @@ use malote_core::internal::routing::OrderWaiver;
 use std::{
     env,
     path::Path,
-    sync::{LazyLock, OnceLock},
+    sync::{LazyLock, Mutex, PoisonError},
 };
 
 /// The file's name.
 pub const FILE: &str = "malote.toml";
 
-static RELOADED: OnceLock<Settings> = OnceLock::new();
+static REPLACEMENT: Mutex<Option<&'static Settings>> = Mutex::new(None);
 
 /// The nearest `malote.toml`, read once; empty if there is none. An invalid file stops only the commands that need it.
 pub fn get() -> Result<&'static Settings, CommandError> {
     static SETTINGS: LazyLock<Result<Settings, CommandError>> = LazyLock::new(load);
-    RELOADED.get().map_or_else(|| SETTINGS.as_ref().map_err(Clone::clone), Ok)
+    let replacement = *REPLACEMENT.lock().unwrap_or_else(PoisonError::into_inner);
+    replacement.map_or_else(|| SETTINGS.as_ref().map_err(Clone::clone), Ok)
 }
 
-/// Reads the settings a second time, after `malote dev` has written its overrides.
-pub fn reload() -> Result<&'static Settings, CommandError> {
-    load().map(|settings| RELOADED.get_or_init(|| settings))
+/// Replaces what [`get`] returns. Earlier settings are not freed, so this is for a command's start.
+pub fn replace(settings: Settings) -> &'static Settings {
+    REPLACEMENT.lock().unwrap_or_else(PoisonError::into_inner).insert(Box::leak(Box::new(settings)))
 }
 
-fn load() -> Result<Settings, CommandError> {
+/// Reads the file, with the overrides of a running `malote dev`.
+pub fn load() -> Result<Settings, CommandError> {
+    let mut settings = load_file()?;
+    if let Some(overrides) = settings.path.as_ref().and_then(|_| dev::Overrides::read(settings.folder())) {
+        overrides.apply(&mut settings);
+    }
+    Ok(settings)
+}
+
+pub fn load_file() -> Result<Settings, CommandError> {
     let here = env::current_dir().map_err(|error| CommandError::new("current directory", error))?;
     let Some(path) = here.ancestors().map(|folder| folder.join(FILE)).find(|path| path.is_file()) else {
         return Ok(Settings::default());
     };
-    let mut settings = parse(&path, &files::text(&path).map_err(|error| CommandError::new(path.display(), error))?)?;
-    if let Some(overrides) = dev::Overrides::read(settings.folder()) {
-        overrides.apply(&mut settings);
-    }
-    Ok(settings)
+    parse(&path, &files::text(&path).map_err(|error| CommandError::new(path.display(), error))?)
 }
 
 /// Reads any version of a `malote.toml`.

@@ -1,13 +1,14 @@
 //! The top level of `malote.toml`, and the effective settings of a relay or sidecar.
 
 use super::{
+    FILE,
     declaration::{Answer, Consumed, Declared, Emitted},
     mistakes,
     process::Process,
     relay, sidecar,
     values::expand,
 };
-use crate::output::CommandError;
+use crate::{input::files::canonical, output::CommandError};
 use serde::Deserialize;
 use std::{
     collections::BTreeMap,
@@ -61,6 +62,9 @@ pub struct Service {
     pub run: Option<String>,
     /// A JSON file with `consumes`, `emits`, `answers` and `sagas`, relative to this file. `malote declaration` and `malote dev` write it.
     pub declaration: Option<PathBuf>,
+    /// The declaration that a child process has served, in place of a file.
+    #[serde(skip)]
+    pub served: Option<Box<Declared>>,
     /// Saga documents that the service's sidecar coordinates, relative to this file; in addition to those of `declaration`.
     #[serde(default)]
     pub sagas: Vec<PathBuf>,
@@ -77,7 +81,7 @@ pub struct Service {
 
 impl Service {
     pub fn is_declared(&self) -> bool {
-        self.declaration.is_some() || self.lists_types() || !self.sagas.is_empty()
+        self.declaration.is_some() || self.served.is_some() || self.lists_types() || !self.sagas.is_empty()
     }
 
     pub fn lists_types(&self) -> bool {
@@ -134,6 +138,9 @@ impl Settings {
     /// The declaration of a service, without reading its file.
     pub fn declared(&self, name: &str) -> Declared {
         let service = self.service(name);
+        if let Some(served) = &service.served {
+            return (**served).clone();
+        }
         let file = service.declaration.as_ref().map(|file| self.folder().join(file));
         Declared {
             name: name.to_owned(),
@@ -145,6 +152,19 @@ impl Settings {
             saga_files: service.sagas.iter().map(|file| self.folder().join(file)).collect(),
             ..Declared::default()
         }
+    }
+
+    /// Whether the service's declaration can be read without its application.
+    pub fn has_declaration(&self, name: &str) -> bool {
+        self.service(name).lists_types() || self.declared(name).file.is_some_and(|file| file.exists())
+    }
+
+    /// Adds a declaration that an application has served.
+    pub fn with_served(mut self, served: Declared) -> Self {
+        self.path.get_or_insert_with(|| canonical(FILE.as_ref()));
+        let service = self.services.entry(served.name.clone()).or_default();
+        (service.declaration, service.served) = (None, Some(Box::new(Declared { file: None, ..served })));
+        self
     }
 
     pub fn topology(&self) -> TopologySettings {
@@ -164,6 +184,17 @@ impl Settings {
 
     /// The effective settings of a service's sidecar.
     pub fn sidecar_of(&self, name: &str, options: &sidecar::Settings) -> Result<sidecar::Settings, CommandError> {
+        let sidecar = self.unchecked_sidecar_of(name, options)?;
+        mistakes::check_sidecar(self, name, &sidecar)?;
+        Ok(sidecar)
+    }
+
+    /// The same, for a caller that supplies a missing endpoint.
+    pub fn unchecked_sidecar_of(
+        &self,
+        name: &str,
+        options: &sidecar::Settings,
+    ) -> Result<sidecar::Settings, CommandError> {
         let mut file = self.service(name).sidecar.clone().unwrap_or_default();
         for (key, value, option) in
             [("to", &mut file.to, &options.to), ("secrets", &mut file.secrets, &options.secrets)]
@@ -173,8 +204,6 @@ impl Settings {
             }
         }
         file.ca_file = file.ca_file.map(|path| self.folder().join(path));
-        let sidecar = options.clone().over(file);
-        mistakes::check_sidecar(self, name, &sidecar)?;
-        Ok(sidecar)
+        Ok(options.clone().over(file))
     }
 }

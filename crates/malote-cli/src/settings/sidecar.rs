@@ -43,7 +43,7 @@ pub struct Settings {
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "age")]
     pub timeout: Option<Duration>,
-    /// Maximum concurrent requests, of which retries use at most three quarters [default: 16]
+    /// Maximum concurrent requests, including retries [default: 16]
     #[arg(long, value_name = "COUNT")]
     pub concurrency: Option<u16>,
     /// Attempts before an event becomes a dead letter [default: 20]
@@ -55,6 +55,9 @@ pub struct Settings {
     /// Count every failure as an attempt, even while the application fails for all keys
     #[arg(long)]
     pub no_circuit_breaker: bool,
+    /// Do not contact an application that is up while there is nothing to deliver, so that it can scale to zero
+    #[arg(long)]
+    pub no_idle_probes: bool,
     /// Size of each event buffer (deliveries, retries and publishing), in MiB [default: 32]
     #[arg(long, value_name = "MIB")]
     pub buffer_mib: Option<NonZeroU16>,
@@ -99,6 +102,7 @@ impl Settings {
             attempts: self.attempts.or(file.attempts),
             hold: self.hold || file.hold,
             no_circuit_breaker: self.no_circuit_breaker || file.no_circuit_breaker,
+            no_idle_probes: self.no_idle_probes || file.no_idle_probes,
             buffer_mib: self.buffer_mib.or(file.buffer_mib),
             grace: self.grace.or(file.grace),
             limits: file.limits,

@@ -4,6 +4,8 @@
 pub mod application;
 pub mod bulk;
 pub mod causes;
+#[cfg(all(unix, not(files_only)))]
+pub mod child;
 pub mod confirm;
 pub mod console;
 pub mod consumer_state;

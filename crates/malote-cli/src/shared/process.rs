@@ -12,6 +12,14 @@ pub async fn serve(
     health: Health,
     stop: &CancellationToken,
 ) -> Result<Option<JoinHandle<std::io::Result<()>>>, CommandError> {
+    serve_routes(address, edge::with_fallbacks(edge::health_routes(health.on_private_port())), stop).await
+}
+
+pub async fn serve_routes(
+    address: &str,
+    routes: axum::Router,
+    stop: &CancellationToken,
+) -> Result<Option<JoinHandle<std::io::Result<()>>>, CommandError> {
     if address == "none" {
         return Ok(None);
     }
@@ -22,7 +30,6 @@ pub async fn serve(
         };
         CommandError::new("--http", format!("cannot listen on {address}: {error}{hint}"))
     })?;
-    let routes = edge::with_fallbacks(edge::health_routes(health.on_private_port()));
     let at = listener.local_addr().map_or_else(|_| address.to_owned(), |at| at.to_string());
     tracing::info!("/health, /ready and /metrics are served at http://{at}");
     Ok(Some(tokio::spawn(edge::serve(listener, routes, stop.clone()))))

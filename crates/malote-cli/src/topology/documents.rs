@@ -78,6 +78,12 @@ impl Documents {
     }
 
     fn listed(&self, files: &dyn Files) -> Result<TopologySettings, CommandError> {
+        if self.settings.is_some()
+            && files.is_current()
+            && settings::get()?.services.values().any(|service| service.served.is_some())
+        {
+            return Ok(settings::get()?.topology());
+        }
         if let Some(file) = &self.settings
             && let Some(text) = text(files, file)?
         {

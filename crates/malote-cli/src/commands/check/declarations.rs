@@ -8,11 +8,19 @@ use crate::{
 };
 use std::path::Path;
 
-pub async fn check(args: &Args, documents: &Documents, section: &mut Section) -> Result<(), CommandError> {
+/// `compared` is the service that has run as a child process.
+pub async fn check(
+    args: &Args,
+    documents: &Documents,
+    compared: Option<&str>,
+    section: &mut Section,
+) -> Result<(), CommandError> {
     let settings = settings::get()?;
     let services = Vec::from_iter(settings.services.iter().filter(|_| documents.settings.is_some()));
-    let with_file = Vec::from_iter(services.iter().filter(|(_, service)| service.declaration.is_some()));
-    if args.to.is_some() && with_file.len() > 1 {
+    let with_file = Vec::from_iter(
+        services.iter().filter(|(name, service)| service.declaration.is_some() && Some(name.as_str()) != compared),
+    );
+    if args.to.is_some() && with_file.len() + usize::from(compared.is_some()) > 1 {
         let why = "applies to one service, but several have a declaration file; set `to` for each sidecar instead";
         return Err(CommandError::new("--to (or MALOTE_TO)", why));
     }
@@ -36,7 +44,15 @@ pub async fn check(args: &Args, documents: &Documents, section: &mut Section) ->
     Ok(())
 }
 
-fn relative(settings: &Settings, file: &Path) -> String {
+#[cfg(not(files_only))]
+pub fn report(file: &str, changes: &[String], section: &mut Section) {
+    match changes {
+        [] => section.checked.push(format!("{file} is current")),
+        _ => section.errors.push(format!("{file} is out of date; run `malote declaration`\n{}", changes.join("\n"))),
+    }
+}
+
+pub fn relative(settings: &Settings, file: &Path) -> String {
     file.strip_prefix(settings.folder()).unwrap_or(file).display().to_string()
 }
 
@@ -60,10 +76,7 @@ async fn compare(args: &Args, settings: &Settings, name: &str, file: &str, secti
         Err(why) => return section.skip(unknown(why), args.to.is_some()),
     };
     match Comparison::fetch(settings, name, &application).await {
-        Ok(Comparison { changes, .. }) if changes.is_empty() => section.checked.push(format!("{file} is current")),
-        Ok(Comparison { changes, .. }) => {
-            section.errors.push(format!("{file} is out of date; run `malote declaration`\n{}", changes.join("\n")));
-        }
+        Ok(Comparison { changes, .. }) => report(file, &changes, section),
         Err(why) => section.unreadable.push(unknown(why)),
     }
 }

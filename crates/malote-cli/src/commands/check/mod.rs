@@ -1,5 +1,7 @@
 //! `malote check`: the checks of `declaration --check`, `map`, `contracts check` and `saga check`, in one report.
 
+#[cfg(all(unix, not(files_only)))]
+mod child;
 #[cfg(feature = "contracts")]
 mod contracts;
 mod declarations;
@@ -54,16 +56,26 @@ pub struct Args {
     /// Print JSON
     #[arg(long)]
     json: bool,
+    /// Run the application with this command, as `malote sidecar` does, until it has served its declaration
+    ///
+    /// A declaration file must agree with it. Without a file, it is checked in its place. PORT defaults to a free port.
+    #[cfg(all(unix, not(files_only)))]
+    #[arg(last = true, value_name = "COMMAND")]
+    application: Vec<std::ffi::OsString>,
 }
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
+        let mut report = Report::new();
+        #[cfg(all(unix, not(files_only)))]
+        let compared = Box::pin(child::check(self, &mut report.declarations)).await?;
+        #[cfg(not(all(unix, not(files_only))))]
+        let compared = None::<String>;
         let documents = Documents::find()?.ok_or_else(|| {
-            CommandError::new(FILE, "no service is described; add `declaration` under [services.NAME], or list `flows`")
+            CommandError::new(FILE, "no service is described; add `declaration` under [services.NAME], or list `flows`, or add `-- COMMAND`")
         })?;
         let (map, declared) = (documents.load(&Current)?, documents.sagas(&Current)?);
-        let mut report = Report::new();
-        declarations::check(self, &documents, &mut report.declarations).await?;
+        declarations::check(self, &documents, compared.as_deref(), &mut report.declarations).await?;
         sagas::check(&map, &declared, &mut report.sagas);
         routing(&documents, &map, &report.sagas, &mut report.routing)?;
         #[cfg(feature = "contracts")]

@@ -97,7 +97,7 @@ async fn serve(
         return Ok(());
     };
     let _overrides = overrides.write(file.folder()).map_err(|error| state.error(error))?;
-    let file = settings::reload()?;
+    let file = settings::replace(settings::load()?);
     let console = console::Console::new(state)?;
     let declarations = Vec::from_iter(names.iter().filter_map(|name| file.declared(name).file));
     let (changes, drained) = (watch::Sender::new(()), CancellationToken::new());

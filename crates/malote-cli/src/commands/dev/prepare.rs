@@ -1,14 +1,13 @@
 //! An application must run to serve its declaration, so it may publish and start sagas before its database has that declaration.
 
-use super::{log, postgres::qualify};
+use super::log;
 use crate::{
-    connect::store::Server,
+    connect::{sql::qualify, store::Server},
     output::{CommandError, count},
-    settings,
+    shared::declaration::pending,
     topology::delivery::Delivery,
 };
 use malote::{EventType, chain, postgres::Postgres, topology::ServiceTopology};
-use malote_core::internal::routing::{Declaration, RoutingStore};
 use sqlx::AssertSqlSafe;
 use std::error::Error;
 
@@ -51,12 +50,7 @@ async fn reroute(store: &Postgres, schema: Option<&str>, declared: &ServiceTopol
     if events.is_empty() {
         return Ok(0);
     }
-    let routing = store.routing().await?;
-    if !events.iter().all(|event| routing.latest().flat_map(Declaration::emitted).any(|of| of == *event)) {
-        // the sidecar stores its own only after its relay has started
-        let (topology, strict_mode) = (declared.clone(), settings::is_strict_mode());
-        store.save_declaration(&Declaration { topology, strict_mode, ..Declaration::default() }, true).await?;
-    }
+    pending::declare_types(store, declared).await?;
     let types = Vec::from_iter(events.iter().map(|event| event.name.clone()));
     let mut tx = store.pool().begin().await?;
     sqlx::raw_sql(AssertSqlSafe(qualify(AWAIT_WRITERS, schema))).execute(&mut *tx).await?;

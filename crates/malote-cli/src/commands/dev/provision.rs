@@ -118,7 +118,7 @@ pub async fn run(
         let mut own = ServiceOverrides { connections: Some(CONNECTIONS), ..ServiceOverrides::default() };
         let store = database(name, value(service.store.as_ref()), server, &mut own.store).await?;
         Box::pin(postgres::migrate(&store, service.schema.as_deref())).await?;
-        Box::pin(postgres::await_documents(&store, service.schema.as_deref())).await?;
+        Box::pin(postgres::await_declaration(&store, service.schema.as_deref(), service.declaration.is_some())).await?;
         applications.extend(application(name, service, store, state, &mut own)?);
         overrides.services.insert(name.clone(), own);
     }

@@ -1,6 +1,6 @@
 //! The directory `.malote`, which only its owner can read, and Git ignores.
 
-use crate::{output::CommandError, settings::dev::DIRECTORY};
+use crate::{output::CommandError, settings::dev::DIRECTORY, shared::webhook::random_secret};
 use std::{
     fmt::Display,
     fs::{self, File, Permissions, TryLockError},
@@ -50,7 +50,7 @@ impl State {
     pub fn secret(&self, name: &str) -> Result<String, CommandError> {
         match fs::read_to_string(self.path(name)) {
             Ok(secret) if !secret.trim().is_empty() => Ok(secret.trim().to_owned()),
-            _ => random().and_then(|secret| self.write(name, &secret).map(|()| secret)),
+            _ => random_secret().and_then(|secret| self.write(name, &secret).map(|()| secret)),
         }
     }
 
@@ -64,11 +64,4 @@ impl State {
         let port = port.map_err(|error| CommandError::new("cannot listen on 127.0.0.1", error))?;
         self.write(&file, &port.to_string()).map(|()| port)
     }
-}
-
-/// 32 hexadecimal digits, which are also the Base64 of 24 bytes.
-pub fn random() -> Result<String, CommandError> {
-    let mut bytes = [0; 16];
-    getrandom::fill(&mut bytes).map_err(|error| CommandError::new("cannot generate a secret", error))?;
-    Ok(format!("{:032x}", u128::from_be_bytes(bytes)))
 }

@@ -3,11 +3,12 @@
 use super::{
     application, group,
     postgres::{self, Server},
-    state::{self, State},
+    state::State,
 };
 use crate::{
     output::{CommandError, say},
     settings::dev::Overrides,
+    shared::webhook::random_secret,
 };
 use rustix::process::{Signal, kill_process};
 use std::{
@@ -26,7 +27,7 @@ pub async fn run(
     state: &State,
     stop: &CancellationToken,
 ) -> Result<i32, CommandError> {
-    let name = format!("test_{:.8}", state::random()?);
+    let name = format!("test_{:.8}", random_secret()?);
     let running = Overrides::read(&state.project).and_then(|running| running.server);
     let server = Box::pin(Server::open(given.or(running.as_deref()), state)).await?;
     let result = async {

@@ -181,21 +181,41 @@ impl DatabaseArgs {
         Err(CommandError::new("--service", why))
     }
 
+    /// The value of `--service`.
+    pub fn service(&self) -> Option<&str> {
+        self.service.as_deref().map(bare).filter(|name| !name.is_empty())
+    }
+
+    /// Whether `--store` gives all services the same database.
+    pub fn is_one_database(&self) -> bool {
+        self.store.as_deref().is_some_and(|store| !bare(store).is_empty() && !store.contains(NAME))
+    }
+
+    /// A service's database in `--store`, or else in `malote.toml`.
+    pub fn url_of(&self, name: &str) -> Result<Option<Url>, CommandError> {
+        let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) else {
+            return self.configured_url(name);
+        };
+        let one = Self { store: None, service: Some(name.to_owned()), schema: self.schema.clone() };
+        Ok(one.named(store)?.pop().map(|(_, url)| url))
+    }
+
     /// The one service that `--service` names. With `--store`, the name need not be that of the database.
     pub async fn named_service(&self) -> Result<(String, Url), CommandError> {
-        let name = self.service.as_deref().map(bare).filter(|name| !name.is_empty());
-        let name = name.ok_or_else(|| CommandError::new("--service", "the service's name is missing"))?;
-        let url = match self.store.as_deref().filter(|store| !bare(store).is_empty()) {
-            Some(store) => self.named(store)?.pop().map(|(_, url)| url),
-            None => self.configured_url(name)?,
-        };
+        let name = self.service().ok_or_else(|| CommandError::new("--service", "the service's name is missing"))?;
+        Ok((name.to_owned(), self.checked_url(name)?))
+    }
+
+    /// Like [`url_of`](Self::url_of), for a process that needs it.
+    pub fn checked_url(&self, name: &str) -> Result<Url, CommandError> {
+        let url = self.url_of(name)?;
         let known = Vec::from_iter(settings::get()?.services.keys().map(String::as_str)).join(", ");
         let known = if known.is_empty() { known } else { format!(", whose services are: {known}") };
         let missing =
             format!("the database is missing; name it here, or in [services.{name}] of {}{known}", settings::FILE);
         let url = url.ok_or_else(|| CommandError::new("--store (or MALOTE_STORE)", missing))?;
         self.check(name, &url)?;
-        Ok((name.to_owned(), url))
+        Ok(url)
     }
 
     pub async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {

@@ -29,6 +29,8 @@ pub struct Application {
     headers: HeaderMap,
     content_type: Option<HeaderValue>,
     timeout: Duration,
+    /// Whether it may be contacted while there is nothing to deliver.
+    pub has_idle_probes: bool,
     latest_hash: watch::Sender<Option<String>>,
 }
 
@@ -51,7 +53,16 @@ impl Application {
         let roots = settings.ca_file.as_deref().map(certificates).transpose()?;
         let (client, url) = webhook::client(url, timeout, roots).map_err(|why| CommandError::new("--to", why))?;
         let (content_type, latest_hash) = (headers.remove(CONTENT_TYPE), watch::Sender::new(None));
-        Ok(Self { client, url, signer: signer.map(Arc::new), headers, content_type, timeout, latest_hash })
+        Ok(Self {
+            client,
+            url,
+            signer: signer.map(Arc::new),
+            headers,
+            content_type,
+            timeout,
+            has_idle_probes: !settings.no_idle_probes,
+            latest_hash,
+        })
     }
 
     /// It may hold a password.

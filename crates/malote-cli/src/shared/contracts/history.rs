@@ -218,6 +218,10 @@ impl Commit<'_> {
 }
 
 impl Files for Commit<'_> {
+    fn is_current(&self) -> bool {
+        false
+    }
+
     fn text(&self, path: &Path) -> io::Result<Option<String>> {
         let text = self.content(path)?;
         self.read.borrow_mut().extend(text.is_some().then(|| canonical(path)));

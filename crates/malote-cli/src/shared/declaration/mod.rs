@@ -1,6 +1,8 @@
 //! Compares a declaration file with the running application, and updates it.
 
 mod monitor;
+#[cfg(unix)]
+pub mod pending;
 
 pub use monitor::Monitor;
 
@@ -63,7 +65,7 @@ pub fn file_of(settings: &Settings, name: &str) -> Result<PathBuf, CommandError>
 }
 
 /// Reads the application's response, and also returns its text.
-fn parse(own: &Declared, application: &Application, body: &[u8]) -> Result<(Declared, String), String> {
+pub fn parse(own: &Declared, application: &Application, body: &[u8]) -> Result<(Declared, String), String> {
     let text = files::decoded(body).map_err(|_| "not valid UTF-8".to_owned());
     let parsed = text.and_then(|text| Ok((own.with_json(&text)?, text)));
     parsed.map_err(|why| format!("the response of {} is not this service's declaration: {why}", application.origin()))

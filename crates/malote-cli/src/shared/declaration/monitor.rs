@@ -70,7 +70,10 @@ impl Monitor {
             }
             let retries = self.state.lock().await.failures == 1;
             let interval = if retries { MIN_INTERVAL } else { POLL_INTERVAL - MIN_INTERVAL };
-            let _ = timeout(clock::poll(interval), hashes.changed()).await;
+            match retries || self.application.has_idle_probes {
+                true => _ = timeout(clock::poll(interval), hashes.changed()).await,
+                false => _ = hashes.changed().await,
+            }
         }
     }
 

@@ -13,6 +13,7 @@ fn declared(name: &str) -> Option<&'static Service> {
 fn place(name: &str) -> Option<String> {
     Some(match declared(name)?.declaration {
         Some(_) => format!("in the code of {name}, then run `malote declaration`"),
+        None if declared(name)?.served.is_some() => format!("in the code of {name}"),
         None => format!("under [services.{name}]"),
     })
 }

@@ -1,5 +1,7 @@
 //! Checks a saga document by itself, against its participants, and by the saga laws.
 
+#[cfg(feature = "contracts")]
+mod functions;
 mod participants;
 #[cfg(feature = "contracts")]
 mod schemas;
@@ -67,6 +69,7 @@ impl Report {
         let mut report = Self::default();
         let unhandled = participants::check(document, topics, map, &mut report);
         report.schemas(document, map);
+        functions::check(document, map, &mut report);
         (report, unhandled)
     }
 

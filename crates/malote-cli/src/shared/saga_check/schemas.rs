@@ -50,7 +50,7 @@ pub(super) fn check(document: &Document, map: &Map, report: &mut Report) {
 }
 
 /// The schemas of the services that read what the saga writes, or that write what it reads.
-fn counterparts<'m>(map: &'m Map, kind: &str, is_written: bool) -> Vec<(&'m str, &'m Value)> {
+pub(super) fn counterparts<'m>(map: &'m Map, kind: &str, is_written: bool) -> Vec<(&'m str, &'m Value)> {
     let emitting = map.flow.services.iter().filter(|service| service.all_emitted().any(|event| event.name == kind));
     let services: Vec<&str> = match is_written {
         true => consumers(map, kind).into_iter().map(|(service, _)| service).collect(),

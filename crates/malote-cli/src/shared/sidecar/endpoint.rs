@@ -166,7 +166,9 @@ impl Endpoint for HttpEndpoint {
         let url = self.application.url();
         let (host, port) = (url.host_str().unwrap_or_default(), url.port_or_known_default());
         let connect = TcpStream::connect(format!("{host}:{}", port.unwrap_or_default()));
-        Box::pin(async { matches!(tokio::time::timeout(PROBE_TIMEOUT, connect).await, Ok(Err(_))) })
+        Box::pin(async {
+            self.application.has_idle_probes && matches!(tokio::time::timeout(PROBE_TIMEOUT, connect).await, Ok(Err(_)))
+        })
     }
 }
 

@@ -58,6 +58,28 @@ impl<'a> Sidecar<'a> {
         health: &Health,
         stop: &CancellationToken,
     ) -> Result<(), CommandError> {
+        // otherwise the process is ready between opening the transport and the database
+        health.set(&retry::database(self.name), State::Starting);
+        match stop.run_until_cancelled(Box::pin(transport::reach(url, health))).await {
+            Some(transport) => self.run_on(server, &transport?, health, stop).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Logs a warning, and stores it for `malote status`.
+    pub fn warn(&mut self, warning: String) {
+        tracing::warn!(service = self.name, "{warning}");
+        self.declaration.warnings.push(warning);
+    }
+
+    /// Like [`run`](Self::run), on a transport that other sidecars may share.
+    pub async fn run_on(
+        self,
+        server: &Server,
+        transport: &OpenTransport,
+        health: &Health,
+        stop: &CancellationToken,
+    ) -> Result<(), CommandError> {
         let Self { file, name, settings, delivery, mut declaration, subscriptions, application } = self;
         let (declared, consumes) = (delivery.source.clone(), delivery.subscriptions().next().is_some());
         let sagas = delivery.sagas.clone();
@@ -66,15 +88,12 @@ impl<'a> Sidecar<'a> {
             .clone()
             .filter(|_| consumes)
             .map(|monitor| HttpEndpoint::new(monitor, settings.concurrency.is_none()));
-        // otherwise the process is ready between opening the transport and the database
-        health.set(&retry::database(name), State::Starting);
         let opening = async {
-            let transport = transport::reach(url, health).await?;
-            let store = open_store(name, server, &settings, &transport, &sagas, health).await?;
-            // and again until the runtime has registered its tasks
+            let store = open_store(name, server, &settings, transport, &sagas, health).await?;
+            // not ready until the runtime has registered its tasks
             health.set(&retry::database(name), State::Starting);
             declaration.warnings.extend(rename::check(file, name, &store, &subscriptions).await?);
-            Ok(Service::new(name, store, transport.transport))
+            Ok(Service::new(name, store, transport.transport.clone()))
         };
         if let Some(service) = stop.run_until_cancelled(Box::pin(opening)).await.transpose()? {
             let service = configure(service.retry(policy(&settings, subscriptions.timeout)), &settings);
@@ -94,6 +113,11 @@ impl<'a> Sidecar<'a> {
             };
             let mut service = sidecar::declare(service, declaration);
             set_positions(&mut service, &declared);
+            let transactional = declared.answers.iter().filter(|answer| answer.transactional);
+            sidecar::set_transactional(
+                &mut service,
+                transactional.flat_map(|answer| answer.r#type.iter().cloned()).collect(),
+            );
             for (begins, outcome) in declared.required_outcomes() {
                 let ends = outcome.types.iter().cloned().collect();
                 sidecar::must_lead_to(&mut service, begins.clone(), ends, outcome.within);
@@ -246,7 +270,7 @@ fn application(
     let consumes = !(subscriptions.events.is_empty() && subscriptions.commands.is_empty());
     match (&settings.to, consumes) {
         (None, false) => Ok(None),
-        (Some(_), false) if declared.file.is_none() && declared.saga_files.is_empty() => Err(CommandError::new(
+        (Some(_), false) if declared.json.is_null() && declared.saga_files.is_empty() => Err(CommandError::new(
             "--to",
             "nothing to deliver; declare `consumes` or `answers` in malote.toml, or add --type or --command",
         )),

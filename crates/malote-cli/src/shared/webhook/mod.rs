@@ -33,3 +33,11 @@ pub fn client(url: &str, timeout: Duration, roots: Option<Vec<Certificate>>) -> 
     }
     Ok((client.build().map_err(|error| chain(&error))?, url))
 }
+
+/// 32 hexadecimal digits, which are also the Base64 of 24 bytes.
+#[cfg(unix)]
+pub fn random_secret() -> Result<String, crate::output::CommandError> {
+    let mut bytes = [0; 16];
+    getrandom::fill(&mut bytes).map_err(|error| crate::output::CommandError::new("cannot generate a secret", error))?;
+    Ok(format!("{:032x}", u128::from_be_bytes(bytes)))
+}

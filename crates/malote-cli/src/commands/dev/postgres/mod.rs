@@ -4,8 +4,14 @@ mod private;
 mod programs;
 
 use super::state::State;
-use crate::{connect::store, input::clock, output::CommandError};
-use malote::store_url::{StoreUrl, bare};
+use crate::{
+    connect::sql::{identifier, qualify},
+    connect::store,
+    input::clock,
+    output::CommandError,
+    shared::declaration::pending,
+};
+use malote::store_url::StoreUrl;
 use private::Private;
 use sqlx::{AssertSqlSafe, Connection as _, Executor as _, PgConnection, postgres::PgConnectOptions};
 use std::{io, time::Duration};
@@ -97,15 +103,10 @@ pub async fn migrate(url: &str, schema: Option<&str>) -> Result<(), CommandError
     migrated.await.map(drop).map_err(|error| CommandError::new(url.name(), url.explained(&error)))
 }
 
-/// Makes `start_saga` wait for a document that is not stored yet, since the application runs before its declaration is read.
-pub async fn await_documents(url: &str, schema: Option<&str>) -> Result<(), CommandError> {
-    let insert = "INSERT INTO malote.setting (name, value) VALUES ('saga-document-wait', 15) ON CONFLICT DO NOTHING";
-    execute(url, &qualify(insert, schema)).await.map_err(|error| CommandError::new("PostgreSQL", error))
-}
-
-/// Replaces the default schema in a statement.
-pub fn qualify(statement: &str, schema: Option<&str>) -> String {
-    statement.replace("malote.", &format!("{}.", identifier(schema.map_or("malote", bare))))
+/// Prepares the database for an application that runs before its files are read. `is_served` says that it writes them itself.
+pub async fn await_declaration(url: &str, schema: Option<&str>, is_served: bool) -> Result<(), CommandError> {
+    let statements = [pending::END, pending::AWAIT_DOCUMENTS, if is_served { pending::ALLOW_NEW_TYPES } else { "" }];
+    execute(url, &qualify(&statements.concat(), schema)).await.map_err(|error| CommandError::new("PostgreSQL", error))
 }
 
 async fn execute(url: &str, statements: &str) -> sqlx::Result<()> {
@@ -113,8 +114,4 @@ async fn execute(url: &str, statements: &str) -> sqlx::Result<()> {
     let mut connection = connecting.await.map_err(io::Error::from)??;
     connection.execute(AssertSqlSafe(statements.to_owned())).await?;
     connection.close().await
-}
-
-fn identifier(name: &str) -> String {
-    format!("\"{}\"", name.replace('"', "\"\""))
 }

@@ -1,7 +1,17 @@
-//! `malote sidecar`: runs one sidecar until SIGTERM. `settings::sidecar` has the options, and `shared::sidecar` does the work.
+//! `malote sidecar`: runs one sidecar, one with its application (`container.rs`), or several (`all.rs`).
+//! `settings::sidecar` has the options, and `shared::sidecar` does the work.
+
+mod all;
+#[cfg(unix)]
+mod container;
+#[cfg(unix)]
+mod own_log;
 
 use crate::{
-    connect::{database::DatabaseArgs, store::Url},
+    connect::{
+        database::DatabaseArgs,
+        store::{Server, Url},
+    },
     output::{CommandError, Exit},
     settings::{self, process::Process, sidecar::Settings},
     shared::{process, sidecar::Sidecar},
@@ -27,13 +37,30 @@ pub struct Args {
     process: Process,
     #[command(flatten)]
     settings: Settings,
+    /// Run the sidecars of all services that have a `sidecar` section or `sagas` in malote.toml
+    #[arg(long, conflicts_with_all = ["service", "to", "types", "commands"])]
+    all: bool,
+    /// Run the application as a child process, and exit with its code
+    ///
+    /// It gets PORT (8000 by default) and MALOTE_WEBHOOK_SECRETS, and must serve /events. It does not get MALOTE_STORE or
+    /// MALOTE_TRANSPORT. The database defaults to DATABASE_URL, the transport to a log in that database, and the name and the
+    /// declaration to those that the application serves.
+    #[cfg(unix)]
+    #[arg(last = true, value_name = "COMMAND", conflicts_with = "all", help_heading = None)]
+    application: Vec<std::ffi::OsString>,
 }
 
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
-        let (name, Url::Postgres(server)) = self.database.named_service().await? else {
-            return Err(CommandError::new("--store", "a sidecar needs the application's PostgreSQL database"));
-        };
+        #[cfg(unix)]
+        if !self.application.is_empty() {
+            std::process::exit(Box::pin(container::run(self)).await?);
+        }
+        if self.all {
+            return Box::pin(all::run(self)).await;
+        }
+        let (name, store) = self.database.named_service().await?;
+        let server = postgres(store)?;
         let file = settings::get()?;
         let settings = file.sidecar_of(&name, &self.settings)?;
         let http = file.http(self.process.http.as_deref(), settings.http.as_deref());
@@ -51,5 +78,12 @@ impl Args {
         }
         tracing::info!("stopped");
         Ok(Exit::Fine)
+    }
+}
+
+fn postgres(store: Url) -> Result<Server, CommandError> {
+    match store {
+        Url::Postgres(server) => Ok(server),
+        Url::Sqlite(_) => Err(CommandError::new("--store", "a sidecar needs the application's PostgreSQL database")),
     }
 }

@@ -1,0 +1,194 @@
+//! `malote sidecar -- COMMAND`: the application runs as the sidecar's child, and the two end together.
+//!
+//! ```text
+//!   migrate ─▶ store a file's declaration ─▶ start the child ─▶ or store the child's ─▶ deliver
+//!   SIGTERM ─▶ stop delivery ─▶ signal the child ─▶ exit with its code
+//! ```
+
+use super::{Args, own_log, postgres};
+use crate::{
+    connect::{
+        retry::{self, OpenError, open_with_retry},
+        sql::qualify,
+        store::{Server, Url},
+    },
+    output::CommandError,
+    settings::{self, FILE, Settings, sidecar},
+    shared::{
+        child::{self, Child, Endpoint, Signals},
+        declaration::pending,
+        process,
+        sidecar::Sidecar,
+    },
+    topology::delivery::Delivery,
+};
+use malote::{Health, State, postgres::Postgres, telemetry};
+use sqlx::AssertSqlSafe;
+use std::{env, time::Duration};
+use tokio_util::sync::CancellationToken;
+
+/// Keeps the process from being ready before the sidecar has reported its own parts.
+const DECLARATION: &str = "declaration";
+const CLEAN_UP: Duration = Duration::from_secs(3);
+
+struct Container<'a> {
+    /// `None` if only the application knows it.
+    name: Option<&'a str>,
+    /// The options, with the child's endpoint and secret.
+    options: sidecar::Settings,
+    server: Server,
+    transport: Option<String>,
+    health: Health,
+    stop: CancellationToken,
+}
+
+/// Returns the exit code.
+pub async fn run(args: &Args) -> Result<i32, CommandError> {
+    // the databases of a running `malote dev` are not this application's
+    let file = settings::replace(settings::load_file()?);
+    let name = name(args, file)?;
+    let store = store(args, file, name)?;
+    let _telemetry = telemetry::init(&name.map_or_else(|| store.name(), str::to_owned));
+    let configured = file.unchecked_sidecar_of(name.unwrap_or_default(), &args.settings)?;
+    let endpoint = Endpoint::configured(&configured)?;
+    let container = Container {
+        name,
+        options: endpoint.over(args.settings.clone()),
+        server: postgres(store)?,
+        transport: file.transport(args.process.transport.as_deref())?,
+        health: Health::default(),
+        stop: CancellationToken::new(),
+    };
+    let mut signals = Signals::listen()?;
+    container.health.set(DECLARATION, State::Starting);
+    // /health must answer until the child has ended
+    let http = file.http(args.process.http.as_deref(), configured.http.as_deref());
+    process::serve(http, container.health.clone(), &CancellationToken::new()).await?;
+
+    let lists_types = !(configured.types.is_empty() && configured.commands.is_empty());
+    if lists_types && name.is_none() {
+        return Err(CommandError::new("--service", "with --type or --command, the service's name is required"));
+    }
+    let declared = name.filter(|name| lists_types || file.has_declaration(name));
+    let sidecar = declared.map(|name| container.sidecar(file, name)).transpose()?;
+    tokio::select! {
+        prepared = Box::pin(container.prepare(sidecar.as_ref().map(|sidecar| &sidecar.delivery))) => prepared?,
+        () = signals.stop() => return Ok(0),
+    }
+    let child = Child::spawn(endpoint.command(&args.application)?)?;
+    child.supervise(&mut signals, &container.stop, Box::pin(container.deliver(sidecar))).await
+}
+
+fn name<'a>(args: &'a Args, file: &'a Settings) -> Result<Option<&'a str>, CommandError> {
+    let names = Vec::from_iter(file.services.keys().map(String::as_str));
+    match args.database.service() {
+        None if names.len() > 1 => {
+            Err(CommandError::new("--service", format!("choose one of the services in {FILE}: {}", names.join(", "))))
+        }
+        given => Ok(given.or(names.first().copied())),
+    }
+}
+
+fn store(args: &Args, file: &Settings, name: Option<&str>) -> Result<Url, CommandError> {
+    let service = file.service(name.unwrap_or_default());
+    let url = match args.database.url_of(name.unwrap_or_default())? {
+        Some(url) => url,
+        None => {
+            let text = env::var("DATABASE_URL").unwrap_or_default();
+            match Url::new(&text, args.database.schema.as_deref().or(service.schema.as_deref())) {
+                Ok(url @ Url::Postgres(_)) => url,
+                Err(why) if !text.is_empty() => return Err(CommandError::new("DATABASE_URL", why)),
+                _ => {
+                    return Err(CommandError::new(
+                        "DATABASE_URL",
+                        "set it to the application's database, as postgres://user:password@host/database",
+                    ));
+                }
+            }
+        }
+    };
+    args.database.check(name.unwrap_or("the application"), &url)?;
+    Ok(url)
+}
+
+impl Container<'_> {
+    fn sidecar<'a>(&self, file: &'a Settings, name: &'a str) -> Result<Sidecar<'a>, CommandError> {
+        Sidecar::new(file, name, file.sidecar_of(name, &self.options)?)
+    }
+
+    async fn prepare(&self, delivery: Option<&Delivery>) -> Result<(), CommandError> {
+        self.with_store(async |store| {
+            store.migrate().await?;
+            if self.transport.is_none() {
+                own_log::check(store).await?;
+            }
+            match delivery {
+                Some(delivery) => declare(store, delivery).await,
+                None => execute(store, &[pending::AWAIT_DOCUMENTS, pending::ALLOW_NEW_TYPES].concat()).await,
+            }
+        })
+        .await
+    }
+
+    /// Runs until `stop`.
+    async fn deliver(&self, sidecar: Option<Sidecar<'_>>) -> Result<(), CommandError> {
+        let mut sidecar = match sidecar {
+            Some(sidecar) => sidecar,
+            None => match self.stop.run_until_cancelled(Box::pin(self.sidecar_of_child())).await {
+                Some(Ok(sidecar)) => sidecar,
+                unfinished => {
+                    // the previous release may keep running; if this fails, the next start does it
+                    let end = self.with_store(async |store| execute(store, pending::END).await);
+                    let _ = tokio::time::timeout(CLEAN_UP, Box::pin(end)).await;
+                    return unfinished.transpose().map(drop);
+                }
+            },
+        };
+        if self.transport.is_none() {
+            tracing::info!("no transport is set, so the log is in this service's database, in the schema malote_log");
+            if let Some(warning) = own_log::warning(&sidecar.delivery) {
+                sidecar.warn(warning);
+            }
+        }
+        self.health.set(&retry::database(&sidecar.delivery.source.name), State::Starting);
+        self.health.set(DECLARATION, State::Working);
+        let url = self.transport.as_deref().unwrap_or(self.server.log_url());
+        Box::pin(sidecar.run(&self.server, Some(url), &self.health, &self.stop)).await
+    }
+
+    async fn sidecar_of_child(&self) -> Result<Sidecar<'static>, CommandError> {
+        let file = settings::load_file()?;
+        let options = file.unchecked_sidecar_of(self.name.unwrap_or_default(), &self.options)?;
+        let served = child::declaration(&file, self.name, &options).await?;
+        let name = &*served.name.clone().leak();
+        tracing::info!(service = name, "there is no declaration file, so the application's declaration applies");
+        let sidecar = self.sidecar(settings::replace(file.with_served(served)), name)?;
+        self.with_store(async |store| declare(store, &sidecar.delivery).await).await?;
+        Ok(sidecar)
+    }
+
+    /// Waits for the database, and keeps no connection.
+    async fn with_store(&self, work: impl AsyncFn(&Postgres) -> Result<(), OpenError>) -> Result<(), CommandError> {
+        open_with_retry("the database", &self.health, || async {
+            let store = Box::pin(self.server.connect(|builder| builder.connections(2))).await?;
+            let done = work(&store).await;
+            store.pool().close().await;
+            done
+        })
+        .await
+    }
+}
+
+/// Stores what the application needs to publish and to start sagas.
+async fn declare(store: &Postgres, delivery: &Delivery) -> Result<(), OpenError> {
+    if !delivery.sagas.is_empty() {
+        store.store_saga_documents(&delivery.source.name, &delivery.sagas).await?;
+    }
+    pending::declare_types(store, &delivery.declared).await?;
+    execute(store, pending::END).await
+}
+
+async fn execute(store: &Postgres, statements: &str) -> Result<(), OpenError> {
+    sqlx::raw_sql(AssertSqlSafe(qualify(statements, Some(store.schema())))).execute(store.pool()).await?;
+    Ok(())
+}
