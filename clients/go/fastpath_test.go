@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http/httptest"
+	"os"
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -49,13 +51,9 @@ func TestFastPathTakesTwoRoundTripsAndWritesTheSameRows(t *testing.T) {
 		return value
 	}
 	// a predefined role needs no cleanup
-	must(admin.Exec(t.Context(), `GRANT USAGE ON SCHEMA malote TO pg_monitor;
-		GRANT INSERT ON malote.outbox TO pg_monitor;
-		GRANT SELECT ON malote.token_key TO pg_monitor;
-		GRANT SELECT, INSERT, UPDATE (state, at, request) ON malote.inbox TO pg_monitor;
-		GRANT SELECT, UPDATE (passed) ON malote.lane TO pg_monitor;
-		GRANT SELECT (consumer, topic, key, n, event_id) ON malote.parked TO pg_monitor;
-		INSERT INTO malote.lane (consumer, topic, key, dead) VALUES ('billing', 'placed.v1', '1', 1)`))
+	grants := must(exec.Command(os.Getenv("MALOTE"), "grants", "application", "pg_monitor").Output())
+	must(admin.Exec(t.Context(), string(grants)))
+	must(admin.Exec(t.Context(), `INSERT INTO malote.lane (consumer, topic, key, dead) VALUES ('billing', 'placed.v1', '1', 1)`))
 
 	compare := func(mode string, size int, emitted []malote.Message, expected string) {
 		config, trips := must(pgxpool.ParseConfig(address+"&role=pg_monitor&default_query_exec_mode="+mode)), new(roundTrips)

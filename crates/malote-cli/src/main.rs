@@ -44,7 +44,7 @@ use malote_console::acts::control::Switch;
 use output::{CommandError, Exit, help, usage, watch::Keep};
 use std::{process::ExitCode, time::Duration};
 
-/// Inspect and operate malote services; start with `malote status`
+/// Develop, run and operate services with reliable messages and sagas
 #[derive(Parser)]
 #[command(name = "malote", version, max_term_width = 120, after_help = HELP)]
 struct Cli {
@@ -106,6 +106,8 @@ enum Command {
     Erase(erase::Args),
     Prune(prune::Args),
     Migrate(migrate::Args),
+    #[cfg(not(files_only))]
+    Grants(grants::Args),
     #[cfg(not(files_only))]
     Log(log::Args),
     Doctor(doctor::Args),
@@ -192,6 +194,8 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Erase(args) => args.run().await,
             Command::Prune(args) => prune::run(&args).await,
             Command::Migrate(args) => migrate::run(&args).await,
+            #[cfg(not(files_only))]
+            Command::Grants(args) => args.run(),
             #[cfg(not(files_only))]
             Command::Log(args) => args.run().await,
             Command::Doctor(args) => doctor::run(&args).await,

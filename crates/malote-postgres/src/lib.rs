@@ -43,6 +43,7 @@ mod error;
 mod executor;
 mod failover;
 mod flow;
+mod grants;
 mod handover;
 mod horizon;
 mod hosts;
@@ -80,6 +81,8 @@ pub use connect::Builder;
 #[doc(hidden)]
 pub use connect_failure::{is_unavailable, lacks_connection};
 pub use error::Problem;
+#[doc(hidden)]
+pub use grants::Grants;
 #[doc(hidden)]
 pub use log::{GroupStatus, LogStatus, TopicStatus};
 pub use log::{Log, LogBuilder};

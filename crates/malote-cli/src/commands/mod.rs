@@ -15,6 +15,8 @@ pub mod demo;
 pub mod dev;
 pub mod doctor;
 pub mod erase;
+#[cfg(not(files_only))]
+pub mod grants;
 pub mod identity;
 pub mod init;
 #[cfg(not(files_only))]

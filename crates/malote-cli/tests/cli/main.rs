@@ -16,6 +16,7 @@ mod dev;
 mod diagnosis;
 mod documented;
 mod former_names;
+mod grants;
 mod identity;
 mod init;
 mod input;

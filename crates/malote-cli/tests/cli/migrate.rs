@@ -64,6 +64,21 @@ async fn after_its_script_nothing_needs_ddl() {
     cli.rejects("migrate --sql --from 999", "999");
 }
 
+/// `scripts/recipes migrations` applies it with the real tools.
+#[tokio::test]
+async fn a_single_statement_migrates_store_and_log_and_keeps_the_lock_timeout() {
+    let Some(url) = servers::fresh_database("cli") else { return };
+    let script = Cli::new(&[]).text("migrate --sql --with-log --single-statement");
+    assert_eq!(String::from_iter(script.matches([':', '%', '?', ';'])), ";");
+    let store = Postgres::connect(&url).await.expect("connected");
+    let check = "DO $$ BEGIN ASSERT current_setting('lock_timeout') = '7min'; END $$";
+    let all = format!("BEGIN; SET LOCAL lock_timeout = '7min'; {script} {script} {check}; COMMIT");
+    sqlx::raw_sql(sqlx::AssertSqlSafe(all)).execute(store.pool()).await.expect("applied");
+    assert_eq!(store.migrate().await.expect("only reads"), 0);
+    let log = malote::postgres::Log::builder(&url).connect().await.expect("connected");
+    assert_eq!(log.migrate().await.expect("only reads"), 0);
+}
+
 #[test]
 fn it_says_what_is_wrong_without_the_password() {
     let cli = Cli::new(&[("text.db", "this is no database, whatever its name says, and long enough to be looked at")]);

@@ -6,7 +6,7 @@ use malote_testkit::{
     servers::{self, unique},
     wait::wait_until,
 };
-use std::{fs, time::Duration};
+use std::time::Duration;
 
 on_each_store!(the_doctor_finds_a_cursor_that_is_ahead_of_the_sequence);
 
@@ -41,12 +41,9 @@ async fn the_doctor_finds_a_full_disk_and_counts_the_connections_of_a_service() 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_service_migrates_and_works_with_the_documented_grants() {
     let Some((cli, Ledger::<Postgres> { store, log, books })) = set_up().await else { return };
-    let page = fs::read_to_string(root().join("docs/operating/production.md")).expect("read");
-    let section = page.split("## PostgreSQL grants").nth(1).expect("the section");
-    let grants = section.split("```sql\n").nth(1).and_then(|rest| rest.split("```").next()).expect("its statements");
     let role = unique("service");
-    store.run(&grants.replace("malote_service", &role)).await;
-    store.run(&format!("ALTER ROLE {role} PASSWORD 'service'; GRANT ALL ON booked TO {role}")).await;
+    store.run(&format!("CREATE ROLE {role} LOGIN PASSWORD 'service'; GRANT ALL ON booked TO {role}")).await;
+    store.run(&cli.text(&format!("grants service {role}"))).await;
     let (_, server) = cli.store().rsplit_once('@').expect("a user");
     let store = Postgres::connect(&format!("postgres://{role}:service@{server}")).await.expect("connected");
     assert_eq!(store.migrate().await.expect("nothing to do"), 0);

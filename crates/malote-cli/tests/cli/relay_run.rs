@@ -230,7 +230,7 @@ async fn the_doctor_checks_what_the_relay_of_a_table_needs() {
     let tables = "malote.dead, malote.lane, malote.skipped";
     run(&db, &format!("GRANT USAGE ON SCHEMA malote TO {role}; GRANT ALL ON {tables} TO {role}")).await;
     passes(&bare, "does not appear in the status");
-    run(&db, &format!("GRANT ALL ON malote.setting TO {role}")).await;
+    run(&db, &bare.text(&format!("grants table-relay {role}"))).await;
     passes(&bare, "but not run a service");
     passes(&configured, "may publish the rows of public.outbox");
     run(&db, &format!("REVOKE UPDATE ON outbox FROM {role}; GRANT ALL ON malote.outbox TO {role}")).await;

@@ -154,7 +154,7 @@ fn what_earlier_releases_accepted_still_works() {
 fn help_groups_the_subcommands_at_any_width() {
     for width in [40, 80, 120] {
         let help = Cli::new(&[]).env("COLUMNS", width.to_string()).text("--help");
-        let parts = ["\nInspect:\n  status", "\nRun:\n  sidecar", "\nHelp:\n  help", "--strict-mode"];
+        let parts = ["\nEveryday commands:\n  init", "\n  sidecar", "\n  Inspect      outbox, parked", "--strict-mode"];
         assert!(parts.iter().all(|part| help.contains(part)) && !help.contains('\x1b'), "{help}");
         assert!(help.lines().all(|line| line.chars().count() <= width), "{help}");
     }

@@ -1,9 +1,8 @@
-//! The rights that `docs/operating/README.md` grants to a role that may only look: they are enough, and none is too many.
+//! The rights of `malote grants viewer`: they are enough, and none is too many.
 
 use crate::common::{saga::Orders, *};
 use malote::postgres::Postgres;
 use malote_testkit::servers::unique;
-use std::fs;
 
 /// Something of everything.
 const ROWS: &str = "
@@ -32,13 +31,11 @@ const LOOKS: [&str; 12] = [
     "audit",
 ];
 
-/// The statements of the page's section, for a role of this name.
-fn granted(role: &str) -> Vec<String> {
-    let page = fs::read_to_string(root().join("docs/operating/README.md")).expect("read");
-    let section = page.split("## A read-only role").nth(1).expect("the section");
-    let block = section.split("```sql\n").nth(1).and_then(|rest| rest.split("```").next()).expect("its statements");
-    let statements = block.split(';').map(str::trim).filter(|statement| !statement.is_empty());
-    statements.map(|statement| statement.replace("malote_viewer", role)).collect()
+/// The statements without comments and quotes, except the one that only `check` needs.
+fn granted(cli: &Cli, role: &str) -> Vec<String> {
+    let script = cli.text(&format!("grants viewer {role}")).replace('"', "");
+    let lines = script.lines().filter(|line| !line.starts_with("--") && !line.contains("saga_document"));
+    String::from_iter(lines).split_terminator(';').map(str::to_owned).collect()
 }
 
 /// What a statement gives, each by itself: `SELECT ON malote.outbox`.
@@ -63,11 +60,11 @@ async fn the_rights_of_a_role_that_may_only_look_are_enough_and_not_too_many() {
     cli.until("status", |found| rows(&found[0]["saga_versions"]) == 1).await;
     running.stop().await;
     run(ROWS.into()).await;
-    let statements = granted(&role);
+    run(format!("CREATE ROLE {role} LOGIN PASSWORD 'viewer'")).await;
+    let statements = granted(&cli, &role);
     for statement in &statements {
         run(statement.clone()).await;
     }
-    run(format!("ALTER ROLE {role} PASSWORD 'viewer'")).await;
     let (scheme, rest) = cli.store().split_once("://").expect("a URL");
     let viewer =
         cli.env("MALOTE_STORE", format!("{scheme}://{role}:viewer@{}", rest.rsplit_once('@').expect("a user").1));

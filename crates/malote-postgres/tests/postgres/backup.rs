@@ -2,7 +2,7 @@
 
 use crate::common::{LEASE, Relay, execute, migrated, publish};
 use malote_core::Store;
-use malote_postgres::{Log, Postgres};
+use malote_postgres::{Grants, Log, Postgres};
 use malote_testkit::{
     conformance::transport::{self, Features, acknowledge, ensure, join, numbers, take, texts},
     servers,
@@ -13,7 +13,7 @@ use std::{env, process::Command};
 const PAGE: &str = include_str!("../../../../docs/operating/backup.md");
 
 /// The code blocks under a heading.
-pub fn blocks<const N: usize>(page: &'static str, heading: &str) -> [&'static str; N] {
+fn blocks<const N: usize>(page: &'static str, heading: &str) -> [&'static str; N] {
     let section = page.split_once(&format!("\n## {heading}\n")).unwrap().1.split("\n## ").next().unwrap();
     let blocks = section.split("```").skip(1).step_by(2).map(|block| block.split_once('\n').unwrap().1);
     blocks.collect::<Vec<_>>().try_into().unwrap()
@@ -139,9 +139,10 @@ async fn no_migration_gives_the_token_key_to_a_viewer_or_undoes_a_revoke() {
     let Some(server) = server() else { return };
     let shell = Shell::new(&server, &server);
     let ([_, _, all_tables], [dump, _, _]) = (blocks(PAGE, "A backup role"), blocks(PAGE, "Back up"));
-    let [viewer] = blocks(include_str!("../../../../docs/operating/README.md"), "A read-only role");
+    // version 16 has no saga documents
+    let viewer = Grants::VIEWER.sql("malote_viewer", None).unwrap().replace("saga_document", "saga");
     shell.as_owner(&(script_until(16, 1) + all_tables + "GRANT SELECT ON ALL TABLES IN SCHEMA malote TO PUBLIC"));
-    server.psql("shop", viewer).unwrap();
+    server.psql("shop", &format!("CREATE ROLE malote_viewer; {viewer}")).unwrap();
     // as 0.3.0 left it
     shell.as_owner(&(script_until(17, 1) + "REVOKE ALL ON malote.token_key FROM malote_backup"));
     open(&server).await;

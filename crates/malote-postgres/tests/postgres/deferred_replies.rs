@@ -1,16 +1,16 @@
 //! `reply_later` and `send_reply`.
 
 use crate::{
-    backup::blocks,
-    common::{changed, lock_waiters, open, open_with, sealer},
+    common::{changed, lock_waiters, open, sealer},
+    grants::{create_role, without_public_execute},
     session::{BEGIN_REQUEST, FINISH_HANDLER, FINISH_REQUEST, Session, begin_batch, begin_handler, token},
 };
 use malote_core::{
     ReplyOutcome, Sealer,
     saga::{OperationId, SagaStore},
 };
-use malote_postgres::{Postgres, Tx};
-use malote_testkit::{servers, wait::wait_until};
+use malote_postgres::{Grants, Postgres, Tx};
+use malote_testkit::wait::wait_until;
 use uuid::Uuid;
 
 const DECLARE: &str = r#"INSERT INTO malote.declaration (service, id, release, strict_mode, emits, content)
@@ -32,12 +32,10 @@ fn published(n: u128) -> String {
 
 #[tokio::test]
 async fn any_later_transaction_sends_the_reply_once_with_the_documented_grants() {
-    let Some(store) = open_with(|builder| builder).await else { return };
-    let (mut owner, mut db, role) = (Session::of(&store).await, Session::of(&store).await, servers::unique("role"));
-    let [events, commands] = blocks(include_str!("../../../../docs/other-languages.md"), "Grants");
-    let [_, requests] = blocks(include_str!("../../../../docs/http.md"), "In SQL");
-    let grants = [events, commands, requests].concat().replace("malote_app", &role);
-    db.run(&format!("{DECLARE}; SELECT {}; CREATE ROLE {role}; {grants} SET ROLE {role}", token(0, false))).await;
+    let Some((_, store)) = without_public_execute().await else { return };
+    let (mut owner, mut db) = (Session::of(&store).await, Session::of(&store).await);
+    let role = create_role(&store, Grants::APPLICATION).await;
+    db.run(&format!("{DECLARE}; SELECT {}; SET ROLE {role}", token(0, false))).await;
     for (n, begin, finish) in [
         (1, "SELECT".to_owned(), "SELECT 1"),
         (2, begin_handler(11, false), "SELECT malote.publish('c.v1', '2', 'own'), malote.finish_handler()"),

@@ -2,13 +2,13 @@
 
 use crate::{
     common::{execute, migrated, open_alone},
-    managed::{documented_sql, enable_tls},
+    managed::enable_tls,
 };
 use malote_core::inspect::{
     Finding, Inspect,
     Severity::{self, Fault, Fine, Warning},
 };
-use malote_postgres::Postgres;
+use malote_postgres::{Grants, Postgres};
 use malote_testkit::{servers, wait::STALL_LIMIT};
 
 /// What departs from the healthy setup.
@@ -64,8 +64,8 @@ async fn each_cause_has_its_finding_and_a_healthy_setup_has_none() {
     let Some(server) = servers::Postgres::builder().fsync(true).start_or_skip() else { return };
     let certificates = enable_tls(&server).await;
     let owner = migrated(Postgres::builder(server.url("postgres"))).await;
-    let (create_role, grants) = documented_sql("PostgreSQL grants").split_once(';').unwrap();
-    execute(&owner, &format!("{create_role}; {grants} {REPAIR}")).await;
+    let grants = Grants::SERVICE.sql("malote_service", None).unwrap();
+    execute(&owner, &format!("CREATE ROLE malote_service; {grants} {REPAIR}")).await;
     let url = server.url("postgres").replace("postgres@", "malote_service@");
     let (healthy, mut missed) = (connect(&url).await, Vec::new());
     for case @ (cause, grade, what, says) in CASES {

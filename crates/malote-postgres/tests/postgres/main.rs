@@ -22,6 +22,7 @@ mod doctor;
 mod errors;
 mod failover;
 mod foreign;
+mod grants;
 mod handlers;
 mod handover;
 mod isolation;

@@ -7,13 +7,6 @@ use malote_testkit::{servers, wait::wait_until};
 use sqlx::{AssertSqlSafe, Executor, postgres::PgPoolOptions};
 use std::process::Command;
 
-/// The statements under a heading of "Running in production".
-pub fn documented_sql(heading: &str) -> &'static str {
-    let page = include_str!("../../../../docs/operating/production.md");
-    let (_, section) = page.split_once(&format!("## {heading}\n")).unwrap();
-    section.split_once("```sql\n").unwrap().1.split_once("```").unwrap().0
-}
-
 #[tokio::test]
 async fn an_applications_pool_keeps_its_settings() {
     let Some(url) = servers::fresh_database("store") else { return };

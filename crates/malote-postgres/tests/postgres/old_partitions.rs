@@ -2,7 +2,6 @@
 
 use crate::{
     common::{execute, migrated, scalar},
-    managed::documented_sql,
     restore::run,
     upkeep::{count, fill, fill_inbox, prune_inbox, through},
 };
@@ -10,7 +9,7 @@ use malote_core::{
     Store,
     inspect::{Inspect, Severity},
 };
-use malote_postgres::Postgres;
+use malote_postgres::{Grants, Postgres};
 use malote_testkit::{
     servers,
     wait::{STALL_LIMIT, wait_until},
@@ -55,7 +54,8 @@ async fn they_drain_with_the_documented_grants_and_can_then_be_dropped() {
     let Some(server) = servers::Postgres::builder().setting("autovacuum", "off").start_or_skip() else { return };
     let url = server.url("postgres");
     let owner = rotated(&url).await;
-    execute(&owner, documented_sql("PostgreSQL grants")).await;
+    let grants = Grants::SERVICE.sql("malote_service", None).unwrap();
+    execute(&owner, &format!("CREATE ROLE malote_service LOGIN; {grants}")).await;
     execute(&owner, "REVOKE ALL ON malote.outbox_1, malote.inbox_20200101 FROM malote_service").await;
     owner.migrate().await.unwrap();
     restore_with_clean(&url);

@@ -1,8 +1,8 @@
 //! The SQL functions of sagas, and the storage of documents.
 
 use crate::{
-    backup::blocks,
     common::{open, open_with, spawn},
+    grants::{create_role, without_public_execute},
     session::{FINISH_HANDLER, Session, begin_batch, begin_handler},
 };
 use malote_core::{
@@ -10,8 +10,7 @@ use malote_core::{
     internal::document::Document,
     saga::{SagaStore, id_for_key},
 };
-use malote_postgres::Postgres;
-use malote_testkit::servers;
+use malote_postgres::{Grants, Postgres};
 use uuid::Uuid;
 
 const START: &str = r#"SELECT malote.start_saga('shop', 'purchase', '{"order": 42}')"#;
@@ -170,12 +169,9 @@ async fn no_function_waits_for_a_coordinator_and_a_tombstone_blocks_a_start() {
 
 #[tokio::test]
 async fn the_functions_work_in_handlers_and_batches_with_the_documented_grants() {
-    let Some(store) = open().await else { return };
-    let [for_events, _] = blocks(include_str!("../../../../docs/other-languages.md"), "Grants");
-    let [_, for_sagas, for_tests] = blocks(include_str!("../../../../docs/reference/protocol.md"), "Sagas");
-    let (mut db, role) = (Session::of(&store).await, servers::unique("role"));
-    let setup = format!("CREATE ROLE {role}; {for_events} {for_sagas} {for_tests}").replace("malote_app", &role);
-    db.run(&format!("{setup} SELECT {}; SET ROLE {role}", crate::session::token(9, false))).await;
+    let Some((_, store)) = without_public_execute().await else { return };
+    let (mut db, role) = (Session::of(&store).await, create_role(&store, Grants::TESTS).await);
+    db.run(&format!("SELECT {}; SET ROLE {role}", crate::session::token(9, false))).await;
     let register = format!("SELECT malote.test_saga('shop', '{}')", text(1, "integer", 2));
     assert_eq!([db.run(&register).await, db.run(&register).await], ["t", "f"]);
     for (key, begin) in [("1", begin_handler(1, false)), ("2", begin_batch([2, 3]))] {

@@ -269,7 +269,6 @@ async fn each_older_backup_is_another_incident() {
     }
 }
 
-/// The privileges are those of docs/relay.md.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_relay_with_few_privileges_records_a_loss() {
     let Some(scene) = Scene::<Postgres>::new().await else { return };
@@ -281,9 +280,7 @@ async fn a_relay_with_few_privileges_records_a_loss() {
     for sql in [
         format!("CREATE ROLE {role} LOGIN"),
         format!("GRANT SELECT, UPDATE ON outbox TO {role}"),
-        format!("GRANT USAGE ON SCHEMA malote TO {role}"),
-        format!("GRANT ALL ON malote.setting TO {role}"),
-        format!("GRANT SELECT, INSERT ON malote.incident TO {role}"),
+        malote::postgres::Grants::TABLE_RELAY.sql(&role, None).unwrap(),
     ] {
         scene.asker.execute(&sql).await;
     }

@@ -1,9 +1,9 @@
 //! Publishing, scheduling and starting sagas in a transaction on the application's own pool.
 
-use crate::{common::*, pages};
+use crate::common::*;
 use malote::{
     Causation, Envelope, Outbox, Outcome, Received, Service, TraceContext, Transaction, When,
-    postgres::{Builder, Postgres},
+    postgres::{Builder, Grants, Postgres},
     saga::{Answer, Never, Saga, Sagas, Status, step},
     sqlite::Sqlite,
     with,
@@ -33,12 +33,10 @@ impl Fixture for App<Postgres, PgPool> {
     }
 }
 
-/// Runs as a role with the first block of SQL in the page, where the role is called `name`.
-async fn pool_with_grants(owner: &PgPool, page: &str, name: &str) -> PgPool {
-    let (role, page) = (servers::unique("role"), pages::read(page));
-    let block = page.split("```sql\n").nth(1).unwrap().split("```").next().unwrap();
-    let grants: Vec<_> = block.lines().filter(|line| line.starts_with("GRANT")).collect();
-    let script = format!("CREATE ROLE {role};\n{}", grants.join("\n").replace(name, &role));
+/// Runs as a new role with these grants.
+async fn pool_with_grants(owner: &PgPool, grants: Grants) -> PgPool {
+    let role = servers::unique("role");
+    let script = format!("CREATE ROLE {role}; {}", grants.sql(&role, None).unwrap());
     sqlx::raw_sql(AssertSqlSafe(script)).execute(owner).await.unwrap();
     let pool = PgPoolOptions::new().after_connect(move |connection, _| {
         let set = sqlx::query(AssertSqlSafe(format!("SET ROLE {role}")));
@@ -238,7 +236,7 @@ mod grants {
     async fn the_services_grants_suffice() {
         let app = async || {
             let App(_, owner) = App::<Postgres, PgPool>::create().await?;
-            let pool = pool_with_grants(&owner, "docs/operating/production.md", "malote_service").await;
+            let pool = pool_with_grants(&owner, Grants::SERVICE).await;
             Some(App(Postgres::from_pool(pool.clone()).await.unwrap(), pool))
         };
         run_scenarios(app).await;
@@ -265,7 +263,7 @@ mod grants {
         let service = asker(&store, &log().await).emits::<Pong>().must_lead_to::<Ping, Pong>(Duration::ZERO);
         let outbox = service.outbox();
         serve(service).await.stop().await;
-        let writer = pool_with_grants(&owner, "docs/own-transactions.md", "malote_writer").await;
+        let writer = pool_with_grants(&owner, Grants::PUBLISHER).await;
         assert!(sqlx::query("SELECT FROM malote.outbox").execute(&writer).await.is_err());
 
         let mut tx = writer.begin().await.unwrap();

@@ -28,7 +28,7 @@ use malote::{
 use malote_console::documents::SagaEntry;
 use std::time::Duration;
 
-/// List, inspect, signal, retry, skip, compensate or abandon sagas
+/// Check, test, list, inspect, signal or repair sagas
 #[derive(clap::Args)]
 pub struct Args {
     #[command(subcommand)]

@@ -1,6 +1,6 @@
 //! Behind PgBouncer, with a role without DDL privileges, for 30 days of the database's clock.
 
-use malote::postgres::Postgres;
+use malote::postgres::{Grants, Postgres};
 use malote_testkit::{
     servers::{self, PgBouncer},
     wait::wait_until,
@@ -27,10 +27,8 @@ async fn a_month_in_transaction_mode() {
 async fn a_month(mode: &str, parameters: &str) {
     let Some(server) = servers::Postgres::start_or_skip() else { return };
     let backend = Backend::on(server.at());
-    let page = include_str!("../../../../../docs/operating/production.md");
-    let grants = page.split("```sql\n").nth(1).unwrap().split("```").next().unwrap();
-    let (create_role, grants) = grants.split_once(';').unwrap();
-    server.psql("postgres", create_role).unwrap();
+    let grants = Grants::SERVICE.sql("malote_service", None).unwrap();
+    server.psql("postgres", "CREATE ROLE malote_service LOGIN").unwrap();
     let pooler = PgBouncer::with_defaults(&server, mode, "malote_service").unwrap();
     let mut databases = Vec::new();
     for service in SERVICES {
