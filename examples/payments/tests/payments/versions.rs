@@ -1,4 +1,4 @@
-//! The way from `payment.approved.v1` to v2 that docs/changing-events.md describes, with the real handlers and under load.
+//! The way from `payment.approved.v1` to v2 that docs/checking.md describes, with the real handlers and under load.
 
 use super::{
     Db, Tx, location,

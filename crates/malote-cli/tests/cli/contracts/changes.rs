@@ -1,4 +1,4 @@
-//! Each row of the table in docs/changing-events.md, with real types and the documents of real services.
+//! Each row of the table in docs/checking.md, with real types and the documents of real services.
 
 use super::*;
 use malote::{
@@ -142,7 +142,7 @@ fn table() -> Vec<Row> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_documented_change_passes_in_its_order_and_fails_out_of_it() {
-    let page = fs::read_to_string(root().join("docs/changing-events.md")).unwrap();
+    let page = fs::read_to_string(root().join("docs/checking.md")).unwrap();
     let rows = page
         .lines()
         .skip_while(|line| !line.starts_with("| change |"))

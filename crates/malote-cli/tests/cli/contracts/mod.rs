@@ -69,7 +69,7 @@ fn a_field_renamed_in_the_producer_alone_fails_with_the_consumer_s_name() {
     let writes = &mut flow["contracts"]["fraud"]["payment.approved.v1"]["writes"];
     *writes = serde_json::from_str(&writes.to_string().replace(r#""amount""#, r#""cents""#)).unwrap();
     let printed = Cli::new(&[("flow.json", &flow.to_string())]).ends(1, "contracts check flow.json").0;
-    let page = fs::read_to_string(root().join("docs/changing-events.md")).unwrap();
+    let page = fs::read_to_string(root().join("docs/checking.md")).unwrap();
     assert!(
         printed.contains("to ledger") && page.contains(&format!("$ malote contracts check\n{printed}```")),
         "{printed}"
