@@ -277,13 +277,9 @@ async fn a_relay_with_few_privileges_records_a_loss() {
     scene.publish_rows(1..2).await;
     scene.restore(&backup);
     let role = servers::unique("relay");
-    for sql in [
-        format!("CREATE ROLE {role} LOGIN"),
-        format!("GRANT SELECT, UPDATE ON outbox TO {role}"),
-        malote::postgres::Grants::TABLE_RELAY.sql(&role, None).unwrap(),
-    ] {
-        scene.asker.execute(&sql).await;
-    }
+    let grants = malote::postgres::Grants::TABLE_RELAY.sql(&role, None).unwrap();
+    let script = format!("CREATE ROLE {role} LOGIN; GRANT SELECT, UPDATE ON outbox TO {role}; {grants}");
+    sqlx::raw_sql(sqlx::AssertSqlSafe(script)).execute(scene.asker.pool()).await.unwrap();
     let options = (*scene.asker.pool().connect_options()).clone().options([("role", &role)]);
     let store = Postgres::from_pool(sqlx::PgPool::connect_with(options).await.unwrap()).await.unwrap();
     let relay = Scene { asker: store, ..scene.clone() }.table_relay().await;
