@@ -18,7 +18,7 @@ from django.views import View
 from psycopg.conninfo import conninfo_to_dict
 from shop import SECRET, Confirmed, Placed, Tx, deliver_batch, new_key, orders, sidecar_request
 
-from malote import Service, UsageError
+from malote import Command, Refuse, Service, UsageError
 from malote._database import run
 from malote._locks import BatchLockTimeout
 from malote.django import Database, idempotent, middleware
@@ -120,6 +120,19 @@ def test_a_transaction_that_needs_a_rollback_is_never_a_success(db: Tx, order: s
         deliver(service, Placed(order=order))
     assert [post("/sync", order, new_key(), status=status).status_code for status in (201, 409)] == [500, 409]
     assert orders(db) == ["o1"]
+
+
+def test_refuse_rolls_back(db: Tx) -> None:
+    class Reserve(Placed, Command, type="reserve.v1"): ...
+
+    @service.answer(Reserve)
+    def reserve(command: Reserve, tx: object) -> None:
+        confirm(command, connection)
+        transaction.on_commit(Order(id="late").save)
+        raise Refuse("sold out")
+
+    outcome = deliver(service, Reserve())
+    assert (outcome.reply, outcome.published, orders(db)) == (Reserve.refused("sold out"), [], [])
 
 
 @pytest.mark.parametrize("path", ["/sync", "/async"])

@@ -22,6 +22,7 @@ from malote.psycopg import AsyncDatabase, Database
 from malote.testing import Outcome, deliver
 
 ROOT = Path(__file__).parents[3]
+TEMPLATES = ROOT / "crates/malote-cli/src/commands/init/templates"
 
 
 def test_deliver_returns_what_was_published_once(service: Service[Tx], db: Tx) -> None:
@@ -147,8 +148,15 @@ def test_keyed_by_is_declared_and_inherited_with_the_key() -> None:
     assert keys == {"paid.v1": "order", "billed.v1": None}
 
 
-def test_the_template_passes_its_test(url: str, tmp_path: Path) -> None:
-    for file in (ROOT / "crates/malote-cli/src/commands/init/templates/python").glob("*.py"):
+def test_the_booking_template_has_at_most_30_lines() -> None:
+    lines = (TEMPLATES / "booking/python/app.py").read_text().splitlines()
+    code = [line for line in lines if line and not line.startswith(("#", "import ", "from "))]
+    assert len([line for line in code if "tx.execute(" not in line]) <= 30
+
+
+@pytest.mark.parametrize("template", ["python", "booking/python"])
+def test_the_template_passes_its_test(url: str, tmp_path: Path, template: str) -> None:
+    for file in (TEMPLATES / template).glob("*.py"):
         (tmp_path / file.name).write_text(file.read_text().replace("{{name}}", "greeter"))
     subprocess.run([sys.executable, "-m", "pytest"], cwd=tmp_path, env={**os.environ, "DATABASE_URL": url}, check=True)
 

@@ -82,8 +82,8 @@ def test_the_guide_runs(service: Service[Tx], db: Tx) -> None:
     names["test_an_unapproved_order_releases_its_stock"]()
     with db.transaction(force_rollback=True):
         store_sagas(service, db)
-        names["place"](db, names["Order"](order="o1", sku="tea", amount=1))
-        names["approve"](db, "o1", "ana")
+        names["place"](db, names["Order"](order="o1", quantity=1))
+        names["approve"](db, "o1")
 
 
 class Renamed(BaseModel):

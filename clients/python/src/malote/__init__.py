@@ -1,6 +1,7 @@
 """Event handlers, an outbox, sagas and idempotent requests for a service beside a malote sidecar."""
 
-from ._errors import Defer, NotFound, Reject, UnknownSignal, UsageError
+from ._command import Command
+from ._errors import Defer, NotFound, Refuse, Reject, UnknownSignal, UsageError
 from ._handler import Delivery, Pending, delivery
 from ._message import Message
 from ._service import AsyncService, Service
@@ -8,11 +9,13 @@ from .saga import Saga, Undo
 
 __all__ = [
     "AsyncService",
+    "Command",
     "Defer",
     "Delivery",
     "Message",
     "NotFound",
     "Pending",
+    "Refuse",
     "Reject",
     "Saga",
     "Service",

@@ -5,6 +5,13 @@ class Reject(Exception):
     """Makes the event a dead letter without a retry. Operators see the reason, so keep personal data out of it."""
 
 
+class Refuse(Exception):
+    """Refuses a Command or a function step, and rolls back what its handler wrote. Operators see the reason."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(reason)
+
+
 class Defer(Exception):
     """Has the event delivered again after a delay of 1 second to 1 hour, without using an attempt."""
 

@@ -2,20 +2,24 @@
 
 import inspect
 import time
-from collections.abc import Callable, Coroutine, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from contextlib import nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from . import _tracing
+from ._command import Command, refusal
 from ._database import AsyncAdapter, Blocking, T, Tx, finish, transact
-from ._errors import UsageError
+from ._errors import Refuse, UsageError
 from ._fast_path import HeldEvents, Opening
 from ._locks import give_way_if_timed_out, giving_way
 from ._message import Message, decode, encode, routing
 from ._pending import Deferral, reply_keys
 from ._slots import capacity_of, take_slot
+
+if TYPE_CHECKING:
+    from .saga._functions import Function
 
 # CASE fixes the order of the calls
 _REPLY_AND_FINISH = """SELECT CASE WHEN malote.reply(%s::text, %s::text, NULL::text, %s::text) IS NOT NULL
@@ -88,15 +92,41 @@ class Handler:
     call: Callable[..., Any] | None
     replies: tuple[type[Message], ...]
     declaration: dict[str, Any]
+    step: "Function | None" = None
     deferral: Deferral = field(default_factory=Deferral)
     opening: Opening = field(default_factory=Opening)
 
     async def handle(self, database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None = None) -> bool:
         """Returns whether the events were admitted."""
+        try:
+            return await self._run(database, events, outer)
+        except Refuse as refuse:
+            if not (self.step or self._is_derived):
+                raise UsageError(
+                    f"the handler of {self.model.__name__} raised Refuse, which only answers a Command or a function "
+                    f"step; {'return a reply' if self.replies else 'raise Reject'} instead"
+                ) from None
+            reply = refusal(self.model, str(refuse))
+
+        # A refused step is not compensated, so its writes have rolled back, and the admission with them.
+        async def work(tx: Tx) -> bool:
+            if await self.opening.admit(database, tx, [events[0].token], False) is None:
+                return False
+            await _reply(database, tx, reply)
+            return True
+
+        return await _transact(database, events, outer, work)
+
+    @property
+    def _is_derived(self) -> bool:
+        return bool(self.replies) and issubclass(self.model, Command)
+
+    async def _run(self, database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None) -> bool:
         first = events[0]
         if first.position and (self.call or self.replies):
             raise UsageError("commands and effects cannot be handled in batches")
-        messages = [decode(self.model, event.data) for event in events]
+        messages: list[Any] = [decode(self.step.reads if self.step else self.model, event.data) for event in events]
+        before = messages[0].model_copy(deep=True) if self.step else None
         results = [await _invoke(database, first, self.call, messages[0], first.idempotency_key)] if self.call else []
 
         async def work(tx: Tx) -> bool:
@@ -110,33 +140,56 @@ class Handler:
                 event.connection = await database.connection(tx)
                 reply = await _invoke(database, event, self.function, message, *results, tx)
                 give_way_if_timed_out()
+                reply = self._as_reply(reply, before, message)
                 if type(reply) in self.replies:
-                    route = routing(type(reply))
-                    await finish(database, tx, _REPLY_AND_FINISH, route.type, encode(reply), route.topic)
+                    await _reply(database, tx, reply)
                     return True
                 await self._end_without_reply(database, tx, message, reply)
             if not (held and await held.finish(tx)):
                 await finish(database, tx, "SELECT malote.finish_handler()::text")
             return True
 
-        capacity, began = capacity_of(database) if outer is None else None, time.monotonic()
-        try:
-            slot = await take_slot(capacity, may_block=isinstance(database, Blocking), is_handler=True)
-        finally:
-            first.queued = time.monotonic() - began
-        with slot, giving_way() if len(events) > 1 else nullcontext():
-            return await transact(database, outer, work, commit_if=bool)
+        return await _transact(database, events, outer, work)
+
+    def _as_reply(self, returned: Any, before: Any, after: Any) -> Any:
+        if isinstance(returned, Refuse):
+            raise UsageError(f"the handler of {self.model.__name__} returned Refuse; raise it instead")
+        if isinstance(returned, Pending) or type(returned) in self.replies:
+            if self.step:
+                self.step.check_input(before, after, {})
+            return returned
+        if self.step:
+            return self.step.reply(returned, before, after)
+        return after.done(returned) if self._is_derived else returned
 
     async def _end_without_reply(self, database: AsyncAdapter[Tx], tx: Tx, command: Message, reply: Any) -> None:
         if isinstance(reply, Pending):
             if not self.replies:
                 raise UsageError(f"the handler of {self.model.__name__} returned Pending, but answers no command")
-            await self.deferral.store(database, tx, reply.reference, reply_keys(command, self.replies))
+            keys = {} if self.step else reply_keys(command, self.replies)
+            await self.deferral.store(database, tx, reply.reference, keys)
         elif self.replies:
             expected = " or ".join(model.__name__ for model in self.replies)
             raise UsageError(f"the handler of {self.model.__name__} must return {expected}, not {type(reply).__name__}")
         elif isinstance(reply, Message):
             raise UsageError(f"the handler of {self.model.__name__} returned a message; publish it instead")
+
+
+async def _transact(
+    database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None, work: Callable[[Tx], Awaitable[bool]]
+) -> bool:
+    capacity, began = capacity_of(database) if outer is None else None, time.monotonic()
+    try:
+        slot = await take_slot(capacity, may_block=isinstance(database, Blocking), is_handler=True)
+    finally:
+        events[0].queued += time.monotonic() - began
+    with slot, giving_way() if len(events) > 1 else nullcontext():
+        return await transact(database, outer, work, commit_if=bool)
+
+
+async def _reply(database: AsyncAdapter[Tx], tx: Tx, reply: Message) -> None:
+    route = routing(type(reply))
+    await finish(database, tx, _REPLY_AND_FINISH, route.type, encode(reply), route.topic)
 
 
 async def _invoke(database: object, event: Incoming, function: Callable[..., Any], *args: object) -> Any:

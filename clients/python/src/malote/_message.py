@@ -20,6 +20,7 @@ from ._traits import traits
 
 Key = str | Callable[[Any], object]
 _Reply: TypeAlias = "type[Message] | None"
+_Result: TypeAlias = type[BaseModel] | None
 
 
 @dataclass(frozen=True)
@@ -30,6 +31,7 @@ class Routing:
     done: _Reply = None
     refused: _Reply = None
     keyed_by: str | None = None
+    result: _Result = None
 
 
 class Message(BaseModel):
@@ -156,7 +158,7 @@ def _drop_extras(value: object) -> None:
         _drop_extras(child)
 
 
-def decode(model: type[M], data: object) -> M:
+def decode(model: type[B], data: object) -> B:
     try:
         # strict models accept a date or a UUID as a string only in JSON mode
         return validate(model, json.dumps(data))
@@ -187,7 +189,7 @@ class _Schema(StableSchema):
         return False
 
 
-def schema(model: type[Message], mode: JsonSchemaMode) -> dict[str, Any]:
+def schema(model: type[BaseModel], mode: JsonSchemaMode) -> dict[str, Any]:
     root = model.model_json_schema(mode=mode, schema_generator=_Schema)
     for part in (root, *root.get("$defs", {}).values()):
         if part.get("additionalProperties") is False:

@@ -13,17 +13,22 @@ from uuid import UUID
 
 from typing_extensions import Unpack
 
-from . import _tracing
+from . import _times, _tracing
+from ._command import Command
 from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
 from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
 from ._fast_path import HeldEvents
 from ._handler import Handler, Incoming, Pending, current, must_await
 from ._message import M, Message, encode, key_of, note_handled, routing, schema, warn_of_risks, without_defaults
 from ._signature import parse_secrets
+from ._transaction import run_transaction
 from .saga._builder import S, Saga
+from .saga._functions import Function
 from .saga._instances import AsyncSagas, Sagas
+from .saga._registration import register
 
 R = TypeVar("R")
+C = TypeVar("C", bound=Command)
 Reply = TypeVar("Reply", bound=Message | Pending | Awaitable[Message | Pending])
 ReplyOutcome = Literal["sent", "duplicate", "compensated"]
 
@@ -80,6 +85,7 @@ class BaseService(Generic[Tx]):
         self._handlers: dict[str, Handler] = {}
         self._emitted: dict[str, tuple[type[Message], dict[str, Any]]] = {}
         self._sagas: dict[tuple[str, int], dict[str, Any]] = {}
+        self._functions: dict[str, dict[int, Function]] = {}
         self._serialized: tuple[bytes, str] | None = None
 
     def emits(
@@ -93,7 +99,7 @@ class BaseService(Generic[Tx]):
         if bool(must_lead_to) != bool(within):
             raise UsageError("must_lead_to and within must be given together")
         types = [outcome if isinstance(outcome, str) else routing(outcome).type for outcome in must_lead_to]
-        outcomes = within and {"types": types, "within": _duration(within)}
+        outcomes = within and {"types": types, "within": _times.duration(within)}
         for model in models:
             known, entry = self._emitted.setdefault(routing(model).type, (model, {}))
             if known is not model:
@@ -111,10 +117,16 @@ class BaseService(Generic[Tx]):
             model, function, batch=self._batch if batch is None else batch, **options
         )
 
+    @overload
+    def answer(self, model: type[C]) -> Callable[[Callable[[C, Tx], R]], Callable[[C, Tx], R]]: ...  # type: ignore[overload-overlap]
+
+    @overload
     def answer(
         self, model: type[M], *, done: type[Message] | None = None, refused: type[Message] | None = None
-    ) -> Callable[[Callable[[M, Tx], Reply]], Callable[[M, Tx], Reply]]:
-        """Registers `handler(command, tx)` for a saga's command. It returns the reply, or `Pending`.
+    ) -> Callable[[Callable[[M, Tx], Reply]], Callable[[M, Tx], Reply]]: ...
+
+    def answer(self, model: type[M], *, done: type[Message] | None = None, refused: type[Message] | None = None) -> Any:
+        """Registers `handler(command, tx)` for a saga's command. It returns the result or the reply, or `Pending`.
 
         `done` and `refused` default to those of the command's class.
         """
@@ -168,6 +180,7 @@ class BaseService(Generic[Tx]):
         done: type[Message] | None = None,
         refused: type[Message] | None = None,
         emits: Sequence[type[Message]] = (),
+        step: Function | None = None,
         **options: object,
     ) -> Callable[..., R]:
         name = routing(model).type
@@ -177,10 +190,12 @@ class BaseService(Generic[Tx]):
             raise UsageError(f"the handler of {name} is async, so it needs an AsyncService")
         if refused and (not done or routing(done).topic != routing(refused).topic):
             raise UsageError(f"{name}: refused needs done, and both replies need the same topic")
+        if done and issubclass(model, Command) and (done, refused) != (routing(model).done, routing(model).refused):
+            raise UsageError(f"{name} is a Command, whose replies are derived; remove done and refused")
         if unknown := options.keys() - (() if done else ("cannot_fail", "start", "projection", "batch")):
             raise UsageError(f"the handler of {name} cannot have the option {min(unknown)}")
         if isinstance(start := options.get("start"), datetime):
-            options["start"] = _timestamp(start)
+            options["start"] = _times.timestamp(start)
         if not done:
             options["emits"] = [routing(emitted).type for emitted in emits]
         else:
@@ -188,22 +203,10 @@ class BaseService(Generic[Tx]):
             options = {"done": reply.type, "refused": refused and routing(refused).type, "reply_topic": reply.topic}
         replies = tuple(filter(None, (done, refused)))
         self.emits(*emits, *replies)
-        entry = _entry(model, schema=schema(model, "validation"), **options)
+        entry = _entry(model, schema=schema(model, "validation"), **options, transactional=step and not call)
         note_handled(model)
-        self._handlers[name] = Handler(model, function, call, replies, entry)
+        self._handlers[name] = Handler(model, function, call, replies, entry, step)
         return function
-
-    def _add_saga(self, saga: Saga[S]) -> Saga[S]:
-        if (saga.name, saga.version) in self._sagas:
-            raise UsageError(f"{self.name} already has version {saga.version} of the saga {saga.name}")
-        self._sagas[saga.name, saga.version] = saga.document()
-        saga._is_registered = True
-        self.emits(*saga._messages.omitted)
-        for model, omitted in saga._messages.omitted.items():
-            # where Pydantic writes null, the coordinator omits the field
-            written = self._emitted[routing(model).type][1]["schema"]
-            written["required"] = [name for name in written.get("required", ()) if name not in omitted]
-        return saga
 
     def _handler(self, name: str) -> Handler:
         if name not in self._handlers:
@@ -246,7 +249,7 @@ class BaseService(Generic[Tx]):
         # in a handler, the database knows the source and the sidecar's trace
         own = _tracing.headers(only_recorded=True) if event else {"source": self.name, **_tracing.headers()}
         attributes = json.dumps({**own, **headers}) if own or headers else None
-        args = (route.type, encode(message), key_of(message), route.topic, attributes, *_due(when))
+        args = (route.type, encode(message), key_of(message), route.topic, attributes, *_times.due(when))
         held: HeldEvents | None = getattr(tx, "_malote_held", None)
         is_plain = when is None and id is None
         if held and is_plain and event and event.position and (derived := held.add(event.position, *args[:5])):
@@ -295,6 +298,10 @@ class Service(BaseService[Tx]):
             raise UsageError("an AsyncDatabase needs an AsyncService")
         super().__init__(name, Blocking(database), secrets=secrets, verify_signatures=verify_signatures, batch=batch)
 
+    def transaction(self, function: Callable[[Tx], R]) -> R:
+        """Runs `function(tx)` in a new transaction, and returns its result after the commit."""
+        return cast("R", run(run_transaction(self._database, function)))
+
     def publish(self, tx: Tx | BareConnection, message: Message, **options: Unpack[PublishOptions]) -> UUID:
         """Publishes the message if `tx` commits, and returns its ID. A repeated `id` publishes nothing."""
         return run(self._publish(tx, message, None, **options))
@@ -315,11 +322,15 @@ class Service(BaseService[Tx]):
 
     def saga(self, saga: Saga[S]) -> Sagas[Tx, S]:
         """Declares a saga for the sidecar to coordinate, and returns the access to its instances."""
-        return Sagas(self, self._add_saga(saga))
+        return Sagas(self, register(self, saga))
 
 
 class AsyncService(BaseService[Tx]):
     """A service on an asyncio driver."""
+
+    def transaction(self, function: Callable[[Tx], Awaitable[R]]) -> Coroutine[Any, Any, R]:
+        """Runs `function(tx)` in a new transaction, and returns its result after the commit."""
+        return must_await(run_transaction(self._database, function))
 
     def publish(
         self, tx: Tx | BareConnection, message: Message, **options: Unpack[PublishOptions]
@@ -343,25 +354,9 @@ class AsyncService(BaseService[Tx]):
 
     def saga(self, saga: Saga[S]) -> AsyncSagas[Tx, S]:
         """Declares a saga for the sidecar to coordinate, and returns the access to its instances."""
-        return AsyncSagas(self, self._add_saga(saga))
+        return AsyncSagas(self, register(self, saga))
 
 
 def _entry(model: type[Message], **members: object) -> dict[str, Any]:
     route = routing(model)
     return without_defaults(type=route.type, topic=route.topic, keyed_by=route.keyed_by, **members)
-
-
-def _duration(length: timedelta) -> str:
-    return f"{length // timedelta(milliseconds=1)}ms" if length.microseconds else f"{length // timedelta(seconds=1)}s"
-
-
-def _timestamp(time: datetime) -> str:
-    if time.utcoffset() is None:
-        raise UsageError("the datetime needs a time zone")
-    return time.isoformat()
-
-
-def _due(when: datetime | timedelta | None) -> tuple[str | None, str | None]:
-    if isinstance(when, timedelta):
-        return None, f"{when.total_seconds():f} seconds"
-    return None if when is None else _timestamp(when), None

@@ -8,6 +8,7 @@ from typing import Annotated, Any, get_args
 from fastapi import Depends, FastAPI, Header, Request, params, routing
 from fastapi.dependencies.models import Dependant
 from fastapi.dependencies.utils import get_dependant
+from fastapi.responses import JSONResponse
 from starlette._exception_handler import wrap_app_handling_exceptions
 from starlette.middleware import Middleware
 
@@ -42,6 +43,11 @@ def mount(app: FastAPI, service: BaseService[Any], path: str = "/events") -> Non
     app.add_middleware(events)
     # innermost, so that compression and CORS apply to each replay anew
     app.user_middleware.append(Middleware(idempotency))
+
+
+async def not_found(request: Request, error: Exception) -> JSONResponse:
+    """Answers 404 for an unknown saga: `FastAPI(exception_handlers={NotFound: not_found})`."""
+    return JSONResponse({"detail": "Not Found"}, 404)
 
 
 def _routes(app: object) -> list[Any]:

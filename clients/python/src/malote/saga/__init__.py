@@ -1,6 +1,7 @@
 """Defines sagas, which the sidecar coordinates."""
 
 from ._builder import Group, Saga
+from ._functions import StepMessages
 from ._instances import AsyncSagas, Instance, Sagas, Status, Waiting
 from ._options import Retry, Undo
 from ._paths import Condition, Path, part, reply, state
@@ -15,6 +16,7 @@ __all__ = [
     "Saga",
     "Sagas",
     "Status",
+    "StepMessages",
     "Undo",
     "Waiting",
     "part",

@@ -10,8 +10,21 @@ from typing_extensions import Self, Unpack
 from .._errors import UsageError
 from .._message import Message, routing, without_defaults
 from ._fields import member
+from ._functions import Function, StepMessages, do_nothing
 from ._messages import Messages
-from ._options import Duration, StepOptions, Undo, Values, WaitOptions, check_names, compact, duration
+from ._options import (
+    Action,
+    CommandOptions,
+    Duration,
+    StepFunction,
+    StepOptions,
+    Undo,
+    Values,
+    WaitOptions,
+    check_names,
+    compact,
+    duration,
+)
 from ._paths import Condition, Scope
 
 S = TypeVar("S", bound=BaseModel)
@@ -25,9 +38,20 @@ class Group:
         self._scope = Scope(state=messages.state)
         self._steps: list[dict[str, Any]] = []
         self._is_registered = False
+        self._has_pivot = False
 
-    def step(self, command: type[Message], **options: Unpack[StepOptions]) -> Self:
-        """Sends a command, and waits for its reply."""
+    def step(self, command: Action, **options: Unpack[StepOptions]) -> Self:
+        """Sends a command and waits for its reply, or runs `function(state, tx)` in a transaction of this service."""
+        return self._step(command, options, is_effect=False)
+
+    def effect(self, function: Callable[[Any, str], object], **options: Unpack[StepOptions]) -> Self:
+        """Runs `function(state, idempotency_key)` outside a transaction. It may run again, with the same key."""
+        if not _is_function(function):
+            raise UsageError("effect needs a function; send a command with step")
+        return self._step(function, options, is_effect=True)
+
+    def _step(self, action: Action, options: StepOptions, *, is_effect: bool) -> Self:
+        self._check_unregistered()
         check_names(options, StepOptions)
         scope, each = self._scope, None
         if "each" in options:
@@ -37,13 +61,33 @@ class Group:
             each = {"in": path} | ({"by": member(item, options["by"], "serialization")[0]} if "by" in options else {})
         elif "by" in options:
             raise UsageError("by needs each")
-        given = options.get("undo", ())
+        self._has_pivot |= bool(options.get("pivot"))
+        name, is_function, undos = options.get("name"), _is_function(action), _compensations(action, options)
+        if is_function:
+            name = name or getattr(action, "__name__", "")
+            if not (undos or is_effect or self._has_pivot or options.get("nothing_to_undo")):
+                undos = [Undo(do_nothing)]
+
+        def send(sent: Any, own: CommandOptions, *, is_undo: bool) -> dict[str, Any]:
+            messages = self._messages
+            if not is_function:
+                return messages.command(sent, own, scope)
+            kind = {"is_effect": is_effect, "is_undo": is_undo}
+            function = Function(messages.saga, messages.state, name or "", sent, own.get("changes"), **kind)
+            if function.returns_state and not isinstance(self, Saga):
+                raise UsageError(f"{function.type} would overwrite what parallel steps change; return only its changes")
+            return messages.function(function, own, scope)
+
         return self._add(
-            name=options.get("name"),
+            name=name,
             each=each,
-            **self._messages.command(command, options, scope),
+            **send(action, options, is_undo=False),
+            stuck_on_failure=is_function,
             **{flag: options.get(flag) for flag in ("pivot", "optional", "nothing_to_undo")},
-            undo=[self._compensation(undo, scope) for undo in (given if isinstance(given, Sequence) else [given])],
+            undo=[
+                compact(**send(undo.command, undo.options, is_undo=True), on_request=undo.options.get("on_request"))
+                for undo in undos
+            ],
         )
 
     def wait_for(self, signal: type[Message], *, within: Duration, **options: Unpack[WaitOptions]) -> Self:
@@ -65,11 +109,6 @@ class Group:
         """Waits for a fixed time."""
         return self._add(name=name, sleep=duration(length), when=self._scope.condition(when))
 
-    def _compensation(self, given: type[Message] | Undo, scope: Scope) -> dict[str, Any]:
-        undo = given if isinstance(given, Undo) else Undo(given)
-        command = self._messages.command(undo.command, undo.options, scope)
-        return compact(**command, on_request=undo.options.get("on_request"))
-
     def _add(self, **step: object) -> Self:
         self._check_unregistered()
         self._steps.append(compact(**step))
@@ -89,7 +128,7 @@ class Saga(Group, Generic[S]):
     def __init__(self, name: str, version: int, state: type[S], *, key: str | None = None) -> None:
         if not (isinstance(state, type) and issubclass(state, BaseModel)):
             raise UsageError("a saga's state must be a Pydantic model")
-        super().__init__(Messages(state))
+        super().__init__(Messages(name, state))
         self.name, self.version, self.state = name, version, state
         self._key = key and member(state, key, "serialization")[0]
         self._end_events: dict[str, object] = {}
@@ -99,7 +138,10 @@ class Saga(Group, Generic[S]):
 
     def parallel(self, build: Callable[[Group], object]) -> Self:
         """Runs steps at the same time: `parallel(lambda group: group.step(A).step(B))`."""
-        build(group := Group(self._messages))
+        group = Group(self._messages)
+        group._has_pivot = self._has_pivot
+        build(group)
+        self._has_pivot = group._has_pivot
         return self._add(parallel=group._steps)
 
     def on_end(
@@ -118,9 +160,20 @@ class Saga(Group, Generic[S]):
         self._end_events[status] = without_defaults(publish=routing(event).type, fields=values)
         return self
 
+    def messages(self, step: str | StepFunction) -> StepMessages:
+        """Finds a function by itself, or by the name "STEP" or "STEP.undo"."""
+        functions = [each for each in self._messages.functions.values() if each.run is not do_nothing]
+        found = [each for each in functions if step in (each.name, each.run)]
+        if len(found) != 1:
+            names = ", ".join(each.name for each in functions) or "it has none"
+            raise UsageError(f"expected the name of one function step of {self.name}: {names}")
+        return StepMessages(found[0])
+
     def document(self) -> dict[str, Any]:
         """Returns the content of NAME.saga.json."""
         key, fields = self._business_key(), self._messages.state_fields
+        for function in self._messages.functions.values():
+            function.set_business_key(key, fields[key].attribute)
         # `start` writes every default; in the document, one would also replace an explicit null
         defaults = {name: field.default for name, field in fields.items() if not field.is_nullable and name != key}
         document = {"saga": self.name, "version": self.version, "key": key} | without_defaults(
@@ -134,6 +187,20 @@ class Saga(Group, Generic[S]):
 
     def _business_key(self) -> str:
         return self._key or self._messages.common_key()
+
+
+def _is_function(action: object) -> bool:
+    return callable(action) and not isinstance(action, type)
+
+
+def _compensations(action: Action, options: StepOptions) -> list[Undo]:
+    given = options.get("undo", ())
+    undos = [it if isinstance(it, Undo) else Undo(it) for it in (given if isinstance(given, Sequence) else [given])]
+    if any(_is_function(undo.command) != _is_function(action) for undo in undos):
+        raise UsageError("a step and its compensation must both be functions, or both be commands")
+    if _is_function(action) and len(undos) > 1:
+        raise UsageError("a function step has one compensation; choose what to undo within that function")
+    return undos
 
 
 def _keeping_key(step: dict[str, Any], key: str) -> dict[str, Any]:

@@ -4,19 +4,22 @@ from typing import Any
 
 from pydantic import BaseModel
 
+from .._command import Refusal
 from .._comparison import refuse_loss
 from .._errors import UsageError
 from .._message import Message, routing, without_defaults
 from .._sets import has_set
 from ._fields import Field, fields_of, member
+from ._functions import Function
 from ._kinds import check_copy, kinds_of
 from ._options import CommandOptions, Values, compact, duration, policy
 from ._paths import Scope, reply
 
 
 class Messages:
-    def __init__(self, state: type[BaseModel]) -> None:
-        self.state = state
+    def __init__(self, saga: str, state: type[BaseModel]) -> None:
+        self.saga, self.state = saga, state
+        self.functions: dict[str, Function] = {}
         self.state_fields = fields_of(state, "serialization")
         self.models: dict[str, type[Message]] = {}
         self.omitted: dict[type[Message], set[str]] = {}
@@ -31,18 +34,28 @@ class Messages:
     def command(self, model: type[Message], options: CommandOptions, scope: Scope) -> dict[str, Any]:
         route = routing(model)
         if not route.done:
-            raise UsageError(f"{model.__name__} is sent as a command, so its class needs done=..., with its reply")
+            raise UsageError(f"{model.__name__} is sent as a command, so its class needs done=..., or the base Command")
+        is_function = route.type in self.functions
+        if "changes" in options and not is_function:
+            raise UsageError(f"changes is for functions; assign the reply of {model.__name__} with done=...")
         fields = self.outgoing(model, options.get("fields", {}), options.get("key"), scope)
         self._entries[route.type].update(done=self._add(route.done), refused=route.refused and self._add(route.refused))
         return compact(
             send=route.type,
             when=scope.condition(options.get("when")),
             fields=fields,
-            done=self.incoming(route.done, options.get("done", {}), scope),
+            done=self.incoming(route.done, options.get("done", {}), scope, copies_all=is_function),
             refused=self.incoming(route.refused, options.get("refused", {}), scope),
             within="within" in options and duration(options["within"]),
             retry="retry" in options and policy(options["retry"]),
         )
+
+    def function(self, function: Function, options: CommandOptions, scope: Scope) -> dict[str, Any]:
+        if self.functions.setdefault(function.type, function) is not function:
+            raise UsageError(f"two steps have the type {function.type}; give one of them another name=...")
+        command = self.command(function.model, options, scope)
+        function.check_mappings(options, command.get("done", {}), has_parts="part" in scope.roots)
+        return command
 
     def outgoing(self, model: type[Message], given: Values, key: str | None, scope: Scope) -> dict[str, Any]:
         kind, explicit, values = self._add(model), scope.mapping(given, model), {}
@@ -67,7 +80,9 @@ class Messages:
             self._keys.append((kind, name, None if key else values.get(name)))
         return values
 
-    def incoming(self, model: type[Message] | None, given: Values, scope: Scope) -> dict[str, Any]:
+    def incoming(
+        self, model: type[Message] | None, given: Values, scope: Scope, *, copies_all: bool = False
+    ) -> dict[str, Any]:
         if model is None:
             if given:
                 raise UsageError("refused=... needs a type of refusal: refused on the command's class, or refused_by")
@@ -82,13 +97,13 @@ class Messages:
         for name, field in self.state_fields.items():
             if field.is_nullable and explicit.get(name) in nullable:
                 explicit[name] = {"nullable": explicit[name]}
-        if "part" in scope.roots:
+        if "part" in scope.roots or issubclass(model, Refusal):
             return explicit
         for name, field in fields.items():
             info = self.state.model_fields.get(field.attribute or "")
-            expects_copy = info and not info.is_required() and field.attribute not in given
+            expects_copy = info and (copies_all or not info.is_required()) and field.attribute not in given
             target = self._namesake(model, name, field) if expects_copy else self.state_fields.get(name)
-            if target and target.takes_replies:
+            if target and (copies_all or target.takes_replies):
                 if field.attribute and target.attribute and name not in explicit:
                     self._check_assignment(model, target.attribute, reply[field.attribute].if_set(), scope)
                 path, may_be_unset = f"reply.{name}", field.is_nullable or not field.is_required

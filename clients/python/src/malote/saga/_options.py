@@ -1,7 +1,7 @@
 """The options of steps and compensations."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
 from typing import Any, TypedDict
 
@@ -13,6 +13,8 @@ from ._paths import Condition, Path
 
 Duration = str | timedelta
 Values = Mapping[str, object]
+StepFunction = Callable[[Any, Any], object]
+Action = type[Message] | StepFunction
 
 _TERM = r"(\d+)(ms|[smhd])"
 _MILLISECONDS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
@@ -45,6 +47,8 @@ class CommandOptions(ReplyOptions, total=False):
     """The command's field that is its ordering key."""
     within: Duration
     retry: Retry
+    changes: Sequence[str]
+    """The fields of the state that a function returns, if its annotation does not name them."""
 
 
 class UndoOptions(CommandOptions, total=False):
@@ -55,14 +59,14 @@ class UndoOptions(CommandOptions, total=False):
 class Undo:
     """A compensation with options. It inherits none from its step."""
 
-    def __init__(self, command: type[Message], **options: Unpack[UndoOptions]) -> None:
+    def __init__(self, command: Action, **options: Unpack[UndoOptions]) -> None:
         check_names(options, UndoOptions)
         self.command, self.options = command, options
 
 
 class StepOptions(CommandOptions, total=False):
     name: str
-    undo: type[Message] | Undo | Sequence[type[Message] | Undo]
+    undo: Action | Undo | Sequence[Action | Undo]
     """Of several compensations, the first that applies runs."""
     nothing_to_undo: bool
     pivot: bool

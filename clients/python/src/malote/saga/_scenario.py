@@ -11,8 +11,9 @@ from typing import Any, Generic
 from .._errors import UsageError
 from .._message import Message, dump, routing, without_defaults
 from ._builder import S, Saga
+from ._functions import Changes, without_empty_compensations
 from ._instances import Status, decode_exactly, encode_state
-from ._options import Duration, duration
+from ._options import Duration, StepFunction, duration
 
 
 def check_saga(saga: Saga[Any]) -> None:
@@ -45,6 +46,13 @@ class Scenario(Generic[S]):
         kind = routing(type(reply)).type
         return self._then(reply=kind, payload=json.loads(dump(reply)), **without_defaults(step=step))
 
+    def done(self, step: str | StepFunction, changes: Changes = None) -> "Scenario[S]":
+        """Answers in place of a function, given as itself, as "STEP" or as "STEP.undo"."""
+        return self.reply(self.saga.messages(step).done(changes))
+
+    def refuse(self, step: str | StepFunction, reason: str) -> "Scenario[S]":
+        return self.reply(self.saga.messages(step).refused(reason))
+
     def signal(self, signal: Message) -> "Scenario[S]":
         return self._then(signal=routing(type(signal)).type, payload=json.loads(dump(signal)))
 
@@ -62,9 +70,10 @@ class Scenario(Generic[S]):
     def run(self) -> ScenarioResult[S]:
         """Raises AssertionError for a reply that no step awaits."""
         scenario = {"state": json.loads(encode_state(self.saga.state, self.state)), "script": self._script}
+        document = without_empty_compensations(self.saga.document(), self.saga._messages.functions)
         with TemporaryDirectory() as folder:
             file = Path(folder, "test.saga.json")
-            file.write_text(json.dumps(self.saga.document()))
+            file.write_text(json.dumps(document))
             result = json.loads(_malote_saga("test", str(file), "-", "--json", stdin=scenario))
         sent, published = ([self._message(row) for row in result[name]] for name in ("sent", "published"))
         state = decode_exactly(self.saga.state, result["state"])

@@ -1,0 +1,164 @@
+"""A function step is a command to the saga's own service. This derives its messages."""
+
+import json
+import re
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from pydantic import BaseModel, ValidationError
+from pydantic_core import to_json
+
+from .._command import Refusal, is_nothing, message_class, recast, refusal, reply_class, values_of
+from .._errors import UsageError
+from .._message import Message, routing
+from ._fields import fields_of
+from ._options import CommandOptions
+from ._signatures import Signature
+
+Changes = Mapping[str, object] | BaseModel | None
+
+
+def do_nothing(_: Message, tx: object) -> None:
+    """The empty compensation. It keeps a function that is fixed later from running for a cancelled saga."""
+
+
+class Function:
+    def __init__(
+        self,
+        saga: str,
+        state: type[BaseModel],
+        step: str,
+        run: Callable[..., object],
+        changes: Sequence[str] | None,
+        *,
+        is_effect: bool,
+        is_undo: bool,
+    ) -> None:
+        if not re.fullmatch(r"[A-Za-z0-9._ -]{1,60}", step) or step == "replies":
+            raise UsageError(f"{step!r} cannot be the name of a step; pass name=..., with ASCII letters and digits")
+        topic, replies = (f"{saga}.{name}".replace(" ", "-") for name in (step, "replies"))
+        self.name, self.type = (name + ".undo" * is_undo for name in (step, topic))
+        self.run, self.is_effect = run, is_effect
+        signature = Signature(self.type, run, state, is_effect)
+        self.reads, self._result = signature.reads(), signature.result(changes)
+        self.returns_state = self._result is state
+        if self.returns_state and self.reads is not state:
+            raise UsageError(f"{self.type} returns the whole state without reading it; return only its changes")
+        self._state, self._named, self._key = state, changes or (), ""
+        self._done = reply_class(f"{self.type}.done", self._result or Message, replies)
+        refused = reply_class(f"{self.type}.refused", Refusal, replies)
+        route = {"topic": topic, "key": self._key_in_tests, "done": self._done, "refused": refused}
+        self.model = message_class(self.type, self.reads, **route)
+        self.types = [routing(model).type for model in (self.model, self._done, refused)]
+
+    def _key_in_tests(self, command: Message) -> object:
+        """The coordinator uses the business key, which the function need not read."""
+        return getattr(command, self._key, self.name)
+
+    def check_mappings(self, options: CommandOptions, done: Mapping[str, object], *, has_parts: bool) -> None:
+        """Refuses an input without a source, and a result without a target."""
+        state, given = fields_of(self._state, "serialization"), options.get("fields", {})
+        for name, field in fields_of(self.model, "serialization").items():
+            if name not in state and field.attribute not in given:
+                raise UsageError(f"{self.type} reads {name}; add it to {self._state.__name__}, or to fields=...")
+        if has_parts and self.run is not do_nothing and (self.reads is self._state or not given):
+            raise UsageError(f"with each, {self.type} needs its own input type, and fields=... to pass it the part")
+        assigned = json.dumps(list(done.values()), ensure_ascii=False)
+        for name, field in fields_of(self._done, "serialization").items():
+            is_stored = re.search(rf'"reply(\??"|\.{re.escape(name)}[".?\[])', assigned)
+            if not is_stored and not self.returns_state:
+                fix = "" if has_parts or not field.attribute else f"add it to {self._state.__name__}, or "
+                raise UsageError(f"{self.type} returns {name}, which nothing stores; {fix}assign it with done=...")
+
+    def set_business_key(self, name: str, attribute: str | None) -> None:
+        self._key = attribute or name
+        if not self.returns_state and name in fields_of(self._done, "validation"):
+            raise UsageError(f"{self.type} cannot change {name}, the saga's key; remove it from the result")
+
+    def reply(self, returned: object, before: BaseModel, after: BaseModel) -> Message:
+        """`before` is a copy of the function's input, and `after` the instance that it was given."""
+        read = values_of(before)
+        if isinstance(returned, self.reads) and type(returned) is not self._result:
+            returned = {
+                name: value
+                for name, value in values_of(returned).items()
+                if name in self._done.model_fields or name not in read or _differ(read[name], value)
+            }
+        if self.returns_state and isinstance(returned, Mapping):
+            returned = {**read, **returned}
+        reply = self.done(returned)
+        if self.returns_state and _differ(getattr(before, self._key), getattr(reply, self._key)):
+            raise UsageError(f"{self.type} changed {self._key}, the saga's key; use another field")
+        self.check_input(before, after, values_of(reply))
+        return reply
+
+    def check_input(self, before: BaseModel, after: BaseModel, returned: Mapping[str, object]) -> None:
+        read = values_of(before)
+        for name, value in values_of(after).items():
+            if _differ(read.get(name), value) and (name not in returned or _differ(returned[name], value)):
+                raise UsageError(
+                    f"{self.type} changed {name} in its input, which is only a copy; "
+                    "return the new value, and declare it in the result's type or with changes=[...]"
+                )
+
+    def done(self, changes: object) -> Message:
+        values = values_of(changes) if isinstance(changes, BaseModel) else {} if is_nothing(changes) else changes
+        if not isinstance(values, Mapping):
+            raise UsageError(
+                f"{self.type} returned a value of type {type(changes).__name__}, which nothing stores; "
+                "return nothing, or its changes as a dict or a model"
+            )
+        declared = self._done.model_fields
+        if unknown := values.keys() - declared.keys():
+            # any other key may be data
+            name = min(unknown & self._state.model_fields.keys(), default="an unknown field")
+            raise UsageError(f"{self.type} returned {name}; declare it in the result's type, or with changes=[...]")
+        if missing := [name for name in self._named if values.get(name) is None]:
+            raise UsageError(f"{self.type} must return {missing[0]}; to omit it or return None, declare a result type")
+        if declared and is_nothing(changes):
+            # the result's defaults would overwrite the state
+            raise UsageError(f"{self.type} must return its result, with {', '.join(declared)}")
+        if self._result and isinstance(changes, self._result):
+            return recast(changes, self._done)
+        try:
+            return self._done.model_validate(dict(values), by_alias=False, by_name=True)
+        except ValidationError as invalid:
+            # its text quotes the values
+            problems = [f"{(*error['loc'], 'result')[0]} ({error['type']})" for error in invalid.errors()]
+        raise UsageError(f"{self.type} returned invalid changes: {', '.join(problems)}")
+
+
+def _differ(one: object, other: object) -> bool:
+    """NaN, and an instance of a class without `__eq__`, are not equal to their copies."""
+    return one != other and len({to_json(it, fallback=lambda _: None, bytes_mode="hex") for it in (one, other)}) > 1
+
+
+class StepMessages:
+    """The messages of a function, for `deliver`, `send_reply` and comparisons in tests."""
+
+    def __init__(self, function: Function) -> None:
+        self._function = function
+
+    def command(self, state: BaseModel) -> Message:
+        """Takes the state, or an instance of the function's input type."""
+        model = self._function.model
+        return model.model_construct(**{name: getattr(state, name) for name in model.model_fields})
+
+    def done(self, changes: Changes = None) -> Message:
+        return self._function.done(changes)
+
+    def refused(self, reason: str) -> Message:
+        return refusal(self._function.model, reason)
+
+
+def without_empty_compensations(document: dict[str, Any], functions: Mapping[str, Function]) -> dict[str, Any]:
+    """A scenario would otherwise have to answer them."""
+    for stage in document.get("steps", ()):
+        for step in stage.get("parallel", [stage]):
+            undo = functions.get(f"{step.get('send')}.undo")
+            if undo and undo.run is do_nothing:
+                del step["undo"]
+                step["nothing_to_undo"] = True
+                for name in undo.types:
+                    del document["messages"][name]
+    return document

@@ -1,0 +1,115 @@
+"""What a step's function reads and changes, according to its annotations."""
+
+import inspect
+from collections.abc import Callable, Collection, Mapping, Sequence
+from enum import Enum
+from types import NoneType, SimpleNamespace, UnionType
+from typing import Annotated, Any, Union, cast, get_args, get_origin
+
+from pydantic import BaseModel, Field, create_model
+from typing_extensions import NotRequired, ReadOnly, Required, get_type_hints, is_typeddict
+
+from .._command import is_model
+from .._errors import UsageError
+from .._handler import Pending
+from ._fields import fields_of
+
+
+class _Absent(Enum):
+    """The value of a key that a TypedDict omits."""
+
+    VALUE = 0
+
+
+class Signature:
+    def __init__(self, name: str, function: Callable[..., object], state: type[BaseModel], is_effect: bool) -> None:
+        self._name, self._function, self._state = name, function, state
+        try:
+            self._signature = inspect.signature(function)
+            self._signature.bind(None, None)
+        except (TypeError, ValueError):
+            raise UsageError(f"{name} needs a function of (state, {'key' if is_effect else 'tx'})") from None
+        self._first, *others = (parameter.annotation for parameter in self._signature.parameters.values())
+        if not is_effect and others[:1] in ([str], ["str"]):
+            raise UsageError(f"{name} takes a key instead of a transaction; add its step with effect()")
+
+    def reads(self) -> type[BaseModel]:
+        model: type[BaseModel] = self._resolve(self._first)
+        if any(model is unspecific for unspecific in (Any, object, BaseModel)):
+            return self._state
+        if not is_model(model):
+            raise UsageError(f"the first parameter of {self._name} must be a Pydantic model with fields of the state")
+        return model
+
+    def result(self, changes: Sequence[str] | None) -> type[BaseModel] | None:
+        if changes is not None:
+            return self._of_names(changes)
+        choices = [each for each in _choices(self._resolve(self._signature.return_annotation)) if each is not Pending]
+        if len(choices) == 1 and is_typeddict(choices[0]):
+            return self._of_typed_dict(choices[0])
+        if len(choices) == 1 and is_model(choices[0]):
+            model: type[BaseModel] = choices[0]
+            return model
+        if any(
+            is_model(each) or is_typeddict(each) or (get_origin(each) or each) in (dict, Mapping) for each in choices
+        ):
+            raise UsageError(
+                f"the fields that {self._name} changes are unknown; name them with changes=[...], "
+                "or annotate its result with one Pydantic model or TypedDict, whose fields may be optional"
+            )
+        return None
+
+    def _resolve(self, annotation: object) -> Any:
+        """One at a time, because the type of `tx` may be imported only for the type checker."""
+        if annotation is inspect.Signature.empty:
+            return Any
+        function = inspect.unwrap(getattr(self._function, "func", self._function))
+        names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
+        holder: Any = SimpleNamespace(__annotations__={"it": annotation})
+        try:
+            return get_type_hints(holder, {self._state.__name__: self._state, **names}, {})["it"]
+        except NameError as error:
+            raise UsageError(f"{self._name}: {error}; define or import it at the top of the module") from None
+
+    def _of_names(self, names: Sequence[str]) -> type[BaseModel]:
+        known = self._state.model_fields
+        if isinstance(names, str) or not set(names) <= known.keys():
+            raise UsageError(f"{self._name}: changes needs a list with any of {', '.join(known)}, not {names!r}")
+        types = {}
+        for name in names:
+            kind: Any = Union[tuple(each for each in _choices(known[name].annotation) if each is not NoneType)]  # noqa: UP007
+            types[name] = Annotated[(kind, *known[name].metadata)] if known[name].metadata else kind
+        return self._model(types, ())
+
+    def _of_typed_dict(self, result: Any) -> type[BaseModel]:
+        types, optional = {}, set(result.__optional_keys__)
+        for name, kind in get_type_hints(result, include_extras=True).items():
+            # __optional_keys__ ignores a qualifier in a postponed annotation
+            while (qualifier := cast("object", get_origin(kind))) in (Required, NotRequired, ReadOnly):
+                if qualifier is not ReadOnly:
+                    (optional.discard if qualifier is Required else optional.add)(name)
+                [kind] = get_args(kind)
+            types[name] = kind
+        return self._model(types, optional)
+
+    def _model(self, types: Mapping[str, object], optional: Collection[str]) -> type[BaseModel]:
+        """Its JSON has the state's names and formats."""
+        for serializer in self._state.__pydantic_decorators__.field_serializers.values():
+            if converted := [name for name in types if {name, "*"} & set(serializer.info.fields)]:
+                raise UsageError(f"{converted[0]} has a field_serializer, so {self._name} must return a model with it")
+        aliases = {field.attribute: name for name, field in fields_of(self._state, "serialization").items()}
+        absent: dict[str, Any] = {
+            "default_factory": lambda: _Absent.VALUE,
+            "exclude_if": lambda it: it is _Absent.VALUE,
+        }
+        fields: dict[str, Any] = {
+            name: (kind, Field(alias=aliases.get(name), **(absent if name in optional else {})))
+            for name, kind in types.items()
+        }
+        config = self._state.model_config.copy()
+        config["validate_default"] = False
+        return create_model("Changes", __config__=config, **fields)
+
+
+def _choices(annotation: Any) -> tuple[Any, ...]:
+    return get_args(annotation) if get_origin(annotation) in (Union, UnionType) else (annotation,)
