@@ -1,10 +1,12 @@
-"""The saga's commands, replies and signals."""
+"""The saga's commands, signals and end event. Replies are derived from the commands."""
 
 from typing import Annotated
 
 from pydantic import BaseModel, Field
 
-from malote import Message
+from malote import Command, Message
+
+INVENTORY, BILLING, SHIPPING = "inventory.commands.v1", "billing.commands.v1", "shipping.commands.v1"
 
 # Python's integers have no limit, but those of the participants do
 Cents = Annotated[int, Field(ge=1, le=10**15)]
@@ -19,118 +21,42 @@ class OrderMessage(Message, key="order"):
     order: str
 
 
-class Reply(OrderMessage, topic="order.replies.v1"): ...
-
-
-class Refusal(Reply):
-    """Operators see its `reason`. A field of that name here would be copied into the state."""
-
-
-class InventoryCommand(OrderMessage, topic="inventory.commands.v1"): ...
-
-
-class StockReserved(Reply, type="stock.reserved.v1"): ...
-
-
-class StockRefused(Refusal, type="stock.refused.v1"): ...
-
-
-class Reserve(InventoryCommand, type="stock.reserve.v1", done=StockReserved, refused=StockRefused):
+class Reserve(OrderMessage, Command, type="stock.reserve.v1", topic=INVENTORY):
     lines: list[Line]
 
 
-class StockKept(Reply, type="stock.kept.v1"): ...
+class Keep(OrderMessage, Command, type="stock.keep.v1", topic=INVENTORY): ...
 
 
-class KeepRefused(Refusal, type="stock.keep-refused.v1"): ...
+class Release(OrderMessage, Command, type="stock.release.v1", topic=INVENTORY): ...
 
 
-class Keep(InventoryCommand, type="stock.keep.v1", done=StockKept, refused=KeepRefused): ...
-
-
-class StockReleased(Reply, type="stock.released.v1"): ...
-
-
-class Release(InventoryCommand, type="stock.release.v1", done=StockReleased): ...
-
-
-class BillingCommand(OrderMessage, topic="billing.commands.v1"): ...
-
-
-class PaymentAuthorised(Reply, type="payment.authorised.v1"):
+class Authorisation(BaseModel):
     authorisation: str
 
 
-class PaymentDeclined(Refusal, type="payment.declined.v1"): ...
-
-
-class Authorise(BillingCommand, type="payment.authorise.v1", done=PaymentAuthorised, refused=PaymentDeclined):
+class Authorise(OrderMessage, Command, type="payment.authorise.v1", topic=BILLING, result=Authorisation):
     amount: Cents
     card: str
 
 
-class PaymentVoided(Reply, type="payment.voided.v1"): ...
+class Void(OrderMessage, Command, type="payment.void.v1", topic=BILLING): ...
 
 
-class VoidRefused(Refusal, type="payment.void-refused.v1"): ...
-
-
-class Void(BillingCommand, type="payment.void.v1", done=PaymentVoided, refused=VoidRefused): ...
-
-
-class PaymentCaptured(Reply, type="payment.captured.v1"): ...
-
-
-class CaptureRefused(Refusal, type="payment.capture-refused.v1"): ...
-
-
-class Capture(BillingCommand, type="payment.capture.v1", done=PaymentCaptured, refused=CaptureRefused):
+class Capture(OrderMessage, Command, type="payment.capture.v1", topic=BILLING):
     amount: Cents
     authorisation: str
 
 
-class PaymentRefunded(Reply, type="payment.refunded.v1"): ...
+class Refund(OrderMessage, Command, type="payment.refund.v1", topic=BILLING): ...
 
 
-class RefundRefused(Refusal, type="payment.refund-refused.v1"): ...
-
-
-class Refund(BillingCommand, type="payment.refund.v1", done=PaymentRefunded, refused=RefundRefused): ...
-
-
-class OrderCommand(OrderMessage, topic="order.commands.v1"): ...
-
-
-class OrderConfirmed(Reply, type="order.confirmed.v1"): ...
-
-
-class Confirm(OrderCommand, type="order.confirm.v1", done=OrderConfirmed): ...
-
-
-class OrderWithdrawn(Reply, type="order.withdrawn.v1"): ...
-
-
-class Withdraw(OrderCommand, type="order.withdraw.v1", done=OrderWithdrawn): ...
-
-
-class ShippingCommand(OrderMessage, topic="shipping.commands.v1"): ...
-
-
-class ShipmentRequested(Reply, type="shipment.requested.v1"): ...
-
-
-class ShipmentRefused(Refusal, type="shipment.refused.v1"): ...
-
-
-class Ship(ShippingCommand, type="shipment.request.v1", done=ShipmentRequested, refused=ShipmentRefused):
+class Ship(OrderMessage, Command, type="shipment.request.v1", topic=SHIPPING):
     lines: list[Line]
     address: str
 
 
-class ShipmentCancelled(Reply, type="shipment.cancelled.v1"): ...
-
-
-class CancelShipment(ShippingCommand, type="shipment.cancel.v1", done=ShipmentCancelled): ...
+class CancelShipment(OrderMessage, Command, type="shipment.cancel.v1", topic=SHIPPING): ...
 
 
 class Approved(OrderMessage, type="order.approved.v1"): ...

@@ -12,10 +12,11 @@ from psycopg_pool import NullConnectionPool
 from pydantic import BaseModel, Field
 
 import messages as m
-from malote import NotFound, Reject, Service
+from malote import NotFound, Service
 from malote.fastapi import idempotent, mount
 from malote.psycopg import Database
 from saga import Purchase, purchase
+from steps import change_status
 
 # connects for each request; a busy service would use a ConnectionPool
 pool = NullConnectionPool(os.environ["DATABASE_URL"], timeout=5, open=False)
@@ -92,30 +93,6 @@ def not_found(request: Request, error: NotFound) -> JSONResponse:
 @app.get("/health")
 def health() -> str:
     return "ok"
-
-
-def change_status(tx: Connection, order: str, old: str, new: str, reason: str | None = None) -> None:
-    """If the order has the status `old`, changes it and stores a notice for the customer."""
-    update = """UPDATE orders SET status = %s, reason = %s, version = version + 1, changed_at = now()
-                 WHERE id = %s AND status = %s"""
-    if tx.execute(update, [new, reason, order, old]).rowcount:
-        notice = [uuid4(), order, "CORRECTION" if new == "WITHDRAWN" else new, f"Your order was {new.lower()}."]
-        tx.execute("INSERT INTO notices (key, order_id, about, body) VALUES (%s, %s, %s, %s)", notice)
-
-
-@service.answer(m.Confirm)
-def confirm(command: m.Confirm, tx: Connection) -> m.OrderConfirmed:
-    # A reply would be stored, and repeated even if the order is placed later.
-    if not tx.execute("SELECT FROM orders WHERE id = %s", [command.order]).rowcount:
-        raise Reject("no such order")
-    change_status(tx, command.order, "PENDING", "CONFIRMED")
-    return m.OrderConfirmed(order=command.order)
-
-
-@service.answer(m.Withdraw)
-def withdraw(command: m.Withdraw, tx: Connection) -> m.OrderWithdrawn:
-    change_status(tx, command.order, "CONFIRMED", "WITHDRAWN")
-    return m.OrderWithdrawn(order=command.order)
 
 
 @service.on(m.PurchaseCompensated)

@@ -7,6 +7,7 @@ from pydantic import BaseModel
 import messages as m
 from malote import Saga, Undo
 from malote.saga import state
+from steps import confirm, withdraw
 
 LARGE_AMOUNT = 1_000_000  # cents
 REPLY = os.environ.get("REPLY_WITHIN", "1m")
@@ -19,14 +20,14 @@ class Purchase(BaseModel):
     amount: int
     card: str
     address: str
-    authorisation: str | None = None  # copied from PaymentAuthorised
+    authorisation: str | None = None  # copied from the result of Authorise
     reason: str = "NOT_FINISHED"
 
 
 is_large = state.amount >= LARGE_AMOUNT
 # after the pivot, compensations run only at an operator's request
 refund = Undo(m.Refund, on_request=True, within="6h")
-withdraw = Undo(m.Withdraw, on_request=True, within=REPLY)
+withdrawal = Undo(withdraw, on_request=True, within=REPLY)
 recall = Undo(m.CancelShipment, on_request=True, within=REPLY)
 
 purchase = (
@@ -36,7 +37,7 @@ purchase = (
     .step(m.Authorise, undo=Undo(m.Void, within=REPLY), within=REPLY, refused={"reason": "DECLINED"})
     .step(m.Keep, nothing_to_undo=True, within=REPLY, refused={"reason": "OUT_OF_STOCK"})
     .step(m.Capture, pivot=True, undo=refund, within=REPLY, refused={"reason": "NOT_CAPTURED"})
-    .step(m.Confirm, undo=withdraw, within=REPLY)
+    .step(confirm, undo=withdrawal, within=REPLY)
     .step(m.Ship, undo=recall, within=REPLY)
     .on_end("compensated", m.PurchaseCompensated)
 )

@@ -9,7 +9,7 @@ import messages as m
 from malote.testing import Scenario, check_saga
 from saga import LARGE_AMOUNT, Purchase, purchase
 
-RESERVED, RELEASED = m.StockReserved(order="o1"), m.StockReleased(order="o1")
+RESERVED, RELEASED = m.Reserve.done(), m.Release.done()
 APPROVED, REJECTED = m.Approved(order="o1"), m.Rejected(order="o1")
 
 
@@ -19,10 +19,8 @@ def start(amount: int) -> Scenario[Purchase]:
 
 
 def fulfil(scenario: Scenario[Purchase]) -> Scenario[Purchase]:
-    scenario = scenario.reply(m.PaymentAuthorised(order="o1", authorisation="a1"))
-    for reply in (m.StockKept, m.PaymentCaptured, m.OrderConfirmed, m.ShipmentRequested):
-        scenario = scenario.reply(reply(order="o1"))
-    return scenario
+    scenario = scenario.reply(m.Authorise.done(m.Authorisation(authorisation="a1")))
+    return scenario.reply(m.Keep.done()).reply(m.Capture.done()).done("confirm").reply(m.Ship.done())
 
 
 def test_the_committed_document_is_current_and_valid(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -54,6 +52,6 @@ def test_a_late_approval_charges_nothing() -> None:
 
 def test_a_refund_may_take_hours() -> None:
     scenario = fulfil(start(1500).reply(RESERVED)).compensate()
-    scenario = scenario.reply(m.ShipmentCancelled(order="o1")).reply(m.OrderWithdrawn(order="o1")).advance("5h")
-    run = scenario.reply(m.PaymentRefunded(order="o1")).reply(m.PaymentVoided(order="o1")).reply(RELEASED).run()
+    scenario = scenario.reply(m.CancelShipment.done()).done("confirm.undo").advance("5h")
+    run = scenario.reply(m.Refund.done()).reply(m.Void.done()).reply(RELEASED).run()
     assert (run.status, run.sent.count(m.Refund(order="o1"))) == ("compensated", 1)

@@ -13,9 +13,16 @@ const AFTERWARDS: [Option<Content>; 5] = [Some(LOST), Some(LOST), Some((1, 2)), 
 
 /// That of a parked message. A reply is stored under `KEY (saga ID)`.
 const ORDERING_KEY: &str = "split_part(key, ' ', 1)";
-/// The messages of a lost saga that come last on their topics: its start, its last reply, and its command to the order
-/// service itself.
-const LAST_MESSAGES: &str = "'order.saga-timer.v1', 'shipment.requested.v1', 'order.confirm.v1'";
+/// The messages of a lost saga that come last on their topics: its start, its command to the order service itself, and
+/// each service's last reply.
+const LAST_MESSAGES: [&str; 6] = [
+    "order.saga-timer.v1",
+    "purchase.confirm",
+    "stock.keep.done.v1",
+    "payment.capture.done.v1",
+    "purchase.confirm.done",
+    "shipment.request.done.v1",
+];
 
 impl Gate {
     pub async fn reuse_keys(&mut self) -> &'static str {
@@ -43,8 +50,9 @@ impl Gate {
         self.postgres.restore(&database, &file);
         self.repair(killed).await;
         let all_keys = format!("'{keys}', '{}'", sagas.join("', '"));
-        let reread = format!("malote.parked WHERE {ORDERING_KEY} IN ({all_keys}) AND type IN ({LAST_MESSAGES})");
-        self.expect_count("order", &reread, 3 * lost.len()).await;
+        let types = LAST_MESSAGES.join("', '");
+        let reread = format!("malote.parked WHERE {ORDERING_KEY} IN ({all_keys}) AND type IN ('{types}')");
+        self.expect_count("order", &reread, LAST_MESSAGES.len() * lost.len()).await;
         self.expect_alarm("unknown_sagas", "paid orders are lost").await;
 
         let mut others = Vec::new();

@@ -69,11 +69,12 @@ impl Outline {
         self.steps.iter().find(|step| step.name == name)
     }
 
-    /// The service that a step asks: it is named in the topic of its commands.
+    /// The service that a step asks: it is named in the topic of its commands. A function step's topic names the saga.
     pub fn service(&self, step: &str) -> &str {
         self.find(step)
             .filter(|step| !step.is_wait())
             .and_then(|step| step.asks.topic.split('.').next())
+            .filter(|name| *name != "purchase")
             .unwrap_or("order")
     }
 }
