@@ -48,7 +48,7 @@ export interface Declaration {
     batch?: number;
   })[];
   emits?: (Entry & { terminal?: boolean; must_lead_to?: { types: string[]; within: string } })[];
-  answers?: (Entry & { done: string; refused?: string; reply_topic?: string })[];
+  answers?: (Entry & { done: string; refused?: string; reply_topic?: string; transactional?: boolean })[];
   /** Saga documents. An integer outside the safe range is a `bigint`. */
   sagas?: unknown[];
 }
@@ -57,6 +57,8 @@ export interface Subscription {
   type: MessageType;
   options?: HandlerOptions;
   replies?: CommandOptions;
+  /** Set for a function step or its compensation. */
+  step?: { saga: string; version: number; isTransactional: boolean; isEmpty: boolean };
 }
 
 /** The types that a service handles and emits. */
@@ -85,13 +87,33 @@ export class Registry<Route extends Subscription> {
     this.#json = undefined;
   }
 
-  addSaga<Input, State>(saga: Saga<Input, State>): void {
+  addSaga<Input, State>(saga: Saga<Input, State, unknown>, functions: Route[]): void {
     const name = `${saga.name} version ${saga.version}`;
     if (this.sagas.has(name)) throw new UsageError(`${this.service} already has the saga ${name}`);
-    for (const type of saga.messages.sent.values()) this.emit(type);
+    for (const type of saga.messages.sent.values()) if (!functions.some((one) => one.type === type)) this.emit(type);
+    for (const route of functions) this.#addFunction(route);
     this.sagas.set(name, saga.document());
     saga.isRegistered = true;
     this.#json = undefined;
+  }
+
+  /** The versions of a saga share a step's handler and types, which are those of the highest version. */
+  #addFunction(route: Route): void {
+    const { type, replies, step } = route;
+    const known = this.routes.get(type.type)?.step;
+    if (step && known?.saga === step.saga) {
+      const [older, newer] = known.version < step.version ? [known, step] : [step, known];
+      if (newer.isEmpty && !older.isEmpty) {
+        throw new UsageError(
+          `version ${older.version} needs ${type.type}; give that step "undo" or "nothingToUndo" in version ${newer.version}`,
+        );
+      }
+      if (newer === known) return;
+      this.routes.delete(type.type);
+      for (const replaced of [type, replies?.done]) if (replaced) this.emitted.delete(replaced.type);
+    }
+    this.subscribe(route);
+    this.emit(type);
   }
 
   emittedType(name: string): MessageType {
@@ -114,11 +136,17 @@ export class Registry<Route extends Subscription> {
 
   #declaration(): Declaration {
     const declaration: Declaration = { service: this.service, consumes: undefined, emits: undefined };
-    for (const { type, options = {}, replies } of sorted(this.routes)) {
+    for (const { type, options = {}, replies, step } of sorted(this.routes)) {
       if (replies) {
         const { done, refused } = replies;
         const reply_topic = !refused || refused.topic === done.topic ? done.topic : undefined;
-        (declaration.answers ??= []).push({ ...entry(type), done: done.type, refused: refused?.type, reply_topic });
+        (declaration.answers ??= []).push({
+          ...entry(type),
+          done: done.type,
+          refused: refused?.type,
+          reply_topic,
+          transactional: step?.isTransactional || undefined,
+        });
       } else {
         (declaration.consumes ??= []).push({
           ...entry(type),

@@ -1,7 +1,7 @@
 import { brand } from "./copies.js";
 import type { CommandOptions, Subscription } from "./declaration.js";
 import { isLockTimeout } from "./driver-errors.js";
-import { Defer, InvalidMessage, NoHandler, Reject, UsageError } from "./errors.js";
+import { Defer, InvalidMessage, NoHandler, Refuse, Reject, UsageError } from "./errors.js";
 import { type Call, HeldEvents, holders } from "./fast-path.js";
 import { decode, encode, type Message } from "./message.js";
 import { replyKeys } from "./reply-keys.js";
@@ -30,6 +30,8 @@ export interface Attempt {
 export interface Route<Tx> extends Subscription {
   call?(data: unknown, key: string, event: Delivery): unknown;
   handle(input: unknown, tx: Tx, event: Delivery): unknown;
+  /** It stands in for a handler that has refused and was rolled back. */
+  onlyRefuses?: boolean;
 }
 
 /** A command's handler returns it to commit without a reply. `sendReply` answers later, by the reference. */
@@ -62,9 +64,30 @@ export async function dispatch<Tx extends object>(
   attempts: Attempt[],
   isBatch: boolean,
 ): Promise<boolean> {
+  try {
+    return await run(service, attempts, isBatch, (type) => routeOf(service, type));
+  } catch (error) {
+    if (!(error instanceof Refuse)) throw error;
+    const { type, replies } = routeOf(service, attempts[0]!.event.type);
+    if (!replies?.refused?.derived) {
+      const fix = replies ? 'return a message of the type "refused"' : "throw Reject, or publish a failure event";
+      throw new UsageError(`only a function step or a command with derived replies can throw Refuse; ${fix}`);
+    }
+    // A refused step is not compensated, so only the reply commits, in a transaction of its own.
+    const refusal = { type: replies.refused.type, data: { reason: error.reason } };
+    return run(service, attempts, isBatch, () => ({ type, replies, handle: () => refusal, onlyRefuses: true }));
+  }
+}
+
+async function run<Tx extends object>(
+  service: Service<Tx>,
+  attempts: Attempt[],
+  isBatch: boolean,
+  routeFor: (type: string) => Route<Tx>,
+): Promise<boolean> {
   const { transactions } = service;
   const steps: Awaited<ReturnType<typeof prepare<Tx>>>[] = [];
-  for (const attempt of attempts) steps.push(await prepare(routeOf(service, attempt.event.type), attempt, isBatch));
+  for (const attempt of attempts) steps.push(await prepare(routeFor(attempt.event.type), attempt, isBatch));
   const tokens = attempts.map(({ token }) => token);
   // A handler must not recover from a timeout that its event alone would not have had.
   const giveWayAfter = (errors: unknown[]) => {
@@ -93,7 +116,8 @@ export async function dispatch<Tx extends object>(
         const result = unlessRefusal(await inSpan(`process ${event.type}`, event.trace, handle));
         if (route.replies && result instanceof Pending) {
           await replyLater(service, tx, result, await replyKeys(route.type, event.data, route.replies));
-        } else if (route.replies) return replyAndFinish(service, tx, route.replies, result);
+        } else if (route.replies)
+          return replyAndFinish(service, tx, route.replies, replyOf(route, result, guard.lastResult));
         else if (result instanceof Pending) throw new UsageError("only a command's handler can return Pending");
         else if (isMessage(result) && service.registry.emitted.has(result.type)) {
           throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
@@ -118,6 +142,27 @@ async function prepare<Tx>(route: Route<Tx>, attempt: Attempt, isBatch: boolean)
   const event = { ...attempt.event, data };
   const call = async () => unlessRefusal(await route.call?.(data, attempt.idempotencyKey, event));
   return { route, event, input: route.call ? await inSpan(`call ${event.type}`, event.trace, call) : data };
+}
+
+/** Wraps a handler's result in its derived reply, if it has one. */
+function replyOf<Tx>({ type, replies, step, onlyRefuses }: Route<Tx>, result: unknown, lastResult: unknown): unknown {
+  if (!replies?.done.derived || onlyRefuses) return result;
+  const { done, refused } = replies;
+  if (isMessage(result) && result.type === done.type) return result;
+  if (isMessage(result) && result.type === refused?.type) throw new Refuse((result.data as { reason: string }).reason);
+  if (done.derived !== "empty") return { type: done.type, data: result ?? {} };
+  // Only its origin distinguishes a row of Prisma from a result that nobody has declared.
+  if (result !== lastResult && isData(result)) {
+    const fix = step ? 'return an object whose fields are listed in "changes"' : 'give the command a "result"';
+    throw new UsageError(`${type.type} returned a value that would be lost; ${fix}, or return nothing`);
+  }
+  return { type: done.type, data: {} };
+}
+
+/** Arrays and instances of classes are what drivers and clients return. */
+function isData(value: unknown): boolean {
+  if (typeof value !== "object" || !value) return ["string", "number", "bigint"].includes(typeof value);
+  return (value.constructor?.name ?? "Object") === "Object" && Object.keys(value).length > 0;
 }
 
 async function replyAndFinish<Tx extends object>(
@@ -145,8 +190,8 @@ async function replyLater<Tx extends object>({ transactions }: Service<Tx>, tx: 
 }
 
 /** With `return` in place of `throw`, the event would count as handled. */
-function unlessRefusal(result: unknown): unknown {
-  if (result instanceof Reject || result instanceof Defer) throw result;
+export function unlessRefusal(result: unknown): unknown {
+  if (result instanceof Reject || result instanceof Refuse || result instanceof Defer) throw result;
   return result;
 }
 

@@ -5,6 +5,15 @@ export class Reject extends Error {
   override name = "Reject";
 }
 
+/** Refuses a function step, or a command with derived replies, and rolls back its writes. Operators see the reason. */
+export class Refuse extends Error {
+  override name = "Refuse";
+
+  constructor(readonly reason: string) {
+    super(reason);
+  }
+}
+
 /** Delivers the event again after a delay of 1 s to 1 h, without using an attempt. */
 export class Defer extends Error {
   override name = "Defer";
@@ -59,7 +68,7 @@ export class UnknownSignal extends Error {
   readonly code = "22023";
 }
 
-brand({ Reject, Defer, UsageError, InvalidMessage, MissingAwait, TransactionEnded, NotFound, UnknownSignal });
+brand({ Reject, Refuse, Defer, UsageError, InvalidMessage, MissingAwait, TransactionEnded, NotFound, UnknownSignal });
 
 export type Log = (message: string, error?: unknown) => void;
 

@@ -16,7 +16,7 @@ class Operation<Result> extends Promise<Result> {
     return super.then(fulfilled, rejected);
   }
 
-  watch(fulfilled: () => void, rejected: (error: unknown) => void): Promise<void> {
+  watch(fulfilled: (result: Result) => void, rejected: (error: unknown) => void): Promise<void> {
     return super.then(fulfilled, rejected);
   }
 }
@@ -24,6 +24,8 @@ class Operation<Result> extends Promise<Result> {
 /** Prevents a transaction from committing in the middle of work that nobody awaits, and from being used afterwards. */
 export class Guard {
   ended = false;
+  /** The result of the last query or call. */
+  lastResult: unknown;
   readonly unexecuted = new Set<object>();
   #started = 0;
   readonly #running = new Set<Promise<void>>();
@@ -37,7 +39,10 @@ export class Guard {
       resolve(query());
     });
     const done: Promise<void> = operation.watch(
-      () => this.#running.delete(done),
+      (result) => {
+        this.#running.delete(done);
+        this.lastResult = result;
+      },
       (error) => {
         this.#running.delete(done);
         if (this.ended) this.log("a transaction was used after its end", error);

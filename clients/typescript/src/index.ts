@@ -1,3 +1,4 @@
+export { command, type DerivedCommand } from "./command.js";
 export type { Database } from "./database.js";
 export type { CommandOptions, Declaration, EmitOptions, HandlerOptions } from "./declaration.js";
 export { type Delivery, Pending } from "./dispatch.js";
@@ -6,6 +7,7 @@ export {
   InvalidMessage,
   MissingAwait,
   NotFound,
+  Refuse,
   Reject,
   TransactionEnded,
   UnknownSignal,
@@ -13,7 +15,6 @@ export {
 } from "./errors.js";
 export type { IdempotentOptions } from "./idempotency.js";
 export {
-  command,
   type CommandType,
   message,
   type Message,

@@ -23,6 +23,8 @@ export interface MessageType<Name extends string = string, Input = never, Data =
   /** Undefined if the key is a function. */
   readonly keyField?: string;
   readonly keyedBy?: string;
+  /** @internal The content of a derived reply. "changes" is the result of a function step. */
+  readonly derived?: "empty" | "result" | "changes" | "refusal";
   key(data: Data): unknown;
 }
 
@@ -67,22 +69,6 @@ export function message<Name extends string, Input, Data>(
     keyedBy,
     key: typeof key === "function" ? key : (data: Data) => data[key],
   });
-}
-
-/** Defines the type of a saga's command. A participant can pass its `replies` to `service.command`. */
-export function command<
-  Name extends string,
-  Input,
-  Data,
-  Done extends MessageType,
-  Refused extends MessageType = never,
->(
-  type: Name,
-  schema: StandardSchemaV1<Input, Data>,
-  { done, refused, ...options }: MessageOptions<NoInfer<Data>> & { done: Done; refused?: Refused },
-): MessageType<Name, Input, Data> & { readonly replies: { done: Done; refused?: Refused } } {
-  if (!done) throw new UsageError(`${type} needs the option "done"`);
-  return Object.assign(message(type, schema, options), { replies: { done, refused } });
 }
 
 /** A module that is loaded twice defines its types twice. */

@@ -1,3 +1,4 @@
+import type { DerivedCommand } from "./command.js";
 import type { Database } from "./database.js";
 import {
   type CommandOptions,
@@ -8,9 +9,9 @@ import {
 } from "./declaration.js";
 import type { Delivery, Pending, Route } from "./dispatch.js";
 import { redact } from "./driver-errors.js";
-import type { Log } from "./errors.js";
+import { type Log, UsageError } from "./errors.js";
 import { holders } from "./fast-path.js";
-import { encode, type Message, type MessageType } from "./message.js";
+import { type CommandType, encode, type Message, type MessageType } from "./message.js";
 import type { Saga } from "./saga/builder.js";
 import { Sagas } from "./saga/instances.js";
 import { activeTrace } from "./tracing.js";
@@ -50,6 +51,17 @@ export interface Effect<Data, Tx, Outcome, Result = unknown> {
 export type ReplyOutcome = "sent" | "duplicate" | "compensated";
 
 type Incoming<Data> = MessageType<string, never, Data>;
+type Derived<Data, Result> = DerivedCommand<string, never, Data, Result, unknown>;
+/** Without a result, a handler may return that of its last query. */
+type Answer<Result> = NoInfer<[Result] extends [void] ? unknown : Result | Pending> | (Pending & KeepLiterals);
+/** Keeps a result such as `{ size: "L" }` from being widened before its type is inferred. */
+type KeepLiterals = { [field: string]: "" | 0 | true | KeepLiterals | KeepLiterals[] };
+
+function repliesOf(type: MessageType): CommandOptions {
+  const { replies } = type as Partial<CommandType>;
+  if (!replies) throw new UsageError(`${type.type} has no replies; define it with command(), or pass "done"`);
+  return replies;
+}
 
 /** A service's handlers and outbox. `Tx` is the transaction type of its driver or ORM. */
 export class Service<Tx extends object> {
@@ -90,13 +102,17 @@ export class Service<Tx extends object> {
     return this.#subscribe({ type, options: { ...options, batch: options.batch ?? this.#options.batch }, handle });
   }
 
+  /** Adds the handler of a command with derived replies. It returns the result or `Pending`, or throws `Refuse`. */
+  command<Data, Result>(type: Derived<Data, Result>, handler: Handler<Data, Tx, Answer<Result>>): this;
   /** Adds the handler of a saga's command. It returns the reply, or `Pending`. */
   command<Data, Done extends string, Refused extends string = never>(
     type: Incoming<Data>,
     replies: CommandOptions<Done, Refused>,
     handler: Handler<Data, Tx, Message<NoInfer<Done | Refused>> | Pending>,
-  ): this {
-    return this.#subscribe({ type, replies, handle: handler });
+  ): this;
+  command<Data>(type: Incoming<Data>, ...rest: [Handler<Data, Tx>] | [CommandOptions, Handler<Data, Tx>]): this {
+    const [replies, handle] = rest.length === 1 ? [repliesOf(type), rest[0]] : rest;
+    return this.#subscribe({ type, replies, handle });
   }
 
   /** Handles an event by calling an external system. */
@@ -109,12 +125,24 @@ export class Service<Tx extends object> {
     });
   }
 
+  /** Handles a command with derived replies by calling an external system. `record` returns the result. */
+  commandEffect<Data, Outcome, Result>(
+    type: Derived<Data, Result>,
+    effect: Effect<Data, Tx, Outcome, Answer<Result>>,
+  ): this;
   /** Handles a command by calling an external system. `record` returns the reply. */
   commandEffect<Data, Outcome, Done extends string, Refused extends string = never>(
     type: Incoming<Data>,
     effect: CommandOptions<Done, Refused> & Effect<Data, Tx, Outcome, Message<NoInfer<Done | Refused>> | Pending>,
+  ): this;
+  commandEffect<Data, Outcome>(
+    type: Incoming<Data>,
+    effect: Partial<CommandOptions> & Effect<Data, Tx, Outcome>,
   ): this {
-    return this.#subscribe({ type, replies: effect, call: effect.call, handle: effect.record });
+    const { done, refused } = effect;
+    if (refused && !done) throw new UsageError(`${type.type} needs the option "done"`);
+    const replies = done ? { done, refused } : repliesOf(type);
+    return this.#subscribe({ type, replies, call: effect.call, handle: effect.record });
   }
 
   #subscribe(route: Route<Tx>): this {
@@ -177,9 +205,11 @@ export class Service<Tx extends object> {
     });
   }
 
-  /** Declares a saga for the sidecar to coordinate, and returns the access to its instances. */
-  saga<Input, State>(saga: Saga<Input, State>): Sagas<Tx, Input, State> {
-    this.registry.addSaga(saga);
+  /** Declares a saga for the sidecar to coordinate, and handles its function steps. Returns the access to its instances. */
+  saga<Input, State>(saga: Saga<Input, State, Tx>): Sagas<Tx, Input, State> {
+    // A saga from an older copy of the package has no functions.
+    const routes = Array.from(saga.functions?.entries.values() ?? [], ({ route }) => route);
+    this.registry.addSaga(saga, routes);
     return new Sagas(this, saga);
   }
 

@@ -95,6 +95,21 @@ test("two copies share errors, Pending, message types and the handler's transact
   assert.deepEqual(await deliver(service, Placed({ id })), []);
 });
 
+test("another copy's Refuse rolls back and refuses, in a command and in a function step", async (t) => {
+  const [{ service }, id] = [connect(t), randomUUID()];
+  const refuse = async (_: unknown, tx: ClientBase) => {
+    await tx.query("INSERT INTO entry (id) VALUES ($1)", [id]);
+    throw new copy.Refuse("full");
+  };
+  const Hold = copy.command("hold.v1", Paid.schema, { key: "id" });
+  const saga = new copy.Saga("trip", 1, Paid.schema, { key: "id" }).step("hold", refuse);
+  service.command(Hold, refuse).saga(saga);
+  for (const type of [Hold, saga.commandOf("hold")]) {
+    assert.deepEqual((await deliver(service, type({ id: "t1" })))[0]?.data, { reason: "full" });
+  }
+  assert.equal(await database.count(id), 0);
+});
+
 test("a released client cannot publish into the next transaction", async (t) => {
   const { pool, service } = connect(t, { max: 1 });
   const client = await pool.connect();

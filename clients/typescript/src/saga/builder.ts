@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { AnyDerivedCommand } from "../command.js";
 import { refuseUnknown, UsageError } from "../errors.js";
 import { parse, stringify } from "../json.js";
 import {
@@ -12,40 +13,87 @@ import {
   type MessageType,
 } from "../message.js";
 import { mayStartUnset } from "./fields.js";
+import type { FunctionOptions, InTransaction, Selection, StepFunction, WithKey } from "./function-options.js";
+import { Functions } from "./functions.js";
 import { Messages } from "./messages.js";
 import { compact, condition, duration } from "./options.js";
 import type { AnyData, Condition, Duration, EventOptions, StepOptions, Undo, WaitOptions } from "./options.js";
 
-export interface SagaOptions<State> {
+export interface SagaOptions<State, Tx = never> {
   /** The field that identifies an instance. */
   key: KeyField<State>;
   /** For a schema library that does not implement Standard JSON Schema. */
   jsonSchema?: JsonSchema;
+  /** The service, from which function steps take the type of `tx`. Without it, annotate that parameter. */
+  service?: { transaction(work: (tx: Tx) => Promise<void>): unknown };
 }
 
 /** The steps of a saga, or of one parallel stage. */
-export class Group<State> {
+export class Group<State, Tx = never> {
   /** @internal */ readonly messages: Messages;
+  /** @internal */ readonly functions: Functions;
   /** @internal */ readonly steps: AnyData[] = [];
   /** @internal */ isRegistered = false;
 
   /** @internal */
-  constructor(messages: Messages) {
+  constructor(messages: Messages, functions: Functions) {
     this.messages = messages;
+    this.functions = functions;
   }
 
+  /** Runs a function in a transaction of the service, which commits once. It refuses by throwing `Refuse`. */
+  step<
+    const Reads extends Selection<State> = undefined,
+    const Changes extends Selection<State> = undefined,
+    const UndoReads extends Selection<State> = undefined,
+    const UndoChanges extends Selection<State> = undefined,
+  >(
+    name: string,
+    run: NoInfer<StepFunction<State, InTransaction<Tx>, Reads, Changes>>,
+    options?: FunctionOptions<State, InTransaction<Tx>, Reads, Changes, UndoReads, UndoChanges>,
+  ): this;
   /** Sends a command, and waits for its reply. */
-  step<Command extends CommandType>(command: Command, options: NoInfer<StepOptions<State, Command>> = {}): this {
+  step<Command extends CommandType>(command: Command, options?: NoInfer<StepOptions<State, Command>>): this;
+  step(first: string | CommandType, second: object = {}, options?: object): this {
+    if (typeof first === "string") return this.#run(first, second, options, false);
+    if (!first.type) throw new UsageError('a function step needs a name: .step("name", fn)');
+    return this.#send(first, second);
+  }
+
+  /** Runs a function outside a transaction, possibly several times. Its second argument is a stable idempotency key. */
+  effect<
+    const Reads extends Selection<State> = undefined,
+    const Changes extends Selection<State> = undefined,
+    const UndoReads extends Selection<State> = undefined,
+    const UndoChanges extends Selection<State> = undefined,
+  >(
+    name: string,
+    run: NoInfer<StepFunction<State, WithKey, Reads, Changes>>,
+    options?: FunctionOptions<State, WithKey, Reads, Changes, UndoReads, UndoChanges>,
+  ): this {
+    return this.#run(name, run, options, true);
+  }
+
+  #run(name: string, run: unknown, options: object | undefined, isEffect: boolean): this {
+    this.checkUnregistered();
+    const { send, ...rest } = this.functions.add(name, run, { ...options }, isEffect);
+    return this.#send(send as CommandType, rest, true);
+  }
+
+  #send(command: CommandType, options: StepOptions<State>, isFunction = false): this {
     const { name, each, by, pivot, optional, nothingToUndo, undo = [], ...rest } = options;
     if (by && !each) throw new UsageError('"by" needs "each"');
+    if (pivot) this.functions.isPastPivot = true;
     const compensation = (given: CommandType | Undo<State>) => {
       const { send, onRequest, ...own }: Undo<State> = typeof given === "function" ? { send: given } : given;
+      if (!send?.type) throw new UsageError(`${command.type} is a command, so its "undo" must be a command too`);
       return compact({ ...this.messages.command(send, own, Boolean(each)), on_request: onRequest });
     };
     return this.add({
       name,
       each: compact({ in: each, by }),
       ...this.messages.command(command, rest, Boolean(each)),
+      stuck_on_failure: isFunction,
       pivot,
       optional,
       nothing_to_undo: nothingToUndo,
@@ -91,7 +139,7 @@ export class Group<State> {
 }
 
 /** A saga's definition. Any change needs a new version. */
-export class Saga<Input, State> extends Group<State> {
+export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
   readonly state: MessageType<string, Input, State>;
   readonly #endEvents: AnyData = {};
 
@@ -99,16 +147,17 @@ export class Saga<Input, State> extends Group<State> {
     readonly name: string,
     readonly version: number,
     schema: StandardSchemaV1<Input, State>,
-    options: SagaOptions<NoInfer<State>>,
+    { service: _service, ...options }: SagaOptions<NoInfer<State>, Tx>,
   ) {
     const state = message(`the state of ${name}`, schema, options);
-    super(new Messages(state));
+    const messages = new Messages(state);
+    super(messages, new Functions(name, version, messages));
     this.state = state;
   }
 
   /** Runs steps at the same time: `parallel((group) => group.step(A).step(B))`. */
-  parallel(build: (group: Group<State>) => unknown): this {
-    const group = new Group<State>(this.messages);
+  parallel(build: (group: Group<State, Tx>) => unknown): this {
+    const group = new Group<State, Tx>(this.messages, this.functions);
     build(group);
     return this.add({ parallel: group.steps });
   }
@@ -123,6 +172,11 @@ export class Saga<Input, State> extends Group<State> {
     if (this.#endEvents[status]) throw new UsageError(`${this.name} already has an event for the status ${status}`);
     this.#endEvents[status] = compact({ publish: event.type, fields: this.messages.outgoing(event, options) });
     return this;
+  }
+
+  /** Returns the command of a function step, for `deliver` or `sendReply`. "NAME.undo" selects its compensation. */
+  commandOf(step: string): AnyDerivedCommand {
+    return this.functions.find(step);
   }
 
   /** Returns the content of `NAME.saga.json`. */

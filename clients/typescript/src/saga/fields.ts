@@ -24,7 +24,7 @@ export interface Field {
   time: "date" | "timestamp" | undefined;
 }
 
-interface Schema {
+export interface Schema {
   type?: string | string[];
   format?: string;
   default?: unknown;
@@ -38,13 +38,15 @@ interface Schema {
   $defs?: Record<string, Schema>;
 }
 
+export const resolveIn = (root: Schema, { $ref, ...own }: Schema): Schema => ({
+  ...($ref === "#" ? root : root.$defs?.[$ref?.replace("#/$defs/", "") ?? ""]),
+  ...own,
+});
+
 /** Reads a type's fields from its JSON Schema. */
 export function fieldsOf(type: MessageType): Map<string, Field> {
   const root: Schema = type.jsonSchema ?? {};
-  const resolve = ({ $ref, ...own }: Schema): Schema => ({
-    ...($ref === "#" ? root : root.$defs?.[$ref?.replace("#/$defs/", "") ?? ""]),
-    ...own,
-  });
+  const resolve = (schema: Schema) => resolveIn(root, schema);
   const kindsOf = (schema: Schema): string[] => {
     const { anyOf, oneOf, allOf, type: kind, enum: values = [null] } = resolve(schema);
     const untyped = !allOf && values.includes(null) ? ["any", "null"] : "any";

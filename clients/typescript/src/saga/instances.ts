@@ -48,7 +48,7 @@ export class Sagas<Tx extends object, Input, State> {
 
   constructor(
     private readonly service: Service<Tx>,
-    private readonly saga: Saga<Input, State>,
+    private readonly saga: Saga<Input, State, Tx>,
   ) {
     this.#document = saga.document();
   }

@@ -72,8 +72,9 @@ export class Messages {
     this.received.set(type.type, type);
     const isTarget = (name: string) => {
       const field = this.stateFields.get(name);
+      if (!field || name === this.state.keyField || type.derived === "refusal") return false;
       // A generated value, such as an ID or a time, is no placeholder for a reply's.
-      return name !== this.state.keyField && field?.mayBeUnset && (field.isNullable || !field.isComputed);
+      return type.derived === "changes" || (field.mayBeUnset && (field.isNullable || !field.isComputed));
     };
     const isClearable = (name: string) => this.stateFields.get(name)?.isClearable;
     // The reply to a part need not be an object.

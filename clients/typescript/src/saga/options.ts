@@ -58,7 +58,7 @@ export interface EventOptions<State, Type> {
   key?: Name<DataOf<Type>>;
 }
 
-interface ReplyOptions<State, Done, Refused> {
+export interface ReplyOptions<State, Done, Refused> {
   when?: Condition<State>;
   done?: Assignments<State, DataOf<Done>>;
   refused?: Assignments<State, DataOf<Refused>>;

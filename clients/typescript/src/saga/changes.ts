@@ -1,0 +1,50 @@
+// Fails a function step's attempt if a change would not reach the state.
+
+import { inspect } from "node:util";
+import { type Delivery, Pending, unlessRefusal } from "../dispatch.js";
+import { UsageError } from "../errors.js";
+import { stringify } from "../json.js";
+import type { Key } from "../message.js";
+import type { AnyData } from "./options.js";
+
+export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery) => unknown;
+
+/** `keyField` is set if the function returns the whole state. Without `changes`, `dispatch` checks the result. */
+export function checked(type: string, run: AnyFunction, changes?: string[], keyField?: string): AnyFunction {
+  return async (state, txOrKey, command) => {
+    const before = snapshot(state);
+    const key = keyField && ((state as Record<string, Key>)[keyField] ?? command.key);
+    const result = unlessRefusal(await run(state, txOrKey, command));
+    const hasChanges = changes && !(result instanceof Pending);
+    const returned = (hasChanges ? (result ?? {}) : {}) as AnyData;
+    if (typeof returned !== "object" || Array.isArray(returned)) {
+      throw new UsageError(`${type} must return its changes as an object: { ${changes?.join(", ")} }`);
+    }
+    const after = snapshot(state);
+    for (const name of new Set([...before.keys(), ...after.keys()])) {
+      if (before.get(name) === after.get(name) || returned[name] !== undefined) continue;
+      throw new UsageError(`${type} changed "${name}" in place; return the new value, and list it in "changes"`);
+    }
+    for (const [name, value] of Object.entries(returned)) {
+      if (value === undefined || changes?.includes(name)) continue;
+      throw new UsageError(`${type} returned "${name}"; list it in "changes", or do not return it`);
+    }
+    if (hasChanges && keyField && String(returned[keyField]) !== String(key)) {
+      throw new UsageError(`${type} cannot change the business key; return "${keyField}" as it was`);
+    }
+    return result;
+  };
+}
+
+function snapshot(state: unknown): Map<string, string> {
+  return new Map(Object.entries(state as AnyData).map(([name, value]) => [name, textOf(value)]));
+}
+
+function textOf(value: unknown): string {
+  try {
+    return stringify(value);
+  } catch {
+    // A transform's output, such as a Set, need not be JSON.
+    return inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
+  }
+}

@@ -1,0 +1,69 @@
+// The types of function steps. `Reads` and `Changes` are the types of those options, or undefined without them.
+
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { Delivery, Pending } from "../dispatch.js";
+import type { MessageType } from "../message.js";
+import type { Fields, ReplyOptions, StepOptions } from "./options.js";
+
+/** Fields of the state: their names, or an object schema. */
+export type Selection<State> = readonly (keyof State & string)[] | StandardSchemaV1 | undefined;
+
+type Selected<State, Given, Otherwise> = Given extends StandardSchemaV1
+  ? StandardSchemaV1.InferOutput<Given>
+  : Given extends readonly (infer Name extends keyof State)[]
+    ? Pick<State, Name>
+    : Otherwise;
+
+type Returned<State, Changes, Otherwise> = Changes extends StandardSchemaV1
+  ? StandardSchemaV1.InferInput<Changes>
+  : Changes extends readonly (infer Name extends keyof State)[]
+    ? { [Field in Name]-?: NonNullable<State[Field]> } & { [Field in Exclude<keyof State, Name>]?: never }
+    : Otherwise;
+
+/** What a kind of function receives after the state, and what it may return if it declares no changes. */
+interface Kind {
+  context: unknown;
+  ignored: unknown;
+}
+// `unknown` would absorb `KeepLiterals`.
+export type InTransaction<Tx> = { context: Tx; ignored: {} | null | undefined | void };
+export type WithKey = { context: string; ignored: void };
+
+type Outcome<Result> = Result | Pending | PromiseLike<Result | Pending>;
+
+/** Accepts nothing more, but keeps a result such as `{ size: "L" }` from being widened before `changes` is inferred. */
+type KeepLiterals<State> = State & Pending;
+
+export type StepFunction<State, Of extends Kind, Reads = undefined, Changes = undefined> = (
+  state: Readonly<Selected<State, Reads, State>>,
+  txOrKey: Of["context"],
+  command: Delivery,
+) => Outcome<Returned<State, Changes, Of["ignored"]> | KeepLiterals<State>>;
+
+type Reply<Data> = MessageType<string, never, Data>;
+
+interface CallOptions<State, Reads, Changes>
+  extends
+    Pick<StepOptions<State>, "within" | "retry">,
+    ReplyOptions<State, Reply<Selected<State, NoInfer<Changes>, object>>, Reply<{ reason: string }>> {
+  /** The fields that the function receives. Defaults to the whole state. */
+  reads?: Reads;
+  /** The fields that it returns. A named field must be returned and not be null; a schema can allow either. */
+  changes?: Changes;
+  fields?: NoInfer<Fields<State, Selected<State, Reads, State>>>;
+}
+
+/** A compensating function with options. It inherits none from its step. */
+interface FunctionUndo<State, Of extends Kind, Reads, Changes> extends CallOptions<State, Reads, Changes> {
+  run: NoInfer<StepFunction<State, Of, Reads, Changes>>;
+  /** It runs only when an operator compensates a saga that is past its pivot. */
+  onRequest?: boolean;
+}
+
+export interface FunctionOptions<State, Of extends Kind, Reads, Changes, UndoReads, UndoChanges>
+  extends
+    CallOptions<State, Reads, Changes>,
+    Pick<StepOptions<State>, "nothingToUndo" | "pivot" | "optional" | "each" | "by"> {
+  /** A function of the same kind as the step's. */
+  undo?: StepFunction<State, Of> | FunctionUndo<State, Of, UndoReads, UndoChanges>;
+}
