@@ -1,26 +1,19 @@
 // The inventory service: reserves an order's stock, then keeps or releases it.
 
 import Fastify from "fastify";
-import { message, Service } from "malote";
+import { command, Refuse, Service } from "malote";
 import { events } from "malote/fastify";
 import { pgDatabase } from "malote/pg";
 import { type ClientBase, Pool } from "pg";
 import { z } from "zod";
 
 const Order = z.object({ order: z.string() });
-const Refusal = Order.extend({ reason: z.string() });
 const Lines = z.array(z.object({ sku: z.string(), quantity: z.int() }));
 const commands = { key: "order", topic: "inventory.commands.v1" } as const;
-const replies = { key: "order", topic: "order.replies.v1" } as const;
 
-const Reserve = message("stock.reserve.v1", Order.extend({ lines: Lines }), commands);
-const StockReserved = message("stock.reserved.v1", Order, replies);
-const StockRefused = message("stock.refused.v1", Refusal, replies);
-const Keep = message("stock.keep.v1", Order, commands);
-const StockKept = message("stock.kept.v1", Order, replies);
-const KeepRefused = message("stock.keep-refused.v1", Refusal, replies);
-const Release = message("stock.release.v1", Order, commands);
-const StockReleased = message("stock.released.v1", Order, replies);
+const Reserve = command("stock.reserve.v1", Order.extend({ lines: Lines }), commands);
+const Keep = command("stock.keep.v1", Order, commands);
+const Release = command("stock.release.v1", Order, commands);
 
 const pool = new Pool({
   connectionString: process.env.DATABASE_URL,
@@ -51,30 +44,27 @@ async function changeStatus(tx: ClientBase, order: string, from: Status, to: Sta
   return true;
 }
 
-service.command(Reserve, { done: StockReserved, refused: StockRefused }, async ({ order, lines }, tx) => {
+service.command(Reserve, async ({ order, lines }, tx) => {
   const lock = "SELECT sku, available FROM items WHERE sku = ANY($1) ORDER BY sku FOR NO KEY UPDATE";
   const { rows } = await tx.query<{ sku: string; available: string }>(lock, [lines.map((line) => line.sku)]);
   const available = new Map(rows.map((item) => [item.sku, Number(item.available)]));
   const missing = lines.find((line) => (available.get(line.sku) ?? 0) < line.quantity);
-  if (missing) return StockRefused({ order, reason: `${missing.sku} is out of stock` });
+  if (missing) throw new Refuse(`${missing.sku} is out of stock`);
 
   await tx.query("INSERT INTO reservations (order_id) VALUES ($1)", [order]);
   for (const { sku, quantity } of lines) {
     await tx.query("INSERT INTO reservation_lines VALUES ($1, $2, $3)", [order, sku, quantity]);
   }
   await moveStock(tx, order, "available", "reserved");
-  return StockReserved({ order });
 });
 
-service.command(Keep, { done: StockKept, refused: KeepRefused }, async ({ order }, tx) => {
-  const isKept = await changeStatus(tx, order, "RESERVED", "KEPT");
-  return isKept ? StockKept({ order }) : KeepRefused({ order, reason: "nothing is reserved" });
+service.command(Keep, async ({ order }, tx) => {
+  if (!(await changeStatus(tx, order, "RESERVED", "KEPT"))) throw new Refuse("nothing is reserved");
 });
 
 // A compensation: if it has overtaken its command, there is nothing to undo.
-service.command(Release, { done: StockReleased }, async ({ order }, tx) => {
+service.command(Release, async ({ order }, tx) => {
   for (const from of ["RESERVED", "KEPT"] as const) await changeStatus(tx, order, from, "RELEASED");
-  return StockReleased({ order });
 });
 
 await Fastify()

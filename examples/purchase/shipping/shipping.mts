@@ -1,23 +1,18 @@
 // The shipping service: requests and cancels deliveries.
 
 import Fastify from "fastify";
-import { message, Service } from "malote";
+import { command, Refuse, Service } from "malote";
 import { events } from "malote/fastify";
 import { pgDatabase } from "malote/pg";
 import { Pool } from "pg";
 import { z } from "zod";
 
 const Order = z.object({ order: z.string() });
-const Refusal = Order.extend({ reason: z.string() });
 const Lines = z.array(z.object({ sku: z.string(), quantity: z.int() }));
 const commands = { key: "order", topic: "shipping.commands.v1" } as const;
-const replies = { key: "order", topic: "order.replies.v1" } as const;
 
-const Ship = message("shipment.request.v1", Order.extend({ lines: Lines, address: z.string() }), commands);
-const ShipmentRequested = message("shipment.requested.v1", Order, replies);
-const ShipmentRefused = message("shipment.refused.v1", Refusal, replies);
-const CancelShipment = message("shipment.cancel.v1", Order, commands);
-const ShipmentCancelled = message("shipment.cancelled.v1", Order, replies);
+const Ship = command("shipment.request.v1", Order.extend({ lines: Lines, address: z.string() }), commands);
+const CancelShipment = command("shipment.cancel.v1", Order, commands);
 
 const pool = new Pool({
   connectionString: process.env.DATABASE_URL,
@@ -26,20 +21,18 @@ const pool = new Pool({
 });
 const service = new Service("shipping", pgDatabase(pool));
 
-service.command(Ship, { done: ShipmentRequested, refused: ShipmentRefused }, async ({ order, lines, address }, tx) => {
-  if (address.startsWith("Nowhere")) return ShipmentRefused({ order, reason: "the address is undeliverable" });
+service.command(Ship, async ({ order, lines, address }, tx) => {
+  if (address.startsWith("Nowhere")) throw new Refuse("the address is undeliverable");
   await tx.query("INSERT INTO shipments (order_id, id, address) VALUES ($1, gen_random_uuid(), $2)", [order, address]);
   for (const { sku, quantity } of lines) {
     await tx.query("INSERT INTO shipment_lines VALUES ($1, $2, $3)", [order, sku, quantity]);
   }
-  return ShipmentRequested({ order });
 });
 
-service.command(CancelShipment, { done: ShipmentCancelled }, async ({ order }, tx) => {
+service.command(CancelShipment, async ({ order }, tx) => {
   const update = `UPDATE shipments SET status = 'CANCELLED', version = version + 1, changed_at = now()
                    WHERE order_id = $1`;
   await tx.query(update, [order]);
-  return ShipmentCancelled({ order });
 });
 
 await Fastify()
