@@ -18,6 +18,7 @@ type messageType struct {
 	KeyedBy string         `json:"keyed_by,omitempty"`
 	Schema  map[string]any `json:"schema"`
 
+	zero   Message
 	goType reflect.Type
 	codec  *payload.Codec
 }
@@ -33,6 +34,8 @@ type subscription struct {
 	Done       string   `json:"done,omitempty"`
 	Refused    string   `json:"refused,omitempty"`
 	ReplyTopic string   `json:"reply_topic,omitempty"`
+
+	Transactional bool `json:"transactional,omitempty"`
 
 	emits []Message
 }
@@ -148,15 +151,16 @@ func (s *Service[Tx]) declare() (body []byte, hash string) {
 }
 
 func (s *Service[Tx]) describe(message Message, direction payload.Direction) messageType {
-	require(!s.isDeclared, "%T is registered after the service's first use", message)
-	require(reflect.ValueOf(message).Kind() == reflect.Struct, "a message must be a struct value, not %T", message)
-	t := messageType{Type: message.MessageType(), Topic: topicOf(message), goType: reflect.TypeOf(message)}
+	require(!s.isDeclared, "%s is registered after the service's first use", label(message))
+	body := bodyOf(message)
+	require(reflect.ValueOf(body).Kind() == reflect.Struct, "a message must be a struct value, not %T", body)
+	t := messageType{Type: message.MessageType(), Topic: topicOf(message), zero: message, goType: reflect.TypeOf(body)}
 	require(t.Type != "", "MessageType of %T must return a constant that is not empty", message)
-	if keyed, ok := reflect.New(t.goType).Interface().(interface{ MessageKeyedBy() string }); ok {
+	if keyed, ok := reflect.New(t.goType).Interface().(interface{ MessageKeyedBy() string }); ok && !isDerived(message) {
 		t.KeyedBy = keyed.MessageKeyedBy()
 	}
 	codec, err := payload.For(t.goType)
-	require(err == nil, "%T: %v", message, err)
+	require(err == nil, "%T: %v", body, err)
 	t.codec, t.Schema = codec, codec.Schema(direction)
 	s.warnOfRisks(t.goType)
 	return t
@@ -172,6 +176,9 @@ func (s *Service[Tx]) warnOfRisks(t reflect.Type) {
 }
 
 func topicOf(message Message) string {
+	if d, ok := message.(Derived); ok {
+		return d.Topic
+	}
 	// a pointer has the methods of both kinds of receiver
 	if routed, ok := reflect.New(reflect.Indirect(reflect.ValueOf(message)).Type()).Interface().(interface{ MessageTopic() string }); ok {
 		return routed.MessageTopic()

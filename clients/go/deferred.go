@@ -31,7 +31,7 @@ const (
 // SendReply answers a pending command if tx commits. An unknown reference is [ErrNotFound].
 // A reply whose key field differs from that of the command is refused.
 func (s *Service[Tx]) SendReply(ctx context.Context, tx Tx, reference string, reply Message) (ReplyOutcome, error) {
-	data, err := marshal(reply)
+	data, err := marshal(bodyOf(reply))
 	if err != nil {
 		return "", err
 	}
@@ -61,7 +61,7 @@ func (s *Service[Tx]) replyKeys(h *subscription, command Message) object {
 			continue
 		}
 		for _, reply := range []*emitted{s.emitted[h.Done], s.emitted[h.Refused]} {
-			if reply == nil || reply.KeyedBy != "" && h.KeyedBy != "" && reply.KeyedBy != h.KeyedBy {
+			if reply == nil || isDerived(reply.zero) || reply.KeyedBy != "" && h.KeyedBy != "" && reply.KeyedBy != h.KeyedBy {
 				continue
 			}
 			// one type may have a number where the other has a string
@@ -97,7 +97,7 @@ func haveSameKey(a, b Message) bool {
 	return strings.EqualFold(a.MessageKey(), b.MessageKey())
 }
 
-func membersOf(message Message) (members map[string]json.RawMessage) {
+func membersOf(message any) (members map[string]json.RawMessage) {
 	if data, err := json.Marshal(message); err != nil || json.Unmarshal(data, &members) != nil {
 		return nil
 	}

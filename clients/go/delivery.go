@@ -3,6 +3,7 @@ package malote
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"strings"
 	"time"
 
@@ -89,13 +90,29 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 	if h == nil {
 		return fail("NoHandler", "%s has no handler for %s", s.name, d.events[0].Type)
 	}
+	err = s.attempt(ctx, d, h, h.prepare)
+	var refused *RefuseError
+	if !errors.As(err, &refused) {
+		return err
+	}
+	reply := s.emitted[h.Refused]
+	if reply == nil || !isDerived(reply.zero) {
+		return errCannotRefuse
+	}
+	// The admission has rolled back with the handler's writes, so the token is still valid.
+	return s.attempt(ctx, d, h, func(context.Context, []byte, string) (step[Tx], error) {
+		return s.replying(h, withBody(reply.zero, refusal{refused.Reason})), nil
+	})
+}
+
+func (s *Service[Tx]) attempt(ctx context.Context, d delivery, h *handler[Tx], prepare preparation[Tx]) (err error) {
 	contexts, steps := make([]context.Context, len(d.events)), make([]step[Tx], len(d.events))
 	for i, event := range d.events {
 		if d.isBatch && (h.Batch == 0 || event.Type != h.Type) {
 			return fail("InvalidBatch", "the handler of %s does not take this batch", h.Type)
 		}
 		contexts[i] = context.WithValue(continueTrace(ctx, event.TraceParent, event.TraceState), metadataKey{}, event.Metadata)
-		if steps[i], err = h.prepare(contexts[i], event.payload(), d.key); err != nil {
+		if steps[i], err = prepare(contexts[i], event.payload(), d.key); err != nil {
 			return err
 		}
 	}

@@ -22,6 +22,18 @@ func (e *RejectError) Error() string { return "rejected: " + e.Reason }
 // personal data out of it.
 func Reject(reason string) error { return &RejectError{reason} }
 
+// RefuseError is the error of [Refuse].
+type RefuseError struct{ Reason string }
+
+func (e *RefuseError) Error() string { return "refused: " + e.Reason }
+
+// Refuse returns an error that refuses a [Func], or a command that embeds [Returns]. The handler's writes roll back,
+// because a refused step is not compensated. Operators see the reason, so keep personal data out of it.
+func Refuse(reason string) error { return &RefuseError{reason} }
+
+var errCannotRefuse = fail("InvalidRefusal", "Refuse needs a step's function, or a command that embeds Returns; "+
+	"return the refusal of another command as its reply, return Reject for an event, and write a status in a route")
+
 // DeferError is the error of [Defer].
 type DeferError struct{ Delay time.Duration }
 

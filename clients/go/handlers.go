@@ -9,9 +9,12 @@ import (
 
 type handler[Tx any] struct {
 	subscription
-	// prepare runs before the transaction, and returns what runs in it.
-	prepare func(ctx context.Context, data []byte, key string) (step[Tx], error)
+	prepare  preparation[Tx]
+	function *function // of a saga's step
 }
+
+// A preparation runs before the transaction, and returns what runs in it.
+type preparation[Tx any] func(ctx context.Context, data []byte, key string) (step[Tx], error)
 
 type step[Tx any] func(context.Context, Tx) error
 
@@ -38,6 +41,7 @@ func Effect[Tx any, E Message, R any](
 }
 
 // Command registers the handler of a saga's command, which returns one of the replies, or [Pending]. A refusal commits too.
+// If the command embeds [Returns], its replies are those of [Done] and [Refused].
 func Command[Tx any, C Message](s *Service[Tx], replies Replies, handle func(ctx context.Context, tx Tx, command C) (Message, error)) {
 	CommandEffect(s, replies, noCall[C], handle)
 }
@@ -63,6 +67,14 @@ func CommandEffect[Tx any, C Message, R any](
 		}
 		return s.reply(ctx, tx, &h.subscription, reply)
 	}, nil)
+	s.declareReplies(h, replies.orDerived(h.zero))
+}
+
+func (s *Service[Tx]) replying(h *handler[Tx], reply Message) step[Tx] {
+	return func(ctx context.Context, tx Tx) error { return s.reply(ctx, tx, &h.subscription, reply) }
+}
+
+func (s *Service[Tx]) declareReplies(h *handler[Tx], replies Replies) {
 	require(replies.Done != nil, "the command %s needs Replies.Done", h.Type)
 	s.Emits(replies.Done)
 	h.Done = replies.Done.MessageType()
@@ -89,16 +101,7 @@ func register[Tx any, M Message, R any](
 	record func(context.Context, Tx, R) error,
 	options []HandlerOption,
 ) *handler[Tx] {
-	h := &handler[Tx]{}
-	h.messageType = s.describe(*new(M), payload.Read)
-	require(s.handlers[h.Type] == nil, "%s already has a handler", h.Type)
-	for _, apply := range options {
-		apply(&h.subscription)
-	}
-	for _, message := range h.emits {
-		s.Emits(message)
-		h.Emits = append(h.Emits, message.MessageType())
-	}
+	h := s.subscribe(*new(M), options)
 	h.prepare = func(ctx context.Context, data []byte, key string) (step[Tx], error) {
 		var message M
 		if err := h.codec.Decode(data, &message); err != nil {
@@ -106,6 +109,20 @@ func register[Tx any, M Message, R any](
 		}
 		result, err := call(ctx, message, key)
 		return func(ctx context.Context, tx Tx) error { return record(ctx, tx, result) }, err
+	}
+	return h
+}
+
+func (s *Service[Tx]) subscribe(message Message, options []HandlerOption) *handler[Tx] {
+	h := &handler[Tx]{}
+	h.messageType = s.describe(message, payload.Read)
+	require(s.handlers[h.Type] == nil, "%s already has a handler", h.Type)
+	for _, apply := range options {
+		apply(&h.subscription)
+	}
+	for _, message := range h.emits {
+		s.Emits(message)
+		h.Emits = append(h.Emits, message.MessageType())
 	}
 	s.handlers[h.Type] = h
 	return h

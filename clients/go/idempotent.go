@@ -77,6 +77,9 @@ func (s *Service[Tx]) runRoute(route Route[Tx], w *recorder, r *http.Request, bo
 		[]any{s.name, idempotencyKey(r.Header), r.Method, target(r), base64.StdEncoding.EncodeToString(body), nullIfEmpty(caller)},
 	}
 	res, err = s.respondOnce(ctx, begin, func(tx Tx) (response, error) { return route.record(w, r.WithContext(ctx), tx) })
+	if errors.As(err, new(*RefuseError)) {
+		return res, errCannotRefuse
+	}
 	if !errors.Is(err, errRefused) {
 		return res, err
 	}

@@ -54,6 +54,9 @@ func (s *Service[Tx]) Cancel(ctx context.Context, tx Tx, id string) (bool, error
 }
 
 func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt any, options []PublishOption) (string, error) {
+	if isDerived(event) {
+		return "", fail("UndeclaredType", "%s is not an event; return a reply from its handler, or pass it to SendReply", label(event))
+	}
 	args, err := s.encode(event)
 	if err != nil {
 		return "", err
@@ -109,7 +112,7 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 
 func (s *Service[Tx]) reply(ctx context.Context, tx Tx, command *subscription, reply Message) error {
 	if reply == nil || reply.MessageType() != command.Done && reply.MessageType() != command.Refused {
-		return fail("InvalidReply", "the handler of %s returned %T, which is not among its Replies", command.Type, reply)
+		return fail("InvalidReply", "the handler of %s returned %s, which is not among its Replies", command.Type, label(reply))
 	}
 	args, err := s.encode(reply)
 	const function = "malote.reply($1::text, $2::text, $3::text, $4::text)"
@@ -119,9 +122,9 @@ func (s *Service[Tx]) reply(ctx context.Context, tx Tx, command *subscription, r
 	return err
 }
 
-// encode returns the type, payload, key and topic.
+// encode returns the type, payload, key and topic. A derived reply has no key, and gets that of its command.
 func (s *Service[Tx]) encode(message Message) ([]any, error) {
-	value := reflect.Indirect(reflect.ValueOf(message))
+	value := reflect.Indirect(reflect.ValueOf(bodyOf(message)))
 	if !value.IsValid() {
 		return nil, fail("UndeclaredType", "the message is nil")
 	}
@@ -129,11 +132,11 @@ func (s *Service[Tx]) encode(message Message) ([]any, error) {
 	if t == nil || t.goType != value.Type() {
 		return nil, fail("UndeclaredType", "%s does not declare %T; pass it to Emits", s.name, message)
 	}
-	if strings.TrimSpace(key) == "" {
+	if strings.TrimSpace(key) == "" && !isDerived(message) {
 		return nil, fail("MissingKey", "the key of %s is blank", t.Type)
 	}
-	data, err := encodeExactly(t.codec, message)
-	return []any{t.Type, string(data), key, nullIfEmpty(t.Topic)}, err
+	data, err := encodeExactly(t.codec, bodyOf(message))
+	return []any{t.Type, string(data), nullIfEmpty(key), nullIfEmpty(t.Topic)}, err
 }
 
 func encodeExactly(codec *payload.Codec, value any) ([]byte, error) {

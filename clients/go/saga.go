@@ -21,7 +21,7 @@ type Saga[S any] struct {
 	OnEnd map[SagaStatus]EndEvent
 }
 
-// A SagaCommand is a message that names its replies.
+// A SagaCommand is a message that names its replies or embeds [Returns], or a [Func] or [EffectFunc].
 type SagaCommand interface {
 	Message
 	Replies() Replies

@@ -28,12 +28,19 @@ type sagaBuilder struct {
 	omitted  map[string][]string // by type: the fields that a sent message may lack
 	hasValue map[string]bool     // the state's fields that earlier steps send or assign
 	uncopied map[string]Message  // by field: a reply that has it, but does not set it
+
+	name        string
+	version     int
+	stateType   reflect.Type
+	functions   map[string]function // by the type of their commands
+	isPastPivot bool
 }
 
 func (s Saga[S]) build() *sagaBuilder {
 	b := &sagaBuilder{
 		state: fieldsOf(*new(S)), defaults: object{}, key: s.Key, hasValue: map[string]bool{}, uncopied: map[string]Message{},
 		entries: map[string]object{}, sent: map[string]Message{}, omitted: map[string][]string{},
+		name: s.Name, version: s.Version, stateType: reflect.TypeFor[S](), functions: map[string]function{},
 	}
 	require(b.state[s.Key].Name != "", "the Key of the saga %s must be the JSON name of a field of %T", s.Name, *new(S))
 	for name, value := range s.Defaults {
@@ -88,6 +95,8 @@ func (w WaitFor) document(b *sagaBuilder) object {
 
 func (s Send) document(b *sagaBuilder) object {
 	require(s.By == "" || s.Each != "", "By needs Each")
+	s, isFunction := b.bindFunctions(s)
+	b.isPastPivot = b.isPastPivot || s.Pivot
 	forward := Undo{Command: s.Command, When: s.When, Fields: s.Fields, Key: s.Key, Done: s.Done, Refused: s.Refused, Within: s.Within, Retry: s.Retry}
 	step := b.command(forward, s.Each != "")
 	var compensations []object
@@ -95,15 +104,21 @@ func (s Send) document(b *sagaBuilder) object {
 		compensations = append(compensations, b.command(undo, s.Each != ""))
 	}
 	return step.with(object{
-		"name": s.Name, "each": object{}.with(object{"in": string(s.Each), "by": s.By}),
+		"name": s.Name, "each": object{}.with(object{"in": string(s.Each), "by": s.By}), "stuck_on_failure": isFunction,
 		"undo": compensations, "nothing_to_undo": s.NothingToUndo, "pivot": s.Pivot, "optional": s.Optional,
 	})
 }
 
 func (b *sagaBuilder) command(c Undo, hasParts bool) object {
-	require(c.Command != nil && c.Command.Replies().Done != nil, "Send and Undo need a Command with Replies.Done")
-	replies, fields := c.Command.Replies(), b.outgoing(c.Command, c.Fields, c.Key)
-	b.entry(c.Command).with(object{"done": typeOf(replies.Done), "refused": typeOf(replies.Refused)})
+	const needsReplies = "Send and Undo need a Command with Replies.Done"
+	require(c.Command != nil, needsReplies)
+	command, replies := Message(c.Command), c.Command.Replies().orDerived(c.Command)
+	require(replies.Done != nil, needsReplies)
+	if f, ok := command.(function); ok {
+		command, c.Done = f.command, b.addFunction(f, c, hasParts)
+	}
+	fields := b.outgoing(command, c.Fields, c.Key)
+	b.entry(command).with(object{"done": typeOf(replies.Done), "refused": typeOf(replies.Refused)})
 	b.entry(replies.Done)
 	if replies.Refused != nil {
 		b.entry(replies.Refused)
@@ -114,7 +129,7 @@ func (b *sagaBuilder) command(c Undo, hasParts bool) object {
 	}
 	return step.with(object{
 		"when": c.When.document, "fields": fields, "within": duration(c.Within), "on_request": c.OnRequest,
-		"done": b.incoming(replies.Done, c.Done, hasParts), "refused": b.incoming(replies.Refused, c.Refused, hasParts),
+		"done": b.incoming(replies.Done, c.Done, hasParts), "refused": b.incoming(replies.Refused, c.Refused, hasParts || isDerived(replies.Refused)),
 	})
 }
 
@@ -131,13 +146,13 @@ func (b *sagaBuilder) outgoing(message Message, given Fields, key string) object
 	require(key == "" || cmp.Or[any](entry["key"], key) == key, "%s has two keys", kind)
 	entry.with(object{"key": key})
 	for name := range given {
-		require(fields[name].Name != "", "%T has no field with the JSON name %q", message, name)
+		require(fields[name].Name != "", "%s has no field with the JSON name %q", label(message), name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if _, isInState := b.state[name]; isInState && values[name] == nil {
 			values[name] = optionalIf(fields[name].IsOptional && b.mayStartUnset(name), "state."+name)
-			require(b.hasValue[name] || b.uncopied[name] == nil, "%T would get the initial %s, not that of %T; add omitempty to the state's field, "+
-				`or keep the initial value with Fields{%[2]q: Path("state.%[2]s")}`, message, name, b.uncopied[name])
+			require(b.hasValue[name] || b.uncopied[name] == nil, "%s would get the initial %s, not that of %s; add omitempty to the state's field, "+
+				`or keep the initial value with Fields{%[2]q: Path("state.%[2]s")}`, label(message), name, label(b.uncopied[name]))
 		}
 		if path, ok := values[name].(string); ok {
 			source := strings.TrimPrefix(path, "state.")
@@ -154,7 +169,7 @@ func (b *sagaBuilder) outgoing(message Message, given Fields, key string) object
 	return values
 }
 
-func (b *sagaBuilder) incoming(message Message, given Fields, hasParts bool) object {
+func (b *sagaBuilder) incoming(message Message, given Fields, onlyGiven bool) object {
 	require(message != nil || len(given) == 0, "Refused needs a type of refusal, in the command's Replies or as RefusedBy")
 	values := given.document()
 	for name := range values {
@@ -168,7 +183,7 @@ func (b *sagaBuilder) incoming(message Message, given Fields, hasParts bool) obj
 			values[name] = nullable(string(path))
 		}
 	}
-	if hasParts {
+	if onlyGiven {
 		return values
 	}
 	for name, field := range fieldsOf(message) {
@@ -176,7 +191,7 @@ func (b *sagaBuilder) incoming(message Message, given Fields, hasParts bool) obj
 			if path, ok := value.(Path); ok && strings.TrimSuffix(string(path), "?") == "reply."+name {
 				b.checkCopy(message, field, target)
 				mayBeNull := field.IsNullable && field.Kind != "any" && !strings.HasSuffix(string(path), "?")
-				require(!mayBeNull || b.mayStartUnset(target), `%s of %T may be nil, which state.%s cannot hold; write "%[1]s?"`, path, message, target)
+				require(!mayBeNull || b.mayStartUnset(target), `%s of %s may be nil, which state.%s cannot hold; write "%[1]s?"`, path, label(message), target)
 			}
 		}
 		if name != b.key && values[name] == nil && b.state[name].IsOptional {
@@ -198,13 +213,13 @@ func (b *sagaBuilder) incoming(message Message, given Fields, hasParts bool) obj
 func (b *sagaBuilder) checkCopy(reply Message, source payload.Field, target string) {
 	from, to := source.Kind, cmp.Or(b.state[target].Kind, "any")
 	fits := from == to || from == "any" || to == "any" || from == "integer" && to == "number"
-	require(fits, "reply.%s of %T (%s) cannot be copied to state.%s (%s); give both the same type, or different names if they are unrelated", source.Name, reply, from, target, to)
+	require(fits, "reply.%s of %s (%s) cannot be copied to state.%s (%s); give both the same type, or different names if they are unrelated", source.Name, label(reply), from, target, to)
 }
 
 // isNullableIn reports whether path names a field of the reply that can hold null.
 func isNullableIn(reply Message, path Path) bool {
 	name, isInReply := strings.CutPrefix(string(path), "reply.")
-	codec, err := payload.For(reflect.TypeOf(reply))
+	codec, err := payload.For(reflect.TypeOf(bodyOf(reply)))
 	if !isInReply || err != nil {
 		return false
 	}
@@ -266,6 +281,7 @@ func (p Path) MarshalText() ([]byte, error) {
 func (p OrNull) MarshalText() ([]byte, error) { return Path(p).MarshalText() }
 
 func fieldsOf(value any) map[string]payload.Field {
+	value = bodyOf(value)
 	require(value != nil, "a saga's message is nil")
 	codec, err := payload.For(reflect.TypeOf(value))
 	require(err == nil, "%T: %v", value, err)

@@ -56,7 +56,7 @@ type Sagas[Tx, S any] struct {
 	checkedStart optionalFunction
 }
 
-// AddSaga declares a saga for the sidecar to coordinate.
+// AddSaga declares a saga for the sidecar to coordinate, and registers the functions of its steps.
 func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 	name, built := fmt.Sprintf("%s version %d", saga.Name, saga.Version), saga.build()
 	require(!s.isDeclared, "the saga %s is registered after the service's first use", name)
@@ -64,6 +64,9 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 	s.sagas[name] = built.document
 	s.warnOfRisks(reflect.TypeFor[S]())
 	for kind, message := range built.sent {
+		if f, ok := built.functions[kind]; ok && !s.serveFunction(f) {
+			continue
+		}
 		s.Emits(message)
 		// where encoding/json writes null, the coordinator omits the field
 		schema := s.emitted[kind].Schema

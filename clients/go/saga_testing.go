@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -43,7 +44,7 @@ type ScenarioResult[S any] struct {
 	Status    SagaStatus
 	Reason    string
 	State     S
-	Sent      []Message // all commands, in order
+	Sent      []Message // all commands in order, except empty compensations
 	Published []Message
 	Waiting   []string // the steps that are pending or stuck, by name
 }
@@ -56,7 +57,34 @@ func (s Scenario[S]) Reply(reply Message) Scenario[S] { return s.ReplyTo("", rep
 
 // ReplyTo selects among several steps that await this type.
 func (s Scenario[S]) ReplyTo(step string, reply Message) Scenario[S] {
-	return s.then(object{"reply": reply.MessageType(), "payload": constant(reply)}.with(object{"step": step}))
+	return s.then(object{"reply": reply.MessageType(), "payload": constant(bodyOf(reply))}.with(object{"step": step}))
+}
+
+// Done answers a function, which does not run, with a value of its result type, or nil if it has no changes. The step
+// is "NAME", or "NAME.undo" for its compensation, followed by "#PART" if needed. A [Func] without an Undo has an empty
+// compensation, which needs no answer.
+func (s Scenario[S]) Done(step string, result any) Scenario[S] {
+	f, step := s.function(step)
+	result = cmp.Or[any](result, None{})
+	require(reflect.TypeOf(result) == reflect.TypeOf(f.output), "the function of %s returns %T, not %T", f.command.Type, f.output, result)
+	return s.ReplyTo(step, withBody(f.Replies().Done, result))
+}
+
+// Refuse is [Scenario.Done] for a function that refuses.
+func (s Scenario[S]) Refuse(step, reason string) Scenario[S] {
+	f, step := s.function(step)
+	return s.ReplyTo(step, withBody(f.Replies().Refused, refusal{reason}))
+}
+
+// function also returns the step for ReplyTo. Only a part needs one, since each function has its own reply types.
+func (s Scenario[S]) function(step string) (function, string) {
+	name, part, hasPart := strings.Cut(step, "#")
+	f, ok := s.saga.build().functions[stepType(s.saga.Name, name)]
+	require(ok, "the saga %s has no function %q; use Reply for a command", s.saga.Name, name)
+	if !hasPart {
+		return f, ""
+	}
+	return f, strings.TrimSuffix(name, ".undo") + "#" + part
 }
 
 // Signal sends a signal.
@@ -82,30 +110,62 @@ func (s Scenario[S]) then(entry object) Scenario[S] {
 
 // Run runs the scenario through the command, as [Saga.Check] does. A reply that no step awaits is an error.
 func (s Scenario[S]) Run(ctx context.Context) (ScenarioResult[S], error) {
-	var output struct {
-		ScenarioResult[S]
-		State           string
-		Sent, Published []Published
-	}
 	built := s.saga.build()
-	err := runScript(ctx, built.document, constant(object{"state": constant(s.state), "script": s.script}), &output)
+	output, err := s.play(ctx, built)
 	result := output.ScenarioResult
 	if err != nil {
 		return result, err
 	}
 	err = unmarshal(output.State, &result.State)
-	decode := func(rows []Published) (messages []Message) {
+	decode := func(rows []scenarioMessage) (messages []Message) {
 		for _, row := range rows {
-			value := reflect.New(reflect.TypeOf(built.sent[row.Type]))
-			if invalid := unmarshal(row.Payload, value.Interface()); invalid != nil {
+			if built.functions[row.Type].isEmpty {
+				continue
+			}
+			message, invalid := decodeLike(built.sent[row.Type], row.Payload)
+			if invalid != nil {
 				err = errors.Join(err, fmt.Errorf("%s: %w", row.Type, invalid))
 			}
-			messages = append(messages, value.Elem().Interface().(Message))
+			messages = append(messages, message)
 		}
 		return messages
 	}
 	result.Sent, result.Published = decode(output.Sent), decode(output.Published)
 	return result, err
+}
+
+type scenarioMessage struct{ Type, Step, Payload string }
+
+type scenarioOutput[S any] struct {
+	ScenarioResult[S]
+	State           string
+	Sent, Published []scenarioMessage
+}
+
+// play answers each empty compensation after the input that causes it. Only a run shows which input that is.
+func (s Scenario[S]) play(ctx context.Context, built *sagaBuilder) (scenarioOutput[S], error) {
+	script, end, seen := slices.Clone(s.script), len(s.script), 0
+	for _, f := range built.functions {
+		if f.isEmpty {
+			end = min(end, 1)
+		}
+	}
+	for {
+		var output scenarioOutput[S]
+		if err := runScript(ctx, built.document, constant(object{"state": constant(s.state), "script": script[:end]}), &output); err != nil {
+			return output, err
+		}
+		var answers []object
+		for i, sent := range output.Sent[seen:] {
+			if f := built.functions[sent.Type]; f.isEmpty && slices.Index(output.Sent[seen:], sent) == i {
+				answers = append(answers, object{"reply": typeOf(f.Replies().Done), "step": sent.Step})
+			}
+		}
+		if script = slices.Insert(script, end, answers...); end == len(script) {
+			return output, nil
+		}
+		end, seen = end+max(1, len(answers)), len(output.Sent)
+	}
 }
 
 func runScript(ctx context.Context, document, scenario []byte, into any) error {

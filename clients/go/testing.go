@@ -46,11 +46,9 @@ func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options 
 	published = slices.DeleteFunc(published, func(p Published) bool { return strings.HasSuffix(p.Type, ".saga-timer.v1") })
 	for i, p := range published {
 		if t := s.emitted[p.Type]; t != nil {
-			value := reflect.New(t.goType)
-			if err := t.codec.Decode([]byte(p.Payload), value.Interface()); err != nil {
+			if published[i].Message, err = decodeLike(t.zero, p.Payload); err != nil {
 				return nil, err
 			}
-			published[i].Message = value.Elem().Interface().(Message)
 		}
 	}
 	return published, nil
@@ -67,11 +65,12 @@ func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []
 	}
 	event.Metadata = Metadata{Type: message.MessageType(), Source: cmp.Or(p.headers["source"], "test"), Key: message.MessageKey(), Time: time.Now()}
 	event.attributes = func() map[string]any { return attributes }
-	codec, err := payload.For(reflect.TypeOf(message))
+	body := cmp.Or[any](bodyOf(message), None{})
+	codec, err := payload.For(reflect.TypeOf(body))
 	if err != nil {
 		return event, err
 	}
-	if event.Data, err = codec.Encode(message); err != nil {
+	if event.Data, err = codec.Encode(body); err != nil {
 		return event, err
 	}
 	h := s.handlers[event.Type]

@@ -1,0 +1,169 @@
+package malote
+
+import (
+	"context"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// Func makes a function of the saga's own service the Command of a [Send], which needs a Name, or of its [Undo].
+// [AddSaga] registers it as the handler of the type SAGA.NAME, or SAGA.NAME.undo.
+//
+// In is the state, or a struct with the fields that the function reads. Out is a struct with the fields that it
+// changes, or the state. Without changes, it is [None] or the result of the driver's Exec.
+//
+// The error of [Refuse] refuses the step. Any other is retried, and then makes the saga stuck. All versions of a saga
+// run the function of the highest one.
+func Func[Tx, In, Out any](run func(ctx context.Context, tx Tx, input In) (Out, error)) SagaCommand {
+	return newFunction(reflect.TypeFor[Tx](), run)
+}
+
+// EffectFunc is [Func] for an external call. It runs outside any transaction and may be repeated, always with the
+// same idempotency key. Before the pivot, its step needs Undo or NothingToUndo.
+func EffectFunc[In, Out any](call func(ctx context.Context, input In, key string) (Out, error)) SagaCommand {
+	require(call != nil, "a step's function is nil")
+	return newFunction(nil, func(ctx context.Context, key string, input In) (Out, error) { return call(ctx, input, key) })
+}
+
+type function struct {
+	tx            reflect.Type // nil for an effect
+	input, output any          // zero values
+	run           func(ctx context.Context, txOrKey, input any) (any, error)
+	isEmpty       bool // the compensation of a step that states none
+
+	// The builder sets these.
+	saga     *sagaBuilder
+	command  Derived
+	defaults object
+}
+
+func (f function) MessageType() string { return f.command.Type }
+func (function) MessageKey() string    { return "" }
+
+func (f function) Replies() Replies {
+	if f.saga == nil {
+		return Replies{}
+	}
+	topic := stepType(f.saga.name, "replies")
+	return Replies{
+		Done:    Derived{Type: f.command.Type + ".done", Topic: topic, Payload: f.output},
+		Refused: Derived{Type: f.command.Type + ".refused", Topic: topic, Payload: refusal{}},
+	}
+}
+
+func (f function) returnsState() bool { return reflect.TypeOf(f.output) == f.saga.stateType }
+
+func newFunction[With, In, Out any](tx reflect.Type, run func(context.Context, With, In) (Out, error)) function {
+	require(run != nil, "a step's function is nil")
+	_, isFromDriver := reflect.TypeFor[Out]().MethodByName("RowsAffected")
+	changes := func(output Out) any {
+		if isFromDriver {
+			return None{}
+		}
+		return output
+	}
+	return function{tx: tx, input: *new(In), output: changes(*new(Out)), run: func(ctx context.Context, with, input any) (any, error) {
+		output, err := run(ctx, with.(With), input.(In))
+		return changes(output), err
+	}}
+}
+
+func stepType(saga, step string) string { return strings.ReplaceAll(saga+"."+step, " ", "-") }
+
+// bindFunctions gives the step's function and its compensation their message types.
+func (b *sagaBuilder) bindFunctions(s Send) (_ Send, isFunction bool) {
+	f, isFunction := s.Command.(function)
+	for _, undo := range s.Undo {
+		other, ok := undo.Command.(function)
+		require(ok == isFunction && (other.tx == nil) == (f.tx == nil),
+			"the step %q and its Undo must both be commands, both Func, or both EffectFunc", s.Name)
+	}
+	if !isFunction {
+		return s, false
+	}
+	require(s.Name != "" && s.Name != "replies", `a step with a function needs a Name, other than "replies"`)
+	require(len(s.Undo) <= 1, "the step %q takes one Undo; decide within its function", s.Name)
+	require(s.Each == "" || len(s.Fields) > 0, "the step %q has Each, so Fields must pass the part to its function", s.Name)
+	s.Undo = slices.Clone(s.Undo)
+	if f.tx != nil && len(s.Undo) == 0 && !s.NothingToUndo && !s.Pivot && !b.isPastPivot {
+		// It keeps a function that is fixed later from running for a cancelled saga.
+		empty := newFunction(f.tx, func(context.Context, any, None) (None, error) { return None{}, nil })
+		empty.isEmpty = true
+		s.Undo = []Undo{{Command: empty}}
+	}
+	topic := stepType(b.name, s.Name)
+	s.Command = b.bind(f, topic, topic)
+	for i, undo := range s.Undo {
+		s.Undo[i].Command = b.bind(undo.Command.(function), topic+".undo", topic)
+	}
+	return s, true
+}
+
+func (b *sagaBuilder) bind(f function, kind, topic string) function {
+	for _, taken := range []string{kind, kind + ".done", kind + ".refused"} {
+		require(b.entries[taken] == nil, "two steps use the type %s; change the Name of one", taken)
+	}
+	for _, value := range []any{f.input, f.output} {
+		t := reflect.TypeOf(value)
+		require(t != nil && t.Kind() == reflect.Struct, "the function of %s must take and return struct values, not %T", kind, value)
+		for _, field := range reflect.VisibleFields(t) {
+			isLost := len(field.Index) == 1 && !field.IsExported() && !field.Anonymous && field.Tag.Get("json") != "-"
+			require(!isLost || t == b.stateType, "the function of %s would lose the field %s of %v; export it", kind, field.Name, t)
+		}
+	}
+	f.saga, f.command = b, Derived{Type: kind, Topic: topic, Payload: f.input}
+	return f
+}
+
+// addFunction returns the mapping from the function's result to the state.
+func (b *sagaBuilder) addFunction(f function, c Undo, hasParts bool) Fields {
+	kind := f.command.Type
+	require(c.Key == "", "the function of %s has the saga's key; remove Key", kind)
+	require(!f.returnsState() || reflect.TypeOf(f.input) == b.stateType, "the function of %s returns the whole state, so it must take it too", kind)
+	f.defaults = object{}
+	for name := range fieldsOf(f.input) {
+		if _, isGiven := c.Fields[name]; !isGiven {
+			require(b.state[name].Name != "", "the function of %s reads %s; add it to the state, or to Fields", kind, name)
+			if value := b.defaults[name]; value != nil {
+				f.defaults[name] = value
+			}
+		}
+	}
+	b.functions[kind] = f
+
+	done := Fields{}
+	maps.Copy(done, c.Done)
+	for name, field := range fieldsOf(f.output) {
+		if c.Done.readsReply(name) || name == b.key && f.returnsState() {
+			continue
+		}
+		_, isGiven := c.Done[name]
+		require(!hasParts && !isGiven, "the function of %s returns %s, which would be lost; store reply.%[2]s in Done", kind, name)
+		require(name != b.key, "the function of %s cannot change the saga's key; remove %s from its result", kind, name)
+		require(b.state[name].Name != "", "the function of %s returns %s; add it to the state", kind, name)
+		if !b.state[name].IsOptional { // the others are copied from any reply
+			done[name] = Path(optionalIf(field.IsOptional, "reply."+name))
+		}
+	}
+	return done
+}
+
+// readsReply reports whether the mapping uses that field of the reply.
+func (f Fields) readsReply(name string) bool {
+	for _, value := range f {
+		switch value := value.(type) {
+		case Fields:
+			if value.readsReply(name) {
+				return true
+			}
+		case Path, OrNull:
+			parts := strings.FieldsFunc(reflect.ValueOf(value).String(), func(r rune) bool { return strings.ContainsRune(".[?", r) })
+			if len(parts) > 0 && parts[0] == "reply" && (len(parts) == 1 || parts[1] == name) {
+				return true
+			}
+		}
+	}
+	return false
+}

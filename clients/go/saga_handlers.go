@@ -1,0 +1,85 @@
+package malote
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"reflect"
+)
+
+// serveFunction registers the function's handler. It returns false if a higher version of the saga has done so.
+func (s *Service[Tx]) serveFunction(f function) bool {
+	kind, replies, tx := f.command.Type, f.Replies(), reflect.TypeFor[Tx]()
+	require(f.tx == nil || tx.AssignableTo(f.tx), "the function of %s takes %v, but the service's transactions are %v", kind, f.tx, tx)
+	if h := s.handlers[kind]; h != nil && h.function != nil && h.function.saga.name == f.saga.name {
+		// One handler would either skip a compensation, or run it without its fields.
+		require(h.function.isEmpty == f.isEmpty, "only one version of the saga has a function for %s; change the step's Name in the new one", kind)
+		if h.function.saga.version > f.saga.version {
+			return false
+		}
+		delete(s.handlers, kind)
+		delete(s.emitted, kind)
+		delete(s.emitted, h.Done)
+	}
+	h := s.subscribe(f.command, nil)
+	h.function, h.Transactional = &f, f.tx != nil
+	s.declareReplies(h, replies)
+	h.prepare = func(ctx context.Context, data []byte, key string) (step[Tx], error) {
+		command, err := decodeLike(f.command, string(f.withDefaults(data)))
+		if err != nil {
+			return nil, Reject("invalid payload: " + err.Error())
+		}
+		if !h.Transactional {
+			output, err := f.call(ctx, key, bodyOf(command))
+			return s.replying(h, withBody(replies.Done, output)), err
+		}
+		return func(ctx context.Context, tx Tx) error {
+			output, err := f.call(ctx, tx, bodyOf(command))
+			if err != nil {
+				return err
+			}
+			return s.reply(ctx, tx, &h.subscription, withBody(replies.Done, output))
+		}, nil
+	}
+	return true
+}
+
+// withDefaults adds the fields that an earlier version of the saga does not send.
+func (f function) withDefaults(data []byte) []byte {
+	var members map[string]json.RawMessage
+	if len(f.defaults) == 0 || json.Unmarshal(data, &members) != nil || members == nil {
+		return data
+	}
+	for name, value := range f.defaults {
+		if !isSet(members[name]) {
+			members[name] = value.(json.RawMessage)
+		}
+	}
+	data, _ = json.Marshal(members) // they are encoded already
+	return data
+}
+
+// call runs the function, and fails if one of its changes would not reach the state.
+func (f function) call(ctx context.Context, txOrKey, input any) (any, error) {
+	before := membersOf(input)
+	output, err := f.run(ctx, txOrKey, input)
+	if err != nil {
+		return nil, err
+	}
+	// The function's copy of the input shares its maps, slices and pointers.
+	kind, after, returned := f.command.Type, membersOf(input), membersOf(output)
+	for name, field := range fieldsOf(input) {
+		isCleared := reflect.TypeOf(input) == reflect.TypeOf(output) && isSet(before[name]) && !isSet(returned[name])
+		switch {
+		case name == f.saga.key && f.returnsState() && !bytes.Equal(before[name], returned[name]):
+			return nil, fail("KeyChanged", "the function of %s changed the saga's key; return %s as it is", kind, name)
+		case isCleared && field.IsOptional && (returned[name] == nil || !f.saga.mayStartUnset(name)):
+			return nil, fail("LostChange", "the function of %s cleared %s, which would keep its value; return a struct in which it has no omitempty or omitzero, and is nil only if it may be unset", kind, name)
+		case returned[name] == nil && !bytes.Equal(before[name], after[name]):
+			return nil, fail("LostChange", "the function of %s changed %s in its input; return that field, or change a copy", kind, name)
+		}
+	}
+	return output, nil
+}
+
+func isSet(member json.RawMessage) bool { return member != nil && string(member) != "null" }
