@@ -27,21 +27,21 @@ func recordAuthorisation(ctx context.Context, tx pgx.Tx, r result) (malote.Messa
 	insert := "INSERT INTO payments (order_id, amount, status, authorisation) VALUES ($1, $2, $3, $4)"
 	if r.Code != "" {
 		_, err := tx.Exec(ctx, insert, r.order, r.amount, "DECLINED", nil)
-		return declined{r.refusal()}, err
+		return malote.Refused(authorise{}, r.Detail), err // Refuse would roll the row back
 	}
 	_, err := tx.Exec(ctx, insert, r.order, r.amount, "AUTHORISED", r.Authorisation)
-	return authorised{reply{r.order}, r.Authorisation}, err
+	return malote.Done(authorise{}, hold{r.Authorisation}), err
 }
 
-func recordCapture(ctx context.Context, tx pgx.Tx, r result) (malote.Message, error) {
+func recordCapture(ctx context.Context, tx pgx.Tx, r result) (malote.None, error) {
 	if r.Code != "" {
-		return captureRefused{r.refusal()}, nil
+		return malote.None{}, malote.Refuse(r.Detail)
 	}
 	changed, err := markCaptured(ctx, tx, r.order, r.key)
 	if err == nil && !changed {
-		return nil, malote.Reject("the provider has captured a payment that is not authorised here")
+		return malote.None{}, malote.Reject("the provider has captured a payment that is not authorised here")
 	}
-	return captured{reply{r.order}}, err
+	return malote.None{}, err
 }
 
 // markCaptured returns false unless the payment was authorised.
@@ -51,15 +51,15 @@ func markCaptured(ctx context.Context, tx pgx.Tx, order, key string) (bool, erro
 	return inserted.RowsAffected() == 1, err
 }
 
-func recordVoid(ctx context.Context, tx pgx.Tx, r result) (malote.Message, error) {
+func recordVoid(ctx context.Context, tx pgx.Tx, r result) (malote.None, error) {
 	switch r.Code {
 	case "":
 		_, err := tx.Exec(ctx, changeStatus, r.order, "AUTHORISED", "VOIDED")
-		return voided{reply{r.order}}, err
+		return malote.None{}, err
 	case "CAPTURED": // no hold remains
-		return voided{reply{r.order}}, nil
+		return malote.None{}, nil
 	default:
-		return voidRefused{r.refusal()}, nil
+		return malote.None{}, malote.Refuse(r.Detail)
 	}
 }
 
@@ -79,10 +79,10 @@ func main() {
 	}
 
 	a := app{malote.New("billing", malotepgx.Database(pool)), pool}
-	malote.CommandEffect(a.Service, malote.Replies{Done: authorised{}, Refused: declined{}}, p.authorise, recordAuthorisation)
-	malote.CommandEffect(a.Service, malote.Replies{Done: captured{}, Refused: captureRefused{}}, p.capture, recordCapture)
-	malote.CommandEffect(a.Service, malote.Replies{Done: voided{}, Refused: voidRefused{}}, p.void, recordVoid)
-	malote.CommandEffect(a.Service, malote.Replies{Done: refunded{}, Refused: refundRefused{}}, p.refund, recordRefundRequest)
+	malote.CommandEffect(a.Service, authorise{}.Replies(), p.authorise, recordAuthorisation)
+	malote.AnswerEffect(a.Service, p.capture, recordCapture)
+	malote.AnswerEffect(a.Service, p.void, recordVoid)
+	malote.CommandEffect(a.Service, refund{}.Replies(), p.refund, recordRefundRequest)
 
 	http.Handle("/events", a)
 	http.HandleFunc("POST /webhooks/refunds", a.webhook)

@@ -44,8 +44,6 @@ type result struct {
 	amount     int64
 }
 
-func (r result) refusal() refusal { return refusal{reply{r.order}, r.Detail} }
-
 // The saga's operation is the idempotency key, so a compensation can name a call whose response was lost.
 func operation(ctx context.Context) string {
 	return malote.Received(ctx).Attribute("malotesagaoperation")

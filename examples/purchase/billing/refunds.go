@@ -15,7 +15,7 @@ import (
 // recordRefundRequest defers the reply until the provider's webhook arrives.
 func recordRefundRequest(ctx context.Context, tx pgx.Tx, r result) (malote.Message, error) {
 	if r.Code != "" {
-		return refundRefused{r.refusal()}, nil
+		return nil, malote.Refuse(r.Detail)
 	}
 	_, err := tx.Exec(ctx, "INSERT INTO refund_requests VALUES ($1, $2)", r.Refund, r.order)
 	return malote.Pending(r.Refund), err
@@ -46,10 +46,10 @@ func (a app) finishRefund(ctx context.Context, tx pgx.Tx, outcome refundOutcome)
 		return err
 	}
 	if r.Code != "" {
-		_, err := a.SendReply(ctx, tx, outcome.Refund, refundRefused{r.refusal()})
+		_, err := a.SendReply(ctx, tx, outcome.Refund, malote.Refused(refund{}, r.Detail))
 		return err
 	}
-	sent, err := a.SendReply(ctx, tx, outcome.Refund, refunded{reply{r.order}})
+	sent, err := a.SendReply(ctx, tx, outcome.Refund, malote.Done(refund{}, malote.None{}))
 	if err != nil || sent == malote.ReplyDuplicate {
 		return err
 	}
