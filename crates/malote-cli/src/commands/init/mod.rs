@@ -19,15 +19,26 @@ const MAX_NAME_LENGTH: usize = 40;
 
 /// Create a first service in the current directory
 ///
-/// Writes a service with an event handler, an idempotent POST and a test, and its malote.toml. It installs nothing and overwrites
+/// Writes a service, its test and its malote.toml. It installs nothing and overwrites
 /// nothing: an existing package.json or go.mod only gains the entries that it lacks.
 #[derive(clap::Args)]
 pub struct Args {
     /// The service's language
     language: Language,
-    /// The service's name
-    #[arg(long, default_value = "greeter", value_parser = service_name)]
-    name: String,
+    /// What the service does
+    #[arg(long, value_name = "NAME", default_value = "greeter")]
+    template: Template,
+    /// The service's name [default: greeter, or trips for the booking]
+    #[arg(long, value_parser = service_name)]
+    name: Option<String>,
+}
+
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum Template {
+    /// An event handler and an idempotent POST
+    Greeter,
+    /// A saga with compensations, an approval and an external call; for Python and TypeScript
+    Booking,
 }
 
 #[derive(Clone, Copy, clap::ValueEnum)]
@@ -37,6 +48,8 @@ enum Language {
     Go,
 }
 
+type Files = &'static [(&'static str, &'static str)];
+
 macro_rules! embed {
     ($language:literal, $($file:literal),+) => {
         &[$(($file, include_str!(concat!("templates/", $language, "/", $file)))),+]
@@ -45,7 +58,7 @@ macro_rules! embed {
 
 impl Language {
     /// The names and contents of its template.
-    fn files(self) -> &'static [(&'static str, &'static str)] {
+    fn files(self) -> Files {
         match self {
             Self::Python => embed!("python", "app.py", "gitignore.in", "malote.toml", "test_app.py"),
             Self::Typescript => embed!(
@@ -110,9 +123,12 @@ enum Change {
 impl Args {
     pub fn run(&self) -> Result<Exit, CommandError> {
         let (mut changes, mut conflicts) = (Vec::new(), Vec::new());
-        for (file, template) in self.language.files() {
+        let (default_name, replacements) = self.template()?;
+        let name = self.name.as_deref().unwrap_or(default_name);
+        for shared in self.language.files() {
+            let (file, template) = replacements.iter().find(|own| own.0 == shared.0).unwrap_or(shared);
             let file = if *file == "gitignore.in" { ".gitignore" } else { file.trim_end_matches(".in") };
-            let text = template.replace("{{name}}", &self.name).replace("{{version}}", env!("CARGO_PKG_VERSION"));
+            let text = template.replace("{{name}}", name).replace("{{version}}", env!("CARGO_PKG_VERSION"));
             match change(file, text).map_err(|error| CommandError::new(file, error))? {
                 Some(change) => changes.push((file, change)),
                 None => conflicts.push(file),
@@ -133,15 +149,38 @@ impl Args {
             written.map_err(|error| CommandError::new(file, error))?;
             print(&format!("{verb:7} {file}\n"))?;
         }
-        print(&self.next_steps()).map(|()| Exit::Fine)
+        print(&self.next_steps(name)).map(|()| Exit::Fine)
     }
 
-    fn next_steps(&self) -> String {
+    /// The default name, and the files that replace the language's.
+    fn template(&self) -> Result<(&'static str, Files), CommandError> {
+        match (self.template, self.language) {
+            (Template::Greeter, _) => Ok(("greeter", &[])),
+            (Template::Booking, Language::Python) => Ok(("trips", embed!("booking/python", "app.py", "test_app.py"))),
+            (Template::Booking, Language::Typescript) => {
+                Ok(("trips", embed!("booking/typescript", "server.mts", "service.mts", "service.test.mts")))
+            }
+            (Template::Booking, Language::Go) => {
+                Err(CommandError::new("--template", "booking is available for python and typescript"))
+            }
+        }
+    }
+
+    fn next_steps(&self, name: &str) -> String {
         let malote = if Path::new("node_modules/.bin/malote").exists() { "npx malote" } else { "malote" };
         let install = self.language.install_command().map(|command| format!("  {command}\n")).unwrap_or_default();
+        let (action, command) = match self.template {
+            Template::Greeter => {
+                ("send an event", format!(r#"{malote} publish greeting.requested.v1 '{{"name": "Ada"}}'"#))
+            }
+            Template::Booking => (
+                "book a trip",
+                format!(r#". .malote/{name}.env && curl localhost:$PORT/trips --json '{{"id": "t1", "nights": 2}}'"#),
+            ),
+        };
         format!(
-            "\nStart the service:\n{install}  {malote} dev\nIn a second terminal, send an event, or run the test:\n  \
-             {malote} publish greeting.requested.v1 '{{\"name\": \"Ada\"}}'\n  {malote} dev -- {}\n",
+            "\nStart the service:\n{install}  {malote} dev\nIn a second terminal, {action}, or run the test:\n  \
+             {command}\n  {malote} dev -- {}\n",
             self.language.test_command()
         )
     }

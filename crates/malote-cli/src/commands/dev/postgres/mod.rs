@@ -5,8 +5,10 @@ mod programs;
 
 use super::state::State;
 use crate::{
-    connect::sql::{identifier, qualify},
-    connect::store,
+    connect::{
+        sql::{identifier, qualify},
+        store,
+    },
     input::clock,
     output::CommandError,
     shared::declaration::pending,
