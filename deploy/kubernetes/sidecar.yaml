@@ -1,8 +1,12 @@
 # A service with a sidecar in each pod. This example has not been run on a cluster. Set the images and the hosts, then run:
 #
-#   kubectl create secret generic stock --from-env-file=stock.env    # DATABASE_URL, LOG_URL and MALOTE_WEBHOOK_SECRETS
+#   kubectl create secret generic stock --from-env-file=stock.env
 #   kubectl create configmap stock-declaration --from-file=stock.malote.json
 #   kubectl apply --filename sidecar.yaml
+#
+# stock.env has a database URL for each role of docs/operating/production.md (OWNER_URL, SIDECAR_URL and APPLICATION_URL), LOG_URL
+# and WEBHOOK_SECRETS. Each container gets only its own. Migrate and apply the grants once before the first rollout; the log's
+# owner migrates the log.
 #
 # Update the declaration before each rollout that changes it.
 apiVersion: v1
@@ -13,11 +17,8 @@ data:
   malote.toml: |
     strict_mode = true
 
-    [relay]
-    transport = "${LOG_URL}"
-
     [services.stock]
-    store = "${DATABASE_URL}"
+    store = "${STORE_URL}"
     declaration = "stock.malote.json"
 
     [services.stock.sidecar]
@@ -55,9 +56,9 @@ spec:
           image: &image registry.example.org/malote:VERSION
           args: [migrate]
           workingDir: /etc/malote
-          envFrom: &environment
-            - secretRef:
-                name: stock
+          env:
+            - name: STORE_URL
+              valueFrom: {secretKeyRef: {name: stock, key: OWNER_URL}}
           securityContext: &restricted
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -70,7 +71,12 @@ spec:
       containers:
         - name: application
           image: registry.example.org/stock:VERSION
-          envFrom: *environment
+          env:
+            - name: DATABASE_URL
+              valueFrom: {secretKeyRef: {name: stock, key: APPLICATION_URL}}
+            - &webhook-secrets
+              name: MALOTE_WEBHOOK_SECRETS
+              valueFrom: {secretKeyRef: {name: stock, key: WEBHOOK_SECRETS}}
           ports:
             - name: http
               containerPort: 8000
@@ -83,7 +89,12 @@ spec:
           image: *image
           args: [sidecar, --service, stock]
           workingDir: /etc/malote
-          envFrom: *environment
+          env:
+            - name: STORE_URL
+              valueFrom: {secretKeyRef: {name: stock, key: SIDECAR_URL}}
+            - name: MALOTE_TRANSPORT
+              valueFrom: {secretKeyRef: {name: stock, key: LOG_URL}}
+            - *webhook-secrets
           # No readiness probe: the application should serve its clients while the transport is down.
           livenessProbe:
             httpGet:
