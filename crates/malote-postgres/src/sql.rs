@@ -207,7 +207,7 @@ statements!(Statements in "":
     doctor_tables,
     doctor_version,
     end_backoffs,
-    wake_compensated,
+    wake_commands,
     end_empty_lanes,
     end_flows,
     end_letter_lanes,

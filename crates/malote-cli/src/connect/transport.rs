@@ -90,3 +90,18 @@ pub async fn reach(url: Option<&str>, health: &Health) -> Result<OpenTransport, 
     open_with_retry(open.transport.system(), health, ensure).await?;
     Ok(open)
 }
+
+/// Like [`reach`], for several services. A log keeps its own pool, which no service's lock waits can occupy.
+#[cfg(not(files_only))]
+pub async fn reach_shared(mut url: Option<String>, services: usize) -> Result<OpenTransport, CommandError> {
+    const MAX_POOL: usize = 4;
+    if let Some(TransportUrl::Log(log)) = url.as_deref().and_then(TransportUrl::parse)
+        && !log.contains("connections=")
+    {
+        // a log takes a fifth of its budget, including its control connection
+        let (separator, budget) =
+            (if log.contains('?') { '&' } else { '?' }, 5 * (1 + services.div_ceil(2).min(MAX_POOL)));
+        url = Some(format!("{log}{separator}connections={budget}"));
+    }
+    Ok(OpenTransport { log: None, ..reach(url.as_deref(), &Health::default()).await? })
+}

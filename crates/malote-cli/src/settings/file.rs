@@ -39,7 +39,10 @@ pub fn parse(text: &str) -> Result<Settings, String> {
 
 fn check_required(settings: &Settings) -> Result<(), String> {
     let lacks_store = |service: &Service| {
-        service.store.is_none() && (service.relay.is_some() || !(service.is_declared() || service.run.is_some()))
+        // a container has its database in the environment; beside other services, such a section is a misspelt name
+        let is_container = service.sidecar.is_some() && settings.services.len() == 1;
+        service.store.is_none()
+            && (service.relay.is_some() || !(service.is_declared() || service.run.is_some() || is_container))
     };
     if let Some((name, _)) = settings.services.iter().find(|(_, service)| lacks_store(service)) {
         return Err(format!("services.{name}: `store` is missing; add store = \"URL\" under [services.{name}]"));

@@ -48,7 +48,7 @@ pub struct Settings {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Service {
-    /// The database URL. Required unless the section only declares event types, or `malote dev` provides it.
+    /// The database URL. Required unless the section only declares event types, or `malote dev` or the environment provides it.
     pub store: Option<String>,
     /// PostgreSQL schema of malote's tables in `store` [default: malote]
     pub schema: Option<String>,

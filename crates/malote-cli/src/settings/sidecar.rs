@@ -61,7 +61,7 @@ pub struct Settings {
     /// Size of each event buffer (deliveries, retries and publishing), in MiB [default: 32]
     #[arg(long, value_name = "MIB")]
     pub buffer_mib: Option<NonZeroU16>,
-    /// Time limit of a shutdown [default: until running requests end, plus 5s]
+    /// Time limit of a shutdown [default: until running requests end, plus 5s; with a child process, 20s]
     ///
     /// Requests get all but 5s of it, and at least half.
     #[arg(long, value_name = "AGE", value_parser = when::age)]

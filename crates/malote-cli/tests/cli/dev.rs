@@ -254,3 +254,13 @@ async fn an_application_may_publish_and_start_sagas_before_any_declaration_exist
         dev.prints(expected);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_application_can_publish_a_type_before_it_has_declared_it() {
+    let Some((cli, _)) = project().await else { return };
+    let dev = Dev::start(&cli);
+    let mut db = PgConnection::connect(&read(&cli, "url")).await.unwrap();
+    let publish = "SELECT malote.publish('new.v1', '{}', 'k'), malote.publish('done.v1', '{}', 'k', topic => 'moved')";
+    sqlx::raw_sql(publish).execute(&mut db).await.unwrap();
+    dev.stop(Signal::TERM);
+}

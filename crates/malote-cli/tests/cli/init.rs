@@ -31,6 +31,20 @@ fn each_template_is_written_completely_and_overwrites_nothing() {
 }
 
 #[test]
+fn the_booking_replaces_the_greeters_code() {
+    for language in ["python", "typescript"] {
+        let cli = Cli::new(&[]);
+        cli.prints(0, &format!("init {language} --template booking"), &[".malote/trips.env"]);
+        let written = files(cli.folder());
+        for (name, text) in files(&root().join("crates/malote-cli/src/commands/init/templates/booking").join(language))
+        {
+            assert_eq!(written[&name], text.replace("{{name}}", "trips"));
+        }
+    }
+    Cli::new(&[]).rejects("init go --template booking", "python and typescript");
+}
+
+#[test]
 fn the_manifests_of_an_installation_are_completed() {
     let package = r#"{"scripts": {"test": "echo \"Error: no test specified\" && exit 1"},
         "dependencies": {"malote": "file:malote.tgz"}, "devDependencies": {"pg": "1"}}"#;

@@ -213,8 +213,10 @@ impl<'a, S> Transition<'a, S> {
             };
             return self.set_step_state(at, state);
         }
-        let asks = self.request_mut(at, direction).asks;
-        let reason = format!("no answer within {:?}, asked {asks} times", policy.deadline);
+        let reason = match self.request_mut(at, direction).asks {
+            1 => reason,
+            asks => format!("{reason}, asked {asks} times"),
+        };
         self.on_no_reply(at, direction, reason);
     }
 

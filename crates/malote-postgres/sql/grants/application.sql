@@ -11,5 +11,7 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON malote.idempotency TO :"role";
 GRANT SELECT ON malote.saga, malote.saga_log, malote.saga_definition, malote.saga_document, malote.release TO :"role";
 -- Start sagas.
 GRANT INSERT ON malote.saga TO :"role";
+-- Let a start wait for a document that the sidecar is about to store.
+GRANT SELECT ON malote.setting TO :"role";
 -- Cancel sagas.
 GRANT INSERT ON malote.saga_cancellation TO :"role";

@@ -78,15 +78,10 @@ impl Lanes for Postgres {
         self.with_context("merging repeated commands", async { self.inner.execute(merge).await.map(drop) })
     }
 
-    fn wake_compensated<'a>(
-        &'a self,
-        consumer: &'a str,
-        lanes: &'a [Lane],
-        kinds: &'a [String],
-    ) -> InspectFuture<'a, ()> {
+    fn wake_commands<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane], kinds: &'a [String]) -> InspectFuture<'a, ()> {
         let (topics, keys) = names(lanes);
-        let wake = self.inner.sql.wake_compensated.query().bind(consumer).bind(topics).bind(keys).bind(kinds);
-        self.with_context("making compensated commands due", async { self.inner.execute(wake).await.map(drop) })
+        let wake = self.inner.sql.wake_commands.query().bind(consumer).bind(topics).bind(keys).bind(kinds);
+        self.with_context("making failed commands due", async { self.inner.execute(wake).await.map(drop) })
     }
 
     fn may_skip(&self, n: i64, is_transactional: bool) -> InspectFuture<'_, bool> {

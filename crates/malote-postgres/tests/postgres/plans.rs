@@ -70,7 +70,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("list_suspended", Pool, &[LIMIT]),
     ("mark_uncalled", Pool, &[CONSUMER, "1::int8", TEXTS, "'{0,0}'::int4[]", KEYS]),
     ("check_skip", Pool, &["999::int8", "false"]),
-    ("wake_compensated", Pool, &[CONSUMER, TOPICS, KEYS, TEXTS]),
+    ("wake_commands", Pool, &[CONSUMER, TOPICS, KEYS, TEXTS]),
     ("merge_repeats", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("list_lane_letters", Pool, &[CONSUMER, TOPICS, KEYS]),
     ("claim_heads", Pool, &[CONSUMER, TOPICS, KEYS, LIMIT, WAIT, "true"]),

@@ -37,14 +37,17 @@ pub async fn check(args: &Args, section: &mut Section) -> Result<Option<String>,
 
 async fn fetch(args: &Args, file: &Settings) -> Result<Declared, CommandError> {
     let options = sidecar::Settings { to: args.to.clone(), secrets: args.secrets.clone(), ..Default::default() };
-    let endpoint = Endpoint::temporary(&options)?;
+    let name = file.services.keys().next().filter(|_| file.services.len() == 1).map(String::as_str);
+    // not the endpoint of a running `malote dev`
+    let options = settings::load_file()?.unchecked_sidecar_of(name.unwrap_or_default(), &options)?;
+    let endpoint = Endpoint::new(&options)?;
     let mut command = endpoint.command(&args.application)?;
     // standard output is for the report
     command.stdout(std::io::stderr());
     let (options, stop, mut served) = (endpoint.over(options), CancellationToken::new(), None);
     let read = Box::pin(async {
         let late = |_| CommandError(format!("the application has not listened on $PORT within {STARTUP:?}"));
-        let read = timeout(STARTUP, stop.run_until_cancelled(child::declaration(file, None, &options)));
+        let read = timeout(STARTUP, stop.run_until_cancelled(child::declaration(file, name, &options)));
         served = read.await.map_err(late)?.transpose()?;
         Ok(())
     });

@@ -58,7 +58,7 @@ pub struct Args {
     json: bool,
     /// Run the application with this command, as `malote sidecar` does, until it has served its declaration
     ///
-    /// A declaration file must agree with it. Without a file, it is checked in its place. PORT defaults to a free port.
+    /// A declaration file must agree with it. Without a file, it is checked in its place.
     #[cfg(all(unix, not(files_only)))]
     #[arg(last = true, value_name = "COMMAND")]
     application: Vec<std::ffi::OsString>,

@@ -69,6 +69,7 @@ impl<'a> Supervisor<'a> {
         tokio::join!(
             stop.run_until_cancelled(Box::pin(follow)),
             stop.run_until_cancelled(self.follow_saga_files()),
+            stop.run_until_cancelled(Box::pin(self.allow_new_types())),
             self.keep_running(all, stop)
         );
     }
@@ -123,6 +124,13 @@ impl<'a> Supervisor<'a> {
                 _ => {}
             }
             sleep(clock::poll(POLL)).await;
+        }
+    }
+
+    /// The application may reload at any time, and publish before it serves its declaration.
+    async fn allow_new_types(&self) {
+        if let (Some(_), Ok(server)) = (&self.file.service(self.name).declaration, self.server()) {
+            declaration::pending::renew(&server).await;
         }
     }
 

@@ -79,14 +79,11 @@ impl Language {
     fn install_command(self) -> Option<&'static str> {
         let has = |file: &str, text: &str| fs::read_to_string(file).is_ok_and(|own| own.contains(text));
         match self {
-            Self::Python => (!has_uvicorn()).then_some("pip install 'PATH/malote-VERSION-py3-none-any.whl[starter]'"),
+            Self::Python => (!has_uvicorn()).then_some("PATH-TO-MALOTE/install.sh python"),
             Self::Typescript if has("package.json", "\"malote\":") => Some("npm install"),
-            Self::Typescript => Some(concat!("npm install PATH/malote-", env!("CARGO_PKG_VERSION"), ".tgz")),
-            Self::Go => (has("go.mod", "=> ./malote-go") && !Path::new("malote-go").exists()).then_some(concat!(
-                "tar -xzf PATH/malote-go-",
-                env!("CARGO_PKG_VERSION"),
-                ".tar.gz"
-            )),
+            Self::Typescript => Some("PATH-TO-MALOTE/install.sh typescript"),
+            Self::Go => (has("go.mod", "=> ./malote-go") && !Path::new("malote-go").exists())
+                .then_some("PATH-TO-MALOTE/install.sh go"),
         }
     }
 

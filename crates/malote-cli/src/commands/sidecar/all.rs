@@ -32,12 +32,12 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let url = file.transport(args.process.transport.as_deref())?;
     let _telemetry = telemetry::init("malote-sidecar");
     for name in file.services.keys().filter(|name| members.iter().all(|member| member.name != *name)) {
-        tracing::info!(service = name, "not started, because it has no `sidecar` section");
+        tracing::info!(service = name, "not started, because it has a `relay` section, or no declaration or `store`");
     }
     let stop = CancellationToken::new();
     tokio::spawn(process::stop_on_signals(stop.clone()));
     process::serve_routes(file.http(args.process.http.as_deref(), None), routes(&members), &stop).await?;
-    let transport = stop.run_until_cancelled(transport::reach(url.as_deref(), &Health::default())).await;
+    let transport = stop.run_until_cancelled(transport::reach_shared(url, members.len())).await;
     if let Some(transport) = transport.transpose()? {
         join_all(members.iter().map(|member| member.keep_running(args, &transport, &stop))).await;
     }
@@ -53,7 +53,8 @@ fn members(args: &Args) -> Result<Vec<Member>, CommandError> {
     }
     let mut members = Vec::new();
     for (name, service) in &settings::get()?.services {
-        if service.sidecar.is_some() || !service.sagas.is_empty() {
+        let is_deployed = service.is_declared() && service.relay.is_none() && args.database.url_of(name)?.is_some();
+        if service.sidecar.is_some() || is_deployed {
             let member =
                 Member { name, server: postgres(args.database.checked_url(name)?)?, health: Health::default() };
             member.sidecar(args).map_err(|error| CommandError::new(name, error))?;

@@ -9,7 +9,6 @@ use super::{Args, own_log, postgres};
 use crate::{
     connect::{
         retry::{self, OpenError, open_with_retry},
-        sql::qualify,
         store::{Server, Url},
     },
     output::CommandError,
@@ -23,13 +22,13 @@ use crate::{
     topology::delivery::Delivery,
 };
 use malote::{Health, State, postgres::Postgres, telemetry};
-use sqlx::AssertSqlSafe;
 use std::{env, time::Duration};
 use tokio_util::sync::CancellationToken;
 
 /// Keeps the process from being ready before the sidecar has reported its own parts.
 const DECLARATION: &str = "declaration";
-const CLEAN_UP: Duration = Duration::from_secs(3);
+/// Leaves the application a part of the 30 s that most platforms allow for a shutdown.
+const GRACE: Duration = Duration::from_secs(20);
 
 struct Container<'a> {
     /// `None` if only the application knows it.
@@ -50,10 +49,10 @@ pub async fn run(args: &Args) -> Result<i32, CommandError> {
     let store = store(args, file, name)?;
     let _telemetry = telemetry::init(&name.map_or_else(|| store.name(), str::to_owned));
     let configured = file.unchecked_sidecar_of(name.unwrap_or_default(), &args.settings)?;
-    let endpoint = Endpoint::configured(&configured)?;
+    let endpoint = Endpoint::new(&configured)?;
     let container = Container {
         name,
-        options: endpoint.over(args.settings.clone()),
+        options: endpoint.over(sidecar::Settings { grace: configured.grace.or(Some(GRACE)), ..args.settings.clone() }),
         server: postgres(store)?,
         transport: file.transport(args.process.transport.as_deref())?,
         health: Health::default(),
@@ -92,6 +91,9 @@ fn name<'a>(args: &'a Args, file: &'a Settings) -> Result<Option<&'a str>, Comma
 fn store(args: &Args, file: &Settings, name: Option<&str>) -> Result<Url, CommandError> {
     let service = file.service(name.unwrap_or_default());
     let url = match args.database.url_of(name.unwrap_or_default())? {
+        Some(_) if name.is_none() && !args.database.is_one_database() => {
+            return Err(CommandError::new("--service", "with {service} in the URL, the service's name is required"));
+        }
         Some(url) => url,
         None => {
             let text = env::var("DATABASE_URL").unwrap_or_default();
@@ -124,7 +126,7 @@ impl Container<'_> {
             }
             match delivery {
                 Some(delivery) => declare(store, delivery).await,
-                None => execute(store, &[pending::AWAIT_DOCUMENTS, pending::ALLOW_NEW_TYPES].concat()).await,
+                None => Ok(pending::announce(store).await?),
             }
         })
         .await
@@ -134,14 +136,10 @@ impl Container<'_> {
     async fn deliver(&self, sidecar: Option<Sidecar<'_>>) -> Result<(), CommandError> {
         let mut sidecar = match sidecar {
             Some(sidecar) => sidecar,
-            None => match self.stop.run_until_cancelled(Box::pin(self.sidecar_of_child())).await {
-                Some(Ok(sidecar)) => sidecar,
-                unfinished => {
-                    // the previous release may keep running; if this fails, the next start does it
-                    let end = self.with_store(async |store| execute(store, pending::END).await);
-                    let _ = tokio::time::timeout(CLEAN_UP, Box::pin(end)).await;
-                    return unfinished.transpose().map(drop);
-                }
+            None => tokio::select! {
+                sidecar = Box::pin(self.sidecar_of_child()) => sidecar?,
+                never = pending::renew(&self.server) => match never {},
+                () = self.stop.cancelled() => return Ok(()),
             },
         };
         if self.transport.is_none() {
@@ -184,11 +182,5 @@ async fn declare(store: &Postgres, delivery: &Delivery) -> Result<(), OpenError>
     if !delivery.sagas.is_empty() {
         store.store_saga_documents(&delivery.source.name, &delivery.sagas).await?;
     }
-    pending::declare_types(store, &delivery.declared).await?;
-    execute(store, pending::END).await
-}
-
-async fn execute(store: &Postgres, statements: &str) -> Result<(), OpenError> {
-    sqlx::raw_sql(AssertSqlSafe(qualify(statements, Some(store.schema())))).execute(store.pool()).await?;
-    Ok(())
+    Ok(pending::declare_types(store, &delivery.declared).await?)
 }

@@ -37,7 +37,7 @@ pub struct Args {
     process: Process,
     #[command(flatten)]
     settings: Settings,
-    /// Run the sidecars of all services that have a `sidecar` section or `sagas` in malote.toml
+    /// Run the sidecars of all services in malote.toml that have a `sidecar` section, or a declaration and a database
     #[arg(long, conflicts_with_all = ["service", "to", "types", "commands"])]
     all: bool,
     /// Run the application as a child process, and exit with its code

@@ -12,13 +12,14 @@ use crate::{
 use std::{
     env,
     ffi::OsString,
-    net::{Ipv4Addr, TcpListener, TcpStream},
+    net::{Ipv4Addr, TcpStream},
     process::Command,
     time::Duration,
 };
 use tokio::time::{Instant, sleep};
+use url::{Position, Url};
 
-const DEFAULT_PORT: u16 = 8000;
+const DEFAULT: &str = "http://127.0.0.1:8000/events";
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(50);
 const REMINDER: Duration = Duration::from_secs(15);
@@ -31,34 +32,23 @@ pub struct Endpoint {
 }
 
 impl Endpoint {
-    /// On the port in `PORT`, unless the settings have an endpoint.
-    pub fn configured(settings: &sidecar::Settings) -> Result<Self, CommandError> {
-        let port = match env::var("PORT").unwrap_or_default().trim() {
-            "" => settings
-                .to
-                .as_ref()
-                .and_then(|to| url::Url::parse(to).ok()?.port_or_known_default())
-                .or(Some(DEFAULT_PORT)),
-            text => text.parse().ok().filter(|port| *port > 0),
-        };
-        Self::new(port.ok_or_else(|| CommandError::new("PORT", "expected a number from 1 to 65535"))?, settings)
-    }
-
-    /// On a free port, so that the same application may be running already.
-    pub fn temporary(settings: &sidecar::Settings) -> Result<Self, CommandError> {
-        if settings.to.is_some() || env::var_os("PORT").is_some() {
-            return Self::configured(settings);
+    /// On the port in `PORT`. A `to` on another host, such as a load balancer, contributes only its path.
+    pub fn new(settings: &sidecar::Settings) -> Result<Self, CommandError> {
+        let parse = |text: &str| Url::parse(text.trim()).map_err(|why| CommandError::new("--to", why));
+        let mut to = parse(settings.to.as_deref().filter(|to| !to.is_empty()).unwrap_or(DEFAULT))?;
+        if !matches!(to.host_str(), Some("127.0.0.1" | "[::1]" | "localhost")) {
+            to = parse(DEFAULT)?.join(&to[Position::BeforePath..]).map_err(|why| CommandError::new("--to", why))?;
         }
-        let address = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|listener| listener.local_addr());
-        Self::new(address.map_err(|error| CommandError::new("cannot listen on 127.0.0.1", error))?.port(), settings)
-    }
-
-    fn new(port: u16, settings: &sidecar::Settings) -> Result<Self, CommandError> {
+        let port = match env::var("PORT").unwrap_or_default().trim() {
+            "" => to.port_or_known_default(),
+            text => text.parse().ok().filter(|port| *port > 0 && to.set_port(Some(*port)).is_ok()),
+        };
+        let port = port.ok_or_else(|| CommandError::new("PORT", "expected a number from 1 to 65535"))?;
         let secrets = match settings.secrets.clone().filter(|secrets| !secrets.is_empty()) {
             Some(secrets) => secrets,
             None => format!("whsec_{}", random_secret()?),
         };
-        Ok(Self { to: settings.to.clone().unwrap_or_else(|| format!("http://127.0.0.1:{port}/events")), port, secrets })
+        Ok(Self { to: to.into(), port, secrets })
     }
 
     pub fn over(&self, settings: sidecar::Settings) -> sidecar::Settings {

@@ -1,16 +1,39 @@
 //! The time in which an application runs, but its database does not have its declaration yet.
 
-use crate::settings;
+use crate::{
+    connect::{sql::qualify, store::Server},
+    settings,
+};
 use malote::{StoreError, postgres::Postgres, topology::ServiceTopology};
 use malote_core::internal::routing::{Declaration, RoutingStore};
+use sqlx::AssertSqlSafe;
+use std::{convert::Infallible, time::Duration};
 
-/// Makes `start_saga` wait up to 15 s for a document.
-pub const AWAIT_DOCUMENTS: &str =
-    "INSERT INTO malote.setting (name, value) VALUES ('saga-document-wait', 15) ON CONFLICT DO NOTHING;";
-/// Makes an undeclared type a warning in strict mode.
-pub const ALLOW_NEW_TYPES: &str =
-    "INSERT INTO malote.setting (name, value) VALUES ('declaration-pending', 1) ON CONFLICT DO NOTHING;";
-pub const END: &str = "DELETE FROM malote.setting WHERE name IN ('saga-document-wait', 'declaration-pending');";
+/// The flag expires, so that a killed process leaves nothing behind, and no replica ends another's.
+const ANNOUNCE: &str = "
+    INSERT INTO malote.setting (name, value) VALUES ('declaration-pending', extract(epoch FROM malote.clock()) + 30)
+    ON CONFLICT (name) DO UPDATE SET value = excluded.value";
+const RENEWAL: Duration = Duration::from_secs(10);
+
+/// For a short time, an undeclared type is only a warning in strict mode, and `start_saga` waits for a missing document.
+pub async fn announce(store: &Postgres) -> sqlx::Result<()> {
+    sqlx::raw_sql(AssertSqlSafe(announcement(Some(store.schema())))).execute(store.pool()).await.map(drop)
+}
+
+pub fn announcement(schema: Option<&str>) -> String {
+    qualify(ANNOUNCE, schema)
+}
+
+/// Repeats [`announce`] until it is dropped. An outage of the database is reported elsewhere.
+pub async fn renew(server: &Server) -> Infallible {
+    loop {
+        if let Ok(store) = Box::pin(server.connect(|builder| builder.connections(1))).await {
+            let _ = announce(&store).await;
+            store.pool().close().await;
+        }
+        tokio::time::sleep(RENEWAL).await;
+    }
+}
 
 /// Stores a provisional declaration if an emitted type is new. The sidecar stores its own only after its relay has started.
 pub async fn declare_types(store: &Postgres, declared: &ServiceTopology) -> Result<(), StoreError> {

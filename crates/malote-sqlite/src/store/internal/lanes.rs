@@ -109,7 +109,7 @@ impl Lanes for Sqlite {
     }
 
     /// Only a sidecar has transactional calls, and it needs PostgreSQL.
-    fn wake_compensated<'a>(&'a self, _: &'a str, _: &'a [Lane], _: &'a [String]) -> InspectFuture<'a, ()> {
+    fn wake_commands<'a>(&'a self, _: &'a str, _: &'a [Lane], _: &'a [String]) -> InspectFuture<'a, ()> {
         Box::pin(std::future::ready(Ok(())))
     }
 

@@ -37,7 +37,7 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(());
         }
         if route.is_command
-            && let Some(skip) = self.skip_if_compensated(message, event).await?
+            && let Some(skip) = self.skip_if_obsolete(message, event).await?
         {
             *message.state() = State::Called(CallResult::Single(skip));
             return Ok(());

@@ -13,7 +13,7 @@ use malote_core::{
     Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
     inspect::{AuditInfo, Filter, ONLY_FOR},
     internal::{InternalStore, PendingCall, StoredRecord, saga_origins::Origin},
-    saga::{Address, OperationId, OperationState},
+    saga::{Address, Answered, OperationId, OperationState, Status},
     wire,
 };
 use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
@@ -44,40 +44,55 @@ impl<S: ServiceStore> Consumer<S> {
         call
     }
 
-    /// Records a skip instead of a call's result, if a parked command cannot have had an effect and its compensation waits behind it.
-    /// That transaction also revokes the tokens of earlier pushes.
-    pub(super) async fn skip_if_compensated(
+    /// Records a skip instead of a call's result, if its saga no longer needs a parked command. That transaction also revokes the
+    /// tokens of earlier pushes.
+    pub(super) async fn skip_if_obsolete(
         &self,
         message: &RoutedMessage<'_, S>,
         event: &Envelope,
     ) -> Result<Option<RecordResult<S>>, ExecutionError> {
-        let is_transactional = self.service.transactional.contains(&event.kind);
-        let parked = message
-            .parked()
-            .filter(|parked| is_transactional || (parked.history.is_empty() && !message.was_called.load(Relaxed)));
-        let (Some(parked), Some(internal), Ok(Some(Address { operation, undoes: None, .. }))) =
-            (parked, self.service.store.internal(), Address::of(event))
+        let (Some(parked), Some(internal), Ok(Some(Address { operation, undoes, .. }))) =
+            (message.parked(), self.service.store.internal(), Address::of(event))
         else {
             return Ok(None);
         };
-        if !self.heartbeat.idle(internal.may_skip(parked.n, is_transactional)).await? {
+        let is_transactional = self.service.transactional.contains(&event.kind);
+        let may_be_uncalled = parked.history.is_empty() && !message.was_called.load(Relaxed);
+        let is_compensated = undoes.is_none()
+            && (is_transactional || may_be_uncalled)
+            && self.heartbeat.idle(internal.may_skip(parked.n, is_transactional)).await?;
+        let why = if is_compensated {
+            "it has had no effect, and its compensation is waiting"
+        } else if self.is_settled_by_own_saga(event, &operation).await? {
+            "its step is done or skipped, or its saga abandoned"
+        } else {
             return Ok(None);
-        }
+        };
         let (store, service) = (self.service.store.clone(), self.service.name.clone());
-        tracing::info!(%service, %operation, "skipping a command that has had no effect, because its compensation is waiting");
+        tracing::info!(%service, %operation, "skipping a command: {why}");
         Ok(Some(Box::new(move |tx| {
             Box::pin(async move { Ok(store.call_off(tx, &service, &operation).await.map(|()| Vec::new())?) })
         })))
+    }
+
+    /// A function step that an operator has done by hand must not run once it is fixed.
+    async fn is_settled_by_own_saga(&self, event: &Envelope, operation: &OperationId) -> Result<bool, StoreError> {
+        if self.service.declared_sagas.is_empty() || event.source != *self.service.name {
+            return Ok(false);
+        }
+        let Some(saga) = self.heartbeat.idle(self.service.store.saga(operation.saga)).await? else { return Ok(false) };
+        let request = saga.leg(&operation.leg).and_then(|leg| leg.asking(operation.direction));
+        Ok(saga.status == Status::Abandoned || request.is_some_and(|request| request.answer == Some(Answered::Done)))
     }
 
     /// A command has queued in each lane of `repeated`, and was handled in each of `answered`.
     pub(super) async fn tidy_commands(&self, repeated: BTreeSet<Lane>, answered: BTreeSet<Lane>) {
         let (Some(store), service) = (self.service.store.internal(), &self.service.name) else { return };
         let (repeated, transactional) = (Vec::from_iter(repeated), &self.service.transactional);
-        if !(repeated.is_empty() || transactional.is_empty())
-            && let Err(error) = store.wake_compensated(service, &repeated, transactional).await
+        if !(repeated.is_empty() || (transactional.is_empty() && self.service.declared_sagas.is_empty()))
+            && let Err(error) = store.wake_commands(service, &repeated, transactional).await
         {
-            tracing::debug!(%service, "could not end the backoff of compensated commands: {}", chain(&error));
+            tracing::debug!(%service, "could not end the backoff of compensated or resent commands: {}", chain(&error));
         }
         if !repeated.is_empty()
             && let Err(error) = store.merge_repeats(service, &repeated).await

@@ -107,8 +107,9 @@ pub async fn migrate(url: &str, schema: Option<&str>) -> Result<(), CommandError
 
 /// Prepares the database for an application that runs before its files are read. `is_served` says that it writes them itself.
 pub async fn await_declaration(url: &str, schema: Option<&str>, is_served: bool) -> Result<(), CommandError> {
-    let statements = [pending::END, pending::AWAIT_DOCUMENTS, if is_served { pending::ALLOW_NEW_TYPES } else { "" }];
-    execute(url, &qualify(&statements.concat(), schema)).await.map_err(|error| CommandError::new("PostgreSQL", error))
+    let wait = "INSERT INTO malote.setting (name, value) VALUES ('saga-document-wait', 15) ON CONFLICT DO NOTHING;";
+    let announcement = if is_served { pending::announcement(schema) } else { String::new() };
+    execute(url, &(qualify(wait, schema) + &announcement)).await.map_err(|error| CommandError::new("PostgreSQL", error))
 }
 
 async fn execute(url: &str, statements: &str) -> sqlx::Result<()> {

@@ -45,7 +45,8 @@ BEGIN
         RETURN coalesce(topic, type);
     ELSIF NOT malote.is_strict_mode(NULL) THEN
         RETURN coalesce(topic, type);
-    ELSIF (topic IS NOT NULL OR declared = '[]') AND EXISTS (SELECT FROM malote.setting WHERE name = 'declaration-pending') THEN
+    ELSIF (topic IS NOT NULL OR declared = '[]')
+          AND EXISTS (SELECT FROM malote.setting WHERE name = 'declaration-pending' AND value > extract(epoch FROM malote.clock())) THEN
         -- the declaration is read from the running application, which may publish before it listens
         RAISE WARNING 'event type "%" is not declared on topic "%" yet', type, coalesce(topic, type);
         RETURN coalesce(topic, type);

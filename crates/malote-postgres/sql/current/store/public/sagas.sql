@@ -21,10 +21,12 @@ BEGIN
         SELECT d.definition, d.version, d.key INTO instance.definition, instance.version, key_field FROM malote.saga_document d
          WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
         EXIT WHEN FOUND;
-        -- only `malote dev` sets this: it reads the document from the application that is already running
+        -- `malote dev`, and a sidecar without a declaration file, read the document from the application that is already running
         EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
-        EXIT WHEN NOT EXISTS (SELECT FROM malote.setting s WHERE s.name = 'saga-document-wait'
-                                 AND clock_timestamp() < statement_timestamp() + s.value * interval '1 second');
+        EXIT WHEN NOT EXISTS (
+            SELECT FROM malote.setting s WHERE clock_timestamp() < CASE s.name
+                WHEN 'saga-document-wait' THEN statement_timestamp() + s.value * interval '1 second'
+                WHEN 'declaration-pending' THEN least(statement_timestamp() + interval '15 seconds', to_timestamp(s.value)) END);
         PERFORM pg_sleep(0.1);
     END LOOP;
     IF key_field IS NULL THEN

@@ -1,0 +1,196 @@
+"""`malote sidecar -- COMMAND` and `--all`, with function steps."""
+
+import os
+import signal
+import socket
+import threading
+from collections.abc import Iterator
+from contextlib import ExitStack
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+
+import pytest
+from deployment import APPLICATION, Deployment, wait_for
+from psycopg.errors import InvalidParameterValue
+from shop import SECRET
+
+FILE = '[services.trips]\ndeclaration = "trips.json"\n'
+
+
+@pytest.fixture
+def trips(tmp_path: Path) -> Iterator[Deployment]:
+    with ExitStack() as stack:
+        (tmp_path / "log").touch()
+        yield (deployment := Deployment(stack, tmp_path))
+        print(deployment.log())
+
+
+def test_killing_or_stopping_either_side_loses_and_repeats_nothing(trips: Deployment) -> None:
+    trips.separate_roles()
+    expected: dict[str, str] = {}
+    for side, how, code in ("sidecar", 15, 143), ("application", 9, 137), ("sidecar", 9, -9):
+        process = trips.start()
+        application = int(trips.logs(r"application (\d+), sidecar's URL: None")[1])
+        # calls hang, so that some are under way at the signal, with other sagas at each earlier step
+        trips.db.execute("SELECT pg_advisory_lock(1)")
+        calls = trips.value("SELECT count(*) FROM calls")
+        for n in range(12):
+            booked = {f"trip{code}-{n}": "hold confirm", f"full{code}-{n}": "hold release"}
+            trips.book(*booked)
+            expected |= booked
+            trips.until(f"SELECT count(*) > {calls} FROM calls")
+        os.kill(process.pid if side == "sidecar" else application, how)
+        if how == signal.SIGTERM:
+            trips.logs("stopping delivery")
+            trips.book("draining")
+            expected["draining"] = "hold confirm"
+        else:
+            wait_for(lambda: not trips.is_listening())
+        trips.db.execute("SELECT pg_advisory_unlock(1)")
+        assert process.wait(50) == code
+        assert not trips.is_listening()
+        if how == signal.SIGTERM:
+            assert trips.value("SELECT count(*) FROM malote.parked WHERE attempts > 0") == 0
+
+    # the killed sidecar's leases and claims
+    trips.db.execute("UPDATE malote.relay SET expires_at = 'epoch'; UPDATE malote.lane SET due_at = now()")
+    trips.start()
+    trips.until("SELECT bool_and(ended_at IS NOT NULL) FROM malote.saga")
+    assert trips.steps() == expected
+    charged = list(expected.values()).count("hold confirm")
+    distinct = "SELECT ARRAY[count(DISTINCT trip), count(DISTINCT key), count(DISTINCT calls)] FROM calls"
+    assert trips.value(distinct) == [charged] * 3
+    assert trips.value("SELECT count(*) FROM calls") > charged
+
+
+@pytest.mark.parametrize("failure", ["backoff", "outage", "dead letter"])
+def test_a_failing_function_waits_for_its_fix_and_can_be_cancelled(trips: Deployment, failure: str) -> None:
+    def act(action: str, trip: str, *options: str) -> None:
+        saga = str(trips.value(f"malote.saga_id('booking', '{trip}')"))
+        trips.run(0, "saga", action, saga, *options, "--wait=2m", "--reason=test", "--yes", MALOTE_STORE=trips.url)
+
+    limits = "attempts = 1" if failure == "dead letter" else 'first_backoff = "1h"\nmax_backoff = "1h"'
+    (trips.folder / "malote.toml").write_text(f'[services.trips.sidecar.limits."booking.confirm"]\n{limits}')
+    trips.db.execute("INSERT INTO bugs VALUES ('confirm')")
+    trips.start(WITHIN="1h" if failure == "dead letter" else "100ms")
+    if failure == "outage":
+        trips.book(*(f"other{n}" for n in range(21)))
+        trips.until("SELECT count(*) FROM malote.parked WHERE class = 'suspended'")
+    expected = {"cancelled": "hold release", "fixed": "hold confirm", "skipped": "hold", "abandoned": "hold"}
+    trips.book(*expected)
+    trips.until(
+        "SELECT count(*) = 4 FROM (SELECT key FROM malote.parked UNION SELECT key FROM malote.dead) AS failed"
+        " WHERE key NOT LIKE 'other%'"
+    )
+    trips.until("SELECT bool_and(status = 'stuck') FROM malote.saga")
+
+    assert trips.value("malote.cancel_saga('trips', 'booking', 'cancelled')")
+    trips.until_status("cancelled", "compensated")
+    act("skip", "skipped", "--step=confirm", "--reply={}")
+    act("abandon", "abandoned")
+    trips.db.execute("DELETE FROM bugs")
+    if failure != "outage":
+        act("retry", "fixed")
+    trips.until_status("fixed", "completed")
+    trips.db.execute("UPDATE malote.lane SET due_at = now() WHERE due_at > now() + interval '10 minutes'")
+    trips.until("SELECT count(*) = 0 FROM malote.parked WHERE key NOT LIKE 'other%'")
+    assert trips.steps().items() >= expected.items()
+
+
+def test_the_check_compares_functions_with_unfinished_versions(trips: Deployment) -> None:
+    trips.db.execute("INSERT INTO bugs VALUES ('confirm')")
+    process = trips.start()
+    trips.book("waiting")
+    process.terminate()
+    process.wait(50)
+    check = ["check", "--store", trips.url, *APPLICATION]
+    assert "1 unfinished saga version" in trips.run(0, *check, VERSION="2")
+    report = " ".join(trips.run(1, *check, VERSION="2", PRICE_FIELD="amount").split())
+    assert "booking.confirm reads `amount`, which this version does not pass" in report
+    assert not trips.is_listening()
+
+
+def test_a_release_publishes_a_new_type_at_startup_with_or_without_a_file(trips: Deployment) -> None:
+    (trips.folder / "malote.toml").write_text(FILE)
+    trips.variables["MALOTE_WEBHOOK_SECRETS"] = SECRET
+    file = trips.folder / "trips.json"
+    for release in 1, 2, 3:
+        process = trips.start(STARTED_TYPE=f"started.v{release}")
+        wait_for(trips.is_ready)
+        assert ("there is no declaration file" in trips.log()) == (release < 3)
+        trips.db.execute("UPDATE malote.setting SET value = value - 31 WHERE name = 'declaration-pending'")
+        with pytest.raises(InvalidParameterValue, match="is not declared"):
+            trips.value("malote.publish('misspelt.v1', '{}')")
+        if release == 2:
+            trips.run(0, "declaration", "--to", f"http://127.0.0.1:{trips.port}/events")
+            file.write_text(file.read_text().replace("started.v2", "started.v3"))
+        process.terminate()
+        process.wait(50)
+    assert "trips.json is out of date" in trips.run(1, "check", *APPLICATION, STARTED_TYPE="started.v3", VERSION="2")
+
+
+def test_the_default_log_is_reported_and_never_replaces_another_transport(trips: Deployment) -> None:
+    process = trips.start(HAS_CONSUMER="1")
+    trips.logs("the log is in this service's database")
+    trips.logs("these types need another service: started.v1;")
+    wait_for(trips.is_ready)
+    process.terminate()
+    process.wait(50)
+    process = trips.start(MALOTE_TRANSPORT=f"{trips.url}?log_schema=shared")
+    trips.until("SELECT count(*) FROM malote.registration WHERE transport LIKE 'the log shared %'")
+    process.terminate()
+    process.wait(50)
+    assert "has used the log shared" in trips.run(2, "sidecar", *APPLICATION)
+
+
+def test_signals_are_forwarded_orphans_reaped_and_exit_codes_returned(trips: Deployment) -> None:
+    trips.run(7, "sidecar", "--", "sh", "-c", "exit 7")
+    assert "cannot run" in trips.run(2, "sidecar", "--", "./missing")
+    assert "DATABASE_URL" in trips.run(2, "sidecar", "--", "true", DATABASE_URL="")
+    trips.start().send_signal(signal.SIGUSR1)
+    trips.logs("got SIGUSR1")
+    orphan = Path("/proc", trips.logs(r"orphan (\d+)")[1])
+    wait_for(lambda: not orphan.exists())
+    assert "is in use" in trips.run(2, "sidecar", *APPLICATION)
+
+
+class Receiver(BaseHTTPRequestHandler):
+    def do_HEAD(self) -> None:
+        self.send_response(200)
+        self.end_headers()
+
+
+class CountingServer(HTTPServer):
+    connections = 0
+
+    def get_request(self) -> tuple[socket.socket, object]:
+        self.connections += 1
+        return super().get_request()
+
+
+def test_sidecars_in_one_process_fail_alone_and_can_be_quiet(trips: Deployment) -> None:
+    servers = {name: CountingServer(("127.0.0.1", 0), Receiver) for name in ("quiet", "probed")}
+    for server in servers.values():
+        threading.Thread(target=trips.stack.enter_context(server).serve_forever, args=[0.02]).start()
+        trips.stack.callback(server.shutdown)
+    settings = f'relay.transport = "{trips.url}"\n'
+    for name in "quiet", "probed", "down", "misconfigured":
+        settings += f"""[services.{name}]
+            store = "{trips.url}{"_missing" * (name == "misconfigured")}"
+            schema = "{name}"
+            consumes = [{{ type = "placed.v1" }}]
+            sidecar.to = "http://127.0.0.1:{servers[name].server_port if name in servers else trips.port}/events"
+            sidecar.no_idle_probes = {str(name == "quiet").lower()}
+        """
+    (trips.folder / "malote.toml").write_text(settings)
+    process = trips.spawn("sidecar", "--all")
+    wait_for(lambda: trips.is_ready("/services/quiet") and trips.is_ready("/services/probed") and trips.is_ready())
+    assert not trips.is_ready("/services/down")
+    assert not trips.is_ready("/services/misconfigured")
+
+    # the sidecars probe at the same interval
+    quiet, probed = (server.connections for server in servers.values())
+    wait_for(lambda: servers["probed"].connections >= probed + 2)
+    assert servers["quiet"].connections == quiet
+    process.terminate()
+    assert process.wait(50) == 0
