@@ -1,4 +1,4 @@
-# Builds and tries the release files for each platform, and keeps them as artifacts. It publishes nothing.
+# Builds and tries the release files for each platform, and attaches them to a draft release of the tag. The owner publishes it.
 # This workflow has not been run.
 name: Release
 
@@ -18,6 +18,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
+      - name: The tag names this version
+        if: github.ref_type == 'tag'
+        run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - uses: mamba-org/setup-micromamba@v2
       - run: rustup toolchain install
       - run: .ci/run full
@@ -50,7 +53,7 @@ jobs:
       - run: scripts/release binary ${{ matrix.extra }} libraries wheel npm try-quick-starts
       - uses: actions/upload-artifact@v4
         with:
-          name: ${{ matrix.platform }}
+          name: dist-${{ matrix.platform }}
           path: target/dist
       - name: Build the launcher for the registry
         if: matrix.platform == 'linux-x64'
@@ -62,6 +65,32 @@ jobs:
         with:
           name: npm-launcher
           path: target/dist/malote-cli-[0-9]*.tgz
+
+  attach:
+    needs: build
+    if: github.ref_type == 'tag'
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+      TAG: ${{ github.ref_name }}
+    steps:
+      - uses: actions/download-artifact@v4
+      - name: Collect the files
+        run: |
+          mkdir files
+          # Every platform builds the libraries; those of the last one, linux-x64, remain. GitHub would rename a file with a tilde.
+          for file in dist-*/malote*; do cp "$file" "files/$(basename "$file" | tr '~' .)"; done
+          cp npm-launcher/*.tgz "files/registry-malote-cli-${TAG#v}.tgz"
+          (cd files && sha256sum -- *) >SHA256SUMS
+      - name: Attach them
+        run: |
+          gh release view "$TAG" >/dev/null ||
+            gh release create "$TAG" --draft --verify-tag --title "malote ${TAG#v}" \
+              --notes "See the [changelog]($GITHUB_SERVER_URL/$GH_REPO/blob/$TAG/CHANGELOG.md)."
+          gh release upload "$TAG" --clobber files/* SHA256SUMS
 
   site:
     runs-on: ubuntu-24.04
