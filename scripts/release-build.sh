@@ -27,6 +27,8 @@ build_crates() {
 build_binary() {
   local binary=${MALOTE_BINARY:-} folder=$TMPDIR/$ARCHIVE
   scripts/install jq
+  mkdir -p "$folder"
+  third_party_notices >"$folder/THIRD-PARTY-NOTICES"
   if [ -n "$binary" ]; then
     say "packaging $binary instead of building the command"
   else
@@ -35,10 +37,8 @@ build_binary() {
     binary=$(target_dir)/static/release/malote
   fi
   check_binary "$binary"
-  mkdir -p "$folder"
   install -m 755 "$binary" "$folder/malote"
   install -m 644 LICENSE-APACHE LICENSE-MIT "$folder"
-  third_party_notices >"$folder/THIRD-PARTY-NOTICES"
   rm -f "$DIST"/malote-[0-9]*.tar.gz
   write_archive "$ARCHIVE" "$DIST/$ARCHIVE.tar.gz"
 }

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Builds the packages for Python, TypeScript and Go into $DIST. Sourced after release-build.sh.
+# install.sh calls the pack_ functions on a user's machine: they install no system package, and need no other language.
 
 SUMMARY="The malote command: sidecar, console and tools for reliable messages between services"
 LICENCE="Apache-2.0 OR MIT"
@@ -21,29 +22,47 @@ copy_library() {
   cp LICENSE-APACHE LICENSE-MIT "$TMPDIR/malote-$1"
 }
 
+library_file() {
+  case $1 in
+    python) echo "malote-$(python_version)-py3-none-any.whl" ;;
+    typescript) echo "malote-$VERSION.tgz" ;;
+    go) echo "malote-go-$VERSION.tar.gz" ;;
+  esac
+}
+
+# pack_library LANGUAGE
+pack_library() {
+  copy_library "$1"
+  case $1 in
+    python) packaging_python -m pip wheel --quiet --disable-pip-version-check --no-deps --wheel-dir "$DIST" "$TMPDIR/malote-python" ;;
+    typescript) (
+      cd "$TMPDIR/malote-typescript" || exit
+      npm install --loglevel error --include dev --ignore-scripts --prefer-offline --no-audit --no-fund
+      # Not left to `prepack`, which the user's setting `ignore-scripts` would skip.
+      npm run --silent build >&2
+      npm pack --loglevel error --ignore-scripts --pack-destination "$DIST"
+    ) ;;
+    go) write_archive malote-go "$DIST/$(library_file go)" ;;
+  esac
+  [ -e "$DIST/$(library_file "$1")" ] || die "$(library_file "$1") was not built: the libraries must have the version of Cargo.toml"
+}
+
 build_libraries() {
-  local language file
-  scripts/install node python
+  local language
+  scripts/install python
+  find_node
   rm -f "$DIST"/malote-[0-9]*.{whl,tgz} "$DIST"/malote-go-*
-  for language in python typescript go; do copy_library $language; done
-  packaging_python -m pip wheel --quiet --disable-pip-version-check --no-deps --wheel-dir "$DIST" "$TMPDIR/malote-python"
-  (
-    cd "$TMPDIR/malote-typescript" || exit
-    npm install --loglevel error --ignore-scripts --prefer-offline --no-audit --no-fund
-    npm pack --loglevel error --pack-destination "$DIST"
-  )
-  write_archive malote-go "$DIST/malote-go-$VERSION.tar.gz"
-  for file in "malote-$(python_version)-py3-none-any.whl" "malote-$VERSION.tgz"; do
-    [ -e "$DIST/$file" ] || die "$file was not built: the libraries must have the version of Cargo.toml"
-  done
+  for language in python typescript go; do pack_library $language; done
 }
 
 build_wheel() {
+  scripts/install python
   unpack_command
   pack_wheel "$TMPDIR/$ARCHIVE"
 }
 
 build_npm() {
+  find_node
   unpack_command
   pack_npm "$TMPDIR/$ARCHIVE"
 }
@@ -61,7 +80,6 @@ wheel_platform() {
 pack_wheel() {
   local root=$TMPDIR/wheel name
   name=malote_cli-$(python_version)
-  scripts/install python
   mkdir -p "$root/$name.data/scripts" "$root/$name.dist-info"
   cp -R "$1" "$root/$name.dist-info/licenses"
   mv "$root/$name.dist-info/licenses/malote" "$root/$name.data/scripts"
@@ -73,27 +91,27 @@ pack_wheel() {
   SOURCE_DATE_EPOCH=$(commit_time) packaging_python -m wheel pack --dest-dir "$DIST" "$root"
 }
 
-# pack_npm FOLDER: this platform's package, and the launcher that depends on it.
-# shellcheck disable=SC2016 # jq expands the variables
+npm_platform() { node --print 'process.platform + "-" + process.arch'; }
+
+# pack_npm FOLDER: this platform's package, and the launcher that runs it.
 pack_npm() {
-  local platform
-  scripts/install jq node
-  platform=$(node --print 'process.platform + "-" + process.arch')
+  local platform libc='' dependencies=''
+  platform=$(npm_platform)
   rm -f "$DIST"/malote-cli-*.tgz
   cp -R "$1" "$TMPDIR/malote-cli-$platform"
-  npm_package "malote-cli-$platform" "$platform" \
-    '$platforms | split("-") | {os: .[:1], cpu: .[1:], preferUnplugged: true} + if .[0] == "linux" then {libc: ["glibc"]} else {} end'
+  [ "${platform%-*}" != linux ] || libc=', "libc": ["glibc"]'
+  npm_package "malote-cli-$platform" "\"os\": [\"${platform%-*}\"], \"cpu\": [\"${platform#*-}\"], \"preferUnplugged\": true$libc"
   mkdir "$TMPDIR/malote-cli"
   cp deploy/packages/launcher.cjs LICENSE-APACHE LICENSE-MIT "$TMPDIR/malote-cli"
-  # By default it names no other platform, so that an installation from files asks no registry for these names.
-  npm_package malote-cli "${MALOTE_NPM_PLATFORMS:-$platform}" \
-    '{bin: {malote: "launcher.cjs"}, optionalDependencies: ($platforms | split(" ") | map({"malote-cli-\(.)": $version}) | add)}'
+  # By default it depends on nothing, so that an installation from files asks no registry for these names.
+  for platform in ${MALOTE_NPM_PLATFORMS:-}; do dependencies+=", \"malote-cli-$platform\": \"$VERSION\""; done
+  npm_package malote-cli "\"bin\": {\"malote\": \"launcher.cjs\"}, \"optionalDependencies\": {${dependencies#, }}"
 }
 
-# npm_package NAME PLATFORMS FIELDS: packs $TMPDIR/NAME. FIELDS is a jq expression.
+# npm_package NAME MEMBERS: packs $TMPDIR/NAME, with these further members in its package.json.
 npm_package() (
   cd "$TMPDIR/$1" || exit
-  jq --null-input --arg name "$1" --arg version "$VERSION" --arg description "$SUMMARY" --arg license "$LICENCE" \
-    --arg platforms "$2" "{\$name, \$version, \$description, \$license} + ($3)" >package.json
+  printf '{"name": "%s", "version": "%s", "description": "%s", "license": "%s", %s}\n' \
+    "$1" "$VERSION" "$SUMMARY" "$LICENCE" "$2" >package.json
   npm pack --loglevel error --pack-destination "$DIST"
 )

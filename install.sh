@@ -1,0 +1,142 @@
+#!/usr/bin/env bash
+# Installs the library for one language and the malote command, for the project in the current folder.
+set -euo pipefail
+PROJECT=$(pwd -P)
+cd -P "$(dirname "$0")"
+. scripts/lib.sh
+. scripts/release-build.sh
+. scripts/release-packages.sh
+
+USAGE="usage, in your project's folder: $0 python|typescript|go [--release]
+
+  --release       optimise the command, which takes several times as long
+  MALOTE_BINARY   a command to install instead of building one
+  MALOTE_DIST     a folder with this version's release files, to install instead of building anything"
+# The project keeps its packages: npm reads them again, and a deployment needs them.
+PACKAGES="malote-packages"
+
+require() { has "$1" || die "$1 is not on PATH; install $2"; }
+
+in_project() (cd "$PROJECT" && "$@")
+
+# Fails before the build if the installation would fail after it.
+check_tools() {
+  git ls-files --error-unmatch Cargo.toml >/dev/null 2>&1 || die "$PWD must be a Git clone of malote that you own"
+  case $language in
+    python)
+      python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null ||
+        die "needs python3, 3.10 or later, with the module venv (python3-venv on Debian)"
+      ;;
+    typescript)
+      require npm "Node.js 20 or later"
+      node -e 'process.exit(+(parseInt(process.versions.node) < 20))' || die "needs Node.js 20 or later"
+      ;;
+    go)
+      require go "Go 1.25 or later"
+      [ ! -e "$PROJECT/malote-go" ] || grep -qsx "$(head -n 1 clients/go/go.mod)" "$PROJECT/malote-go/go.mod" ||
+        die "malote-go exists, and is not malote's library; move it"
+      ;;
+  esac
+}
+
+# provide_command FILE
+provide_command() {
+  if [ -n "${MALOTE_BINARY:-}" ]; then
+    in_project install -m 755 "$MALOTE_BINARY" "$1"
+    [ "$("$1" --version)" = "malote $VERSION" ] || die "MALOTE_BINARY is not malote $VERSION"
+    return
+  fi
+  require cargo "Rust, or set MALOTE_BINARY"
+  require cc "a C compiler"
+  say "building the command without Kafka, which takes some minutes the first time"
+  # In its own folder, so that it does not replace a build with other features.
+  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_STRIP=symbols cargo build --locked --package malote-cli --profile "$profile" \
+    --no-default-features --features contracts,otel --target-dir "$(target_dir)/install"
+  cp "$(target_dir)/install/${profile/dev/debug}/malote" "$1"
+  [ "$profile" = release ] || say "this command is not optimised; for production, install it with --release"
+}
+
+build_packages() {
+  local folder=$TMPDIR/$ARCHIVE
+  mkdir "$DIST" "$folder"
+  provide_command "$folder/malote"
+  cp LICENSE-APACHE LICENSE-MIT "$folder"
+  say "packaging the library and the command"
+  pack_library "$language"
+  case $language in
+    python) pack_wheel "$folder" ;;
+    typescript) pack_npm "$folder" ;;
+  esac
+}
+
+# keep FILE…: copies packages into the project, and lists the copies in `kept`.
+keep() {
+  local file
+  kept=()
+  mkdir -p $PACKAGES
+  for file; do
+    [ -e "$file" ] || die "$file is missing"
+    [ "$DIST" -ef $PACKAGES ] || cp "$file" $PACKAGES
+    kept+=("./$PACKAGES/${file##*/}")
+  done
+}
+
+install_python() {
+  local venv=${VIRTUAL_ENV:-.venv} system=manylinux
+  local pip=("$venv/bin/python" -m pip install --quiet --disable-pip-version-check)
+  [ "$(uname)" != Darwin ] || system=macosx
+  keep "$DIST/$(library_file python)" "$DIST/malote_cli-$(python_version)-py3-none-$system"*"$(uname -m).whl"
+  [ -e "$venv/bin/python" ] || python3 -m venv "$venv"
+  # uv creates environments without pip
+  "$venv/bin/python" -c 'import pip' 2>/dev/null || "$venv/bin/python" -m ensurepip >/dev/null
+  # Two commits can have the same version.
+  "${pip[@]}" --force-reinstall --no-deps "${kept[@]}"
+  "${pip[@]}" "${kept[0]}[starter]"
+  say "installed malote $VERSION into $venv"
+  [ -n "${VIRTUAL_ENV:-}" ] || say "activate it with: . .venv/bin/activate"
+}
+
+install_typescript() {
+  local binary
+  binary=malote-cli-$(npm_platform)
+  keep "$DIST"/{"$binary",malote-cli,malote}-"$VERSION".tgz
+  [ -e package.json ] || echo '{}' >package.json
+  # Optional, so that `npm ci` still installs the library on another platform.
+  npm pkg set "optionalDependencies.$binary=file:${kept[0]#./}"
+  npm install --no-audit --no-fund --include optional "${kept[@]}"
+  say "installed malote $VERSION into node_modules; the command is: npx malote"
+}
+
+install_go() {
+  local bin
+  bin=$(go env GOBIN)
+  [ -n "$bin" ] || bin=$(go env GOPATH | cut -d : -f 1)/bin
+  [ -z "${MALOTE_DIST:-}" ] || unpack_command
+  tar -x -f "$DIST/$(library_file go)" -C "$TMPDIR"
+  rm -rf malote-go
+  mv "$TMPDIR/malote-go" .
+  mkdir -p "$bin"
+  install -m 755 "$TMPDIR/$ARCHIVE/malote" "$bin"
+  say "installed malote $VERSION as ./malote-go and $bin/malote"
+  [ "$(command -v malote)" -ef "$bin/malote" ] || say "put it on PATH with: export PATH=\"$bin:\$PATH\""
+}
+
+case $* in
+  python | typescript | go) profile=dev ;;
+  "python --release" | "typescript --release" | "go --release") profile=release ;;
+  -h | --help) echo "$USAGE" && exit ;;
+  *) die "$USAGE" ;;
+esac
+language=$1
+[ ! "$PROJECT" -ef . ] || die "run this in your project's folder, not in malote's"
+sources=${2:+x}${MALOTE_BINARY:+x}${MALOTE_DIST:+x}
+[ ${#sources} -le 1 ] || die "use only one of --release, MALOTE_BINARY and MALOTE_DIST"
+check_tools
+
+# Not /dev/shm, which may forbid running programs.
+TMPDIR=${TMPDIR:-/tmp}
+own_tmp
+DIST=$(in_project absolute "${MALOTE_DIST:-$TMPDIR/dist}")
+[ -n "${MALOTE_DIST:-}" ] || build_packages >/dev/null
+cd "$PROJECT"
+"install_$language"
