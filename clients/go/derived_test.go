@@ -110,7 +110,7 @@ func testVersions(t *testing.T, db *sql.DB) {
 	price := func(_ context.Context, _ *sql.Tx, t trip) (cost[int], error) {
 		return cost[int]{t.Cents * t.Nights}, nil
 	}
-	old, next := tripWith(malote.Send{Name: "price", Command: stub[stay, none]()}), tripWith(malote.Send{Name: "price", Command: malote.Func(price)})
+	old, next := tripWith(malote.Send{Name: "price", Command: stub[stay, none]()}), tripWith(malote.Send{Name: "price", Command: malote.Func(price), Undo: []malote.Undo{{Command: stub[stay, ticket]()}}})
 	next.Version, next.Defaults = 2, malote.Fields{"cents": 7}
 	var declarations []string
 	for _, sagas := range [][2]malote.Saga[trip]{{old, next}, {next, old}} {
@@ -118,6 +118,7 @@ func testVersions(t *testing.T, db *sql.DB) {
 		malote.AddSaga(s, sagas[0])
 		malote.AddSaga(s, sagas[1])
 		expect(t, must(s.TestDeliver(t.Context(), commandOf("price", trip{ID: "t1", Nights: 2})))[0].Payload, `{"cents":14}`)
+		expect(t, must(s.TestDeliver(t.Context(), commandOf("price.undo", stay{2})))[0].Payload, `{"ticket":""}`)
 		declarations = append(declarations, string(s.Declaration()))
 	}
 	expect(t, declarations[0], declarations[1])

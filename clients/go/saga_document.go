@@ -34,6 +34,7 @@ type sagaBuilder struct {
 	stateType   reflect.Type
 	functions   map[string]function // by the type of their commands
 	isPastPivot bool
+	isParallel  bool
 }
 
 func (s Saga[S]) build() *sagaBuilder {
@@ -78,7 +79,11 @@ func (b *sagaBuilder) steps(steps []Step) (documents []object) {
 	return documents
 }
 
-func (p Parallel) document(b *sagaBuilder) object { return object{"parallel": b.steps(p)} }
+func (p Parallel) document(b *sagaBuilder) object {
+	b.isParallel = true
+	defer func() { b.isParallel = false }()
+	return object{"parallel": b.steps(p)}
+}
 
 func (s Sleep) document(*sagaBuilder) object {
 	require(s.For > 0, "Sleep needs For")

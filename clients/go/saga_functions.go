@@ -86,19 +86,34 @@ func (b *sagaBuilder) bindFunctions(s Send) (_ Send, isFunction bool) {
 	require(s.Name != "" && s.Name != "replies", `a step with a function needs a Name, other than "replies"`)
 	require(len(s.Undo) <= 1, "the step %q takes one Undo; decide within its function", s.Name)
 	require(s.Each == "" || len(s.Fields) > 0, "the step %q has Each, so Fields must pass the part to its function", s.Name)
-	s.Undo = slices.Clone(s.Undo)
-	if f.tx != nil && len(s.Undo) == 0 && !s.NothingToUndo && !s.Pivot && !b.isPastPivot {
-		// It keeps a function that is fixed later from running for a cancelled saga.
-		empty := newFunction(f.tx, func(context.Context, any, None) (None, error) { return None{}, nil })
-		empty.isEmpty = true
-		s.Undo = []Undo{{Command: empty}}
-	}
 	topic := stepType(b.name, s.Name)
-	s.Command = b.bind(f, topic, topic)
+	s.Command, s.Undo = b.bind(f, topic, topic), slices.Clone(s.Undo)
+	if f.tx != nil && len(s.Undo) == 0 && !s.NothingToUndo && !s.Pivot && !b.isPastPivot {
+		s.Undo = []Undo{b.emptyUndo(f, s.Fields)}
+	}
 	for i, undo := range s.Undo {
+		require(s.Each == "" || len(undo.Fields) > 0, "the step %q has Each, so Fields must pass the part to its Undo too", s.Name)
 		s.Undo[i].Command = b.bind(undo.Command.(function), topic+".undo", topic)
 	}
 	return s, true
+}
+
+// emptyUndo keeps a function that is fixed later from running for a cancelled saga. It has the step's fields, for a
+// later version's real compensation.
+func (b *sagaBuilder) emptyUndo(step function, given Fields) Undo {
+	fields := Fields{}
+	for name := range fieldsOf(step.input) {
+		fields[name] = Path("state." + name)
+	}
+	maps.Copy(fields, given)
+	for name, value := range fields {
+		path, _ := value.(Path)
+		// What the step has read may be cleared by then.
+		if source, ok := strings.CutPrefix(string(path), "state."); ok && (b.state[source].Name == "" || b.mayStartUnset(source)) {
+			fields[name] = Path(strings.TrimSuffix(string(path), "?") + "?")
+		}
+	}
+	return Undo{Command: function{tx: step.tx, input: step.input, output: None{}, isEmpty: true}, Fields: fields}
 }
 
 func (b *sagaBuilder) bind(f function, kind, topic string) function {
@@ -114,6 +129,11 @@ func (b *sagaBuilder) bind(f function, kind, topic string) function {
 		}
 	}
 	f.saga, f.command = b, Derived{Type: kind, Topic: topic, Payload: f.input}
+	require(!f.returnsState() || !b.isParallel, "the function of %s would overwrite what parallel steps change; return only its changes", kind)
+	for _, field := range reflect.VisibleFields(reflect.TypeOf(f.output)) {
+		losesZero := strings.Contains(field.Tag.Get("json"), ",omit") && field.Type.Kind() != reflect.Pointer
+		require(!losesZero || f.returnsState(), "the function of %s would lose a zero in %s; remove omitempty or omitzero from its result, or use a pointer", kind, field.Name)
+	}
 	return f
 }
 

@@ -31,6 +31,9 @@ type (
 	cost[T any] struct {
 		Cents T `json:"cents"`
 	}
+	discount struct {
+		Cents int `json:"cents,omitempty"`
+	}
 	ticket struct {
 		Ticket string `json:"ticket"`
 	}
@@ -101,15 +104,17 @@ func TestFunctionsWithMistakesAreNotRegistered(t *testing.T) {
 		"pass the part":         {Name: "a", Command: plain, Each: "state.lines"},
 		"would be lost":         {Name: "a", Command: stub[line, stay](), Each: "state.lines", Fields: malote.Fields{"sku": path("part")}},
 		"takes pgx.Tx":          {Name: "a", Command: malote.Func(func(context.Context, pgx.Tx, trip) (none, error) { return none{}, nil })},
-		"only one version":      {Name: "hold", Command: plain},
+		"remove omitempty":      {Name: "a", Command: stub[trip, discount]()},
+		"part to its Undo":      {Name: "a", Command: stub[line, none](), Each: "state.lines", Fields: malote.Fields{"sku": path("part")}, Undo: []malote.Undo{{Command: plain}}},
+		"version 1 needs":       {Name: "hold", Command: plain},
 	} {
-		func() {
+		t.Run(want, func(t *testing.T) {
 			defer func() { expectError(t, recover(), want) }()
 			s, next := malote.New("trips", malotesql.Database(nil)), tripWith(malote.Send{Name: "first", Command: plain}, step)
 			next.Version = 2
 			malote.AddSaga(s, booking)
 			malote.AddSaga(s, next)
-		}()
+		})
 	}
 }
 
@@ -136,4 +141,26 @@ func TestScenariosAnswerAFunctionForEachPart(t *testing.T) {
 	picked := saga.Scenario(basket{keyed: keyed{"o1"}, Lines: []line{{"tea"}, {"jam"}}}).Done("pick#jam", ticket{"J"}).Done("pick#tea", ticket{"T"})
 	result := must(picked.Advance(72 * time.Hour).Run(t.Context()))
 	expect(t, []any{result.Status, result.State.Bins}, []any{malote.SagaCompensated, map[string]string{"tea": "T", "jam": "J"}})
+}
+
+func TestParallelFunctionsCannotReturnTheState(t *testing.T) {
+	defer func() { expectError(t, recover(), "would overwrite") }()
+	tripWith(malote.Parallel{malote.Send{Name: "a", Command: stub[trip, trip]()}}).Document()
+}
+
+func TestEmptyCompensationsOmitUnsetFields(t *testing.T) {
+	saga := tripWith(
+		malote.Send{Name: "a", Command: stub[ticket, none](), When: path("state.ticket").IsSet()},
+		malote.Send{Name: "b", Command: stub[trip, trip]()},
+	)
+	step := exactly(saga.Document())["steps"].([]any)[0].(map[string]any)
+	expect(t, step["undo"].([]any), []any{exactly([]byte(`{"send": "trip.a.undo", "fields": {"ticket": "state.ticket?"}}`))})
+	must(0, saga.Check(t.Context()))
+	s := malote.New("trips", malotesql.Database(nil))
+	malote.AddSaga(s, saga)
+	var declared struct {
+		Answers []struct{ Schema struct{ Required []string } }
+	}
+	must(0, json.Unmarshal(s.Declaration(), &declared))
+	expect(t, []int{len(declared.Answers[0].Schema.Required), len(declared.Answers[1].Schema.Required)}, []int{1, 0})
 }

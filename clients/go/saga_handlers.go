@@ -12,9 +12,12 @@ func (s *Service[Tx]) serveFunction(f function) bool {
 	kind, replies, tx := f.command.Type, f.Replies(), reflect.TypeFor[Tx]()
 	require(f.tx == nil || tx.AssignableTo(f.tx), "the function of %s takes %v, but the service's transactions are %v", kind, f.tx, tx)
 	if h := s.handlers[kind]; h != nil && h.function != nil && h.function.saga.name == f.saga.name {
-		// One handler would either skip a compensation, or run it without its fields.
-		require(h.function.isEmpty == f.isEmpty, "only one version of the saga has a function for %s; change the step's Name in the new one", kind)
-		if h.function.saga.version > f.saga.version {
+		older, newer := h.function, &f
+		if older.saga.version > newer.saga.version {
+			older, newer = newer, older
+		}
+		require(older.isEmpty || !newer.isEmpty, "version %d needs %s; keep the step's Undo, or give the step a new Name", older.saga.version, kind)
+		if newer == h.function {
 			return false
 		}
 		delete(s.handlers, kind)
@@ -25,6 +28,9 @@ func (s *Service[Tx]) serveFunction(f function) bool {
 	h.function, h.Transactional = &f, f.tx != nil
 	s.declareReplies(h, replies)
 	h.prepare = func(ctx context.Context, data []byte, key string) (step[Tx], error) {
+		if f.isEmpty {
+			return s.replying(h, replies.Done), nil
+		}
 		command, err := decodeLike(f.command, string(f.withDefaults(data)))
 		if err != nil {
 			return nil, Reject("invalid payload: " + err.Error())

@@ -69,10 +69,15 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 		}
 		s.Emits(message)
 		// where encoding/json writes null, the coordinator omits the field
-		schema := s.emitted[kind].Schema
-		schema["required"] = slices.DeleteFunc(schema["required"].([]string), func(field string) bool {
-			return slices.Contains(built.omitted[kind], field)
-		})
+		schemas := []map[string]any{s.emitted[kind].Schema}
+		if built.functions[kind].isEmpty {
+			schemas = append(schemas, s.handlers[kind].Schema)
+		}
+		for _, schema := range schemas {
+			schema["required"] = slices.DeleteFunc(schema["required"].([]string), func(field string) bool {
+				return slices.Contains(built.omitted[kind], field)
+			})
+		}
 	}
 	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document)}
 }

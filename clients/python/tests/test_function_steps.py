@@ -11,7 +11,7 @@ from psycopg_pool import AsyncConnectionPool
 from pydantic import BaseModel, Field, create_model
 from shop import Confirmed, Tx, orders
 
-from malote import AsyncService, Command, Pending, Refuse, Saga, Service, UsageError
+from malote import AsyncService, Command, Message, Pending, Refuse, Saga, Service, UsageError
 from malote.psycopg import AsyncDatabase
 from malote.saga import part, reply, state
 from malote.testing import Outcome, Scenario, check_saga, deliver
@@ -118,7 +118,6 @@ def test_a_function_commits_once_unless_it_refuses(service: Service[Tx], db: Tx)
     assert orders(db) == ["t1"]
     deliver(service, trip.messages(release).command(TRIP))
     assert orders(db) == []
-    assert deliver(service, service._model("trip.price.undo")()).reply == service._model("trip.price.undo.done")()
 
 
 @pytest.mark.anyio
@@ -184,7 +183,7 @@ def test_changes_have_the_states_aliases_and_types(service: Service[Tx]) -> None
     ("function", "options", "message"),
     [
         (lambda trip, tx: {"cents": 1}, {}, "returned cents; declare"),
-        (lambda trip, tx: {"private": 1}, {}, "an unknown field"),
+        (lambda trip, tx: {"private": 1}, {}, "an unknown field.*or return nothing"),
         (lambda trip, tx: 200, {}, "nothing stores"),
         (lambda trip, tx: setattr(trip, "ticket", None), {}, "changed ticket in its input"),
         (lambda trip, tx: extend(trip) and Pending("p"), {}, "changed nights in its input"),
@@ -208,6 +207,8 @@ def test_a_change_is_never_lost(service: Service[Tx], function: Any, options: An
         (lambda saga: saga.step(lambda trip, tx: None), "pass name="),
         (lambda saga: saga.step(lambda trip: None, name="a"), "needs a function of"),
         (lambda saga: saga.step(hold).step(hold), "another name"),
+        (lambda saga: saga.step(hold, key="nights"), "remove key"),
+        (lambda saga: saga.effect(typed(Trip, str | None)), "returns str, which nothing stores"),
         (lambda saga: saga.step(charge), "with effect"),
         (lambda saga: saga.effect(Notify), "needs a function"),
         (lambda saga: saga.step(hold, undo=Notify), "both be functions"),
@@ -252,6 +253,7 @@ def test_each_passes_parts_and_stores_results() -> None:
     saga = tour().step(price, each=state.stays, fields={"nights": part}, done={"prices[part]": reply.cents})
     result = Scenario(saga, Tour(id="t", stays=[1, 2])).done(price, {"cents": 5}).done(price, {"cents": 9}).run()
     assert result.state.prices == {"1": 5, "2": 9}
+    assert saga.document()["steps"][0]["undo"][0]["fields"] == {"nights": "part"}
     with pytest.raises(UsageError, match="nothing stores"):
         tour().step(price, each=state.stays, fields={"nights": part})
     with pytest.raises(UsageError, match="own input type"):
@@ -278,3 +280,27 @@ def test_a_new_version_cannot_empty_a_compensation(service: Service[Tx]) -> None
     service.saga(trip)
     with pytest.raises(UsageError, match="an earlier version needs"):
         service.saga(new(2).step(hold))
+
+
+class UndoPrice(Message, type="trip.price.undo", topic="trip.price", key="nights"):
+    nights: int | str
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_new_compensation_serves_an_old_version(service: Service[Tx], order: int) -> None:
+    seen: list[Stay] = []
+    sagas = [new(1).step(price), new(2).step(price, undo=typed(Stay, None, seen.append))]
+    for saga in sagas[::order]:
+        service.saga(saga)
+    assert sagas[0].document()["steps"] == sagas[1].document()["steps"]
+    deliver(service, UndoPrice(nights=2))
+    assert seen == [Stay(nights=2)]
+
+
+def test_an_empty_compensation_needs_none_of_its_fields(service: Service[Tx]) -> None:
+    service.saga(saga := new().step(price).step(typed(Ticket, Update), when=state.ticket.is_set()).step(hold))
+    assert saga.document()["steps"][1]["undo"][0]["fields"] == {"ticket": "state.ticket?"}
+    required = {each["type"]: each["schema"].get("required") for each in service.declaration()["answers"]}
+    assert (required["trip.price.undo"], required["trip.work.undo"]) == (["nights"], [])
+    check_saga(saga)
+    assert deliver(service, UndoPrice(nights="many")).reply == service._model("trip.price.undo.done")()

@@ -17,6 +17,7 @@ export interface DerivedCommand<Name extends string, Input, Data, Result = void,
   };
   /** Creates the reply for `sendReply` or a test. */
   readonly done: (result: Result) => Message;
+  /** A handler that returns it commits its writes, unlike with `Refuse`. */
   readonly refused: (reason: string) => Message;
 }
 

@@ -30,8 +30,8 @@ export interface Attempt {
 export interface Route<Tx> extends Subscription {
   call?(data: unknown, key: string, event: Delivery): unknown;
   handle(input: unknown, tx: Tx, event: Delivery): unknown;
-  /** It stands in for a handler that has refused and was rolled back. */
-  onlyRefuses?: boolean;
+  /** For a function step. */
+  stateFields?: string[];
 }
 
 /** A command's handler returns it to commit without a reply. `sendReply` answers later, by the reference. */
@@ -75,7 +75,7 @@ export async function dispatch<Tx extends object>(
     }
     // A refused step is not compensated, so only the reply commits, in a transaction of its own.
     const refusal = { type: replies.refused.type, data: { reason: error.reason } };
-    return run(service, attempts, isBatch, () => ({ type, replies, handle: () => refusal, onlyRefuses: true }));
+    return run(service, attempts, isBatch, () => ({ type, replies, handle: () => refusal }));
   }
 }
 
@@ -145,23 +145,23 @@ async function prepare<Tx>(route: Route<Tx>, attempt: Attempt, isBatch: boolean)
 }
 
 /** Wraps a handler's result in its derived reply, if it has one. */
-function replyOf<Tx>({ type, replies, step, onlyRefuses }: Route<Tx>, result: unknown, lastResult: unknown): unknown {
-  if (!replies?.done.derived || onlyRefuses) return result;
+function replyOf<Tx>({ type, replies, step, stateFields }: Route<Tx>, result: unknown, lastResult: unknown): unknown {
+  if (!replies?.done.derived) return result;
   const { done, refused } = replies;
-  if (isMessage(result) && result.type === done.type) return result;
-  if (isMessage(result) && result.type === refused?.type) throw new Refuse((result.data as { reason: string }).reason);
+  if (isMessage(result) && [done.type, refused?.type].includes(result.type)) return result;
   if (done.derived !== "empty") return { type: done.type, data: result ?? {} };
   // Only its origin distinguishes a row of Prisma from a result that nobody has declared.
-  if (result !== lastResult && isData(result)) {
+  if (result !== lastResult && isData(result, stateFields)) {
     const fix = step ? 'return an object whose fields are listed in "changes"' : 'give the command a "result"';
     throw new UsageError(`${type.type} returned a value that would be lost; ${fix}, or return nothing`);
   }
   return { type: done.type, data: {} };
 }
 
-/** Arrays and instances of classes are what drivers and clients return. */
-function isData(value: unknown): boolean {
-  if (typeof value !== "object" || !value) return ["string", "number", "bigint"].includes(typeof value);
+/** Arrays and instances of classes are what drivers and clients return, unless they have fields of the state. */
+function isData(value: unknown, stateFields: string[] = []): boolean {
+  if (typeof value !== "object" || !value) return ["string", "number", "bigint", "boolean"].includes(typeof value);
+  if (Object.keys(value).some((name) => stateFields.includes(name))) return true;
   return (value.constructor?.name ?? "Object") === "Object" && Object.keys(value).length > 0;
 }
 

@@ -53,7 +53,8 @@ export type ReplyOutcome = "sent" | "duplicate" | "compensated";
 type Incoming<Data> = MessageType<string, never, Data>;
 type Derived<Data, Result> = DerivedCommand<string, never, Data, Result, unknown>;
 /** Without a result, a handler may return that of its last query. */
-type Answer<Result> = NoInfer<[Result] extends [void] ? unknown : Result | Pending> | (Pending & KeepLiterals);
+type Answer<Result> =
+  NoInfer<[Result] extends [void] ? unknown : Result | Message | Pending> | (Pending & KeepLiterals);
 /** Keeps a result such as `{ size: "L" }` from being widened before its type is inferred. */
 type KeepLiterals = { [field: string]: "" | 0 | true | KeepLiterals | KeepLiterals[] };
 

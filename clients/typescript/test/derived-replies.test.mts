@@ -39,11 +39,7 @@ for (const [name, connect] of Object.entries(drivers)) {
     const [driver, id] = [await connect(database.url), randomUUID()];
     t.after(() => driver.close());
     const insert = (_: unknown, tx: object) => driver.insert(tx, { id, key: randomUUID(), number: 1n, trace: "" });
-    for (const refuse of [
-      () => Promise.reject(new Refuse("no")),
-      () => new Refuse("no"),
-      () => Reserve.refused("no"),
-    ]) {
+    for (const refuse of [() => Promise.reject(new Refuse("no")), () => new Refuse("no")]) {
       const [service, same] = [new Service("shop", driver.database).emits(Paid), { id: randomUUID() }];
       service.command(Reserve, async (data, tx) => {
         await insert(data, tx);
@@ -63,6 +59,15 @@ for (const [name, connect] of Object.entries(drivers)) {
     assert.equal(await database.count(id), 1);
   });
 }
+
+test("a returned refusal commits, as any other reply does", async () => {
+  const service = shop().emits(Paid);
+  service.command(Charge, async (data, tx) => {
+    await service.publish(tx, Paid(data));
+    return Charge.refused("no");
+  });
+  assert.deepEqual(await answers(service, Charge(order)), [Paid(order), Charge.refused("no")]);
+});
 
 test("an effect refuses in either function, without a second call", async () => {
   const calls: string[] = [];

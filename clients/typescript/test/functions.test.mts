@@ -95,7 +95,7 @@ test("a change that would be lost fails the attempt", async () => {
   // @ts-expect-error
   await assert.rejects(run(saga().step("a", () => ({ cents: 1, nights: 1 }), cents)), /returned "nights"/);
   // @ts-expect-error
-  await assert.rejects(run(saga().step("a", nothing, cents)), /invalid payload.*cents/);
+  await assert.rejects(run(saga().step("a", nothing, cents)), /must return.*cents/);
   // @ts-expect-error
   await assert.rejects(run(saga().step("a", () => ({ cents: "1" }), cents)), /invalid payload.*cents/);
   // @ts-expect-error
@@ -195,4 +195,50 @@ test("a function runs for each part", async () => {
   const started = new Scenario(picking, { id: "o1", skus: ["a", "b"] });
   const { status, state } = await started.done("pick#b", { bin: "7" }).refuse("pick", "no").done("pick.undo#b").run();
   assert.deepEqual([status, state.bins], ["compensated", { b: "7" }]);
+});
+
+test("an empty compensation has its step's fields, so that a later version can replace it", async () => {
+  const [own, reads, seen] = [newService(), ["nights"] as const, [] as object[]];
+  const old = saga(1).step("a", nothing, { reads });
+  const next = saga(2).step("a", nothing, { reads, undo: { reads, run: (stay) => void seen.push(stay) } });
+  assert.deepEqual(stepsOf(old), stepsOf(next));
+  for (const version of [old, next]) own.saga(version);
+  await deliver(own, old.commandOf("a.undo")(trip));
+  assert.deepEqual(seen, [{ nights: 2 }]);
+});
+
+test("an empty compensation needs none of its fields", async () => {
+  const built = new Saga("trip", 1, Trip.extend({ skus: z.array(text) }), { key })
+    .step("a", nothing, {
+      when: { path: "state.ticket", set: true },
+      each: "state.skus",
+      reads: z.object({ sku: text, ticket: text }),
+      fields: { sku: "part" },
+    })
+    .step("b", () => ({ ticket: null }), { changes: Trip.pick({ ticket: true }) });
+  assert.deepEqual(stepsOf(built)[0].undo[0].fields, { sku: "part", ticket: "state.ticket?" });
+  assert.deepEqual(built.commandOf("a.undo").jsonSchema?.required, ["sku"]);
+  checkSaga(built);
+  assert.equal((await deliver(service, booking.commandOf("price.undo")({ nights: "many" }))).length, 1);
+});
+
+class Price {
+  cents = 1;
+}
+const mistakes: [string, (state: object) => unknown, object, RegExp][] = [
+  ["undefined for a field that is set", (state) => ({ ...state, ticket: undefined }), { changes: Trip }, /omitted/],
+  ["no result, whose defaults would be stored", nothing, { changes: Trip.pick({ cents: true }) }, /must return/],
+  ["undeclared changes in a class", () => new Price(), {}, /would be lost/],
+  ["false in place of a refusal", () => false, {}, /would be lost/],
+  ["data as a field's name", () => ({ "ada@example.com": 1 }), { changes: ["cents"] }, /returned an unknown field/],
+  ["the whole state without reading it", () => trip, { reads: ["nights"], changes: Trip }, /without reading/],
+  ["another key than its compensation's", nothing, { key: "nights" }, /remove "key"/],
+];
+for (const [name, work, options, message] of mistakes) {
+  test(`a function's mistake is reported: ${name}`, () =>
+    assert.rejects(async () => run(saga().step("a", work as () => void, options), { ...trip, ticket: "x" }), message));
+}
+
+test("a parallel function cannot return the whole state", () => {
+  assert.throws(() => saga().parallel((group) => group.step("a", () => trip, { changes: Trip })), /would overwrite/);
 });

@@ -76,7 +76,7 @@ export class Group<State, Tx = never> {
 
   #run(name: string, run: unknown, options: object | undefined, isEffect: boolean): this {
     this.checkUnregistered();
-    const { send, ...rest } = this.functions.add(name, run, { ...options }, isEffect);
+    const { send, ...rest } = this.functions.add(name, run, { ...options }, isEffect, !(this instanceof Saga));
     return this.#send(send as CommandType, rest, true);
   }
 

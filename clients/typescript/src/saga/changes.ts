@@ -10,14 +10,23 @@ import type { AnyData } from "./options.js";
 export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery) => unknown;
 
 /** `keyField` is set if the function returns the whole state. Without `changes`, `dispatch` checks the result. */
-export function checked(type: string, run: AnyFunction, changes?: string[], keyField?: string): AnyFunction {
+export function checked(
+  type: string,
+  run: AnyFunction,
+  stateFields: string[],
+  changes?: string[],
+  keyField?: string,
+): AnyFunction {
   return async (state, txOrKey, command) => {
     const before = snapshot(state);
+    const wasSet = stateFields.filter((name) => ((state as AnyData)[name] ?? null) !== null);
     const key = keyField && ((state as Record<string, Key>)[keyField] ?? command.key);
     const result = unlessRefusal(await run(state, txOrKey, command));
     const hasChanges = changes && !(result instanceof Pending);
     const returned = (hasChanges ? (result ?? {}) : {}) as AnyData;
-    if (typeof returned !== "object" || Array.isArray(returned)) {
+    // The defaults of a missing result would overwrite the state.
+    const isMissing = hasChanges && changes.length > 0 && !result;
+    if (isMissing || typeof returned !== "object" || Array.isArray(returned)) {
       throw new UsageError(`${type} must return its changes as an object: { ${changes?.join(", ")} }`);
     }
     const after = snapshot(state);
@@ -27,10 +36,16 @@ export function checked(type: string, run: AnyFunction, changes?: string[], keyF
     }
     for (const [name, value] of Object.entries(returned)) {
       if (value === undefined || changes?.includes(name)) continue;
-      throw new UsageError(`${type} returned "${name}"; list it in "changes", or do not return it`);
+      // Any other name may be data.
+      const field = stateFields.includes(name) ? `"${name}"` : "an unknown field";
+      throw new UsageError(`${type} returned ${field}; list it in "changes", or do not return it`);
     }
     if (hasChanges && keyField && String(returned[keyField]) !== String(key)) {
       throw new UsageError(`${type} cannot change the business key; return "${keyField}" as it was`);
+    }
+    const omitted = hasChanges && keyField && wasSet.find((name) => returned[name] === undefined);
+    if (omitted) {
+      throw new UsageError(`${type} omitted "${omitted}" from the state; return it, or null to clear a nullable field`);
     }
     return result;
   };

@@ -6,9 +6,9 @@ import type { Route } from "../dispatch.js";
 import { UsageError } from "../errors.js";
 import { stringify } from "../json.js";
 import { isKey, message, type MessageType } from "../message.js";
-import { NO_FIELDS } from "../schemas.js";
+import { objectSchema } from "../schemas.js";
 import { type AnyFunction, checked } from "./changes.js";
-import { fieldsOf } from "./fields.js";
+import { fieldsOf, mayStartUnset, resolveIn } from "./fields.js";
 import type { Messages } from "./messages.js";
 import type { AnyData } from "./options.js";
 import { StateSchemas } from "./state-schemas.js";
@@ -25,6 +25,7 @@ interface Options extends AnyData {
 interface Step {
   name: string;
   isEffect: boolean;
+  isParallel: boolean;
   hasParts: boolean;
 }
 
@@ -34,7 +35,7 @@ interface Entry {
   route: Route<unknown>;
 }
 
-const EMPTY_UNDO = { run: () => {}, reads: NO_FIELDS };
+const doNothing = () => {};
 
 const isNames = (selection: Selection): selection is readonly string[] => Array.isArray(selection);
 const isFunction = (value: unknown): value is AnyFunction => typeof value === "function" && !("schema" in value);
@@ -55,14 +56,16 @@ export class Functions {
   }
 
   /** Returns the equivalent command, as `send`, with the options of its step. */
-  add(name: string, run: unknown, { undo, ...options }: Options, isEffect: boolean): AnyData {
+  add(name: string, run: unknown, { undo, ...options }: Options, isEffect: boolean, isParallel: boolean): AnyData {
     if (typeof name !== "string" || !name) throw new UsageError('a function step needs a name: .effect("name", fn)');
     if (name === "replies") throw new UsageError(`${this.#type(name)} is the topic of the replies; rename the step`);
     if ("name" in options) throw new UsageError(`the step "${name}" has a name already; remove the option "name"`);
-    const step = { name, isEffect, hasParts: Boolean(options.each) };
+    const step = { name, isEffect, isParallel, hasParts: Boolean(options.each) };
     const own = { ...this.#define(step, name, run, options), name };
     // An empty compensation keeps a function that is fixed later from running for a cancelled saga.
-    if (!isEffect && !this.isPastPivot && !options.pivot && !options.nothingToUndo) undo ??= EMPTY_UNDO;
+    if (!isEffect && !this.isPastPivot && !options.pivot && !options.nothingToUndo) {
+      undo ??= this.#emptyUndo(own.send, options.fields);
+    }
     if (undo === undefined) return own;
     const { run: compensate, ...rest } = (
       typeof undo === "function" ? { run: undo } : { ...(undo as object) }
@@ -82,16 +85,32 @@ export class Functions {
     throw new UsageError(`name one of the functions of ${this.saga}: ${names.join(", ") || "it has none"}`);
   }
 
+  /** It has its step's fields, for a later version's real compensation. It reads none, so it cannot fail. */
+  #emptyUndo(step: MessageType, given: object | undefined): Options {
+    const fields = this.messages.outgoing(step, { fields: given });
+    const json = resolveIn(step.jsonSchema ?? {}, step.jsonSchema ?? {});
+    for (const [name, path] of Object.entries(fields)) {
+      if (typeof path !== "string" || !path.startsWith("state.")) continue;
+      const source = this.messages.stateFields.get(path.slice("state.".length));
+      if (source && !mayStartUnset(source)) continue;
+      // What the step has read may be cleared by then.
+      fields[name] = path.replace(/\??$/, "?");
+      json.required &&= json.required.filter((other) => other !== name);
+    }
+    return { run: doNothing, reads: objectSchema({}, { ...json }), fields };
+  }
+
   #type(name: string): string {
     return `${this.saga}.${name}`.replaceAll(" ", "-");
   }
 
-  #define(step: Step, name: string, run: unknown, { reads, changes, ...options }: Options): AnyData {
-    const [type, keyField, isEmpty] = [this.#type(name), this.messages.state.keyField!, run === EMPTY_UNDO.run];
+  #define(step: Step, name: string, run: unknown, { reads, changes, ...options }: Options): { send: MessageType } {
+    const [type, keyField, isEmpty] = [this.#type(name), this.messages.state.keyField!, run === doNothing];
     if (!isFunction(run))
       throw new UsageError(`the step "${name}" needs a function; write a command as .step(Command)`);
+    if ("key" in options) throw new UsageError(`${type} has the saga's key; remove "key"`);
     if (this.entries.has(type)) throw new UsageError(`two functions have the type ${type}; rename a step`);
-    if (step.hasParts && !isEmpty && !(reads && options.fields)) {
+    if (step.hasParts && !(reads && options.fields)) {
       throw new UsageError(`with "each", ${type} needs a schema as "reads", and "fields" that take values of the part`);
     }
     const { schema, ...json } = this.#schema(reads ?? this.messages.state.schema, "reads");
@@ -106,13 +125,21 @@ export class Functions {
     this.#checkReads(command, options);
     const changed = changes && [...fieldsOf(command.replies.done).keys()];
     const isWhole = changes === this.messages.state.schema;
+    if (isWhole && reads && reads !== changes) {
+      throw new UsageError(`${type} returns the whole state without reading it; return only its changes`);
+    }
+    if (isWhole && step.isParallel) {
+      throw new UsageError(`${type} would overwrite what parallel steps change; return only its changes`);
+    }
     for (const field of changed ?? [])
       if (!isWhole || field !== keyField) this.#checkChange(step, type, field, options);
 
-    const call = checked(type, run, changed, isWhole ? keyField : undefined);
+    const stateFields = [...this.messages.stateFields.keys()];
+    const call = checked(type, run, stateFields, changed, isWhole ? keyField : undefined);
     const route = {
       type: command,
       replies: command.replies,
+      stateFields,
       step: { saga: this.saga, version: this.version, isTransactional: !step.isEffect, isEmpty },
       ...(step.isEffect ? { call, handle: (result: unknown) => result } : { handle: call }),
     };

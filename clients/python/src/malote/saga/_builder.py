@@ -66,22 +66,24 @@ class Group:
         if is_function:
             name = name or getattr(action, "__name__", "")
             if not (undos or is_effect or self._has_pivot or options.get("nothing_to_undo")):
-                undos = [Undo(do_nothing)]
+                undos = [Undo(do_nothing, fields=options.get("fields", {}))]
 
         def send(sent: Any, own: CommandOptions, *, is_undo: bool) -> dict[str, Any]:
             messages = self._messages
             if not is_function:
                 return messages.command(sent, own, scope)
             kind = {"is_effect": is_effect, "is_undo": is_undo}
-            function = Function(messages.saga, messages.state, name or "", sent, own.get("changes"), **kind)
+            payload = messages.functions[forward["send"]].reads if sent is do_nothing else None
+            function = Function(messages.saga, messages.state, name or "", sent, own.get("changes"), payload, **kind)
             if function.returns_state and not isinstance(self, Saga):
                 raise UsageError(f"{function.type} would overwrite what parallel steps change; return only its changes")
             return messages.function(function, own, scope)
 
+        forward: dict[str, Any] = send(action, options, is_undo=False)
         return self._add(
             name=name,
             each=each,
-            **send(action, options, is_undo=False),
+            **forward,
             stuck_on_failure=is_function,
             **{flag: options.get(flag) for flag in ("pivot", "optional", "nothing_to_undo")},
             undo=[

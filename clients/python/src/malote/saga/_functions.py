@@ -19,7 +19,10 @@ Changes = Mapping[str, object] | BaseModel | None
 
 
 def do_nothing(_: Message, tx: object) -> None:
-    """The empty compensation. It keeps a function that is fixed later from running for a cancelled saga."""
+    """The empty compensation. It keeps a function that is fixed later from running for a cancelled saga.
+
+    Its command has the step's fields, for a later version's real compensation. It reads none, so it cannot fail.
+    """
 
 
 class Function:
@@ -30,6 +33,7 @@ class Function:
         step: str,
         run: Callable[..., object],
         changes: Sequence[str] | None,
+        payload: type[BaseModel] | None,
         *,
         is_effect: bool,
         is_undo: bool,
@@ -48,7 +52,7 @@ class Function:
         self._done = reply_class(f"{self.type}.done", self._result or Message, replies)
         refused = reply_class(f"{self.type}.refused", Refusal, replies)
         route = {"topic": topic, "key": self._key_in_tests, "done": self._done, "refused": refused}
-        self.model = message_class(self.type, self.reads, **route)
+        self.model = message_class(self.type, payload or self.reads, **route)
         self.types = [routing(model).type for model in (self.model, self._done, refused)]
 
     def _key_in_tests(self, command: Message) -> object:
@@ -112,7 +116,8 @@ class Function:
         if unknown := values.keys() - declared.keys():
             # any other key may be data
             name = min(unknown & self._state.model_fields.keys(), default="an unknown field")
-            raise UsageError(f"{self.type} returned {name}; declare it in the result's type, or with changes=[...]")
+            fix = "leave it out" if declared else "return nothing"
+            raise UsageError(f"{self.type} returned {name}; declare it in the result's type or changes=[...], or {fix}")
         if missing := [name for name in self._named if values.get(name) is None]:
             raise UsageError(f"{self.type} must return {missing[0]}; to omit it or return None, declare a result type")
         if declared and is_nothing(changes):

@@ -10,7 +10,7 @@ from .._errors import UsageError
 from .._message import Message, routing, without_defaults
 from .._sets import has_set
 from ._fields import Field, fields_of, member
-from ._functions import Function
+from ._functions import Function, do_nothing
 from ._kinds import check_copy, kinds_of
 from ._options import CommandOptions, Values, compact, duration, policy
 from ._paths import Scope, reply
@@ -53,7 +53,11 @@ class Messages:
     def function(self, function: Function, options: CommandOptions, scope: Scope) -> dict[str, Any]:
         if self.functions.setdefault(function.type, function) is not function:
             raise UsageError(f"two steps have the type {function.type}; give one of them another name=...")
+        if "key" in options:
+            raise UsageError(f"{function.type} has the saga's key; remove key=...")
         command = self.command(function.model, options, scope)
+        if function.run is do_nothing:
+            self._tolerate_unset(function.model, command.get("fields", {}))
         function.check_mappings(options, command.get("done", {}), has_parts="part" in scope.roots)
         return command
 
@@ -124,6 +128,14 @@ class Messages:
                 raise UsageError(f"{kind} has two keys, {keys[kind]} and {name}")
         entries = {kind: without_defaults(**entry, key=keys.get(kind)) for kind, entry in self._entries.items()}
         return without_defaults(**entries)
+
+    def _tolerate_unset(self, model: type[Message], values: dict[str, Any]) -> None:
+        """What a step has read may be cleared before its empty compensation is sent."""
+        always_set = [f"state.{name}" for name, field in self.state_fields.items() if not field.is_nullable]
+        for name, field in fields_of(model, "serialization").items():
+            if isinstance(path := values.get(name), str) and path.startswith("state.") and path not in always_set:
+                values[name] = self._keeping_null(path.removesuffix("?") + "?", field)
+                self.omitted[model].add(name)
 
     def _note_sets(self, model: type[BaseModel], values: Values) -> None:
         for target in (target for target, value in values.items() if has_set(value)):

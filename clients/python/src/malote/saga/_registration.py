@@ -21,13 +21,16 @@ def register(service: "BaseService[Any]", saga: Saga[S]) -> Saga[S]:
         service._functions.setdefault(name, {})[saga.version] = function
         _add_function(service, service._functions[name])
     for model, omitted in saga._messages.omitted.items():
-        if routing(model).type not in saga._messages.functions:
+        if not (step := saga._messages.functions.get(routing(model).type)):
             service.emits(model)
         elif service._model(routing(model).type) is not model:
             continue
         # where Pydantic writes null, the coordinator omits the field
-        written = service._emitted[routing(model).type][1]["schema"]
-        written["required"] = [name for name in written.get("required", ()) if name not in omitted]
+        schemas = [service._emitted[routing(model).type][1]["schema"]]
+        if step and step.run is do_nothing:
+            schemas.append(service._handlers[step.type].declaration["schema"])
+        for schema in schemas:
+            schema["required"] = [name for name in schema.get("required", ()) if name not in omitted]
     service._serialized = None
     return saga
 

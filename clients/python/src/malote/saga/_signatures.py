@@ -2,9 +2,11 @@
 
 import inspect
 from collections.abc import Callable, Collection, Mapping, Sequence
+from decimal import Decimal
 from enum import Enum
 from types import NoneType, SimpleNamespace, UnionType
 from typing import Annotated, Any, Union, cast, get_args, get_origin
+from uuid import UUID
 
 from pydantic import BaseModel, Field, create_model
 from typing_extensions import NotRequired, ReadOnly, Required, get_type_hints, is_typeddict
@@ -13,6 +15,8 @@ from .._command import is_model
 from .._errors import UsageError
 from .._handler import Pending
 from ._fields import fields_of
+
+_VALUES = (str, bytes, int, float, bool, Decimal, UUID, list, tuple, set)
 
 
 class _Absent(Enum):
@@ -56,6 +60,12 @@ class Signature:
             raise UsageError(
                 f"the fields that {self._name} changes are unknown; name them with changes=[...], "
                 "or annotate its result with one Pydantic model or TypedDict, whose fields may be optional"
+            )
+        # at run time, an effect would fail only after its call
+        if lost := [each for each in choices if (get_origin(each) or each) in _VALUES]:
+            raise UsageError(
+                f"{self._name} returns {lost[0].__name__}, which nothing stores; "
+                "return None, or its changes as a Pydantic model or TypedDict"
             )
         return None
 
