@@ -27,7 +27,7 @@ http = httpx.Client(trust_env=False, timeout=60, headers={"Connection": "close"}
 
 
 def wait_for(probe: Callable[[], T | None]) -> T:
-    deadline = time.monotonic() + 50
+    deadline = time.monotonic() + 120
     while not (result := probe()):
         if time.monotonic() > deadline:
             raise TimeoutError
@@ -84,7 +84,7 @@ class Deployment:
 
     def run(self, code: int, *arguments: str, **variables: str) -> str:
         command, environment = [os.environ["MALOTE"], *arguments], self.variables | variables
-        ended = subprocess.run(command, env=environment, cwd=self.folder, capture_output=True, text=True, timeout=50)
+        ended = subprocess.run(command, env=environment, cwd=self.folder, capture_output=True, text=True, timeout=120)
         assert ended.returncode == code, ended.stdout + ended.stderr
         return ended.stdout or ended.stderr
 

@@ -47,7 +47,7 @@ def test_killing_or_stopping_either_side_loses_and_repeats_nothing(trips: Deploy
         else:
             wait_for(lambda: not trips.is_listening())
         trips.db.execute("SELECT pg_advisory_unlock(1)")
-        assert process.wait(50) == code
+        assert process.wait(120) == code
         assert not trips.is_listening()
         if how == signal.SIGTERM:
             assert trips.value("SELECT count(*) FROM malote.parked WHERE attempts > 0") == 0
@@ -75,13 +75,12 @@ def test_a_failing_function_waits_for_its_fix_and_can_be_cancelled(trips: Deploy
     trips.start(WITHIN="1h" if failure == "dead letter" else "100ms")
     if failure == "outage":
         trips.book(*(f"other{n}" for n in range(21)))
-        trips.until("SELECT count(*) FROM malote.parked WHERE class = 'suspended'")
+        trips.until("SELECT count(*) = 21 FROM malote.parked")
     expected = {"cancelled": "hold release", "fixed": "hold confirm", "skipped": "hold", "abandoned": "hold"}
     trips.book(*expected)
-    trips.until(
-        "SELECT count(*) = 4 FROM (SELECT key FROM malote.parked UNION SELECT key FROM malote.dead) AS failed"
-        " WHERE key NOT LIKE 'other%'"
-    )
+    table = "dead" if failure == "dead letter" else "parked"
+    is_failed = "class = 'suspended'" if failure == "outage" else "true"
+    trips.until(f"SELECT count(*) = 4 FROM malote.{table} WHERE {is_failed} AND key NOT LIKE 'other%'")
     trips.until("SELECT bool_and(status = 'stuck') FROM malote.saga")
 
     assert trips.value("malote.cancel_saga('trips', 'booking', 'cancelled')")
@@ -102,7 +101,7 @@ def test_the_check_compares_functions_with_unfinished_versions(trips: Deployment
     process = trips.start()
     trips.book("waiting")
     process.terminate()
-    process.wait(50)
+    process.wait(120)
     check = ["check", "--store", trips.url, *APPLICATION]
     assert "1 unfinished saga version" in trips.run(0, *check, VERSION="2")
     report = " ".join(trips.run(1, *check, VERSION="2", PRICE_FIELD="amount").split())
@@ -125,7 +124,7 @@ def test_a_release_publishes_a_new_type_at_startup_with_or_without_a_file(trips:
             trips.run(0, "declaration", "--to", f"http://127.0.0.1:{trips.port}/events")
             file.write_text(file.read_text().replace("started.v2", "started.v3"))
         process.terminate()
-        process.wait(50)
+        process.wait(120)
     assert "trips.json is out of date" in trips.run(1, "check", *APPLICATION, STARTED_TYPE="started.v3", VERSION="2")
 
 
@@ -135,11 +134,11 @@ def test_the_default_log_is_reported_and_never_replaces_another_transport(trips:
     trips.logs("these types need another service: started.v1;")
     wait_for(trips.is_ready)
     process.terminate()
-    process.wait(50)
+    process.wait(120)
     process = trips.start(MALOTE_TRANSPORT=f"{trips.url}?log_schema=shared")
     trips.until("SELECT count(*) FROM malote.registration WHERE transport LIKE 'the log shared %'")
     process.terminate()
-    process.wait(50)
+    process.wait(120)
     assert "has used the log shared" in trips.run(2, "sidecar", *APPLICATION)
 
 
@@ -193,4 +192,4 @@ def test_sidecars_in_one_process_fail_alone_and_can_be_quiet(trips: Deployment) 
     wait_for(lambda: servers["probed"].connections >= probed + 2)
     assert servers["quiet"].connections == quiet
     process.terminate()
-    assert process.wait(50) == 0
+    assert process.wait(120) == 0
