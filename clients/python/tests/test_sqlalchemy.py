@@ -140,3 +140,9 @@ def test_a_router_can_expect_a_mapper_in_a_flush(url: str, db: Tx) -> None:
     service.on(Placed)(lambda event, tx: tx.add(Order(id="a")))
     deliver(service, Placed())
     assert orders(db) == ["a"]
+
+
+@pytest.mark.parametrize("adapter", [Database, AsyncDatabase])
+def test_an_engine_in_place_of_a_session_factory_is_reported(adapter: Any) -> None:
+    with pytest.warns(UserWarning, match=r"sessionmaker\(engine\)"):
+        adapter(create_engine("postgresql+psycopg://"))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import warnings
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager, nullcontext
 from copy import copy
@@ -200,6 +201,8 @@ class Database(_Sessions):
     """
 
     def __init__(self, sessions: Callable[[], Session], *, engine: Engine | None = None) -> None:
+        if not callable(sessions):
+            warnings.warn("handlers need a factory of sessions, such as sessionmaker(engine)", stacklevel=2)
         self._sessions, self._engine = sessions, engine
 
     @contextmanager
@@ -221,6 +224,8 @@ class AsyncDatabase(_Sessions):
     """For an AsyncService. Takes an async_sessionmaker, and `engine` as `Database` does."""
 
     def __init__(self, sessions: Callable[[], AsyncSession], *, engine: AsyncEngine | None = None) -> None:
+        if not callable(sessions):
+            warnings.warn("handlers need a factory of sessions, such as async_sessionmaker(engine)", stacklevel=2)
         self._sessions, self._engine = sessions, engine.sync_engine if engine else None
 
     @asynccontextmanager

@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 from deployment import APPLICATION, Deployment, wait_for
 from psycopg.errors import InvalidParameterValue
-from shop import SECRET
 
 FILE = '[services.trips]\ndeclaration = "trips.json"\n'
 
@@ -85,7 +84,7 @@ def test_a_failing_function_waits_for_its_fix_and_can_be_cancelled(trips: Deploy
 
     assert trips.value("malote.cancel_saga('trips', 'booking', 'cancelled')")
     trips.until_status("cancelled", "compensated")
-    act("skip", "skipped", "--step=confirm", "--reply={}")
+    act("skip", "skipped", "--step=confirm")
     act("abandon", "abandoned")
     trips.db.execute("DELETE FROM bugs")
     if failure != "outage":
@@ -111,8 +110,6 @@ def test_the_check_compares_functions_with_unfinished_versions(trips: Deployment
 
 def test_a_release_publishes_a_new_type_at_startup_with_or_without_a_file(trips: Deployment) -> None:
     (trips.folder / "malote.toml").write_text(FILE)
-    trips.variables["MALOTE_WEBHOOK_SECRETS"] = SECRET
-    file = trips.folder / "trips.json"
     for release in 1, 2, 3:
         process = trips.start(STARTED_TYPE=f"started.v{release}")
         wait_for(trips.is_ready)
@@ -120,12 +117,22 @@ def test_a_release_publishes_a_new_type_at_startup_with_or_without_a_file(trips:
         trips.db.execute("UPDATE malote.setting SET value = value - 31 WHERE name = 'declaration-pending'")
         with pytest.raises(InvalidParameterValue, match="is not declared"):
             trips.value("malote.publish('misspelt.v1', '{}')")
-        if release == 2:
-            trips.run(0, "declaration", "--to", f"http://127.0.0.1:{trips.port}/events")
-            file.write_text(file.read_text().replace("started.v2", "started.v3"))
         process.terminate()
         process.wait(120)
-    assert "trips.json is out of date" in trips.run(1, "check", *APPLICATION, STARTED_TYPE="started.v3", VERSION="2")
+        if release == 2:
+            trips.run(0, "declaration", *APPLICATION, STARTED_TYPE="started.v2")
+            file = trips.folder / "trips.json"
+            file.write_text(file.read_text().replace("started.v2", "started.v3"))
+    stale = {"STARTED_TYPE": "started.v3", "VERSION": "2"}
+    assert "trips.json is out of date" in trips.run(1, "check", *APPLICATION, **stale)
+    assert trips.spawn("sidecar", *APPLICATION, **stale).wait(120) == 2
+    assert "trips.json: out of date" in trips.log()
+
+
+def test_an_application_without_its_grants_is_not_started(trips: Deployment) -> None:
+    trips.separate_roles()
+    trips.db.execute(f"DROP OWNED BY {trips.name}_application")
+    assert f"malote grants application {trips.name}_application" in trips.run(2, "sidecar", "--", "true")
 
 
 def test_the_default_log_is_reported_and_never_replaces_another_transport(trips: Deployment) -> None:

@@ -8,7 +8,7 @@ use crate::{
         declaration::{self, Comparison},
     },
 };
-use std::time::Duration;
+use std::{ffi::OsString, time::Duration};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -31,6 +31,9 @@ pub struct Args {
     /// Secrets that sign the request, as for the sidecar. Prefer the environment variable
     #[arg(long, value_name = "SECRETS", env = "MALOTE_WEBHOOK_SECRETS", hide_env_values = true)]
     secrets: Option<String>,
+    /// Run the application with this command, as `malote sidecar` does, until it has served its declaration
+    #[arg(last = true, value_name = "COMMAND")]
+    application: Vec<OsString>,
 }
 
 impl Args {
@@ -61,26 +64,38 @@ impl Args {
             None if names.len() > 1 && self.to.is_some() => {
                 Err(CommandError::new("--to (or MALOTE_TO)", "applies to one service; add --service"))
             }
+            None if names.len() > 1 && !self.application.is_empty() => {
+                Err(CommandError::new("COMMAND", "applies to one service; add --service"))
+            }
             None => Ok(names),
         }
     }
 
-    async fn run_for(&self, settings: &Settings, name: &str) -> Result<Exit, CommandError> {
-        let file = declaration::file_of(settings, name)?;
+    async fn compare(&self, settings: &Settings, name: &str) -> Result<Comparison, CommandError> {
         let options = sidecar::Settings { to: self.to.clone(), secrets: self.secrets.clone(), ..Default::default() };
+        #[cfg(unix)]
+        if !self.application.is_empty() {
+            let served = crate::shared::child::run_for_declaration(&self.application, Some(name), &options);
+            let (served, text) = Box::pin(served).await?;
+            return Comparison::new(settings, &served, &text);
+        }
         let sidecar = settings.sidecar_of(name, &options)?;
         if sidecar.to.is_none() {
             let dev = if settings.service(name).run.is_some() { "start `malote dev`, " } else { "" };
             let why = format!(
-                "the application's endpoint is unknown; {dev}pass --to, or set `to` under [services.{name}.sidecar]"
+                "the application's endpoint is unknown; {dev}pass --to, or set `to` under [services.{name}.sidecar]. To start it, add `-- COMMAND`"
             );
             return Err(CommandError::new(name, why));
         }
-        let application = Application::new(&sidecar, TIMEOUT)?;
-        let changes = match self.check {
-            true => Comparison::fetch(settings, name, &application).await?.changes,
-            false => declaration::update(settings, name, &application).await?,
-        };
+        Comparison::fetch(settings, name, &Application::new(&sidecar, TIMEOUT)?).await
+    }
+
+    async fn run_for(&self, settings: &Settings, name: &str) -> Result<Exit, CommandError> {
+        let (file, comparison) = (declaration::file_of(settings, name)?, self.compare(settings, name).await?);
+        if !self.check {
+            comparison.write()?;
+        }
+        let changes = comparison.changes;
         let file = file.strip_prefix(settings.folder()).unwrap_or(&file).display();
         let (summary, exit) = match (changes.is_empty(), self.check) {
             (true, _) => (format!("{file} is up to date"), Exit::Fine),

@@ -101,6 +101,12 @@ impl<S> Transition<'_, S> {
                 Direction::Undo => Ok(()),
                 // the fault may be that no reply can be applied
                 Direction::Do if self.instance.legs[at].has_fault() => Ok(()),
+                // most functions change nothing
+                Direction::Do
+                    if step.forward.stuck_on_failure && self.take_answer(at, direction, Some(b"{}")).is_ok() =>
+                {
+                    Ok(())
+                }
                 Direction::Do => {
                     let (name, fields) = (&step.forward.types.done.name, step.forward.fields());
                     Err(format!("later steps need the reply; provide it as JSON of {name}{fields}"))

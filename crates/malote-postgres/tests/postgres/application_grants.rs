@@ -69,9 +69,9 @@ async fn an_application_admits_publishes_and_replies_with_the_documented_grants(
 #[tokio::test]
 async fn each_further_function_needs_its_grant() {
     let Some((_, store)) = without_public_execute().await else { return };
-    let publishing = include_str!("../../../../docs/publishing-with-sql.md");
+    let page = include_str!("../../../../docs/testing-handlers.md");
     let example =
-        publishing.split("```").filter_map(|block| block.strip_prefix("sql")).find(|sql| sql.contains("test_token"));
+        page.split("```").filter_map(|block| block.strip_prefix("sql")).find(|sql| sql.contains("test_token"));
     let (mut db, role) = (Session::of(&store).await, create_role(&store, Grants::TESTS).await);
     let check = "SET CONSTRAINTS ALL IMMEDIATE";
     let (handler, batch) = (begin_handler(1, false), begin_batch([2, 3]));

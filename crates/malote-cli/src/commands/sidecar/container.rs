@@ -1,7 +1,7 @@
 //! `malote sidecar -- COMMAND`: the application runs as the sidecar's child, and the two end together.
 //!
 //! ```text
-//!   migrate ─▶ store a file's declaration ─▶ start the child ─▶ or store the child's ─▶ deliver
+//!   migrate ─▶ store a file's declaration ─▶ start the child ─▶ compare or store the child's ─▶ deliver
 //!   SIGTERM ─▶ stop delivery ─▶ signal the child ─▶ exit with its code
 //! ```
 
@@ -12,7 +12,7 @@ use crate::{
         store::{Server, Url},
     },
     output::CommandError,
-    settings::{self, FILE, Settings, sidecar},
+    settings::{self, FILE, Settings, declaration_file::changes, sidecar},
     shared::{
         child::{self, Child, Endpoint, Signals},
         declaration::pending,
@@ -70,12 +70,13 @@ pub async fn run(args: &Args) -> Result<i32, CommandError> {
     }
     let declared = name.filter(|name| lists_types || file.has_declaration(name));
     let sidecar = declared.map(|name| container.sidecar(file, name)).transpose()?;
+    let delivery = sidecar.map(|sidecar| sidecar.delivery);
     tokio::select! {
-        prepared = Box::pin(container.prepare(sidecar.as_ref().map(|sidecar| &sidecar.delivery))) => prepared?,
+        prepared = Box::pin(container.prepare(delivery.as_ref())) => prepared?,
         () = signals.stop() => return Ok(0),
     }
     let child = Child::spawn(endpoint.command(&args.application)?)?;
-    child.supervise(&mut signals, &container.stop, Box::pin(container.deliver(sidecar))).await
+    child.supervise(&mut signals, &container.stop, Box::pin(container.deliver(declared))).await
 }
 
 fn name<'a>(args: &'a Args, file: &'a Settings) -> Result<Option<&'a str>, CommandError> {
@@ -121,6 +122,7 @@ impl Container<'_> {
     async fn prepare(&self, delivery: Option<&Delivery>) -> Result<(), CommandError> {
         self.with_store(async |store| {
             store.migrate().await?;
+            check_application_role(store).await?;
             if self.transport.is_none() {
                 own_log::check(store).await?;
             }
@@ -132,15 +134,18 @@ impl Container<'_> {
         .await
     }
 
-    /// Runs until `stop`.
-    async fn deliver(&self, sidecar: Option<Sidecar<'_>>) -> Result<(), CommandError> {
-        let mut sidecar = match sidecar {
-            Some(sidecar) => sidecar,
-            None => tokio::select! {
-                sidecar = Box::pin(self.sidecar_of_child()) => sidecar?,
-                never = pending::renew(&self.server) => match never {},
-                () = self.stop.cancelled() => return Ok(()),
-            },
+    /// Runs until `stop`. `declared` is the service, if its settings have its declaration.
+    async fn deliver(&self, declared: Option<&str>) -> Result<(), CommandError> {
+        let starting = async {
+            match declared {
+                Some(name) => Box::pin(self.sidecar_of_file(name)).await,
+                None => Box::pin(self.sidecar_of_child()).await,
+            }
+        };
+        let mut sidecar = tokio::select! {
+            sidecar = starting => sidecar?,
+            never = pending::renew(&self.server), if declared.is_none() => match never {},
+            () = self.stop.cancelled() => return Ok(()),
         };
         if self.transport.is_none() {
             tracing::info!("no transport is set, so the log is in this service's database, in the schema malote_log");
@@ -154,10 +159,30 @@ impl Container<'_> {
         Box::pin(sidecar.run(&self.server, Some(url), &self.health, &self.stop)).await
     }
 
+    /// File and application are deployed together, so a difference is no phase of a rollout: its new sagas could never start.
+    async fn sidecar_of_file<'a>(&self, name: &'a str) -> Result<Sidecar<'a>, CommandError> {
+        let file = settings::get()?;
+        let (sidecar, application) =
+            (self.sidecar(file, name)?, child::reach(&file.sidecar_of(name, &self.options)?).await?);
+        let serves_declaration = application.declaration_changes().borrow().is_some();
+        if let Some(path) = sidecar.delivery.source.file.as_ref().filter(|_| serves_declaration) {
+            let (served, _) = child::declaration(file, Some(name), &application).await?;
+            if let Some(change) =
+                changes(&sidecar.delivery.source.json, &served.json).iter().find(|it| it.affects_sidecar())
+            {
+                let why = format!(
+                    "out of date: the application {change}; run `malote declaration -- COMMAND`, and deploy the file"
+                );
+                return Err(CommandError::new(path.display(), why));
+            }
+        }
+        Ok(sidecar)
+    }
+
     async fn sidecar_of_child(&self) -> Result<Sidecar<'static>, CommandError> {
         let file = settings::load_file()?;
         let options = file.unchecked_sidecar_of(self.name.unwrap_or_default(), &self.options)?;
-        let served = child::declaration(&file, self.name, &options).await?;
+        let (served, _) = child::declaration(&file, self.name, &child::reach(&options).await?).await?;
         let name = &*served.name.clone().leak();
         tracing::info!(service = name, "there is no declaration file, so the application's declaration applies");
         let sidecar = self.sidecar(settings::replace(file.with_served(served)), name)?;
@@ -183,4 +208,20 @@ async fn declare(store: &Postgres, delivery: &Delivery) -> Result<(), OpenError>
         store.store_saga_documents(&delivery.source.name, &delivery.sagas).await?;
     }
     Ok(pending::declare_types(store, &delivery.declared).await?)
+}
+
+/// Without its grants, the application would be ready, and fail every request. It may have them through `SET ROLE`.
+async fn check_application_role(store: &Postgres) -> Result<(), OpenError> {
+    const LACKS_GRANTS: &str = "
+        SELECT rolname::text FROM pg_roles own WHERE rolname = $1 AND NOT EXISTS (
+            SELECT FROM pg_roles r WHERE pg_has_role(own.oid, r.oid, 'MEMBER') AND has_schema_privilege(r.oid, $2, 'USAGE'))";
+    let Ok(url) = url::Url::parse(&env::var("DATABASE_URL").unwrap_or_default()) else { return Ok(()) };
+    // a pooler keeps a statement's connection only within a transaction
+    let mut tx = store.pool().begin().await?;
+    let query = sqlx::query_scalar(LACKS_GRANTS).bind(url.username()).bind(store.schema()).persistent(false);
+    let lacking: Option<String> = query.fetch_optional(&mut *tx).await?;
+    tx.rollback().await?;
+    let Some(role) = lacking else { return Ok(()) };
+    let why = format!("its role cannot use malote's schema; apply the output of `malote grants application {role}`");
+    settings::warn_or_refuse("DATABASE_URL", why).map_err(|error| OpenError::Permanent(error.0))
 }

@@ -1,4 +1,4 @@
-//! An application that runs as a child process, for `malote sidecar -- COMMAND` and `malote check -- COMMAND`.
+//! An application that runs as a child process, for the `-- COMMAND` of `sidecar`, `check` and `declaration`.
 
 mod process;
 
@@ -7,7 +7,7 @@ pub use process::{Child, Signals};
 use super::{application::Application, declaration::parse, webhook::random_secret};
 use crate::{
     output::{CommandError, say},
-    settings::{Settings, declaration::Declared, sidecar},
+    settings::{self, Settings, declaration::Declared, sidecar},
 };
 use std::{
     env,
@@ -16,13 +16,16 @@ use std::{
     process::Command,
     time::Duration,
 };
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
+use tokio_util::sync::CancellationToken;
 use url::{Position, Url};
 
 const DEFAULT: &str = "http://127.0.0.1:8000/events";
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(50);
 const REMINDER: Duration = Duration::from_secs(15);
+/// The command may have to compile the application.
+const STARTUP: Duration = Duration::from_secs(300);
 
 /// Where the child listens. Not `Debug`: it holds secrets.
 pub struct Endpoint {
@@ -67,12 +70,8 @@ impl Endpoint {
     }
 }
 
-/// Waits until the application listens, and reads its declaration. `name` is the expected service, if one is known.
-pub async fn declaration(
-    file: &Settings,
-    name: Option<&str>,
-    options: &sidecar::Settings,
-) -> Result<Declared, CommandError> {
+/// Waits until the application listens.
+pub async fn reach(options: &sidecar::Settings) -> Result<Application, CommandError> {
     let application = Application::new(options, REQUEST_TIMEOUT)?;
     let mut reminded = Instant::now();
     while let Err(why) = application.declaration_hash().await {
@@ -82,9 +81,50 @@ pub async fn declaration(
         }
         sleep(POLL).await;
     }
+    Ok(application)
+}
+
+/// Returns its declaration, also as text. `name` is the expected service, if one is known.
+pub async fn declaration(
+    file: &Settings,
+    name: Option<&str>,
+    application: &Application,
+) -> Result<(Declared, String), CommandError> {
     let failed = |why| CommandError::new("the application's declaration", why);
     let json = application.declaration().await.map_err(failed)?.json;
     let served = serde_json::from_slice::<serde_json::Value>(&json).unwrap_or_default();
     let name = name.or(served["service"].as_str()).unwrap_or_default();
-    parse(&file.declared(name), &application, &json).map(|(declared, _)| declared).map_err(failed)
+    parse(&file.declared(name), application, &json).map_err(failed)
+}
+
+/// Runs the application only until it has served its [`declaration`].
+pub async fn run_for_declaration(
+    words: &[OsString],
+    name: Option<&str>,
+    options: &sidecar::Settings,
+) -> Result<(Declared, String), CommandError> {
+    // without the endpoint of a running `malote dev`
+    let file = settings::load_file()?;
+    let options = file.unchecked_sidecar_of(name.unwrap_or_default(), options)?;
+    let endpoint = Endpoint::new(&options)?;
+    let mut command = endpoint.command(words)?;
+    // standard output is for the report
+    command.stdout(std::io::stderr());
+    let (options, stop, mut served) = (endpoint.over(options), CancellationToken::new(), None);
+    let read = Box::pin(async {
+        let late = |_| CommandError(format!("the application has not listened on $PORT within {STARTUP:?}"));
+        let read = async { declaration(&file, name, &timeout(STARTUP, reach(&options)).await.map_err(late)??).await };
+        served = stop.run_until_cancelled(read).await.transpose()?;
+        Ok(())
+    });
+    let mut signals = Signals::listen()?;
+    let code = Child::spawn(command)?.supervise(&mut signals, &stop, read).await?;
+    // tokio never restores a signal's default action
+    tokio::spawn(async move {
+        signals.stop().await;
+        std::process::exit(130)
+    });
+    served.ok_or_else(|| {
+        CommandError(format!("the application exited with code {code} before it served its declaration"))
+    })
 }

@@ -29,21 +29,28 @@ pub struct Comparison {
 
 impl Comparison {
     pub async fn fetch(settings: &Settings, name: &str, application: &Application) -> Result<Self, CommandError> {
-        let (own, file) = (settings.declared(name), file_of(settings, name)?);
+        file_of(settings, name)?;
         let fetched = application.declaration().await.map_err(|why| CommandError::new(name, why))?;
-        let (live, text) = parse(&own, application, &fetched.json).map_err(|why| CommandError::new(name, why))?;
+        let (live, text) =
+            parse(&settings.declared(name), application, &fetched.json).map_err(|why| CommandError::new(name, why))?;
+        Self::new(settings, &live, &text)
+    }
+
+    /// `text` is the response that `live` was read from.
+    pub fn new(settings: &Settings, live: &Declared, text: &str) -> Result<Self, CommandError> {
+        let (own, file) = (settings.declared(&live.name), file_of(settings, &live.name)?);
         let changes = match own.read_declaration(&Current) {
             Ok(Some(stored)) => changes(&stored.json, &live.json).iter().map(ToString::to_string).collect(),
             _ if file.exists() => vec!["the file was invalid".to_owned()],
             _ => vec!["the file was missing".to_owned()],
         };
         // the application's own layout, unless that would give unreadable diffs
-        let text = if text.trim().contains('\n') { format!("{}\n", text.trim()) } else { indented(&live, &text) };
+        let text = if text.trim().contains('\n') { format!("{}\n", text.trim()) } else { indented(live, text) };
         Ok(Self { file, changes, text })
     }
 
     /// Writes the file, unless it is current.
-    fn write(&self) -> Result<(), CommandError> {
+    pub fn write(&self) -> Result<(), CommandError> {
         if self.changes.is_empty() {
             return Ok(());
         }
