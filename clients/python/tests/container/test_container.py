@@ -28,7 +28,7 @@ def test_killing_or_stopping_either_side_loses_and_repeats_nothing(trips: Deploy
     trips.separate_roles()
     expected: dict[str, str] = {}
     for side, how, code in ("sidecar", 15, 143), ("application", 9, 137), ("sidecar", 9, -9):
-        process = trips.start()
+        process = trips.start(*(["--timeout=5m", "--grace=5m"] if how == signal.SIGTERM else []))
         application = int(trips.logs(r"application (\d+), sidecar's URL: None")[1])
         # calls hang, so that some are under way at the signal, with other sagas at each earlier step
         trips.db.execute("SELECT pg_advisory_lock(1)")
@@ -68,7 +68,7 @@ def test_a_failing_function_waits_for_its_fix_and_can_be_cancelled(trips: Deploy
         saga = str(trips.value(f"malote.saga_id('booking', '{trip}')"))
         trips.run(0, "saga", action, saga, *options, "--wait=2m", "--reason=test", "--yes", MALOTE_STORE=trips.url)
 
-    limits = "attempts = 1" if failure == "dead letter" else 'first_backoff = "1h"\nmax_backoff = "1h"'
+    limits = "attempts = 1" if failure == "dead letter" else 'first_backoff = "10h"\nmax_backoff = "10h"'
     (trips.folder / "malote.toml").write_text(f'[services.trips.sidecar.limits."booking.confirm"]\n{limits}')
     trips.db.execute("INSERT INTO bugs VALUES ('confirm')")
     trips.start(WITHIN="1h" if failure == "dead letter" else "100ms")
@@ -93,6 +93,23 @@ def test_a_failing_function_waits_for_its_fix_and_can_be_cancelled(trips: Deploy
     trips.db.execute("UPDATE malote.lane SET due_at = now() WHERE due_at > now() + interval '10 minutes'")
     trips.until("SELECT count(*) = 0 FROM malote.parked WHERE key NOT LIKE 'other%'")
     assert trips.steps().items() >= expected.items()
+
+
+def test_a_step_that_is_skipped_during_an_outage_does_not_run_afterwards(trips: Deployment) -> None:
+    (trips.folder / "malote.toml").write_text(FILE)
+    trips.variables["MALOTE_STORE"] = trips.variables["MALOTE_TRANSPORT"] = trips.url
+    trips.run(0, "migrate")
+    trips.run(0, "declaration", *APPLICATION)
+    alone = trips.spawn("sidecar", "--service=trips", f"--to=http://127.0.0.1:{trips.port}/events")
+    trips.logs("coordinates booking")
+    trips.value("""malote.start_saga('trips', 'booking', '{"id": "t1"}')""")
+    trips.until("SELECT legs <> '[]' AND changed_at < now() - interval '2 seconds' FROM malote.saga")
+    trips.run(0, "saga", "skip", "t1", "--step=hold", "--wait=2m", "--reason=test", "--yes")
+    alone.terminate()
+    alone.wait(120)
+    trips.start()
+    trips.until("SELECT count(*) = 3 FROM malote.operation")
+    assert trips.steps() == {"t1": "confirm"}
 
 
 def test_the_check_compares_functions_with_unfinished_versions(trips: Deployment) -> None:

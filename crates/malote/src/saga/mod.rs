@@ -49,7 +49,7 @@ pub(crate) use notice::{GIVEN_UP, ReplyTo, given_up, refused, timer_type};
 #[cfg(feature = "postgres")]
 pub(crate) use participant::begin_external;
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
-pub(crate) use repeats::is_repeat;
+pub(crate) use repeats::{is_repeat, require_own_saga};
 pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
 use crate::any_handler::rejected;

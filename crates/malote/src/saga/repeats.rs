@@ -101,7 +101,7 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
 }
 
 /// Checks a service's command to itself. A restore loses its operation with its saga, so the saga's row has to decide.
-pub(super) async fn require_own_saga<S: ServiceStore>(
+pub(crate) async fn require_own_saga<S: ServiceStore>(
     store: &S,
     tx: &mut S::Tx,
     command: &Envelope,

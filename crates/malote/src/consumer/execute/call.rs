@@ -17,8 +17,11 @@ use malote_core::{
 };
 use std::{
     sync::atomic::Ordering::Relaxed,
-    time::{Duration, Instant},
+    time::{Duration, Instant, SystemTime},
 };
+
+/// From this age, an operator may have settled a command before its first attempt. Asking costs a statement.
+const LATE: Duration = Duration::from_secs(2);
 
 /// The calls that wait to learn whether they are due.
 pub(in crate::consumer) type CallChecks = Combiner<PendingCall, Result<CallCheck, ExecutionError>>;
@@ -36,10 +39,7 @@ impl<S: ServiceStore> Consumer<S> {
         if !route.traits.has_call || !is_pending || self.obstacle(message).is_some() {
             return Ok(());
         }
-        if route.is_command
-            && let Some(skip) = self.skip_if_obsolete(message, event).await?
-        {
-            *message.state() = State::Called(CallResult::Single(skip));
+        if route.is_command && message.parked().is_some() && self.skip(message, event).await? {
             return Ok(());
         }
         let checked = Instant::now();
@@ -69,6 +69,10 @@ impl<S: ServiceStore> Consumer<S> {
         if self.is_leaving(message) {
             return Err(ExecutionError::Leaving);
         }
+        let is_late = || SystemTime::from(event.time).elapsed().is_ok_and(|age| age > LATE);
+        if route.is_command && message.parked().is_none() && is_late() && self.skip(message, event).await? {
+            return Ok(());
+        }
         if !route.gate.permit(message) {
             return Ok(());
         }
@@ -90,6 +94,13 @@ impl<S: ServiceStore> Consumer<S> {
             Err(unavailable) => return Err(unavailable),
         };
         Ok(())
+    }
+
+    /// Returns whether the command is obsolete.
+    async fn skip(&self, message: &RoutedMessage<'_, S>, event: &Envelope) -> Result<bool, ExecutionError> {
+        let Some(skip) = Box::pin(self.skip_if_obsolete(message, event)).await? else { return Ok(false) };
+        *message.state() = State::Called(CallResult::Single(skip));
+        Ok(true)
     }
 
     pub(super) async fn due_calls(

@@ -7,7 +7,7 @@
 use super::{Consumer, ExecutionError, RoutedMessage};
 use crate::{
     any_handler::RecordResult,
-    saga::{FIRST, is_repeat},
+    saga::{FIRST, is_repeat, require_own_saga},
 };
 use malote_core::{
     Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
@@ -44,31 +44,31 @@ impl<S: ServiceStore> Consumer<S> {
         call
     }
 
-    /// Records a skip instead of a call's result, if its saga no longer needs a parked command. That transaction also revokes the
+    /// Records a skip instead of a call's result, if its saga no longer needs a command. That transaction also revokes the
     /// tokens of earlier pushes.
     pub(super) async fn skip_if_obsolete(
         &self,
         message: &RoutedMessage<'_, S>,
         event: &Envelope,
     ) -> Result<Option<RecordResult<S>>, ExecutionError> {
-        let (Some(parked), Some(internal), Ok(Some(Address { operation, undoes, .. }))) =
-            (message.parked(), self.service.store.internal(), Address::of(event))
-        else {
+        let (Some(internal), Ok(Some(address))) = (self.service.store.internal(), Address::of(event)) else {
             return Ok(None);
         };
         let is_transactional = self.service.transactional.contains(&event.kind);
-        let may_be_uncalled = parked.history.is_empty() && !message.was_called.load(Relaxed);
-        let is_compensated = undoes.is_none()
-            && (is_transactional || may_be_uncalled)
-            && self.heartbeat.idle(internal.may_skip(parked.n, is_transactional)).await?;
+        let is_compensated = match message.parked().filter(|_| address.undoes.is_none()) {
+            Some(parked) if is_transactional || (parked.history.is_empty() && !message.was_called.load(Relaxed)) => {
+                self.heartbeat.idle(internal.may_skip(parked.n, is_transactional)).await?
+            }
+            _ => false,
+        };
         let why = if is_compensated {
             "it has had no effect, and its compensation is waiting"
-        } else if self.is_settled_by_own_saga(event, &operation).await? {
+        } else if self.is_settled_by_own_saga(event, &address).await? {
             "its step is done or skipped, or its saga abandoned"
         } else {
             return Ok(None);
         };
-        let (store, service) = (self.service.store.clone(), self.service.name.clone());
+        let (store, service, operation) = (self.service.store.clone(), self.service.name.clone(), address.operation);
         tracing::info!(%service, %operation, "skipping a command: {why}");
         Ok(Some(Box::new(move |tx| {
             Box::pin(async move { Ok(store.call_off(tx, &service, &operation).await.map(|()| Vec::new())?) })
@@ -76,13 +76,20 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// A function step that an operator has done by hand must not run once it is fixed.
-    async fn is_settled_by_own_saga(&self, event: &Envelope, operation: &OperationId) -> Result<bool, StoreError> {
+    async fn is_settled_by_own_saga(&self, event: &Envelope, address: &Address) -> Result<bool, StoreError> {
+        let operation = &address.operation;
         if self.service.declared_sagas.is_empty() || event.source != *self.service.name {
             return Ok(false);
         }
         let Some(saga) = self.heartbeat.idle(self.service.store.saga(operation.saga)).await? else { return Ok(false) };
         let request = saga.leg(&operation.leg).and_then(|leg| leg.asking(operation.direction));
-        Ok(saga.status == Status::Abandoned || request.is_some_and(|request| request.answer == Some(Answered::Done)))
+        if saga.status != Status::Abandoned && request.is_none_or(|request| request.answer != Some(Answered::Done)) {
+            return Ok(false);
+        }
+        // after a restore, a command of another saga with this ID must become a dead letter
+        let mut tx = self.begin().await?;
+        let is_own = Box::pin(require_own_saga(&self.service.store, &mut tx, event, address)).await.is_ok();
+        tx.rollback().await.map(|()| is_own)
     }
 
     /// A command has queued in each lane of `repeated`, and was handled in each of `answered`.
