@@ -39,12 +39,12 @@ fn forged(saga: Uuid, payload: &Value) -> Envelope {
 
 async fn a_forged_message_is_a_dead_letter_that_applies_only_if_it_is_redriven<S: TestStore>(shop: Shop<S>) {
     let sagas = shop.sagas([approval()]);
-    let (running, id) = (serve(shop.coordinator(&sagas)).await, shop.buy(&sagas).await);
+    let id = shop.buy(&sagas).await;
     let signal = json!({"timer": "signal", "signal": {"type": Ping::TYPE, "payload": ping("k", 1), "actor": "ana"}});
     let others =
         [json!({"timer": null}), json!({"timer": false, "cancel": {}}), json!({"timer": "do:1:deadline:approval"})];
     let mut all = Vec::from_iter(others.iter().chain([&signal]).map(|payload| forged(id, payload)));
-    let approving = all[3].id;
+    let (cancelling, approving) = (all[1].id, all[3].id);
     let mut last = forged(id, &signal);
     last.headers.push((LAST_DELIVERY.into(), "failed".into()));
     // it is given up before the coordinator sees it, on a store that cannot hold its source
@@ -59,13 +59,17 @@ async fn a_forged_message_is_a_dead_letter_that_applies_only_if_it_is_redriven<S
     let reply = Envelope { kind: Ping::TYPE.into(), headers: address.headers(), ..forged(id, &json!(ping("k", 1))) };
     all.extend([last, unstorable, reply]);
     deliver_envelopes(&shop.log, all).await;
+    // only now, so that its scan for cancellations always finds the forged one
+    let running = serve(shop.coordinator(&sagas)).await;
     shop.order.until_count(DEAD, 7).await;
     assert_eq!(shop.order.count("SELECT count(*) FROM malote.outbox WHERE type LIKE '%saga-timer%'").await, 0);
     assert_eq!(step_of(&until(&sagas, id, |_| true).await, "approval"), "asked");
 
-    let letter = Filter { event: Some(approving.to_string()), ..Filter::default() };
+    let letter = |event: Uuid| Filter { event: Some(event.to_string()), ..Filter::default() };
+    // until then, the cancellation may be genuine, and the saga must not complete
+    assert_eq!(shop.order.discard(&act(), &letter(cancelling), false).await.unwrap().done, 1);
     let redrive = Redrive { dry: false, per_second: 0, although_newer: true };
-    assert_eq!(shop.order.redrive(&act(), &letter, redrive).await.unwrap().done, 1);
+    assert_eq!(shop.order.redrive(&act(), &letter(approving), redrive).await.unwrap().done, 1);
     ended(&sagas, id, Status::Completed).await;
     assert_eq!(entry(&shop.order, id, EntryKind::Done).await.actor.as_deref(), Some("ana (unproven)"));
     running.stop().await;
