@@ -1,7 +1,8 @@
 //! The statements and commits of payments, over all four services and the log.
 //!
 //! A transaction counts in full if it sends or receives a payment's ID, even if it only reads. So empty polls, heartbeats and
-//! cursors, whose number depends on the elapsed time, do not count.
+//! cursors, whose number depends on the elapsed time, do not count. Nor does `DISCARD PLANS`, which a busy store adds to one
+//! BEGIN a second; it has its own limit.
 
 use super::{
     QUORUM, Services,
@@ -12,7 +13,7 @@ use serde_json::{Value, json};
 use sqlx::{Connection, PgConnection};
 use std::{
     collections::{BTreeMap, HashSet},
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
@@ -40,10 +41,14 @@ struct Cost {
 impl Cost {
     fn of(trips: &[Trip]) -> Self {
         Self {
-            statements: trips.iter().map(|trip| trip.statements).sum(),
+            statements: trips.iter().map(|trip| trip.statements.saturating_sub(replans(trip))).sum(),
             commits: trips.iter().filter(|trip| trip.ends_transaction).count(),
         }
     }
+}
+
+fn replans(trip: &Trip) -> usize {
+    trip.sql.matches("DISCARD PLANS").count()
 }
 
 impl Services {
@@ -133,14 +138,17 @@ async fn assert_budget(payments: usize, budget: Cost, quorum: usize) {
         .execute(&mut PgConnection::connect(&services.stores[2]).await.unwrap())
         .await
         .unwrap();
+    let begun = Instant::now();
     // after it, every consumer has its partitions
     let mut trips = services.settle(1).await;
     let (mut samples, mut within_budget) = (0, 0);
+    let mut replanned = 0;
     while within_budget < quorum && samples < MAX_SAMPLES {
         trips = services.settle(payments).await;
         let cost = Cost::of(&trips);
         println!("{payments} at once: {cost:?}");
         samples += 1;
+        replanned += trips.iter().map(replans).sum::<usize>();
         within_budget += usize::from(cost.statements <= budget.statements && cost.commits <= budget.commits);
     }
     let mut statements = BTreeMap::<String, usize>::new();
@@ -152,6 +160,8 @@ async fn assert_budget(payments: usize, budget: Cost, quorum: usize) {
         println!("{count:4} {trip}");
     }
     assert!(within_budget >= quorum, "only {within_budget} of {samples} samples are within {budget:?}");
+    let seconds = begun.elapsed().as_secs() as usize + 1;
+    assert!(replanned <= SERVICES.len() * seconds, "plans were discarded {replanned} times in {seconds} s");
 }
 
 #[tokio::test]
