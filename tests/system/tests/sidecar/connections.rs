@@ -171,12 +171,21 @@ async fn a_sidecar_holds_at_most_8_connections_when_busy_and_4_when_idle() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn ten_sidecars_and_the_console_pass_a_burst_on_a_default_server() {
+    Box::pin(burst_on_ten_sidecars(2_000)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn ten_sidecars_and_the_console_pass_a_long_burst() {
+    Box::pin(burst_on_ten_sidecars(10_000)).await;
+}
+
+async fn burst_on_ten_sidecars(events: usize) {
     let Some(mut deployment) = Deployment::start().await else { return };
     for _ in 0..5 {
         deployment.add_service(2, "connections = 5").await;
     }
     deployment.add_console().await;
-    let peak = deployment.burst(10_000).await;
+    let peak = deployment.burst(events).await;
     assert!(peak <= 5, "{peak} connections");
     deployment.until_idle().await;
     for process in 0..deployment.fleet.size() {
