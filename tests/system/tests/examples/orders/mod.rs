@@ -5,15 +5,34 @@ mod kills;
 mod operators;
 mod waiting;
 
+use malote::postgres::Postgres;
+use malote_testkit::servers;
 use serde_json::Value;
 use system_tests::{
     Backend, System,
-    orders::{one, provider_effects},
+    orders::{SERVICES, one, provider_effects},
 };
 
 /// The provider, and the four services in one process.
 async fn start(backend: Backend, settings: &[(&str, &str)]) -> System {
+    if backend.is_postgres() {
+        for service in SERVICES {
+            copy_database(&backend.database(service)).await;
+        }
+    }
     System::start(backend, &["provider", "orders"], settings).await
+}
+
+/// Creates a database with malote's tables on the shared server. In the gate, the services start on empty ones.
+async fn copy_database(name: &str) {
+    let migrate = async |url: String| {
+        let store = Postgres::connect(&url).await.unwrap();
+        store.migrate().await.unwrap();
+        store.pool().close().await;
+    };
+    let url = Box::pin(servers::migrated_database("orders", migrate)).await.unwrap();
+    let (_, copy) = url.rsplit_once('/').unwrap();
+    servers::postgres().unwrap().psql("postgres", &format!("ALTER DATABASE {copy} RENAME TO {name}")).unwrap();
 }
 
 /// Places an order of one item, and waits until it is confirmed. Returns its id.
