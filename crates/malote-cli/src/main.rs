@@ -57,10 +57,10 @@ struct Cli {
 const HELP: &str = "\
 Exit codes:
   0  success
-  1  a check failed (check, map, contracts, doctor, verify, --check)
+  1  a check failed (check, map, contracts, doctor, verify, reconcile, --check)
   2  usage error, or something could not be read
   3  action refused (even in part), not confirmed, or nothing matched
-  4  action recorded but not yet executed, or --wait or --follow timed out
+  4  action recorded but not yet executed, --wait or --follow timed out, or a rule is undecided
   5  action executed, but the awaited message or saga failed again
 
 Times:
@@ -89,6 +89,7 @@ enum Command {
     Scheduled(scheduled::Args),
     Audit(audit::Args),
     Verify(verify::Args),
+    Reconcile(reconcile::Args),
     Replay(replay::Args),
     Resolve(resolve::Args),
     /// Pause a consumer, or one of its types, in all its processes
@@ -185,6 +186,7 @@ fn run(Cli { command, options }: Cli, subcommand: &clap::Command) -> Result<Exit
             Command::Scheduled(args) => args.run().await,
             Command::Audit(args) => args.run().await,
             Command::Verify(args) => args.run().await,
+            Command::Reconcile(args) => Box::pin(args.run()).await,
             Command::Replay(args) => args.run().await,
             Command::Resolve(args) => args.run().await,
             Command::Pause(args) => args.run(Switch::Pause).await,

@@ -22,6 +22,8 @@ pub mod index;
 #[doc(hidden)]
 pub mod notifications;
 pub mod pages;
+#[doc(hidden)]
+pub mod reconcile;
 pub mod secrets;
 pub mod story;
 pub mod text;

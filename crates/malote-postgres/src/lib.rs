@@ -60,6 +60,7 @@ mod pool;
 mod record;
 mod relay;
 mod retention;
+mod rule_source;
 mod saga;
 mod settings;
 mod settle;
@@ -86,6 +87,8 @@ pub use grants::Grants;
 #[doc(hidden)]
 pub use log::{GroupStatus, LogStatus, TopicStatus};
 pub use log::{Log, LogBuilder};
+#[doc(hidden)]
+pub use rule_source::RuleSource;
 pub use store::Postgres;
 pub use tx::Tx;
 #[doc(hidden)]

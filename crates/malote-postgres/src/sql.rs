@@ -448,6 +448,8 @@ statements!(Statements in "":
     update_letter_lanes,
     verify_extent,
     verify_inbox,
+    verify_key_events,
+    verify_key_work,
     verify_outbox,
     verify_releases,
     verify_window,

@@ -11,7 +11,10 @@
 pub mod embedded;
 mod fsync;
 mod network_fs;
+mod rule_source;
 mod store;
 
 pub use embedded::Embedded;
+#[doc(hidden)]
+pub use rule_source::RuleSource;
 pub use store::{Builder, Sqlite, Tx};

@@ -28,6 +28,7 @@ pub mod parked;
 pub mod pause;
 pub mod prune;
 pub mod publish;
+pub mod reconcile;
 pub mod relay;
 pub mod replay;
 pub mod resolve;

@@ -1,16 +1,14 @@
 //! `malote verify`: compares what services published with what their consumers recorded.
 
 use crate::{
-    connect::{database::DatabaseArgs, sources::verifier, store::Url, transport},
+    connect::{database::DatabaseArgs, sources::verifier},
     input::when::{self, Moment},
     output::{self, Cell, Color, CommandError, Exit, count, plain, text},
-    settings::demo,
     shared::filters,
 };
-use indicatif::{ProgressBar, ProgressStyle};
-use malote::Transport;
+use indicatif::ProgressBar;
 use malote_console::verify::{Outcome, Period, Report, Step, Verifier};
-use std::{path::Path, sync::Arc, time::Duration};
+use std::time::Duration;
 
 /// Check that every published event has reached each of its consumers
 ///
@@ -49,10 +47,11 @@ pub struct Args {
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let (since, until) = filters::span(self.since, self.until)?;
-        let (verifier, opened) = verifier(&self.database, self.transport().await?).await?;
+        let (verifier, opened) =
+            verifier(&self.database, self.database.transport(self.transport.as_deref()).await?).await?;
         let (period, wait) = (Period { since, until }, Duration::from_secs(self.wait));
         let verifier = Verifier { period, wait, listed: self.limit, ..verifier };
-        let bar = progress_bar();
+        let bar = output::progress_bar("Comparing");
         let report = verifier.verify(&|step| draw(&bar, step)).await;
         bar.finish_and_clear();
         opened.close().await;
@@ -64,26 +63,6 @@ impl Args {
             Outcome::Complete => Exit::Fine,
         })
     }
-
-    /// The configured transport, or the log beside a demonstration's databases.
-    async fn transport(&self) -> Result<Option<Arc<dyn Transport>>, CommandError> {
-        if let Some(transport) = transport::open_existing(self.transport.as_deref()).await? {
-            return Ok(Some(transport));
-        }
-        let folder = demo::told().unwrap_or_else(demo::usual);
-        let (log, services) = (folder.join("log.db"), self.database.services().await?);
-        let is_in_folder = |url: &Url| matches!(url, Url::Sqlite(path) if Path::new(path).parent() == Some(&*folder));
-        match log.is_file() && services.iter().all(|(_, url)| is_in_folder(url)) {
-            true => transport::open_existing(Some(&format!("embedded:{}", log.display()))).await,
-            false => Ok(None),
-        }
-    }
-}
-
-/// Drawn on standard error, and only on a terminal.
-fn progress_bar() -> ProgressBar {
-    let style = ProgressStyle::with_template("{msg} {wide_bar} {percent:>3}% {elapsed}");
-    ProgressBar::new(1).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar())).with_message("Comparing")
 }
 
 fn draw(bar: &ProgressBar, step: Step) {

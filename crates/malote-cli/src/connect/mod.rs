@@ -4,6 +4,7 @@ pub mod database;
 pub mod demo;
 mod parameters;
 pub mod retry;
+pub mod rules;
 pub mod sources;
 #[cfg(not(files_only))]
 pub mod sql;

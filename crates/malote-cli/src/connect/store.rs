@@ -30,7 +30,7 @@ pub struct Server {
     /// A URL that begins with `postgres://`.
     pub(super) url: String,
     /// The URL if its password is percent-encoded already, which the text does not show. Tried if the login fails.
-    encoded_url: Option<String>,
+    pub(super) encoded_url: Option<String>,
     /// The schema of malote's tables, unless it is the default.
     schema: Option<String>,
     /// The connection budget from `malote.toml`.

@@ -8,7 +8,7 @@ const EVERYDAY: [&str; 12] =
 
 /// The groups of subcommands, in the order of the help and the reference.
 pub const GROUPS: [(&str, &[&str]); 6] = [
-    ("Inspect", &["status", "show", "outbox", "parked", "scheduled", "audit", "verify"]),
+    ("Inspect", &["status", "show", "outbox", "parked", "scheduled", "audit", "verify", "reconcile"]),
     ("Repair", &["dead", "retry", "replay", "saga", "resolve", "pause", "resume", "consumer", "identity"]),
     ("Run", &["sidecar", "relay", "console"]),
     ("Administer", &["migrate", "grants", "doctor", "log", "prune", "erase", "token"]),

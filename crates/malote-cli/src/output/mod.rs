@@ -190,6 +190,13 @@ pub fn until(at: DateTime<Utc>) -> String {
     age((at - clock::now()).as_seconds_f64())
 }
 
+/// Drawn on standard error, and only on a terminal.
+pub fn progress_bar(message: &'static str) -> indicatif::ProgressBar {
+    use indicatif::{ProgressBar, ProgressStyle};
+    let style = ProgressStyle::with_template("{msg} {wide_bar} {percent:>3}% {elapsed}");
+    ProgressBar::new(1).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar())).with_message(message)
+}
+
 /// Prints a document. What a terminal might take for a command is escaped, which changes no value.
 pub fn json(document: &impl Serialize) -> Result<(), CommandError> {
     let text = serde_json::to_string_pretty(document).map_err(|error| CommandError::new("JSON output", error))?;

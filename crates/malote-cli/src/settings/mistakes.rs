@@ -48,7 +48,10 @@ pub fn check_file(settings: &Settings) -> Result<(), CommandError> {
 /// Why a reference to a variable is taken literally, if it is.
 fn unexpanded(path: &[&str], text: &str) -> Option<&'static str> {
     match path {
-        ["relay", "transport"] | ["services", _, "store"] | ["services", _, "sidecar", "to" | "secrets" | "headers", ..] => {
+        ["relay", "transport"]
+        | ["services", _, "store"]
+        | ["reconcile", _, _, "store" | "replica"]
+        | ["services", _, "sidecar", "to" | "secrets" | "headers", ..] => {
             // only a whole component counts, because a password may contain `$`
             let is_name = |name: &str| name.len() > 1 && name.chars().all(|c| c.is_ascii_uppercase() || c == '_');
             let mut names = text.split([':', '/', '@', '=', '&', '?', ' ']).filter_map(|part| part.strip_prefix('$'));

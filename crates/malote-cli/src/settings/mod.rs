@@ -14,6 +14,7 @@ pub mod limits;
 mod mistakes;
 pub mod model;
 pub mod process;
+pub mod reconcile;
 pub mod relay;
 pub mod sagas;
 pub mod sidecar;

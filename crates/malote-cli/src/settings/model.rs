@@ -5,7 +5,7 @@ use super::{
     declaration::{Answer, Consumed, Declared, Emitted},
     mistakes,
     process::Process,
-    relay, sidecar,
+    reconcile, relay, sidecar,
     values::expand,
 };
 use crate::{input::files::canonical, output::CommandError};
@@ -40,6 +40,8 @@ pub struct Settings {
     pub services: BTreeMap<String, Service>,
     /// Settings for all relays and sidecars. Other commands use the transport too.
     pub relay: Process,
+    /// A rule of `malote reconcile`: two queries that must agree.
+    pub reconcile: BTreeMap<String, reconcile::Rule>,
     /// A finding of `malote contracts check`, or the advice `unordered`, that is accepted, for all producers.
     pub waivers: Vec<Waiver>,
 }

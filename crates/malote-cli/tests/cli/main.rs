@@ -31,6 +31,7 @@ mod on_call;
 mod operating;
 mod pooled;
 mod prune;
+mod reconcile;
 mod relay_init;
 mod relay_page;
 mod relay_reset;

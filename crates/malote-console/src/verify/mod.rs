@@ -1,6 +1,7 @@
 //! Runs a verification: reads stores and the transport for [`malote_core::verify`], which decides. `malote verify` and
 //! the console both use it. No part of the public API.
 
+mod activity;
 mod background;
 mod progress;
 mod run;
@@ -89,7 +90,7 @@ impl Verifier {
     }
 
     /// Runs a query within the time limit.
-    async fn query<T>(&self, query: impl Future<Output = Result<T, StoreError>>) -> Result<T, String> {
+    pub(crate) async fn query<T>(&self, query: impl Future<Output = Result<T, StoreError>>) -> Result<T, String> {
         let result = tokio::time::timeout(self.timeout, query).await;
         result.map_err(|_| self.no_answer())?.map_err(|error| chain(&error))
     }

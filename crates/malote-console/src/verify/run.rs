@@ -26,36 +26,36 @@ use std::collections::{BTreeMap, BTreeSet};
 use tokio::time::{Instant, sleep, timeout};
 
 /// Outbox rows per statement, and events per inbox lookup.
-const PAGE: u32 = 500;
+pub(super) const PAGE: u32 = 500;
 /// The most rows that a statement passes while it looks for those of the period.
-const WINDOW: u32 = 20_000;
+pub(super) const WINDOW: u32 = 20_000;
 
 /// A store that has answered.
-struct OpenStore<'v> {
-    service: &'v str,
-    inspect: &'v dyn Inspect,
-    internal: &'v dyn InternalStore,
-    extent: Extent,
-    releases: Vec<ReleaseRow>,
+pub(super) struct OpenStore<'v> {
+    pub service: &'v str,
+    pub inspect: &'v dyn Inspect,
+    pub internal: &'v dyn InternalStore,
+    pub extent: Extent,
+    pub releases: Vec<ReleaseRow>,
     starts: Vec<TypeStart>,
-    routing: Routing,
+    pub routing: Routing,
     stored_releases: Vec<StoredRelease>,
     skip_ends: Vec<SkipEnd>,
-    outlines: Vec<Outline>,
+    pub outlines: Vec<Outline>,
     sagas: Vec<SagaCount>,
     /// New names that wait for a decision whether they continue another consumer.
     held_back: Vec<String>,
     relays: Vec<String>,
-    has_adopted_tables: bool,
+    pub has_adopted_tables: bool,
 }
 
-struct Run<'r> {
+pub(super) struct Run<'r> {
     verifier: &'r Verifier,
     stores: &'r [OpenStore<'r>],
-    comparison: Comparison<'r>,
+    pub comparison: Comparison<'r>,
     progress: Progress<'r>,
     /// The first error of each service or consumer.
-    errors: BTreeMap<String, String>,
+    pub errors: BTreeMap<String, String>,
     /// Consumers whose inbox failed. They are not asked again.
     failed: BTreeSet<usize>,
 }
@@ -75,8 +75,7 @@ pub(super) async fn run(verifier: &Verifier, on_step: &(dyn Fn(Step) + Sync)) ->
     // the service that answers a command may be the unreadable one
     let notes = if errors.is_empty() { add_unanswered(&stores, &mut consumers, &mut routing) } else { Vec::new() };
     let comparison = Comparison::new(consumers.clone(), verifier.listed).with_routing(routing);
-    let (progress, failed) = (Progress::new(verifier), BTreeSet::new());
-    let mut run = Run { verifier, stores: &stores, comparison, progress, errors, failed };
+    let mut run = Run { errors, ..Run::new(verifier, &stores, comparison) };
     run.scan_all(on_step).await;
     run.await_pending(on_step).await;
     let mut report = run.finish();
@@ -135,7 +134,7 @@ fn coverage<'a>(
     Coverage { topology: &verifier.topology, deployed, consumers, with_store, is_single_store, is_for_all }
 }
 
-async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore<'v>, String> {
+pub(super) async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore<'v>, String> {
     let inspect = timeout(verifier.timeout, service.store()).await.map_err(|_| verifier.no_answer())??;
     let internal = inspect.internal().ok_or("this kind of store cannot be verified")?;
     let mut registrations = verifier.query(internal.registrations()).await?;
@@ -161,7 +160,7 @@ async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Result<OpenStore
     })
 }
 
-fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer> {
+pub(super) fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer> {
     let known = stores.iter().enumerate().map(|(index, OpenStore { service, extent, releases, .. })| ConsumerStore {
         index,
         service,
@@ -202,7 +201,7 @@ fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> Vec<Consumer
 
 impl OpenStore<'_> {
     /// The position before the first row.
-    fn start(&self) -> i64 {
+    pub(super) fn start(&self) -> i64 {
         self.extent.first.map_or(self.extent.last, |(first, _)| first.saturating_sub(1))
     }
 
@@ -212,6 +211,11 @@ impl OpenStore<'_> {
 }
 
 impl<'r> Run<'r> {
+    pub(super) fn new(verifier: &'r Verifier, stores: &'r [OpenStore<'r>], comparison: Comparison<'r>) -> Self {
+        let (errors, failed) = Default::default();
+        Self { verifier, stores, comparison, progress: Progress::new(verifier), errors, failed }
+    }
+
     fn publishers(&self) -> Vec<&'r OpenStore<'r>> {
         let only = self.verifier.publisher.as_deref();
         self.stores.iter().filter(|store| only.is_none_or(|only| only == store.service)).collect()
@@ -251,7 +255,7 @@ impl<'r> Run<'r> {
         Ok(())
     }
 
-    async fn pause(&self, started: Instant) {
+    pub(super) async fn pause(&self, started: Instant) {
         if self.verifier.slowdown > 0 {
             sleep(started.elapsed() * self.verifier.slowdown).await;
         }
@@ -261,7 +265,7 @@ impl<'r> Run<'r> {
         self.stores.get(self.comparison.consumers().get(consumer)?.store?)
     }
 
-    async fn look_up(&mut self, lookup: Lookup) {
+    pub(super) async fn look_up(&mut self, lookup: Lookup) {
         let name = self.comparison.consumers()[lookup.consumer].name.clone();
         if let Some(store) = self.store_of(lookup.consumer).filter(|_| !self.failed.contains(&lookup.consumer)) {
             // before the inbox is read: what is acknowledged by now has its row there

@@ -31,6 +31,7 @@ mod pauses;
 mod polls;
 pub mod positions;
 mod receipts;
+pub mod reconcile;
 mod replies;
 mod requests;
 pub mod routing;

@@ -96,6 +96,18 @@ impl<'a> Comparison<'a> {
         Self { routing, ..self }
     }
 
+    /// Collects the events for [`Self::take_unsettled`].
+    pub fn with_unsettled(mut self) -> Self {
+        self.tally.unsettled = Some(Vec::new());
+        self
+    }
+
+    /// Returns the position, consumer and verdict of each event since the last call that may still be handled.
+    pub fn take_unsettled(&mut self) -> Vec<(i64, usize, Verdict)> {
+        self.count_all_absent();
+        self.tally.unsettled.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
     /// The consumers.
     pub fn consumers(&self) -> &[Consumer] {
         &self.consumers
@@ -257,6 +269,13 @@ impl<'a> Comparison<'a> {
         }
     }
 
+    fn count_all_absent(&mut self) {
+        self.count_overflow();
+        for ((consumer, _), absent) in std::mem::take(&mut self.absent) {
+            self.count_absent(consumer, absent);
+        }
+    }
+
     fn count_overflow(&mut self) {
         for (consumer, absent) in std::mem::take(&mut self.overflow) {
             self.count_absent(consumer, absent);
@@ -293,10 +312,7 @@ impl<'a> Comparison<'a> {
 
     /// Ends the comparison. `unknown` is what could not be read, and `notes` what else was not compared.
     pub fn finish(mut self, mut unknown: Vec<Unknown>, notes: Vec<String>) -> Report {
-        self.count_overflow();
-        for ((consumer, _), absent) in std::mem::take(&mut self.absent) {
-            self.count_absent(consumer, absent);
-        }
+        self.count_all_absent();
         for (outbox, kinds) in self.unclaimed {
             let kinds = Vec::from_iter(kinds).join(", ");
             let reason = format!(

@@ -31,6 +31,12 @@ ALTER TABLE malote.release
     ADD COLUMN commands text[], ADD COLUMN resumed_at timestamptz, ADD COLUMN returned_at timestamptz,
     ADD COLUMN given_up jsonb, ADD COLUMN given_up_at timestamptz, ADD COLUMN skip_ends jsonb;
 
+-- Keys in flight.
+CREATE VIEW malote.pending_operation WITH (security_barrier) AS
+SELECT route ->> 'key' AS key, route #>> '{address,malotesagaid}' AS saga, at - interval '8760000 hours' AS since
+  FROM malote.operation
+ WHERE at > (SELECT malote.clock() + interval '4380000 hours') AND has_table_privilege('malote.parked', 'SELECT');
+
 -- Proofs of starts, signals and cancellations.
 ALTER TABLE malote.saga_cancellation ADD COLUMN origin text, ADD COLUMN unproven_at timestamptz;
 ALTER TABLE malote.store_identity ADD COLUMN saga_key bytea NOT NULL DEFAULT uuid_send(gen_random_uuid()) || uuid_send(gen_random_uuid());

@@ -250,7 +250,7 @@ impl Builder {
 }
 
 /// A statement that changes a setting to any text, for the session or the transaction.
-fn set_config(name: &'static str, value: &str, is_local: bool) -> String {
+pub(crate) fn set_config(name: &'static str, value: &str, is_local: bool) -> String {
     format!("SELECT set_config('{name}', E'{}', {is_local})", value.replace('\\', "\\\\").replace('\'', "''"))
 }
 

@@ -137,4 +137,6 @@ statements! {
     status_flows,
     summarize_failures,
     update_letter_lanes,
+    verify_key_events,
+    verify_key_work,
 }

@@ -8,6 +8,16 @@ use crate::{
 };
 use malote::store_url::{ExpandedUrl, bare};
 
+impl Url {
+    /// Reads the value of a key in the file.
+    pub fn configured(key: &str, value: &str, schema: Option<&str>) -> Result<Self, CommandError> {
+        let ExpandedUrl { text, coded } = expand(key, value)?;
+        let parse =
+            |store: &str| Self::new(store, schema).map_err(|why| CommandError::new(format!("{FILE}: {key}"), why));
+        Ok(parse(&text)?.within(settings::get()?.folder()).or(coded.as_deref().map(parse).transpose()?))
+    }
+}
+
 impl DatabaseArgs {
     /// The file's services that have a database.
     pub(super) fn configured(&self) -> Result<Vec<(String, Url)>, CommandError> {
@@ -22,12 +32,8 @@ impl DatabaseArgs {
         let (settings, key) = (settings::get()?, format!("services.{name}.store"));
         let service = settings.service(name);
         let Some(store) = &service.store else { return Ok(None) };
-        let ExpandedUrl { text, coded } = expand(&key, store)?;
         let schema = self.schema.as_deref().or(service.schema.as_deref());
-        let parse =
-            |store: &str| Url::new(store, schema).map_err(|why| CommandError::new(format!("{FILE}: {key}"), why));
-        let url = parse(&text)?.within(settings.folder()).or(coded.as_deref().map(parse).transpose()?);
-        Ok(Some(url.with_budget(service.connections)))
+        Ok(Some(Url::configured(&key, store, schema)?.with_budget(service.connections)))
     }
 
     /// Reports database settings that a relay or sidecar would ignore.

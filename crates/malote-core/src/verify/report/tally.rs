@@ -22,6 +22,8 @@ pub(in crate::verify) struct Tally {
     /// The first missing events, by outbox, position and consumer.
     listed: BTreeMap<(usize, i64, usize), MissingEvent>,
     max_listed: usize,
+    /// If they are collected, the position, consumer and verdict of each event that is not final.
+    pub unsettled: Option<Vec<(i64, usize, Verdict)>>,
 }
 
 /// The topic of an event, and the one on which its consumer expects it, if that is another.
@@ -39,7 +41,7 @@ struct Loss {
 impl Tally {
     pub fn new(max_listed: usize) -> Self {
         let (total, routes, losses, listed) = Default::default();
-        Self { total, routes, losses, listed, max_listed }
+        Self { total, routes, losses, listed, max_listed, unsettled: None }
     }
 
     pub fn add(&mut self, event: &Event, consumer: usize, verdict: Verdict) {
@@ -57,6 +59,11 @@ impl Tally {
     }
 
     fn count(&mut self, event: &Event, consumer: usize, verdict: Verdict) {
+        if let Some(unsettled) = &mut self.unsettled
+            && matches!(verdict, Verdict::Pending | Verdict::Parked | Verdict::Missing | Verdict::Unknown)
+        {
+            unsettled.push((event.position, consumer, verdict));
+        }
         self.total.add(verdict);
         self.routes.entry((event.outbox, consumer)).or_default().add(verdict);
     }

@@ -17,6 +17,12 @@ CREATE VIEW malote.stuck_flow AS
                         WHERE r.consumer = f.consumer AND r.seen_at > f.begun_at - interval '5 minutes'
                           AND 'flow ' || f.type <> ALL (r.types));
 
+-- The operations whose replies are deferred, for the read-only roles, which can read the keys of parked messages too.
+CREATE VIEW malote.pending_operation WITH (security_barrier) AS
+SELECT route ->> 'key' AS key, route #>> '{address,malotesagaid}' AS saga, at - interval '8760000 hours' AS since
+  FROM malote.operation
+ WHERE at > (SELECT malote.clock() + interval '4380000 hours') AND has_table_privilege('malote.parked', 'SELECT');
+
 -- Whoever may publish may record an id, without a further grant. A SECURITY DEFINER function could not check its caller, and
 -- row security would make pg_dump fail.
 CREATE VIEW malote.publisher_given_id AS

@@ -1,0 +1,190 @@
+//! `malote reconcile`: compares the data of two services.
+
+use crate::{
+    connect::{database::DatabaseArgs, rules::reconciler},
+    input::when::{self, Moment},
+    output::{self, CommandError, Exit, plain, quoted, say, text},
+    settings::FILE,
+    shared::{
+        confirm::{actor, not_blank},
+        filters,
+    },
+};
+use indicatif::ProgressBar;
+use malote::inspect::AuditInfo;
+use malote_console::{
+    reconcile::{Outcome, Reconciler, Report, Rule, Step},
+    verify::Period,
+};
+use serde_json::json;
+use std::time::Duration;
+
+/// Check that the data of two services agree
+///
+/// Runs the rules of malote.toml, each of which compares two read-only queries by key. A key whose messages are still in
+/// flight is not a difference. Nothing is repaired. If the role may write, the result is stored as a finding of `malote status`.
+///
+/// Exits with 1 if there are differences, and with 4 if a key is still in flight or something could not be read.
+#[derive(clap::Args)]
+pub struct Args {
+    /// Names of rules [default: all]
+    #[arg(value_name = "RULE")]
+    rules: Vec<String>,
+    /// Only this key; may be repeated
+    #[arg(long = "key", value_name = "KEY", conflicts_with_all = ["since", "until"])]
+    keys: Vec<String>,
+    /// Only keys with a row since this time or age, by the rule's time columns
+    #[arg(long, value_name = "TIME", value_parser = when::since)]
+    since: Option<Moment>,
+    /// Only keys with a row before this time; a date includes the whole day
+    #[arg(long, value_name = "TIME", value_parser = when::until)]
+    until: Option<Moment>,
+    /// Broker to read consumer offsets from: postgres://…, kafka://…, or embedded:PATH
+    ///
+    /// Without it, a key with a lost or skipped event stays in flight.
+    #[arg(long, value_name = "URL", env = "MALOTE_TRANSPORT", hide_env_values = true)]
+    transport: Option<String>,
+    /// How long each rule waits for keys in flight
+    #[arg(long, value_name = "TIME", default_value = "30s", value_parser = when::seconds)]
+    wait: u64,
+    /// Time limit of each query [default: the rule's]
+    #[arg(long, value_name = "AGE", value_parser = when::age)]
+    timeout: Option<Duration>,
+    /// List at most N differences and N undecided keys for each rule
+    #[arg(long, value_name = "N", default_value_t = 20)]
+    limit: usize,
+    /// Accept the differences of the given keys, until their rows change
+    #[arg(long, requires_all = ["keys", "reason"])]
+    accept: bool,
+    /// Reason for accepting them, recorded in the audit log
+    #[arg(long, value_name = "TEXT", value_parser = not_blank, requires = "accept")]
+    reason: Option<String>,
+    /// Name to record in the audit log [default: your login name]
+    #[arg(long, value_name = "NAME", value_parser = not_blank, requires = "accept")]
+    actor: Option<String>,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    database: DatabaseArgs,
+}
+
+impl Args {
+    pub async fn run(&self) -> Result<Exit, CommandError> {
+        let (since, until) = filters::span(self.since, self.until)?;
+        let transport = self.database.transport(self.transport.as_deref()).await?;
+        let (mut reconciler, opened) = reconciler(&self.database, transport).await?;
+        self.select(&mut reconciler.rules)?;
+        let verifier = &mut reconciler.verifier;
+        (verifier.period, verifier.wait) = (Period { since, until }, Duration::from_secs(self.wait));
+        verifier.listed = self.limit.max(self.keys.len());
+        verifier.timeout = self.timeout.unwrap_or(verifier.timeout);
+        let reports = self.run_rules(&reconciler).await;
+        opened.close().await;
+        let reports = reports?;
+        let outcome = reports.iter().map(|report| report.outcome).max().unwrap_or_default();
+        if self.json {
+            output::json(&json!({"outcome": outcome, "rules": reports}))?;
+        } else {
+            let command = |arguments: &str| (reconciler.verifier.command)(arguments, None);
+            output::tell(&String::from_iter(reports.iter().map(|report| render(report, &command))))?;
+        }
+        Ok(match outcome {
+            Outcome::Agreed => Exit::Fine,
+            Outcome::Different => Exit::Wrong,
+            Outcome::Undecided => Exit::Open,
+        })
+    }
+
+    fn select(&self, rules: &mut Vec<Rule>) -> Result<(), CommandError> {
+        if rules.is_empty() {
+            let why =
+                "no rule applies; add [reconcile.NAME] with left.service, left.query, right.service and right.query";
+            return Err(CommandError::new(FILE, why));
+        }
+        let names = Vec::from_iter(rules.iter().map(|rule| rule.name.clone()));
+        if let Some(unknown) = self.rules.iter().find(|name| !names.contains(name)) {
+            return Err(CommandError::new(unknown, format!("no such rule; the rules are {}", names.join(", "))));
+        }
+        rules.retain(|rule| self.rules.is_empty() || self.rules.contains(&rule.name));
+        if !self.keys.is_empty() && self.rules.is_empty() && rules.len() > 1 {
+            return Err(CommandError::new("--key", format!("name the rule too: {}", names.join(", "))));
+        }
+        for rule in rules {
+            rule.timeout = self.timeout.unwrap_or(rule.timeout);
+            if self.since.or(self.until).is_some() && rule.sides.iter().any(|side| side.time.is_none()) {
+                let why = "--since and --until need left.time and right.time, each a column of its query";
+                return Err(CommandError::new(format!("{FILE}: reconcile.{}", rule.name), why));
+            }
+        }
+        Ok(())
+    }
+
+    async fn run_rules(&self, reconciler: &Reconciler) -> Result<Vec<Report>, CommandError> {
+        let mut reports = Vec::new();
+        for rule in &reconciler.rules {
+            let bar = output::progress_bar("Reading");
+            bar.enable_steady_tick(Duration::from_millis(250));
+            let mut report = reconciler.reconcile(rule, &self.keys, &|step| draw(&bar, rule, step)).await;
+            bar.finish_and_clear();
+            if let Some(reason) = self.reason.clone().filter(|_| self.accept && !report.differences.is_empty()) {
+                let audit = AuditInfo { actor: actor(self.actor.as_deref())?, reason };
+                let accepted = reconciler.accept(rule, &report.differences, &audit).await;
+                accepted.map_err(|why| CommandError::new(&report.left, why))?;
+                for difference in report.differences.drain(..) {
+                    say(&plain(&format!("Accepted {}: {}", difference.key, difference.summary)));
+                }
+                report.counts.accepted += std::mem::take(&mut report.counts.different);
+                report.conclude();
+            }
+            reports.push(report);
+        }
+        Ok(reports)
+    }
+}
+
+fn draw(bar: &ProgressBar, rule: &Rule, step: Step) {
+    let (doing, done, total) = match step {
+        Step::Reading(rows) => (format!("{rows} rows read"), 0, 1),
+        Step::Comparing(done, total) => ("comparing".into(), done, total),
+        Step::Confirming(done, total) => ("waiting for keys in flight".into(), done, total),
+    };
+    bar.set_message(format!("{}: {doing}", plain(&rule.name)));
+    bar.set_length(total);
+    bar.set_position(done);
+}
+
+fn render(report: &Report, command: &dyn Fn(&str) -> String) -> String {
+    let more = |total: u64, listed: usize| match total.saturating_sub(listed as u64) {
+        0 => "\n".to_owned(),
+        more => format!("and {more} more\n\n"),
+    };
+    let mut out = format!("{}: {}\n", plain(&report.rule), report.headline());
+    out.extend(report.error.iter().chain(&report.notes).map(|line| format!("  {}\n", plain(line))));
+    if let Some(first) = report.differences.first() {
+        let rows = report.differences.iter().map(|of| {
+            [&of.key, &of.summary, &values(report, &of.left), &values(report, &of.right)].map(|cell| text(cell)).into()
+        });
+        out += &output::table(&["key", "difference", &plain(&report.left), &plain(&report.right)], rows);
+        out += &more(report.counts.different, report.differences.len());
+        let (rule, key) = (quoted(&report.rule), quoted(&first.key));
+        let [show, accept] = [format!("show {key}"), format!("reconcile {rule} --key={key} --accept --reason TEXT")]
+            .map(|arguments| plain(&command(&arguments)));
+        out += &format!("To see a key's timeline:\n  {show}\nTo accept its difference:\n  {accept}\n\n");
+    }
+    if !report.undecided.is_empty() {
+        let rows = report.undecided.iter().map(|of| vec![text(&of.key), text(&of.reason)]);
+        out += &output::table(&["undecided key", "reason"], rows);
+        out += &more(report.counts.undecided, report.undecided.len());
+    }
+    out
+}
+
+fn values(report: &Report, rows: &[Vec<Option<String>>]) -> String {
+    let row = |values: &Vec<Option<String>>| {
+        let named = report.columns.iter().zip(values);
+        let named = named.map(|(name, value)| format!("{name}={}", value.as_deref().unwrap_or("NULL")));
+        output::joined(named, ", ").unwrap_or_else(|| "present".into())
+    };
+    output::joined(rows.iter().map(row), "; ").unwrap_or_else(|| "-".into())
+}

@@ -1,0 +1,178 @@
+//! `malote reconcile`: it finds every kind of difference, and takes no key in flight for one.
+
+use crate::common::{saga::Orders, *};
+use malote::{Failure, Runtime, Service, postgres::Postgres};
+use malote_core::saga::id_for_key;
+use malote_testkit::servers::unique;
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+on_each_store!(
+    each_kind_of_difference_is_found_and_stays_accepted_until_it_changes,
+    a_key_is_in_flight_until_its_events_are_final,
+    unfinished_work_keeps_a_key_in_flight,
+    a_period_finds_counterparts_outside_it,
+    a_rule_that_cannot_run_is_undecided_and_changes_nothing,
+);
+
+/// Writes a rule `books` with both sides on the service `ledger`.
+fn with_rule(cli: &Cli, left: &str, right: &str, more: &str) -> Cli {
+    let (store, log) = (cli.store(), cli.path("log.db"));
+    let settings = format!(
+        "services.ledger.store = {store:?}\n[reconcile.books]\n{more}\n\
+         left.service = 'ledger'\nleft.query = {left:?}\nright.service = 'ledger'\nright.query = {right:?}"
+    );
+    let project = Cli::new(&[("malote.toml", &settings)]);
+    if log.exists() { project.env("MALOTE_TRANSPORT", format!("embedded:{}", log.display())) } else { project }
+}
+
+#[track_caller]
+fn reconcile(cli: &Cli, code: i32, options: &str) -> Value {
+    cli.json_of(code, &format!("reconcile --wait 0 {options}"))["rules"][0].take()
+}
+
+/// A query whose rows are these tuples.
+fn rows_of(tuples: &str) -> String {
+    format!("SELECT column1 AS key, column2 AS n FROM (VALUES {tuples}) AS v")
+}
+
+/// Adapts statements for PostgreSQL to the store.
+fn dialect(cli: &Cli, statements: &str) -> String {
+    match cli.store().starts_with("postgres") {
+        true => statements.to_owned(),
+        false => {
+            statements.replace("malote.", "malote_").replace("'3027-01-01'", "33355670400000").replace("'epoch'", "0")
+        }
+    }
+}
+
+async fn each_kind_of_difference_is_found_and_stays_accepted_until_it_changes<S: TestStore>(cli: Cli, _: S) {
+    let left = rows_of("('a', 10.5), ('b', 9007199254740993), ('c', 1), ('d', 1), ('f', NULL), ('g', NULL)") + ";";
+    let right = rows_of(
+        "('a', '10.50'), ('b', '9007199254740992'), ('d', '1'), ('d', '1'), ('e', '1'), ('f', NULL), ('g', '')",
+    );
+    for (keys, expected) in [("left", "bcdg"), ("right", "bdeg"), ("any", "bdg"), ("both", "bcdeg")] {
+        let report = reconcile(&with_rule(&cli, &left, &right, &format!("keys = '{keys}'")), 1, "");
+        assert_eq!(column(&report["differences"], "key").concat(), expected);
+    }
+    let project = with_rule(&cli, &left, &right, "");
+    let kinds = column(&reconcile(&project, 1, "--limit 4")["differences"], "kind");
+    assert_eq!(kinds, ["unequal", "only_left", "duplicate", "only_right"]);
+    project.prints(1, "reconcile", &["5 differences in 7 keys", "n=9007199254740993", "malote show b"]);
+    project.complains(1, "status --check", &["books"]);
+
+    reconcile(&project, 0, "--key b --key c --key d --key e --key g --accept --reason 'written off'");
+    assert_eq!(reconcile(&project, 0, "")["counts"]["accepted"], 5);
+    project.prints(0, "audit", &["accept", "written off"]);
+    project.ends(0, "status --check");
+    let changed = with_rule(&cli, &left.replace("'c', 1", "'c', 2"), &right, "");
+    assert_eq!(column(&reconcile(&changed, 1, "")["differences"], "key"), ["c"]);
+    project.prints(4, "reconcile --key z", &["neither query returns this key"]);
+}
+
+async fn a_key_is_in_flight_until_its_events_are_final<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
+    let running = ledger.start(attempts(5)).await;
+    ledger.books.fail(|_| true, || Failure::reject("no"));
+    ledger.publish(&[moved("dead", 1)]).await;
+    cli.until_rows("dead list", 1).await;
+    ledger.books.fail(|_| true, bank_is_away);
+    ledger.publish(&[moved("parked", 1)]).await;
+    cli.until_rows("parked", 1).await;
+    running.stop().await;
+    ledger.publish(&[moved("backlog", 1)]).await;
+    let relay = Service::new("ledger", ledger.store.clone(), ledger.log.clone()).emits::<Moved>();
+    let running = start(Runtime::new().with(relay)).await;
+    cli.until_rows("outbox --pending", 0).await;
+    running.stop().await;
+    ledger.publish(&[moved("unpublished", 1)]).await;
+
+    let left = rows_of("('dead', 1), ('parked', 1), ('backlog', 1), ('unpublished', 1)");
+    let project = with_rule(&cli, &left, "SELECT key, n FROM booked", "");
+    let report = reconcile(&project, 1, "");
+    assert_eq!(column(&report["differences"], "key"), ["dead"]);
+    assert_eq!(column(&report["undecided"], "key"), ["backlog", "parked", "unpublished"]);
+    let report = reconcile(&with_rule(&cli, &left, "SELECT key, n FROM booked", "grace = '1h'"), 1, "");
+    assert_eq!(report["counts"], json!({"keys": 4, "different": 1, "accepted": 0, "in_flight": 3, "undecided": 0}));
+    assert_eq!(reconcile(&project, 4, "--key parked --accept --reason x")["counts"]["accepted"], 0);
+
+    ledger.store.run(&dialect(&cli, "DELETE FROM malote.outbox")).await;
+    project.prints(4, "reconcile --wait 0 --key backlog", &["may have events that ledger has pruned"]);
+}
+
+async fn unfinished_work_keeps_a_key_in_flight<S: TestStore>(cli: Cli, orders: Orders<S>) {
+    let (ended, id) = (Uuid::from_u128(1), Uuid::from_u128(2));
+    orders.completed(ended).await;
+    orders.stuck(id).await;
+    orders.stuck(id_for_key("purchase", "B-1")).await;
+    cli.env("MALOTE_TRANSPORT", "embedded:log.db").ends(0, "verify");
+    orders.running.stop().await;
+    let work = format!(
+        r#"INSERT INTO malote.scheduled VALUES ('{id}', '3027-01-01', 't', 't', 'scheduled', '{{}}', '', 'epoch');
+        INSERT INTO malote.flow (consumer, type, key, event_id, begun_at, due_at) VALUES ('c', 't', 'flow', '{id}', 'epoch', 'epoch');
+        INSERT INTO malote.operation (consumer, id, at, route) VALUES ('c', 'o', '3027-01-01', '{{"key": "pending"}}')"#
+    );
+    orders.store.run(&dialect(&cli, &work)).await;
+    let left =
+        rows_of(&format!("('{ended}', 1), ('{id}', 1), ('B-1', 1), ('scheduled', 1), ('flow', 1), ('pending', 1)"));
+    let report = reconcile(&with_rule(&cli, &left, &format!("{left} WHERE false"), ""), 1, "");
+    assert_eq!(column(&report["differences"], "key"), [ended.to_string()]);
+    let reasons = column(&report["undecided"], "reason");
+    let work = Vec::from_iter(reasons.iter().filter_map(|reason| reason.split(" in ").next()));
+    assert_eq!(work, ["stuck saga", "stuck saga", "open flow", "pending operation", "scheduled message"]);
+}
+
+async fn a_period_finds_counterparts_outside_it<S: TestStore>(cli: Cli, store: S) {
+    let rows = "CREATE TABLE t (side int, key bigint, at timestamp);
+        INSERT INTO t VALUES (0, 1, '2020-01-01'), (0, 2, '2020-01-01'), (1, 2, '2021-01-01'), (1, 3, '2021-01-01'), (1, 4, NULL)";
+    store.run(rows).await;
+    let [left, right] = [0, 1].map(|side| format!("SELECT key, at FROM t WHERE side = {side} -- a comment"));
+    let project = with_rule(&cli, &left, &right, "left.time = 'at'\nright.time = 'AT'");
+    for (period, keys) in [("--since 2020-06-01", ["3", "4"]), ("--until 2020-06-01", ["1", "4"])] {
+        assert_eq!(column(&reconcile(&project, 1, period)["differences"], "key"), keys);
+    }
+    with_rule(&cli, &left, &right, "").rejects("reconcile --since 1d", "left.time");
+}
+
+async fn a_rule_that_cannot_run_is_undecided_and_changes_nothing<S: TestStore>(cli: Cli, store: S) {
+    store.run("CREATE TABLE t (key text, n bigint); INSERT INTO t VALUES ('a', 1)").await;
+    let endless = "WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r) SELECT 'a', max(n) AS n FROM r";
+    for (left, more, why) in [
+        ("DELETE FROM t RETURNING key, n", "", "syntax error"),
+        ("SELECT key, n FROM nowhere", "", "nowhere"),
+        ("SELECT key, n AS total FROM t", "", "no column"),
+        ("SELECT NULL, n FROM t", "", "a key is NULL"),
+        (endless, "timeout = '1s'", "timeout of 1s"),
+    ] {
+        with_rule(&cli, left, "SELECT key, n FROM t", more).prints(4, "reconcile", &["incomplete", why]);
+    }
+    assert_eq!(store.pairs("SELECT key, n FROM t").await.len(), 1);
+    with_rule(&cli, "", "", "via = ['fraud']").rejects("reconcile", "fraud");
+}
+
+#[test]
+fn a_stale_replica_causes_no_difference() {
+    let cli = Cli::new(&[]).migrated(&["ledger.db", "replica.db"]);
+    cli.sql("ledger.db", "CREATE TABLE t AS SELECT 'a' AS key, 2 AS n");
+    cli.sql("replica.db", "CREATE TABLE t AS SELECT 'a' AS key, 1 AS n UNION SELECT 'deleted', 1");
+    let replica = format!("right.replica = '{}'", cli.path("replica.db").display());
+    let project =
+        with_rule(&cli.env("MALOTE_STORE", cli.path("ledger.db")), "SELECT * FROM t", "SELECT * FROM t", &replica);
+    assert_eq!(reconcile(&project, 0, "")["counts"]["keys"], 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_viewer_can_reconcile_and_a_query_neither_writes_nor_quotes_values() {
+    let Some((cli, store)) = set_up::<Postgres>().await else { return };
+    let role = unique("viewer");
+    let grants = cli.text(&format!("grants viewer {role}"));
+    store.run(&format!("CREATE SEQUENCE s; CREATE ROLE {role} LOGIN PASSWORD 'viewer'; {grants}")).await;
+    let viewer =
+        cli.env("MALOTE_STORE", format!("postgres://{role}:viewer@{}", cli.store().rsplit_once('@').unwrap().1));
+    let left = rows_of("(md5('1')::uuid, 1e20::float8), (md5('2')::uuid, 0.1::float8 + 0.2)");
+    let right = rows_of("(md5('1')::uuid::text, 1e20), (md5('2')::uuid::text, 0.3), ('no UUID', 1)");
+    with_rule(&viewer, &left, &right, "").prints(1, "reconcile", &["2 differences in 3 keys", "will not reflect"]);
+
+    with_rule(&cli, "SELECT nextval('s')", "SELECT 1", "").prints(4, "reconcile", &["read-only transaction"]);
+    let text = with_rule(&cli, "SELECT ('canary' || random())::int", "SELECT 1", "").both(4, "reconcile");
+    assert!(text.contains("22P02") && !text.contains("canary"), "{text}");
+}

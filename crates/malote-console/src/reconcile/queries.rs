@@ -1,0 +1,91 @@
+//! Reads both sides of a rule at the same time.
+
+use super::{Difference, Rule, Step};
+use crate::verify::Period;
+use futures::future::try_join;
+use malote_core::{
+    BoxFuture,
+    internal::reconcile::{Join, Layout, Rows, Selection},
+};
+use std::{
+    collections::HashMap,
+    sync::{Mutex, PoisonError},
+    time::Duration,
+};
+use tokio::time::Instant;
+
+const ROWS_PER_STEP: u64 = 10_000;
+
+pub(super) struct Queries<'q> {
+    rule: &'q Rule,
+    timeout: Duration,
+    pub layout: Layout,
+}
+
+impl<'q> Queries<'q> {
+    pub async fn describe(rule: &'q Rule, timeout: Duration) -> Result<Self, String> {
+        let describe = |index: usize| {
+            let side = &rule.sides[index];
+            within(rule, index, timeout, side.primary.describe(&side.query, timeout))
+        };
+        Ok(Self { rule, timeout, layout: Layout::new(rule, try_join(describe(0), describe(1)).await?.into())? })
+    }
+
+    fn selection(&self, side: usize) -> Selection<'_> {
+        let (columns, values) = (&self.layout.columns[side], &self.layout.values[side]);
+        Selection { query: &self.rule.sides[side].query, columns, values, period: None, keys: None, timeout: self.timeout }
+    }
+
+    /// The first read, on the replicas if there are any.
+    pub async fn join(&self, period: Period, on_step: &(dyn Fn(Step) + Sync)) -> Result<Join, String> {
+        let state = Mutex::new((Join::new(Box::new(tempfile::spooled_tempfile(0))), 0));
+        try_join(self.scan(0, period, &state, on_step), self.scan(1, period, &state, on_step)).await?;
+        Ok(state.into_inner().unwrap_or_else(PoisonError::into_inner).0)
+    }
+
+    async fn scan(&self, index: usize, period: Period, state: &Mutex<(Join, u64)>, on_step: &(dyn Fn(Step) + Sync)) -> Result<(), String> {
+        let mut add = |key: Option<&str>, values: &[Option<&str>]| {
+            let (join, rows) = &mut *state.lock().unwrap_or_else(PoisonError::into_inner);
+            *rows += 1;
+            if rows.is_multiple_of(ROWS_PER_STEP) {
+                on_step(Step::Reading(*rows));
+            }
+            join.add(&self.layout, index, key.ok_or("a key is NULL; exclude such rows with WHERE")?, values)
+        };
+        let period = self.layout.times[index].filter(|_| period != Period::default()).map(|column| (column, period));
+        let (side, selection) = (&self.rule.sides[index], Selection { period, ..self.selection(index) });
+        let read = side.replica.as_ref().unwrap_or(&side.primary).read(selection, &mut add);
+        within(self.rule, index, self.timeout, read).await
+    }
+
+    /// Reads keys on the primaries, and returns those that have rows. No period applies: a counterpart may lie outside it.
+    pub async fn compare(&self, keys: &[String]) -> Result<HashMap<String, Option<Difference>>, String> {
+        let (mut left, mut right) = try_join(self.rows(0, keys), self.rows(1, keys)).await?;
+        let found = keys.iter().filter_map(|key| match [left.remove(key), right.remove(key)] {
+            [None, None] => None,
+            rows => Some((key.clone(), Rows::compare(self.rule, &self.layout, key, rows.map(Option::unwrap_or_default)))),
+        });
+        Ok(found.collect())
+    }
+
+    async fn rows(&self, index: usize, keys: &[String]) -> Result<HashMap<String, Rows>, String> {
+        let mut found = HashMap::<String, Rows>::new();
+        let mut add = |key: Option<&str>, values: &[Option<&str>]| {
+            found.entry(key.unwrap_or_default().to_owned()).or_default().add(&self.layout, values);
+            Ok(())
+        };
+        let read = self.rule.sides[index].primary.read(Selection { keys: Some(keys), ..self.selection(index) }, &mut add);
+        within(self.rule, index, self.timeout, read).await?;
+        Ok(found)
+    }
+}
+
+async fn within<T>(rule: &Rule, side: usize, timeout: Duration, read: BoxFuture<'_, Result<T, String>>) -> Result<T, String> {
+    let started = Instant::now();
+    let why = match tokio::time::timeout(timeout, read).await {
+        Ok(Ok(value)) => return Ok(value),
+        Ok(Err(error)) if started.elapsed() < timeout => error,
+        _ => format!("it exceeded the rule's timeout of {timeout:?}"),
+    };
+    Err(format!("the {} query, on {}: {why}", ["left", "right"][side], rule.sides[side].service))
+}

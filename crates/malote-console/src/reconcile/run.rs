@@ -1,0 +1,162 @@
+//! One run of a rule: finds the candidates, and decides them in batches.
+
+use super::{Reconciler, Report, Rule, Step, Undecided, queries::Queries};
+use crate::text::count;
+use malote_core::internal::reconcile::Candidate;
+use std::{collections::BTreeSet, time::Duration};
+use tokio::time::{Instant, sleep};
+
+/// Candidates per batch. Once as many are different or undecided, the rest are only counted, because each batch scans the outboxes.
+const BATCH: usize = 5_000;
+/// The first pause, in which most keys in flight settle. It doubles.
+const PAUSE: Duration = Duration::from_millis(500);
+
+struct Run<'r> {
+    reconciler: &'r Reconciler,
+    rule: &'r Rule,
+    queries: Queries<'r>,
+    on_step: &'r (dyn Fn(Step) + Sync),
+    report: &'r mut Report,
+    /// When the first read ended.
+    read_at: Instant,
+}
+
+pub(super) async fn run(
+    reconciler: &Reconciler,
+    rule: &Rule,
+    keys: &[String],
+    on_step: &(dyn Fn(Step) + Sync),
+    report: &mut Report,
+) -> Result<(), String> {
+    rule.path().into_iter().try_for_each(|name| reconciler.service(name).map(drop))?;
+    let queries = Queries::describe(rule, rule.timeout).await?;
+    report.columns = queries.layout.names.clone();
+    let mut run = Run { reconciler, rule, queries, on_step, report, read_at: Instant::now() };
+    if keys.is_empty() { run.all_keys().await } else { run.given_keys(keys).await }
+}
+
+fn keys_of(candidates: &[Candidate]) -> Vec<String> {
+    candidates.iter().map(|candidate| candidate.difference.key.clone()).collect()
+}
+
+impl Run<'_> {
+    async fn given_keys(&mut self, keys: &[String]) -> Result<(), String> {
+        let found = self.queries.compare(keys).await?;
+        let (known, unknown): (Vec<_>, Vec<_>) =
+            BTreeSet::from_iter(keys).into_iter().cloned().partition(|key| found.contains_key(key));
+        self.report.counts.keys = (known.len() + unknown.len()) as u64;
+        for key in unknown {
+            self.add_undecided(key, "neither query returns this key");
+        }
+        Box::pin(self.decide(&known)).await;
+        Ok(())
+    }
+
+    async fn all_keys(&mut self) -> Result<(), String> {
+        let mut join = self.queries.join(self.reconciler.verifier.period, self.on_step).await?;
+        self.read_at = Instant::now();
+        let (passes, mut batch, mut skipped) = (join.passes(), Vec::new(), 0);
+        for (index, pass) in passes.iter().enumerate() {
+            (self.on_step)(Step::Comparing(index as u64, passes.len() as u64));
+            let (keys, candidates) = join.compare(*pass, self.rule.keys)?;
+            self.report.counts.keys += keys;
+            batch.extend(candidates);
+            while batch.len() >= BATCH || (index + 1 == passes.len() && !batch.is_empty()) {
+                let (keys, counts) = (batch.split_off(batch.len().saturating_sub(BATCH)), self.report.counts);
+                match self.report.error.is_some() || counts.different + counts.undecided >= BATCH as u64 {
+                    true => skipped += keys.len() as u64,
+                    false => Box::pin(self.decide(&keys)).await,
+                }
+            }
+            tokio::task::yield_now().await;
+        }
+        if skipped > 0 {
+            self.report.counts.undecided += skipped;
+            self.report.notes.push(format!(
+                "Not examined: {} that disagreed at the first read. Check the rule, or narrow the period.",
+                count(skipped, "key")
+            ));
+        }
+        Ok(())
+    }
+
+    async fn decide(&mut self, keys: &[String]) {
+        let (open, error) = match self.candidates(keys).await {
+            Ok(mut candidates) => {
+                let error = self.confirm(&mut candidates).await.err();
+                (Vec::from_iter(candidates.iter().map(|of| (of.difference.key.clone(), of.reason().to_owned()))), error)
+            }
+            Err(error) => (keys.iter().map(|key| (key.clone(), String::new())).collect(), Some(error)),
+        };
+        for (key, reason) in open {
+            self.add_undecided(key, if error.is_some() { "its state could not be read" } else { &reason });
+        }
+        let (report, listed) = (&mut *self.report, self.reconciler.verifier.listed);
+        report.error = error;
+        report.differences.sort_by(|one, other| one.key.cmp(&other.key));
+        report.differences.truncate(listed);
+        report.undecided.sort_by(|one, other| one.key.cmp(&other.key));
+        report.undecided.truncate(listed);
+    }
+
+    fn add_undecided(&mut self, key: String, reason: &str) {
+        self.report.counts.undecided += 1;
+        self.report.undecided.push(Undecided { key, reason: reason.to_owned() });
+    }
+
+    /// The keys that also disagree on the primaries, and are not accepted.
+    async fn candidates(&mut self, keys: &[String]) -> Result<Vec<Candidate>, String> {
+        let mut differences = Vec::from_iter(self.queries.compare(keys).await?.into_values().flatten());
+        if !differences.is_empty() {
+            let fingerprints = Vec::from_iter(differences.iter().map(|difference| difference.fingerprint));
+            let accepted = self.reconciler.accepted(self.rule, &fingerprints).await?;
+            differences.retain(|difference| !accepted.contains(&difference.fingerprint));
+            self.report.counts.accepted += (fingerprints.len() - differences.len()) as u64;
+        }
+        Ok(differences.into_iter().map(Candidate::new).collect())
+    }
+
+    /// Leaves the undecided candidates.
+    async fn confirm(&mut self, candidates: &mut Vec<Candidate>) -> Result<(), String> {
+        let (verifier, total) = (&self.reconciler.verifier, candidates.len() as u64);
+        let (mut pause, mut is_last) = (PAUSE, false);
+        while !candidates.is_empty() {
+            (self.on_step)(Step::Confirming(total - candidates.len() as u64, total));
+            let (activities, notes) = Box::pin(verifier.activities(&self.rule.path(), &keys_of(candidates))).await?;
+            self.report.notes = notes;
+            candidates.iter_mut().zip(activities).for_each(|(candidate, activity)| candidate.observe(activity));
+            self.reread(candidates).await?;
+            let left = verifier.wait.saturating_sub(self.read_at.elapsed());
+            let has_resting = candidates.iter().any(Candidate::is_at_rest);
+            if is_last || (left.is_zero() && !has_resting) {
+                break;
+            }
+            // a key at rest gets its second observation, even after the wait
+            is_last = left.is_zero();
+            if !candidates.is_empty() && (!has_resting || pause > PAUSE) {
+                sleep(pause.min(left)).await;
+                self.reread(candidates).await?;
+            }
+            pause = (pause * 2).min(20 * PAUSE);
+        }
+        Ok(())
+    }
+
+    /// Removes the candidates that are decided.
+    async fn reread(&mut self, candidates: &mut Vec<Candidate>) -> Result<(), String> {
+        let mut found = self.queries.compare(&keys_of(candidates)).await?;
+        for mut candidate in std::mem::take(candidates) {
+            let Some(difference) = found.remove(&candidate.difference.key).flatten() else { continue };
+            candidate.reread(difference);
+            if candidate.is_confirmed() {
+                self.report.counts.different += 1;
+                self.report.differences.push(candidate.difference);
+            } else if candidate.is_within(self.rule.grace) {
+                self.report.counts.in_flight += 1;
+            } else {
+                candidates.push(candidate);
+            }
+        }
+        Ok(())
+    }
+}

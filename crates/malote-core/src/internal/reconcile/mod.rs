@@ -1,0 +1,21 @@
+//! Compares the results of two queries by key (docs/decisions/0084-a-difference-needs-a-settled-key.md).
+//!
+//! ```text
+//!   both queries ──▶ Join ──▶ candidates ──▶ read, activity, read, activity, read ──▶ difference
+//!                                              │        │
+//!                                           agreed   in flight
+//! ```
+
+mod candidate;
+mod join;
+mod report;
+mod rows;
+mod rule;
+#[cfg(test)]
+mod tests;
+
+pub use candidate::{Activity, Candidate, Hold};
+pub use join::{Join, Spill};
+pub use report::{Counts, Difference, DifferenceKind, Outcome, Report, Undecided};
+pub use rows::Rows;
+pub use rule::{Column, Keys, Layout, OnRow, Rule, Selection, Side, Source};

@@ -1,0 +1,147 @@
+//! Runs a query of `malote reconcile`, on a connection that lasts for one read-only transaction.
+
+use crate::{
+    Problem,
+    connect::set_config,
+    credentials::{Credentials, Password},
+    url::Url,
+};
+use futures::TryStreamExt;
+use malote_core::{
+    BoxFuture, chain,
+    internal::reconcile::{Column, OnRow, Selection, Source},
+};
+use sqlx::{
+    AssertSqlSafe, Column as _, ConnectOptions, Connection, Executor, PgConnection, Row, SqlSafeStr, Statement,
+    TypeInfo,
+};
+use std::time::Duration;
+use uuid::Uuid;
+
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A database, which needs no malote tables.
+pub struct RuleSource {
+    /// Its URL.
+    pub url: String,
+    /// Another spelling, which is tried if the login fails.
+    pub fallback_url: Option<String>,
+}
+
+impl RuleSource {
+    async fn begin(&self, timeout: Duration) -> Result<PgConnection, String> {
+        let begun = match (begin(&self.url, timeout).await, &self.fallback_url) {
+            (Err(problem), Some(url)) if problem.refuses_login() => begin(url, timeout).await,
+            (begun, _) => begun,
+        };
+        begun.map_err(|problem| chain(&problem))
+    }
+}
+
+fn begin(url: &str, timeout: Duration) -> BoxFuture<'_, Result<PgConnection, Problem>> {
+    Box::pin(async move {
+        let url = Url::parse(url, &|name| std::env::var(name).ok())?;
+        let set_path = url.search_path.as_ref().map(|path| set_config("search_path", path, true)).unwrap_or_default();
+        let credentials = Credentials { password: url.password_file.clone().map(Password::File), url };
+        let options = credentials.load().await?.first(Duration::ZERO).await?.disable_statement_logging();
+        let connection = tokio::time::timeout(CONNECT_TIMEOUT, options.connect()).await;
+        let mut connection = connection.map_err(|_| sqlx::Error::Io(std::io::ErrorKind::TimedOut.into()))??;
+        let millis = timeout.as_millis().clamp(1, i32::MAX as u128);
+        // Behind a pooler, the driver's statement names would collide with those of the previous client.
+        let begin = format!(
+            "BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY; DEALLOCATE ALL; SET LOCAL statement_timeout = {millis}; \
+             SET LOCAL idle_in_transaction_session_timeout = {millis}; SET LOCAL extra_float_digits = 1; {set_path}"
+        );
+        connection.execute(AssertSqlSafe(begin)).await?;
+        Ok(connection)
+    })
+}
+
+async fn end(mut connection: PgConnection) -> Result<(), String> {
+    connection.execute("DEALLOCATE ALL; ROLLBACK").await.map_err(failed)?;
+    connection.close().await.map_err(failed)
+}
+
+impl Source for RuleSource {
+    fn describe<'a>(&'a self, query: &'a str, timeout: Duration) -> BoxFuture<'a, Result<Vec<Column>, String>> {
+        Box::pin(async move {
+            let mut connection = self.begin(timeout).await?;
+            let sql = AssertSqlSafe(format!("SELECT * FROM ({query}\n) AS q")).into_sql_str();
+            // no row has been read, so the message quotes only the query
+            let statement = connection.prepare(sql).await.map_err(|error| message(&error))?;
+            let columns = Vec::from_iter(statement.columns().iter().map(|column| {
+                let kind = column.type_info().name().to_owned();
+                let is_text = matches!(&*kind, "TEXT" | "VARCHAR" | "CHAR");
+                Column { name: column.name().to_owned(), kind, is_text }
+            }));
+            end(connection).await.map(|()| columns)
+        })
+    }
+
+    fn read<'a>(&'a self, selection: Selection<'a>, on_row: &'a mut OnRow<'a>) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move {
+            let mut connection = self.begin(selection.timeout).await?;
+            if selection.keys.is_some() {
+                let row = connection.fetch_one("SELECT pg_catalog.pg_is_in_recovery()").await.map_err(failed)?;
+                if row.try_get::<bool, _>(0).map_err(failed)? {
+                    return Err("the server is a standby, but only the primary can confirm a difference".into());
+                }
+            }
+            let mut rows = statement(&selection).fetch(&mut connection);
+            while let Some(row) = rows.try_next().await.map_err(failed)? {
+                let values = (1..row.len()).map(|index| row.try_get_unchecked::<Option<&str>, _>(index));
+                let values = values.collect::<Result<Vec<_>, _>>().map_err(failed)?;
+                on_row(row.try_get_unchecked(0).map_err(failed)?, &values)?;
+            }
+            drop(rows);
+            end(connection).await
+        })
+    }
+}
+
+fn statement(selection: &Selection<'_>) -> crate::sql::Query {
+    let Selection { query, columns, values, .. } = *selection;
+    let text = |index: usize| match &*columns[index].kind {
+        // a direct cast would round to 15 digits
+        "FLOAT4" | "FLOAT8" => format!("c{index}::text::numeric::text"),
+        "MONEY" => format!("c{index}::numeric::text"),
+        "NUMERIC" if index == 0 => "trim_scale(c0)::text".into(),
+        "TIMESTAMP" => format!("c{index}::timestamptz::text"),
+        _ => format!("c{index}::text"),
+    };
+    let list = Vec::from_iter([0].iter().chain(values).map(|index| text(*index))).join(", ");
+    let select = |filter: &str| {
+        let sql = format!("SELECT {list} FROM ({query}\n) AS q ({}) WHERE {filter}", selection.aliases());
+        sqlx::query(AssertSqlSafe(sql))
+    };
+    match (selection.keys, selection.period) {
+        // in the column's own type, so that its index applies
+        (Some(keys), _) => match &*columns[0].kind {
+            "UUID" => select("c0 = ANY ($1)").bind(Vec::from_iter(keys.iter().flat_map(|key| key.parse::<Uuid>()))),
+            "INT2" | "INT4" | "INT8" => {
+                select("c0 = ANY ($1)").bind(Vec::from_iter(keys.iter().flat_map(|key| key.parse::<i64>())))
+            }
+            _ => select(&format!("{} = ANY ($1)", text(0))).bind(keys.to_vec()),
+        },
+        (None, Some((at, period))) => {
+            select(&format!("c{at} IS NULL OR ($1 IS NULL OR c{at} >= $1) AND ($2 IS NULL OR c{at} < $2)"))
+                .bind(period.since)
+                .bind(period.until)
+        }
+        (None, None) => select("true"),
+    }
+}
+
+fn message(error: &sqlx::Error) -> String {
+    error.as_database_error().map_or_else(|| error.to_string(), |error| error.message().to_owned())
+}
+
+fn failed(error: sqlx::Error) -> String {
+    match error.as_database_error().and_then(|error| error.code()) {
+        // the message of a data exception or a RAISE may quote a value
+        Some(code) if code.starts_with("22") || code.starts_with("P0") => {
+            format!("a row caused an error (SQLSTATE {code}); run the query to see its message")
+        }
+        _ => message(&error),
+    }
+}
