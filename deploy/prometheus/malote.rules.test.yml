@@ -542,6 +542,36 @@ tests:
               summary: 'The last verification found that events of ledger did not reach a consumer.'
               runbook: docs/operating/alarms.md#maloteeventsmissing
 
+  - name: a finding of the kind data_differs that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="data_differs", severity="critical"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="data_differs", severity="critical"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MaloteDataDiffers, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: MaloteDataDiffers
+        exp_alerts:
+          - exp_labels: { severity: critical, service: ledger }
+            exp_annotations:
+              summary: 'The data of ledger differs from that of another service.'
+              runbook: docs/operating/alarms.md#malotedatadiffers
+
+  - name: a finding of the kind rule_undecided that lasts, and one that has cleared
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="rule_undecided", severity="warning"}', values: '0 1x70' }
+      - { series: 'malote_findings{service="fraud", kind="rule_undecided", severity="warning"}', values: '0 1 0x70' }
+    alert_rule_test:
+      - { eval_time: 30m, alertname: MaloteRuleUndecided, exp_alerts: [] }
+      - eval_time: 32m
+        alertname: MaloteRuleUndecided
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'A reconciliation rule of ledger stays undecided.'
+              runbook: docs/operating/alarms.md#maloteruleundecided
+
   - name: a finding of the kind service_down that lasts, and one that has cleared
     interval: 1m
     input_series:

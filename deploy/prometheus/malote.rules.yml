@@ -305,6 +305,24 @@ groups:
           summary: 'The last verification found that events of {{ $labels.service }} did not reach a consumer.'
           runbook: docs/operating/alarms.md#maloteeventsmissing
 
+      - alert: MaloteDataDiffers
+        expr: max by (service) (malote_findings{kind="data_differs"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The data of {{ $labels.service }} differs from that of another service.'
+          runbook: docs/operating/alarms.md#malotedatadiffers
+
+      - alert: MaloteRuleUndecided
+        expr: max by (service) (malote_findings{kind="rule_undecided"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A reconciliation rule of {{ $labels.service }} stays undecided.'
+          runbook: docs/operating/alarms.md#maloteruleundecided
+
       - alert: MaloteServiceDown
         expr: max by (service) (malote_findings{kind="service_down"}) > 0
         for: 5m

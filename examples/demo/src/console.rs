@@ -1,5 +1,7 @@
 //! The console runs along: it reads the services' topics as one more consumer group, and serves its pages.
 
+mod rules;
+
 use axum::{Router, response::Redirect, routing::get};
 use futures::future::BoxFuture;
 use malote::{Transport, chain, inspect::Inspect, sqlite::Sqlite, topology::Topology};
@@ -8,6 +10,8 @@ use malote_console::{
     facts::Service,
     index::{Index, follow},
     pages::{self, Console},
+    reconcile::Reconciler,
+    verify::Verifier,
 };
 use std::{
     collections::BTreeSet,
@@ -20,6 +24,7 @@ use tokio_util::sync::CancellationToken;
 
 /// How long the index keeps what was published.
 const KEEP: Duration = Duration::from_secs(30 * 24 * 3600);
+const RECONCILE_EVERY: Duration = Duration::from_secs(10);
 
 /// The console in the services' process. It shares their transport, and starts once the flow is known.
 #[derive(Clone, Default)]
@@ -78,11 +83,13 @@ impl EmbeddedConsole {
             tokio::spawn(follow(index, transport, topics.into_iter().collect(), KEEP, stop.clone()));
         }
         let services = topology.services.iter().map(|of| self.service(&of.name, settings.place(&of.name)));
+        let verifier = Verifier::new(services.clone().collect(), topology.clone(), transport.clone());
         let (access, token) = Access::inviting(&whoami::username().unwrap_or_else(|_| "demo".into()));
         let console = Console::new(services.collect(), index, topology.clone(), access).with_transport(transport);
         let listener = listener?;
         let address = listener.local_addr().ok()?;
-        tokio::spawn(pages::serve(listener, console, stop.clone()));
+        let latest = Reconciler::new(verifier, rules::all(settings)).spawn(RECONCILE_EVERY, stop.clone());
+        tokio::spawn(pages::serve(listener, console.with_reconciliation(Some(latest)), stop.clone()));
         Some(format!("http://{address}/login?token={token}"))
     }
 

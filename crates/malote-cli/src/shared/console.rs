@@ -1,8 +1,9 @@
-//! Starts the console with its event index and its background verification.
+//! Starts the console with its event index and its background checks.
 
 use crate::{
     connect::{
         database::DatabaseArgs,
+        rules,
         sources::{self, IndexArgs, Opened, Services},
         transport,
     },
@@ -28,6 +29,7 @@ pub struct Options<'a> {
     pub index: &'a IndexArgs,
     pub keep: Duration,
     pub verify_every: Duration,
+    pub reconcile_every: Duration,
 }
 
 pub struct Running {
@@ -35,11 +37,11 @@ pub struct Running {
     stop: CancellationToken,
     serving: JoinHandle<io::Result<()>>,
     indexing: Option<JoinHandle<()>>,
-    databases: [Opened; 2],
+    databases: Vec<Opened>,
 }
 
 pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Console) -> Result<Running, CommandError> {
-    let Options { address, access, database, transport: url, index, keep, verify_every } = options;
+    let Options { address, access, database, transport: url, index, keep, verify_every, reconcile_every } = options;
     let (topology, transport) = (sources::topology()?, transport::open(url).await?);
     let index = if transport.is_some() { Some(index.make()?) } else { index.find()? };
     let Services { list, opened } = Services::of(&database).await?;
@@ -48,6 +50,12 @@ pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Cons
     let at = listener.local_addr().map_err(|error| CommandError::new("--http", error))?;
     let stop = CancellationToken::new();
     let (verifier, verified) = sources::verifier(&database, transport.clone()).await?;
+    let (mut databases, mut reconciliation) = (vec![opened, verified], None);
+    if !reconcile_every.is_zero() {
+        let (reconciler, reconciled) = Box::pin(rules::reconciler(&database, transport.clone())).await?;
+        databases.push(reconciled);
+        reconciliation = (!reconciler.rules.is_empty()).then(|| reconciler.spawn(reconcile_every, stop.clone()));
+    }
     let verification = (!verify_every.is_zero()).then(|| verifier.spawn(verify_every, stop.clone()));
     let topology = sources::with_declarations(topology, &list).await;
     let topics: BTreeSet<String> =
@@ -66,6 +74,7 @@ pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Cons
     let command = Box::new(move |arguments: &str, service: Option<&str>| match arguments {
         // --service would select a publisher, and leave out the events that the service consumes
         "verify" => unfiltered.command(arguments, None),
+        _ if arguments.starts_with("reconcile ") => unfiltered.command(arguments, None),
         _ => database.command(arguments, service),
     });
     let mut console = Console::new(list, index, topology, access)
@@ -73,12 +82,13 @@ pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Cons
         .with_transport(transport)
         .with_strict_mode(settings::is_strict_mode())
         .with_order_waivers(settings::order_waivers())
+        .with_reconciliation(reconciliation)
         .with_verification(verification);
     if let Some(timeout) = clock::test_timeout() {
         console = console.with_timeout(timeout);
     }
     let serving = tokio::spawn(pages::serve(listener, configure(console), stop.clone()));
-    Ok(Running { address: at, stop, serving, indexing, databases: [opened, verified] })
+    Ok(Running { address: at, stop, serving, indexing, databases })
 }
 
 impl Running {

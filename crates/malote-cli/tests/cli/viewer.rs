@@ -31,7 +31,7 @@ const LOOKS: [&str; 12] = [
     "audit",
 ];
 
-/// The statements without comments and quotes, except the one that only `check` needs.
+/// The statements without comments and quotes, except the one that only `check` and `reconcile` need.
 fn granted(cli: &Cli, role: &str) -> Vec<String> {
     let script = cli.text(&format!("grants viewer {role}")).replace('"', "");
     let lines = script.lines().filter(|line| !line.starts_with("--") && !line.contains("saga_document"));

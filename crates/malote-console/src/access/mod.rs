@@ -224,6 +224,11 @@ impl Access {
         Some(format!("{until} {token} {name}"))
     }
 
+    /// Identifies a difference in a URL. The fingerprint itself would let a reader test guesses of hidden values.
+    pub(crate) fn difference_token(&self, fingerprint: uuid::Uuid) -> String {
+        self.signer.sign("difference", &fingerprint.to_string())
+    }
+
     /// The CSRF token of a visitor's forms.
     pub(crate) fn form_token(&self, visitor: &Visitor) -> String {
         self.signer.sign("form", visitor.name.as_deref().unwrap_or_default())

@@ -151,6 +151,7 @@ fn may_hide(outage: &Finding, finding: &Finding) -> bool {
     match finding.kind {
         Kind::BrokerUnreachable | Kind::DatabaseUnreadable => false,
         Kind::CircuitBreaker
+        | Kind::DataDiffers
         | Kind::DeadLetters
         | Kind::Incident
         | Kind::OutboxLag

@@ -23,7 +23,7 @@ use uuid::Uuid;
 /// Rows of one kind that a service is asked for: pages are to come fast however bad things are.
 pub(super) const MAX_ROWS: u32 = 200;
 /// The longest that a page waits for a service.
-const TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What stands still in one service.
 pub(super) struct Rows {
@@ -46,7 +46,10 @@ pub(super) type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
 /// Reads the state of all services and of the broker.
 pub(super) async fn snapshot(console: &Console) -> Snapshot {
     let services = each(console, |name, store| Box::pin(read_service(name, store)));
-    let snapshot = gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await;
+    let mut snapshot = gather(services, &console.broker, &console.topology, console.timeout.unwrap_or(TIMEOUT)).await;
+    if let Some(latest) = &console.reconciliation {
+        latest.add_findings(&mut snapshot.services);
+    }
     Snapshot { strict_mode: console.strict_mode, order_waivers: console.order_waivers.clone(), ..snapshot }
 }
 

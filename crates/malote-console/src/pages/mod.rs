@@ -32,6 +32,7 @@ mod overview;
 mod payload;
 mod progress;
 mod proxy;
+mod reconcile;
 mod relays;
 mod run;
 mod sagas;
@@ -83,6 +84,7 @@ pub struct Console {
     trace_url: Option<TraceUrl>,
     runs: Runs,
     verification: Option<crate::verify::Latest>,
+    reconciliation: Option<crate::reconcile::Latest>,
     /// Replaces the time for which a page waits for a service or an act.
     timeout: Option<Duration>,
 }
@@ -107,6 +109,7 @@ impl Console {
             trace_url: None,
             runs,
             verification: None,
+            reconciliation: None,
             timeout: None,
         }
     }
@@ -169,6 +172,13 @@ impl Console {
         Self { verification, ..self }
     }
 
+    /// Sets the background reconciliation whose results are shown.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_reconciliation(self, reconciliation: Option<crate::reconcile::Latest>) -> Self {
+        Self { reconciliation, ..self }
+    }
+
     /// For malote's own tests: how long a page waits for a service or an act.
     #[doc(hidden)]
     #[must_use]
@@ -197,7 +207,8 @@ fn routes() -> Vec<Route> {
         ("/sagas", Some(Permission::View), get(sagas::page)),
         ("/map", Some(Permission::View), get(map::page)),
         ("/relays", Some(Permission::View), get(relays::page)),
-        ("/verify", Some(Permission::View), get(verify::page)),
+        // accepting a difference needs the right to act
+        ("/verify", Some(Permission::View), get(verify::page).post(reconcile::submit)),
         ("/audit", Some(Permission::View), get(audit::page)),
         // some acts need more, see `Verb::needs`
         ("/act", Some(Permission::Act), get(act::plan).post(act::submit)),

@@ -1,20 +1,28 @@
-//! The result of the latest background verification.
+//! The results of the latest background reconciliation and verification.
 
-use super::{layout, sanitize, visit::Visit};
+use super::{layout, reconcile, sanitize, visit::Visit};
 use crate::{
     text::{count, millis},
     verify::{Outcome, Report, Verified},
 };
-use axum::response::Response;
+use axum::{extract::Query, response::Response};
 use maud::{Markup, html};
 
-pub(super) async fn page(visit: Visit) -> Response {
+pub(super) async fn page(visit: Visit, Query(params): Query<reconcile::Params>) -> Response {
+    if let Some(token) = &params.accept {
+        return reconcile::accept(&visit, token, None).await;
+    }
+    let rules = reconcile::section(&visit).await;
     let body = html! {
-        (layout::heading("Verification", "Checks that every published event has reached its consumers."))
-        @match visit.console.verification.as_ref().map(|latest| latest.get()) {
-            None => p.notice { "Background verification is off in this process. Run " code { "malote verify" } " instead." },
-            Some(None) => p.notice { "The first verification is still running." },
-            Some(Some(verified)) => (result(&verified)),
+        (layout::heading("Verification", "Checks that the services' data agrees, and that every event has reached its consumers."))
+        (rules)
+        section {
+            h2 { "Delivery" }
+            @match visit.console.verification.as_ref().map(|latest| latest.get()) {
+                None => p.notice { "Background verification is off in this process. Run " code { "malote verify" } " instead." },
+                Some(None) => p.notice { "The first verification is still running." },
+                Some(Some(verified)) => (result(&verified)),
+            }
         }
     };
     visit.page("/verify", "Verification", "", &body)
@@ -83,7 +91,7 @@ fn summary(Verified { at, took, report }: &Verified) -> Markup {
     html! {
         article class={ "card " (class) } {
             (layout::signed(&format!("badge {class}"), sign, word))
-            h2 { (report.headline()) }
+            h3 { (report.headline()) }
             p.facts { "Checked " (layout::ago(*at)) " ago, at " (layout::time(*at)) ": " (count(rows, "outbox row")) " in " (took) "." }
             @if !report.repairs.is_empty() {
                 ul.acts {

@@ -14,6 +14,7 @@ mod markup;
 mod nginx;
 mod pages;
 mod proxy;
+mod reconciliation;
 mod released;
 mod requests;
 mod shop;

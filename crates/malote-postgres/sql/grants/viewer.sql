@@ -6,5 +6,5 @@ GRANT SELECT ON malote.migration, malote.outbox, malote.relay, malote.inbox, mal
     malote.pause TO :"role";
 GRANT SELECT ON SEQUENCE malote.outbox_seq_seq TO :"role";
 GRANT EXECUTE ON FUNCTION malote.clock() TO :"role";
--- Check a release against unfinished sagas.
-GRANT SELECT ON malote.saga_document TO :"role";
+-- Check a release against unfinished sagas, and reconcile.
+GRANT SELECT ON malote.saga_document, malote.difference TO :"role";

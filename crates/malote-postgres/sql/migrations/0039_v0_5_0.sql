@@ -26,6 +26,15 @@ CREATE TABLE malote.saga_lost (
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 CREATE INDEX saga_lost_cause ON malote.saga_lost (cause);
 
+-- The differences that reconciliation has found, without their keys and values.
+CREATE TABLE malote.difference (
+    rule        text NOT NULL,
+    -- a hash of the key and its rows; the nil UUID stands for the differences that a run did not list
+    fingerprint uuid NOT NULL,
+    accepted_at timestamptz,
+    PRIMARY KEY (rule, fingerprint)
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+
 -- Releases and their handlers.
 ALTER TABLE malote.release
     ADD COLUMN commands text[], ADD COLUMN resumed_at timestamptz, ADD COLUMN returned_at timestamptz,
@@ -2347,7 +2356,7 @@ BEGIN
                 WHEN object.name IN ('consumer_name', 'consumer_offset', 'consumer_seek', 'consumer_start', 'registration', 'store_identity')
                     THEN 'malote.custody'
                 WHEN object.name IN ('declaration', 'traffic') THEN 'malote.release'
-                WHEN object.name = 'type_limit' THEN 'malote.pause'
+                WHEN object.name IN ('difference', 'type_limit') THEN 'malote.pause'
                 WHEN object.name = 'saga_document' THEN 'malote.saga_definition'
                 WHEN object.name = 'saga_cancellation' THEN 'malote.saga_log'
                 ELSE 'malote.dead'

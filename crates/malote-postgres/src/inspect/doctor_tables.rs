@@ -48,6 +48,7 @@ const TABLES: &[&str] = &[
     "recovered",
     "incident",
     "finding",
+    "difference",
     "consumer_offset",
     "store_identity",
     "registration",

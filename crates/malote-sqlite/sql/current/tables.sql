@@ -510,6 +510,15 @@ CREATE TABLE malote_finding (
     PRIMARY KEY (kind, subject)
 ) WITHOUT ROWID;
 
+-- The differences that reconciliation has found, without their keys and values.
+CREATE TABLE malote_difference (
+    rule        TEXT NOT NULL,
+    -- a hash of the key and its rows; the nil UUID stands for the differences that a run did not list
+    fingerprint TEXT NOT NULL,
+    accepted_at INTEGER,
+    PRIMARY KEY (rule, fingerprint)
+) WITHOUT ROWID;
+
 -- Consumers that an operator has paused.
 CREATE TABLE malote_pause (
     consumer TEXT PRIMARY KEY,

@@ -15,6 +15,15 @@ CREATE TABLE malote_saga_lost (
 ) WITHOUT ROWID;
 CREATE INDEX malote_saga_lost_cause ON malote_saga_lost (cause);
 
+-- The differences that reconciliation has found, without their keys and values.
+CREATE TABLE malote_difference (
+    rule        TEXT NOT NULL,
+    -- a hash of the key and its rows; the nil UUID stands for the differences that a run did not list
+    fingerprint TEXT NOT NULL,
+    accepted_at INTEGER,
+    PRIMARY KEY (rule, fingerprint)
+) WITHOUT ROWID;
+
 -- Releases and their handlers.
 ALTER TABLE malote_release ADD COLUMN commands TEXT;
 ALTER TABLE malote_release ADD COLUMN resumed_at INTEGER;

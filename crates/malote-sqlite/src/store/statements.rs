@@ -34,6 +34,7 @@ macro_rules! statements {
 }
 
 statements! {
+    accept_differences,
     check_letter_lanes,
     check_lost_version,
     complete_names,
@@ -55,11 +56,13 @@ statements! {
     give_up_handler,
     insert_audit_entries,
     insert_declaration,
+    insert_differences,
     insert_incident,
     insert_pause,
     insert_skip_markers,
     insert_start,
     last_position,
+    list_accepted_differences,
     list_action_outcomes,
     list_audit,
     list_dead,
@@ -68,6 +71,7 @@ statements! {
     list_known_types,
     list_letter_followers,
     list_open_acts,
+    list_open_differences,
     list_outbox,
     list_parked,
     list_pauses,
@@ -110,6 +114,7 @@ statements! {
     park_dead_letters,
     read_clock,
     remove_dead_letters,
+    remove_differences,
     remove_incidents,
     remove_operation,
     remove_pause,

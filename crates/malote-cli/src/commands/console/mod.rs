@@ -51,6 +51,9 @@ pub struct Args {
     /// Interval of background verification (see malote verify); 0 disables it
     #[arg(long, value_name = "AGE", default_value = "10m", value_parser = when::age)]
     verify_every: Duration,
+    /// Interval of background reconciliation, if there are rules (see malote reconcile); 0 disables it
+    #[arg(long, value_name = "AGE", default_value = "10m", value_parser = when::age)]
+    reconcile_every: Duration,
     #[command(flatten)]
     index: IndexArgs,
     #[command(flatten)]
@@ -190,6 +193,7 @@ impl Args {
             index: &self.index,
             keep: self.keep,
             verify_every: self.verify_every,
+            reconcile_every: self.reconcile_every,
         };
         let configure = |console: Console| {
             console

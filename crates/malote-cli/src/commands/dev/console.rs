@@ -13,6 +13,7 @@ use tokio_util::sync::CancellationToken;
 
 const KEEP: Duration = Duration::from_secs(30 * 24 * 3600);
 const VERIFY_EVERY: Duration = Duration::from_secs(600);
+const RECONCILE_EVERY: Duration = Duration::from_secs(10);
 
 pub struct Console {
     address: String,
@@ -64,6 +65,7 @@ impl Console {
             index: &IndexArgs::default(),
             keep: KEEP,
             verify_every: VERIFY_EVERY,
+            reconcile_every: RECONCILE_EVERY,
         };
         console::start(options, |console| console).await
     }

@@ -48,7 +48,7 @@ impl Printer<'_> {
             }
             line if *is_for_service => self.database.command(&line, service),
             line if words[0] == "log" => format!("malote {}", self.with_transport(&line)),
-            line if ["verify", "consumer"].contains(&&*words[0]) => {
+            line if ["verify", "reconcile", "consumer"].contains(&&*words[0]) => {
                 self.unfiltered.command(&self.with_transport(&line), None)
             }
             line => self.unfiltered.command(&line, None),

@@ -15,6 +15,7 @@ mod openapi;
 mod operations;
 mod parameters;
 mod problem;
+mod reconciliation;
 mod schemas;
 mod views;
 

@@ -8,7 +8,7 @@ use super::{
         Format::{self, Age, Cause, Flag, Integer, OneOf, RequiredText, Text, Time},
         Parameter,
     },
-    views,
+    reconciliation, views,
 };
 use crate::acts::control::Switch;
 use axum::http::{StatusCode, header};
@@ -148,6 +148,9 @@ pub(super) const OPERATIONS: &[Operation] = &[
     get("/incidents", "IncidentPage", |call| Box::pin(lists::page(call, List::Incidents)))
         .named("listIncidents", "List open incidents by ID")
         .query(&[SERVICE, PAGE]),
+    get("/reconciliation", "Reconciliation", |call| Box::pin(reconciliation::latest(call)))
+        .named("getReconciliation", "Get this console's latest result of each reconciliation rule")
+        .query(&[&[("payload", Flag, "Include masked values; requires the right `payload`")]]),
     get("/audit", "AuditEntryPage", |call| Box::pin(lists::page(call, List::Audit)))
         .named("listAuditEntries", "List audit entries, newest first")
         .query(&[SERVICE, AUDIT, PERIOD, PAGE]),

@@ -1,4 +1,5 @@
 //! The console's pages in a real browser.
 
+mod differences;
 mod pages;
 mod sagas;

@@ -133,6 +133,8 @@ kinds! {
     UnknownSagas = "unknown_sagas", Critical;
     /// There are overdue flows.
     StuckFlows = "stuck_flows", Critical;
+    /// A reconciliation rule has differences that are not accepted.
+    DataDiffers = "data_differs", Critical;
     /// A service's database could not be read.
     DatabaseUnreadable = "database_unreadable", Unknown;
     /// A part of a service's state could not be read.
@@ -183,6 +185,8 @@ kinds! {
     PendingActions = "pending_actions", Warning;
     /// Deferred replies have been pending for long.
     PendingReplies = "pending_replies", Warning;
+    /// The last run of a reconciliation rule could not decide every key.
+    RuleUndecided = "rule_undecided", Warning;
     /// The PostgreSQL log keeps expired records.
     RetentionBlocked = "retention_blocked", Warning;
     /// A transaction has been open for long.

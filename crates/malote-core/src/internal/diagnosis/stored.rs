@@ -24,6 +24,12 @@ fn finding(stored: &StoredFinding, limits_all_waits: bool) -> Finding {
             .global_command(&["verify"])
             // a lost event waits for ever
             .critical_if(limits_all_waits),
+        Kind::DataDiffers => finding
+            .advice("Repair the data and run the rule again, or accept each difference.")
+            .global_command(&["reconcile", stored.subject.as_str()]),
+        Kind::RuleUndecided => finding
+            .advice("Differences may go unnoticed. Run the rule to see what is in flight or unreadable.")
+            .global_command(&["reconcile", stored.subject.as_str()]),
         Kind::DoctorFault => finding.advice("Fix it, and repeat the check to clear this finding.").command(&["doctor"]),
         Kind::ContractViolation => {
             finding.advice("Do not deploy the checked release until `malote contracts check --store` passes.")

@@ -5,6 +5,7 @@
 
 mod action;
 mod batch;
+mod differences;
 mod discard;
 mod erase;
 mod executor;

@@ -22,7 +22,7 @@ BEGIN
                 WHEN object.name IN ('consumer_name', 'consumer_offset', 'consumer_seek', 'consumer_start', 'registration', 'store_identity')
                     THEN 'malote.custody'
                 WHEN object.name IN ('declaration', 'traffic') THEN 'malote.release'
-                WHEN object.name = 'type_limit' THEN 'malote.pause'
+                WHEN object.name IN ('difference', 'type_limit') THEN 'malote.pause'
                 WHEN object.name = 'saga_document' THEN 'malote.saga_definition'
                 WHEN object.name = 'saga_cancellation' THEN 'malote.saga_log'
                 ELSE 'malote.dead'

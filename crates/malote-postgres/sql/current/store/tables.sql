@@ -615,6 +615,15 @@ CREATE TABLE malote.finding (
     PRIMARY KEY (kind, subject)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
+-- The differences that reconciliation has found, without their keys and values.
+CREATE TABLE malote.difference (
+    rule        text NOT NULL,
+    -- a hash of the key and its rows; the nil UUID stands for the differences that a run did not list
+    fingerprint uuid NOT NULL,
+    accepted_at timestamptz,
+    PRIMARY KEY (rule, fingerprint)
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+
 -- Consumers that an operator has paused.
 CREATE TABLE malote.pause (
     consumer text        PRIMARY KEY,
