@@ -1,7 +1,5 @@
 //! The console runs along: it reads the services' topics as one more consumer group, and serves its pages.
 
-mod rules;
-
 use axum::{Router, response::Redirect, routing::get};
 use futures::future::BoxFuture;
 use malote::{Transport, chain, inspect::Inspect, sqlite::Sqlite, topology::Topology};
@@ -24,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 
 /// How long the index keeps what was published.
 const KEEP: Duration = Duration::from_secs(30 * 24 * 3600);
-const RECONCILE_EVERY: Duration = Duration::from_secs(10);
+const RECONCILE_EVERY: Duration = Duration::from_secs(30);
 
 /// The console in the services' process. It shares their transport, and starts once the flow is known.
 #[derive(Clone, Default)]
@@ -84,12 +82,13 @@ impl EmbeddedConsole {
         }
         let services = topology.services.iter().map(|of| self.service(&of.name, settings.place(&of.name)));
         let verifier = Verifier::new(services.clone().collect(), topology.clone(), transport.clone());
+        let reconciler = Reconciler::new(verifier, crate::reconcile::rules(settings));
         let (access, token) = Access::inviting(&whoami::username().unwrap_or_else(|_| "demo".into()));
         let console = Console::new(services.collect(), index, topology.clone(), access).with_transport(transport);
         let listener = listener?;
         let address = listener.local_addr().ok()?;
-        let latest = Reconciler::new(verifier, rules::all(settings)).spawn(RECONCILE_EVERY, stop.clone());
-        tokio::spawn(pages::serve(listener, console.with_reconciliation(Some(latest)), stop.clone()));
+        let console = console.with_reconciliation(Some(reconciler.spawn(RECONCILE_EVERY, stop.clone())));
+        tokio::spawn(pages::serve(listener, console, stop.clone()));
         Some(format!("http://{address}/login?token={token}"))
     }
 

@@ -2,9 +2,10 @@
 //! provider that orders are paid through.
 
 mod console;
+mod reconcile;
 
 use clap::Parser;
-use malote::topology::Map;
+use malote::{sqlite::Sqlite, topology::Map};
 use std::{
     path::{Path, PathBuf},
     process::ExitCode,
@@ -44,17 +45,18 @@ async fn demo(malote: Option<PathBuf>) -> Result<()> {
     parts.extend(others);
     let console = console::EmbeddedConsole::listening().await;
     parts.push(console.part());
+    parts.push(reconcile::part(Sqlite::path_of(&payments.common.place("ledger"))));
     let data = &payments.common.data;
     let stops = stop.clone();
     let banner = |address: &str, map: &Map| {
-        write_flow_file(map, data);
+        write_command_files(map, data);
         let pages = console.start(&map.flow, &payments.common, &stops);
         first_screen(address, &provider, pages.as_deref(), malote.as_deref().and_then(|malote| command(data, malote)))
     };
     run_with_banner("demo", parts, &payments.common, stop, banner).await
 }
 
-/// Five lines; the manual has the rest.
+/// Six lines; the manual has the rest.
 fn first_screen(address: &str, provider: &str, console: Option<&str>, command: Option<String>) -> String {
     let payment = r#"{"amount":1500,"from":"alice","to":"bob"}"#;
     let order = r#"{"items":[{"sku":"book","quantity":1}],"card":"tok_ok","address":"Rua das Flores 1"}"#;
@@ -63,16 +65,20 @@ fn first_screen(address: &str, provider: &str, console: Option<&str>, command: O
          Pay:      curl http://{address}/payment -H 'Idempotency-Key: hello' -d '{payment}'\n\
          Order:    curl http://{address}/orders -H 'Idempotency-Key: hello' -d '{order}'\n\
          Console:  {}\n\
-         Command:  {}\n",
+         Command:  {}\n\
+         Diverge:  curl -X POST http://{address}/diverge ; malote reconcile\n",
         console.unwrap_or("none, see the log"),
         command.unwrap_or_else(|| "cargo run -p malote-cli -- status".into()),
     )
 }
 
-/// Writes the map to the data folder, where `malote map` finds it.
-fn write_flow_file(map: &Map, data: &Path) {
+/// Writes the map and the rules to the data folder, where the command finds them.
+fn write_command_files(map: &Map, data: &Path) {
     if let Err(error) = std::fs::write(data.join("flow.json"), map.json()) {
         tracing::warn!("`malote map` will not find the flow: {error}");
+    }
+    if let Err(error) = std::fs::write(data.join("reconcile.toml"), reconcile::RULES) {
+        tracing::warn!("`malote reconcile` will not find the rules: {error}");
     }
 }
 
