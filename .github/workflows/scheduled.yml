@@ -27,6 +27,7 @@ jobs:
           - make soak
           - make gate MINUTES=30 SEED="$GITHUB_RUN_NUMBER"
           - make gate MINUTES=30 SEED="$GITHUB_RUN_NUMBER" TRANSPORT=kafka
+          - make gate MINUTES=0 SEED="$GITHUB_RUN_NUMBER" RECONCILE=200
           - scripts/with-postgres 15 make test test-system
           - scripts/with-postgres 18 make test test-system
           - MALOTE_TEST_TRANSPORT=postgres scripts/test --test runtime

@@ -4,6 +4,7 @@ use crate::{
     faults::Kind,
     operator::{self, Operator},
     postgres::Cluster,
+    reconcile::Reconciliation,
     report::Report,
     sidecars,
     transport::{Setup, Transport},
@@ -54,7 +55,7 @@ pub struct Gate {
     /// False for an earlier release.
     pub has_approval: bool,
     /// Whether this round has approvals and refunds.
-    has_waits: bool,
+    pub has_waits: bool,
     /// The services that run behind a sidecar.
     pub foreign: &'static [&'static str],
     // before the servers, so that the processes end first
@@ -282,9 +283,22 @@ impl Gate {
     }
 
     /// Checks what the services have left behind, prints the report, and fails on a violation.
-    pub async fn finish(mut self) {
-        self.remember_events().await;
+    pub async fn finish(mut self, reconciliation: Option<Reconciliation>) {
         self.check_parcels();
+        let violations = Box::pin(self.check()).await;
+        self.report.violations.extend(violations);
+        if let Some(reconciliation) = reconciliation {
+            Box::pin(self.finish_reconciliation(reconciliation)).await;
+        }
+        let payments = self.payments.served().len() + self.tenant_payments.served().len();
+        let orders = self.all_orders().len();
+        self.report.print(payments, orders, self.events.first.len(), &self.operator.reports);
+        assert!(self.report.violations.is_empty(), "the gate has found violations");
+    }
+
+    /// What the checker finds in the idle system.
+    pub async fn check(&mut self) -> Vec<String> {
+        self.remember_events().await;
         let published = self.system.backend.topics().await;
         self.events.duplicates = published.duplicates;
         self.events.first.extend(published.first);
@@ -292,9 +306,9 @@ impl Gate {
         let (system, orders) = (&self.system, self.all_orders());
         self.report.signals = orders::signals(system).await;
         let books = checker::payments::Snapshot::read(&system.backend.databases()).await.expect("databases");
-        let violations = &mut self.report.violations;
-        violations.extend(checker::payments::check(&payments, &books, &self.events));
-        violations.extend(orders::violations_among(system, &orders, self.lost_orders, self.stock, &self.events).await);
+        let mut violations = checker::payments::check(&payments, &books, &self.events);
+        let (lost, stock) = (self.lost_orders.clone(), self.stock.clone());
+        violations.extend(orders::violations_among(system, &orders, lost, stock, &self.events).await);
         // the orders' notices are in the same folder
         let mails = std::fs::read_dir(system.backend.path("mailbox")).into_iter().flatten().flatten();
         let mails = mails.filter_map(|mail| std::fs::read_to_string(mail.path()).ok());
@@ -302,7 +316,6 @@ impl Gate {
         if !self.foreign.contains(&"notification") && mails != payments.len() {
             violations.push(format!("{} payments led to {mails} mails", payments.len()));
         }
-        self.report.print(payments.len(), orders.len(), self.events.first.len(), &self.operator.reports);
-        assert!(self.report.violations.is_empty(), "the gate has found violations");
+        violations
     }
 }

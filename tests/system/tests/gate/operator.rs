@@ -46,7 +46,7 @@ fn json(system: &System, arguments: &[&str]) -> (Option<i32>, Value) {
     (code, serde_json::from_str(&text).unwrap_or(Value::String(text)))
 }
 
-fn list(value: &Value) -> impl Iterator<Item = &Value> {
+pub fn list(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 

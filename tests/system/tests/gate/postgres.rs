@@ -1,5 +1,6 @@
 //! A primary with an asynchronous replica, behind one address.
 
+use crate::reconcile;
 use malote_testkit::{
     proxy::Proxy,
     servers::{Postgres, PostgresBuilder, postgres_program},
@@ -23,9 +24,10 @@ fn at(server: &Postgres) -> SocketAddr {
     (Ipv4Addr::LOCALHOST, server.port()).into()
 }
 
-/// A server with PostgreSQL's default connection limit.
+/// A server with PostgreSQL's default connection limit, plus what the loops of `malote reconcile` need.
 fn default_server() -> PostgresBuilder {
-    Postgres::builder().setting("max_connections", "100")
+    let limit = if reconcile::wanted_runs() > 0 { 100 + reconcile::CONNECTIONS } else { 100 };
+    Postgres::builder().setting("max_connections", &limit.to_string())
 }
 
 impl Cluster {

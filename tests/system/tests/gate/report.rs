@@ -15,6 +15,8 @@ pub struct Report {
     /// How many payments of the bad tenant have failed, and how long the others waited meanwhile.
     pub failing_payments: usize,
     pub healthy_delays: Vec<Duration>,
+    /// Lines about the runs of `malote reconcile`.
+    pub reconciliation: Vec<String>,
     pub violations: Vec<String>,
 }
 
@@ -47,6 +49,7 @@ impl Report {
                  median {median:.1?}, longest {longest:.1?}, bound {MAX_HEALTHY_DELAY:?}"
             );
         }
+        self.reconciliation.iter().for_each(|line| println!("{line}"));
         println!("reported and repaired: {reported:?}");
         self.violations.iter().take(SHOWN_VIOLATIONS).for_each(|violation| println!("VIOLATION: {violation}"));
         let (faults, violations) = (self.recoveries.values().flatten().count(), self.violations.len());
