@@ -20,6 +20,8 @@ up_build() {
   install "$programs/malote" "$UP_DATA/malote"
 }
 
+unused_port() { perl -MIO::Socket::INET -e 'print IO::Socket::INET->new(Listen => 1, LocalAddr => "127.0.0.1")->sockport'; }
+
 up_postgres() {
   is_up postgres && return
   free_port PostgreSQL "$UP_POSTGRES" UP_POSTGRES

@@ -3,6 +3,7 @@
 mod browser;
 mod cost;
 mod program;
+mod reconcile;
 mod stories;
 
 use futures::FutureExt as _;

@@ -16,12 +16,12 @@ async fn payments_and_orders_answer_at_one_address() {
 }
 
 #[tokio::test]
-async fn the_first_screen_is_five_lines_and_the_console_is_at_its_path() {
+async fn the_first_screen_is_six_lines_and_the_console_is_at_its_path() {
     let (system, client) = start(&[]).await;
     let page = client.get("/console").await.text;
     assert!(page.contains("<h1>Overview</h1>") && page.contains("Read-only"), "{page}");
     let screen = system.stdout("demo");
-    assert_eq!(screen.lines().count(), 5, "{screen}");
+    assert_eq!(screen.lines().count(), 6, "{screen}");
 }
 
 #[tokio::test]
