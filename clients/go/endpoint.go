@@ -60,6 +60,10 @@ func (s *Service[Tx]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if status == http.StatusInternalServerError {
 		s.logger().ErrorContext(r.Context(), "malote: handler failed",
 			"type", d.events[0].Type, "id", d.events[0].ID, "events", len(d.events), "error", redact(err))
+		if !s.skipVerify && r.Header.Get("Malote-Failure-Details") == "1" {
+			detailsOf(err).send(w)
+			return
+		}
 	}
 	w.WriteHeader(status)
 }

@@ -60,12 +60,16 @@ func gaveWay(err error) bool {
 }
 
 // A failure is an error of this package, with its name for the sidecar.
-type failure struct{ name, message string }
+type failure struct {
+	name, message string
+	// Unlike message, it is not redacted.
+	panicked *failureDetails
+}
 
 func (f *failure) Error() string { return "malote: " + f.message }
 
 func fail(name, format string, args ...any) error {
-	return &failure{name, fmt.Sprintf(format, args...)}
+	return &failure{name: name, message: fmt.Sprintf(format, args...)}
 }
 
 // errNotAdmitted rolls back a duplicate or obsolete request.
@@ -78,7 +82,8 @@ func recoverInto(err *error) {
 		if !ok {
 			cause = fmt.Errorf("%v", value)
 		}
-		*err = fail(cmp.Or(errorName(cause), "Panic"), "panic: %v\n%s", redact(cause), debug.Stack())
+		details := &failureDetails{fmt.Sprintf("panic: %v", cause), string(debug.Stack())}
+		*err = &failure{cmp.Or(errorName(cause), "Panic"), fmt.Sprintf("panic: %v\n%s", redact(cause), details.Stack), details}
 	}
 }
 

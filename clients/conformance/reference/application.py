@@ -7,6 +7,7 @@ import logging
 import os
 import signal
 import threading
+import traceback
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -277,6 +278,10 @@ def respond(request: Request) -> Response:
     except Exception as error:  # noqa: BLE001
         logging.getLogger(__name__).error("the request failed: %s", error if DEFECT == "logs_rows" else type(error))
         response = Response(500, {"malote-error": repr(error) if DEFECT == "leaks_message" else type(error).__name__})
+        if request.headers.get("malote-failure-details") == "1" and is_signed(request):
+            details = {"message": str(error)[:2000], "stack": traceback.format_exc()[:8000]}
+            response.headers["content-type"] = "application/vnd.malote.failure+json"
+            response = replace(response, body=json.dumps(details, ensure_ascii=False).encode())
     response.headers["malote-declaration"] = hashlib.sha256(DECLARATION).hexdigest()
     return response
 

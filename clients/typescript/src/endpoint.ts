@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { type Attempt, BatchLockTimeout, dispatch } from "./dispatch.js";
 import { className, Defer, Reject } from "./errors.js";
+import { FAILURE_MEDIA_TYPE, failureDetails } from "./failure-details.js";
 import { type HttpRequest, type HttpResponse, respond } from "./http.js";
 import { parse } from "./json.js";
 import type { Service } from "./service.js";
@@ -46,7 +47,9 @@ async function answer<Tx extends object>(service: Service<Tx>, request: HttpRequ
       return respond(409, { "retry-after": String(Math.min(Math.max(Math.ceil(error.seconds), 1), 3600)) });
     const { type, id } = attempts[0].event;
     service.log(`the handler of ${type} failed for ${isBatch ? "a batch" : `event ${id}`}`, error);
-    return respond(500, { "malote-error": headerValue(className(error)) });
+    const headers = { "malote-error": headerValue(className(error)) };
+    if (service.secrets === undefined || request.header("malote-failure-details") !== "1") return respond(500, headers);
+    return respond(500, { ...headers, "content-type": FAILURE_MEDIA_TYPE }, failureDetails(error));
   }
 }
 

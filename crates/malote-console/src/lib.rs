@@ -17,6 +17,8 @@ pub mod acts;
 #[doc(hidden)]
 pub mod documents;
 pub mod facts;
+#[doc(hidden)]
+pub mod failure_details;
 pub mod failures;
 pub mod index;
 #[doc(hidden)]

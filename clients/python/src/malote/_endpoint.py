@@ -6,7 +6,7 @@ import math
 import time
 from typing import Any
 
-from . import _signature
+from . import _failure_details, _signature
 from ._errors import Defer, Reject
 from ._handler import Delivery, Incoming
 from ._http import MAX_BODY_BYTES, Request, Response
@@ -24,7 +24,8 @@ async def respond(service: BaseService[Any], request: Request, *, occupies_worke
     if isinstance(routed, Response):
         response = routed
     else:
-        response, queued = await _deliver(service, routed), routed[0].queued
+        with_details = service._secrets is not None and request.headers.get("malote-failure-details") == "1"
+        response, queued = await _deliver(service, routed, with_details), routed[0].queued
     if occupies_worker:
         response.headers.append(("Malote-Elapsed", str(int((time.monotonic() - began - queued) * 1000))))
     response.headers.append(("Malote-Declaration", service._declaration_and_digest()[1]))
@@ -53,7 +54,7 @@ def _route(service: BaseService[Any], request: Request) -> Response | list[Incom
         return Response(400)
 
 
-async def _deliver(service: BaseService[Any], events: list[Incoming]) -> Response:
+async def _deliver(service: BaseService[Any], events: list[Incoming], with_details: bool) -> Response:
     first = events[0]
     try:
         is_admitted = await service._handler(first.delivery.type).handle(service._database, events)
@@ -66,7 +67,10 @@ async def _deliver(service: BaseService[Any], events: list[Incoming]) -> Respons
     except Exception as error:
         which = f"in a batch of {len(events)}" if first.position else first.delivery.id
         logger.error("%s failed to handle %s %s", service.name, first.delivery.type, which, exc_info=redact(error))
-        return Response(500, [("Malote-Error", _header_value(type(error).__name__))])
+        name = ("Malote-Error", _header_value(type(error).__name__))
+        if with_details:
+            return Response(500, [name, ("Content-Type", _failure_details.MEDIA_TYPE)], _failure_details.encode(error))
+        return Response(500, [name])
     return Response(409 if first.position and not is_admitted else 204)
 
 

@@ -23,6 +23,7 @@ use malote::{
 };
 use malote_console::{
     actions::{Action, Id, Request, Selection},
+    failure_details::{self, FailureDetail},
     failures::FailureKind,
 };
 use malote_core::{
@@ -62,7 +63,7 @@ enum Command {
         /// ID from `malote dead list`; add --service if it is ambiguous
         #[arg(value_parser = number)]
         id: i64,
-        /// Include headers and payload, which may hold private data
+        /// Include headers, payload and the failure's message and stack, which may hold private data
         #[arg(long)]
         payload: bool,
         /// Print JSON
@@ -200,15 +201,18 @@ async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) ->
     let list = database.command("dead list", None);
     let missing = || CommandError::new(id, format!("no such dead letter; see `{list}`"));
     let found = by_number(database.open().await?, &[id]).await?.into_iter().next();
-    let (Service { name, store }, _) = found.ok_or_else(missing)?;
+    let (Service { name, store }, rows) = found.ok_or_else(missing)?;
     let letter = store.inspect().dead_letter(id).await;
+    let details = if payload { failure_details::of_letters(store.inspect(), &rows).await } else { Ok(Vec::new()) };
     store.close().await;
     let (row, dead) = letter.map_err(|error| CommandError::new(&name, chain(&error)))?.ok_or_else(missing)?;
     let record = payload.then(|| RecordText::of(&dead.record));
+    let details = details.map_err(|error| chain(&error));
     let saga = SagaRef::of(&dead);
     if !as_json {
-        let text =
-            text(&name, &row, saga.as_ref(), record.as_ref()) + &suggested_commands(database, &name, id, saga.as_ref());
+        let text = text(&name, &row, saga.as_ref(), record.as_ref())
+            + &exceptions(&details)
+            + &suggested_commands(database, &name, id, saga.as_ref());
         // a record is copied as it is
         if payload { output::print(&text) } else { output::tell(&text) }?;
         return Ok(Exit::Fine);
@@ -217,6 +221,10 @@ async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) ->
     value["saga"] = json!(saga);
     if let Some(record) = record {
         value["record"] = json!({"headers": record.headers, "payload": record.payload});
+        match details {
+            Ok(details) => value["failure_detail"] = json!(details.first()),
+            Err(why) => value["failure_detail_error"] = json!(why),
+        }
     }
     output::json(&value)?;
     Ok(Exit::Fine)
@@ -315,6 +323,17 @@ fn history(row: &DeadRow) -> String {
         vec![Cell::new(time(entry.at)), attempt, output::text(&entry.what), Cell::new(plain(&entry.why))]
     });
     output::table(&["time", "attempt", "event", "reason"], entries)
+}
+
+fn exceptions(details: &Result<Vec<FailureDetail>, String>) -> String {
+    match details.as_ref().map(|details| details.first()) {
+        Ok(None) => String::new(),
+        Ok(Some(detail)) => {
+            let lines = Vec::from_iter(detail.lines().iter().map(|line| plain(line)));
+            format!("\nFailure at {}:\n  {}\n", time(detail.at), lines.join("\n  "))
+        }
+        Err(why) => format!("\nThe failure's message and stack are unknown: {}\n", plain(why)),
+    }
 }
 
 fn shown(record: &RecordText) -> String {

@@ -201,6 +201,8 @@ pub(super) async fn page(visit: &Visit, id: &GroupId, after: Cursor) -> Response
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     };
     let title = format!("{}: {}", sanitize(&id.service), id.name());
+    let ids = Vec::from_iter(members.iter().filter_map(|member| member.id));
+    let exception = super::failure_detail::of_group(visit, &id.service, id.by.as_deref(), &ids).await;
     let purpose = match id.group {
         FailureKind::GivenUp => "Dead letters with the same cause, oldest first.",
         FailureKind::Stuck => "Stuck sagas with the same cause.",
@@ -211,6 +213,7 @@ pub(super) async fn page(visit: &Visit, id: &GroupId, after: Cursor) -> Response
         @if members.is_empty() {
             p.empty { @if next.is_some() { "None among the rows searched so far." } @else { "No more failures in this group." } }
         } @else {
+            (exception)
             p.choice { (id.buttons(visit)) }
             (list(id, &members, visit.may(Permission::Act)))
         }

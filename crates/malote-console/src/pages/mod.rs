@@ -14,6 +14,7 @@ mod audit;
 mod base_path;
 mod chart;
 mod control;
+mod failure_detail;
 mod failures;
 mod findings;
 mod flow;

@@ -16,6 +16,7 @@ pub mod document;
 mod encoding;
 mod evidence;
 mod failover;
+pub mod failure_details;
 mod group;
 pub mod identity;
 mod incidents;

@@ -50,6 +50,12 @@ SELECT route ->> 'key' AS key, route #>> '{address,malotesagaid}' AS saga, at - 
 ALTER TABLE malote.saga_cancellation ADD COLUMN origin text, ADD COLUMN unproven_at timestamptz;
 ALTER TABLE malote.store_identity ADD COLUMN saga_key bytea NOT NULL DEFAULT uuid_send(gen_random_uuid()) || uuid_send(gen_random_uuid());
 
+-- Failure details.
+ALTER TABLE malote.parked ADD failure_detail bytea;
+ALTER TABLE malote.dead ADD failure_detail bytea;
+CREATE INDEX parked_failure_detail ON malote.parked (left(what, 36)) WHERE failure_detail IS NOT NULL;
+CREATE INDEX dead_failure_detail ON malote.dead (left(what, 36)) WHERE failure_detail IS NOT NULL;
+
 -- Idempotent requests.
 ALTER TABLE malote.idempotency ADD service text, ADD form_fingerprint bytea;
 
@@ -2298,6 +2304,10 @@ SET LOCAL check_function_bodies = DEFAULT;
 -- END GENERATED
 
 -- Changes that need the new functions, such as views and triggers.
+
+-- A trigger, so that an earlier release's erasure removes the detail too.
+CREATE TRIGGER erase_failure_detail BEFORE UPDATE OF key ON malote.dead FOR EACH ROW
+  WHEN (NEW.key IS NULL AND NEW.failure_detail IS NOT NULL) EXECUTE FUNCTION malote.erase_failure_detail();
 
 -- The functions now fix their search path, which a user's trigger on one of the tables would inherit. So its function gets the
 -- session's default path, unless other tables use it too: their callers may rely on paths of their own.

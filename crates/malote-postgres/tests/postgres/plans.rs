@@ -105,6 +105,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("read_outbox", Relay, &["999::int8", NUMBERS, NUMBERS, LIMIT, LIMIT, "NULL::timestamptz", "999::int8", ID]),
     ("save_cursor", Relay, &[TEXT, ID, "0::int8", "999::int8", ONES, ONES, WAIT, "NULL::timestamptz", "999::int8", ID, "0::int8"]),
     ("load_outbox_state", Relay, &["999::int8", ID]),
+    ("save_failure_detail", Inspection, &[CONSUMER, "'999'::text", REQUEST]),
+    ("list_failure_details", Inspection, &[IDS]),
     ("measure_dead_letters", Inspection, &[NUMBERS]),
     ("lock_dead_letters", Inspection, &[NUMBERS]),
     ("load_dead_letters", Inspection, &[NUMBERS]),

@@ -12,6 +12,8 @@ const UNNEEDED: &[&str] = &[
     "lock_letter_inbox",
     // there is no `cancel_saga`
     "check_unproven_cancellations",
+    // there are no sidecars
+    "list_failure_details",
     // there are no adopted tables
     "list_skipped_letters",
     "remove_skipped_rows",

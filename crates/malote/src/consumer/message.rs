@@ -258,7 +258,7 @@ impl<S: Store> RoutedMessage<'_, S> {
     }
 
     /// Its name among parked messages and dead letters.
-    fn stored_name(&self, admitted: Option<Admitted>) -> String {
+    pub(super) fn stored_name(&self, admitted: Option<Admitted>) -> String {
         let event = self.envelope().zip(admitted);
         event.map_or_else(|| self.name(), |(envelope, admitted)| admitted.name(envelope))
     }

@@ -30,9 +30,10 @@ pub use mount::{
 
 use crate::any_handler::CallResult;
 use malote_core::{
-    Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext, internal::delivery::Load,
+    Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext,
+    internal::{delivery::Load, failure_details::Exception},
 };
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 /// The connection to an application.
 pub trait Endpoint: Send + Sync + 'static {
@@ -80,11 +81,13 @@ pub struct Exchange {
     pub response: Response,
     /// Whether it has waited for one of the application's workers.
     pub is_queued: bool,
+    /// The details of a failure, if they were asked for.
+    pub exception: Option<Exception>,
 }
 
 impl From<Response> for Exchange {
     fn from(response: Response) -> Self {
-        Self { response, is_queued: false }
+        Self { response, is_queued: false, exception: None }
     }
 }
 
@@ -126,6 +129,7 @@ pub(crate) struct PushReport {
     /// Whether the application is overloaded, and has asked for a delay.
     pub(crate) is_throttled: bool,
     pub(crate) load: Option<Load>,
+    pub(crate) exception: Option<Arc<Exception>>,
 }
 
 /// An application, as the consumer sees it.

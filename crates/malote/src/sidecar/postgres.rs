@@ -190,7 +190,8 @@ impl PostgresApplication {
         report: &mut PushReport,
     ) -> Outcome<Result<(), String>> {
         let sent = Instant::now();
-        let Exchange { response, is_queued } = exchange.await;
+        let Exchange { response, is_queued, exception } = exchange.await;
+        report.exception = exception.map(Arc::new);
         report.load = is_queued.then_some(Load::Queued);
         let failure = match response {
             Response::Success => {

@@ -8,6 +8,7 @@ mod connections;
 mod deliveries;
 mod documents;
 mod endpoint;
+mod failure_details;
 mod headers;
 mod isolation;
 mod outcomes;

@@ -40,7 +40,7 @@ pub struct Scene {
 pub struct Call {
     pub headers: HeaderMap,
     pub body: String,
-    respond: oneshot::Sender<Response>,
+    pub respond: oneshot::Sender<Response>,
 }
 
 impl Call {

@@ -31,6 +31,8 @@ pub struct Application {
     timeout: Duration,
     /// Whether it may be contacted while there is nothing to deliver.
     pub has_idle_probes: bool,
+    /// Whether it is asked for the messages and stacks of its exceptions.
+    pub has_failure_details: bool,
     latest_hash: watch::Sender<Option<String>>,
 }
 
@@ -61,6 +63,7 @@ impl Application {
             content_type,
             timeout,
             has_idle_probes: !settings.no_idle_probes,
+            has_failure_details: settings.failure_details,
             latest_hash,
         })
     }

@@ -9,7 +9,10 @@ use malote::{
     Failure,
     sidecar::{Endpoint, Exchange, FailedProbe, Request, Response},
 };
-use malote_core::{BoxFuture, internal::text::APPLICATION_ERROR};
+use malote_core::{
+    BoxFuture,
+    internal::{failure_details::Exception, text::APPLICATION_ERROR},
+};
 use reqwest::{
     Method, RequestBuilder, StatusCode, Url,
     header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER},
@@ -24,13 +27,14 @@ use std::{
 use tokio::net::TcpStream;
 use uuid::Uuid;
 
-/// A body is read only so that its connection can be reused.
+/// A body is read for a failure's details, and so that its connection can be reused.
 const MAX_BODY_BYTES: usize = 64 << 10;
 const MAX_BATCH_MIB: usize = 4;
 const MAX_REASON_CHARS: usize = 500;
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
 const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
+const FAILURE_MEDIA_TYPE: &str = "application/vnd.malote.failure+json";
 const ELAPSED: &str = "malote-elapsed";
 /// Well above the latency of a network and a proxy.
 const LONGEST_QUEUEING: Duration = Duration::from_millis(200);
@@ -61,6 +65,7 @@ impl HttpEndpoint {
         let post = self.application.signed(Method::POST, &id, body).header(CONTENT_TYPE, media_type);
         let headers = [
             ("malote-attempt", token),
+            ("malote-failure-details", self.application.has_failure_details.then(|| "1".to_owned())),
             ("idempotency-key", Some(id)),
             ("tracestate", trace.as_ref().and_then(|trace| trace.state.clone())),
             ("traceparent", trace.map(|trace| trace.parent)),
@@ -92,11 +97,11 @@ impl HttpEndpoint {
         match sent {
             Ok(mut response) => {
                 let is_queued = self.avoids_queueing && has_queued(response.headers(), began.elapsed());
-                let mut bytes = 0;
-                while bytes < MAX_BODY_BYTES
+                let mut body = Vec::new();
+                while body.len() < MAX_BODY_BYTES
                     && let Ok(Some(chunk)) = response.chunk().await
                 {
-                    bytes += chunk.len();
+                    body.extend_from_slice(&chunk);
                 }
                 // a proxy without a backend, a maintenance page, or a wrong URL
                 if (response.status() == StatusCode::SERVICE_UNAVAILABLE || response.status().is_redirection())
@@ -104,8 +109,11 @@ impl HttpEndpoint {
                 {
                     return Response::Unreachable(why).into();
                 }
+                let has_details = self.application.has_failure_details
+                    && header_text(response.headers(), "content-type")
+                        .is_some_and(|it| it.starts_with(FAILURE_MEDIA_TYPE));
                 let response = interpret(response.status(), response.headers(), SystemTime::now());
-                Exchange { response, is_queued }
+                Exchange { response, is_queued, exception: has_details.then(|| Exception::parse(&body)) }
             }
             Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)).into(),
             Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)).into(),

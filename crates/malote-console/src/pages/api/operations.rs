@@ -109,7 +109,7 @@ const FLOWS: &[Parameter] = &[
 ];
 const FLOW: &[Parameter] = &[
     ("id", RequiredText, "An ordering key, an event, correlation or saga ID, or a unique prefix"),
-    ("payload", Flag, "Include masked payloads; requires the right `payload`"),
+    ("payload", Flag, "Include masked payloads and failure details; requires the right `payload`"),
 ];
 const AUDIT: &[Parameter] = &[
     ("key", Text, "The target's ordering key, event ID or saga ID"),

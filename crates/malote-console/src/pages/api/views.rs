@@ -3,7 +3,7 @@
 use super::{Call, Problem, Reply, require};
 use crate::{
     documents,
-    facts::{FlowLookup, read_payloads, read_reasons},
+    facts::{FlowLookup, private::read_failures, read_payloads, read_reasons},
     pages::{
         self,
         flow_list::{self, FlowQuery, ListError},
@@ -78,10 +78,18 @@ pub(super) async fn flow(Call { console, caller, query, .. }: Call) -> Reply {
             *payload = console.masks.masked(payload);
         }
     }
-    let silent = facts.services.iter().filter_map(|service| Some((service.name.clone(), service.silent.clone()?)));
-    let story = story::tell_with(&facts, &context, &console.command);
+    let mut story = story::tell_with(&facts, &context, &console.command);
+    let mut failures =
+        if with_payloads { read_failures(&facts, &console.services, &mut story.notes).await } else { Vec::new() };
+    for failure in &mut failures {
+        failure.detail = pages::failure_detail::masked(&console.masks, failure.detail.clone());
+    }
     let mut document = json!(crate::documents::FlowDocument { story: &story, sagas: &context.sagas });
+    let silent = facts.services.iter().filter_map(|service| Some((service.name.clone(), service.silent.clone()?)));
     document["unreadable"] = unreadable(&Vec::from_iter(silent));
+    if !failures.is_empty() {
+        document["failure_details"] = json!(failures);
+    }
     Ok(document)
 }
 

@@ -206,6 +206,8 @@ CREATE TABLE malote.parked (
     begun          integer     NOT NULL DEFAULT 0,
     -- a saga's command for which no call has begun
     uncalled       boolean     NOT NULL DEFAULT false,
+    -- an exception's message and stack, as JSON in UTF-8; as private as the payload
+    failure_detail bytea,
     UNIQUE (consumer, what),
     FOREIGN KEY (consumer, topic, key) REFERENCES malote.lane
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
@@ -217,6 +219,7 @@ CREATE INDEX parked_unhandled ON malote.parked (consumer, type, n) WHERE class =
 -- A circuit breaker claims its messages by type.
 CREATE INDEX parked_suspended ON malote.parked (consumer, type, n) WHERE class = 'suspended';
 CREATE INDEX parked_limited ON malote.parked (consumer, type, n) WHERE class = 'limited';
+CREATE INDEX parked_failure_detail ON malote.parked (left(what, 36)) WHERE failure_detail IS NOT NULL;
 
 -- Dead letters: messages that could not be handled or sent, with the reason.
 CREATE TABLE malote.dead (
@@ -251,6 +254,8 @@ CREATE TABLE malote.dead (
     holds_key      boolean     NOT NULL DEFAULT false,
     -- its position among the parked messages, if it has failed again after a redrive
     n              bigint,
+    -- as in parked
+    failure_detail bytea,
     PRIMARY KEY (by, what)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 CREATE UNIQUE INDEX dead_id ON malote.dead (id);
@@ -262,6 +267,7 @@ CREATE INDEX dead_position ON malote.dead ((coalesce(n + 4611686018427387904, id
 -- that the planner cannot prefer one that needs a scan or a sort.
 CREATE INDEX dead_key_order ON malote.dead (right(key, 200), (coalesce(n, id - 4611686018427387904)));
 CREATE INDEX dead_again ON malote.dead (right(key, 200), (-id)) WHERE n IS NOT NULL;
+CREATE INDEX dead_failure_detail ON malote.dead (left(what, 36)) WHERE failure_detail IS NOT NULL;
 
 -- The failed attempts at messages that were handled in the end. It is only shown to operators.
 CREATE TABLE malote.recovered (

@@ -16,6 +16,10 @@ CREATE TRIGGER clear_uncalled BEFORE UPDATE OF begun ON malote.parked FOR EACH R
   WHEN (OLD.uncalled AND NEW.begun < OLD.begun AND (OLD.begun > 1 OR NEW.first_at IS NOT DISTINCT FROM OLD.first_at))
   EXECUTE FUNCTION malote.clear_uncalled();
 
+-- A trigger, so that an earlier release's erasure removes the detail too.
+CREATE TRIGGER erase_failure_detail BEFORE UPDATE OF key ON malote.dead FOR EACH ROW
+  WHEN (NEW.key IS NULL AND NEW.failure_detail IS NOT NULL) EXECUTE FUNCTION malote.erase_failure_detail();
+
 -- An earlier release changes `owner` without `seek_owner`.
 CREATE TRIGGER report_ignored_seek AFTER UPDATE OF owner ON malote.consumer_offset FOR EACH ROW
   WHEN (NEW.owner <> 0 AND NEW.owner IS DISTINCT FROM NEW.seek_owner) EXECUTE FUNCTION malote.report_ignored_seek();

@@ -3,9 +3,12 @@
 use crate::no_connection;
 use malote_core::{
     Class, Failure, Store, StoreError, cut_reason,
-    internal::delivery::{Fault, Symptom},
+    internal::{
+        delivery::{Fault, Symptom},
+        failure_details::Exception,
+    },
 };
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 /// How many crashes a message may cause before it becomes a dead letter.
 const MAX_CRASHES: u32 = 3;
@@ -39,6 +42,8 @@ pub(in crate::consumer) enum ExecutionError {
 pub(in crate::consumer) struct HandlerError {
     pub fault: Fault,
     pub why: String,
+    /// Kept apart from `why`, which is logged and shown to every viewer.
+    pub exception: Option<Arc<Exception>>,
     /// The number of the request that a sidecar's application answered with this failure.
     pub failed_request: Option<i64>,
     /// Whether the response suggests a misconfigured endpoint.
@@ -105,6 +110,7 @@ impl HandlerError {
         Self {
             fault,
             why: cut_reason(why),
+            exception: None,
             failed_request: None,
             is_refusal: false,
             symptom: Symptom::Error,

@@ -2,16 +2,23 @@
 
 use super::{Consumer, RoutedMessage, retries::SettledClaim, settlement::Outcome, transaction::Member};
 use crate::consumer::lock;
+use chrono::{DateTime, Utc};
 use malote_core::{
-    Envelope, Lane, LaneState, ServiceStore, Store,
-    internal::delivery::{FailedAttempt, Origin, State, Verdict},
+    Envelope, Lane, LaneState, ServiceStore, Store, chain,
+    internal::{
+        delivery::{FailedAttempt, Origin, State, Verdict},
+        failure_details::Exception,
+        operator::Operator,
+    },
 };
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
     hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
-    sync::atomic::Ordering::Relaxed,
+    sync::{Arc, atomic::Ordering::Relaxed},
     time::Duration,
 };
+
+const EXCEPTION_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 pub(super) struct Report {
@@ -32,6 +39,8 @@ pub(super) struct Report {
     repeated: BTreeSet<Lane>,
     /// Lanes in which a saga's command was handled, and which may have dead letters.
     answered: BTreeSet<Lane>,
+    /// Each with the stored name of its message.
+    exceptions: Vec<(String, Arc<Exception>)>,
 }
 
 #[derive(Default)]
@@ -53,6 +62,9 @@ impl Report {
         self.refunds += u32::from(message.attempt().0 > 1 && (is_handled || outcome.error.is_none()));
         if verdict.blocks_lane() && !self.blocked.contains(&message.lane) {
             self.blocked.insert(message.lane.clone());
+        }
+        if let Some(exception) = outcome.error.as_ref().and_then(|error| error.exception.clone()) {
+            self.exceptions.push((message.stored_name(member.admitted), exception));
         }
         let Some(route) = message.route else { return };
         if route.is_command && is_handled && (is_parked || member.lane != LaneState::Free) {
@@ -79,6 +91,16 @@ impl Report {
             ));
         }
     }
+}
+
+/// Runs after the commit that has recorded the failure, so that an error here loses only the details.
+async fn save_exception(store: Operator<'_>, service: &str, what: &str, exception: &Exception, at: DateTime<Utc>) {
+    let why = match tokio::time::timeout(EXCEPTION_TIMEOUT, exception.save(store, service, what, at)).await {
+        Ok(Ok(())) => return,
+        Ok(Err(error)) => chain(&error),
+        Err(_) => "the database did not respond in time".to_owned(),
+    };
+    tracing::warn!(service, event = what, "the failure's message and stack were not stored: {why}");
 }
 
 impl<S: ServiceStore> Consumer<S> {
@@ -119,6 +141,10 @@ impl<S: ServiceStore> Consumer<S> {
         metrics::counter!("malote_retries_total", "consumer" => name.clone()).increment(report.retries);
         metrics::counter!("malote_duplicates_total", "consumer" => name.clone()).increment(report.duplicates);
         metrics::counter!("malote_consumed_total", "consumer" => name).increment(report.handled);
+        for (what, exception) in &report.exceptions {
+            let Some(store) = self.service.store.internal() else { break };
+            Box::pin(save_exception(Operator::new(store), &self.service.name, what, exception, self.now())).await;
+        }
         self.report_reused_ids(&report.reused_ids).await;
         self.tidy_commands(report.repeated, report.answered).await;
     }

@@ -51,9 +51,15 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 // like an unavailable store, an application that is down is not the message's fault
                 Ok(Err(why)) => Err(ExecutionError::Unavailable(why)),
                 Err(error) => {
-                    let PushReport { failed_request, is_refusal, is_throttled, .. } = report;
+                    let PushReport { failed_request, is_refusal, is_throttled, exception, .. } = report;
                     let symptom = if is_throttled { Symptom::Throttled } else { error.symptom };
-                    Err(ExecutionError::Handler(HandlerError { failed_request, is_refusal, symptom, ..error }))
+                    Err(ExecutionError::Handler(HandlerError {
+                        failed_request,
+                        is_refusal,
+                        symptom,
+                        exception,
+                        ..error
+                    }))
                 }
             }
         })

@@ -1,0 +1,130 @@
+//! A failure's message and stack, for visitors who may see payloads.
+
+use super::{
+    Console, Masks,
+    layout::{flow_link, time},
+    live, sanitize,
+    visit::Visit,
+};
+use crate::{
+    actions::Id,
+    failure_details::{FailureDetail, of_letters},
+};
+use malote::{
+    StoreError,
+    inspect::{Filter, Inspect, Permission},
+};
+use maud::{Markup, html};
+use serde_json::Value;
+use std::{cmp::Reverse, collections::BTreeSet};
+
+/// A shorter value would match all over a stack.
+const MIN_MASKED_BYTES: usize = 3;
+
+pub(super) fn render(console: &Console, detail: &FailureDetail) -> Markup {
+    let detail = masked(&console.masks, detail.clone());
+    html! {
+        p.facts { "Failure in " (sanitize(&detail.consumer)) " · " (time(detail.at)) }
+        @if !detail.message.is_empty() { (printed(&detail.message)) }
+        @if let Some(stack) = &detail.stack { details { summary { "Stack" } (printed(stack)) } }
+    }
+}
+
+fn printed(text: &str) -> Markup {
+    let text = text.replace('\t', "    ");
+    html! { pre tabindex="0" { code { @for line in text.lines() { (sanitize(line)) "\n" } } } }
+}
+
+/// The latest detail among these members of a failure group.
+pub(super) async fn of_group(visit: &Visit, service: &str, by: Option<&str>, members: &[Id]) -> Markup {
+    if !visit.may(Permission::ViewPayload) {
+        return Markup::default();
+    }
+    let by = by.unwrap_or_default();
+    match live::one(&visit.console, service, |_, store| Box::pin(latest(store, by.to_owned(), members.to_vec()))).await
+    {
+        Ok(None) => Markup::default(),
+        Ok(Some(detail)) => html! {
+            section.panel {
+                h2 { "Latest exception" }
+                (render(&visit.console, &detail))
+                p.facts { "Event " (flow_link(&detail.event_id.to_string())) }
+            }
+        },
+        Err(why) => html! { p.empty { "The messages and stacks could not be read: " (sanitize(&why)) } },
+    }
+}
+
+async fn latest(store: &dyn Inspect, by: String, members: Vec<Id>) -> Result<Option<FailureDetail>, StoreError> {
+    let (mut letters, mut parked) = (Vec::new(), Vec::new());
+    for member in members {
+        match member {
+            Id::Number(id) => letters.push(id),
+            Id::Uuid(id) => parked.push(id),
+        }
+    }
+    let mut details = FailureDetail::list(store, &parked).await?;
+    details.retain(|detail| detail.consumer == by);
+    if !letters.is_empty() {
+        let limit = letters.len().try_into().unwrap_or(u32::MAX);
+        let letters = store.dead(&Filter { ids: Some(letters), ..Filter::default() }, limit).await?;
+        details = of_letters(store, &letters).await?;
+    }
+    Ok(details.into_iter().max_by_key(|detail| detail.at))
+}
+
+/// Free text has no fields, so this hides the values that the masks hide in the message's payload.
+pub(super) fn masked(masks: &Masks, mut detail: FailureDetail) -> FailureDetail {
+    let mut payload: Value = serde_json::from_slice(&detail.payload).unwrap_or_default();
+    let all = values(&payload);
+    masks.hide(&mut payload);
+    let visible = values(&payload);
+    let mut hidden = Vec::from_iter(all.difference(&visible).filter(|value| value.len() >= MIN_MASKED_BYTES));
+    // one value may contain another
+    hidden.sort_by_key(|value| Reverse(value.len()));
+    for text in detail.stack.iter_mut().chain([&mut detail.message]) {
+        for value in &hidden {
+            *text = text.replace(value.as_str(), "•••");
+        }
+    }
+    detail
+}
+
+/// All strings and numbers, including those of JSON within a string.
+fn values(value: &Value) -> BTreeSet<String> {
+    match value {
+        Value::Array(items) => items.iter().flat_map(values).collect(),
+        Value::Object(fields) => fields.values().flat_map(values).collect(),
+        Value::String(text) => match serde_json::from_str::<Value>(text) {
+            Ok(inner) if inner.is_object() || inner.is_array() => values(&inner),
+            _ => BTreeSet::from([text.clone()]),
+        },
+        Value::Number(number) => BTreeSet::from([number.to_string()]),
+        _ => BTreeSet::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn the_masked_values_of_the_payload_are_hidden_in_message_and_stack() {
+        let inner = json!({"token": "ana"}).to_string();
+        let payload = json!({"order": "o-17", "email": "ana@shop.test", "card": {"number": 4111}, "inner": inner});
+        let text = "o-17 of ana <ana@shop.test>: card 4111";
+        let detail = FailureDetail {
+            consumer: "shop".into(),
+            event_id: uuid::Uuid::nil(),
+            at: chrono::DateTime::UNIX_EPOCH,
+            message: text.into(),
+            stack: Some(text.into()),
+            what: String::new(),
+            payload: payload.to_string().into(),
+        };
+        let detail = masked(&Masks::default(), detail);
+        assert_eq!(detail.message, "o-17 of ••• <•••>: card •••");
+        assert!(!json!(detail).to_string().contains("ana"));
+    }
+}
