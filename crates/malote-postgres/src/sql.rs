@@ -178,6 +178,7 @@ statements!(Statements in "":
     insert_declaration,
     insert_skip_markers,
     insert_start,
+    list_operations,
     list_seeks,
     list_skips,
     list_starts,

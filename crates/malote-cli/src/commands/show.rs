@@ -9,13 +9,22 @@ use crate::{
     output::{
         self, Cell, Color, CommandError, Exit, count, json, optional, plain, print, say, tell, text, time, watch::Watch,
     },
+    settings,
 };
 use malote::store_url::bare;
 use malote_console::{
     documents::{FlowDocument, FlowSaga},
-    facts::{FlowLookup, index_age, look_up, read_payloads, read_reasons},
-    story::{self, Deadline, FlowState, Moment, MomentOutcome, Pending, Story},
+    facts::{
+        FlowLookup, SagaFacts, index_age, look_up,
+        private::{FlowFailure, read_failures, read_states},
+        read_payloads, read_reasons,
+    },
+    story::{
+        self, Deadline, FlowState, Moment, MomentOutcome, Pending, Story, label,
+        timeline::{StepRow, Timeline, times},
+    },
 };
+use serde::Serialize;
 
 /// Trace a flow across all services: its history, pending work and available actions
 ///
@@ -28,9 +37,12 @@ pub struct Args {
     /// Print JSON
     #[arg(long)]
     json: bool,
-    /// Include the payloads still in the outboxes, which may hold private data
+    /// Include payloads, saga states and failure details, which may hold private data
     #[arg(long)]
     payload: bool,
+    /// List every message, timeout and trace of a saga, instead of one row for each step
+    #[arg(long)]
+    verbose: bool,
     #[command(flatten)]
     pub watch: Watch,
     #[command(flatten)]
@@ -39,15 +51,29 @@ pub struct Args {
     database: DatabaseArgs,
 }
 
+#[derive(Serialize)]
+struct Document<'a> {
+    #[serde(flatten)]
+    flow: FlowDocument<'a>,
+    #[serde(rename = "failure_details", skip_serializing_if = "Vec::is_empty")]
+    failures: Vec<FlowFailure>,
+}
+
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let (index, topology) = (self.index.find()?, sources::topology()?);
         let services = Services::of(&self.database).await?;
         let mut asked = look_up(bare(&self.id), index.as_ref(), &services.list, &topology, clock::now()).await;
-        if let Ok((FlowLookup::One(facts), _)) = &mut asked {
-            match self.payload {
-                true => read_payloads(facts, &services.list).await,
-                false => read_reasons(facts, &services.list, |_| ()).await,
+        let mut failures = Vec::new();
+        if let Ok((FlowLookup::One(facts), context)) = &mut asked {
+            if self.payload {
+                read_payloads(facts, &services.list).await;
+                read_states(facts, &services.list, &mut context.notes).await;
+            } else {
+                read_reasons(facts, &services.list, |_| ()).await;
+            }
+            if self.payload || settings::get().is_ok_and(|settings| settings.dev_directory.is_some()) {
+                failures = read_failures(facts, &services.list, &mut context.notes).await;
             }
         }
         services.opened.close().await;
@@ -73,33 +99,79 @@ impl Args {
             FlowLookup::One(facts) => {
                 let story =
                     story::tell_with(&facts, &context, &|arguments, service| self.database.command(arguments, service));
+                let timeline = Timeline::new(&story, &facts, &context);
+                let rendered = self.history(&story, &timeline)
+                    + &failure_details(&failures)
+                    + &outlook(&story, &timeline, &context.sagas);
                 match (self.json, self.payload) {
-                    (true, _) => json(&FlowDocument { story: &story, sagas: &context.sagas }),
+                    (true, _) => {
+                        json(&Document { flow: FlowDocument { story: &story, sagas: &context.sagas }, failures })
+                    }
                     // what an event says is copied as it is
-                    (_, true) => print(&render(&story, &context.sagas)),
-                    _ => tell(&render(&story, &context.sagas)),
+                    (_, true) => print(&rendered),
+                    _ => tell(&rendered),
                 }?;
                 let silent = facts.services.iter().any(|service| service.silent.is_some());
                 Ok(if silent { Exit::Error } else { Exit::Fine })
             }
         }
     }
+
+    /// The heading, and what has happened.
+    fn history(&self, story: &Story, timeline: &Timeline<'_>) -> String {
+        let name = timeline.name().map(|name| format!(" ({})", plain(&name))).unwrap_or_default();
+        let mut rendered = format!("{}{name}: {}\n", plain(timeline.key), story.stands.as_str());
+        for (SagaFacts { saga, .. }, rows) in &timeline.sagas {
+            rendered += &format!("\nSaga {} {}\n", plain(&saga.definition), saga.id);
+            if !saga.state.is_empty() {
+                rendered += &format!("State: {}\n", plain(&saga.state));
+            }
+            if !self.verbose && !rows.is_empty() {
+                rendered += &steps(rows, self.payload);
+            }
+        }
+        if self.verbose || timeline.sagas.is_empty() {
+            let traces = section("Traces", story.traces().into_iter().map(str::to_owned));
+            return rendered + &moments(&Vec::from_iter(&story.moments)) + &traces;
+        }
+        // the steps and the outcome already say these
+        let is_status = |what: &str| matches!(what, "started" | "turned back" | "stuck" | "completed" | "compensated");
+        let others = timeline.others.iter().map(|counted| counted.0).filter(|moment| !is_status(moment.what));
+        rendered + &moments(&Vec::from_iter(others))
+    }
 }
 
-/// For people. What to do stands last, where a terminal shows it.
-fn render(story: &Story, sagas: &[FlowSaga]) -> String {
-    let mut rendered = format!("{}: {}\n\n{}", plain(&story.id), story.stands.as_str(), moments(&story.moments));
-    rendered += &section("Traces", story.traces().into_iter().map(str::to_owned));
-    let keys = sagas
-        .iter()
-        .filter_map(|saga| Some(format!("{} {}, key {}", saga.definition, saga.id, saga.details.key.as_ref()?)));
-    rendered += &section("Sagas", keys);
+fn steps(rows: &[StepRow<'_>], with_payloads: bool) -> String {
+    let rows = rows.iter().map(|row| {
+        let mut details = row.notes();
+        details.extend(row.messages.iter().filter(|_| with_payloads).map(|message| {
+            format!("{} {}: {}", message.role, message.kind, message.payload.as_deref().unwrap_or("not available"))
+        }));
+        let sent = optional((row.sent > 0).then(|| row.sent.to_string()));
+        let state = colored(row.state, row.grade);
+        (vec![Cell::new(time(row.began)), text(&row.name), state, Cell::new(row.duration()), sent], details)
+    });
+    output::table_with_details(&["time", "step", "state", "duration", "sent"], rows)
+}
+
+fn failure_details(failures: &[FlowFailure]) -> String {
+    let sections = failures.iter().map(|FlowFailure { kind, detail }| {
+        let all = detail.message.lines().chain(detail.stack.iter().flat_map(|stack| stack.lines()));
+        let title = plain(&format!("Latest failure of {kind} in {}", detail.consumer));
+        section(&title, all.map(|line| line.replace('\t', "    ")))
+    });
+    sections.collect()
+}
+
+/// What is pending. What to do stands last, where a terminal shows it.
+fn outlook(story: &Story, timeline: &Timeline<'_>, sagas: &[FlowSaga]) -> String {
+    let mut rendered = String::new();
     let waiting = section("Waiting", sagas.iter().flat_map(waits));
     match story.stands {
         FlowState::Ended => rendered += &format!("\nNothing is pending: {}.\n", plain(&story.headline)),
         _ if story.pending.is_empty() && !waiting.is_empty() => {}
         _ if story.pending.is_empty() => rendered += &format!("\n{}.\n", plain(&story.headline)),
-        _ => rendered += &format!("\nPending now:\n{}", lines(story.pending.iter().flat_map(pending))),
+        _ => rendered += &format!("\nPending now:\n{}", lines(timeline.pending.iter().flat_map(pending))),
     }
     rendered += &waiting;
     let expected = story.expected.iter().map(|expected| expected.says());
@@ -120,8 +192,8 @@ fn waits(saga: &FlowSaga) -> impl Iterator<Item = String> {
     })
 }
 
-fn pending(one: &Pending) -> Vec<String> {
-    let mut lines = vec![one.says(clock::now())];
+fn pending(&(one, sent): &(&Pending, usize)) -> Vec<String> {
+    let mut lines = vec![one.says(clock::now()) + &times(sent)];
     let first = one.first_reason.as_ref().filter(|first| one.reason.as_ref() != Some(first));
     lines.extend(first.map(|first| format!("  first error: {first}")));
     if !one.behind.is_empty() {
@@ -139,19 +211,26 @@ fn lines(lines: impl Iterator<Item = String>) -> String {
     lines.map(|line| format!("  {}\n", plain(&line))).collect()
 }
 
-fn moments(moments: &[Moment]) -> String {
+fn colored(word: &str, grade: MomentOutcome) -> Cell {
+    let cell = Cell::new(word);
+    match grade {
+        MomentOutcome::Fine => cell,
+        MomentOutcome::Failed => cell.fg(Color::Yellow),
+        MomentOutcome::Lost => cell.fg(Color::Red),
+        MomentOutcome::Act => cell.fg(Color::Cyan),
+    }
+}
+
+fn moments(moments: &[&Moment]) -> String {
+    if moments.is_empty() {
+        return String::new();
+    }
     let rows = moments.iter().map(|moment| {
-        let what = Cell::new(moment.what);
-        let what = match moment.grade {
-            MomentOutcome::Fine => what,
-            MomentOutcome::Failed => what.fg(Color::Yellow),
-            MomentOutcome::Lost => what.fg(Color::Red),
-            MomentOutcome::Act => what.fg(Color::Cyan),
-        };
+        let what = colored(label(moment.what), moment.grade);
         let about =
             moment.timing().map_or_else(|| moment.about.clone(), |timing| format!("{} ({timing})", moment.about));
         let cells = vec![Cell::new(time(moment.at)), text(&moment.service), what, optional(Some(&about))];
         (cells, output::joined(moment.detail.iter().chain(&moment.payload).cloned(), ": "))
     });
-    output::table_with_details(&["time", "service", "step", "subject"], rows)
+    format!("\n{}", output::table_with_details(&["time", "service", "step", "subject"], rows))
 }

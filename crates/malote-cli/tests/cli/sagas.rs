@@ -81,6 +81,11 @@ async fn a_stuck_saga_is_found_understood_and_mended<S: TestStore>(cli: Cli, ord
     );
     let picture = cli.text("saga show 7b3e --mermaid");
     assert!(picture.starts_with("flowchart TD\n") && picture.contains("undo failed"), "{picture}");
+    let short = cli.text("show 7b3e");
+    assert!(short.contains("(purchase): ") && short.contains("compensation of reserve stock  failed"), "{short}");
+    assert!(!short.contains("published  ") && !short.contains("card-canary"), "{short}");
+    cli.prints(0, "show 7b3e --verbose", &["published  ", "compensating  "]);
+    cli.prints(0, "show 7b3e --payload", &["State: {", "card-canary", "Command card.charge.v1: {"]);
     // mended
     orders.refusals.accept(Release::TYPE, STUCK);
     cli.prints(0, "saga retry 7b3e --dry-run", &["would be requested"]);

@@ -99,7 +99,7 @@ async fn each_outcome_of_a_signal_is_reported<S: TestStore>(cli: Cli, store: S) 
     cli.prints(3, &format!("{} {WHY}", signal("o-1", "fraud.looked.v1")), &["too late"]);
     cli.prints(
         0,
-        "show o-1",
+        "show o-1 --verbose",
         &["in progress", "arrived early", "answered already", "optional step", "continues in 23h"],
     );
     assert_eq!(cli.json("show o-1")["pending"], json!([]));
@@ -190,7 +190,7 @@ async fn a_document_saga_is_shown_before_its_start_and_with_a_malformed_state() 
     for view in ["show 1042", "saga show 1042"] {
         cli.prints(0, view, &["amount", "The initial state does not match the document"]);
     }
-    cli.prints(0, &format!("show {}", id("1042")), &["key 1042"]);
+    cli.prints(0, &format!("show {}", id("1042")), &["1042 (checkout): "]);
     assert_eq!(column(&cli.json("saga show 1042")["acts"], "act"), ["skip", "compensate", "abandon"]);
     assert_nothing_internal(&cli, "1042");
     cli.prints(0, &format!("saga compensate 1042 {WHY}"), &["the saga is compensated"]);

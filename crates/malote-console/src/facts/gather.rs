@@ -3,7 +3,7 @@
 use super::{
     Context, Event, Facts, SagaFacts, Service, ServiceFacts,
     names::{LATEST_ROWS, Resolved, names, resolve, saga_aliases},
-    skipped,
+    operations, skipped,
     source::Source,
 };
 use crate::{
@@ -104,6 +104,7 @@ pub async fn look_up(
     if add_outbox_rows(&mut facts, aliases, suspects).await {
         read_services(&sources, aliases, &mut facts, &mut context).await;
     }
+    Box::pin(operations::read(&sources, &facts, &mut context)).await;
     for (service, request) in requests {
         for facts in facts.services.iter_mut().filter(|facts| facts.name == service) {
             facts.requests.push(request.clone());

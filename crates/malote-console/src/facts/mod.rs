@@ -2,6 +2,9 @@
 
 mod gather;
 mod names;
+mod operations;
+#[doc(hidden)]
+pub mod private;
 mod processes;
 mod skipped;
 mod source;
@@ -11,6 +14,7 @@ pub(crate) use gather::MAX_ROWS;
 pub use gather::look_up;
 pub use gather::{FlowLookup, find, gather, read_payloads, read_reasons};
 pub use names::{MIN_ID_DIGITS, id_range};
+pub(crate) use operations::{Operation, operations};
 pub use processes::{Processes, Publisher};
 pub(crate) use source::{INDEX_DELAY, last_published};
 
@@ -30,7 +34,7 @@ use malote::{
     topology::Topology,
 };
 use malote_core::BoxFuture;
-use std::sync::Arc;
+use std::{collections::HashMap, sync::Arc};
 use tokio::sync::OnceCell;
 use uuid::Uuid;
 
@@ -149,6 +153,8 @@ pub struct Context {
     pub open_flows_unknown: Vec<String>,
     /// The flow's sagas, with what they wait for.
     pub sagas: Vec<FlowSaga>,
+    /// By consumer and operation ID: whether a command without a reply was executed, or else skipped.
+    pub executed: HashMap<(String, String), bool>,
     /// The paused consumers.
     pub paused: Vec<String>,
     /// Whether an index was read, which the next two fields describe.

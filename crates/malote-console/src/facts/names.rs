@@ -1,11 +1,11 @@
 //! Resolves a text to the IDs and keys that begin with it.
 
-use super::source::Source;
+use super::{MAX_ROWS, source::Source};
 use crate::index::{Index, IndexError};
 use futures::future::join_all;
 use malote::{
     chain,
-    inspect::{Filter, LookupField, RequestRow, RowKind},
+    inspect::{AuditFilter, Filter, LookupField, RequestRow, RowKind},
 };
 use malote_core::internal::operator::Operator;
 use std::collections::BTreeSet;
@@ -30,7 +30,7 @@ pub(super) struct Resolved {
     pub unsearched: Vec<(String, String)>,
 }
 
-/// Tries the cheap searches first: names, then idempotency keys, then whole outboxes.
+/// Tries the cheap searches first: names, then idempotency keys, then whole outboxes and audit logs.
 pub(super) async fn resolve(text: &str, index: Option<&Index>, sources: &[Source<'_>]) -> Result<Resolved, IndexError> {
     let mut resolved = Resolved { names: names(text, index, sources).await?, ..Resolved::default() };
     if resolved.names.is_empty() {
@@ -42,7 +42,25 @@ pub(super) async fn resolve(text: &str, index: Option<&Index>, sources: &[Source
         let found = join_all(indexed.map(|source| outbox_names(source, text))).await;
         resolved.names = best(text, found.into_iter().flatten().collect());
     }
+    if !text.is_empty() && !resolved.names.contains(text) && resolved.requests.is_empty() {
+        let audited = join_all(sources.iter().map(|source| is_audited(source, text))).await;
+        if audited.contains(&true) {
+            resolved.names = BTreeSet::from([text.to_owned()]);
+        }
+    }
     Ok(resolved)
+}
+
+/// A discard or an accepted difference may be all that remains of a key. An erased key stays unknown.
+async fn is_audited(source: &Source<'_>, key: &str) -> bool {
+    let Some(store) = source.store() else { return false };
+    // by its hash, which cannot match the prefix of an ID
+    let hash = AuditFilter { key: Some(key.to_owned()), ..AuditFilter::default() }.key_hash();
+    let filter = AuditFilter { key: hash, ..AuditFilter::default() };
+    let rows = source.or_default(store.audit_of(&filter, MAX_ROWS).await);
+    let latest =
+        rows.iter().filter(|row| matches!(row.act.as_str(), "accept" | "discard" | "erase")).max_by_key(|row| row.id);
+    latest.is_some_and(|row| row.act != "erase")
 }
 
 /// The names that begin with a text; only the text itself if it is one.

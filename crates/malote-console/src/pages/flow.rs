@@ -1,17 +1,25 @@
 //! One flow.
 
 use super::{
-    Console, flows,
+    Console, failure_detail, flows,
     layout::{self, acts, badge, button, time},
-    sagas, sanitize,
+    payload, sagas, sanitize,
     summary::Figure,
     timeline,
     visit::Visit,
 };
 use crate::{
     acts::{ActRequest, Verb},
-    facts::{Context, Facts, FlowLookup, MAX_ROWS, look_up, read_reasons},
-    story::{self, FlowState, Pending, PendingReason, Story},
+    facts::{
+        Context, Facts, FlowLookup, MAX_ROWS, SagaFacts, look_up,
+        private::{FlowFailure, read_failures, read_states},
+        read_payloads, read_reasons,
+    },
+    story::{
+        self, FlowState, Pending, PendingReason, Story,
+        timeline::{Timeline, times},
+    },
+    text::plain,
 };
 use axum::{extract::Query, http::StatusCode, response::Response};
 use malote::{Clock as _, SystemClock, inspect::Permission, saga::Status};
@@ -37,8 +45,15 @@ pub(super) async fn page(visit: Visit, Query(Params { id }): Query<Params>) -> R
                 let hide = |payload: &mut Value| visit.console.masks.hide(payload);
                 read_reasons(&mut facts, &visit.console.services, hide).await;
             }
-            let story = story::tell_with(&facts, &context, &visit.console.command);
-            visit.page("/flows", &sanitize(&story.id), "", &render(&story, &facts, &context, &visit))
+            let mut story = story::tell_with(&facts, &context, &visit.console.command);
+            let failures = Box::pin(read_private(&visit, &mut facts, &mut story.notes)).await;
+            let grouped = Timeline::new(&story, &facts, &context);
+            visit.page(
+                "/flows",
+                &plain(grouped.key),
+                "",
+                &render(&story, &grouped, &failures, &facts, &context, &visit),
+            )
         }
         Ok((FlowLookup::Several(names), _)) => visit.page("/flows", "Several flows match", &id, &flows::choice(&names)),
         Ok((FlowLookup::Unknown { silent }, context)) => {
@@ -61,31 +76,75 @@ pub(super) async fn ask(console: &Console, id: &str) -> Result<(FlowLookup, Cont
     asked.map_err(|error| error.to_string())
 }
 
-fn render(story: &Story, facts: &Facts, context: &Context, visit: &Visit) -> Markup {
+/// Reads what needs the permission for payloads.
+async fn read_private(visit: &Visit, facts: &mut Facts, notes: &mut Vec<String>) -> Vec<FlowFailure> {
+    if !visit.may(Permission::ViewPayload) {
+        return Vec::new();
+    }
+    let services = &visit.console.services;
+    if facts.services.iter().any(|service| !service.sagas.is_empty()) {
+        read_states(facts, services, notes).await;
+        read_payloads(facts, services).await;
+        payload::read_letters(visit, facts).await;
+    }
+    read_failures(facts, services, notes).await
+}
+
+fn render(
+    story: &Story,
+    grouped: &Timeline<'_>,
+    failures: &[FlowFailure],
+    facts: &Facts,
+    context: &Context,
+    visit: &Visit,
+) -> Markup {
+    // a retry is the primary action only after a failure
+    let is_healthy = story.stands == FlowState::UnderWay;
     html! {
-        h1.flow { span.id { (sanitize(&story.id)) } " " (state(story, facts)) }
-        p.headline { (sanitize(&story.headline)) "." }
-        @for of in facts.services.iter().flat_map(|service| &service.sagas) {
-            @let saga = context.sagas.iter().find(|saga| saga.id == of.saga.id);
-            section.panel {
-                h2 { "Saga " (sanitize(&of.saga.definition)) }
-                @if let Some(key) = saga.and_then(|saga| saga.details.key.as_ref()) {
-                    p.facts { "Key " span.id { (sanitize(key)) } ", ID " span.id { (of.saga.id.to_string()) } }
-                }
-                (sagas::steps(&of.saga, of.outline.as_ref()))
-                @if let Some(saga) = saga { (sagas::waits(&saga.service, saga.id, &saga.details, visit)) }
-            }
+        h1.flow {
+            span.id { (plain(grouped.key)) } " "
+            @if let Some(name) = grouped.name() { span { (plain(&name)) } " " }
+            (state(story, facts))
         }
+        p.headline { (sanitize(&story.headline)) "." }
+        @for (of, _) in &grouped.sagas { (saga_panel(of, context, visit)) }
         div.halves {
             @if !story.pending.is_empty() {
-                section { h2 { "Pending" } div.stack { @for one in &story.pending { (pending(one)) } } }
+                section { h2 { "Pending" } div.stack { @for (one, count) in &grouped.pending { (pending(one, *count)) } } }
             }
-            @if !story.acts.is_empty() { section { h2 { "Actions" } div.panel { (acts(&story.acts, |task| target(task, story, facts), visit)) } } }
+            @if !story.acts.is_empty() { section { h2 { "Actions" } div.panel.secondary[is_healthy] { (acts(&story.acts, |task| target(task, story, facts), visit)) } } }
+        }
+        @for failure in failures {
+            section.panel {
+                h2 { "Latest failure of " (plain(&failure.kind)) }
+                (failure_detail::render(&visit.console, &failure.detail))
+            }
         }
         (to_come(story))
-        section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (timeline::render(story)) }
+        section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (timeline::render(grouped, visit)) }
         @for note in &story.notes { p.notice { (layout::prose(note)) } }
         @if visit.may(Permission::Administer) { (erase(story, visit)) }
+    }
+}
+
+/// The state comes before the signals, so that an approver sees what they approve.
+fn saga_panel(of: &SagaFacts, context: &Context, visit: &Visit) -> Markup {
+    let saga = context.sagas.iter().find(|saga| saga.id == of.saga.id);
+    html! {
+        section.panel {
+            h2 { "Saga " (plain(&of.saga.definition)) }
+            p.facts {
+                @if let Some(key) = saga.and_then(|saga| saga.details.key.as_ref()) { "Key " span.id { (plain(key)) } ", " }
+                "ID " span.id { (of.saga.id) } ", version " (of.saga.version)
+            }
+            (sagas::steps(&of.saga, of.outline.as_ref()))
+            @if !visit.may(Permission::ViewPayload) {
+                p.facts.note { "Viewing its state, commands and replies needs the right " code { "payload" } "." }
+            } @else if !of.saga.state.is_empty() {
+                div.state { h3.note { "State" } (payload::printed(&visit.console.masks.masked(&of.saga.state))) }
+            }
+            @if let Some(saga) = saga { (sagas::waits(&saga.service, saga.id, &saga.details, visit)) }
+        }
     }
 }
 
@@ -125,7 +184,7 @@ fn to_come(story: &Story) -> Markup {
                 ul.plain {
                     @for expected in &story.expected { li { (sanitize(&expected.says())) } }
                     @for due in &story.deadlines {
-                        li { (sanitize(&due.event)) " is scheduled for " (sanitize(&due.service)) " at " (time(due.at)) ", unless it is cancelled" }
+                        li { (plain(&due.event)) " is scheduled for " (sanitize(&due.service)) " at " (time(due.at)) ", unless it is cancelled" }
                     }
                 }
             }
@@ -159,7 +218,7 @@ fn erase(story: &Story, visit: &Visit) -> Markup {
     }
 }
 
-fn pending(one: &Pending) -> Markup {
+fn pending(one: &Pending, count: usize) -> Markup {
     let behind = Figure { count: one.behind.len() as u64, is_exact: one.behind.len() + 1 < MAX_ROWS as usize };
     let (class, sign) = match one.why {
         PendingReason::GivenUp | PendingReason::Held | PendingReason::Stuck => ("bad", "✕"),
@@ -169,7 +228,7 @@ fn pending(one: &Pending) -> Markup {
     html! {
         article.card.(class) {
             (layout::signed(&format!("badge {class}"), sign, one.why.as_str()))
-            h3 { (sanitize(&one.service)) ": " (sanitize(story::event_label(&one.what))) @if let Some(number) = one.dead_letter { " #" (number) } }
+            h3 { (sanitize(&one.service)) ": " (plain(story::event_label(&one.what))) (times(count)) @if let Some(number) = one.dead_letter { " #" (number) } }
             @if let Some(reason) = &one.reason { p.why { (sanitize(reason)) } }
             dl {
                 div { dt { "Since" } dd { (time(one.since)) } }

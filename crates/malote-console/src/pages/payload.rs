@@ -6,7 +6,10 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::facts::{Facts, FlowLookup, read_payloads};
+use crate::{
+    facts::{Facts, FlowLookup, read_payloads},
+    text::plain,
+};
 use axum::{extract::Query, http::StatusCode, response::Response};
 use malote::inspect::{Inspect, RecordText};
 use maud::{Markup, html};
@@ -99,14 +102,14 @@ pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Params>) -> Re
     };
     read_payloads(&mut facts, &visit.console.services).await;
     read_letters(&visit, &mut facts).await;
-    let title = format!("Payloads of {}", sanitize(&facts.name));
+    let title = format!("Payloads of {}", plain(&facts.name));
     let is_read = |name: &str| facts.services.iter().any(|service| service.name == name && service.silent.is_none());
     let body = html! {
         h1 { (title) }
         p { (back(&link(&facts.name), "Back to the flow")) }
         @for event in &facts.events {
             section.panel {
-                h2 { (sanitize(&event.source)) ": " (sanitize(&event.kind)) }
+                h2 { (sanitize(&event.source)) ": " (plain(&event.kind)) }
                 p.facts { (time(event.at)) " · " span.id { (event.id) } }
                 @match &event.payload {
                     Some(payload) => { (printed(&visit.console.masks.masked(payload))) }
@@ -120,7 +123,7 @@ pub(super) async fn page(visit: Visit, Query(wanted): Query<flow::Params>) -> Re
 }
 
 /// Line by line: `sanitize` would write line ends out.
-fn printed(text: &str) -> Markup {
+pub(super) fn printed(text: &str) -> Markup {
     html! { pre tabindex="0" { code { @for line in text.lines() { (sanitize(line)) "\n" } } } }
 }
 

@@ -238,6 +238,8 @@ impl<'a> States<'a> {
             (Some(Some(status)), _) => State::Saga(*status),
             _ if !is_described || !are_sources_read => State::Flow(FlowState::Unknown),
             (_, Some(kind)) => State::Failed(kind.to_owned()),
+            // without its saga, a command that has no reply may have been skipped
+            (Some(None), _) if may_go_on() => State::Flow(FlowState::Unknown),
             _ if may_go_on() => State::Handled,
             _ => State::Flow(FlowState::Ended),
         }

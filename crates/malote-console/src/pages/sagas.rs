@@ -182,5 +182,5 @@ fn step(name: &str, state: Option<&StepState>, says: &str) -> Markup {
         Some(_) => ("…", "busy"),
     };
     // the sign says as much of what is as it should be
-    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (sanitize(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (says) } } }
+    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (sanitize(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (crate::story::label(says)) } } }
 }

@@ -1,4 +1,4 @@
-//! A flow as a timeline with a lane for each service.
+//! A flow as a timeline with a lane for each service. A saga has a row for each step, which opens into such lanes.
 //!
 //! ```text
 //!             payment   fraud   ledger
@@ -6,8 +6,16 @@
 //!    +0.08s      ├───────▶●        │     fraud handled payment.received.v1
 //! ```
 
-use super::{layout::time, sanitize};
-use crate::story::{Moment, MomentOutcome, Story};
+use super::{layout::time, payload::printed, sanitize, visit::Visit};
+use crate::{
+    story::{
+        Moment, MomentOutcome,
+        timeline::{Counted, StepRow, Timeline, times},
+    },
+    text::plain,
+};
+use chrono::{DateTime, Utc};
+use malote::inspect::Permission;
 use maud::{Markup, html};
 
 /// The width of a lane, and the height of a row's drawing.
@@ -18,10 +26,69 @@ const MANY: usize = 4;
 /// The longest name above a lane, in characters.
 const NAME: usize = 13;
 
-/// The timeline. Lanes stand in the order in which the services come in.
-pub(super) fn render(story: &Story) -> Markup {
+/// The shortest duration bar, in percent.
+const MIN_BAR: f64 = 1.0;
+
+pub(super) fn render(timeline: &Timeline<'_>, visit: &Visit) -> Markup {
+    html! {
+        @for (of, steps) in &timeline.sagas {
+            @let began = steps.iter().map(|step| step.began).min().unwrap_or_default();
+            @let ended = steps.iter().map(|step| step.ended).max().unwrap_or_default();
+            @if timeline.sagas.len() > 1 { h3.note { (plain(&of.saga.definition)) " " span.id { (of.saga.id) } } }
+            @for step in steps { (step_row(step, &bar(step, began, ended), visit)) }
+        }
+        @if !timeline.sagas.is_empty() && !timeline.others.is_empty() { h3.note { "Other events" } }
+        (in_lanes(&timeline.others))
+    }
+}
+
+fn step_row(step: &StepRow<'_>, duration_bar: &Markup, visit: &Visit) -> Markup {
+    let tone = match step.grade {
+        MomentOutcome::Fine if step.state == "done" => "good",
+        MomentOutcome::Fine if !step.is_pending => "",
+        grade => class(grade),
+    };
+    html! {
+        details.step {
+            summary class=(tone) {
+                strong { (plain(&step.name)) }
+                span { span.badge { (step.state) } @if step.sent > 1 { " " small { "sent " (step.sent) " times" } } }
+                (duration_bar)
+                small.number { (step.duration()) }
+                @for note in step.notes() { span.detail { (sanitize(&note)) } }
+            }
+            @if visit.may(Permission::ViewPayload) {
+                div.halves {
+                    @for message in &step.messages {
+                        div.note {
+                            p.facts { (message.role) " " span.id { (plain(&message.kind)) } }
+                            @match &message.payload {
+                                Some(payload) => { (printed(&visit.console.masks.masked(payload))) }
+                                None => { p.facts { "The payload is no longer stored, or its database could not be read." } }
+                            }
+                        }
+                    }
+                }
+            }
+            (in_lanes(&step.moments))
+        }
+    }
+}
+
+/// A step's share of its saga's time. It is an SVG because the content security policy forbids inline styles.
+fn bar(step: &StepRow<'_>, began: DateTime<Utc>, ended: DateTime<Utc>) -> Markup {
+    let whole = (ended - began).as_seconds_f64().max(0.001);
+    let width = (100.0 * (step.ended - step.began).as_seconds_f64() / whole).max(MIN_BAR);
+    let x = (100.0 * (step.began - began).as_seconds_f64() / whole).min(100.0 - width);
+    html! {
+        svg.duration aria-hidden="true" { rect x=(format!("{x:.1}%")) width=(format!("{width:.1}%")) height="100%" rx="2" {} }
+    }
+}
+
+/// Lanes stand in the order in which the services come in.
+fn in_lanes(moments: &[Counted<'_>]) -> Markup {
     let mut lanes: Vec<&str> = Vec::new();
-    for moment in &story.moments {
+    for (moment, _) in moments {
         if !lanes.contains(&moment.service.as_str()) {
             lanes.push(&moment.service);
         }
@@ -29,13 +96,13 @@ pub(super) fn render(story: &Story) -> Markup {
     html! {
         (heads(&lanes))
         ol.timeline.many[lanes.len() > MANY] {
-            @for (n, moment) in story.moments.iter().enumerate() {
+            @for (n, (moment, count)) in moments.iter().enumerate() {
                 li class=(class(moment.grade)) {
-                    div.when { (when(story, n)) }
-                    div.lanes aria-hidden="true" { (row(story, moment, &lanes)) }
+                    div.when { (when(moments, n)) }
+                    div.lanes aria-hidden="true" { (row(moments, moment, &lanes)) }
                     div.what {
                         p {
-                            strong { (sanitize(&moment.service)) } " " span.verb { (verb(moment)) } " " (sanitize(&moment.about))
+                            strong { (sanitize(&moment.service)) } " " span.verb { (moment.verb()) } " " (plain(&moment.about)) (times(*count))
                             @if let Some(timing) = moment.timing() { " " small.timing { (timing) } }
                         }
                         @if let Some(detail) = &moment.detail { p.detail { (sanitize(detail)) } }
@@ -71,28 +138,6 @@ fn short(name: &str) -> String {
     }
 }
 
-/// A saga's history has labels; between a service and a step they need to be verbs.
-fn verb(moment: &Moment) -> &str {
-    match moment.what {
-        "asked" => "requested",
-        "waiting" => "began to wait at",
-        "sleeping" => "began to sleep at",
-        "kept" => "kept a signal for",
-        "ignored" => "ignored a message for",
-        "unfit" => "could not build",
-        "done" => "finished",
-        "undone" => "compensated",
-        "refused" => "got a refusal for",
-        "silent" => "got no reply to",
-        "stuck" => "got stuck in",
-        "failed" => "failed on",
-        "gave up" => "gave up on",
-        "overdue" => "has no outcome for",
-        "acted" => "action by",
-        what => what,
-    }
-}
-
 fn class(grade: MomentOutcome) -> &'static str {
     match grade {
         MomentOutcome::Fine => "fine",
@@ -103,22 +148,25 @@ fn class(grade: MomentOutcome) -> &'static str {
 }
 
 /// How long after the first moment, and the time where another second begins.
-fn when(story: &Story, n: usize) -> Markup {
-    let at = story.moments[n].at;
-    let seconds = (at - story.moments[0].at).as_seconds_f64();
-    let before = n.checked_sub(1).map(|n| story.moments[n].at.timestamp());
+fn when(moments: &[Counted<'_>], n: usize) -> Markup {
+    let at = moments[n].0.at;
+    let seconds = (at - moments[0].0.at).as_seconds_f64();
+    let before = n.checked_sub(1).map(|n| moments[n].0.at.timestamp());
     html! {
         @if seconds < 60.0 { (format!("+{seconds:.2}s")) } @else { "+" (crate::text::age(seconds)) }
         @if before != Some(at.timestamp()) { small { (time(at)) } }
     }
 }
 
-fn row(story: &Story, moment: &Moment, lanes: &[&str]) -> Markup {
+fn row(moments: &[Counted<'_>], moment: &Moment, lanes: &[&str]) -> Markup {
     let at = |service: &str| lanes.iter().position(|lane| *lane == service).map_or(0, middle);
     let (to, width, y) = (at(&moment.service), lanes.len() * LANE, ROW / 2);
     // a message that arrives comes from the lane that published it
     let published = |other: &&Moment| other.what == "published" && other.event == moment.event;
-    let from = moment.event.filter(|_| moment.what != "published").and_then(|_| story.moments.iter().find(published));
+    let from = moment
+        .event
+        .filter(|_| moment.what != "published")
+        .and_then(|_| moments.iter().map(|counted| counted.0).find(published));
     let from = from.map(|from| at(&from.service)).filter(|from| *from != to);
     html! {
         svg.rails width=(width) height="100%" { @for n in 0..lanes.len() { line x1=(middle(n)) x2=(middle(n)) y1="0" y2="100%" {} } }

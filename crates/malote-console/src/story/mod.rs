@@ -6,6 +6,7 @@
 //!         ─▶ moments.rs  what happened, in the order of time
 //!         ─▶ expected.rs what is still to come, by the flow's map
 //!         ─▶ acts.rs     which commands help
+//!   Story ─▶ timeline.rs the same, grouped by the steps of its sagas
 //! ```
 //!
 //! There is no I/O here: the same facts always give the same story.
@@ -16,21 +17,24 @@ mod expected;
 mod moments;
 mod outcome;
 mod pending;
+mod receipts;
 mod steps;
 #[cfg(test)]
 mod tests;
+#[doc(hidden)]
+pub mod timeline;
 
 #[doc(hidden)]
 pub use self::{
     acts::signal_acts,
-    steps::{command_of, state_of},
+    steps::{command_of, label, state_of},
 };
 pub use acts::{Act, SagaAct, saga_acts};
 pub use expected::Expected;
 pub(crate) use expected::steps_to_come;
 pub use moments::{Moment, MomentOutcome};
 pub(crate) use outcome::failure;
-pub(crate) use pending::INBOX_RETENTION;
+pub(crate) use pending::{INBOX_RETENTION, id_of};
 pub use pending::{Pending, PendingReason, saga_reason};
 pub(crate) use steps::{event_label, passive_step};
 

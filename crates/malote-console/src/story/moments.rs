@@ -3,6 +3,7 @@
 use super::{
     event_label,
     pending::{consumes, id_of, was_published},
+    receipts::{HANDLED, Receipts},
 };
 use crate::{
     facts::{Context, Event, Facts, SagaFacts, ServiceFacts},
@@ -50,6 +51,9 @@ pub struct Moment {
     /// The event that led to it, or that it is about.
     #[serde(skip)]
     cause: Option<Uuid>,
+    /// The saga and the number of its history entry.
+    #[serde(skip)]
+    pub(super) entry: Option<(Uuid, u64)>,
 }
 
 /// The outcome of a moment.
@@ -64,6 +68,17 @@ pub enum MomentOutcome {
     Lost,
     /// A person did it.
     Act,
+}
+
+impl MomentOutcome {
+    pub(super) fn of(entry: EntryKind) -> Self {
+        match entry {
+            EntryKind::Refused | EntryKind::Silent | EntryKind::Unknown | EntryKind::TurnedBack => Self::Failed,
+            EntryKind::Failed | EntryKind::Stuck | EntryKind::Unreadable | EntryKind::Unfit => Self::Lost,
+            EntryKind::Retried | EntryKind::Skipped | EntryKind::Abandoned => Self::Act,
+            _ => Self::Fine,
+        }
+    }
 }
 
 impl Moment {
@@ -83,6 +98,7 @@ impl Moment {
             took_ms: None,
             trace: None,
             cause: None,
+            entry: None,
         }
     }
 
@@ -90,6 +106,32 @@ impl Moment {
     pub fn timing(&self) -> Option<String> {
         let took = self.took_ms.map(|took| format!(", took {}", millis(took))).unwrap_or_default();
         Some(format!("after {}{took}", millis(self.after_ms?)))
+    }
+
+    /// The words between the service and the subject.
+    pub(crate) fn verb(&self) -> &'static str {
+        match self.what {
+            "asked" => "requested",
+            "waiting" => "began to wait at",
+            "sleeping" => "began to sleep at",
+            "kept" => "kept a signal for",
+            "ignored" => "ignored a message for",
+            "unfit" => "could not build",
+            "done" => "finished",
+            "undone" => "compensated",
+            "refused" => "got a refusal for",
+            "silent" => "got no reply to",
+            "stuck" => "got stuck in",
+            "failed" => "failed on",
+            "gave up" => "gave up on",
+            "overdue" => "has no outcome for",
+            "acted" => "recorded an action by",
+            "unknown" => "does not know the outcome of",
+            "unreadable" => "got an invalid reply to",
+            "left out" => "did not need",
+            "turned back" => "began to compensate",
+            what => what,
+        }
     }
 
     fn of(self, event: impl Into<Option<Uuid>>) -> Self {
@@ -101,6 +143,7 @@ impl Moment {
 /// In the order of time; at one instant a cause comes before its effect.
 pub(super) fn of(facts: &Facts, context: &Context) -> Vec<Moment> {
     let mut moments: Vec<Moment> = facts.events.iter().map(|event| published(facts, event)).collect();
+    let receipts = Receipts::new(facts, context);
     for service in &facts.services {
         for row in &service.failed_attempts {
             let parked = service.parked.iter().find(|parked| parked.what == row.what);
@@ -118,7 +161,7 @@ pub(super) fn of(facts: &Facts, context: &Context) -> Vec<Moment> {
             given_up.detail = Some(format!("after {}: {}", count(row.attempts.into(), "attempt"), row.reason));
             moments.push(given_up);
         }
-        moments.extend(handled(facts, service));
+        moments.extend(handled(facts, service, &receipts));
         moments.extend(service.sagas.iter().flat_map(|saga| transitions(facts, service, saga)));
         moments.extend(service.requests.iter().map(|row| {
             let mut answered = Moment::new(row.at, &service.name, "answered", &*row.scope);
@@ -187,7 +230,7 @@ fn asked_in(facts: &Facts, event: Uuid) -> Option<&LogRow> {
     rows.filter(|row| row.entry.what == EntryKind::Asked).find(|row| row.entry.envelope == Some(event))
 }
 
-fn step(row: &LogRow) -> String {
+pub(super) fn step(row: &LogRow) -> String {
     let step = row.entry.leg.as_ref().map(ToString::to_string).unwrap_or_default();
     match row.entry.direction {
         Some(Direction::Undo) => format!("compensation of {step}"),
@@ -195,23 +238,24 @@ fn step(row: &LogRow) -> String {
     }
 }
 
-fn handled(facts: &Facts, service: &ServiceFacts) -> Vec<Moment> {
+fn handled(facts: &Facts, service: &ServiceFacts, receipts: &Receipts<'_>) -> Vec<Moment> {
     let done = service.handled.iter().filter(|row| matches!(row.state.as_str(), "done" | "discarded" | "skipped"));
     let moment = |row: &malote::inspect::HandledRow| {
         let event = facts.events.iter().find(|event| event.id == row.event)?;
-        let what = match row.state.as_str() {
-            "done" => "handled",
-            "skipped" => "skipped",
-            _ => "discarded",
+        let (what, why) = match row.state.as_str() {
+            "done" => receipts.of(service, row, event),
+            "skipped" => ("skipped", Some("by a seek, or the consumer's start position")),
+            _ => ("discarded", None),
         };
         let at = received_at(facts, service, event, row.at);
         let mut moment = Moment::new(at, &service.name, what, event.kind.clone()).of(event.id);
         if row.state == "done" {
             moment.after_ms = (at - event.at).num_milliseconds().try_into().ok();
-            moment.took_ms = took_ms(facts, service, event, row.at);
+            moment.took_ms = took_ms(facts, service, event, row.at).filter(|_| what == HANDLED.0);
         }
         // another name than the service's own: one of several consumers
-        moment.detail = (row.consumer != service.name).then(|| format!("as {}", row.consumer));
+        let consumer = (row.consumer != service.name).then(|| format!("as {}", row.consumer));
+        moment.detail = consumer.into_iter().chain(why.map(str::to_owned)).reduce(|name, why| format!("{name}: {why}"));
         Some(moment)
     };
     // an effect's calls have rows of their own beside the consumer's
@@ -279,12 +323,8 @@ fn transition(service: &ServiceFacts, saga: &SagaFacts, row: &LogRow, at: DateTi
         (what, _) => what.as_str(),
     };
     let mut moment = Moment::new(at, &service.name, what, about);
-    moment.grade = match row.entry.what {
-        EntryKind::Refused | EntryKind::Silent | EntryKind::Unknown | EntryKind::TurnedBack => MomentOutcome::Failed,
-        EntryKind::Failed | EntryKind::Stuck | EntryKind::Unreadable | EntryKind::Unfit => MomentOutcome::Lost,
-        EntryKind::Retried | EntryKind::Skipped | EntryKind::Abandoned => MomentOutcome::Act,
-        _ => MomentOutcome::Fine,
-    };
+    moment.grade = MomentOutcome::of(row.entry.what);
+    moment.entry = Some((saga.saga.id, row.entry.n));
     let by = row.entry.actor.as_ref().map(|actor| format!("by {actor}"));
     let leg = row.entry.leg.as_ref().and_then(|id| saga.saga.leg(id));
     let is_optional = row.entry.what == EntryKind::Refused && leg.is_some_and(|leg| leg.is_refused_optional());

@@ -208,7 +208,7 @@ fn head_of(service: &ServiceFacts, head: &ParkedRow, behind: &[ParkedRow]) -> Pe
 }
 
 /// The id in what names a message: it may say whose it is, too.
-pub(super) fn id_of(what: &str) -> Option<Uuid> {
+pub(crate) fn id_of(what: &str) -> Option<Uuid> {
     what.split(' ').next()?.parse().ok()
 }
 

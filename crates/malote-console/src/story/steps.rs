@@ -20,6 +20,25 @@ pub fn state_of(leg: &Leg, step: Option<&StepOutline>) -> &'static str {
     }
 }
 
+/// The text for a step's state or a history entry. JSON keeps the name, which programs match.
+pub fn label(name: &str) -> &str {
+    match name {
+        "asked" => "requested",
+        "resting" => "retrying",
+        "undo resting" => "retrying undo",
+        "silent" => "timed out",
+        "unknown" => "outcome unknown",
+        "unreadable" => "invalid reply",
+        "unfit" => "not sent",
+        "left out" => "not needed",
+        "turned back" => "compensating",
+        "kept" => "early signal",
+        "to come" => "not started",
+        "acted" => "action",
+        name => name,
+    }
+}
+
 /// The step of this name, if the saga is sleeping or waiting for a signal there.
 pub(crate) fn passive_step<'o>(saga: &Stored, outline: &'o Outline, name: &str) -> Option<&'o StepOutline> {
     let step = outline.steps.iter().find(|step| step.name == name && command_of(step).is_none());

@@ -1,5 +1,7 @@
 //! Tables: the troubles that people ask about, and what the story has to say of each.
 
+mod sagas;
+
 use super::*;
 use crate::facts::{Event, SagaFacts, ServiceFacts};
 use chrono::TimeDelta;

@@ -18,4 +18,5 @@ mod reconciliation;
 mod released;
 mod requests;
 mod shop;
+mod timeline;
 mod verify;

@@ -74,6 +74,7 @@ statements! {
     list_letter_followers,
     list_open_acts,
     list_open_differences,
+    list_operations,
     list_outbox,
     list_parked,
     list_pauses,

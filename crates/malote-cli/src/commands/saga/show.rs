@@ -19,7 +19,7 @@ use malote::{
 };
 use malote_console::{
     documents::saga_details,
-    story::{SagaAct, saga_acts, signal_acts},
+    story::{SagaAct, label, saga_acts, signal_acts},
 };
 use malote_core::{
     internal::{diagnosis::SAGA_CODE_SECONDS, operator::SagaDetails, saga_timers::SagaTimers},
@@ -244,7 +244,7 @@ fn history(rows: &[LogRow]) -> String {
         let undo = if entry.direction == Some(Direction::Undo) { " (undo)" } else { "" };
         let cells = vec![
             Cell::new(time(*at)),
-            Cell::new(entry.what.as_str()),
+            Cell::new(label(entry.what.as_str())),
             optional(entry.leg.as_ref().map(|leg| format!("{leg}{undo}"))),
             optional(entry.attempt.map(|attempt| attempt.to_string())),
         ];

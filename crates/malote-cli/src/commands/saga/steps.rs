@@ -3,7 +3,7 @@
 use crate::output::{self, Cell, Color, time};
 use chrono::{DateTime, Utc};
 use malote::saga::{Direction, Leg, Outline, Status, StepKind, StepOutline, StepState, Stored};
-use malote_console::story::{command_of, state_of};
+use malote_console::story::{command_of, label, state_of};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -88,7 +88,7 @@ fn is_to_be_undone(saga: &Stored, leg: &Leg, step: Option<&StepOutline>) -> bool
 
 pub fn table(steps: &[StepView]) -> String {
     let rows = steps.iter().map(|step| {
-        let state = Cell::new(&step.state);
+        let state = Cell::new(Vec::from_iter(step.state.split(", ").map(label)).join(", "));
         let next = step.due.map(|due| match (due, step.due_at) {
             // it has fired, and whoever handles it comes next
             (_, None) if step.command.is_none() => "deadline reached".to_owned(),

@@ -1,5 +1,6 @@
 //! The console's pages in a real browser.
 
 mod differences;
+mod approval;
 mod pages;
 mod sagas;

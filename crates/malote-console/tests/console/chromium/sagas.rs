@@ -77,7 +77,7 @@ async fn until_all_are(shop: &Shop, status: Status) {
 }
 
 /// Waits until the page, which refreshes itself, shows these texts.
-async fn shows(browser: &mut Chromium, name: &str, expected: &[&str]) {
+pub async fn shows(browser: &mut Chromium, name: &str, expected: &[&str]) {
     let read = async || browser.eval("document.querySelector('main').innerText").await.unwrap().to_string();
     wait_until(&format!("{name} shows {expected:?}"), read, |page| expected.iter().all(|text| page.contains(text)))
         .await;
