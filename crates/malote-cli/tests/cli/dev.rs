@@ -255,6 +255,71 @@ async fn an_application_may_publish_and_start_sagas_before_any_declaration_exist
     }
 }
 
+const TRIPS: &str = r#"{"service": "shop", "answers": [{"type": "charge", "done": "charged", "refused": "declined"}],
+    "sagas": [{"saga": "trip", "version": 1, "key": "id", "state": {"id": "string"},
+        "messages": {"charge": {"done": "charged", "refused": "declined"}},
+        "steps": [{"name": "approval", "wait": "approved", "within": "2d", "when": {"path": "state.id", "eq": "dear"}},
+                  {"send": "charge", "fields": ["id"], "within": "1h", "pivot": true}]}]}"#;
+
+/// Serves [`TRIPS`]. It declines the trip `poor`, and rejects the command for `broken`.
+async fn trips() -> Cli {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let to = listener.local_addr().unwrap();
+    let settings =
+        format!("[services.shop]\nrun = '{RUN}'\ndeclaration = 'shop.json'\nsidecar.to = 'http://{to}/events'");
+    let cli = Cli::new(&[("malote.toml", settings.as_str())]);
+    let url = cli.path("url");
+    let endpoint = move |method: Method, headers: HeaderMap, body: String| async move {
+        if body.contains("broken") {
+            return (StatusCode::UNPROCESSABLE_ENTITY, [("malote-reject", "no such trip".to_owned())], "");
+        }
+        if method == Method::POST {
+            let mut connection = PgConnection::connect(&fs::read_to_string(url).unwrap()).await.unwrap();
+            let query = sqlx::query(r#"SELECT malote.reply($2, '{"reason": "no funds"}') WHERE malote.admit($1)"#);
+            let (token, reply) = (
+                headers["malote-attempt"].to_str().unwrap(),
+                if body.contains("poor") { "declined" } else { "charged" },
+            );
+            query.bind(token).bind(reply).execute(&mut connection).await.unwrap();
+        }
+        (StatusCode::OK, [("malote-declaration", format!("{:064}", 1))], TRIPS)
+    };
+    tokio::spawn(axum::serve(listener, Router::new().route("/events", any(endpoint))).into_future());
+    cli
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_committed_transition_of_a_saga_is_printed_once() {
+    const START: &str = "SELECT malote.start_saga('shop', 'trip', json_build_object('id', $1::text)::text)";
+    let Some(server) = servers::Postgres::start_or_skip() else { return };
+    let cli = trips().await.env("MALOTE_DEV_POSTGRES", server.url("postgres"));
+    let dev = Dev::start(&cli);
+    let mut db = PgConnection::connect(&read(&cli, "url")).await.unwrap();
+    let mut tx = db.begin().await.unwrap();
+    sqlx::query(START).bind("ghost").execute(&mut *tx).await.unwrap();
+    tx.rollback().await.unwrap();
+    for key in ["dear", "poor", "broken"] {
+        sqlx::query(START).bind(key).execute(&mut db).await.unwrap();
+    }
+    let signal = "saga signal dear --service shop --signal approved --payload JSON --reason TEXT";
+    dev.prints(&format!("shop   |   malote {signal}\n"));
+    cli.ends(0, &format!("{} --yes --wait 60", signal.replace("JSON", "{}")));
+    for end in ["dear: completed", "poor: compensated", "broken: stuck (charge: the command became a dead letter"] {
+        dev.prints(end);
+    }
+    let output = dev.prints("malote saga show broken --service shop");
+    let lines = |key: &str| {
+        let prefix = format!("shop   | saga trip {key}: ");
+        Vec::from_iter(output.lines().filter_map(|line| line.strip_prefix(prefix.as_str()))).join("; ")
+    };
+    let approved =
+        "started; step approval waits up to 2d for approved; step approval done; step charge done; completed";
+    assert_eq!(lines("dear"), approved);
+    assert_eq!(lines("poor"), "started; step charge refused (no funds); compensating (charge: no funds); compensated");
+    assert!(output.contains("failed charge (key broken): "), "{output}");
+    assert!(!["ghost", "| handled", "| received"].iter().any(|text| output.contains(text)), "{output}");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn an_application_can_publish_a_type_before_it_has_declared_it() {
     let Some((cli, _)) = project().await else { return };

@@ -6,7 +6,12 @@ use crate::{
     settings::Settings,
 };
 use malote_console::secrets::redacted;
-use std::{collections::BTreeMap, env, fmt::Debug, sync::OnceLock};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    env,
+    fmt::Debug,
+    sync::{Mutex, OnceLock, PoisonError},
+};
 use tracing::{
     Event, Level, Subscriber,
     field::{Field, Visit},
@@ -23,6 +28,7 @@ const OUTCOMES: &str = "malote::consumer::execute::settlement";
 /// The module that asks for a declaration file to be updated, which happens automatically here.
 const DRIFT: &str = "malote::shared::declaration::monitor";
 static WIDTH: OnceLock<usize> = OnceLock::new();
+static FOLLOWED_SAGAS: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
 pub fn init(file: &Settings) {
     WIDTH.get_or_init(|| file.services.keys().map(|name| name.chars().count()).fold(OWN.len(), usize::max));
@@ -30,6 +36,11 @@ pub fn init(file: &Settings) {
     let drift = if file.services.values().all(|service| service.declaration.is_some()) { "off" } else { "warn" };
     let filter = EnvFilter::new(format!("warn,{OUTCOMES}=debug,{DRIFT}={drift},{more}"));
     let _ = tracing_subscriber::registry().with(Lines.with_filter(filter)).try_init();
+}
+
+/// Omits the lines of a saga's handled commands. Its transitions replace them, and tell a success from a refusal.
+pub fn omit_commands_of(saga: &str) {
+    FOLLOWED_SAGAS.lock().unwrap_or_else(PoisonError::into_inner).insert(saga.to_owned());
 }
 
 /// Prints a line unchanged.
@@ -40,7 +51,11 @@ pub fn raw(source: &str, text: &str) {
 
 /// Prints a line without passwords and control characters.
 pub fn line(source: &str, text: &str) {
-    raw(source, &plain(&redacted(text)));
+    raw(source, &safe(text));
+}
+
+pub fn safe(text: &str) -> String {
+    plain(&redacted(text))
 }
 
 /// Prints a line that concerns no single service.
@@ -54,6 +69,11 @@ impl<S: Subscriber> Layer<S> for Lines {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
         let mut fields = Fields::default();
         event.record(&mut fields);
+        if let Some(saga) = fields.0.get("command_of")
+            && FOLLOWED_SAGAS.lock().unwrap_or_else(PoisonError::into_inner).contains(saga)
+        {
+            return;
+        }
         let service = fields.0.remove("service").unwrap_or_else(|| OWN.to_owned());
         // a coordinator's lines are those of its service
         let service = service.strip_suffix(".sagas").unwrap_or(&service);
@@ -69,8 +89,10 @@ impl Fields {
     fn outcome(mut self) -> String {
         let [kind, key, message] = ["type", "key", "message"].map(|name| self.0.remove(name).unwrap_or_default());
         match message.as_str() {
+            // the reply may be a refusal, or deferred
+            "handled" if self.0.contains_key("command_of") => format!("received command {kind} (key {key})"),
             "handled" => format!("handled {kind} (key {key})"),
-            _ => format!("failed {kind} (key {key}): {message}"),
+            _ => format!("failed {kind} (key {}): {message}", without_saga(&key)),
         }
     }
 
@@ -79,6 +101,12 @@ impl Fields {
         let message = format!("{level}: {}", self.0.remove("message").unwrap_or_default());
         self.0.iter().fold(message, |text, (name, value)| format!("{text} {name}={value}"))
     }
+}
+
+/// The ordering key in the name of a lane.
+fn without_saga(lane: &str) -> &str {
+    let parts = lane.strip_suffix(')').and_then(|rest| rest.rsplit_once(" (saga "));
+    parts.filter(|(_, id)| uuid::Uuid::try_parse(id).is_ok()).map_or(lane, |(key, _)| key)
 }
 
 impl Visit for Fields {

@@ -8,6 +8,7 @@
 //! | `application.rs`, `sidecar.rs`, `console.rs` | run and restart these |
 //! | `prepare.rs` | stores saga documents, and routes the events that preceded the first declaration |
 //! | `rewind.rs` | gives a new handler the events that were skipped before it existed |
+//! | `sagas.rs` | prints the transitions of sagas |
 //! | `test_command.rs` | `malote dev -- COMMAND` |
 //! | `group.rs` | child processes that cannot outlive this one |
 //! | `log.rs` | the prefixed output |
@@ -20,6 +21,7 @@ mod postgres;
 mod prepare;
 mod provision;
 mod rewind;
+mod sagas;
 mod sidecar;
 mod state;
 mod test_command;
@@ -39,8 +41,8 @@ use tokio_util::sync::CancellationToken;
 /// Run the services of malote.toml for development
 ///
 /// Creates the databases, starts each service's `run` command and sidecar, serves the console, and prints each event as it is
-/// handled or fails. Keeps declaration files current. While it runs, other commands in this directory use its databases. Runs
-/// until SIGTERM or Ctrl-C.
+/// handled or fails, and each transition of a saga. Keeps declaration files current. While it runs, other commands in this
+/// directory use its databases. Runs until SIGTERM or Ctrl-C.
 #[derive(clap::Args)]
 pub struct Args {
     /// Create the databases on this server [default: a private server, with its data in .malote]

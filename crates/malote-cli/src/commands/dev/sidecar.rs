@@ -1,6 +1,6 @@
 //! Runs a service's sidecar, keeps its declaration file current, and restarts it when its routing changes.
 
-use super::{log, prepare, rewind};
+use super::{log, prepare, rewind, sagas::History};
 use crate::{
     connect::{
         database::DatabaseArgs,
@@ -193,10 +193,10 @@ impl<'a> Supervisor<'a> {
 
     async fn keep_running(&self, all: &[Self], stop: &CancellationToken) {
         stop.run_until_cancelled(Box::pin(self.until_routable(all))).await;
-        let mut problem = String::new();
+        let (mut problem, mut history) = (String::new(), History::default());
         while !stop.is_cancelled() {
             let mut changes = self.changes.subscribe();
-            match Box::pin(self.run_once(&mut changes, stop.child_token())).await {
+            match Box::pin(self.run_once(&mut changes, &mut history, stop.child_token())).await {
                 Ok(()) => problem.clear(),
                 Err(error) => {
                     self.report(&mut problem, format!("the sidecar cannot run: {error}"));
@@ -207,14 +207,25 @@ impl<'a> Supervisor<'a> {
     }
 
     /// Runs the sidecar until `stop`, or until it is outdated.
-    async fn run_once(&self, changes: &mut watch::Receiver<()>, stop: CancellationToken) -> Result<(), CommandError> {
+    async fn run_once(
+        &self,
+        changes: &mut watch::Receiver<()>,
+        history: &mut History,
+        stop: CancellationToken,
+    ) -> Result<(), CommandError> {
         let server = self.server()?;
         strict::clear_warnings();
         let (settings, url, health) = (self.settings()?, self.file.transport(None)?, Health::default());
         let mut sidecar = Sidecar::new(self.file, self.name, settings.clone())?;
         let delivery = sidecar.delivery.clone();
         let mut sagas = std::mem::take(&mut sidecar.delivery.sagas);
+        // stored versions keep running after their documents are removed
+        let has_sagas = !sagas.is_empty() || history.has_begun();
+        sagas.iter().for_each(|saga| log::omit_commands_of(saga.name()));
         let preparing = Box::pin(async {
+            if has_sagas {
+                history.poll(self.name, &server).await;
+            }
             if let Err(error) = prepare::store_sagas(self.name, &server, &delivery).await {
                 log::line(self.name, &format!("error: {error}. The stored versions keep running"));
                 sagas.clear();
@@ -250,11 +261,22 @@ impl<'a> Supervisor<'a> {
             {}
             stop.cancel();
         };
+        let print_sagas = async {
+            if has_sagas {
+                stop.run_until_cancelled(history.follow(self.name, &server)).await;
+            }
+        };
         let running = async {
             let _stop = stop.clone().drop_guard();
             Box::pin(sidecar.run(&server, url.as_deref(), &health, &stop)).await
         };
-        tokio::join!(running, stop.run_until_cancelled(announce), stop.run_until_cancelled(stop_when_outdated)).0
+        tokio::join!(
+            running,
+            print_sagas,
+            stop.run_until_cancelled(announce),
+            stop.run_until_cancelled(stop_when_outdated)
+        )
+        .0
     }
 
     async fn rewind(&self, delivery: &Delivery, store: Url) -> Result<(), CommandError> {
