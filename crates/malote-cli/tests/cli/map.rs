@@ -14,7 +14,10 @@ fn prints_the_flow_that_the_repository_names() {
     let (text, err) = cli.ends(0, "map");
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains("(edge)") && words.contains("payment.approved.v1 → ledger"), "{text}");
-    assert!(words.contains("stock.reserve.v1 → inventory") && text.contains("# place-order version 1"), "{text}");
+    assert!(words.contains("stock.reserve.v1 → inventory") && text.contains("saga place-order version 1"), "{text}");
+    assert!(!text.contains("saga-timer") && !text.contains('`'), "{text}");
+    cli.prints(0, "map --timers", &["order.saga-timer.v1"]);
+    cli.prints(0, "map --format json", &["order.saga-timer.v1"]);
     assert_eq!(err, "");
     // from any folder below
     assert_eq!(cli.cd("crates/malote-cli/src").text("map"), text);
@@ -75,10 +78,12 @@ fn shows_sagas_as_tables_and_pictures() {
     let cli = Cli::new(&[("shop.json", &shop(30_000, "")), ("till.json", &till("paid.v1"))]);
     let map = |more: &str| format!("map shop.json till.json {more}");
     let (text, err) = cli.ends(0, &map(""));
-    let parts = ["pay.v1", "# buy version 3\n", "| take money | pivot |", "coordinated by shop"];
+    let parts =
+        ["pay.v1", "saga buy version 3\n", "take money  pivot  pay.v1\n    done: paid.v1\n", "coordinated by shop"];
     assert!(parts.iter().all(|part| text.contains(part)) && err.is_empty(), "{text}{err}");
     let table = cli.text(&map("--saga buy"));
-    assert!(table.starts_with("# buy version 3\n"), "{table}");
+    assert!(table.starts_with("saga buy version 3\n"), "{table}");
+    cli.prints(0, &map("--format markdown"), &["# buy version 3\n", "| take money | pivot |"]);
     assert_eq!(cli.text(&map("--saga buy@3")), table);
     let picture = cli.text(&map("--saga buy --format mermaid"));
     assert!(picture.starts_with("flowchart TD\n") && picture.contains("take money"), "{picture}");

@@ -28,6 +28,14 @@ fn the_check_needs_no_settings_and_says_what_it_left_out() {
 }
 
 #[test]
+fn without_a_file_the_declared_sagas_are_checked() {
+    let cli = project();
+    cli.rejects("saga check", "no saga document found");
+    cli.write("malote.toml", format!("services.shop.sagas = ['{FILE}']"));
+    assert_eq!(cli.text("saga check"), cli.text(CHECK));
+}
+
+#[test]
 fn a_mistake_fails_both_commands() {
     let cli = project();
     cli.write(FILE, example(1).replace(r#"["order"]"#, r#"["hold"]"#));

@@ -15,6 +15,7 @@ use malote::{
     Clock as _, SystemClock,
     topology::{ServiceTopology, Topology},
 };
+use malote_core::internal::operator::{coordinator_of, without_timers};
 use maud::{Markup, html};
 use std::collections::VecDeque;
 
@@ -39,7 +40,8 @@ pub(super) async fn page(visit: Visit) -> Response {
     let stale = live::stale_index(&visit.console, &live).await;
     // the counts of a stale index would show busy arrows as idle
     let rates = rates.filter(|_| stale.0.is_empty());
-    let systems = systems(&visit.console.topology);
+    let topology = without_timers(&visit.console.topology);
+    let systems = systems(&topology);
     let body = html! {
         (layout::heading("Map", "Event routes between services, with the last hour's counts and failures."))
         (layout::silent(&silent))
@@ -49,12 +51,10 @@ pub(super) async fn page(visit: Visit) -> Response {
         @for system in &systems {
             section.panel.wide tabindex="0" role="region" aria-label=(sanitize(&system.services.join(", "))) {
                 (graph::draw(&system.services, &edges(system, rates.as_deref(), &summary)))
-                table {
-                    thead { tr { th { "Event" } th { "From" } th { "To" } th.number { "Last hour" } th { "Failures" } } }
-                    tbody { @for arrow in &system.arrows { (row(arrow, rates.as_deref(), &summary)) } }
-                }
+                (table(&system.arrows, rates.as_deref(), &summary))
             }
         }
+        (timers(&visit.console.topology, rates.as_deref(), &summary))
     };
     visit.page("/map", "Map", "", &body)
 }
@@ -146,6 +146,30 @@ fn edges(system: &System<'_>, rates: Option<&Rates>, summary: &Summary) -> Vec<E
 
 fn sum(rates: &Rates, is_meant: impl Fn(&str, &str) -> bool) -> u64 {
     rates.iter().filter(|(source, kind, _)| is_meant(source, kind)).map(|(.., events)| events).sum()
+}
+
+/// The messages that coordinators send to themselves, collapsed. Their failures stay visible.
+fn timers(topology: &Topology, rates: Option<&Rates>, summary: &Summary) -> Markup {
+    let mut timers = arrows(topology);
+    timers.retain(|arrow| coordinator_of(arrow.event).is_some());
+    let is_failing = timers.iter().flat_map(|arrow| trouble(summary, None, &[arrow.event])).any(|of| of.count > 0);
+    html! {
+        @if !timers.is_empty() {
+            section.panel { details {
+                summary { "Saga timers and signals" @if is_failing { " " (layout::signed("badge bad", "✕", "failing")) } }
+                div.wide tabindex="0" role="region" aria-label="Saga timers and signals" { (table(&timers, rates, summary)) }
+            } }
+        }
+    }
+}
+
+fn table(arrows: &[Arrow<'_>], rates: Option<&Rates>, summary: &Summary) -> Markup {
+    html! {
+        table {
+            thead { tr { th { "Event" } th { "From" } th { "To" } th.number { "Last hour" } th { "Failures" } } }
+            tbody { @for arrow in arrows { (row(arrow, rates, summary)) } }
+        }
+    }
 }
 
 fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, summary: &Summary) -> Markup {

@@ -27,17 +27,19 @@ pub(super) async fn page(visit: Visit) -> Response {
     });
     let (snapshot, (processes, _)) = join(live::snapshot(&visit.console), processes).await;
     let processes: HashMap<String, Vec<ConsumerProcess>> = processes.into_iter().collect();
-    let mut unknown = diagnose(&snapshot);
-    unknown.retain(|finding| matches!(finding.kind, Kind::BrokerUnreachable | Kind::Unreadable | Kind::NotChecked));
+    let mut notices = diagnose(&snapshot);
+    notices.retain(|finding| {
+        matches!(finding.kind, Kind::BrokerUnreachable | Kind::Unreadable | Kind::NotChecked | Kind::UnownedPartitions)
+    });
     let live = &snapshot.services;
     let body = html! {
         (layout::heading("Processes", "Relays publish outgoing events; consumers handle incoming ones."))
         (layout::silent(&snapshot.unreachable))
-        @for finding in &unknown { (findings::notice(finding)) }
+        @for finding in &notices { (findings::notice(finding)) }
         section.panel {
             h2 { "Relays" }
             div.wide tabindex="0" role="region" aria-label="Relays" { table {
-                thead { tr { th { "Service" } th { "State" } th { "Published by" } th.number { "Unpublished" } th.number { "Oldest" } th.number { "Position" } } }
+                thead { tr { th { "Service" } th { "State" } th { "Published by" } th.number { "Unpublished" } th.number { "Oldest" } } }
                 tbody { @for service in live { @for publisher in &service.processes.publishers { (relay_row(service, publisher)) } } }
             } }
         }
@@ -52,7 +54,16 @@ pub(super) async fn page(visit: Visit) -> Response {
                 }
             } }
         }
-        (partitions(live))
+        section.panel { details {
+            summary { "Relay positions and partitions" }
+            div.wide tabindex="0" role="region" aria-label="Relay positions" { table {
+                thead { tr { th { "Service" } th { "Relay" } th.number { "Position" } } }
+                tbody { @for service in live { @for relay in &service.status.relays {
+                    tr { th scope="row" { (sanitize(&service.name)) } td { (sanitize(&relay.name)) } td.number { (relay.high) } }
+                } } }
+            } }
+            (partitions(live))
+        } }
     };
     visit.page("/relays", "Processes", "", &body)
 }
@@ -72,11 +83,10 @@ fn relay_row(service: &ServiceSnapshot, publisher: &Publisher) -> Markup {
                 @if !publisher.leads { (layout::signed("badge bad", "✕", "none")) @if process.is_some() { " last: " } }
                 @if let Some(process) = &process { (sanitize(process)) } @else if publisher.leads { (layout::signed("badge good", "✓", "yes")) }
             }
-            @if let Some(relay) = relay {
+            @if relay.is_some() {
                 @if !service.knows_pending() { td.number { "?" } } @else { (number(outbox.pending, false)) }
                 td.number { (outbox.oldest_seconds.map_or_else(|| "–".into(), age)) }
-                td.number { (relay.high) }
-            } @else { @for _ in 0..3 { td.number { "–" } } }
+            } @else { @for _ in 0..2 { td.number { "–" } } }
         }
     }
 }
@@ -140,13 +150,10 @@ fn partitions(services: &[ServiceSnapshot]) -> Markup {
     };
     html! {
         @if !rows.0.is_empty() {
-            section.panel {
-                h2 { "Partitions" }
-                div.wide tabindex="0" role="region" aria-label="Partitions" { table {
-                    thead { tr { th { "Consumer" } th { "Owner" } th { "Partitions" } } }
-                    tbody { (rows) }
-                } }
-            }
+            div.wide tabindex="0" role="region" aria-label="Partitions" { table {
+                thead { tr { th { "Consumer" } th { "Owner" } th { "Partitions" } } }
+                tbody { (rows) }
+            } }
         }
     }
 }

@@ -227,7 +227,7 @@ impl Outline {
                 step.title(),
                 step.kind.as_str(),
                 step.asks.refused.as_ref().map_or("–".into(), |refused| format!("`{}`", refused.name)),
-                step.compensations(),
+                step.compensations("`"),
                 step.on_timeout(),
             );
         }
@@ -236,7 +236,8 @@ impl Outline {
 }
 
 impl StepOutline {
-    fn title(&self) -> String {
+    #[doc(hidden)]
+    pub fn title(&self) -> String {
         let notes =
             [(self.per_part, "for each"), (self.conditional, "conditional"), (self.is_optional_wait(), "optional")];
         let notes: Vec<_> = notes.into_iter().filter(|(holds, _)| *holds).map(|(_, note)| note).collect();
@@ -246,11 +247,12 @@ impl StepOutline {
         }
     }
 
-    fn compensations(&self) -> String {
+    #[doc(hidden)]
+    pub fn compensations(&self, quote: &str) -> String {
         let each = |undo: &UndoOutline| {
             let request = if undo.on_request { " on request" } else { "" };
             let some = if undo.conditional { " if applicable" } else { "" };
-            format!("`{}`{request}{some}", undo.asks.command.name)
+            format!("{quote}{}{quote}{request}{some}", undo.asks.command.name)
         };
         match self.undone_by.is_empty() {
             true => "–".into(),
@@ -258,7 +260,8 @@ impl StepOutline {
         }
     }
 
-    fn on_timeout(&self) -> String {
+    #[doc(hidden)]
+    pub fn on_timeout(&self) -> String {
         let Some(deadline) = self.deadline_ms else { return "local".into() };
         let wait = std::time::Duration::from_millis(deadline);
         let asks = match self.attempts {

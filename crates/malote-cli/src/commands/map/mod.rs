@@ -7,13 +7,14 @@ mod asyncapi;
 
 use crate::{
     input::files::Current,
-    output::{CommandError, Exit, plain_lines, print, say},
+    output::{CommandError, Exit, outline, plain, plain_lines, print, say},
     settings,
     shared::routing::Review,
     topology::Documents,
 };
 use clap::ValueEnum;
 use malote::topology::{Map, Topology};
+use malote_core::internal::operator::without_timers;
 use std::path::PathBuf;
 
 /// Show which services consume and emit which events, and check the topology
@@ -37,6 +38,9 @@ pub struct Args {
     /// Output format
     #[arg(long, value_enum, ignore_case = true, default_value_t)]
     format: Format,
+    /// Also show the topics of sagas' timers and signals; JSON and AsyncAPI always have them
+    #[arg(long)]
+    timers: bool,
     /// Also fail on a flow without a failure path or a deadline [default: `strict` in malote.toml, for the documents it lists]
     #[arg(long)]
     strict: bool,
@@ -47,6 +51,8 @@ enum Format {
     /// One line per route (consumes → service → emits), then a table per saga
     #[default]
     Text,
+    /// The same as Markdown
+    Markdown,
     /// A Mermaid flowchart
     Mermaid,
     /// A Graphviz digraph
@@ -63,7 +69,7 @@ pub fn run(args: &Args) -> Result<Exit, CommandError> {
     print(&match (&args.saga, &args.service) {
         (Some(saga), _) => render_saga(&map.flow, saga, args.format)?,
         (None, Some(service)) => render_service(&map, service, args.format)?,
-        (None, None) => render(&map, args.format)?,
+        (None, None) => render(&map, args.format, args.timers)?,
     })?;
     let review = Review::of(&documents, &map, args.strict || (args.files.is_empty() && settings::get()?.strict))?;
     review.errors.iter().for_each(|error| say(&format!("malote: {error}")));
@@ -72,17 +78,21 @@ pub fn run(args: &Args) -> Result<Exit, CommandError> {
     Ok(if review.passes() { Exit::Fine } else { Exit::Wrong })
 }
 
-fn render(map: &Map, format: Format) -> Result<String, CommandError> {
-    let topology = &map.flow;
+fn render(map: &Map, format: Format, with_timers: bool) -> Result<String, CommandError> {
+    let topology = if with_timers { map.flow.clone() } else { without_timers(&map.flow) };
+    let routes = plain_lines(&topology.text());
     Ok(match format {
-        Format::Text => topology.sagas().fold(plain_lines(&topology.text()), |text, (service, saga)| {
-            let of = format!("\n{}\ncoordinated by {service}\n", saga.table().trim_end());
+        Format::Text => topology.sagas().fold(routes, |text, (service, saga)| {
+            format!("{text}\n{}coordinated by {}\n", outline::text(saga), plain(service))
+        }),
+        Format::Markdown => topology.sagas().fold(format!("```text\n{routes}```\n"), |text, (service, saga)| {
+            let of = format!("\n{}\n\ncoordinated by {service}\n", saga.table().trim_end());
             text + &plain_lines(&of)
         }),
         Format::Mermaid => plain_lines(&topology.mermaid()),
         Format::Dot => plain_lines(&topology.dot()),
         Format::Json => map.json(),
-        Format::Asyncapi => asyncapi::document(map, &topology.services.iter().collect::<Vec<_>>()),
+        Format::Asyncapi => asyncapi::document(map, &map.flow.services.iter().collect::<Vec<_>>()),
     })
 }
 
@@ -125,7 +135,8 @@ fn render_saga(topology: &Topology, wanted: &str, format: Format) -> Result<Stri
         return Err(CommandError::new("--saga", format!("unknown saga {wanted:?}; {there}")));
     };
     Ok(match format {
-        Format::Text => plain_lines(&saga.table()),
+        Format::Text => outline::text(saga),
+        Format::Markdown => plain_lines(&saga.table()),
         Format::Mermaid => plain_lines(&saga.mermaid()),
         Format::Json => {
             serde_json::to_string_pretty(saga).map_err(|error| CommandError::new("the saga", error))? + "\n"

@@ -21,6 +21,9 @@ pub struct Args {
     /// Print a Mermaid flowchart
     #[arg(long)]
     mermaid: bool,
+    /// Print a Markdown table
+    #[arg(long, conflicts_with_all = ["json", "mermaid"])]
+    markdown: bool,
     #[command(flatten)]
     database: DatabaseArgs,
 }
@@ -37,7 +40,11 @@ impl Args {
         if self.json {
             output::json(&selected)?;
         } else {
-            let drawn = |outline: &Outline| if self.mermaid { outline.mermaid() } else { outline.table() };
+            let drawn = |outline: &Outline| match () {
+                () if self.mermaid => outline.mermaid(),
+                () if self.markdown => outline.table(),
+                () => output::outline::text(outline),
+            };
             let texts = selected.iter().map(|of| plain_lines(&drawn(&of.row)));
             output::print(&texts.collect::<Vec<_>>().join("\n"))?;
         }

@@ -43,6 +43,9 @@ pub struct Args {
     /// Maximum number of stuck sagas and flows per service
     #[arg(long, value_name = "N", default_value_t = 0, requires = "check")]
     max_stuck: u64,
+    /// Also list the partitions of each consumer, with their owners; needs a transport
+    #[arg(long)]
+    partitions: bool,
     /// Print JSON
     #[arg(long)]
     json: bool,
@@ -71,7 +74,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     if args.json {
         output::json(&documents::status::of(&snapshot, &findings, |finding| printer.commands(finding)))?;
     } else if !snapshot.services.is_empty() {
-        output::tell(&(tables::of(&snapshot) + &printer.text(&findings)))?;
+        output::tell(&(tables::of(&snapshot, args.partitions) + &printer.text(&findings)))?;
     }
     for finding in findings.iter().filter(|finding| args.complains_of(finding)) {
         say(&format!("malote: {}", findings::headline(finding)));

@@ -8,15 +8,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const HEAD: [&str; 8] = ["service", "pending", "relay", "backlog", "parked", "held", "dead", "scheduled"];
 
-pub fn of(Snapshot { services, unreachable, broker, .. }: &Snapshot) -> String {
+pub fn of(Snapshot { services, unreachable, broker, .. }: &Snapshot, with_partitions: bool) -> String {
     let unknown =
         |name: &str| [output::text(name)].into_iter().chain(HEAD[1..].iter().map(|_| Cell::new("?"))).collect();
     let rows = services.iter().map(|service| row(service, broker));
     let rows = rows.chain(unreachable.iter().map(|(name, _)| unknown(name)));
     let saga_head = ["service", "saga", "version", "status", "sagas", "idle for"];
+    let owners = match with_partitions {
+        true => optional_table(&["consumer", "owner", "partitions"], services.iter().flat_map(partitions).collect()),
+        false => String::new(),
+    };
     output::table(&HEAD, rows)
         + &optional_table(&saga_head, services.iter().flat_map(sagas).collect())
-        + &optional_table(&["consumer", "owner", "partitions"], services.iter().flat_map(partitions).collect())
+        + &owners
         + &publishers(services)
 }
 
@@ -86,10 +90,13 @@ fn sagas(service: &ServiceSnapshot) -> impl Iterator<Item = Vec<Cell>> {
 
 /// The members of the service's consumer group, each with its partitions.
 fn partitions(service: &ServiceSnapshot) -> impl Iterator<Item = Vec<Cell>> {
-    owners(service.partitions.as_deref().unwrap_or_default()).into_iter().map(|(member, partitions)| {
+    let unknown =
+        service.partitions.is_none().then(|| vec![output::text(&service.name), Cell::new("?"), Cell::new("?")]);
+    let known = owners(service.partitions.as_deref().unwrap_or_default()).into_iter().map(|(member, partitions)| {
         let member = member.map_or_else(|| Cell::new("nobody").fg(Color::Red), output::text);
         vec![output::text(&service.name), member, Cell::new(plain(&partitions))]
-    })
+    });
+    known.chain(unknown)
 }
 
 /// The processes that publish, each with its services.

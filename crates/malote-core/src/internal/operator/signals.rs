@@ -6,10 +6,21 @@ use crate::{
     internal::saga_origins::Origin,
     rows::{Columns, FromRow, Unreadable},
     saga::{Entry, EntryKind, IgnoredReason},
+    topology::Topology,
 };
 use serde::Serialize;
 use std::collections::HashMap;
 use uuid::Uuid;
+
+/// A topology for display, without the messages that coordinators send to themselves.
+pub fn without_timers(topology: &Topology) -> Topology {
+    let mut topology = topology.clone();
+    for service in &mut topology.services {
+        service.emits.retain(|event| coordinator_of(&event.name).is_none());
+        service.routes.retain(|route| coordinator_of(&route.consumes.name).is_none());
+    }
+    topology
+}
 
 /// The service whose saga timers, starts and signals have this type.
 pub fn coordinator_of(kind: &str) -> Option<&str> {

@@ -2,6 +2,7 @@
 
 use super::load;
 use crate::{
+    input::files::Current,
     output::{self, CommandError, Exit, tell},
     shared::saga_check::Report,
     topology::Documents,
@@ -15,9 +16,9 @@ use std::path::PathBuf;
 /// file is malformed.
 #[derive(clap::Args)]
 pub struct Args {
-    /// A saga document, or a declaration with sagas; - for standard input
+    /// A saga document, or a declaration with sagas; - for standard input [default: all sagas in malote.toml]
     #[arg(value_name = "FILE")]
-    file: PathBuf,
+    file: Option<PathBuf>,
     /// Print JSON
     #[arg(long)]
     json: bool,
@@ -25,9 +26,16 @@ pub struct Args {
 
 impl Args {
     pub fn run(&self) -> Result<Exit, CommandError> {
-        let documents = load(&self.file)?;
+        let given = self.file.as_deref().map(load).transpose()?;
         // a demo in the working directory is unrelated to the document
         let listed = Documents::find()?.filter(|found| found.settings.is_some());
+        let documents = match (given, &listed) {
+            (None, Some(listed)) => listed.sagas(&Current)?,
+            (given, _) => given.unwrap_or_default(),
+        };
+        if documents.is_empty() {
+            return Err(CommandError::new("no saga document found", "pass a FILE, or declare one in malote.toml"));
+        }
         let map = listed.map(|listed| listed.load_available()).transpose()?;
         let reports = Vec::from_iter(documents.iter().map(|document| Report::of(document, map.as_ref())));
         match self.json {
