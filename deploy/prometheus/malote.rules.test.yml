@@ -272,7 +272,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, by: consumer ledger }
             exp_annotations:
-              summary: 'consumer ledger gave up 30 messages within ten minutes.'
+              summary: 'consumer ledger dead-lettered 30 messages within ten minutes.'
               runbook: docs/operating/alarms.md#malotedeadlettersmany
 
   - name: sagas that wait for a person, one that stands still, acts that nobody deals with
@@ -674,7 +674,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, service: ledger }
             exp_annotations:
-              summary: 'Sagas of ledger turn back because a command fails or gets no reply.'
+              summary: 'Sagas of ledger are compensated because a command fails or gets no reply.'
               runbook: docs/operating/alarms.md#malotefailingsagas
 
   - name: a finding of the kind no_saga_code that lasts, and one that has cleared

@@ -187,7 +187,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.by }} gave up {{ $value | humanize }} messages within ten minutes.'
+          summary: '{{ $labels.by }} dead-lettered {{ $value | humanize }} messages within ten minutes.'
           runbook: docs/operating/alarms.md#malotedeadlettersmany
 
   - name: malote-sagas
@@ -383,7 +383,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Sagas of {{ $labels.service }} turn back because a command fails or gets no reply.'
+          summary: 'Sagas of {{ $labels.service }} are compensated because a command fails or gets no reply.'
           runbook: docs/operating/alarms.md#malotefailingsagas
 
       - alert: MaloteNoSagaCode

@@ -3,6 +3,7 @@
 use crate::{
     connect::store::Url,
     output::{CommandError, count},
+    settings::demo::usual,
 };
 use malote::sqlite::Sqlite;
 use std::{
@@ -13,6 +14,17 @@ use std::{
 
 /// With what each SQLite file begins.
 const MAGIC: &[u8; 16] = b"SQLite format 3\0";
+
+/// The services of the demo in `./data`, when nothing names a database. The error assumes that no demo was meant.
+pub async fn fallback() -> Result<Vec<(String, Url)>, CommandError> {
+    let advice = "run this in a project whose malote.toml lists services, or set --store (or MALOTE_STORE). For a demo that is \
+                  not in ./data, set MALOTE_DATA";
+    let folder = usual();
+    match fs::read_dir(&folder) {
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => services(&folder).await,
+        _ => services(&folder).await.map_err(|_| CommandError::new("no database is configured", advice)),
+    }
+}
 
 /// The services of a demonstration, by name: each SQLite file in the folder that has malote's tables.
 pub async fn services(folder: &Path) -> Result<Vec<(String, Url)>, CommandError> {

@@ -5,6 +5,7 @@
 
 mod exit;
 pub mod help;
+pub mod outline;
 pub mod rows;
 pub mod usage;
 pub mod watch;

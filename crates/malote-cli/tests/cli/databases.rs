@@ -87,7 +87,7 @@ fn an_act_that_has_to_wait_for_a_lock_says_who_knows_whose() {
 fn looking_changes_no_file_of_somebody_else() {
     let cli = Cli::new(&[("data/text.db", "no database"), ("empty.db", "")]);
     fs::create_dir(cli.path("data/folder.db")).expect("made");
-    cli.complains(2, "status", &["no demo found", "MALOTE_DATA"]);
+    cli.complains(2, "status", &["malote: no database is configured", "MALOTE_DATA"]);
     for store in ["missing.db", "empty.db", "data/text.db", "data/folder.db", "."] {
         cli.complains(2, &format!("dead list --store {store}"), &[store]);
     }

@@ -73,7 +73,10 @@ async fn the_overview_knows_the_broker_and_the_owners_of_partitions() {
         assert!(page.contains(says) && page.contains("All clear") == is_clear, "{says}: {page}");
     }
     let page = browser(Some(Broker(Some([Some("web-1"); 2])))).get("/relays").await.text;
-    assert!(page.contains("web-1") && page.contains("things[0-1]"), "{page}");
+    let (shown, detail) = page.split_once("Relay positions and partitions").unwrap();
+    assert!(!shown.contains("web-1") && detail.contains("web-1") && detail.contains("things[0-1]"), "{page}");
+    let page = browser(Some(Broker(Some([Some("web-1"), None])))).get("/relays").await.text;
+    assert!(page.contains("no consumer owns 1 of 2 partitions"), "{page}");
 }
 
 #[tokio::test]

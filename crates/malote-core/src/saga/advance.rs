@@ -98,7 +98,7 @@ impl<'a, S> Transition<'a, S> {
             }
             DecodedReply::Unreadable(why) if self.awaits(at, direction) => {
                 self.log_leg(EntryKind::Unreadable, at, direction, Some(why.clone()));
-                self.on_reply_lost(at, direction, format!("the answer cannot be read: {why}"));
+                self.on_reply_lost(at, direction, format!("the reply cannot be read: {why}"));
             }
             DecodedReply::Unreadable(_) => {
                 self.log_ignored(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind)
@@ -215,7 +215,7 @@ impl<'a, S> Transition<'a, S> {
         }
         let reason = match self.request_mut(at, direction).asks {
             1 => reason,
-            asks => format!("{reason}, asked {asks} times"),
+            asks => format!("{reason}, sent {asks} times"),
         };
         self.on_no_reply(at, direction, reason);
     }

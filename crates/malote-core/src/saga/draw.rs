@@ -104,7 +104,7 @@ fn describe(step: &StepOutline, leg: &Leg) -> String {
     let mut text = leg.state.as_str().to_owned();
     let request = leg.asking(leg.direction());
     if let Some(request) = request.filter(|request| request.asks > 1) {
-        let _ = write!(text, ", asked {} times", request.asks);
+        let _ = write!(text, ", {} attempts", request.asks);
     }
     if let Some(reason) = leg.state.reason() {
         let _ = write!(text, ": {}", label(reason));

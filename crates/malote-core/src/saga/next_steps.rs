@@ -121,7 +121,7 @@ impl<S> Transition<'_, S> {
                     self.leave_out(at, Some("the wait is cancelled, because the saga is compensating".into()));
                     continue;
                 }
-                let reason = "the saga turned back before it answered".to_owned();
+                let reason = "the saga began to compensate before the reply arrived".to_owned();
                 self.log_leg(EntryKind::Unknown, at, Direction::Do, Some(reason.clone()));
                 self.set_step_state(at, StepState::Unknown { reason });
             }

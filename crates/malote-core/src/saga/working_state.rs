@@ -106,7 +106,7 @@ impl<'a, S> Transition<'a, S> {
         };
         let sent = exchange
             .command(&self.instance.state, self.instance.legs[at].id.part())
-            .map_err(|invalid| format!("the command could not be made: {invalid}"))?;
+            .map_err(|invalid| format!("the command could not be built: {invalid}"))?;
         self.request_mut(at, direction).sent = Some(sent);
         Ok(())
     }

@@ -115,7 +115,9 @@ fn the_status_tells_the_truth<S: SagaState>(sim: &Simulation<'_, S>) -> Law {
         Status::Running | Status::Compensating if begun && !instance.legs.is_empty() && pending == 0 => {
             broken("what is under way waits for something", instance.status.as_str())
         }
-        Status::Running if instance.heading == Direction::Undo => broken("a saga that turned back does not run", ""),
+        Status::Running if instance.heading == Direction::Undo => {
+            broken("a saga that has begun to compensate does not run", "")
+        }
         Status::Completed if !complete => broken("completed means that every step is done", ""),
         Status::Compensated if open > 0 => broken("compensated means that nothing is left to undo", "a step is open"),
         Status::Compensated => {

@@ -223,7 +223,7 @@ impl<'s, 'a, S: SagaState + Clone> Laws<'s, 'a, S> {
         });
         let attempts = run.sim.sends.iter().filter(|send| is(&send.address.operation));
         let same = attempts.clone().all(|send| send.address.operation.attempt == 1) && attempts.count() == 2;
-        run.require("a silent compensation is asked again, as the same operation", same);
+        run.require("an unanswered compensation is sent again, as the same operation", same);
         run.require("and then the saga goes on", status == Status::Compensated);
     }
 

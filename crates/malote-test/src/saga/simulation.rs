@@ -161,7 +161,12 @@ impl<'s, S: SagaState> Simulation<'s, S> {
             let direction = entry.direction.map_or("", |direction| direction.as_str());
             let attempt = entry.attempt.map(|attempt| attempt.to_string()).unwrap_or_default();
             let reason = entry.reason.as_deref().unwrap_or_default();
-            format!("  {:>3} {:11} {direction:4} {leg} {attempt} {reason}\n", entry.n, entry.what.as_str())
+            let what = match entry.what {
+                EntryKind::Silent => "timed out",
+                EntryKind::TurnedBack => "compensates",
+                what => what.as_str(),
+            };
+            format!("  {:>3} {what:11} {direction:4} {leg} {attempt} {reason}\n", entry.n)
         });
         format!("{}{}", self.outline.text_of(&self.instance), log.collect::<String>())
     }

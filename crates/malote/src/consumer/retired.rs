@@ -67,8 +67,8 @@ impl<S: ServiceStore> Consumer<S> {
         if super::releases::is_due(logged, LOG_INTERVAL) {
             tracing::warn!(
                 %service, r#type = kind, %topic, id = message.message_ref(),
-                "skipping messages of a type that this service no longer handles; to handle them, add `Service::convert` and \
-                 replay them"
+                "skipping messages of a type that this service no longer handles; to handle them, add a handler or a \
+                 conversion, and replay them"
             );
         }
     }

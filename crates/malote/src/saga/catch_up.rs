@@ -36,7 +36,7 @@ impl<S: ServiceStore> Coordinator<S> {
 
     pub(super) async fn report_missing_signal(&self, tx: &mut S::Tx, instance: &Stored) -> Outcome {
         let detail = format!(
-            "saga {} waits for a signal and may not turn back, because it had come further before a restore. Send the signal \
+            "saga {} waits for a signal and may not compensate, because it had come further before a restore. Send the signal \
              again, or skip that step; then repeat any cancellation",
             instance.id
         );

@@ -255,7 +255,7 @@ impl<S: ServiceStore> Coordinator<S> {
                 return Ok(Vec::new());
             }
             let (name, version) = (&to.definition, to.version);
-            tracing::warn!(service = %self.service, saga = %to.saga, "left alone: no code for version {version} of {name}");
+            tracing::warn!(service = %self.service, saga = %to.saga, "not advanced: no code for version {version} of {name}");
             return Err(to.lacking());
         };
         if self.turns_back_early(tx, machine, &instance, (&to, &input))? {

@@ -58,7 +58,7 @@ fn missing(instance: &Stored, name: &str) -> Option<String> {
     if let Some(OperationId { leg, direction, .. }) = skipped(instance.id, name) {
         return (answer(instance, &leg, direction) != Some(Answered::Done)).then(|| format!("skipped \"{leg}\""));
     }
-    let what = if name == ABANDONED { "been abandoned" } else { "turned back" };
+    let what = if name == ABANDONED { "been abandoned" } else { "begun to compensate" };
     (![Some(name), Some(ABANDONED)].contains(&last(instance))).then(|| what.into())
 }
 

@@ -79,7 +79,7 @@ impl Recipient {
     }
 
     pub fn catching_up(&self) -> Failure {
-        let why = "it may not turn back before it has caught up with the saga that a restore has lost";
+        let why = "it may not compensate before it has caught up with the saga that a restore has lost";
         Failure::unsupported(PARKED_DELAY, format!("saga {}: {why}", self.saga))
     }
 

@@ -99,7 +99,7 @@ fn last_delivery(envelope: &Envelope, topic: &str, why: &str) -> Option<Notice> 
 
 fn command_given_up(envelope: &Envelope, topic: &str, class: Class, why: &str) -> Option<Notice> {
     let address = Address::of(envelope).ok().flatten()?;
-    let reason = format!("{} was given up ({}): {why}", envelope.kind, class.as_str());
+    let reason = format!("the command became a dead letter ({}): {why}", class.as_str());
     // with the origin of the saga that has the operation, the notice makes the coordinator hold this one
     let origin = rival_in(why).filter(|_| address.undoes.is_none()).or_else(|| Origin::of(envelope));
     let notice = json_message(GIVEN_UP, topic, envelope.key.clone(), json!(GivenUp { reason }));

@@ -72,10 +72,11 @@ async fn the_unfinished_sagas_of_0_3_0_end_on_postgresql() {
 /// The dump has a running and a stuck saga. This sets the stuck one back to compensating, and adds one as that release's
 /// `start_in` writes it.
 async fn end_unfinished_sagas<S: TestStore>(store: S, log: Arc<dyn Transport>) {
-    const FAILED: &str = r#""undo_failed","reason":"trip.free.v1 was given up (final): the office is closed""#;
+    const FAILED: &str = r#""undo_failed","reason":"the command became a dead letter (final): the office is closed""#;
+    const LEGS: &str = "replace(legs, 'trip.free.v1 was given up', 'the command became a dead letter')";
     let new = trip_of("new");
     store.execute("DELETE FROM malote.saga_act").await;
-    let rewind = format!(r#"status = 'compensating', legs = replace(legs, '{FAILED}', '"undoing"')"#);
+    let rewind = format!(r#"status = 'compensating', legs = replace({LEGS}, '{FAILED}', '"undoing"')"#);
     store.execute(&format!("UPDATE malote.saga SET {rewind} WHERE status = 'stuck'")).await;
     assert_eq!(store.count("SELECT count(*) FROM malote.saga WHERE legs LIKE '%undo_failed%'").await, 0);
     let shared = "definition, version, status, heading, on_request, started_at, changed_at";

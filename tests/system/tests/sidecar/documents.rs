@@ -89,6 +89,8 @@ async fn the_application_answers_its_own_saga_and_receives_the_reply_and_the_end
     scene.declare(&format!("{SAGAS}\n{types}"), &job(1, "do", "done", "replies"));
     assert!(scene.succeeds(&["verify"]).contains("app.sagas"));
     scene.succeeds(&["status", "--check"]);
+    assert!(!scene.succeeds(&["status"]).contains("PARTITIONS"));
+    assert!(scene.succeeds(&["status", "--partitions"]).contains("app.saga-timer.v1["));
     let status: Value = serde_json::from_str(&scene.succeeds(&["status", "--json"])).unwrap();
     assert!(status[0]["partitions"].to_string().contains("app.saga-timer.v1"));
 }

@@ -232,7 +232,7 @@ impl DatabaseArgs {
                 "no service has a `store`; start `malote dev`, or pass --store",
             ));
         }
-        if services.is_empty() { demo::services(&settings::demo::usual()).await } else { Ok(services) }
+        if services.is_empty() { demo::fallback().await } else { Ok(services) }
     }
 
     /// The services of `--store`.

@@ -225,8 +225,8 @@ impl<'m> Checker<'m> {
                 let message = format!(
                     "{consumer} no longer handles it, so the remaining events would be skipped or become dead letters"
                 );
-                let advice =
-                    "Add `Service::convert` for it. Once none are left, limit the history with --since, or waive this.";
+                let advice = "Keep a handler or a conversion for it. Once none are left, limit the history with \
+                              --since, or waive this.";
                 self.report.add_new(Finding::error(
                     "not-handled",
                     at(event, consumer, producer),

@@ -214,7 +214,8 @@ impl Group {
         };
         let more = if number > names.len() as u64 { ", …" } else { "" };
         let message = format!("{} in {database} ({}{more}): {}", count(number, noun), names.join(", "), self.why);
-        let advice = format!("Let the new release read them, with a default or `Service::convert`, or {advice}.");
+        let advice =
+            format!("Let the new release read them, with a default or a handler for their version, or {advice}.");
         let subject = Subject { event: self.event, consumer: self.consumer, ..Subject::default() };
         Finding { field: self.field, ..Finding::error("stored", subject, message, advice) }
     }

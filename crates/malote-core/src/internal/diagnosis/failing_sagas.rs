@@ -58,8 +58,8 @@ fn of_definition(recent: &[RecentSaga]) -> Option<Finding> {
     let RecentSaga { id, definition, .. } = recent.iter().find(|saga| saga.failed_step.is_some())?;
     let steps = Vec::from_iter(BTreeSet::from_iter(steps)).join(", ");
     let summary = format!(
-        "sagas of {definition} are failing: {failed} of the last {all} turned back because a command failed or got no \
-         reply, at {steps}"
+        "sagas of {definition} are failing: {failed} of the last {all} had to compensate because a command failed or \
+         got no reply, at {steps}"
     );
     let advice = "The undo reason of the latest one shows the cause. Fix the participant, or roll its release back.";
     Some(Finding::new(Kind::FailingSagas, summary).advice(advice).command(&["saga", "show", &id.to_string()]))

@@ -32,7 +32,7 @@ fn finding(stored: &StoredFinding, limits_all_waits: bool) -> Finding {
             .global_command(&["reconcile", stored.subject.as_str()]),
         Kind::DoctorFault => finding.advice("Fix it, and repeat the check to clear this finding.").command(&["doctor"]),
         Kind::ContractViolation => {
-            finding.advice("Do not deploy the checked release until `malote contracts check --store` passes.")
+            finding.advice("Do not deploy the checked release until `malote check --store` passes.")
         }
         Kind::PendingReplies => finding.advice("Check for a lost webhook, and send each reply with `send_reply`."),
         Kind::TaskFailing => finding.advice("Fix the cause. The task recovers without a restart."),

@@ -36,7 +36,7 @@ pub use query::{Param, Query};
 pub use replay::Replayed;
 pub use saga_details::{KeptSignal, SagaDetails, SagaWait, WaitKind};
 pub use sagas::{FinishedRequest, PagedSaga, SagaRequest, SagaSpan};
-pub use signals::{SignalOutcome, coordinator_of};
+pub use signals::{SignalOutcome, coordinator_of, without_timers};
 
 use crate::{
     StoreError,

@@ -12,6 +12,7 @@ use crate::{
 use malote_core::{
     AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,
     internal::delivery::{Attempt, Facts, Inbox, Origin, State, Verdict, settle},
+    saga::DEFINITION,
 };
 use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
@@ -164,7 +165,11 @@ impl<S: ServiceStore> Consumer<S> {
     /// Logs an event that a sidecar's application has committed. `malote dev` prints this module's log.
     pub(super) fn log_pushed(&self, message: &RoutedMessage<'_, S>) {
         let (service, key) = (&self.service.name, message.envelope().map_or(&message.lane.key, |event| &event.key));
-        tracing::debug!(%service, event = message.message_ref(), r#type = message.kind(), key, "handled");
+        let saga = || {
+            let command = message.envelope().filter(|_| message.route.is_some_and(|route| route.is_command))?;
+            command.headers.iter().find(|(name, _)| name == DEFINITION).map(|(_, saga)| saga.as_str())
+        };
+        tracing::debug!(%service, event = message.message_ref(), r#type = message.kind(), key, command_of = saga(), "handled");
     }
 
     fn log(&self, message: &RoutedMessage<'_, S>, verdict: Verdict, error: Option<&HandlerError>) {

@@ -44,7 +44,7 @@ async fn rejected_commands_are_a_warning_for_an_hour<S: TestStore>(shop: Shop<S>
     assert_eq!(finding.severity, Severity::Warning);
     assert_eq!(
         finding.summary,
-        "sagas of purchase are failing: 5 of the last 5 turned back because a command failed or got no reply, at reserve stock"
+        "sagas of purchase are failing: 5 of the last 5 had to compensate because a command failed or got no reply, at reserve stock"
     );
     let command = finding.commands[0].words.join(" ");
     assert!(ids.iter().any(|id| command == format!("saga show {id}")), "{command}");

@@ -135,7 +135,11 @@ async fn a_command_that_is_given_up_is_known_at_once<S: TestStore>(shop: Shop<S>
     shop.script.repeat(2, Reserve::TYPE, Behavior::Rejects);
     let (running, sagas, id) = shop.start_purchase(Timeouts::default()).await;
     let saga = ended(&sagas, id, Status::Compensated).await;
-    assert!(saga.reason.as_ref().is_some_and(|why| why.contains("given up")), "{:?}", saga.reason);
+    assert!(
+        saga.reason.as_ref().is_some_and(|why| why.contains("the command became a dead letter")),
+        "{:?}",
+        saga.reason
+    );
     // the compensation has settled the operation
     shop.stock.until_count("select count(*) from malote.audit where actor = 'consumer stock'", 1).await;
     assert_eq!(shop.stock.count("select count(*) from malote.dead").await, 0);
