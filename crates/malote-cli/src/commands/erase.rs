@@ -11,6 +11,8 @@ use malote_console::actions::{Action, Request, Selection};
 ///
 /// Removes payloads, headers, the key and error texts. An erased message cannot be handled or redriven. A saga waiting for it is
 /// notified that the command failed; the saga's own data remains until its retention period ends.
+///
+/// Each console also erases the key and its searchable values from its index, even if no message matches.
 #[derive(clap::Args)]
 pub struct Args {
     /// Ordering key

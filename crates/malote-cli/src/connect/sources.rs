@@ -12,7 +12,7 @@ use crate::{
 };
 use futures::future::join_all;
 use malote::{Transport, inspect::Inspect, topology::Topology};
-use malote_console::{facts::Service, index::Index, verify::Verifier};
+use malote_console::{access::Access, facts::Service, index::Index, verify::Verifier};
 use malote_core::internal::routing::{coordinated_service, deployed_topology};
 use std::{
     path::{Path, PathBuf},
@@ -53,9 +53,19 @@ impl IndexArgs {
         open(&path, Index::existing).map(Some)
     }
 
-    /// The index; its file is made where it is not there.
-    pub fn make(&self) -> Result<Index, CommandError> {
-        open(&self.path(), Index::open)
+    /// A console's index, with the searchable fields of the settings. With `create`, a missing file is created.
+    pub fn for_console(&self, create: bool, access: &Access) -> Result<Option<Index>, CommandError> {
+        let index = if create { Some(open(&self.path(), Index::open)?) } else { self.find()? };
+        if let (Some(index), Ok(settings)) = (&index, settings::get()) {
+            let mut fields = Vec::new();
+            for (name, service) in &settings.services {
+                fields.extend(service.searchable.iter().map(|path| (name.as_str(), path.as_str())));
+            }
+            let key_file = self.path().with_added_extension("key");
+            let set = index.set_searchable(&fields, access, &key_file);
+            set.map_err(|error| CommandError::new(key_file.display(), error))?;
+        }
+        Ok(index)
     }
 }
 

@@ -70,6 +70,9 @@ pub struct Service {
     /// Saga documents that the service's sidecar coordinates, relative to this file; in addition to those of `declaration`.
     #[serde(default)]
     pub sagas: Vec<PathBuf>,
+    /// Fields of the service's events and saga states by which the console finds flows, such as `customer_id` or `customer.email`.
+    #[serde(default)]
+    pub searchable: Vec<String>,
     /// An event type that the service consumes.
     #[serde(default)]
     pub consumes: Vec<Consumed>,

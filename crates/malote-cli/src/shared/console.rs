@@ -43,7 +43,7 @@ pub struct Running {
 pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Console) -> Result<Running, CommandError> {
     let Options { address, access, database, transport: url, index, keep, verify_every, reconcile_every } = options;
     let (topology, transport) = (sources::topology()?, transport::open(url).await?);
-    let index = if transport.is_some() { Some(index.make()?) } else { index.find()? };
+    let index = index.for_console(transport.is_some(), &access)?;
     let Services { list, opened } = Services::of(&database).await?;
     let listener = pages::listen(address, &access).await;
     let listener = listener.map_err(|error| CommandError::new(address.unwrap_or(pages::HTTP), error))?;

@@ -13,6 +13,7 @@ pub mod tokens;
 mod users;
 
 pub use seal::Secret;
+pub(crate) use seal::secret as random_secret;
 pub use users::{User, UsersError};
 
 use axum::http::{HeaderMap, HeaderName};
@@ -147,6 +148,11 @@ impl Access {
     /// The same text at all replicas that share a secret.
     pub(crate) fn secret_id(&self) -> Option<&str> {
         self.signer.id.as_deref()
+    }
+
+    /// The key for the index's hashes, if the secret outlives the process.
+    pub(crate) fn index_key(&self) -> Option<String> {
+        self.signer.id.is_some().then(|| self.signer.sign("index", ""))
     }
 
     /// Whether a `Host` is accepted. This stops DNS rebinding: such requests carry the other site's name.

@@ -55,7 +55,7 @@ impl Signer {
 }
 
 /// 256 random bits.
-pub(super) fn secret() -> String {
+pub(crate) fn secret() -> String {
     let mut bytes = [0; 32];
     getrandom::fill(&mut bytes).expect("the system has random numbers");
     hex(&bytes)

@@ -152,8 +152,8 @@ impl Verb {
             Self::Redrive => "The messages are handled again, in the order in which they failed. Fix the cause first.",
             Self::Discard => "The messages are discarded permanently. Messages held behind them continue.",
             Self::Erase => {
-                "Payload, headers, key and errors are deleted. Erased messages cannot be handled or redriven. Copies in \
-                 the outbox, in sagas and on the broker remain."
+                "Payload, headers, key and errors are deleted. Erased messages cannot be handled or redriven. Each \
+                 console erases the key from its index. Copies in the outbox, in sagas and on the broker remain."
             }
             Self::SagaRetry => {
                 "The command of the waiting or stuck step is sent again. Fix the cause first. A wait or a sleep restarts its timer."

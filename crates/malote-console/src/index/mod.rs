@@ -2,17 +2,22 @@
 //!
 //! The topics forget, and an outbox forgets sooner; people ask about last week's payment. The index is a SQLite file of its
 //! own, filled by a consumer group of its own, so that nobody who writes an event waits for it. It holds nothing that could
-//! not be read again from the topics.
+//! not be read again from the topics and the services' databases.
 
+mod erasures;
+mod fields;
 mod flows;
 mod positions;
 mod rates;
 mod read;
+mod search;
+mod sync;
 
 pub use flows::Line;
 pub(crate) use flows::{FlowFilter, Position};
 pub(crate) use rates::Rate;
 pub use read::follow;
+pub(crate) use search::Matches;
 
 use crate::facts::Event;
 use chrono::{DateTime, Utc};
@@ -21,7 +26,7 @@ use rusqlite::{Connection, OpenFlags, Row, params};
 use std::{
     collections::BTreeSet,
     path::Path,
-    sync::{Arc, Mutex, PoisonError},
+    sync::{Arc, Mutex, OnceLock, PoisonError},
     time::Duration,
 };
 use uuid::Uuid;
@@ -59,11 +64,13 @@ struct Inner {
     /// A second connection: whoever looks does not wait for a batch to be written.
     reader: Mutex<Connection>,
     group: String,
+    fields: OnceLock<Vec<fields::Field>>,
+    progress: sync::Progress,
 }
 
 /// An event and its position in its topic.
 pub struct Published {
-    /// The event; its payload is not looked at.
+    /// The event; its payload is not stored.
     pub envelope: Envelope,
     /// The partition of its topic.
     pub partition: i32,
@@ -122,7 +129,11 @@ impl Index {
         let reader = open()?;
         // in KiB; one list of flows touches more pages than the default holds
         reader.pragma_update(None, "cache_size", -16_384)?;
-        Ok(Self(Arc::new(Inner { writer: writer.into(), reader: reader.into(), group })))
+        // overwrites erased keys, and keeps the statements of a batch prepared
+        writer.pragma_update(None, "secure_delete", "ON")?;
+        writer.set_prepared_statement_cache_capacity(32);
+        let (fields, progress) = (OnceLock::new(), sync::Progress::default());
+        Ok(Self(Arc::new(Inner { writer: writer.into(), reader: reader.into(), group, fields, progress })))
     }
 
     /// The consumer group in which it reads.
@@ -141,6 +152,23 @@ impl Index {
             work(&mut connection.lock().unwrap_or_else(PoisonError::into_inner))
         };
         Ok(tokio::task::spawn_blocking(work).await??)
+    }
+
+    /// Runs a write transaction. The first one adds the tables for searches and erasures.
+    async fn write<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Connection, &[fields::Field]) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Result<T, IndexError> {
+        let index = self.clone();
+        self.run(true, move |connection| {
+            let tx = connection.transaction_with_behavior(rusqlite::TransactionBehavior::Immediate)?;
+            if !tx.prepare_cached("SELECT 1 FROM sqlite_schema WHERE name = 'term'")?.exists([])? {
+                tx.execute_batch(include_str!("../../sql/search/tables.sql"))?;
+            }
+            let result = work(&tx, index.fields())?;
+            tx.commit().map(|()| result)
+        })
+        .await
     }
 
     /// Inserts events; duplicates are skipped.
@@ -226,10 +254,15 @@ impl Index {
     }
 }
 
-fn insert(connection: &Connection, event: &Published) -> rusqlite::Result<()> {
+fn last_row(connection: &Connection) -> rusqlite::Result<i64> {
+    connection.prepare_cached("SELECT coalesce(max(n), 0) FROM event")?.query_row([], |row| row.get(0))
+}
+
+/// Returns whether the event is new.
+fn insert(connection: &Connection, event: &Published) -> rusqlite::Result<bool> {
     let Published { envelope, partition, offset } = event;
     let header = |name: &str| envelope.headers.iter().find(|(known, _)| known == name).map(|(_, value)| value);
-    connection.prepare_cached(include_str!("../../sql/insert.sql"))?.execute(params![
+    let inserted = connection.prepare_cached(include_str!("../../sql/insert.sql"))?.execute(params![
         envelope.id.to_string(),
         envelope.source,
         envelope.kind,
@@ -245,7 +278,7 @@ fn insert(connection: &Connection, event: &Published) -> rusqlite::Result<()> {
         header(malote_core::saga::OPERATION),
         envelope.sequence,
     ])?;
-    Ok(())
+    Ok(inserted > 0)
 }
 
 fn named(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {

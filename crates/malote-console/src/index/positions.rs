@@ -1,6 +1,6 @@
 //! How far the index has read. Its group may expire, so only the index can tell what it has missed.
 
-use super::{Index, IndexError, Published, insert};
+use super::{Index, IndexError, Published, search::add_events};
 use malote_core::{RecordOffset, internal::positions::PartitionBounds};
 use rusqlite::{Connection, OptionalExtension, TransactionBehavior};
 
@@ -16,11 +16,9 @@ pub(super) fn add_table(connection: &mut Connection) -> rusqlite::Result<()> {
 impl Index {
     /// Inserts events, and saves the last record that was read of each partition.
     pub(super) async fn advance(&self, events: Vec<Published>, last: Vec<RecordOffset>) -> Result<(), IndexError> {
-        self.run(true, move |connection| {
-            let tx = connection.transaction()?;
-            events.iter().try_for_each(|event| insert(&tx, event))?;
-            last.iter().try_for_each(|place| save(&tx, &place.topic, place.partition, place.offset + 1))?;
-            tx.commit()
+        self.write(move |tx, fields| {
+            add_events(tx, fields, &events)?;
+            last.iter().try_for_each(|place| save(tx, &place.topic, place.partition, place.offset + 1))
         })
         .await
     }

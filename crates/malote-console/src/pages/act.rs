@@ -145,7 +145,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         (overtaking(report))
         @if let Some(error) = error { p.notice role="alert" { (sanitize(error)) } }
         @if report.remaining > 0 { p.facts { (count(report.remaining, action.noun())) " counted but not checked by this dry run." } }
-        @if preview.count == 0 && report.refused_total == 0 { p.empty { (NOTHING) } }
+        @if preview.count == 0 && report.refused_total == 0 && action != Action::Erase { p.empty { (NOTHING) } }
         @if preview.count > 1 && !preview.commands.is_empty() {
             section.panel {
                 h2 { "Commands to be sent" }
@@ -162,7 +162,8 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
             }
         }
         (refusals(request, report, visit))
-        @if preview.count > 0 {
+        // an erasure also applies to the index
+        @if preview.count > 0 || action == Action::Erase {
             (confirmation(visit, request, preview, &title, form))
             // the command has no options for these
             @if !request.select.untyped {

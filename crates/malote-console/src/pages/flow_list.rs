@@ -43,6 +43,9 @@ pub(crate) struct FlowQuery {
     pub until: String,
     /// [`FlowPage::next`] of the previous page.
     pub cursor: String,
+    /// Only the flows of these events, unless `state` is set.
+    #[serde(skip)]
+    pub among: Option<Vec<String>>,
 }
 
 #[derive(Serialize)]
@@ -86,7 +89,7 @@ impl FlowQuery {
         field("state", &self.state, "needs_person, retrying or overdue", state)?;
         field("outcome", &self.outcome, "completed, failed, unfinished or unknown", outcome)?;
         Ok(FlowFilter {
-            among: None,
+            among: self.among.clone(),
             kind: self.kind.clone(),
             source: self.service.clone(),
             since: field("start time", self.since.trim(), times, |text| parse_time(text, now))?,

@@ -2,7 +2,7 @@
 
 use super::{
     Console, flow,
-    flow_list::{self, Flow, FlowQuery, ListError, OUTCOMES, STATES},
+    flow_list::{self, Flow, FlowPage, FlowQuery, ListError, OUTCOMES, STATES},
     layout::{self, flow_link, link, time},
     limit::Limit,
     live,
@@ -10,13 +10,16 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::facts::{Context, FlowLookup, find, index_age};
+use crate::{
+    facts::{Context, FlowLookup, find, index_age},
+    index::Index,
+};
 use axum::{
     extract::Query,
     http::StatusCode,
     response::{IntoResponse as _, Redirect, Response},
 };
-use malote::{Clock as _, SystemClock};
+use malote::{Clock as _, SystemClock, inspect::Permission};
 use malote_core::internal::operator::coordinator_of;
 use maud::{Markup, html};
 use serde::Deserialize;
@@ -52,18 +55,50 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>, Query(query
     if q.is_empty() {
         return latest(&visit, &query, search.most).await;
     }
+    let console = &visit.console;
+    let is_searchable = console.index.as_ref().is_some_and(Index::is_searchable);
+    let named = find(q, console.index.as_ref(), &console.services).await.ok().flatten();
+    let is_prefix = named.as_deref().is_some_and(|name| name != q);
+    let mut about_fields = Markup::default();
+    if is_searchable && visit.may(Permission::ViewPayload) {
+        about_fields = match super::search::flows(console, q, String::new(), search.most.rows()).await {
+            // a redirect to a key with this prefix would hide the notes
+            Ok((page, notes)) if !page.flows.is_empty() || (is_prefix && !notes.is_empty()) => {
+                return visit.page("/flows", "Flows", q, &results(q, named.as_deref(), &page, &notes, search.most));
+            }
+            Ok((_, notes)) => html! { p { "No indexed field has this value." } (notices(&notes)) },
+            Err(why) => notices(&[format!("Payload fields were not searched: {why}")]),
+        };
+    } else if is_searchable {
+        about_fields = html! { p { "Searching payload fields requires the right " code { "payload" } "." } };
+    }
     // the flow's page asks for everything itself
-    if let Ok(Some(name)) = find(q, visit.console.index.as_ref(), &visit.console.services).await {
+    if let Some(name) = named {
         return Redirect::to(&link(&name)).into_response();
     }
-    match flow::ask(&visit.console, q).await {
-        Ok((FlowLookup::One(facts), _)) => Redirect::to(&link(&facts.name)).into_response(),
-        Ok((FlowLookup::Several(names), _)) => visit.page("/flows", "Flows", q, &choice(&names)),
-        Ok((FlowLookup::Unknown { silent }, context)) => {
-            visit.page("/flows", "Flows", q, &nothing(q, &silent, Some(&context)))
-        }
-        Err(why) => visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
+    let body = match flow::ask(console, q).await {
+        Ok((FlowLookup::One(facts), _)) => return Redirect::to(&link(&facts.name)).into_response(),
+        Ok((FlowLookup::Several(names), _)) => choice(&names),
+        Ok((FlowLookup::Unknown { silent }, context)) => nothing(q, &silent, Some(&context)),
+        Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
+    };
+    visit.page("/flows", "Flows", q, &html! { (body) (about_fields) })
+}
+
+/// The flows in which a searchable field has the value `q`.
+fn results(q: &str, named: Option<&str>, page: &FlowPage, notes: &[String], most: Limit) -> Markup {
+    html! {
+        (layout::heading("Search results", "Flows in which a searchable field has this value, most recently changed first."))
+        (layout::silent(&page.unreachable))
+        (notices(notes))
+        @if let Some(name) = named { p { "Matching ID or key: " (flow_link(name)) } }
+        (table(&page.flows))
+        @if page.next.is_some() { (most.cut("the latest flows", "/flows", &[("q", q)])) }
     }
+}
+
+fn notices(notes: &[String]) -> Markup {
+    html! { @for note in notes { p.notice role="alert" { (sanitize(note)) } } }
 }
 
 /// Several flows that begin alike.
@@ -117,14 +152,7 @@ async fn latest(visit: &Visit, query: &FlowQuery, most: Limit) -> Response {
             @let among = if page.is_partial { format!(" among the first {read} rows of each service") } else { String::new() };
             (layout::none(&format!("No flows found{among}"), silent))
         }
-        @if !flows.is_empty() {
-            div.panel.wide tabindex="0" role="region" aria-label="Flows" {
-                table.flows {
-                    thead { tr { th { "Flow" } th { "State" } th { "Outcome or latest event" } th { "First event" } th { "Last change" } } }
-                    tbody { @for flow in flows { (row(flow)) } }
-                }
-            }
-        }
+        (table(flows))
         @if let Some(next) = page.next.as_ref().filter(|_| flows.len() < most.rows() && !page.is_partial) {
             p.choice {
                 span.facts { "Older flows were not searched." }
@@ -135,6 +163,19 @@ async fn latest(visit: &Visit, query: &FlowQuery, most: Limit) -> Response {
         }
     };
     visit.page("/flows", "Flows", "", &body)
+}
+
+fn table(flows: &[Flow]) -> Markup {
+    html! {
+        @if !flows.is_empty() {
+            div.panel.wide tabindex="0" role="region" aria-label="Flows" {
+                table.flows {
+                    thead { tr { th { "Flow" } th { "State" } th { "Outcome or latest event" } th { "First event" } th { "Last change" } } }
+                    tbody { @for flow in flows { (row(flow)) } }
+                }
+            }
+        }
+    }
 }
 
 fn filters(console: &Console, search: &FlowQuery) -> Markup {

@@ -37,6 +37,7 @@ mod reconcile;
 mod relays;
 mod run;
 mod sagas;
+mod search;
 mod serve;
 #[doc(hidden)]
 pub mod summary;

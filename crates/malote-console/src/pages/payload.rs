@@ -42,18 +42,19 @@ impl Masks {
 
     /// Puts something else in place of what is hidden.
     pub(super) fn hide(&self, value: &mut Value) {
-        self.hide_in(value, &mut Vec::new());
+        self.visit(value, &mut Vec::new(), &mut |value| *value = HIDDEN.into());
     }
 
-    fn hide_in(&self, value: &mut Value, path: &mut Vec<String>) {
+    /// Calls `on_match` for each field that has one of the paths.
+    pub(crate) fn visit(&self, value: &mut Value, path: &mut Vec<String>, on_match: &mut dyn FnMut(&mut Value)) {
         match value {
-            Value::Array(values) => values.iter_mut().for_each(|value| self.hide_in(value, path)),
+            Value::Array(values) => values.iter_mut().for_each(|value| self.visit(value, path, on_match)),
             Value::Object(fields) => {
                 for (name, value) in fields {
                     path.push(normalized(name));
                     match self.0.iter().any(|mask| path.ends_with(mask)) {
-                        true => *value = HIDDEN.into(),
-                        false => self.hide_in(value, path),
+                        true => on_match(value),
+                        false => self.visit(value, path, on_match),
                     }
                     path.pop();
                 }
@@ -61,7 +62,7 @@ impl Masks {
             // some services send JSON within a text
             Value::String(text) => {
                 if let Some(mut value) = with_fields(text) {
-                    self.hide_in(&mut value, path);
+                    self.visit(&mut value, path, on_match);
                     *text = value.to_string();
                 }
             }

@@ -88,7 +88,9 @@ pub(super) async fn page(visit: Visit, Query(params): Query<Params>) -> Response
     let body = html! {
         h1 { (title(&run)) }
         p.facts { (time(run.started_at)) ", by " (sanitize(&run.actor)) ": " (sanitize(&run.reason)) }
-        @if report.state == RunState::Finished && report.total == 0 { p.empty { (NOTHING) } } @else { (progress(&run)) }
+        @if report.state == RunState::Finished && report.total == 0 {
+            p.empty { @if request.action == Action::Erase { "No failed message has this key. Each console erases it from its index." } @else { (NOTHING) } }
+        } @else { (progress(&run)) }
         @if visit.may(request.action.needs()) { (controls(&run, &visit)) }
         (overtaking(report))
         @match &settled {

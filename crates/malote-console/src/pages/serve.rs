@@ -39,5 +39,12 @@ pub async fn listen(address: Option<&str>, access: &Access) -> Result<TcpListene
 pub async fn serve(listener: TcpListener, console: Console, stop: CancellationToken) -> Result<()> {
     let console = Arc::new(console);
     let _monitor = AbortOnDropHandle::new(tokio::spawn(monitor::run(console.clone())));
+    let _sync = AbortOnDropHandle::new(tokio::spawn(sync_index(console.clone())));
     malote::edge::serve(listener, shared_router(console), stop).await
+}
+
+async fn sync_index(console: Arc<Console>) {
+    if let Some(index) = &console.index {
+        index.keep_in_sync(&console.services).await;
+    }
 }

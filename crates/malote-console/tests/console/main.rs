@@ -17,6 +17,7 @@ mod proxy;
 mod reconciliation;
 mod released;
 mod requests;
+mod search;
 mod shop;
 mod timeline;
 mod verify;

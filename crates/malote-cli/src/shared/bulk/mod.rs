@@ -142,7 +142,9 @@ impl<'a> Plan<'a> {
             total += preview.count;
             request.continuation = preview.report.continuation;
         }
-        if total == 0 {
+        if self.action == Action::Erase {
+            text += "each console will also erase the key from its index\n";
+        } else if total == 0 {
             return Ok(None);
         }
         for id in &self.missing {

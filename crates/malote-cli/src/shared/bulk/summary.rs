@@ -121,6 +121,9 @@ impl<'p> Summary<'p> {
         if self.found_nothing() {
             text += &format!("nothing matches; see `{}`\n", self.plan.database.command(listing(action), None));
         }
+        if self.found_nothing() && action == Action::Erase && !self.dry_run {
+            text += "the erasure is recorded, and each console applies it to its index\n";
+        }
         if self.skipped > 0 {
             text += &format!("{} changed in the meantime, and needed no action\n", count(self.skipped, action.noun()));
         }

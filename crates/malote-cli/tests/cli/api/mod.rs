@@ -3,6 +3,7 @@
 mod access;
 mod notifications;
 mod schemathesis;
+mod search;
 
 use crate::common::{
     api::{Api, expect, token, troubled},

@@ -107,6 +107,7 @@ const FLOWS: &[Parameter] = &[
     ("service", Text, "The publisher of one of the flow's events"),
     ("type", Text, "The type of one of the flow's events"),
 ];
+const SEARCH: &[Parameter] = &[("value", RequiredText, "The whole value of a searchable field")];
 const FLOW: &[Parameter] = &[
     ("id", RequiredText, "An ordering key, an event, correlation or saga ID, or a unique prefix"),
     ("payload", Flag, "Include masked payloads and failure details; requires the right `payload`"),
@@ -125,6 +126,9 @@ pub(super) const OPERATIONS: &[Operation] = &[
     get("/flows", "FlowPage", |call| Box::pin(views::flows(call)))
         .named("listFlows", "List flows, most recently changed first")
         .query(&[FLOWS, PERIOD, PAGE]),
+    get("/flows/search", "FlowMatches", |call| Box::pin(views::search(call)))
+        .named("searchFlows", "Find flows by a searchable field; requires the right `payload`")
+        .query(&[SEARCH, PAGE]),
     get("/flow", "Flow", |call| Box::pin(views::flow(call)))
         .named("getFlow", "Get the history and the pending work of a flow")
         .query(&[FLOW]),

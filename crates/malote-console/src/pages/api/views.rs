@@ -30,16 +30,34 @@ pub(super) async fn status(Call { console, query, .. }: Call) -> Reply {
     }))
 }
 
+fn list_problem(error: ListError) -> Problem {
+    match error {
+        ListError::Invalid(_) => Problem::invalid(error),
+        ListError::NoIndex => Problem::not_found(error),
+        ListError::Index(_) => Problem::unavailable(error),
+    }
+}
+
+pub(super) async fn search(Call { console, caller, query, .. }: Call) -> Reply {
+    require(&caller, Permission::ViewPayload)?;
+    let [value, cursor] = ["value", "cursor"].map(|name| query.text(name).unwrap_or_default());
+    let found = pages::search::flows(&console, &value, cursor, query.limit() as usize).await;
+    let (page, notes) = found.map_err(list_problem)?;
+    Ok(json!({
+        "items": page.flows,
+        "next": page.next,
+        "complete": notes.is_empty() && page.unreachable.is_empty(),
+        "notes": notes,
+        "unreadable": unreadable(&page.unreachable),
+    }))
+}
+
 pub(super) async fn flows(Call { console, query, .. }: Call) -> Reply {
     let [state, service, kind, outcome, since, until, cursor] =
         ["state", "service", "type", "outcome", "since", "until", "cursor"]
             .map(|name| query.text(name).unwrap_or_default());
-    let wanted = FlowQuery { state, service, kind, outcome, since, until, cursor };
-    let page = flow_list::list(&console, &wanted, query.limit() as usize).await.map_err(|error| match error {
-        ListError::Invalid(_) => Problem::invalid(error),
-        ListError::NoIndex => Problem::not_found(error),
-        ListError::Index(_) => Problem::unavailable(error),
-    })?;
+    let wanted = FlowQuery { state, service, kind, outcome, since, until, cursor, among: None };
+    let page = flow_list::list(&console, &wanted, query.limit() as usize).await.map_err(list_problem)?;
     Ok(json!({
         "items": page.flows,
         "next": page.next,

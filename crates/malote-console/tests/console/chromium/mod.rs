@@ -4,3 +4,4 @@ mod differences;
 mod approval;
 mod pages;
 mod sagas;
+mod search;

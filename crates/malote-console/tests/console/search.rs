@@ -1,0 +1,170 @@
+//! Flows are found by searchable fields, until they are erased.
+
+use crate::{
+    browser::{Browser, console},
+    shop::{Shop, envelope, saga},
+};
+use axum::Router;
+use chrono::TimeDelta;
+use malote::{
+    Clock as _, SystemClock,
+    inspect::{AuditInfo, Inspect as _},
+    saga::{Status, Stored},
+    topology::Topology,
+};
+use malote_console::{
+    access::{Access, User},
+    index::Index,
+    pages::router,
+};
+use malote_core::{Envelope, saga::INSTANCE};
+use serde_json::{Value, json};
+use uuid::Uuid;
+
+pub const SUPPORT: &str = "the-token-with-payloads";
+pub const VIEWER: &str = "the-token-without-payloads";
+const FIELDS: [(&str, &str); 2] = [("shop", "customer_id"), ("shop", "customer.email")];
+
+/// Opens an index file with the searchable fields, and returns a console's pages.
+pub fn start(shop: &mut Shop, file: &str, secret: Option<&str>) -> Router {
+    let users = User::read(&format!("ana payload,act,administer {SUPPORT}\nben view {VIEWER}")).unwrap();
+    let mut access = Access::listed(users, None);
+    if let Some(secret) = secret {
+        access = access.with_secret(secret.repeat(32).parse().unwrap());
+    }
+    shop.index = Index::open(&shop.folder.path().join(file)).unwrap();
+    shop.index.set_searchable(&FIELDS, &access, &shop.folder.path().join("key")).unwrap();
+    router(console(vec![shop.service()], Some(shop.index.clone()), Topology::default(), access))
+}
+
+/// An event of the shop, a minute ago.
+pub fn order(key: &str, payload: Value) -> Envelope {
+    let (time, payload) = (SystemClock.now() - TimeDelta::minutes(1), payload.to_string().into());
+    Envelope { key: key.into(), correlation_id: Some(key.into()), time, payload, ..envelope("shop") }
+}
+
+async fn search(pages: &Router, value: &str) -> Value {
+    let mut client = Browser::new(pages);
+    client.headers.push(("authorization", format!("Bearer {SUPPORT}")));
+    let page = client.get(&format!("/api/v1/flows/search?value={value}")).await;
+    assert_eq!(page.status, 200, "{}", page.text);
+    serde_json::from_str(&page.text).unwrap()
+}
+
+async fn found(pages: &Router, value: &str) -> Vec<String> {
+    let page = search(pages, value).await;
+    let mut ids =
+        Vec::from_iter(page["items"].as_array().unwrap().iter().map(|of| of["id"].as_str().unwrap().to_owned()));
+    ids.sort();
+    ids
+}
+
+async fn erase(shop: &Shop, key: &str) {
+    shop.store.erase(&AuditInfo { actor: "ana".into(), reason: "request".into() }, key, false).await.unwrap();
+}
+
+fn assert_not_stored(shop: &Shop, file: &str, text: &str) {
+    for suffix in ["", "-wal"] {
+        let bytes = std::fs::read(shop.folder.path().join(format!("{file}{suffix}"))).unwrap();
+        assert!(!String::from_utf8_lossy(&bytes).contains(text), "{file}{suffix} contains {text}");
+    }
+}
+
+#[tokio::test]
+async fn declared_fields_are_found_and_stored_only_as_hashes() {
+    let mut shop = Shop::new().await;
+    let pages = start(&mut shop, "index.db", None);
+    shop.publish([
+        order("a", json!({"customer_id": 4711, "customer": {"email": "maria@example.org"}})),
+        order("b", json!({"lines": [{"customerId": "4711"}], "email": "maria@example.org"})),
+        order("c", json!({"customer_id": [47110, 4711.0]})),
+        Envelope { source: "till".into(), ..order("d", json!({"customer_id": 4711})) },
+        Envelope { payload: "customer_id=4711".into(), ..order("e", Value::Null) },
+    ])
+    .await;
+    assert_eq!(found(&pages, "4711").await, ["a", "b", "c"]);
+    assert_eq!(found(&pages, "maria@example.org").await, ["a"]);
+    assert_eq!(found(&pages, "471").await, [""; 0]);
+    assert_not_stored(&shop, "index.db", "maria");
+    assert_not_stored(&shop, "index.db", &std::fs::read_to_string(shop.folder.path().join("key")).unwrap());
+
+    // the next event gets the row number of the first
+    shop.index.prune(SystemClock.now()).await.unwrap();
+    shop.publish([order("f", json!({}))]).await;
+    assert_eq!(found(&pages, "4711").await, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_search_reports_events_that_were_indexed_with_other_settings() {
+    let mut shop = Shop::new().await;
+    let without_fields = shop.index.clone();
+    let pages = start(&mut shop, "index.db", None);
+    assert!(search(&pages, "7").await["notes"].to_string().contains("has the field customer_id"));
+    shop.publish([order("a", json!({"customer_id": 7}))]).await;
+    for (secret, is_complete) in [(None, true), (Some("s"), false), (None, true)] {
+        let page = search(&start(&mut shop, "index.db", secret), "7").await;
+        assert_eq!(page["complete"], is_complete, "{page}");
+        assert_eq!(page["notes"].to_string().contains("another secret"), !is_complete, "{page}");
+    }
+    shop.index = without_fields;
+    shop.publish([order("b", json!({"customer_id": 7}))]).await;
+    assert_eq!(found(&pages, "7").await, ["a"]);
+    assert!(search(&pages, "7").await["notes"].to_string().contains("indexed without customer_id"));
+}
+
+#[tokio::test]
+async fn an_erasure_applies_to_a_stopped_and_to_a_rebuilt_index() {
+    let mut shop = Shop::new().await;
+    let events = ["maria-1", "other"].map(|key| order(key, json!({"customer_id": 7})));
+    let pages = start(&mut shop, "index.db", Some("s"));
+    shop.publish(events.clone()).await;
+    let preview = Browser::of(&pages, SUPPORT).await.get("/act?act=erase&service=shop&key=maria-1").await;
+    assert!(preview.action().contains("erase"), "a key without failed messages can be erased");
+    erase(&shop, "maria-1").await;
+    for file in ["index.db", "rebuilt.db"] {
+        let pages = start(&mut shop, file, Some("s"));
+        search(&pages, "7").await;
+        shop.publish(events.clone()).await;
+        assert_not_stored(&shop, file, "maria");
+        assert_eq!(found(&pages, "7").await, ["other"], "{file}");
+
+        let time = SystemClock.now() + TimeDelta::minutes(1);
+        shop.publish([Envelope { time, ..order("maria-1", json!({"customer_id": 7})) }]).await;
+        assert_eq!(found(&pages, "7").await, ["maria-1", "other"], "{file}");
+        assert_eq!(shop.index.flow("maria-1").await.unwrap().len(), 1);
+    }
+    erase(&shop, "7").await;
+    assert_eq!(found(&pages, "7").await, ["maria-1"]);
+    assert!(search(&pages, "7").await["notes"].to_string().contains("was erased"));
+}
+
+#[tokio::test]
+async fn a_saga_is_found_by_its_state_until_any_of_its_names_is_erased() {
+    let id = Uuid::from_u128(1).to_string();
+    for name in ["room-1", id.as_str(), format!("room-1 (saga {id})").as_str()] {
+        let mut shop = Shop::new().await;
+        shop.add_saga(&Stored { state: json!({"customer_id": 7}).to_string(), ..saga(1, Status::Running) }).await;
+        let events =
+            [order("seat-1", json!({})), order("room-1", json!({})), order("card-1", json!({"customer_id": 8}))]
+                .map(|event| Envelope { headers: vec![(INSTANCE.into(), id.clone())], ..event });
+        let pages = start(&mut shop, "index.db", None);
+        shop.publish(events.clone()).await;
+        assert_eq!(found(&pages, "7").await.len(), 1);
+        erase(&shop, name).await;
+        for file in ["index.db", "rebuilt.db"] {
+            let pages = start(&mut shop, file, None);
+            shop.publish(events.clone()).await;
+            for value in ["7", "8"] {
+                assert_eq!(found(&pages, value).await, [""; 0], "{name} in {file}");
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_search_reports_an_unreadable_audit_log() {
+    let mut shop = Shop::new().await;
+    let pages = start(&mut shop, "index.db", None);
+    shop.file().execute_batch("DROP TABLE malote_audit").unwrap();
+    assert!(search(&pages, "7").await["notes"].to_string().contains("erasures and sagas of shop failed"));
+}
