@@ -33,6 +33,7 @@ pub struct Failure<'l> {
     class: Option<&'l str>,
     reason: &'l str,
     since: DateTime<Utc>,
+    /// Its lane, or else its ID.
     name: String,
     /// How many failures it stands for.
     count: u64,
@@ -90,7 +91,7 @@ impl FailureCount {
             class: self.class.as_deref(),
             reason: self.reason.as_deref().unwrap_or_default(),
             since: self.since,
-            name: flow_of_lane(key).to_owned(),
+            name: key.clone(),
             count,
         })
     }
@@ -124,6 +125,10 @@ pub struct Group {
     pub since: DateTime<Utc>,
     /// Keys or ids of some, by which their flows are found.
     pub samples: Vec<String>,
+    /// The lane or ID of each sample.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub lanes: Vec<String>,
 }
 
 /// The kind of a failure; those that need a person sort first.
@@ -158,14 +163,17 @@ impl Group {
             count: 0,
             since: failure.since,
             samples: Vec::new(),
+            lanes: Vec::new(),
         }
     }
 
     fn add(&mut self, failure: Failure<'_>) {
         self.count += failure.count;
         self.since = self.since.min(failure.since);
-        if self.samples.len() < SAMPLES && !self.samples.contains(&failure.name) {
-            self.samples.push(failure.name);
+        let flow = flow_of_lane(&failure.name).to_owned();
+        if self.samples.len() < SAMPLES && !self.samples.contains(&flow) {
+            self.samples.push(flow);
+            self.lanes.push(failure.name);
         }
     }
 
@@ -257,7 +265,7 @@ pub fn dead<'l>(service: &'l str, rows: &'l [DeadRow]) -> impl Iterator<Item = F
         class: Some(&row.class),
         reason: &row.reason,
         since: row.last_at,
-        name: flow_of_lane(row.key.as_deref().unwrap_or(&row.what)).to_owned(),
+        name: row.key.as_ref().unwrap_or(&row.what).clone(),
         count: 1,
     })
 }
@@ -273,7 +281,7 @@ pub fn parked<'l>(service: &'l str, rows: &'l [ParkedRow]) -> impl Iterator<Item
         class: row.class.as_deref(),
         reason: row.error.as_deref().unwrap_or_default(),
         since: row.parked_at,
-        name: flow_of_lane(&row.lane.key).to_owned(),
+        name: row.lane.key.clone(),
         count: 1,
     })
 }

@@ -22,6 +22,8 @@ pub mod failure_details;
 pub mod failures;
 pub mod index;
 #[doc(hidden)]
+pub mod keys;
+#[doc(hidden)]
 pub mod notifications;
 pub mod pages;
 #[doc(hidden)]

@@ -11,7 +11,7 @@ SELECT o.seq, o.id::text AS id, o.type, coalesce(o.topic, o.type) AS topic,
            (SELECT max(CASE WHEN isempty(gaps) THEN high ELSE lower(gaps) - 1 END) FROM malote.relay) ELSE 0 END)
    AND ($1::int8[] IS NULL OR o.seq = ANY ($1)) AND $2::text IS NULL AND ($3::text IS NULL OR o.type = $3)
    AND ($4::text IS NULL OR coalesce(o.topic, o.type) = $4)
-   AND ($5::text IS NULL OR coalesce(nullif(o.key, ''), nullif(o.aggregate_id, ''), o.id::text) = $5) AND $6::text IS NULL
+   AND ($5::text[] IS NULL OR coalesce(nullif(o.key, ''), nullif(o.aggregate_id, ''), o.id::text) = ANY ($5)) AND $6::text IS NULL
    AND ($7::text IS NULL OR o.id::text = $7 OR o.headers ->> 'correlationid' = $7)
    AND ($8::timestamptz IS NULL OR o.created_at >= $8) AND ($9::timestamptz IS NULL OR o.created_at < $9)
    AND (NOT $11 OR NOT (status.published OR o.refused))

@@ -13,7 +13,9 @@ SELECT d.id, d.by, d.what, d.type, d.topic, d.key, d."partition", d."offset", d.
    AND ($2 IS NULL OR d.by = $2)
    AND ($3 IS NULL OR d.type = $3)
    AND ($4 IS NULL OR d.topic = $4)
-   AND ($5 IS NULL OR d.key = $5)
+   AND ($5 IS NULL OR d.id IN (
+        SELECT k.id FROM json_each($5) AS j CROSS JOIN malote_dead AS k ON k.key BETWEEN j.value AND j.value || ' (saga!'
+         WHERE k.key = j.value OR length(k.key) = length(j.value) + 44 AND substr(k.key, -44) GLOB ' (saga *)'))
    AND ($6 IS NULL OR d.class = $6)
    AND ($7 IS NULL OR d.event_id = $7 OR d.correlation_id = $7 OR substr(d.what, 1, length($7) + 6) = $7 || ' from ')
    AND ($8 IS NULL OR d.last_at >= $8)

@@ -8,7 +8,7 @@ SELECT o.seq, o.id, o.type, s.topic, s.key, o.created_at, s.payload_bytes, s.pub
    AND ($1 IS NULL OR o.seq IN (SELECT value FROM json_each($1)))
    AND ($3 IS NULL OR o.type = $3)
    AND ($4 IS NULL OR s.topic = $4)
-   AND ($5 IS NULL OR s.key = $5)
+   AND ($5 IS NULL OR s.key IN (SELECT value FROM json_each($5)))
    AND ($7 IS NULL OR o.id = $7
         OR CASE WHEN json_valid(o.headers) THEN o.headers ->> 'correlationid' = $7 END)
    AND ($8 IS NULL OR o.created_at >= $8)

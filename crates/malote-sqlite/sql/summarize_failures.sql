@@ -19,7 +19,8 @@ WITH RECURSIVE definitions (definition, version) AS (
           FROM malote_dead AS d
          WHERE coalesce($12, 'dead') = 'dead' AND ($1 IS NULL OR d.id IN (SELECT value FROM json_each($1)))
            AND coalesce(($2 IS NULL OR d.by = $2) AND ($3 IS NULL OR d.type = $3) AND ($4 IS NULL OR d.topic = $4)
-               AND ($5 IS NULL OR d.key = $5) AND ($6 IS NULL OR d.class = $6)
+               AND ($5 IS NULL OR d.key IN (SELECT value FROM json_each($5))
+                    OR substr(d.key, -44) GLOB ' (saga *)' AND substr(d.key, 1, length(d.key) - 44) IN (SELECT value FROM json_each($5))) AND ($6 IS NULL OR d.class = $6)
                AND ($7 IS NULL OR d.event_id = $7 OR substr(d.what, 1, length($7) + 6) = $7 || ' from '
                     OR d.correlation_id = $7)
                AND ($8 IS NULL OR d.last_at >= $8) AND ($9 IS NULL OR d.last_at < $9), false)
@@ -34,7 +35,8 @@ WITH RECURSIVE definitions (definition, version) AS (
          WHERE l.due_at IS NOT NULL AND NOT l.held AND coalesce($12, 'parked') = 'parked'
            AND (coalesce(p.class, '') <> 'limited' OR $6 = 'limited')
            AND coalesce(($2 IS NULL OR p.consumer = $2) AND ($3 IS NULL OR p.type = $3) AND ($4 IS NULL OR p.topic = $4)
-               AND ($5 IS NULL OR p.key = $5) AND ($6 IS NULL OR p.class = $6)
+               AND ($5 IS NULL OR p.key IN (SELECT value FROM json_each($5))
+                    OR substr(p.key, -44) GLOB ' (saga *)' AND substr(p.key, 1, length(p.key) - 44) IN (SELECT value FROM json_each($5))) AND ($6 IS NULL OR p.class = $6)
                AND ($7 IS NULL OR p.event_id = $7 OR substr(p.what, 1, length($7) + 6) = $7 || ' from '
                     OR EXISTS (SELECT 1 FROM json_each(p.record_headers) AS header
                                 WHERE header.value ->> 0 = 'ce_correlationid' AND header.value ->> 1 = lower(hex($7))))

@@ -5,6 +5,7 @@ use crate::{
     output::{CommandError, Exit},
     shared::{filters::AuditFilters, listing::Listing},
 };
+use malote_console::keys::audit_entries;
 
 /// List operator actions, newest first
 #[derive(clap::Args)]
@@ -18,6 +19,6 @@ pub struct Args {
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.selection.filter()?;
-        self.listing.run(async |store: &Store, limit| store.inspect().audit_of(&filter, limit).await).await
+        self.listing.run(async |store: &Store, limit| audit_entries(store.inspect(), &filter, None, limit).await).await
     }
 }

@@ -282,7 +282,7 @@ fn text(service: &str, row: &DeadRow, saga: Option<&SagaRef>, record: Option<&Re
         ("message", row.what.clone()),
         ("type", or(&row.kind)),
         ("from", format!("{}{position}", row.topic)),
-        ("key", or(&row.key)),
+        ("key", malote_console::keys::key_of_lane(&or(&row.key)).to_owned()),
         ("key state", held.into()),
         ("newer", newer),
         ("class", row.class.clone()),

@@ -101,13 +101,13 @@ fn missing(report: &Report) -> String {
         return String::new();
     }
     let rows = report.missing.iter().map(|event| {
-        vec![text(&event.consumer), text(&event.kind), text(&event.key), Cell::new(output::ago(event.created_at))]
+        vec![text(&event.key), text(&event.kind), text(&event.consumer), Cell::new(output::ago(event.created_at))]
     });
     let more = match report.total.missing.saturating_sub(report.missing.len() as u64) {
         0 => String::new(),
         more => format!("and {more} more\n"),
     };
-    output::table(&["missing at", "type", "key", "age"], rows) + &more
+    output::table(&["key", "type", "missing at", "age"], rows) + &more
 }
 
 fn repairs(report: &Report) -> String {

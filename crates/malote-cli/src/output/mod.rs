@@ -14,7 +14,7 @@ use crate::input::clock;
 use chrono::{DateTime, SecondsFormat, Utc};
 use comfy_table::presets;
 use malote::inspect::Status;
-use malote_console::{secrets::redacted, text::unseen};
+use malote_console::{keys::SagaNames, secrets::redacted, text::unseen};
 use serde::Serialize;
 use std::{
     env,
@@ -26,6 +26,7 @@ use std::{
     },
 };
 use terminal_size::{Width, terminal_size};
+use uuid::Uuid;
 
 pub use comfy_table::{Cell, Color};
 pub use exit::{CommandError, Exit};
@@ -34,7 +35,7 @@ pub use malote_console::{
     text::{age, count, plain, quoted},
 };
 
-/// The longest text in a cell of a listing, in characters.
+/// The longest prose in a cell of a listing, in characters.
 const MAX_CELL: usize = 80;
 /// The longest text beneath a row.
 const MAX_DETAIL: usize = 240;
@@ -56,6 +57,12 @@ pub trait TableRow: Serialize {
     fn details(&self) -> Vec<String> {
         Vec::new()
     }
+    /// The saga that the row knows only by its ID.
+    fn saga(&self) -> Option<Uuid> {
+        None
+    }
+    /// Puts that saga's business key and name into the row, before it is shown in a table.
+    fn name_saga(&mut self, _names: &SagaNames) {}
     /// Its place among the rows of all services; by default the store's order.
     fn rank(&self) -> Rank {
         Rank::default()
@@ -80,12 +87,18 @@ impl Rank {
 
 /// A table of rows, with the service of each where there are `several`.
 pub fn table_of<T: TableRow>(rows: &[ServiceRow<T>], several: bool) -> String {
-    let service = several.then_some("service");
-    let head: Vec<_> = service.into_iter().chain(T::HEAD.iter().copied()).collect();
+    // a key and its type or saga come first
+    let column = if T::HEAD.first() == Some(&"key") { 2 } else { 0 };
+    let mut head = T::HEAD.to_vec();
+    if several {
+        head.insert(column, "service");
+    }
     let rows = rows.iter().map(|of| {
-        let service = several.then(|| text(&of.service));
-        let details: Vec<_> = of.row.details().iter().map(|line| short_detail(line)).collect();
-        (service.into_iter().chain(of.row.cells()).collect(), details)
+        let mut cells = of.row.cells();
+        if several {
+            cells.insert(column, text(&of.service));
+        }
+        (cells, Vec::from_iter(of.row.details().iter().map(|line| short_detail(line))))
     });
     table_with_details(&head, rows)
 }
@@ -125,9 +138,9 @@ pub fn table(head: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> String {
     table.lines().map(|line| format!("{}\n", line.trim_end())).collect()
 }
 
-/// A cell of text, cut.
+/// A cell of text. It is never cut, because commands take keys, types and names whole.
 pub fn text(text: &str) -> Cell {
-    Cell::new(short(text))
+    Cell::new(plain(text))
 }
 
 /// A cell of text, or `-`.
@@ -296,7 +309,12 @@ pub fn put(text: &str) -> io::Result<()> {
 
 /// Writes to standard error, with passwords redacted. Failures are ignored.
 pub fn say(text: &str) {
-    let lines = plain_lines(&redacted(text));
+    say_verbatim(&redacted(text));
+}
+
+/// Like [`say`], for a text with keys, which may look like passwords.
+pub fn say_verbatim(text: &str) {
+    let lines = plain_lines(text);
     match &mut *screen() {
         Some(screen) => *screen += &lines,
         None => drop(io::stderr().write_all(wrapped_for(&lines, &io::stderr()).as_bytes())),

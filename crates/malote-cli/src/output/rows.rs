@@ -1,12 +1,26 @@
 //! How each kind of row is shown to people. Scripts get all of it.
 
 use crate::input::clock;
-use crate::output::{Cell, Color, Rank, TableRow, age, ago, count, joined, optional, plain, text, time, until};
+use crate::output::{Cell, Color, Rank, TableRow, age, ago, count, joined, optional, plain, short, text, time, until};
 use malote::inspect::{AuditRow, DeadRow, Finding, RelayStatus, ScheduledRow, Severity, TableRelay};
 use malote::saga::Status;
 use malote_console::documents::{OutboxEntry, ParkedEntry, SagaEntry, first_failure};
+use malote_console::keys::{SagaNames, key_of_lane, saga_of_entry, saga_of_lane};
 use malote_core::inspect::{LeaderProcess, without_key};
+use malote_core::internal::operator::coordinator_of;
 use serde::Serialize;
+use uuid::Uuid;
+
+/// The saga of a start, signal or timer.
+fn saga_of_timer(kind: &str, key: &str) -> Option<Uuid> {
+    coordinator_of(kind).and_then(|_| saga_of_lane(key))
+}
+
+/// Replaces a timer's internal type and key by its saga's name and business key.
+fn name_timer(kind: &mut String, key: &mut String, names: &SagaNames) {
+    *kind = format!("saga {}", names.definition(key).unwrap_or("(unknown)"));
+    *key = names.key(key).to_owned();
+}
 
 /// An outbox row, and its place in the table.
 #[derive(Serialize)]
@@ -18,11 +32,17 @@ pub struct RankedOutboxEntry {
 }
 
 impl TableRow for RankedOutboxEntry {
-    const HEAD: &'static [&'static str] = &["seq", "type", "key"];
+    const HEAD: &'static [&'static str] = &["key", "type"];
     const NONE: &'static str = "no rows in the outbox";
     fn cells(&self) -> Vec<Cell> {
         let row = &self.entry.row;
-        vec![Cell::new(row.seq), text(&row.kind), text(&row.key)]
+        vec![text(&row.key), text(&row.kind)]
+    }
+    fn saga(&self) -> Option<Uuid> {
+        saga_of_timer(&self.entry.row.kind, &self.entry.row.key)
+    }
+    fn name_saga(&mut self, names: &SagaNames) {
+        name_timer(&mut self.entry.row.kind, &mut self.entry.row.key, names);
     }
     fn rank(&self) -> Rank {
         self.rank
@@ -40,7 +60,7 @@ impl TableRow for RankedOutboxEntry {
 }
 
 impl TableRow for ParkedEntry {
-    const HEAD: &'static [&'static str] = &["type", "key", "next"];
+    const HEAD: &'static [&'static str] = &["key", "type", "next"];
     const NONE: &'static str = "no parked messages";
     const NEXT: Option<&'static str> = Some(
         "Once the cause is fixed, `malote retry --all --reason TEXT` retries them all.\n`malote parked --group` groups them by \
@@ -60,7 +80,13 @@ impl TableRow for ParkedEntry {
             (false, Some(due)) => Cell::new(format!("in {}", until(due))),
             (false, None) => Cell::new("queued"),
         };
-        vec![optional(row.kind.as_ref().or(Some(&row.lane.topic))), text(&row.lane.key), next]
+        vec![text(key_of_lane(&row.lane.key)), text(row.kind.as_ref().unwrap_or(&row.lane.topic)), next]
+    }
+    fn saga(&self) -> Option<Uuid> {
+        saga_of_timer(self.row.kind.as_deref()?, &self.row.lane.key)
+    }
+    fn name_saga(&mut self, names: &SagaNames) {
+        name_timer(self.row.kind.get_or_insert_default(), &mut self.row.lane.key, names);
     }
     fn details(&self) -> Vec<String> {
         let mut facts = Vec::new();
@@ -89,7 +115,7 @@ fn reasons(last: Option<&str>, first: Option<&str>) -> impl Iterator<Item = Stri
 }
 
 impl TableRow for DeadRow {
-    const HEAD: &'static [&'static str] = &["id", "type", "key"];
+    const HEAD: &'static [&'static str] = &["key", "type", "id"];
     const NONE: &'static str = "no dead letters";
     const NEXT: Option<&'static str> = Some(
         "`malote dead show ID` shows the history and available actions.\n`malote dead list --group` groups them by cause.",
@@ -98,7 +124,14 @@ impl TableRow for DeadRow {
         Rank::newest(0, self.last_at)
     }
     fn cells(&self) -> Vec<Cell> {
-        vec![Cell::new(self.id), optional(self.kind.as_ref().or(Some(&self.topic))), optional(self.key.as_deref())]
+        let key = optional(self.key.as_deref().map(key_of_lane));
+        vec![key, text(self.kind.as_ref().unwrap_or(&self.topic)), Cell::new(self.id)]
+    }
+    fn saga(&self) -> Option<Uuid> {
+        saga_of_timer(self.kind.as_deref()?, self.key.as_deref()?)
+    }
+    fn name_saga(&mut self, names: &SagaNames) {
+        name_timer(self.kind.get_or_insert_default(), self.key.get_or_insert_default(), names);
     }
     fn details(&self) -> Vec<String> {
         let tried = (self.last_at - self.first_at).as_seconds_f64();
@@ -114,7 +147,7 @@ impl TableRow for DeadRow {
             facts.push("holds its key".into());
         }
         if self.newer > 0 {
-            facts.push(format!("{} newer handled since", self.newer));
+            facts.push(format!("{} handled since", count(self.newer, "newer message")));
         }
         let first = first_failure(&self.history).map(|(_, why)| why);
         reasons(Some(&self.reason), first).chain(joined(facts, ", ")).collect()
@@ -122,7 +155,7 @@ impl TableRow for DeadRow {
 }
 
 impl TableRow for ScheduledRow {
-    const HEAD: &'static [&'static str] = &["type", "key", "due"];
+    const HEAD: &'static [&'static str] = &["key", "type", "due"];
     const NONE: &'static str = "no scheduled messages";
     fn rank(&self) -> Rank {
         Rank::oldest(0, self.due_at)
@@ -130,7 +163,13 @@ impl TableRow for ScheduledRow {
     fn cells(&self) -> Vec<Cell> {
         let late = ago(self.due_at);
         let due = if late == "0s" { format!("in {}", until(self.due_at)) } else { format!("{late} ago") };
-        vec![text(&self.kind), text(&self.key), Cell::new(due)]
+        vec![text(&self.key), text(&self.kind), Cell::new(due)]
+    }
+    fn saga(&self) -> Option<Uuid> {
+        saga_of_timer(&self.kind, &self.key)
+    }
+    fn name_saga(&mut self, names: &SagaNames) {
+        name_timer(&mut self.kind, &mut self.key, names);
     }
 }
 
@@ -141,7 +180,16 @@ impl TableRow for AuditRow {
         Rank::newest(0, self.at)
     }
     fn cells(&self) -> Vec<Cell> {
-        vec![Cell::new(time(self.at)), text(&self.actor), text(&self.act), text(&self.reason)]
+        vec![Cell::new(time(self.at)), text(&self.actor), text(&self.act), Cell::new(short(&self.reason))]
+    }
+    fn saga(&self) -> Option<Uuid> {
+        saga_of_entry(self)
+    }
+    fn name_saga(&mut self, names: &SagaNames) {
+        let id = self.saga().unwrap_or_default().to_string();
+        if let Some(name) = names.definition(&id) {
+            self.target = self.target.replacen(&format!("saga {id}"), &format!("{}, saga {name}", names.key(&id)), 1);
+        }
     }
     fn details(&self) -> Vec<String> {
         vec![format!("{}: {}", without_key(&self.target), self.outcome)]
@@ -202,9 +250,9 @@ impl TableRow for RelayWithLeader {
 }
 
 impl TableRow for SagaEntry {
-    const HEAD: &'static [&'static str] = &["id", "saga", "status"];
+    const HEAD: &'static [&'static str] = &["key", "saga", "status"];
     const NONE: &'static str = "no matching sagas";
-    const NEXT: Option<&'static str> = Some("`malote saga show ID` shows the history and available actions.");
+    const NEXT: Option<&'static str> = Some("`malote saga show KEY` shows the history and available actions.");
     fn rank(&self) -> Rank {
         match self.row.status {
             Status::Stuck => Rank::oldest(0, self.row.changed_at),
@@ -215,7 +263,7 @@ impl TableRow for SagaEntry {
     fn cells(&self) -> Vec<Cell> {
         let status = Cell::new(self.row.status.as_str());
         vec![
-            Cell::new(self.row.id),
+            self.details.key.as_deref().map_or_else(|| Cell::new(self.row.id), text),
             text(&format!("{}@{}", self.row.definition, self.row.version)),
             if self.row.status == Status::Stuck { status.fg(Color::Red) } else { status },
         ]
@@ -228,16 +276,15 @@ impl TableRow for SagaEntry {
         let summary = match (steps.is_empty(), reason.is_empty()) {
             (true, true) => text,
             (false, true) => format!("{text} at {steps}"),
-            // the reason names its own step, which is another one where the saga has turned back
+            // the reason names its own step, which is another one while the saga compensates
             (false, false) if !reason.starts_with(&steps) => format!("{text} at {steps}, after {reason}"),
             _ => format!("{text}: {reason}"),
         };
-        let key = self.details.key.as_ref().map(|key| format!("key {key}"));
         let summary = (self.details.waiting.is_empty() || !reason.is_empty()).then_some(summary);
         let waits = self.details.waiting.iter().map(|wait| wait.describe(clock::now()));
         let kept =
             self.details.kept_signals.iter().map(|kept| format!("keeps signal {} for \"{}\"", kept.kind, kept.step));
-        key.into_iter().chain(summary).chain(waits).chain(kept).collect()
+        summary.into_iter().chain(waits).chain(kept).collect()
     }
 }
 
@@ -265,7 +312,6 @@ mod tests {
         inspect::{LaneText, OutboxRow, ParkedRow},
     };
     use malote_core::{History, saga::LegId};
-    use uuid::Uuid;
 
     const ID: &str = "01a22fc8-21db-747c-be8e-9328325c925c";
     const TYPE: &str = "payment.approved.v1";

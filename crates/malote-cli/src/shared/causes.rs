@@ -10,6 +10,7 @@ use malote::{
 };
 use malote_console::{
     failures::{FailureCount, FailureKind, Group, cause, cause_id},
+    keys::key_of_lane,
     pages::summary::{Figure, Summary, count_matching},
 };
 use malote_core::internal::operator::Operator;
@@ -74,7 +75,7 @@ fn table(database: &DatabaseArgs, groups: &[Entry<'_>], several: bool) -> String
         ];
         let acts = group.acts(|arguments, service| database.command(arguments, service));
         // one is short enough to be copied, and `malote show` tells the rest
-        let sample = group.samples.first().map(|key| format!("example: {key}"));
+        let sample = group.lanes.first().map(|lane| format!("example: {}", key_of_lane(lane)));
         let details = [output::short_detail(&group.reason)].into_iter().chain(sample);
         let act = acts.last().map(|act| act.command.clone());
         (service.into_iter().chain(cells).collect(), details.chain(act).map(|line| plain(&line)))

@@ -5,6 +5,7 @@ use crate::{
     output::{self, CommandError, Exit, count, plain, quoted, say},
 };
 use malote::{StoreError, chain, inspect::AuditInfo};
+use malote_console::secrets::redacted;
 use serde_json::json;
 use std::io::{self, BufRead, IsTerminal as _, Write};
 
@@ -115,13 +116,18 @@ impl ActionArgs {
 
     /// Confirms a single action, by --yes or at the terminal. Returns the exit code if it is not confirmed.
     pub fn confirm(&self, stands: &str, what: &str) -> Result<Option<Exit>, CommandError> {
+        self.confirm_rows(&redacted(stands), what)
+    }
+
+    /// Like [`confirm`](Self::confirm), for a preview, whose keys are shown unaltered.
+    pub fn confirm_rows(&self, preview: &str, what: &str) -> Result<Option<Exit>, CommandError> {
         if !self.needs_confirmation() {
             return Ok(None);
         }
         if !can_ask() {
             return Ok(Some(no_terminal()));
         }
-        say(stands);
+        output::say_verbatim(preview);
         Ok((!ask(&plain(what))?).then(not_confirmed))
     }
 

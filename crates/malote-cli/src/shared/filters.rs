@@ -22,7 +22,7 @@ pub struct Filters {
     /// Topic
     #[arg(long)]
     topic: Option<String>,
-    /// Ordering key, or a unique prefix
+    /// Ordering key or a saga's business key, or a unique prefix
     #[arg(long)]
     key: Option<String>,
     /// Event ID or correlation ID, or a unique prefix
@@ -117,7 +117,7 @@ impl Cause {
 #[derive(clap::Args, Clone)]
 #[command(next_help_heading = FILTERS)]
 pub struct AuditFilters {
-    /// Ordering key of the target, or its event or saga ID, or a prefix of that ID
+    /// Ordering key or business key of the target, or its event or saga ID, or a prefix of that ID
     #[arg(long)]
     key: Option<String>,
     /// Name of the operator

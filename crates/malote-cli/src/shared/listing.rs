@@ -8,8 +8,9 @@ use crate::{
     },
     shared::causes,
 };
-use malote::{StoreError, inspect::Filter};
-use malote_console::failures::FailureKind;
+use malote::{StoreError, chain, inspect::Filter};
+use malote_console::{failures::FailureKind, keys::SagaNames};
+use uuid::Uuid;
 
 /// The heading of the output options in `--help`.
 pub const OUTPUT: &str = "Output";
@@ -43,8 +44,17 @@ impl Listing {
         &self,
         fetch: &impl AsyncFn(&Store, u32) -> Result<Vec<T>, StoreError>,
     ) -> Result<Exit, CommandError> {
-        // one more shows whether there are more
-        let mut results = self.database.query(async |store: &Store| fetch(store, self.limit + 1).await).await?;
+        let read = async |store: &Store| {
+            // one more shows whether there are more
+            let mut rows = fetch(store, self.limit + 1).await?;
+            if !self.json {
+                let sagas = rows.iter().filter_map(T::saga).collect();
+                let names = saga_names(store, sagas).await;
+                rows.iter_mut().filter(|row| row.saga().is_some()).for_each(|row| row.name_saga(&names));
+            }
+            Ok::<_, StoreError>(rows)
+        };
+        let mut results = self.database.query(read).await?;
         let has_answers = !results.answers.is_empty();
         let mut cut = Vec::new();
         for answer in results.answers.iter_mut().filter(|answer| answer.row.len() > self.limit as usize) {
@@ -81,6 +91,14 @@ impl Listing {
             .run(Keep::Top, async || causes::print(&self.database, self.limit, self.json, kind, &filter).await)
             .await
     }
+}
+
+/// If the names cannot be read, says so and returns none.
+async fn saga_names(store: &Store, ids: Vec<Uuid>) -> SagaNames {
+    let names = SagaNames::read(store.inspect(), ids).await;
+    names
+        .inspect_err(|error| say(&format!("malote: the sagas' keys are unknown: {}", chain(error))))
+        .unwrap_or_default()
 }
 
 /// Prints rows, with the service of each where there are `several` services. Not `all` services may have answered.

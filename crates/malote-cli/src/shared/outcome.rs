@@ -8,7 +8,10 @@ use crate::{
 };
 use futures::future::try_join_all;
 use malote::StoreError;
-use malote_console::acts::{Outcome, State, Watched};
+use malote_console::{
+    acts::{Outcome, State, Watched},
+    keys::key_of_lane,
+};
 use std::time::Duration;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -113,14 +116,17 @@ pub fn text(patience: Patience, outcomes: &[ServiceRow<Outcome>], not_awaited: O
             State::Done => Cell::new(word).fg(Color::Green),
         };
         let mut cells = match are_messages {
-            true => vec![output::text(service), optional(row.kind.as_deref()), optional(row.key.as_deref()), outcome],
+            true => {
+                let key = optional(row.key.as_deref().map(key_of_lane));
+                vec![output::text(service), key, optional(row.kind.as_deref()), outcome]
+            }
             false => vec![output::text(service), output::text(&row.what), outcome],
         };
         (cells.split_off(first), row.reason.as_deref().map(output::short_detail))
     });
     let rows: Vec<_> = rows.collect();
     let head: &[&str] =
-        if are_messages { &["service", "type", "key", "outcome"] } else { &["service", "saga", "outcome"] };
+        if are_messages { &["service", "key", "type", "outcome"] } else { &["service", "saga", "outcome"] };
     let table =
         if rows.is_empty() { String::new() } else { output::table_with_details(&head[first..], rows.into_iter()) };
     let counts = State::ALL.map(|state| (outcomes.iter().filter(|of| of.row.state == state).count(), state));

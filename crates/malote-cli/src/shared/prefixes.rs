@@ -5,17 +5,21 @@
 
 use crate::{
     connect::{database::Service, store::Store},
-    output::{CommandError, plain, say},
+    output::{CommandError, plain, say_verbatim},
     shared::confirm::ActionArgs,
 };
 use malote::{
     Class, StoreError, chain,
     inspect::{Filter, LookupField, RowKind},
 };
+use malote_console::keys::{key_of_lane, unescaped};
+use malote_core::internal::operator::Operator;
 use std::collections::BTreeSet;
 
 /// How many ids with the same beginning are named at most.
 const MAX_LISTED: u32 = 5;
+/// How many are read. One key may have a lane for each of many sagas.
+const MAX_READ: u32 = 10_000;
 /// Ends a text that was cut where it was printed.
 const ELLIPSIS: char = '…';
 
@@ -28,7 +32,7 @@ pub async fn expand(store: &Store, rows: RowKind, filter: &Filter) -> Result<Fil
 pub async fn expand_for_act(
     services: &[Service],
     rows: &[RowKind],
-    filter: Filter,
+    mut filter: Filter,
     action: &ActionArgs,
 ) -> Result<Filter, CommandError> {
     let stores: Vec<_> = services.iter().map(|service| &service.store).collect();
@@ -37,26 +41,62 @@ pub async fn expand_for_act(
         Err(_) if is_unreviewed => return Ok(filter),
         found => found.map_err(|error| CommandError(chain(&error)))?,
     };
+    // a key with escaped control characters is whole
+    if found.key.as_deref().map(plain) == filter.key {
+        filter.key.clone_from(&found.key);
+    }
     for (typed, meant) in [(&filter.key, &found.key), (&filter.event, &found.event)] {
         let (Some(typed), Some(meant)) = (typed, meant) else { continue };
         if typed != meant {
             let only = format!("{typed} is a prefix of {meant}; --yes requires the full value");
-            say(&format!("malote: {}", plain(&if is_unreviewed { only } else { format!("{typed} matches {meant}") })));
+            say_verbatim(&format!(
+                "malote: {}",
+                plain(&if is_unreviewed { only } else { format!("{typed} matches {meant}") })
+            ));
         }
     }
     Ok(if is_unreviewed { filter } else { found })
 }
 
+/// The keys or IDs with a prefix. The lanes of a key's sagas count as that key.
+async fn complete(
+    stores: &[&Store],
+    rows: &[RowKind],
+    field: LookupField,
+    prefix: &str,
+) -> Result<BTreeSet<String>, StoreError> {
+    let mut found = BTreeSet::new();
+    for store in stores {
+        if let (LookupField::Key, Some(operator)) = (field, Operator::of(store.inspect()))
+            && !operator.sagas_by_key(prefix).await?.is_empty()
+        {
+            return Ok(BTreeSet::from([prefix.to_owned()]));
+        }
+        for kind in rows {
+            for name in store.inspect().complete(*kind, field, prefix, MAX_READ).await? {
+                let key = key_of_lane(&name);
+                found.insert(if key.starts_with(prefix) { key.to_owned() } else { name });
+            }
+        }
+    }
+    Ok(found)
+}
+
 async fn complete_filter(stores: &[&Store], rows: &[RowKind], mut filter: Filter) -> Result<Filter, StoreError> {
     for (named, text) in [(LookupField::Key, &mut filter.key), (LookupField::Event, &mut filter.event)] {
         let Some(typed) = text.as_deref().filter(|typed| !typed.is_empty()) else { continue };
-        let mut found = BTreeSet::new();
-        for (store, rows) in stores.iter().flat_map(|store| rows.iter().map(move |rows| (store, *rows))) {
-            let begin = typed.strip_suffix(ELLIPSIS).unwrap_or(typed);
-            found.extend(store.inspect().complete(rows, named, begin, MAX_LISTED).await?);
-        }
+        let begin = typed.strip_suffix(ELLIPSIS).unwrap_or(typed);
+        let mut found = complete(stores, rows, named, begin).await?;
         if found.contains(typed) {
             continue;
+        }
+        if found.is_empty()
+            && let Some(key) = unescaped(begin)
+        {
+            found = complete(stores, rows, named, &key).await?;
+            if found.contains(&key) {
+                found = BTreeSet::from([key]);
+            }
         }
         match found.len() {
             0 => {}

@@ -201,7 +201,7 @@ fn numbers_that_several_services_have_need_the_service() {
     cli.add_dead_letter("data/a.db", "order-1");
     cli.add_dead_letter("data/b.db", "order-2");
     let out = cli.text("dead list");
-    assert!(out.starts_with("SERVICE  ID") && out.matches("order-").count() == 2, "{out}");
+    assert!(out.contains("SERVICE  ID") && out.matches("order-").count() == 2, "{out}");
     let act = "--reason x --yes";
     for command in ["dead show 1", &format!("dead redrive 1 {act}")] {
         cli.complains(2, command, &["a and b both have", "--service"]);

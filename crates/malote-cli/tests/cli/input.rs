@@ -200,7 +200,7 @@ fn a_key_may_be_shortened_to_what_only_one_has() {
     for key in ["customer-17", "customer-2", "customer-21", id] {
         cli.add_dead_letter("a.db", key);
     }
-    for (typed, found) in [("customer-1", "customer-17"), ("customer-2", "customer-2\n"), ("5a11", id), ("5a110…", id)]
+    for (typed, found) in [("customer-1", "customer-17"), ("customer-2", "customer-2 "), ("5a11", id), ("5a110…", id)]
     {
         assert!(cli.both(0, &format!("dead list --key {typed}")).contains(found), "{typed}");
     }
@@ -219,7 +219,7 @@ fn a_key_may_be_shortened_to_what_only_one_has() {
 
 /// The keys in the table that `outbox` prints, which has two lines for each row.
 fn keys(table: &str) -> Vec<&str> {
-    table.lines().skip(1).step_by(2).filter_map(|row| row.split_whitespace().last()).collect()
+    table.lines().skip(1).step_by(2).filter_map(|row| row.split_whitespace().next()).collect()
 }
 
 #[test]

@@ -22,6 +22,7 @@ mod init;
 mod input;
 #[cfg(feature = "kafka")]
 mod kafka;
+mod keys;
 mod layout;
 mod log;
 mod map;

@@ -158,10 +158,11 @@ async fn lists_begin_with_what_is_unfinished<S: TestStore>(cli: Cli, orders: Ord
     publish(&orders.store, "ledger", &[moved("first", 1), moved("second", 2)]).await;
     let outbox = cli.text("outbox");
     let keys: Vec<_> = outbox.lines().filter(|line| line.contains("moved.v1")).map(str::to_owned).collect();
-    assert!(outbox.lines().nth(1) == Some(&keys[0]) && keys[0].ends_with("second"), "{outbox}");
+    assert!(outbox.lines().nth(1) == Some(&keys[0]) && keys[0].starts_with("second"), "{outbox}");
     assert!(outbox.lines().nth(3) == Some(&keys[1]), "what waits comes first, the newest of it before: {outbox}");
-    let sequence = |line: Option<&str>| line.and_then(|line| line.split(' ').next()?.parse::<i64>().ok());
-    let published = [sequence(outbox.lines().nth(5)), sequence(outbox.lines().nth(7))];
+    let all = cli.json("outbox");
+    let position = |line: &str| items(&all).position(|row| line.contains(row["id"].as_str().expect("an ID")));
+    let published = [6, 8].map(|n| outbox.lines().nth(n).and_then(position));
     assert!(published[0] > published[1], "of what is published the newest: {outbox}");
 }
 

@@ -316,8 +316,12 @@ async fn the_console_counts_stuck_sagas_by_their_listed_reason<S: TestStore>(cli
     orders.stuck(STUCK).await;
     orders.stuck(OTHER).await;
     let operator = Operator::of(&orders.store).unwrap();
-    let query =
-        operator.filtered("summarize_failures", &malote::inspect::Filter::default(), 9).bind(9_u32).bind("stuck");
+    let query = operator
+        .filtered("summarize_failures", &malote::inspect::Filter::default(), 9)
+        .await
+        .unwrap()
+        .bind(9_u32)
+        .bind("stuck");
     let reasons = operator.column::<String>("counting", "reason", query.clone()).await.unwrap();
     assert_eq!(json!(reasons), json!([cli.json("saga list --stuck")[0]["reason"]]));
     assert_eq!(operator.column::<u64>("counting", "total", query).await.unwrap(), [2]);

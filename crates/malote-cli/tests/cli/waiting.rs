@@ -176,7 +176,7 @@ async fn a_document_saga_is_shown_before_its_start_and_with_a_malformed_state() 
     let documents = [Document::parse(document).unwrap()];
     store.store_saga_documents("order", &documents).await.unwrap();
     store.run(r#"SELECT malote.start_saga('order', 'checkout', '{"order": 1042, "amount": "canary"}')"#).await;
-    cli.prints(0, "saga list --older-than 1ms", &["key 1042", "for a coordinator to start it"]);
+    cli.prints(0, "saga list --older-than 1ms", &["1042  checkout@1", "for a coordinator to start it"]);
     cli.prints(4, "saga signal 1042 --signal approved.v1 --reason early --yes --wait 0", &["pending"]);
     let shared = format!("services.billing.store = {0}\nservices.order.store = {0}\n", json!(cli.store()));
     Cli::new(&[("malote.toml", shared.as_str())]).prints(0, "saga show 1042", &["checkout"]);

@@ -98,7 +98,7 @@ impl Action {
         use Parameter::*;
         let failures = matches!(self, Self::Redrive | Self::Discard | Self::Retry);
         match option {
-            Key => failures || matches!(self, Self::Replay | Self::Erase),
+            Key => self != Self::Resolve,
             Type | Topic | Since | Until => failures || matches!(self, Self::Replay | Self::Resolve),
             Event => failures || self == Self::Replay,
             By | Class => failures,

@@ -115,8 +115,8 @@ impl Run<'_> {
     async fn sagas(&mut self, sagas: Vec<Stored>) -> Result<(), StoreError> {
         let (store, request, dry) = (self.source.store, self.source.request, self.options.dry);
         let (action, outlines) = (request.saga_action(), store.saga_definitions().await?);
-        // a saga that is named by its ID goes to the coordinator, which explains and audits a denial
-        let is_checked = dry || request.select.ids.is_empty();
+        // a saga that is named by its ID or key goes to the coordinator, which explains and audits a denial
+        let is_checked = dry || !request.select.is_named();
         let (mut requests, mut refused) = (Vec::new(), Vec::new());
         for saga in sagas {
             let mut item = Item::from(&saga);
@@ -166,7 +166,7 @@ impl Run<'_> {
     pub(super) async fn erase(&mut self) -> Result<(), StoreError> {
         let (store, filter) = (self.source.store, self.source.request.select.filter());
         if self.options.dry {
-            let size = super::Sample::SIZE as u32;
+            let size = super::preview::MAX_CHECKED as u32;
             store.dead(&filter, size).await?.iter().for_each(|row| self.sample.add(row.into()));
             store.parked(&filter, size).await?.iter().for_each(|row| self.sample.add(row.into()));
         }

@@ -9,7 +9,7 @@ use serde::Serialize;
 use std::{collections::BTreeMap, sync::OnceLock};
 
 /// A preview checks this many rows, and counts the others.
-const MAX_CHECKED: u64 = 10_000;
+pub(super) const MAX_CHECKED: u64 = 10_000;
 
 /// What a request would do.
 #[derive(Clone, Debug, Serialize)]
@@ -21,7 +21,7 @@ pub struct Preview {
     pub count: u64,
     /// The number of rows that were only counted.
     pub unchecked: u64,
-    /// The first of them.
+    /// The first of them; for a key, also the first of every other lane.
     pub sample: Vec<Item>,
     /// The commands that the checked sagas will send, with the number of each.
     pub commands: BTreeMap<String, u64>,

@@ -1,7 +1,8 @@
 //! The progress and the result of an action.
 
 use super::{Continuation, Id, Request};
-use crate::text::count;
+use crate::{keys::key_of_lane, story::event_label, text::count};
+use malote_core::internal::operator::LaneId;
 use serde::Serialize;
 use std::fmt;
 
@@ -116,12 +117,23 @@ pub struct Item {
     pub reason: Option<String>,
     /// The commands that a saga will send.
     pub commands: Vec<String>,
+    #[serde(skip)]
+    pub(super) lane: Option<LaneId>,
+    /// Replaces a `key` that is a saga's ID.
+    #[serde(skip)]
+    pub(super) business_key: Option<String>,
+}
+
+impl Item {
+    pub(crate) fn shown_key(&self) -> Option<&str> {
+        self.business_key.as_deref().or(self.key.as_deref().map(key_of_lane))
+    }
 }
 
 impl fmt::Display for Item {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key = self.key.as_ref().map(|key| format!(", key {key}")).unwrap_or_default();
-        let id = self.event.clone().or(self.id.map(|id| id.to_string())).unwrap_or_default();
-        write!(f, "{} {id}{key}", self.kind)
+        let (key, id) = (self.shown_key(), self.event.clone().or(self.id.map(|id| id.to_string())));
+        let parts = [key, Some(event_label(&self.kind)), id.as_deref().filter(|id| Some(*id) != key)];
+        f.write_str(&Vec::from_iter(parts.into_iter().flatten()).join("  "))
     }
 }

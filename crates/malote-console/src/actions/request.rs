@@ -72,7 +72,7 @@ pub struct Selection {
     pub kind: Option<String>,
     /// The topic.
     pub topic: Option<String>,
-    /// The ordering key.
+    /// The ordering key, or a saga's business key.
     pub key: Option<String>,
     /// The event ID or correlation ID.
     pub event: Option<String>,
@@ -90,7 +90,7 @@ pub struct Selection {
     pub definition: Option<String>,
     /// The version of the saga definition.
     pub version: Option<u32>,
-    /// Saga statuses. Without IDs, the default is `stuck`.
+    /// Saga statuses. Without IDs or a key, the default is `stuck`.
     pub status: Vec<Status>,
     /// Sagas that wait or have failed at this step.
     pub at_step: Option<String>,
@@ -144,8 +144,13 @@ impl Selection {
         self.ids.is_empty() || id.is_some_and(|id| self.ids.contains(&id))
     }
 
+    /// Whether it names its rows, by IDs or a key.
+    pub(super) fn is_named(&self) -> bool {
+        !self.ids.is_empty() || self.key.is_some()
+    }
+
     pub(crate) fn saga_filter(&self) -> SagaFilter {
-        let is_default = self.status.is_empty() && self.ids.is_empty();
+        let is_default = self.status.is_empty() && !self.is_named();
         SagaFilter {
             definition: self.definition.clone(),
             version: self.version,
@@ -242,7 +247,10 @@ impl Request {
             (!select.all && !select.is_restricted(), "nothing is selected; pass all, IDs or a filter"),
             (!select.ids.iter().all(is_valid_id), "this action does not take IDs of this kind"),
             (!select.cause.as_deref().is_none_or(is_cause), "cause must have at least 8 hexadecimal digits"),
-            (!select.ids.is_empty() && select.older_than_seconds.is_some(), "older-than cannot be combined with IDs"),
+            (
+                select.is_named() && select.older_than_seconds.is_some(),
+                "older-than cannot be combined with IDs or a key",
+            ),
             (*action == Action::SagaSkip && self.step.is_none(), "saga skip requires a step"),
             (*action == Action::SagaSignal && self.signal.is_none(), "saga signal requires a signal type"),
             (
@@ -264,7 +272,9 @@ impl Request {
         words.extend(options.map(|(name, value)| match value {
             None if self.action.is_saga() => "--stuck".to_owned(),
             None => format!("--{name}"),
-            Some(key) if self.action == Action::Erase => quoted(&key),
+            Some(key) if self.action == Action::Erase || (self.action.is_saga() && name == Parameter::Key.name()) => {
+                quoted(&key)
+            }
             Some(value) if value.starts_with('-') => format!("--{name}={}", quoted(&value)),
             Some(value) => format!("--{name} {}", quoted(&value)),
         }));

@@ -66,7 +66,8 @@ pub fn run<'a>(
 ) -> BoxFuture<'a, Finished> {
     Box::pin(async move {
         let (source, report) = (Source { store, request }, Report::new(request, options.dry));
-        let (sample, watched, replayed, order) = Default::default();
+        let sample = Sample::new(options.dry && request.select.key.is_some());
+        let (watched, replayed, order) = Default::default();
         let mut run = Run { source, audit, options, report, sample, watched, replayed, order };
         let result = run.execute(progress).await;
         let Run { mut report, sample, watched, .. } = run;
@@ -109,6 +110,8 @@ impl Run<'_> {
         self.report.close(remaining);
         if self.options.dry && request.action.is_saga() {
             self.sample.find_saga_keys(store).await?;
+        } else if self.options.dry {
+            self.sample.find_business_keys(store).await?;
         }
         if remaining == 0 {
             return Ok(RunState::Finished);

@@ -1,15 +1,21 @@
 //! Names the rows of an action.
 
 use super::{Id, Item};
-use crate::story::saga_reason;
+use crate::{
+    keys::{SagaNames, saga_of_lane},
+    story::saga_reason,
+};
 use malote::{
     StoreError,
     inspect::{DeadRow, Filter, Inspect, OutboxRow, ParkedRow},
     saga::{EntryKind, Stored},
 };
-use malote_core::internal::{IncidentRow, operator::Operator};
+use malote_core::internal::{
+    IncidentRow,
+    operator::{LaneId, Operator, coordinator_of},
+};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     time::{Duration, Instant},
 };
 
@@ -25,18 +31,38 @@ pub struct Sample {
     pub commands: BTreeMap<String, u64>,
     /// The type of the reply that skipping the step requires.
     pub reply_type: Option<String>,
+    /// The lanes of `items`, if every lane is to be listed.
+    lanes: Option<BTreeSet<LaneId>>,
 }
 
 impl Sample {
     pub(super) const SIZE: usize = 10;
 
+    pub(super) fn new(lists_every_lane: bool) -> Self {
+        Self { lanes: lists_every_lane.then(BTreeSet::new), ..Self::default() }
+    }
+
     pub(super) fn add(&mut self, item: Item) {
         for command in &item.commands {
             *self.commands.entry(command.clone()).or_default() += 1;
         }
-        if self.items.len() < Self::SIZE {
+        let is_new_lane =
+            self.lanes.as_mut().zip(item.lane.as_ref()).is_some_and(|(lanes, lane)| lanes.insert(lane.clone()));
+        if is_new_lane || self.items.len() < Self::SIZE {
             self.items.push(item);
         }
+    }
+
+    /// Names starts, signals and timers by the business keys of their sagas.
+    pub(super) async fn find_business_keys(&mut self, store: &dyn Inspect) -> Result<(), StoreError> {
+        let mut timers: Vec<&mut Item> = self.items.iter_mut().collect();
+        timers.retain(|item| coordinator_of(&item.kind).is_some());
+        let ids = timers.iter().filter_map(|item| saga_of_lane(item.key.as_deref()?)).collect();
+        let names = SagaNames::read(store, ids).await?;
+        for item in timers {
+            item.business_key = item.key.as_deref().map(|lane| names.key(lane).to_owned());
+        }
+        Ok(())
     }
 
     /// A saga keeps only unanswered commands. The outbox may still have the key of its last one.
@@ -68,7 +94,8 @@ impl From<&DeadRow> for Item {
             kind: row.kind.as_ref().unwrap_or(&row.topic).clone(),
             key: row.key.clone(),
             reason: Some(row.reason.clone()),
-            commands: Vec::new(),
+            lane: row.key.clone().map(|key| LaneId { consumer: row.by.clone(), topic: row.topic.clone(), key }),
+            ..Self::default()
         }
     }
 }
@@ -82,7 +109,8 @@ impl From<&ParkedRow> for Item {
             kind: row.kind.as_ref().unwrap_or(&row.lane.topic).clone(),
             key: Some(row.lane.key.clone()),
             reason: row.error.clone(),
-            commands: Vec::new(),
+            lane: Some(LaneId::of(row)),
+            ..Self::default()
         }
     }
 }

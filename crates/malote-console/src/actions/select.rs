@@ -3,7 +3,7 @@
 //! A custom store has no [`Operator`]. Its dead letters, parked keys and sagas are read through [`Inspect`].
 
 use super::{Action, Continuation, Id, Item, Request, Selection, continuation::Position};
-use crate::story::saga_reason;
+use crate::{keys::sagas_of_key, story::saga_reason};
 use chrono::TimeDelta;
 use malote::{
     Class, StoreError,
@@ -130,7 +130,7 @@ impl<'a> Source<'a> {
                 Ok(operator.count_replayable(&select.filter(), from.span()).await?.count)
             }
             (Action::Retry, Some(operator)) => operator.count_retryable(&self.key_filter(from), from.key()).await,
-            (_, Some(operator)) if action.is_saga() => {
+            (_, Some(operator)) if action.is_saga() && !select.is_named() => {
                 operator.count_sagas(&select.saga_filter(), from.saga_span()).await
             }
             _ => {
@@ -231,7 +231,7 @@ impl<'a> Source<'a> {
 
     async fn sagas(self, from: &Continuation, limit: u32) -> Result<Vec<Candidate<Stored>>, StoreError> {
         let select = &self.request.select;
-        let Some(operator) = Operator::of(self.store).filter(|_| select.ids.is_empty()) else {
+        let Some(operator) = Operator::of(self.store).filter(|_| !select.is_named()) else {
             return self.sagas_by_id(from, limit).await;
         };
         let sagas = operator.page_sagas(&select.saga_filter(), from.saga_span(), limit).await?;
@@ -245,7 +245,10 @@ impl<'a> Source<'a> {
     async fn sagas_by_id(self, from: &Continuation, limit: u32) -> Result<Vec<Candidate<Stored>>, StoreError> {
         let select = &self.request.select;
         let mut ids: BTreeSet<Uuid> = select.ids.iter().copied().filter_map(Id::uuid).collect();
-        if ids.is_empty() {
+        if let Some(key) = &select.key {
+            ids = sagas_of_key(self.store, key).await?.into_iter().collect();
+            ids.retain(|id| select.has_id(Some(Id::Uuid(*id))));
+        } else if ids.is_empty() {
             ids = self.store.sagas(&select.saga_filter(), u32::MAX).await?.into_iter().map(|row| row.id).collect();
         }
         ids.retain(|id| Some(*id) > from.saga());

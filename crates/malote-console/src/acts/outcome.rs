@@ -465,6 +465,8 @@ mod tests {
     #[test]
     fn a_message_leads_to_the_flow_of_its_saga() {
         let flow = |key: Option<&str>| Outcome::awaited("event".into(), None, key.map(str::to_owned)).flow().to_owned();
-        assert_eq!([Some("k (saga 7)"), Some("k"), None].map(flow), ["7", "k", "event"]);
+        let saga = uuid::Uuid::max().to_string();
+        let lane = format!("k (saga {saga})");
+        assert_eq!([Some(lane.as_str()), Some("k"), None].map(flow), [saga.as_str(), "k", "event"]);
     }
 }

@@ -159,6 +159,14 @@ impl FlowIds {
         Self { names, ids, sagas: sagas.into_iter().take(MAX_NAMES).collect(), begun }
     }
 
+    /// A key also selects the lanes of other sagas that share it. They belong to the flow only if it is named by that key.
+    fn has_lane(&self, lane: &str) -> bool {
+        crate::keys::split_lane(lane).is_none_or(|(key, saga)| {
+            self.names.first().is_some_and(|name| name == key || name == lane)
+                || self.sagas.iter().any(|id| id.to_string() == saga)
+        })
+    }
+
     /// Each name as a key and as an event.
     fn filters(&self) -> Vec<Filter> {
         self.names.iter().flat_map(|name| [of_key(name), of_event(name)]).collect()
@@ -376,13 +384,14 @@ async fn read_facts(store: &dyn Inspect, about: &FlowIds, facts: &mut ServiceFac
 async fn parked(store: &dyn Inspect, about: &FlowIds) -> Result<Vec<ParkedRow>, StoreError> {
     let mut lanes = BTreeSet::new();
     for filter in about.filters() {
-        let rows = store.parked(&filter, MAX_ROWS).await?;
+        let mut rows = store.parked(&filter, MAX_ROWS).await?;
+        rows.retain(|row| filter.key.is_none() || about.has_lane(&row.lane.key));
         lanes.extend(rows.into_iter().map(|row| (row.consumer, row.lane.topic, row.lane.key)));
     }
     let mut rows = Vec::new();
     for (consumer, topic, key) in lanes {
         let lane = Filter { by: Some(consumer), topic: Some(topic), ..of_key(&key) };
-        rows.extend(store.parked(&lane, MAX_ROWS).await?);
+        rows.extend(store.parked(&lane, MAX_ROWS).await?.into_iter().filter(|row| row.lane.key == key));
     }
     Ok(rows)
 }
@@ -398,6 +407,7 @@ async fn dead(
     for name in &about.names {
         rows.extend(store.dead(&of_key(name), MAX_ROWS).await?);
     }
+    rows.retain(|row| row.key.as_deref().is_none_or(|lane| about.has_lane(lane)));
     let events: Vec<String> = match handled.filter(|_| !about.ids.is_empty()) {
         Some(handled) => {
             let dead = handled.iter().filter(|row| row.state == "dead").map(|row| row.event.to_string());

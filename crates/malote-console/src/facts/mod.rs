@@ -178,7 +178,7 @@ pub fn index_age(newest: Option<DateTime<Utc>>, now: DateTime<Utc>) -> String {
 
 /// The name of the flow whose messages wait in a lane: its key, or its saga's id where sagas share a key.
 pub(crate) fn flow_of_lane(key: &str) -> &str {
-    key.split_once(" (saga ").map_or(key, |(_, id)| id.trim_end_matches(')'))
+    crate::keys::split_lane(key).map_or(key, |(_, id)| id)
 }
 
 /// Opens a service's database, or says why it cannot be opened.

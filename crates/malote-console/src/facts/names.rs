@@ -1,7 +1,10 @@
 //! Resolves a text to the IDs and keys that begin with it.
 
 use super::{MAX_ROWS, source::Source};
-use crate::index::{Index, IndexError};
+use crate::{
+    index::{Index, IndexError},
+    keys::{key_of_lane, unescaped},
+};
 use futures::future::join_all;
 use malote::{
     chain,
@@ -33,6 +36,11 @@ pub(super) struct Resolved {
 /// Tries the cheap searches first: names, then idempotency keys, then whole outboxes and audit logs.
 pub(super) async fn resolve(text: &str, index: Option<&Index>, sources: &[Source<'_>]) -> Result<Resolved, IndexError> {
     let mut resolved = Resolved { names: names(text, index, sources).await?, ..Resolved::default() };
+    if resolved.names.is_empty()
+        && let Some(key) = unescaped(text)
+    {
+        resolved.names = names(&key, index, sources).await?;
+    }
     if resolved.names.is_empty() {
         add_requests(text, index, sources, &mut resolved).await?;
     }
@@ -156,6 +164,11 @@ async fn complete(source: &Source<'_>, rows: RowKind, text: &str) -> Vec<String>
     for field in [LookupField::Key, LookupField::Event] {
         let Some(store) = source.store() else { break };
         names.extend(source.or_default(store.complete(rows, field, text, MAX_MATCHES as u32).await));
+    }
+    for name in &mut names {
+        if key_of_lane(name).starts_with(text) {
+            *name = key_of_lane(name).to_owned();
+        }
     }
     names
 }

@@ -5,16 +5,20 @@
 //! ```
 
 use super::{
-    layout::{self, back, flow_link},
-    live, run, sanitize,
+    layout::{self, back},
+    live,
+    names::key_link,
+    run, sanitize,
     target::{self, Target},
     visit::Visit,
 };
 use crate::{
     actions::{Action, Id, Item, Preview, Report, Request, preview},
     acts::Verb,
-    facts::flow_of_lane,
-    text::count,
+    keys::key_of_lane,
+    secrets::redacted,
+    story::event_label,
+    text::{count, plain},
 };
 use axum::{Form, extract::RawQuery, http::StatusCode, response::Response};
 use malote::{chain, inspect::Inspect};
@@ -125,7 +129,12 @@ pub(super) fn effect(action: Action) -> (&'static str, bool) {
 pub(super) fn subject(Request { select, .. }: &Request, rows: &[Item]) -> String {
     let shared = rows.first().map(|first| &first.kind).filter(|kind| rows.iter().all(|row| row.kind == **kind));
     let names = [select.kind.as_ref(), select.definition.as_ref(), shared, select.topic.as_ref(), select.key.as_ref()];
-    names.into_iter().flatten().next().map(|name| format!(" ({})", sanitize(name))).unwrap_or_default()
+    names
+        .into_iter()
+        .flatten()
+        .next()
+        .map(|name| format!(" ({})", plain(event_label(key_of_lane(name)))))
+        .unwrap_or_default()
 }
 
 fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, error: Option<&str>) -> Response {
@@ -140,7 +149,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         p.headline { (effect(action).0) }
         p.facts { "This is a dry run: nothing has changed yet." }
         @if let Some(step) = &request.step { p { "Step: " strong { (sanitize(step)) } } }
-        @if let Some(signal) = &request.signal { p { "Signal: " strong { (sanitize(signal)) } } }
+        @if let Some(signal) = &request.signal { p { "Signal: " strong { (plain(signal)) } } }
         @if request.force_stale { p.notice { "Includes dead letters whose key has had a newer message handled, or an older one fail again." } }
         (overtaking(report))
         @if let Some(error) = error { p.notice role="alert" { (sanitize(error)) } }
@@ -165,8 +174,8 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         // an erasure also applies to the index
         @if preview.count > 0 || action == Action::Erase {
             (confirmation(visit, request, preview, &title, form))
-            // the command has no options for these
-            @if !request.select.untyped {
+            // the command has no options for these, and a key that looks like a password would be altered
+            @if !request.select.untyped && redacted(&request.arguments()) == request.arguments() {
                 section { ul.acts { li { p { "The same on the command line" } (layout::command(&command)) } } }
             }
         } @else { p.choice { (back("/failures", "Back to failures")) } }
@@ -175,16 +184,13 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
 }
 
 fn item(item: &Item) -> Markup {
+    let saga = item.id.and_then(Id::uuid).filter(|_| item.event.is_none()).map(|id| id.to_string());
     html! {
         li {
-            strong { (sanitize(&item.kind)) }
-            @match (item.id, &item.event) {
-                (Some(Id::Number(number)), _) => { " #" (number) }
-                (Some(Id::Uuid(saga)), None) if item.key != Some(saga.to_string()) => { " " (flow_link(&saga.to_string())) }
-                _ => {}
-            }
-            @if let Some(key) = &item.key { ", key " (flow_link(flow_of_lane(key))) }
-            @if let Some(event) = &item.event { ", event " span.id { (sanitize(event)) } }
+            @if let Some(flow) = saga.as_deref().or(item.key.as_deref()) { (key_link(item.shown_key().unwrap_or(flow), flow)) " " }
+            strong { (plain(event_label(&item.kind))) }
+            @if let Some(Id::Number(number)) = item.id { " #" (number) }
+            @if let Some(event) = &item.event { ", event " span.id { (plain(event)) } }
             @if !item.commands.is_empty() { ", sends " (sanitize(&item.commands.join(", "))) }
             @if let Some(reason) = &item.reason { p.why { (layout::prose(reason)) } }
         }

@@ -1,6 +1,10 @@
 //! Who did what, and why.
 
-use super::{layout, limit::Limit, live, sanitize, visit::Visit};
+use super::{layout, limit::Limit, live, names, sanitize, visit::Visit};
+use crate::{
+    keys::{SagaNames, audit_entries, saga_of_entry},
+    text::plain,
+};
 use axum::{extract::Query, response::Response};
 use malote::inspect::{AuditFilter, AuditRow, hidden_key, without_key};
 use maud::{Markup, html};
@@ -54,7 +58,7 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response
     let (filter, most, asked) = (search.filter(), search.most, search.asked());
     let (answers, silent) = live::each(&visit.console, |name, store| {
         let filter = filter.clone();
-        Box::pin(async move { Ok((name.to_owned(), store.audit_of(&filter, asked).await?)) })
+        Box::pin(async move { Ok((name.to_owned(), audit_entries(store, &filter, None, asked).await?)) })
     })
     .await;
     let rows = answers.into_iter().flat_map(|(service, rows)| rows.into_iter().map(move |row| (service.clone(), row)));
@@ -62,6 +66,8 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response
     rows.sort_by_key(|(_, row)| std::cmp::Reverse(row.at));
     let has_more = rows.len() > most.rows();
     rows.truncate(most.rows());
+    let sagas = rows.iter().filter_map(|(_, row)| saga_of_entry(row)).collect();
+    let sagas = names::read(&visit.console, sagas, &silent).await;
     let fields = search.fields();
     let is_all = fields.iter().all(|(.., text)| text.trim().is_empty());
     let body = html! {
@@ -69,11 +75,11 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response
         (layout::silent(&silent))
         form.filter role="search" action="/audit" {
             @for (name, says, text) in fields {
-                label { (says) input type="search" name=(name) value=(sanitize(text)) autocomplete="off" spellcheck="false"; }
+                label { (says) input type="search" name=(name) value=(plain(text)) autocomplete="off" spellcheck="false"; }
             }
             button { "Search" }
         }
-        @if !rows.is_empty() { ol.panel.audit { @for (service, act) in &rows { (entry(service, act)) } } }
+        @if !rows.is_empty() { ol.panel.audit { @for (service, act) in &rows { (entry(service, act, &sagas)) } } }
         @else if is_all { (layout::none("No actions yet", &silent)) }
         @else { (layout::none("No actions match", &silent)) }
         @if !search.text.trim().is_empty() { p.facts { "Searched the latest " (MAX_SEARCHED) " actions of each service." } }
@@ -82,9 +88,10 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>) -> Response
     visit.page("/audit", "Audit", "", &body)
 }
 
-fn entry(service: &str, act: &AuditRow) -> Markup {
+fn entry(service: &str, act: &AuditRow, sagas: &SagaNames) -> Markup {
     html! {
         li {
+            @if let Some(saga) = saga_of_entry(act) { p { (names::link(sagas, &saga.to_string())) } }
             p { (layout::time(act.at)) " " strong { (sanitize(&act.actor)) } " " span.verb { (sanitize(&act.act)) } " in " (sanitize(service)) }
             p.why { (sanitize(&act.reason)) }
             p.detail { (sanitize(without_key(&act.target))) ": " (sanitize(&act.outcome)) }

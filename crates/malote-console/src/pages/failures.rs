@@ -2,13 +2,17 @@
 
 use super::{
     group::{self, Cursor, GroupId},
-    layout::{self, ago, flow_link},
+    layout::{self, ago},
     limit::Limit,
-    run, sanitize,
+    names, run, sanitize,
     summary::{self, Summary},
     visit::Visit,
 };
-use crate::failures::{FailureKind, Group};
+use crate::{
+    failures::{FailureKind, Group},
+    story::event_label,
+    text::plain,
+};
 use axum::{
     extract::{Query, rejection::QueryRejection},
     http::StatusCode,
@@ -52,10 +56,10 @@ pub(super) fn card(group: &Group, summary: &Summary, visit: &Visit) -> Markup {
     html! {
         article.card.(class) {
             (layout::signed(&format!("badge {class}"), sign, says))
-            h3 { (sanitize(&group.service)) ": " (sanitize(&group.what)) }
+            h3 { (sanitize(&group.service)) ": " (plain(event_label(&group.what))) }
+            ul.samples { @for lane in &group.lanes { li { (names::link(&summary.names, lane)) } } }
             p.why { @if group.reason.is_empty() { (no_reason) } @else { (sanitize(&group.reason)) } }
             p.facts { strong { (summary.size(group).of(thing)) } ", " @if group.count > 1 { "the oldest " } (since) }
-            ul.samples { @for sample in &group.samples { li { (flow_link(sample)) } } }
             p.choice { (id.buttons(visit)) a href=(id.link()) { "Open list" } }
             details { summary { "Show commands" } (layout::commands(&group.acts(&visit.console.command))) }
         }

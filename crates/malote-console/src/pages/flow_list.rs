@@ -8,16 +8,19 @@ use super::{
 use crate::{
     facts::flow_of_lane,
     index::{FlowFilter, IndexError, Line, Position},
+    keys::{SagaNames, saga_of_lane},
 };
 use chrono::{DateTime, NaiveDateTime, TimeDelta, Utc};
 use futures::{FutureExt as _, future::join};
-use malote::{Clock as _, SystemClock};
+use malote::{Clock as _, SystemClock, saga::id_for_key};
+use malote_core::internal::operator::coordinator_of;
 use serde::{Deserialize, Serialize};
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
+use uuid::Uuid;
 
 /// The states to filter by, with their labels.
 pub(crate) const STATES: [(&str, &str); 3] =
@@ -51,6 +54,10 @@ pub(crate) struct FlowQuery {
 #[derive(Serialize)]
 pub(crate) struct Flow {
     pub id: String,
+    /// Its business key, or else its ID.
+    pub key: String,
+    /// Its saga's name, or else the type of its first event.
+    pub name: String,
     pub(super) state: State,
     pub outcome: &'static str,
     pub first_event: String,
@@ -66,6 +73,8 @@ pub(crate) struct FlowPage {
     pub is_partial: bool,
     /// Flows in the requested state that the index lacks. The other filters do not apply to them.
     pub unindexed: Vec<String>,
+    /// The key of each of them.
+    pub unindexed_keys: Vec<String>,
     pub unreachable: Vec<(String, String)>,
     /// Why the index is incomplete, if it is.
     pub stale: Option<String>,
@@ -145,14 +154,16 @@ pub(super) async fn list_within(
     for _ in 0..MAX_BATCHES {
         let listed = async {
             let found = index.flows_of(filter.clone(), batch).await?;
-            Ok::<_, IndexError>((progress::read(console, &found.lines).await, found))
+            let sagas = found.lines.iter().flat_map(sagas_of).collect();
+            let read = join(progress::read(console, &found.lines), super::names::read(console, sagas, &[])).await;
+            Ok::<_, IndexError>((read, found))
         };
         let (answers, listed) = join(asked.clone(), listed).await;
-        let ((progress, silent), found) = listed?;
+        let (((progress, silent), sagas), found) = listed?;
         let states = States::new(&console.topology, &answers.0, progress);
         unindexed.extend(found.unindexed.iter().filter_map(|id| names.get(id).cloned()));
         unread = silent;
-        let checked = found.lines.into_iter().map(|line| flow(states.of(&line), line)).zip(found.positions);
+        let checked = found.lines.into_iter().map(|line| flow(states.of(&line), line, &sagas)).zip(found.positions);
         let mut matching = checked.filter(|(flow, _)| query.outcome.is_empty() || query.outcome == flow.outcome);
         let room = limit - flows.len();
         flows.extend(matching.by_ref().take(room).map(|(flow, _)| flow));
@@ -166,6 +177,10 @@ pub(super) async fn list_within(
     let answers = asked.await;
     let (live, silent) = &*answers;
     let stale = live::staleness(console, live).await;
+    let sagas = unindexed.iter().map(String::as_str).filter_map(saga_of_lane).collect();
+    let sagas = super::names::read(console, sagas, silent).await;
+    let unindexed: BTreeMap<String, String> =
+        unindexed.iter().map(|lane| (flow_of_lane(lane).to_owned(), sagas.key(lane).to_owned())).collect();
     let overdue = live.iter().filter_map(|service| Some((service.name.clone(), service.late.clone().err()?)));
     // one error for each service
     let unreachable: BTreeMap<_, _> = overdue.chain(unread).chain(silent.iter().cloned()).collect();
@@ -173,28 +188,47 @@ pub(super) async fn list_within(
         flows,
         next: filter.from.map(|(at, n)| format!("{at}.{n}")),
         is_partial: live.iter().any(|service| is_cut(service, &query.state, read)),
-        unindexed: unindexed.into_iter().collect(),
+        unindexed: unindexed.keys().cloned().collect(),
+        unindexed_keys: unindexed.into_values().collect(),
         unreachable: unreachable.into_iter().collect(),
         stale,
     })
 }
 
-fn flow(state: State, Line { name, began_with, latest, .. }: Line) -> Flow {
-    let outcome = state.outcome();
-    Flow { id: name, state, outcome, first_event: began_with, last_event: latest.kind, changed_at: latest.at }
+/// The IDs that a flow's sagas may have. A start has its saga's ID only as its key.
+fn sagas_of(line: &Line) -> BTreeSet<Uuid> {
+    let timers = line.events.iter().filter(|event| coordinator_of(&event.kind).is_some());
+    let started = coordinator_of(&line.began_with).and_then(|_| saga_of_lane(&line.name));
+    let named = line.events.iter().filter_map(|event| event.saga);
+    timers.filter_map(|event| saga_of_lane(&event.key)).chain(started).chain(named).collect()
 }
 
-/// The ids of a service's events and sagas that are in one of [`STATES`], each with the name of its flow.
+fn flow(state: State, line: Line, sagas: &SagaNames) -> Flow {
+    let saga = saga_of_lane(&line.name).into_iter().chain(sagas_of(&line)).find_map(|id| sagas.0.get_key_value(&id));
+    let (key, name) = match (saga, coordinator_of(&line.began_with)) {
+        (Some((id, saga)), _) => {
+            // a saga in Rust stores no key, but its ID may be derived from that of its commands
+            let derived = || line.events.iter().find(|event| id_for_key(&saga.definition, &event.key) == *id);
+            (saga.key.clone().or_else(|| derived().map(|event| event.key.clone())), saga.definition.clone())
+        }
+        (None, Some(service)) => (None, format!("saga of {service}")),
+        (None, None) => (None, line.began_with.clone()),
+    };
+    let Line { name: id, began_with, latest, .. } = line;
+    let (key, outcome) = (key.unwrap_or_else(|| id.clone()), state.outcome());
+    Flow { id, key, name, state, outcome, first_event: began_with, last_event: latest.kind, changed_at: latest.at }
+}
+
+/// The ids of a service's events and sagas that are in one of [`STATES`], each with its lane or ID.
 fn in_state(service: &Rows, state: &str) -> Vec<(String, String)> {
     match state {
         "needs_person" => {
-            let flow = |row: &malote::inspect::DeadRow| flow_of_lane(row.key.as_ref().unwrap_or(&row.what)).to_owned();
-            let dead = service.dead.iter().map(|row| (row.what.clone(), flow(row)));
+            let dead = service.dead.iter().map(|row| (row.what.clone(), row.key.as_ref().unwrap_or(&row.what).clone()));
             service.stuck.iter().map(|row| (row.id.to_string(), row.id.to_string())).chain(dead).collect()
         }
         "retrying" => {
             let retried = service.parked.iter().filter(|row| !row.held && row.class.as_deref() != Some("limited"));
-            retried.map(|row| (row.what.clone(), flow_of_lane(&row.lane.key).to_owned())).collect()
+            retried.map(|row| (row.what.clone(), row.lane.key.clone())).collect()
         }
         "overdue" => service.late.iter().flatten().map(|row| (row.event.to_string(), row.key.clone())).collect(),
         _ => Vec::new(),

@@ -6,6 +6,7 @@ use super::{
     layout::{self, flow_link, link, time},
     limit::Limit,
     live,
+    names::key_link,
     progress::State,
     sanitize,
     visit::Visit,
@@ -20,7 +21,6 @@ use axum::{
     response::{IntoResponse as _, Redirect, Response},
 };
 use malote::{Clock as _, SystemClock, inspect::Permission};
-use malote_core::internal::operator::coordinator_of;
 use maud::{Markup, html};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -146,7 +146,7 @@ async fn latest(visit: &Visit, query: &FlowQuery, most: Limit) -> Response {
         (filters(&visit.console, query))
         @if !unindexed.is_empty() {
             p.notice { "These flows are in this state but not indexed, so the other filters do not apply:" }
-            ul.samples { @for name in unindexed { li { (flow_link(name)) } } }
+            ul.samples { @for (id, key) in unindexed.iter().zip(&page.unindexed_keys) { li { (key_link(key, id)) } } }
         }
         @if flows.is_empty() && unindexed.is_empty() {
             @let among = if page.is_partial { format!(" among the first {read} rows of each service") } else { String::new() };
@@ -170,7 +170,7 @@ fn table(flows: &[Flow]) -> Markup {
         @if !flows.is_empty() {
             div.panel.wide tabindex="0" role="region" aria-label="Flows" {
                 table.flows {
-                    thead { tr { th { "Flow" } th { "State" } th { "Outcome or latest event" } th { "First event" } th { "Last change" } } }
+                    thead { tr { th { "Key" } th { "Saga or first event" } th { "State" } th { "Outcome or latest event" } th { "Last change" } } }
                     tbody { @for flow in flows { (row(flow)) } }
                 }
             }
@@ -206,17 +206,17 @@ fn select<'a>(name: &str, chosen: &'a str, mut options: BTreeMap<&'a str, &'a st
 }
 
 fn row(flow: &Flow) -> Markup {
-    let event = sanitize(if let State::Failed(kind) = &flow.state {
+    let event = crate::text::plain(if let State::Failed(kind) = &flow.state {
         kind.as_str()
     } else {
         crate::story::event_label(&flow.last_event)
     });
     html! {
         tr {
-            th scope="row" { (flow_link(&flow.id)) }
+            th scope="row" { (key_link(&flow.key, &flow.id)) }
+            td { (crate::text::plain(&flow.name)) }
             td { (flow.state.badge()) }
             td { @if flow.state.has_ended() { strong { (event) } } @else { (event) } }
-            td { (sanitize(coordinator_of(&flow.first_event).map_or(flow.first_event.as_str(), |_| "saga start"))) }
             td { (time(flow.changed_at)) }
         }
     }

@@ -1,14 +1,15 @@
 //! The members of one failure group, as a paginated list to select from.
 
 use super::{
-    layout::{self, back, flow_link, time},
-    live, sanitize,
+    layout::{self, back, time},
+    live, names, sanitize,
     visit::Visit,
 };
 use crate::{
     actions::{Action, Id, Selection},
-    facts::flow_of_lane,
     failures::{FailureKind, Group, cause, cause_id},
+    keys::{SagaNames, saga_of_lane},
+    text::plain,
 };
 use axum::{http::StatusCode, response::Response};
 use chrono::{DateTime, Utc};
@@ -17,7 +18,7 @@ use malote::{
     inspect::{Inspect, Permission},
     saga::{SagaFilter, Status},
 };
-use malote_core::internal::operator::{LaneId, Operator, SagaSpan, Span};
+use malote_core::internal::operator::{LaneId, Operator, SagaSpan, Span, coordinator_of};
 use maud::{Markup, html};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -54,7 +55,8 @@ pub(super) struct Cursor {
 struct Member {
     /// An unreadable parked record has none.
     id: Option<Id>,
-    flow: String,
+    /// Its lane, or else its ID.
+    lane: String,
     has_type: bool,
     reason: String,
     since: DateTime<Utc>,
@@ -93,7 +95,8 @@ impl GroupId {
     }
 
     fn name(&self) -> String {
-        sanitize(self.of.as_deref().or(self.topic.as_deref()).unwrap_or_default())
+        let name = self.of.as_deref().or(self.topic.as_deref()).unwrap_or_default();
+        plain(coordinator_of(name).map_or(name, |_| "saga messages"))
     }
 
     fn actions(&self) -> &'static [Action] {
@@ -122,7 +125,7 @@ impl GroupId {
                 let letters = store.page_dead(&filter, span, BATCH).await?;
                 Vec::from_iter(letters.into_iter().map(|letter| Member {
                     id: Some(Id::Number(letter.row.id)),
-                    flow: flow_of_lane(letter.row.key.as_ref().unwrap_or(&letter.row.what)).to_owned(),
+                    lane: letter.row.key.unwrap_or(letter.row.what),
                     has_type: letter.row.kind.is_some(),
                     reason: letter.row.reason,
                     since: letter.row.last_at,
@@ -136,7 +139,7 @@ impl GroupId {
                 let sagas = store.page_sagas(&filter, span, BATCH).await?;
                 Vec::from_iter(sagas.into_iter().map(|saga| Member {
                     id: Some(Id::Uuid(saga.row.id)),
-                    flow: saga.row.id.to_string(),
+                    lane: saga.row.id.to_string(),
                     has_type: true,
                     reason: saga.row.reason.unwrap_or_default(),
                     since: saga.row.changed_at,
@@ -149,7 +152,7 @@ impl GroupId {
                 let heads = store.page_retryable(&filter, lane.as_ref(), BATCH).await?;
                 Vec::from_iter(heads.into_iter().map(|row| Member {
                     id: row.what.split(' ').next().and_then(|id| id.parse().ok()).map(Id::Uuid),
-                    flow: flow_of_lane(&row.lane.key).to_owned(),
+                    lane: row.lane.key.clone(),
                     has_type: row.kind.is_some(),
                     reason: row.error.unwrap_or_default(),
                     since: row.parked_at,
@@ -200,6 +203,8 @@ pub(super) async fn page(visit: &Visit, id: &GroupId, after: Cursor) -> Response
         Ok(listed) => listed,
         Err(why) => return visit.failed(StatusCode::SERVICE_UNAVAILABLE, &why),
     };
+    let sagas = members.iter().filter_map(|member| saga_of_lane(&member.lane)).collect();
+    let sagas = names::read(&visit.console, sagas, &[]).await;
     let title = format!("{}: {}", sanitize(&id.service), id.name());
     let ids = Vec::from_iter(members.iter().filter_map(|member| member.id));
     let exception = super::failure_detail::of_group(visit, &id.service, id.by.as_deref(), &ids).await;
@@ -215,7 +220,7 @@ pub(super) async fn page(visit: &Visit, id: &GroupId, after: Cursor) -> Response
         } @else {
             (exception)
             p.choice { (id.buttons(visit)) }
-            (list(id, &members, visit.may(Permission::Act)))
+            (list(id, &members, &sagas, visit.may(Permission::Act)))
         }
         p.choice {
             @if let Some(next) = &next { a.button href=(id.url("/failures", next)) { "Next page" } }
@@ -226,7 +231,7 @@ pub(super) async fn page(visit: &Visit, id: &GroupId, after: Cursor) -> Response
     visit.page("/failures", &title, "", &body)
 }
 
-fn list(group: &GroupId, members: &[Member], may_act: bool) -> Markup {
+fn list(group: &GroupId, members: &[Member], sagas: &SagaNames, may_act: bool) -> Markup {
     html! {
         form.panel.members action="/act" {
             input type="hidden" name="scope" value=(layout::query(group));
@@ -236,7 +241,7 @@ fn list(group: &GroupId, members: &[Member], may_act: bool) -> Markup {
                     li { label {
                         @if let Some(id) = member.id.filter(|_| may_act) { input type="checkbox" name="id" value=(id.to_string()); }
                         span {
-                            (flow_link(&member.flow)) " "
+                            (names::link(sagas, &member.lane)) " "
                             span.why { (sanitize(&member.reason)) } " "
                             small { @if let Some(Id::Number(n)) = member.id { "#" (n) ", " } (time(member.since)) }
                         }

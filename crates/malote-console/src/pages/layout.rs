@@ -5,7 +5,7 @@ use crate::{
     actions::Action,
     acts::{ActRequest, State},
     story::{Act, FlowState},
-    text::age,
+    text::{age, plain},
 };
 use axum::{
     http::StatusCode,
@@ -57,7 +57,7 @@ pub(super) fn page(path: &str, title: &str, searched: &str, account: &Markup, bo
                     }
                     form role="search" action="/flows" {
                         label.unseen for="q" { "Search by ID or key" }
-                        input #q type="search" name="q" value=(sanitize(searched)) placeholder="Find an ID or key"
+                        input #q type="search" name="q" value=(plain(searched)) placeholder="Find an ID or key"
                             autocomplete="off" spellcheck="false";
                         kbd aria-hidden="true" { "/" }
                     }
@@ -175,7 +175,7 @@ pub(super) fn prose(text: &str) -> Markup {
 
 /// Leads to the page of an act, for those who may do it. It names the step, or else `what`.
 pub(super) fn button(task: &ActRequest, what: &str, visit: &Visit) -> Markup {
-    let what = sanitize(task.step.as_deref().unwrap_or(what));
+    let what = plain(task.step.as_deref().unwrap_or(what));
     html! { @if visit.may(task.act.needs()) { a.button href=(task.link()) { (task.act.as_str()) ": " (what) } } }
 }
 
@@ -218,7 +218,7 @@ pub(super) fn link(id: &str) -> String {
 
 /// An id in a link to its flow.
 pub(super) fn flow_link(id: &str) -> Markup {
-    html! { a.id href=(link(id)) { (sanitize(id)) } }
+    html! { a.id href=(link(id)) { (plain(id)) } }
 }
 
 /// Services that could not be asked.

@@ -6,7 +6,7 @@
 //!                                                      └ story, index, acts
 //! ```
 //!
-//! What comes from outside reaches a page through `sanitize` alone, and maud escapes it.
+//! What comes from outside reaches a page through `sanitize`, or `plain` for a key, ID or type, and maud escapes it.
 
 mod act;
 mod api;
@@ -29,6 +29,7 @@ mod live;
 mod login;
 mod map;
 mod monitor;
+mod names;
 mod overview;
 mod payload;
 mod progress;

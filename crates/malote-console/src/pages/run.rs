@@ -3,13 +3,14 @@
 use super::{
     Console,
     act::{MAX_LISTED, NOTHING, overtaking, refusals, subject},
-    layout::{self, back, flow_link, time},
-    live, sanitize, target,
+    layout::{self, back, time},
+    live, names, sanitize, target,
     visit::Visit,
 };
 use crate::{
     actions::{Action, Request, RunState, RunStatus},
     acts::{Outcome, State},
+    keys::{SagaNames, saga_of_lane},
     text::{age, count},
 };
 use axum::{
@@ -83,6 +84,8 @@ pub(super) async fn stop(visit: Visit, Query(params): Query<Params>) -> Response
 pub(super) async fn page(visit: Visit, Query(params): Query<Params>) -> Response {
     let Some(run) = params.run(&visit.console) else { return not_here(&visit, &params, false) };
     let settled = settle(&visit.console, &run).await;
+    let sagas = settled.iter().flatten().take(MAX_LISTED).filter_map(|one| saga_of_lane(one.flow())).collect();
+    let sagas = names::read(&visit.console, sagas, &[]).await;
     let (request, report) = (&run.request, &run.report);
     let is_waiting = settled.iter().flatten().any(|one| one.state == State::Waiting);
     let body = html! {
@@ -94,7 +97,7 @@ pub(super) async fn page(visit: Visit, Query(params): Query<Params>) -> Response
         @if visit.may(request.action.needs()) { (controls(&run, &visit)) }
         (overtaking(report))
         @match &settled {
-            Ok(settled) => (outcomes(settled, report.done)),
+            Ok(settled) => (outcomes(settled, &sagas, report.done)),
             Err(why) => p.notice role="alert" { "The outcome cannot be read: " (sanitize(why)) },
         }
         (refusals(request, report, &visit))
@@ -216,7 +219,7 @@ async fn settle(console: &Console, run: &RunStatus) -> Result<Vec<Outcome>, Stri
     Ok(watched.into_outcomes())
 }
 
-fn outcomes(outcomes: &[Outcome], done: u64) -> Markup {
+fn outcomes(outcomes: &[Outcome], sagas: &SagaNames, done: u64) -> Markup {
     let of = |state: State| outcomes.iter().filter(|one| one.state == state).count();
     html! {
         @if !outcomes.is_empty() {
@@ -229,8 +232,9 @@ fn outcomes(outcomes: &[Outcome], done: u64) -> Markup {
             ul.plain.outcomes {
                 @for one in outcomes.iter().take(MAX_LISTED) {
                     li {
-                        @if let Some(kind) = &one.kind { (sanitize(kind)) " " }
-                        (flow_link(one.flow())) " " (layout::outcome(one.state))
+                        (names::link(sagas, one.key.as_ref().unwrap_or(&one.what))) " "
+                        @if let Some(kind) = &one.kind { (crate::text::plain(crate::story::event_label(kind))) " " }
+                        (layout::outcome(one.state))
                         @if let Some(why) = &one.reason { p.why { (sanitize(why)) } }
                     }
                 }

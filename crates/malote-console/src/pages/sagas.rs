@@ -1,19 +1,20 @@
-//! Sagas with their steps: those that have not ended first.
+//! The table of sagas, and the steps and waits of one.
 
 use super::{
-    layout::{self, ago, flow_link, time},
+    layout::{self, time},
     limit::Limit,
-    live, sanitize, target,
+    live,
+    names::key_link,
+    sanitize, target,
     visit::Visit,
 };
 use crate::{
     actions::{Action, Id, Request, Selection},
-    acts::ActRequest,
     documents::SagaEntry,
-    story::{saga_acts, state_of, steps_to_come},
+    story::{state_of, steps_to_come},
+    text::plain,
 };
 use axum::{extract::Query, response::Response};
-use futures::future::try_join_all;
 use malote::{
     Clock as _, StoreError, SystemClock,
     inspect::Inspect,
@@ -22,12 +23,16 @@ use malote::{
 use malote_core::internal::operator::SagaDetails;
 use maud::{Markup, html};
 use serde::Deserialize;
+use std::collections::BTreeSet;
 use uuid::Uuid;
 
 #[derive(Deserialize)]
 pub(super) struct Params {
     /// One state; those that have not ended where none is given.
     state: Option<Status>,
+    /// The name of a definition; empty for all.
+    #[serde(default)]
+    name: String,
     #[serde(default = "Limit::few")]
     most: Limit,
 }
@@ -35,15 +40,20 @@ pub(super) struct Params {
 struct Saga {
     service: String,
     entry: SagaEntry,
-    steps: Markup,
-    /// What may be done about one that is stuck.
-    tasks: Vec<ActRequest>,
 }
 
-pub(super) async fn page(visit: Visit, Query(Params { state, most }): Query<Params>) -> Response {
+pub(super) async fn page(visit: Visit, Query(Params { state, name, most }): Query<Params>) -> Response {
     let have_ended = state.is_some_and(Status::is_final);
-    let asked = live::each(&visit.console, |name, store| Box::pin(sagas(name, store, state, most))).await;
-    let (mut sagas, silent): (Vec<Saga>, _) = (asked.0.into_iter().flatten().collect(), asked.1);
+    let name = Some(name).filter(|name| !name.is_empty());
+    let (answers, silent) =
+        live::each(&visit.console, |service, store| Box::pin(sagas(service, store, state, name.clone(), most))).await;
+    let (mut sagas, mut names) = (Vec::<Saga>::new(), BTreeSet::from_iter(name.clone()));
+    for (listed, outlines) in answers {
+        names.extend(outlines.into_iter().map(|outline| outline.saga));
+        names.extend(listed.iter().map(|saga| saga.entry.row.definition.clone()));
+        sagas.extend(listed);
+    }
+    let name = name.as_deref();
     sagas.sort_by_key(|Saga { entry, .. }| (entry.row.status != Status::Stuck, entry.idle_since()));
     if have_ended {
         sagas.reverse();
@@ -51,37 +61,62 @@ pub(super) async fn page(visit: Visit, Query(Params { state, most }): Query<Para
     let has_more = sagas.len() > most.rows();
     sagas.truncate(most.rows());
     let body = html! {
-        (layout::heading("Sagas", "Orchestrated flows and their steps, stuck ones first."))
+        (layout::heading("Sagas", "Stuck sagas first, then those that have waited longest."))
         (layout::silent(&silent))
         ul.tabs {
-            li { a href="/sagas" aria-current=[state.is_none().then_some("true")] { "unfinished" } }
-            @for one in Status::ALL {
-                li { a href=(format!("/sagas?state={}", one.as_str())) aria-current=[(state == Some(one)).then_some("true")] { (one.as_str()) } }
-            }
+            (tab("unfinished", &fields(None, name), state.is_none()))
+            @for one in Status::ALL { (tab(one.as_str(), &fields(Some(one), name), state == Some(one))) }
+        }
+        form.filter action="/sagas" {
+            @if let Some(state) = state { input type="hidden" name="state" value=(state.as_str()); }
+            label { "Saga" select name="name" {
+                option value="" { "any" }
+                @for one in &names { option value=(plain(one)) selected[name == Some(one.as_str())] { (plain(one)) } }
+            } }
+            button { "Filter" }
         }
         @if sagas.iter().filter(|saga| saga.entry.row.status == Status::Stuck).count() > 1 {
             p.facts.note { "To act on many stuck sagas at once, open " a href="/failures" { "their failure group" } "." }
         }
-        @if sagas.is_empty() { (layout::none("No sagas in this state", &silent)) }
-        ol.sagas { @for saga in &sagas { (entry(saga, &visit)) } }
+        @if sagas.is_empty() { (layout::none("No matching sagas", &silent)) } @else {
+            div.panel.wide tabindex="0" role="region" aria-label="Sagas" {
+                table.flows {
+                    thead { tr { th { "Key" } th { "Saga" } th { "Status" } th { "Step" } th { "Last change" } } }
+                    tbody { @for saga in &sagas { (entry(saga)) } }
+                }
+            }
+        }
         @if has_more {
             @let which = if have_ended { "the most recently ended sagas" } else { "the longest-waiting sagas" };
-            @let state = state.map(|state| ("state", state.as_str()));
-            (most.cut(which, "/sagas", state.as_slice()))
+            (most.cut(which, "/sagas", &fields(state, name)))
         }
     };
     visit.page("/sagas", "Sagas", "", &body)
 }
 
-/// One more than are shown, so that it is known whether there are more.
+fn fields(state: Option<Status>, name: Option<&str>) -> Vec<(&str, &str)> {
+    [state.map(|state| ("state", state.as_str())), name.map(|name| ("name", name))].into_iter().flatten().collect()
+}
+
+fn tab(label: &str, fields: &[(&str, &str)], is_current: bool) -> Markup {
+    let link = layout::url("/sagas", &fields);
+    html! { li { a href=(link.trim_end_matches('?')) aria-current=[is_current.then_some("true")] { (label) } } }
+}
+
+/// One more than are shown, so that it is known whether there are more; and the service's definitions.
 async fn sagas(
     service: &str,
     store: &dyn Inspect,
     state: Option<Status>,
+    name: Option<String>,
     most: Limit,
-) -> Result<Vec<Saga>, StoreError> {
+) -> Result<(Vec<Saga>, Vec<Outline>), StoreError> {
     let most = most.rows() as u32 + 1;
-    let of = |statuses: &[Status]| SagaFilter { statuses: statuses.to_vec(), ..SagaFilter::default() };
+    let of = |statuses: &[Status]| SagaFilter {
+        statuses: statuses.to_vec(),
+        definition: name.clone(),
+        ..SagaFilter::default()
+    };
     let rows = match state {
         Some(state) if state.is_final() => store.latest_sagas(&of(&[state]), most).await?,
         Some(state) => store.sagas(&of(&[state]), most).await?,
@@ -93,18 +128,8 @@ async fn sagas(
         }
     };
     let outlines = store.saga_definitions().await?;
-    let stored = try_join_all(rows.iter().map(|row| store.saga(row.id))).await?;
     let entries = SagaEntry::read(store, rows).await?;
-    let sagas = entries.into_iter().zip(stored).map(|(entry, saga)| {
-        let row = &entry.row;
-        let outline = outlines.iter().find(|of| of.saga == row.definition && of.version == row.version);
-        let stuck = saga.as_ref().filter(|saga| saga.status == Status::Stuck).zip(outline);
-        let actions = stuck.into_iter().flat_map(|(saga, outline)| saga_acts(saga, outline));
-        let tasks = actions.map(|action| ActRequest::saga(service, row.id, &action.deed)).collect();
-        let steps = saga.map(|saga| steps(&saga, outline)).unwrap_or_default();
-        Saga { service: service.to_owned(), entry, steps, tasks }
-    });
-    Ok(sagas.collect())
+    Ok((entries.into_iter().map(|entry| Saga { service: service.to_owned(), entry }).collect(), outlines))
 }
 
 /// Those that were reached, and those still to come while it goes forward.
@@ -120,19 +145,18 @@ pub(super) fn steps(saga: &Stored, outline: Option<&Outline>) -> Markup {
     }
 }
 
-fn entry(Saga { service, entry: SagaEntry { row, details }, steps, tasks }: &Saga, visit: &Visit) -> Markup {
+fn entry(Saga { service, entry: SagaEntry { row, details } }: &Saga) -> Markup {
+    let (id, now) = (row.id.to_string(), SystemClock.now());
     html! {
-        li.panel {
-            p { (flow_link(&row.id.to_string())) " " (status(row.status)) }
-            p.facts {
-                (sanitize(service)) ": " (sanitize(&row.definition))
-                @if let Some(key) = &details.key { ", key " (flow_link(key)) }
-                @if details.waiting.is_empty() { ", unchanged for " (ago(row.changed_at)) }
+        tr {
+            th scope="row" { (key_link(details.key.as_ref().unwrap_or(&id), &id)) }
+            td { (plain(&row.definition)) " " small { "in " (plain(service)) } }
+            td { (status(row.status)) }
+            td.sentence {
+                @for wait in &details.waiting { p.marked[wait.is_due(now)] { (plain(&wait.describe(now))) } }
+                @if let Some(why) = &row.reason { p { (sanitize(why)) } }
             }
-            (steps)
-            @if let Some(why) = &row.reason { p.why { (sanitize(why)) } }
-            (waits(service, row.id, details, visit))
-            p.choice { @for task in tasks { (layout::button(task, &row.definition, visit)) } }
+            td { (time(row.changed_at)) }
         }
     }
 }

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::{
     failures::{self, Failure, FailureCount, FailureKind, Group},
+    keys::{SagaNames, saga_of_lane},
     text::count,
 };
 use futures::future::join;
@@ -65,6 +66,8 @@ fn bucket(group: &Group) -> Bucket {
 #[derive(Debug, Default)]
 pub struct Summary {
     pub groups: Vec<Group>,
+    /// The sagas of the groups' samples.
+    pub(super) names: SagaNames,
     /// The failures in each bucket whose error text was not read.
     ungrouped: HashMap<Bucket, u64>,
     /// Where the counting stopped at a limit.
@@ -76,7 +79,10 @@ pub(super) async fn read(console: &Console) -> (Summary, Vec<Rows>, Unreachable)
     let counted = live::each(console, |name, store| Box::pin(count_failures(name, store)));
     let ((counted, _), (rows, unreachable)) = join(counted, live::rows(console, live::MAX_ROWS)).await;
     let counted: HashMap<_, _> = counted.into_iter().flatten().collect();
-    (Summary::new(&counted, &rows), rows, unreachable)
+    let mut summary = Summary::new(&counted, &rows);
+    let sagas = summary.groups.iter().flat_map(|group| &group.lanes).filter_map(|lane| saga_of_lane(lane)).collect();
+    summary.names = super::names::read(console, sagas, &unreachable).await;
+    (summary, rows, unreachable)
 }
 
 async fn count_failures(name: &str, store: &dyn Inspect) -> Result<Option<(String, Vec<FailureCount>)>, StoreError> {
@@ -99,7 +105,7 @@ pub async fn count_matching(
         FailureKind::Stuck => "stuck",
         FailureKind::Retried => "parked",
     });
-    let query = operator.filtered("summarize_failures", filter, Status::COUNTED as u32 + 1);
+    let query = operator.filtered("summarize_failures", filter, Status::COUNTED as u32 + 1).await?;
     operator.fetch("counting failures", query.bind(max_reasons).bind(kind)).await
 }
 

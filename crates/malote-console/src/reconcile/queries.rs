@@ -33,7 +33,14 @@ impl<'q> Queries<'q> {
 
     fn selection(&self, side: usize) -> Selection<'_> {
         let (columns, values) = (&self.layout.columns[side], &self.layout.values[side]);
-        Selection { query: &self.rule.sides[side].query, columns, values, period: None, keys: None, timeout: self.timeout }
+        Selection {
+            query: &self.rule.sides[side].query,
+            columns,
+            values,
+            period: None,
+            keys: None,
+            timeout: self.timeout,
+        }
     }
 
     /// The first read, on the replicas if there are any.
@@ -43,7 +50,13 @@ impl<'q> Queries<'q> {
         Ok(state.into_inner().unwrap_or_else(PoisonError::into_inner).0)
     }
 
-    async fn scan(&self, index: usize, period: Period, state: &Mutex<(Join, u64)>, on_step: &(dyn Fn(Step) + Sync)) -> Result<(), String> {
+    async fn scan(
+        &self,
+        index: usize,
+        period: Period,
+        state: &Mutex<(Join, u64)>,
+        on_step: &(dyn Fn(Step) + Sync),
+    ) -> Result<(), String> {
         let mut add = |key: Option<&str>, values: &[Option<&str>]| {
             let (join, rows) = &mut *state.lock().unwrap_or_else(PoisonError::into_inner);
             *rows += 1;
@@ -63,7 +76,9 @@ impl<'q> Queries<'q> {
         let (mut left, mut right) = try_join(self.rows(0, keys), self.rows(1, keys)).await?;
         let found = keys.iter().filter_map(|key| match [left.remove(key), right.remove(key)] {
             [None, None] => None,
-            rows => Some((key.clone(), Rows::compare(self.rule, &self.layout, key, rows.map(Option::unwrap_or_default)))),
+            rows => {
+                Some((key.clone(), Rows::compare(self.rule, &self.layout, key, rows.map(Option::unwrap_or_default))))
+            }
         });
         Ok(found.collect())
     }
@@ -74,13 +89,19 @@ impl<'q> Queries<'q> {
             found.entry(key.unwrap_or_default().to_owned()).or_default().add(&self.layout, values);
             Ok(())
         };
-        let read = self.rule.sides[index].primary.read(Selection { keys: Some(keys), ..self.selection(index) }, &mut add);
+        let read =
+            self.rule.sides[index].primary.read(Selection { keys: Some(keys), ..self.selection(index) }, &mut add);
         within(self.rule, index, self.timeout, read).await?;
         Ok(found)
     }
 }
 
-async fn within<T>(rule: &Rule, side: usize, timeout: Duration, read: BoxFuture<'_, Result<T, String>>) -> Result<T, String> {
+async fn within<T>(
+    rule: &Rule,
+    side: usize,
+    timeout: Duration,
+    read: BoxFuture<'_, Result<T, String>>,
+) -> Result<T, String> {
     let started = Instant::now();
     let why = match tokio::time::timeout(timeout, read).await {
         Ok(Ok(value)) => return Ok(value),

@@ -4,6 +4,8 @@ use super::{Command, Pending, PendingReason, passive_step};
 use crate::{
     acts::{ActRequest, Verb},
     facts::{Context, Event, Facts, INDEX_DELAY, SagaFacts, ServiceFacts},
+    keys::key_of_lane,
+    secrets::redacted,
     text::{quoted, unseen},
 };
 use malote::saga::{Outline, SagaAction, Stored};
@@ -128,11 +130,11 @@ fn of_saga(service: &ServiceFacts, facts: &SagaFacts, add: &mut impl FnMut(&str,
     }
 }
 
-/// How a parked message is chosen. A key that cannot be typed is no help.
+/// How a parked message is chosen. A key that cannot be typed, or that looks like a password, is no help.
 fn selector(one: &Pending) -> String {
     match (&one.key, one.event) {
-        (Some(key), Some(event)) if key.chars().any(unseen) => format!("--event {event}"),
-        (Some(key), _) => format!("--key {}", quoted(key)),
+        (Some(key), Some(event)) if key.chars().any(unseen) || redacted(key) != *key => format!("--event {event}"),
+        (Some(key), _) => format!("--key {}", quoted(key_of_lane(key))),
         (None, Some(event)) => format!("--event {event}"),
         (None, None) => "--all".into(),
     }

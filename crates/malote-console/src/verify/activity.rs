@@ -38,7 +38,11 @@ struct Observation<'o> {
 
 impl Verifier {
     /// Returns the activity of each key in the services of `path`, and notes on what cannot be seen.
-    pub(crate) async fn activities(&self, path: &[&str], keys: &[String]) -> Result<(Vec<Activity>, Vec<String>), String> {
+    pub(crate) async fn activities(
+        &self,
+        path: &[&str],
+        keys: &[String],
+    ) -> Result<(Vec<Activity>, Vec<String>), String> {
         let services = Vec::from_iter(self.services.iter().filter(|service| path.contains(&service.name.as_str())));
         let opening = services.into_iter().map(|service| async move {
             Box::pin(open(self, service)).await.map_err(|error| format!("{}: {error}", service.name))
@@ -49,7 +53,8 @@ impl Verifier {
         consumers.retain(|consumer| consumer.store.is_some());
 
         let activities = vec![Activity::default(); keys.len()];
-        let (mut observation, names) = (Observation { verifier: self, stores: &stores, activities }, names(&stores, keys));
+        let (mut observation, names) =
+            (Observation { verifier: self, stores: &stores, activities }, names(&stores, keys));
         for consumer in &consumers {
             let Some(index) = consumer.store else { continue };
             observation.check_backlog(&deployed, &consumer.name, &stores[index]).await?;
@@ -117,7 +122,13 @@ impl Observation<'_> {
     }
 
     /// Returns the sagas that have another business key, but use one of the keys for a message.
-    fn add_events(&mut self, comparison: &mut Comparison<'_>, store: &OpenStore<'_>, page: &[OutboxEntry], names: &Names) -> Names {
+    fn add_events(
+        &mut self,
+        comparison: &mut Comparison<'_>,
+        store: &OpenStore<'_>,
+        page: &[OutboxEntry],
+        names: &Names,
+    ) -> Names {
         let (unsettled, mut other_sagas) = (comparison.take_unsettled(), Names::new());
         for OutboxEntry { row, created_at, .. } in page {
             let Ok(envelope) = &row.envelope else { continue };
@@ -157,7 +168,12 @@ impl Observation<'_> {
     }
 
     /// Holds all keys if a consumer's backlog may have events that their outbox has pruned.
-    async fn check_backlog(&mut self, deployed: &Topology, consumer: &str, store: &OpenStore<'_>) -> Result<(), String> {
+    async fn check_backlog(
+        &mut self,
+        deployed: &Topology,
+        consumer: &str,
+        store: &OpenStore<'_>,
+    ) -> Result<(), String> {
         let declared = |name: &str| deployed.services.iter().find(|service| service.name == name);
         for publisher in self.stores {
             let covered = match publisher.extent.first {
@@ -182,7 +198,12 @@ impl Observation<'_> {
         Ok(())
     }
 
-    async fn backlog_age(&self, consumer: &str, store: &OpenStore<'_>, topics: Option<Vec<String>>) -> Result<Option<Duration>, String> {
+    async fn backlog_age(
+        &self,
+        consumer: &str,
+        store: &OpenStore<'_>,
+        topics: Option<Vec<String>>,
+    ) -> Result<Option<Duration>, String> {
         let verifier = self.verifier;
         if let Some((transport, topics)) = verifier.transport.as_ref().zip(topics) {
             let backlogs = timeout(verifier.timeout, transport.waiting(consumer, &topics)).await;

@@ -10,6 +10,7 @@ mod flows;
 mod groups;
 mod hostile;
 mod index;
+mod keys;
 mod markup;
 mod nginx;
 mod pages;

@@ -98,7 +98,8 @@ fn a_selection_that_cannot_be_applied_in_full_is_rejected() {
         ("resolve", json!({"key": "k"}), "does not apply"),
         ("erase", json!({"all": true}), "does not apply"),
         ("erase", json!({"key": "k", "topic": "t"}), "does not apply"),
-        ("saga_abandon", json!({"key": "k"}), "does not apply"),
+        ("saga_abandon", json!({"topic": "t"}), "does not apply"),
+        ("saga_abandon", json!({"key": "k", "older_than_seconds": 1}), "cannot be combined"),
         ("saga_abandon", json!({"ids": [1]}), "IDs of this kind"),
     ] {
         let request: Request =

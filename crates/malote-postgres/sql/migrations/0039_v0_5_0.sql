@@ -334,6 +334,14 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
      WHERE d.service = $1 AND route -> 'consumes' ->> 'type' = $2
 $$;
 
+-- From current/store/internal/erase_failure_detail.sql.
+-- See its trigger in triggers.sql.
+CREATE OR REPLACE FUNCTION malote.erase_failure_detail() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.failure_detail := NULL;
+    RETURN NEW;
+END $$;
+
 -- From current/store/internal/event_ids.sql.
 -- Records a given id, and returns the event's id: the given one if it is a UUID that `keeps_uuid` allows and no other
 -- recorded event has, and otherwise the hash. It waits for a transaction that has recorded the same id.
@@ -2376,7 +2384,7 @@ BEGIN
         -- Read-only roles are granted their tables by name, and would lack these. They hold no payloads, and a reader still needs
         -- USAGE on the schema. pg_dump reads the sequence, and the views check their caller.
         IF object.name IN ('consumer_offset', 'consumer_seek', 'consumer_start', 'declaration', 'notify_until', 'registration', 'traffic',
-                           'type_limit', 'visible_finding') THEN
+                           'pending_operation', 'type_limit', 'visible_finding') THEN
             EXECUTE format('GRANT SELECT ON %s TO PUBLIC', object.id);
         ELSIF object.name = 'publisher_given_id' THEN
             EXECUTE format('GRANT SELECT, INSERT ON %s TO PUBLIC', object.id);

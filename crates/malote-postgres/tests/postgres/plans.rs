@@ -29,6 +29,7 @@ const FLAGS: &str = "'{t,t}'::bool[]";
 const WAITS: &str = "'{1,1}'::float8[]";
 const WAIT: &str = "1::float8";
 const NO_IDS: &str = "NULL::int8[]";
+const NO_KEYS: &str = "NULL::text[]";
 const NO_TEXT: &str = "NULL::text";
 const NO_TIME: &str = "NULL::timestamptz";
 const LIMIT: &str = "2::int8";
@@ -122,11 +123,11 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("find_action_requests", Inspection, &[LETTERS]),
     ("list_letter_followers", Inspection, &[NUMBERS, LIMIT, LIMIT, "false", LIMIT]),
     ("request_actions", Inspection, &[LETTERS, TEXT, TEXT]),
-    ("page_dead", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+    ("page_dead", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_KEYS, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
         "999::int8", "5000::int8"]),
-    ("list_parked", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+    ("list_parked", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_KEYS, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
         CONSUMER, TEXT, "'3'::text", LIMIT]),
-    ("list_retryable", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_TEXT, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
+    ("list_retryable", Inspection, &[NO_IDS, NO_TEXT, NO_TEXT, TEXT, NO_KEYS, NO_TEXT, NO_TEXT, NO_TIME, NO_TIME, LIMIT,
         CONSUMER, TEXT, "'3'::text"]),
     ("page_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", "0::float8", NO_TEXT, LIMIT, ID, NO_TIME]),
     ("list_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", WAIT, NO_TEXT, LIMIT]),

@@ -166,13 +166,13 @@ impl SagaActionArgs {
                 if is_allowed { ("requested", "open", Exit::Fine) } else { ("denied", "denied", Exit::Refused) };
             report(format!("would be {would_be}: {says}"), None, outcome, says, None)?;
             if is_allowed && !self.action.is_json() {
-                output::say(sample.trim_end());
+                output::say_verbatim(sample.trim_end());
             }
             return Ok(end);
         }
         let act = self.action.act()?;
         let status_line = format!("{} version {} is {}\n{sample}", saga.definition, saga.version, saga.status.as_str());
-        if let Some(end) = self.action.confirm(status_line.trim_end(), &what)? {
+        if let Some(end) = self.action.confirm_rows(status_line.trim_end(), &what)? {
             return Ok(end);
         }
         let mut finished =

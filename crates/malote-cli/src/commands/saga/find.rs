@@ -10,7 +10,10 @@ use malote::{
     saga::{Outline, Stored},
     store_url::bare,
 };
-use malote_console::facts::{MIN_ID_DIGITS, id_range};
+use malote_console::{
+    facts::{MIN_ID_DIGITS, id_range},
+    keys::{saga_of_lane, unescaped},
+};
 use malote_core::internal::operator::Operator;
 use uuid::Uuid;
 
@@ -23,13 +26,16 @@ const MIN_KEYED_PREFIX: usize = 8;
 #[derive(Clone)]
 pub struct IdPrefix {
     text: String,
+    /// The argument before it was trimmed: quotes and spaces may be part of a key.
+    typed: String,
     range: Option<(Uuid, Uuid)>,
 }
 
 /// Reads it; hyphens in an id do not count.
 pub fn parse_prefix(text: &str) -> Result<IdPrefix, String> {
-    let text = bare(text);
-    if text.is_empty() { Err(expected()) } else { Ok(IdPrefix { text: text.to_owned(), range: id_range(text) }) }
+    let (typed, text) = (text.to_owned(), bare(text));
+    let range = saga_of_lane(text).map(|id| (id, id)).or_else(|| id_range(text));
+    if text.is_empty() { Err(expected()) } else { Ok(IdPrefix { text: text.to_owned(), typed, range }) }
 }
 
 fn expected() -> String {
@@ -92,7 +98,12 @@ impl IdPrefix {
         let Some(operator) = Operator::of(store).filter(|_| ids.is_empty() || self.whole().is_none()) else {
             return Ok(ids);
         };
-        let keyed = operator.sagas_by_key(&self.text).await?;
+        let mut keyed = operator.sagas_by_key(&self.typed).await?;
+        for key in [self.text.clone(), unescaped(&self.typed).unwrap_or_else(|| self.typed.clone())] {
+            if keyed.is_empty() && key != self.typed {
+                keyed = operator.sagas_by_key(&key).await?;
+            }
+        }
         let is_accidental = match ids[..] {
             [id] if self.text.len() < MIN_KEYED_PREFIX => operator.saga_key(id).await?.is_some(),
             _ => false,
@@ -104,10 +115,18 @@ impl IdPrefix {
         self.range.filter(|(first, last)| first == last).map(|(id, _)| id)
     }
 
-    /// The full ID.
-    pub async fn expand(&self, database: &DatabaseArgs) -> Result<Uuid, CommandError> {
+    /// The full ID. `services` are open, so that a long list of whole IDs needs no connection for each.
+    pub async fn expand(&self, database: &DatabaseArgs, services: &[Service]) -> Result<Uuid, CommandError> {
         if let Some(id) = self.whole() {
-            return Ok(id);
+            // a business key may be a UUID too
+            let mut is_key = false;
+            for service in services {
+                let ids = Box::pin(self.matches(service.store.inspect())).await;
+                is_key |= ids.map_err(|error| service.failure(&error))?.iter().any(|found| *found != id);
+            }
+            if !is_key {
+                return Ok(id);
+            }
         }
         let found = self.find(database).await?.ok_or_else(|| self.missing(database))?;
         found.service.store.close().await;

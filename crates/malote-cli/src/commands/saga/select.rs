@@ -47,8 +47,12 @@ impl SagaSelection {
 
     pub async fn resolve(&self, database: &DatabaseArgs) -> Result<Selection, CommandError> {
         let mut select = self.filters();
+        let services = if self.ids.is_empty() { Vec::new() } else { database.open().await? };
         for prefix in &self.ids {
-            select.ids.push(Id::Uuid(prefix.expand(database).await?));
+            select.ids.push(Id::Uuid(prefix.expand(database, &services).await?));
+        }
+        for service in services {
+            service.store.close().await;
         }
         match self.stuck {
             true if select.is_restricted() => select.status = vec![Status::Stuck],

@@ -69,12 +69,12 @@ impl Args {
         if action.is_dry() {
             self.report(found, SignalOutcome::Pending, "would be sent; the coordinator decides its outcome", None)?;
             if !action.is_json() {
-                output::say(sample.trim_end());
+                output::say_verbatim(sample.trim_end());
             }
             return Ok(Exit::Fine);
         }
         let audit = action.act()?;
-        if let Some(end) = action.confirm(sample.trim_end(), &format!("send {}", self.subject(found)))? {
+        if let Some(end) = action.confirm_rows(sample.trim_end(), &format!("send {}", self.subject(found)))? {
             return Ok(end);
         }
         let options = Options { max_watched: 1, ..Options::default() };

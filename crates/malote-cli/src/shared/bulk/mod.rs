@@ -11,7 +11,7 @@ pub use summary::sample_text;
 
 use crate::{
     connect::database::{DatabaseArgs, Service},
-    output::{self, CommandError, Exit, count, say},
+    output::{self, CommandError, Exit, count, say_verbatim},
     shared::{
         confirm::{ActionArgs, action_failed},
         outcome::{self, Patience},
@@ -150,7 +150,7 @@ impl<'a> Plan<'a> {
         for id in &self.missing {
             text += &format!("{id}: {}\n", self.action.not_found());
         }
-        self.args.confirm(text.trim_end(), &format!("{} {}", self.action.verb(), count(total, self.action.noun())))
+        self.args.confirm_rows(text.trim_end(), &format!("{} {}", self.action.verb(), count(total, self.action.noun())))
     }
 
     async fn run(&self, wait: Option<Patience>) -> Result<Exit, CommandError> {
@@ -195,7 +195,7 @@ impl<'a> Plan<'a> {
         let Some(patience) = wait.filter(|_| !options.stop.is_cancelled()) else {
             summary.print()?;
             if !samples.is_empty() {
-                say(&format!("selected:\n{}", samples.trim_end()));
+                say_verbatim(&format!("selected:\n{}", samples.trim_end()));
             }
             return Ok(summary.exit());
         };

@@ -135,7 +135,11 @@ async fn one_command_retries_all_stuck_sagas<S: TestStore>(cli: Cli, orders: Ord
     orders.store.run(&copies).await;
     orders.refusals.accept(Release::TYPE, id);
 
-    cli.complains(0, "saga retry 7b3e --dry-run", &[&format!("key {id}"), "commands to be sent: stock.release.v1"]);
+    cli.complains(
+        0,
+        "saga retry 7b3e --dry-run",
+        &[&format!("{id}  purchase"), "commands to be sent: stock.release.v1"],
+    );
     cli.complains(0, "saga retry --stuck --dry-run", &[&format!("{count} × stock.release.v1")]);
     cli.prints(3, &format!("saga compensate --stuck {WHY}"), &[&format!("{count} refused in total")]);
     let retry = format!("saga retry --stuck --wait 60 --follow {WHY}");
@@ -150,7 +154,7 @@ fn a_confirmation_names_its_events_and_covers_no_later_ones() {
     let cli = Cli::on_file().env("TERM", "xterm");
     cli.add_dead_letter("a.db", "first");
     let (mut terminal, mut child) = Terminal::run(cli.command("dead discard --all --reason x"));
-    terminal.read_until("t first, key first");
+    terminal.read_until("first  t");
     terminal.read_until("discard 1 dead letter? [y/N]");
     cli.add_dead_letter("a.db", "later");
     terminal.type_in("y\n");

@@ -8,6 +8,7 @@ use crate::{
     actions::Selection,
     documents::{OutboxEntry, ParkedEntry, SagaEntry},
     facts::Service,
+    keys::{audit_entries, sagas_of_key},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use malote::{
@@ -139,8 +140,18 @@ async fn read(
             let statuses =
                 Status::ALL.into_iter().filter(|status| wanted.as_deref() == Some(status.as_str())).collect();
             let filter = SagaFilter { statuses, ..selection(query).saga_filter() };
-            let page =
-                operator.page_sagas(&filter, SagaSpan { after: sort_key(after)?, changed_by: None }, limit).await?;
+            let span = SagaSpan { after: sort_key(after)?, changed_by: None };
+            let mut page = Vec::new();
+            if let Some(key) = query.text("key") {
+                let mut ids = sagas_of_key(store, &key).await?;
+                ids.retain(|id| Some(*id) > span.after);
+                for id in ids {
+                    let from = SagaSpan { after: id.as_u128().checked_sub(1).map(Uuid::from_u128), changed_by: None };
+                    page.extend(operator.page_sagas(&filter, from, 1).await?.pop().filter(|saga| saga.row.id == id));
+                }
+            } else {
+                page = operator.page_sagas(&filter, span, limit).await?;
+            }
             let rows = page.into_iter().map(|saga| saga.row).collect();
             keyed(&SagaEntry::read(store, rows).await?, |entry| entry.row.id)
         }
@@ -148,7 +159,7 @@ async fn read(
         List::Audit => {
             let Filter { key, since, until, .. } = filter;
             let filter = AuditFilter { key, actor: query.text("actor"), act: query.text("action"), since, until };
-            keyed(&operator.page_audit(&filter, sort_key(after)?, limit).await?, |row| row.id)
+            keyed(&audit_entries(store, &filter, sort_key(after)?, limit).await?, |row| row.id)
         }
     })
 }

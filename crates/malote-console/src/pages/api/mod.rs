@@ -38,6 +38,12 @@ pub(super) const ROOT: &str = "/api/v1";
 /// Longer than any `wait`, and shorter than nginx's default timeout.
 const TIMEOUT: Duration = Duration::from_secs(55);
 
+/// The fields that hold keys, IDs and types. Callers pass them to actions, so they are never altered.
+const IDENTIFIERS: &str = "correlation_id definition event first_event id key last_event name samples signal signals topic \
+                           type unindexed what";
+/// The fields that may hold an application's JSON, whose own field names say nothing.
+const PAYLOADS: [&str; 4] = ["command", "payload", "reply", "state"];
+
 type Reply = Result<Value, Problem>;
 
 /// An authenticated and validated request.
@@ -98,10 +104,28 @@ async fn dispatch(console: Arc<Console>, caller: Visitor, path: &str, request: R
     let query = Parameters::parse(request.uri().query().unwrap_or_default(), operation.parameters)?;
     let body = if operation.request.is_some() { body::read(request).await? } else { Map::new() };
     let mut document = (operation.handler)(Call { console, caller, id: id.to_owned(), query, body }).await?;
-    redact(&mut document);
+    redact_prose(&mut document);
     let run = document["id"].as_str().filter(|_| operation.status == StatusCode::ACCEPTED);
     let location = run.map(|id| [(header::LOCATION, format!("{ROOT}/actions/{id}"))]);
     Ok((operation.status, location, Json(document)).into_response())
+}
+
+/// Applies [`redact`] to all but the [`IDENTIFIERS`].
+fn redact_prose(value: &mut Value) {
+    match value {
+        Value::Array(items) => items.iter_mut().for_each(redact_prose),
+        Value::Object(fields) => {
+            for (name, field) in fields {
+                let is_text = field.is_string() || field.get(0).is_some_and(Value::is_string);
+                if PAYLOADS.contains(&name.as_str()) {
+                    redact(field);
+                } else if !(is_text && IDENTIFIERS.split(' ').any(|known| known == name.as_str())) {
+                    redact_prose(field);
+                }
+            }
+        }
+        _ => redact(value),
+    }
 }
 
 /// Removes passwords, as the pages do. JSON within a string, such as a payload, stays valid.

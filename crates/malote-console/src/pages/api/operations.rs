@@ -82,7 +82,7 @@ pub(super) const PERIOD: &[Parameter] =
 pub(super) const MESSAGE: &[Parameter] = &[
     ("type", Text, "The event type"),
     ("topic", Text, "The topic"),
-    ("key", Text, "The whole ordering key"),
+    ("key", Text, "The whole ordering key, or a saga's business key"),
     ("event", Text, "The whole event ID or correlation ID"),
 ];
 pub(super) const FAILURE: &[Parameter] = &[
@@ -148,7 +148,13 @@ pub(super) const OPERATIONS: &[Operation] = &[
         .query(&[SERVICE, PAGE]),
     get("/sagas", "SagaPage", |call| Box::pin(lists::page(call, List::Sagas)))
         .named("listSagas", "List sagas by ID")
-        .query(&[SERVICE, &[("status", Format::SAGA_STATUS, "The status")], SAGA, CAUSE, PAGE]),
+        .query(&[
+            SERVICE,
+            &[("status", Format::SAGA_STATUS, "The status"), ("key", Text, "The business key")],
+            SAGA,
+            CAUSE,
+            PAGE,
+        ]),
     get("/incidents", "IncidentPage", |call| Box::pin(lists::page(call, List::Incidents)))
         .named("listIncidents", "List open incidents by ID")
         .query(&[SERVICE, PAGE]),

@@ -1,7 +1,7 @@
 //! The console's pages in a real browser.
 
-mod differences;
 mod approval;
+mod differences;
 mod pages;
 mod sagas;
 mod search;

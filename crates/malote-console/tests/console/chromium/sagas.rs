@@ -117,7 +117,7 @@ async fn one_confirmation_retries_a_thousand_stuck_sagas() {
     browser.eval("document.querySelectorAll('[name=id]')[7].click(); refresh()").await.unwrap();
     shows(&mut browser, "list", &["Next page"]).await;
     browser.follow("Retry selected purchase").await.unwrap();
-    shows(&mut browser, "selected", &["Retry 1 saga (purchase)", "key order-7", "sends parcel.ship.v1"]).await;
+    shows(&mut browser, "selected", &["Retry 1 saga (purchase)", "order-7 purchase", "sends parcel.ship.v1"]).await;
     browser.follow("Cancel").await.unwrap();
 
     browser.follow("Retry all purchase").await.unwrap();

@@ -27,8 +27,10 @@ macro_rules! operator_methods {
                 operator.fetch("listing stuck flows", Query::new("list_stuck_flows").bind(most));
 
             outbox(filter: &'a Filter, most: u32) -> Vec<OutboxRow> = operator.page_outbox(filter, Span::ALL, most);
-            newest(filter: &'a Filter, most: u32) -> Vec<OutboxRow> =
-                operator.fetch("listing the outbox", operator.outbox_query(filter, Span::ALL, most).descending());
+            newest(filter: &'a Filter, most: u32) -> Vec<OutboxRow> = async move {
+                let query = operator.outbox_query(filter, Span::ALL, most).await?;
+                operator.fetch("listing the outbox", query.descending()).await
+            };
             refused(positions: &'a [i64]) -> Vec<i64> = operator.refused(positions);
             payloads(positions: &'a [i64]) -> Vec<PayloadRow> =
                 operator.fetch("reading payloads", Query::new("list_payloads").bind(positions));
@@ -36,12 +38,12 @@ macro_rules! operator_methods {
             parked(filter: &'a Filter, most: u32) -> Vec<ParkedRow> = async move {
                 Ok(operator.page_parked(filter, None, most).await?.into_iter().map(|message| message.row).collect())
             };
-            dead(filter: &'a Filter, most: u32) -> Vec<DeadRow> =
-                operator.fetch("listing dead letters", operator.filtered("list_dead", filter, most).bind(0_i64));
-            dead_above(filter: &'a Filter, above: i64, most: u32) -> Vec<DeadRow> =
-                operator.fetch("listing dead letters", operator.filtered("list_dead", filter, most).bind(above));
-            latest_dead(filter: &'a Filter, most: u32) -> Vec<DeadRow> = operator.fetch(
-                "listing dead letters", operator.filtered("list_dead", filter, most).bind(0_i64).descending());
+            dead(filter: &'a Filter, most: u32) -> Vec<DeadRow> = operator.dead_above(filter, 0, most);
+            dead_above(filter: &'a Filter, above: i64, most: u32) -> Vec<DeadRow> = operator.dead_above(filter, above, most);
+            latest_dead(filter: &'a Filter, most: u32) -> Vec<DeadRow> = async move {
+                let query = operator.filtered("list_dead", filter, most).await?;
+                operator.fetch("listing dead letters", query.bind(0_i64).descending()).await
+            };
             dead_letter(id: i64) -> Option<(DeadRow, DeadLetter)> = operator.dead_letter(id);
             complete(rows: RowKind, named: LookupField, beginning: &'a str, most: u32) -> Vec<String> =
                 operator.complete(rows, named, beginning, most);

@@ -67,14 +67,19 @@ pub(super) struct Repaired {
 impl Operator<'_> {
     /// Counts dead letters.
     pub async fn count_dead(self, filter: &Filter, span: Span) -> Result<Extent, StoreError> {
-        let query = self.filtered("page_dead", filter, u32::MAX).bind(span.after).bind(span.upto);
+        let query = self.filtered("page_dead", filter, u32::MAX).await?.bind(span.after).bind(span.upto);
         self.extent("counting dead letters", query.aggregate(Extent::BY_ID)).await
     }
 
     /// Returns dead letters by position.
     pub async fn page_dead(self, filter: &Filter, span: Span, limit: u32) -> Result<Vec<PagedLetter>, StoreError> {
-        self.fetch("listing dead letters", self.filtered("page_dead", filter, limit).bind(span.after).bind(span.upto))
-            .await
+        let query = self.filtered("page_dead", filter, limit).await?;
+        self.fetch("listing dead letters", query.bind(span.after).bind(span.upto)).await
+    }
+
+    /// Returns dead letters by id.
+    pub async fn dead_above(self, filter: &Filter, above: i64, limit: u32) -> Result<Vec<DeadRow>, StoreError> {
+        self.fetch("listing dead letters", self.filtered("list_dead", filter, limit).await?.bind(above)).await
     }
 
     /// Returns the matching dead letters in `rest` that share a key with the page `ids`, to be redriven with it before a

@@ -20,20 +20,34 @@ impl FromRow for Name {
 }
 
 impl Operator<'_> {
-    /// Binds a filter: `$1` ids, `$2` by, `$3` type, `$4` topic, `$5` key, `$6` class, `$7` event, `$8` since and `$9`
+    /// Binds a filter: `$1` ids, `$2` by, `$3` type, `$4` topic, `$5` keys, `$6` class, `$7` event, `$8` since and `$9`
     /// until. `$10` is the limit.
-    pub fn filtered(self, name: &'static str, filter: &Filter, limit: u32) -> Query {
-        Query::new(name)
+    ///
+    /// A key in `$5` also matches its sagas' lanes, whose suffix ` (saga ID)` has 44 characters.
+    pub async fn filtered(self, name: &'static str, filter: &Filter, limit: u32) -> Result<Query, StoreError> {
+        let mut keys = None;
+        if let Some(key) = &filter.key {
+            let stored = self.0.stored_key(key);
+            // lanes shorten a long key, but the outbox does not
+            let whole = (stored.chars().count() < key.chars().count()).then(|| key.clone());
+            keys = Some(Vec::from_iter(self.timer_keys(key).await?.into_iter().chain([stored]).chain(whole)));
+        }
+        Ok(Query::new(name)
             .bind(filter.ids.as_deref())
             .bind(filter.by.as_ref())
             .bind(filter.kind.as_ref())
             .bind(filter.topic.as_ref())
-            .bind(filter.key.as_deref().map(|key| self.0.stored_key(key)))
+            .bind(keys)
             .bind(filter.class.as_ref())
             .bind(filter.event.as_ref())
             .bind(filter.since)
             .bind(filter.until)
-            .bind(limit)
+            .bind(limit))
+    }
+
+    /// The ordering keys of the starts, signals and timers of the sagas with this business key: their IDs.
+    pub(super) async fn timer_keys(self, key: &str) -> Result<Vec<String>, StoreError> {
+        Ok(Box::pin(self.sagas_by_key(key)).await?.iter().map(ToString::to_string).collect())
     }
 
     /// Returns audit entries with ids below `before`, newest first.

@@ -34,7 +34,7 @@ pub use outbox_search::OutboxSearch;
 pub use parked::{LaneId, PagedMessage, ParkedCursor};
 pub use query::{Param, Query};
 pub use replay::Replayed;
-pub use saga_details::{KeptSignal, SagaDetails, SagaWait, WaitKind};
+pub use saga_details::{KeptSignal, SagaDetails, SagaName, SagaWait, WaitKind};
 pub use sagas::{FinishedRequest, PagedSaga, SagaRequest, SagaSpan};
 pub use signals::{SignalOutcome, coordinator_of, without_timers};
 

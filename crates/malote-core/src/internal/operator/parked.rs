@@ -52,9 +52,15 @@ impl FromRow for PagedMessage {
 }
 
 impl Operator<'_> {
-    fn after_lane(self, name: &'static str, filter: &Filter, after: Option<&LaneId>, limit: u32) -> Query {
+    async fn after_lane(
+        self,
+        name: &'static str,
+        filter: &Filter,
+        after: Option<&LaneId>,
+        limit: u32,
+    ) -> Result<Query, StoreError> {
         let LaneId { consumer, topic, key } = after.cloned().unwrap_or_default();
-        self.filtered(name, filter, limit).bind(consumer).bind(topic).bind(key)
+        Ok(self.filtered(name, filter, limit).await?.bind(consumer).bind(topic).bind(key))
     }
 
     /// Returns parked messages, lane by lane.
@@ -64,14 +70,14 @@ impl Operator<'_> {
         after: Option<&ParkedCursor>,
         limit: u32,
     ) -> Result<Vec<PagedMessage>, StoreError> {
-        let query = self.after_lane("list_parked", filter, after.map(|after| &after.lane), limit);
+        let query = self.after_lane("list_parked", filter, after.map(|after| &after.lane), limit).await?;
         let query = query.bind(after.map_or(i64::MIN, |after| after.n));
         self.fetch("listing parked messages", query).await
     }
 
     /// Counts the rows of [`page_retryable`](Self::page_retryable).
     pub async fn count_retryable(self, filter: &Filter, after: Option<&LaneId>) -> Result<u64, StoreError> {
-        let query = self.after_lane("list_retryable", filter, after, u32::MAX).aggregate(Extent::COUNT);
+        let query = self.after_lane("list_retryable", filter, after, u32::MAX).await?.aggregate(Extent::COUNT);
         Ok(self.extent("counting parked keys", query).await?.count)
     }
 
@@ -82,7 +88,7 @@ impl Operator<'_> {
         after: Option<&LaneId>,
         limit: u32,
     ) -> Result<Vec<ParkedRow>, StoreError> {
-        self.fetch("listing parked keys", self.after_lane("list_retryable", filter, after, limit)).await
+        self.fetch("listing parked keys", self.after_lane("list_retryable", filter, after, limit).await?).await
     }
 
     /// Makes these lanes due, unless they are held or claimed. `filter` is the audit entry's target.

@@ -33,13 +33,13 @@ impl Replayed {
 
 impl Operator<'_> {
     /// The query for outbox rows by position.
-    pub fn outbox_query(self, filter: &Filter, span: Span, limit: u32) -> Query {
-        self.filtered("list_outbox", filter, limit).bind(filter.pending).bind(span.after).bind(span.upto)
+    pub async fn outbox_query(self, filter: &Filter, span: Span, limit: u32) -> Result<Query, StoreError> {
+        Ok(self.filtered("list_outbox", filter, limit).await?.bind(filter.pending).bind(span.after).bind(span.upto))
     }
 
     /// Returns outbox rows by position.
     pub async fn page_outbox(self, filter: &Filter, span: Span, limit: u32) -> Result<Vec<OutboxRow>, StoreError> {
-        self.fetch("listing the outbox", self.outbox_query(filter, span, limit)).await
+        self.fetch("listing the outbox", self.outbox_query(filter, span, limit).await?).await
     }
 
     /// Returns which of these positions were rejected.
@@ -56,7 +56,7 @@ impl Operator<'_> {
                       max(seq) FILTER (WHERE published OR refused) AS last"
             }
         };
-        self.extent("counting outbox rows", self.outbox_query(filter, span, u32::MAX).aggregate(columns)).await
+        self.extent("counting outbox rows", self.outbox_query(filter, span, u32::MAX).await?.aggregate(columns)).await
     }
 
     /// Replays a page of rows, regardless of [`Replay::most`]. Each refused row has its own entry in the result.

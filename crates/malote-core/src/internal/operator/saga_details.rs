@@ -35,6 +35,15 @@ pub struct SagaDetails {
     pub idle_since: DateTime<Utc>,
 }
 
+/// What a list calls a saga.
+#[derive(Clone, Debug)]
+pub struct SagaName {
+    /// The name of its definition.
+    pub definition: String,
+    /// The business key, if the saga was started with one.
+    pub key: Option<String>,
+}
+
 /// A signal that is kept for a later step.
 #[derive(Clone, Debug, Serialize)]
 pub struct KeptSignal {
@@ -218,6 +227,12 @@ impl Operator<'_> {
         let outlines = self.saga_outlines().await?;
         let ids: BTreeSet<Uuid> = outlines.iter().map(|outline| id_for_key(&outline.saga, key)).collect();
         Ok(self.sagas_by_id(&Vec::from_iter(ids)).await?.into_iter().map(|row| row.saga.id).collect())
+    }
+
+    /// Returns the names of those of these sagas that exist.
+    pub async fn saga_names(self, ids: &[Uuid]) -> Result<HashMap<Uuid, SagaName>, StoreError> {
+        let rows = self.sagas_by_id(ids).await?.into_iter();
+        Ok(rows.map(|row| (row.saga.id, SagaName { definition: row.saga.definition, key: row.key })).collect())
     }
 
     /// Returns the business key of a saga.

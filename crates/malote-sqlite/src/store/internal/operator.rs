@@ -102,7 +102,7 @@ fn specialize(text: &str, query: &Query) -> String {
     let text = query.sql(text);
     match (query.name, query.params.as_slice()) {
         ("list_dead" | "page_dead", [Param::Ints(Some(_)), ..]) => text.replace("$1 IS NULL OR ", ""),
-        ("list_dead", [_, _, _, _, Param::Text(Some(_)), ..]) => text.replace("$5 IS NULL OR ", ""),
+        ("list_dead", [_, _, _, _, Param::Texts(Some(_)), ..]) => text.replace("$5 IS NULL OR ", ""),
         ("list_audit", [_, _, _, Param::Time(Some(_)), ..]) => {
             text.replace("$4 IS NULL OR ", "").replace("BY id", "BY +id").replace("AND id <", "AND +id <")
         }

@@ -1,0 +1,40 @@
+//! The lists name their rows by business key and saga.
+
+use crate::shop::{Shop, envelope, letter, saga};
+use malote::{
+    saga::{Status, Stored, id_for_key},
+    topology::Topology,
+};
+use malote_core::{DeadLetter, Envelope, saga::INSTANCE};
+
+#[tokio::test]
+async fn lists_lead_with_the_unaltered_key_and_the_sagas_name() {
+    let (shop, key) = (Shop::new().await, "sip://ana:pw@host;pwd=1");
+    let id = id_for_key("purchase", key);
+    shop.add_saga(&Stored { id, ..saga(1, Status::Running) }).await;
+    let mut command = Envelope { kind: "hold.v1".into(), source: "shop".into(), ..envelope(key) };
+    command.headers.push((INSTANCE.into(), id.to_string()));
+    shop.give_up([DeadLetter { key: Some(format!("{key} (saga {id})")), ..letter(&command) }]).await;
+    shop.publish([command]).await;
+    let browser = shop.browser(Topology::default());
+    let group = browser.get("/failures").await.links("/failures?").remove(0);
+    for path in ["/", "/flows", "/failures", group.as_str()] {
+        let page = browser.get(path).await.text;
+        let rest = page.split_once(&format!("/flow?id={id}\">{key}</a>")).map(|(_, rest)| rest);
+        assert!(rest.is_some_and(|rest| rest.contains(">purchase<")), "{path}: {page}");
+        assert!(!page.contains("(saga ") && !page.contains("canary"), "{path}: {page}");
+    }
+}
+
+#[tokio::test]
+async fn sagas_are_filtered_by_name_and_status() {
+    let shop = Shop::new().await;
+    for (n, name, status) in [(1, "trip", Status::Stuck), (2, "trip", Status::Running), (3, "refund", Status::Stuck)] {
+        shop.add_saga(&Stored { definition: name.into(), ..saga(n, status) }).await;
+    }
+    let browser = shop.browser(Topology::default());
+    for (query, rows) in [("name=", 3), ("name=trip", 2), ("state=stuck&name=trip", 1), ("name=other", 0)] {
+        assert_eq!(browser.get(&format!("/sagas?{query}")).await.links("/flow?").len(), rows, "{query}");
+    }
+    assert_eq!(browser.get("/sagas?name=trip").await.links("/sagas?state=stuck"), ["/sagas?state=stuck&name=trip"]);
+}
