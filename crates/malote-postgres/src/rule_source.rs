@@ -48,9 +48,11 @@ fn begin(url: &str, timeout: Duration) -> BoxFuture<'_, Result<PgConnection, Pro
         let mut connection = connection.map_err(|_| sqlx::Error::Io(std::io::ErrorKind::TimedOut.into()))??;
         let millis = timeout.as_millis().clamp(1, i32::MAX as u128);
         // Behind a pooler, the driver's statement names would collide with those of the previous client.
+        // With row_security off, a policy causes an error instead of hiding rows.
         let begin = format!(
             "BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY; DEALLOCATE ALL; SET LOCAL statement_timeout = {millis}; \
-             SET LOCAL idle_in_transaction_session_timeout = {millis}; SET LOCAL extra_float_digits = 1; {set_path}"
+             SET LOCAL idle_in_transaction_session_timeout = {millis}; SET LOCAL extra_float_digits = 1; \
+             SET LOCAL row_security = off; {set_path}"
         );
         connection.execute(AssertSqlSafe(begin)).await?;
         Ok(connection)
@@ -95,6 +97,22 @@ impl Source for RuleSource {
             }
             drop(rows);
             end(connection).await
+        })
+    }
+
+    fn log_position(&self, is_standby: bool, timeout: Duration) -> BoxFuture<'_, Result<Option<i64>, String>> {
+        Box::pin(async move {
+            let query = match is_standby {
+                true => "SELECT CASE WHEN pg_is_in_recovery() THEN (pg_last_wal_replay_lsn() - '0/0')::int8 END",
+                false => "SELECT (pg_current_wal_flush_lsn() - '0/0')::int8",
+            };
+            let mut connection = self.begin(timeout).await?;
+            match connection.fetch_one(query).await {
+                Ok(row) => end(connection).await.and(row.try_get(0).map_err(failed)),
+                // a managed server may lack these functions
+                Err(sqlx::Error::Database(_)) => Ok(None),
+                Err(error) => Err(failed(error)),
+            }
         })
     }
 }

@@ -12,7 +12,11 @@ use crate::{
 };
 use malote::{Transport, sqlite::Sqlite};
 use malote_console::reconcile::{Keys, Reconciler, Rule, Side, Source};
-use std::{collections::BTreeMap, sync::Arc};
+use malote_core::{
+    BoxFuture,
+    internal::reconcile::{Column, OnRow, Selection},
+};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 /// The rules in a demo's directory.
 const DEMO_RULES: &str = "reconcile.toml";
@@ -26,7 +30,7 @@ pub async fn reconciler(
     let (services, mut rules) = (all.services().await?, Vec::new());
     for (name, of) in configured(&all).await? {
         if selected.as_ref().is_none_or(|service| [&of.left.service, &of.right.service].contains(&service)) {
-            rules.push(rule(&name, of, &services)?);
+            rules.push(rule(&name, of.clone(), &services).unwrap_or_else(|error| unusable(&name, of, error)));
         }
     }
     let (verifier, opened) = verifier(database, transport).await?;
@@ -81,5 +85,24 @@ fn source(url: Url) -> Result<Arc<dyn Source>, CommandError> {
         Url::Postgres(server) => {
             Ok(Arc::new(malote::postgres::RuleSource { url: server.url, fallback_url: server.encoded_url }))
         }
+    }
+}
+
+/// A rule that is undecided because of its settings. It stops neither the console nor the other rules.
+fn unusable(name: &str, of: reconcile::Rule, error: CommandError) -> Rule {
+    let source = Arc::new(Unusable(error.0));
+    let side = |of: reconcile::Side| Side { time: of.time, ..Side::new(&of.service, "", source.clone()) };
+    Rule::new(name, side(of.left), side(of.right))
+}
+
+struct Unusable(String);
+
+impl Source for Unusable {
+    fn describe<'a>(&'a self, _: &'a str, _: Duration) -> BoxFuture<'a, Result<Vec<Column>, String>> {
+        Box::pin(async { Err(self.0.clone()) })
+    }
+
+    fn read<'a>(&'a self, _: Selection<'a>, _: &'a mut OnRow<'a>) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async { Err(self.0.clone()) })
     }
 }

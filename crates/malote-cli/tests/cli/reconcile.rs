@@ -95,6 +95,15 @@ async fn a_key_is_in_flight_until_its_events_are_final<S: TestStore>(cli: Cli, l
     assert_eq!(report["counts"], json!({"keys": 4, "different": 1, "accepted": 0, "in_flight": 3, "undecided": 0}));
     assert_eq!(reconcile(&project, 4, "--key parked --accept --reason x")["counts"]["accepted"], 0);
 
+    // a known difference outlasts new activity, and its repair counts although other keys are undecided
+    let differs = || project.json("status").to_string().contains("data_differs");
+    ledger.publish(&[moved("dead", 2)]).await;
+    reconcile(&with_rule(&cli, &left, "SELECT key, n FROM booked", "grace = '1h'"), 4, "");
+    assert!(differs());
+    ledger.store.run("INSERT INTO booked VALUES ('dead', 1, 1)").await;
+    reconcile(&project, 4, "");
+    assert!(!differs());
+
     ledger.store.run(&dialect(&cli, "DELETE FROM malote.outbox")).await;
     project.prints(4, "reconcile --wait 0 --key backlog", &["may have events that ledger has pruned"]);
 }
@@ -141,12 +150,12 @@ async fn a_rule_that_cannot_run_is_undecided_and_changes_nothing<S: TestStore>(c
         ("SELECT key, n FROM nowhere", "", "nowhere"),
         ("SELECT key, n AS total FROM t", "", "no column"),
         ("SELECT NULL, n FROM t", "", "a key is NULL"),
+        ("SELECT key, n FROM t", "via = ['fraud']", "has no database"),
         (endless, "timeout = '1s'", "timeout of 1s"),
     ] {
         with_rule(&cli, left, "SELECT key, n FROM t", more).prints(4, "reconcile", &["incomplete", why]);
     }
     assert_eq!(store.pairs("SELECT key, n FROM t").await.len(), 1);
-    with_rule(&cli, "", "", "via = ['fraud']").rejects("reconcile", "fraud");
 }
 
 #[test]
@@ -157,7 +166,7 @@ fn a_stale_replica_causes_no_difference() {
     let replica = format!("right.replica = '{}'", cli.path("replica.db").display());
     let project =
         with_rule(&cli.env("MALOTE_STORE", cli.path("ledger.db")), "SELECT * FROM t", "SELECT * FROM t", &replica);
-    assert_eq!(reconcile(&project, 0, "")["counts"]["keys"], 2);
+    project.prints(0, "reconcile", &["2 keys agree", "lag is unknown"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -172,6 +181,10 @@ async fn a_viewer_can_reconcile_and_a_query_neither_writes_nor_quotes_values() {
     let right = rows_of("(md5('1')::uuid::text, 1e20), (md5('2')::uuid::text, 0.3), ('no UUID', 1)");
     with_rule(&viewer, &left, &right, "").prints(1, "reconcile", &["2 differences in 3 keys", "will not reflect"]);
 
+    store
+        .run("CREATE TABLE t AS SELECT 1 AS key; GRANT SELECT ON t TO PUBLIC; ALTER TABLE t ENABLE ROW LEVEL SECURITY")
+        .await;
+    with_rule(&viewer, "TABLE t", "TABLE t", "").prints(4, "reconcile", &["row-level security"]);
     with_rule(&cli, "SELECT nextval('s')", "SELECT 1", "").prints(4, "reconcile", &["read-only transaction"]);
     let text = with_rule(&cli, "SELECT ('canary' || random())::int", "SELECT 1", "").both(4, "reconcile");
     assert!(text.contains("22P02") && !text.contains("canary"), "{text}");

@@ -50,7 +50,7 @@ pub(super) async fn results(console: &Console) -> Vec<(&Rule, Option<Reconciled>
 /// Masks a column like a payload's field.
 fn masked(masks: &Masks, column: &str, value: &str) -> String {
     // a report shortens long values
-    if value.contains("\":") && serde_json::from_str::<Value>(value).is_err() {
+    if value.contains(['{', '[']) && value.contains('"') && serde_json::from_str::<Value>(value).is_err() {
         return "Hidden: incomplete JSON cannot be masked".into();
     }
     let mut field = json!({ column: value });
@@ -198,7 +198,7 @@ mod tests {
 
     #[test]
     fn json_in_a_column_is_masked_even_if_it_is_shortened() {
-        for value in [r#"{"email": "canary"}"#, r#"{"email": "canary", "na…"#] {
+        for value in [r#"{"email": "canary"}"#, r#"{"email": "canary", "na…"#, r#"{"email" : "canary", "na…"#] {
             assert!(!masked(&Masks::default(), "payer", value).contains("canary"), "{value}");
         }
     }

@@ -34,7 +34,8 @@ pub struct Latest {
 
 impl Reconciler {
     /// Spawns a task that runs the rules in turn, with `interval` between two rounds, until `stop`.
-    pub fn spawn(self, interval: Duration, stop: CancellationToken) -> Latest {
+    pub fn spawn(mut self, interval: Duration, stop: CancellationToken) -> Latest {
+        self.verifier.slowdown = 3;
         let (sender, results) = watch::channel(vec![None::<Reconciled>; self.rules.len()]);
         let reconciler = Arc::new(self);
         let latest = Latest { reconciler: reconciler.clone(), results };
@@ -62,7 +63,7 @@ impl Reconciler {
 async fn run(reconciler: &Reconciler, rule: &Rule) -> Reconciled {
     let (at, started) = (SystemClock.now(), Instant::now());
     let report = Box::pin(reconciler.reconcile(rule, &[], &|_| ())).await;
-    let (took, unstored) = (started.elapsed(), reconciler.unstored(rule, &report).await);
+    let (took, unstored) = (started.elapsed(), super::stored::unstored(rule, &report));
     Reconciled { at, took, report, unstored }
 }
 

@@ -15,6 +15,7 @@ use crate::{
     secrets::redacted,
     verify::{Period, Verifier},
 };
+use malote_core::internal::reconcile::Changes;
 
 /// Rules, and access to their services.
 pub struct Reconciler {
@@ -45,13 +46,16 @@ impl Reconciler {
     pub async fn reconcile(&self, rule: &Rule, keys: &[String], on_step: &(dyn Fn(Step) + Sync)) -> Report {
         let [left, right] = rule.sides.each_ref().map(|side| side.service.clone());
         let mut report = Report { rule: rule.name.clone(), left, right, ..Report::default() };
-        if let Err(error) = Box::pin(run::run(self, rule, keys, on_step, &mut report)).await {
+        let mut changes = Changes::default();
+        if let Err(error) = Box::pin(run::run(self, rule, keys, on_step, &mut report, &mut changes)).await {
+            changes.mark_all(false);
             report.error = Some(error);
         }
         report.error = report.error.as_deref().map(redacted);
         report.conclude();
         let is_whole = keys.is_empty() && self.verifier.period == Period::default();
-        if let Err(why) = Box::pin(self.store(rule, &report, is_whole)).await {
+        if let Err(why) = Box::pin(self.store(rule, &report, &changes, is_whole)).await {
+            report.is_unstored = true;
             report.notes.push(format!("`malote status` will not reflect this result: {}", redacted(&why)));
         }
         report

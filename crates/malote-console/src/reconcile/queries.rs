@@ -12,9 +12,10 @@ use std::{
     sync::{Mutex, PoisonError},
     time::Duration,
 };
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 
 const ROWS_PER_STEP: u64 = 10_000;
+const REPLICA_POLL: Duration = Duration::from_millis(500);
 
 pub(super) struct Queries<'q> {
     rule: &'q Rule,
@@ -41,6 +42,28 @@ impl<'q> Queries<'q> {
             keys: None,
             timeout: self.timeout,
         }
+    }
+
+    /// Waits until the replicas have the primaries' commits so far. Returns a note for each whose lag is unknown.
+    pub async fn await_replicas(&self) -> Result<Vec<String>, String> {
+        let (Self { rule, timeout, .. }, mut notes) = (self, Vec::new());
+        for (index, side) in rule.sides.iter().enumerate() {
+            let Some(replica) = &side.replica else { continue };
+            let written = within(rule, index, *timeout, side.primary.log_position(false, *timeout)).await?;
+            let (started, service) = (Instant::now(), &side.service);
+            loop {
+                match within(rule, index, *timeout, replica.log_position(true, *timeout)).await?.zip(written) {
+                    Some((replayed, written)) if replayed >= written => break,
+                    Some(_) if started.elapsed() < *timeout => sleep(REPLICA_POLL).await,
+                    Some(_) => return Err(format!("the replica of {service} has not caught up within {timeout:?}")),
+                    None => {
+                        notes.push(format!("{service}: the replica's lag is unknown; later changes are not checked."));
+                        break;
+                    }
+                }
+            }
+        }
+        Ok(notes)
     }
 
     /// The first read, on the replicas if there are any.

@@ -1,8 +1,8 @@
 //! One run of a rule: finds the candidates, and decides them in batches.
 
 use super::{Reconciler, Report, Rule, Step, Undecided, queries::Queries};
-use crate::text::count;
-use malote_core::internal::reconcile::Candidate;
+use crate::{text::count, verify::Period};
+use malote_core::internal::reconcile::{Candidate, Changes};
 use std::{collections::BTreeSet, time::Duration};
 use tokio::time::{Instant, sleep};
 
@@ -17,6 +17,7 @@ struct Run<'r> {
     queries: Queries<'r>,
     on_step: &'r (dyn Fn(Step) + Sync),
     report: &'r mut Report,
+    changes: &'r mut Changes,
     /// When the first read ended.
     read_at: Instant,
 }
@@ -27,11 +28,13 @@ pub(super) async fn run(
     keys: &[String],
     on_step: &(dyn Fn(Step) + Sync),
     report: &mut Report,
+    changes: &mut Changes,
 ) -> Result<(), String> {
-    rule.path().into_iter().try_for_each(|name| reconciler.service(name).map(drop))?;
     let queries = Queries::describe(rule, rule.timeout).await?;
+    rule.path().into_iter().try_for_each(|name| reconciler.service(name).map(drop))?;
+    *changes = Changes::new(reconciler.open_differences(rule).await?);
     report.columns = queries.layout.names.clone();
-    let mut run = Run { reconciler, rule, queries, on_step, report, read_at: Instant::now() };
+    let mut run = Run { reconciler, rule, queries, on_step, report, changes, read_at: Instant::now() };
     if keys.is_empty() { run.all_keys().await } else { run.given_keys(keys).await }
 }
 
@@ -53,6 +56,8 @@ impl Run<'_> {
     }
 
     async fn all_keys(&mut self) -> Result<(), String> {
+        self.report.notes = self.queries.await_replicas().await?;
+        self.changes.mark_all(self.reconciler.verifier.period == Period::default());
         let mut join = self.queries.join(self.reconciler.verifier.period, self.on_step).await?;
         self.read_at = Instant::now();
         let (passes, mut batch, mut skipped) = (join.passes(), Vec::new(), 0);
@@ -71,6 +76,7 @@ impl Run<'_> {
             tokio::task::yield_now().await;
         }
         if skipped > 0 {
+            self.changes.mark_all(false);
             self.report.counts.undecided += skipped;
             self.report.notes.push(format!(
                 "Not examined: {} that disagreed at the first read. Check the rule, or narrow the period.",
@@ -81,6 +87,7 @@ impl Run<'_> {
     }
 
     async fn decide(&mut self, keys: &[String]) {
+        keys.iter().for_each(|key| self.changes.mark(key, true));
         let (open, error) = match self.candidates(keys).await {
             Ok(mut candidates) => {
                 let error = self.confirm(&mut candidates).await.err();
@@ -100,6 +107,7 @@ impl Run<'_> {
     }
 
     fn add_undecided(&mut self, key: String, reason: &str) {
+        self.changes.mark(&key, false);
         self.report.counts.undecided += 1;
         self.report.undecided.push(Undecided { key, reason: reason.to_owned() });
     }
@@ -122,8 +130,11 @@ impl Run<'_> {
         let (mut pause, mut is_last) = (PAUSE, false);
         while !candidates.is_empty() {
             (self.on_step)(Step::Confirming(total - candidates.len() as u64, total));
-            let (activities, notes) = Box::pin(verifier.activities(&self.rule.path(), &keys_of(candidates))).await?;
-            self.report.notes = notes;
+            let patience = (pause - PAUSE).min(verifier.wait.saturating_sub(self.read_at.elapsed()));
+            let (activities, mut notes) =
+                Box::pin(verifier.activities(&self.rule.path(), &keys_of(candidates), patience)).await?;
+            notes.retain(|note| !self.report.notes.contains(note));
+            self.report.notes.extend(notes);
             candidates.iter_mut().zip(activities).for_each(|(candidate, activity)| candidate.observe(activity));
             self.reread(candidates).await?;
             let left = verifier.wait.saturating_sub(self.read_at.elapsed());
@@ -149,9 +160,10 @@ impl Run<'_> {
             let Some(difference) = found.remove(&candidate.difference.key).flatten() else { continue };
             candidate.reread(difference);
             if candidate.is_confirmed() {
+                self.changes.found.push(candidate.difference.fingerprint);
                 self.report.counts.different += 1;
                 self.report.differences.push(candidate.difference);
-            } else if candidate.is_within(self.rule.grace) {
+            } else if candidate.is_within(self.rule.grace) && !self.changes.is_open(&candidate.difference.key) {
                 self.report.counts.in_flight += 1;
             } else {
                 candidates.push(candidate);

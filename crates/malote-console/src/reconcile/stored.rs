@@ -5,12 +5,9 @@
 use super::{Difference, Reconciler, Report, Rule};
 use crate::{acts::control::internal, text::count};
 use malote::{StoreError, chain, inspect::AuditInfo};
-use malote_core::internal::{InternalStore, diagnosis::Kind, operator::Operator, store_result};
+use malote_core::internal::{InternalStore, diagnosis::Kind, operator::Operator, reconcile::Changes, store_result};
 use std::collections::{BTreeMap, HashSet};
 use uuid::Uuid;
-
-/// The fingerprint of all differences that a report counts but does not list.
-const UNLISTED: Uuid = Uuid::nil();
 
 impl Reconciler {
     /// Returns those of these differences that are accepted.
@@ -29,28 +26,29 @@ impl Reconciler {
         }
         let store = self.left_store(rule).await?;
         self.verifier.query(Operator::new(store).accept_differences(audit, &rule.name, differences)).await?;
-        let updated = self.verifier.query(update_after_acceptance(store, &rule.name)).await;
+        let updated = self.verifier.query(count_open(store, rule)).await;
         updated.map_err(|why| format!("the acceptance is recorded, but the rule's finding is not updated: {why}"))
     }
 
-    /// Stores the findings of a run. Only a run over all keys that leaves none undecided clears them.
-    pub(super) async fn store(&self, rule: &Rule, report: &Report, is_whole: bool) -> Result<(), String> {
-        let store = self.left_store(rule).await?;
-        self.verifier.query(update(store, report, is_whole)).await
+    pub(super) async fn open_differences(&self, rule: &Rule) -> Result<Vec<Uuid>, String> {
+        self.verifier.query(Operator::new(self.left_store(rule).await?).open_differences(&rule.name)).await
     }
 
-    /// The findings of a whole run that the database lacks, as it does if the role is read-only.
-    pub(super) async fn unstored(&self, rule: &Rule, report: &Report) -> Vec<(Kind, String)> {
-        let different = different(report, true).map(|summary| (Kind::DataDiffers, summary));
-        let undecided = undecided(report).map(|summary| (Kind::RuleUndecided, summary));
-        let mut findings = Vec::from_iter(different.into_iter().chain(undecided));
-        if !findings.is_empty()
-            && let Ok(store) = self.left_store(rule).await
-            && let Ok(stored) = self.verifier.query(store.stored_findings()).await
-        {
-            findings.retain(|(kind, _)| !stored.iter().any(|of| of.kind == kind.as_str() && of.subject == rule.name));
-        }
-        findings
+    /// Stores the findings of a run. Only one over all keys can tell whether the rule is undecided.
+    pub(super) async fn store(
+        &self,
+        rule: &Rule,
+        report: &Report,
+        changes: &Changes,
+        is_whole: bool,
+    ) -> Result<(), String> {
+        let store = self.left_store(rule).await?;
+        let update = async {
+            Operator::new(store).update_differences(&rule.name, &changes.found, &changes.gone()).await?;
+            count_open(store, rule).await?;
+            if is_whole { set_finding(store, Kind::RuleUndecided, &rule.name, undecided(report)).await } else { Ok(()) }
+        };
+        self.verifier.query(update).await
     }
 
     async fn left_store(&self, rule: &Rule) -> Result<&dyn InternalStore, String> {
@@ -59,35 +57,16 @@ impl Reconciler {
     }
 }
 
-async fn update(store: &dyn InternalStore, report: &Report, is_whole: bool) -> Result<(), StoreError> {
-    let (operator, rule) = (Operator::new(store), report.rule.as_str());
-    let mut found = Vec::from_iter(report.differences.iter().map(|difference| difference.fingerprint));
-    if report.counts.different > found.len() as u64 {
-        found.push(UNLISTED);
-    }
-    let is_decided = is_whole && undecided(report).is_none();
-    let gone = if is_decided { operator.open_differences(rule).await? } else { Vec::new() };
-    operator.update_differences(rule, &found, &gone).await?;
-    if is_decided || !found.is_empty() {
-        // an operator may have accepted them during the run
-        let is_open = !operator.open_differences(rule).await?.is_empty();
-        let summary = different(report, is_whole).filter(|_| is_open);
-        set_finding(store, Kind::DataDiffers, rule, summary).await?;
-    }
-    if is_whole {
-        set_finding(store, Kind::RuleUndecided, rule, undecided(report)).await?;
-    }
-    Ok(())
+/// The findings of a whole run that the database lacks.
+pub(super) fn unstored(rule: &Rule, report: &Report) -> Vec<(Kind, String)> {
+    let all = [(Kind::DataDiffers, different(rule, report.counts.different)), (Kind::RuleUndecided, undecided(report))];
+    all.into_iter().filter(|_| report.is_unstored).filter_map(|(kind, summary)| Some((kind, summary?))).collect()
 }
 
-async fn update_after_acceptance(store: &dyn InternalStore, rule: &str) -> Result<(), StoreError> {
-    let open = Operator::new(store).open_differences(rule).await?;
-    let summary = match open.len() as u64 {
-        0 => None,
-        _ if open.contains(&UNLISTED) => Some(format!("rule {rule} may have differences besides the accepted ones")),
-        open => Some(format!("rule {rule} has {} left", count(open, "difference"))),
-    };
-    set_finding(store, Kind::DataDiffers, rule, summary).await
+/// Derives the finding from the open differences.
+async fn count_open(store: &dyn InternalStore, rule: &Rule) -> Result<(), StoreError> {
+    let open = Operator::new(store).open_differences(&rule.name).await?;
+    set_finding(store, Kind::DataDiffers, &rule.name, different(rule, open.len() as u64)).await
 }
 
 /// Saves a rule's finding, or deletes it.
@@ -101,11 +80,10 @@ async fn set_finding(
     store_result(store, kind, &found, &|subject: &str| subject == rule).await
 }
 
-fn different(report: &Report, is_whole: bool) -> Option<String> {
-    let Report { rule, left, right, counts, .. } = report;
-    let bound = if is_whole && undecided(report).is_none() { "" } else { "at least " };
-    let differences = count(counts.different, "difference");
-    (counts.different > 0).then(|| format!("rule {rule} has {bound}{differences} between {left} and {right}"))
+fn different(Rule { name, sides: [left, right], .. }: &Rule, keys: u64) -> Option<String> {
+    (keys > 0).then(|| {
+        format!("rule {name} has {} between {} and {}", count(keys, "difference"), left.service, right.service)
+    })
 }
 
 /// Omits the error, because a database's message can quote a value.

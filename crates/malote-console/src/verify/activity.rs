@@ -18,7 +18,7 @@ use malote_core::{
     },
     rows::{Columns, FromRow, Unreadable},
     saga::{INSTANCE, id_for_key},
-    verify::{Comparison, Verdict},
+    verify::{Comparison, Verdict, is_structured},
 };
 use std::{
     collections::{BTreeSet, HashMap},
@@ -33,15 +33,18 @@ type Names = HashMap<String, Vec<usize>>;
 struct Observation<'o> {
     verifier: &'o Verifier,
     stores: &'o [OpenStore<'o>],
+    deadline: Instant,
     activities: Vec<Activity>,
 }
 
 impl Verifier {
     /// Returns the activity of each key in the services of `path`, and notes on what cannot be seen.
+    /// Waits up to `patience` for pending events: only once a busy consumer has passed one is it known to be skipped or lost.
     pub(crate) async fn activities(
         &self,
         path: &[&str],
         keys: &[String],
+        patience: Duration,
     ) -> Result<(Vec<Activity>, Vec<String>), String> {
         let services = Vec::from_iter(self.services.iter().filter(|service| path.contains(&service.name.as_str())));
         let opening = services.into_iter().map(|service| async move {
@@ -53,8 +56,10 @@ impl Verifier {
         consumers.retain(|consumer| consumer.store.is_some());
 
         let activities = vec![Activity::default(); keys.len()];
-        let (mut observation, names) =
-            (Observation { verifier: self, stores: &stores, activities }, names(&stores, keys));
+        let (mut observation, names) = (
+            Observation { verifier: self, stores: &stores, deadline: Instant::now() + patience, activities },
+            names(&stores, keys),
+        );
         for consumer in &consumers {
             let Some(index) = consumer.store else { continue };
             observation.check_backlog(&deployed, &consumer.name, &stores[index]).await?;
@@ -114,9 +119,10 @@ impl Observation<'_> {
             for lookup in run.comparison.plan(outbox, page.clone()) {
                 run.look_up(lookup).await;
             }
+            run.pause(started).await;
+            run.await_pending(self.deadline, &|_| ()).await;
             let other_sagas = self.add_events(&mut run.comparison, store, &page, names);
             self.find_work(&other_sagas).await?;
-            run.pause(started).await;
         }
         Ok(())
     }
@@ -140,6 +146,10 @@ impl Observation<'_> {
             for key in keys {
                 let activity = &mut self.activities[key];
                 activity.events = activity.events.wrapping_add(envelope.id.as_u128()).wrapping_add(row.seq as u128);
+                if is_structured(envelope) {
+                    let reason = format!("{} is a structured CloudEvent, which cannot be tracked", envelope.kind);
+                    activity.add(Hold { reason, age: None });
+                }
                 for (_, consumer, verdict) in unsettled.iter().filter(|(position, ..)| *position == row.seq) {
                     let consumer = &comparison.consumers()[*consumer].name;
                     activity.add(event_hold(&envelope.kind, consumer, *verdict, age_of(store, *created_at)));
@@ -189,7 +199,9 @@ impl Observation<'_> {
             }
             let backlog = Box::pin(self.backlog_age(consumer, store, topics)).await;
             if backlog.map_err(|error| format!("{consumer}: {error}"))?.is_some_and(|age| age > covered) {
-                let reason = format!("the backlog of {consumer} may have events that {} has pruned", publisher.service);
+                let advice = if self.verifier.transport.is_none() { "; --transport may decide it" } else { "" };
+                let reason =
+                    format!("the backlog of {consumer} may have events that {} has pruned{advice}", publisher.service);
                 for activity in &mut self.activities {
                     activity.add(Hold { reason: reason.clone(), age: None });
                 }

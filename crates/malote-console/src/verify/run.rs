@@ -77,7 +77,7 @@ pub(super) async fn run(verifier: &Verifier, on_step: &(dyn Fn(Step) + Sync)) ->
     let comparison = Comparison::new(consumers.clone(), verifier.listed).with_routing(routing);
     let mut run = Run { errors, ..Run::new(verifier, &stores, comparison) };
     run.scan_all(on_step).await;
-    run.await_pending(on_step).await;
+    run.await_pending(Instant::now() + verifier.wait, on_step).await;
     let mut report = run.finish();
     report.notes.extend(notes);
     coverage(verifier, &deployed, &stores, &consumers).complete(&mut report);
@@ -287,8 +287,7 @@ impl<'r> Run<'r> {
     }
 
     /// Looks pending events up again until none is left or the time is up.
-    async fn await_pending(&mut self, on_step: &(dyn Fn(Step) + Sync)) {
-        let deadline = Instant::now() + self.verifier.wait;
+    pub(super) async fn await_pending(&mut self, deadline: Instant, on_step: &(dyn Fn(Step) + Sync)) {
         while Instant::now() < deadline {
             let lookups = self.comparison.pending(PAGE as usize);
             if lookups.is_empty() {

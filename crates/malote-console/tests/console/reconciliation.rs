@@ -73,7 +73,7 @@ async fn findings(shop: &Shop) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn only_a_whole_and_decided_run_clears_a_finding() {
+async fn only_a_run_that_decides_its_key_clears_a_finding() {
     let shop = diverged_shop().await;
     let (reconciler, found) = (reconciler(&shop), "rule charged has 1 difference between shop and shop");
     run(&reconciler, &[]).await;
@@ -94,7 +94,7 @@ async fn accepting_the_last_difference_ends_the_finding_until_a_row_changes() {
     let first = run(&reconciler, &[]).await;
     shop.file().execute_batch("DELETE FROM charges WHERE id = 'order-16'").unwrap();
     accept(&reconciler, &run(&reconciler, &["order-16".into()]).await).await;
-    assert_eq!(findings(&shop).await, ["rule charged has 1 difference left"]);
+    assert_eq!(findings(&shop).await, ["rule charged has 1 difference between shop and shop"]);
     for _ in 0..2 {
         accept(&reconciler, &first).await;
         assert_eq!(findings(&shop).await, [""; 0]);
@@ -108,7 +108,7 @@ async fn accepting_the_last_difference_ends_the_finding_until_a_row_changes() {
     let changed = run(&reconciler, &[]).await;
     assert_eq!(changed.counts.different, 2);
     accept(&reconciler, &changed).await;
-    assert_eq!(findings(&shop).await, ["rule charged may have differences besides the accepted ones"]);
+    assert_eq!(findings(&shop).await, ["rule charged has 1 difference between shop and shop"]);
 }
 
 #[tokio::test]

@@ -12,7 +12,7 @@ use super::{
     report::{OutboxSummary, Tally},
 };
 use crate::{
-    Admission, EventType, Identity,
+    Admission, Envelope, EventType, Identity,
     internal::{Extent, InboxEntry, OutboxEntry, Period, text::count},
 };
 use std::{
@@ -163,9 +163,7 @@ impl<'a> Comparison<'a> {
         let OutboxEntry { row, created_at, refused, has_default_source } = entry;
         let (extent, summary) = self.outboxes.get_mut(outbox)?;
         summary.rows += 1;
-        // in structured mode, consumers take the id from the payload
-        let is_structured = |content_type: &str| content_type.to_ascii_lowercase().contains("application/cloudevents");
-        let Some(envelope) = row.envelope.ok().filter(|envelope| !is_structured(&envelope.content_type)) else {
+        let Some(envelope) = row.envelope.ok().filter(|envelope| !is_structured(envelope)) else {
             summary.unidentified += 1;
             return None;
         };
@@ -339,4 +337,9 @@ impl<'a> Comparison<'a> {
         }
         report
     }
+}
+
+/// Whether consumers take the event's ID from its payload, which a verification does not read.
+pub fn is_structured(envelope: &Envelope) -> bool {
+    envelope.content_type.to_ascii_lowercase().contains("application/cloudevents")
 }

@@ -20,7 +20,7 @@ mod routing;
 mod tests;
 
 pub use catch_up::{CatchUp, RECORDING_INTERVAL, Watermark};
-pub use comparison::{Comparison, Lookup};
+pub use comparison::{Comparison, Lookup, is_structured};
 pub use consumer::{Consumer, ConsumerStore, consumers};
 pub use coverage::Coverage;
 pub use event::Verdict;

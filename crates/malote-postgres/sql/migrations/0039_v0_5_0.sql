@@ -29,7 +29,7 @@ CREATE INDEX saga_lost_cause ON malote.saga_lost (cause);
 -- The differences that reconciliation has found, without their keys and values.
 CREATE TABLE malote.difference (
     rule        text NOT NULL,
-    -- a hash of the key and its rows; the nil UUID stands for the differences that a run did not list
+    -- a hash of the key, followed by one of its rows
     fingerprint uuid NOT NULL,
     accepted_at timestamptz,
     PRIMARY KEY (rule, fingerprint)

@@ -18,7 +18,7 @@ CREATE INDEX malote_saga_lost_cause ON malote_saga_lost (cause);
 -- The differences that reconciliation has found, without their keys and values.
 CREATE TABLE malote_difference (
     rule        TEXT NOT NULL,
-    -- a hash of the key and its rows; the nil UUID stands for the differences that a run did not list
+    -- a hash of the key, followed by one of its rows
     fingerprint TEXT NOT NULL,
     accepted_at INTEGER,
     PRIMARY KEY (rule, fingerprint)

@@ -7,6 +7,7 @@
 //! ```
 
 mod candidate;
+mod changes;
 mod join;
 mod report;
 mod rows;
@@ -15,6 +16,7 @@ mod rule;
 mod tests;
 
 pub use candidate::{Activity, Candidate, Hold};
+pub use changes::Changes;
 pub use join::{Join, Spill};
 pub use report::{Counts, Difference, DifferenceKind, Outcome, Report, Undecided};
 pub use rows::Rows;

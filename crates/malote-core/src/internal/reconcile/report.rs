@@ -27,6 +27,9 @@ pub struct Report {
     pub error: Option<String>,
     /// Its limits.
     pub notes: Vec<String>,
+    /// Whether its findings could not be stored, as with a read-only role.
+    #[serde(skip)]
+    pub is_unstored: bool,
 }
 
 /// Ordered by severity.

@@ -53,9 +53,14 @@ impl Rows {
             content.extend(rows.count.to_be_bytes());
             content.extend(rows.sums.iter().flat_map(|sum| sum.to_be_bytes()));
         }
-        let fingerprint = Uuid::from_u128(hash(&content));
+        let fingerprint = Uuid::from_u64_pair(key_hash(key), hash(&content) as u64);
         Some(Difference { key: key.to_owned(), kind, summary, left: left.shown, right: right.shown, fingerprint })
     }
+}
+
+/// The first half of a fingerprint.
+pub(super) fn key_hash(key: &str) -> u64 {
+    hash(key.as_bytes()) as u64
 }
 
 fn hash(bytes: &[u8]) -> u128 {

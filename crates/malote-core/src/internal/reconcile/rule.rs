@@ -103,6 +103,10 @@ pub trait Source: Send + Sync {
     fn describe<'a>(&'a self, query: &'a str, timeout: Duration) -> BoxFuture<'a, Result<Vec<Column>, String>>;
     /// Streams rows, in any order.
     fn read<'a>(&'a self, selection: Selection<'a>, on_row: &'a mut OnRow<'a>) -> BoxFuture<'a, Result<(), String>>;
+    /// Returns how much of its log a primary has written, or a standby has replayed; `None` if that is unknown.
+    fn log_position(&self, _is_standby: bool, _timeout: Duration) -> BoxFuture<'_, Result<Option<i64>, String>> {
+        Box::pin(async { Ok(None) })
+    }
 }
 
 /// A column of a query.
@@ -192,7 +196,13 @@ impl Layout {
     /// The form in which a value of this compared column is equal to all its spellings.
     pub(super) fn canonical<'v>(&self, column: usize, value: &'v str) -> &'v str {
         let is_text = (0..2).all(|side| self.columns[side][self.values[side][column]].is_text);
-        if is_text { value } else { without_trailing_zeros(value) }
+        match value {
+            _ if is_text => value,
+            // as SQLite stores them
+            "true" => "1",
+            "false" => "0",
+            _ => without_trailing_zeros(value),
+        }
     }
 }
 
