@@ -51,7 +51,10 @@ side_build() { CFLAGS=-O0 CARGO_TARGET_DIR=$(target_dir)/side "$@"; }
 conda_install() {
   has micromamba || return 1
   say "installing $2 from conda-forge into $1"
-  micromamba create --quiet --yes --prefix "$1" --channel conda-forge "$2" >/dev/null
+  # steps of .ci/run overlap, and share the package cache
+  local lock=()
+  ! has flock || lock=(flock "$(command -v micromamba)")
+  ${lock[@]+"${lock[@]}"} micromamba create --quiet --yes --prefix "$1" --channel conda-forge "$2" >/dev/null
 }
 
 # prebuilt_tool NAME VERSION: puts a program on PATH, from conda-forge if it is missing; fails otherwise.

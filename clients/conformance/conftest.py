@@ -8,7 +8,7 @@ import pytest
 from harness.system import System
 
 # These test the sidecar, the SQL functions, or code that all adapters of a library share. For each commit, only a
-# language's first adapter runs them. scripts/clients selects among the other scenarios.
+# language's first adapter runs them. Any other scenario, and so any new one, runs on every adapter.
 SHARED = {
     "test_a_cancelled_saga_is_compensated",
     "test_a_command_after_its_compensation_is_not_executed",
