@@ -16,6 +16,7 @@ pub mod actions;
 pub mod acts;
 #[doc(hidden)]
 pub mod documents;
+mod exact_json;
 pub mod facts;
 #[doc(hidden)]
 pub mod failure_details;

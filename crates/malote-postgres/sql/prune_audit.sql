@@ -1,10 +1,11 @@
 -- Removes acts that are older than $1 microseconds, at most $2. The beginning of one that has not ended stays: some
 -- process is at it, or died at it. So do those of its like that began after it, since nobody can tell whose end is
 -- whose. What follows a beginning, of all that the same person did with the same target and reason, is its end.
+-- Erasures stay, because a console that rebuilds its index applies them again.
 WITH gone AS (
     DELETE FROM malote.audit
      WHERE id IN (SELECT a.id FROM malote.audit a
-                   WHERE a.at < (SELECT malote.clock()) - $1 * interval '1 microsecond'
+                   WHERE a.at < (SELECT malote.clock()) - $1 * interval '1 microsecond' AND a.act <> 'erase'
                      AND NOT (a.outcome = 'begun' AND EXISTS (
                          SELECT FROM malote.audit b
                            LEFT JOIN LATERAL (SELECT o.outcome FROM malote.audit o

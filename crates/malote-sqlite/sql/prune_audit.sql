@@ -2,8 +2,9 @@
 -- it. So do those of its like that began after it, since nobody can tell whose end is whose. What follows a beginning,
 -- of all that the same person did with the same target and reason, is its end. $1: milliseconds to keep; $2: at most
 -- so many.
+-- Erasures stay, because a console that rebuilds its index applies them again.
 SELECT id FROM malote_audit AS a
- WHERE at <= (SELECT now FROM malote_clock) - $1
+ WHERE at <= (SELECT now FROM malote_clock) - $1 AND act <> 'erase'
    AND NOT (outcome = 'begun' AND EXISTS (
        SELECT 1 FROM malote_audit AS b
         WHERE b.id <= a.id AND b.outcome = 'begun' AND b.actor = a.actor AND b.act = a.act AND b.target = a.target

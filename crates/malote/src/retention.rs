@@ -19,7 +19,7 @@ pub struct Retention {
     pub answers: Duration,
     /// Dead letters. `None` (the default) keeps them until an operator redrives or discards them.
     pub dead: Option<Duration>,
-    /// The audit log of operator actions (400 days).
+    /// The audit log of operator actions (400 days). Erasures are never pruned.
     pub audit: Duration,
     /// State, steps and history of finished sagas, participants' operations, and overdue flows (90 days).
     pub sagas: Duration,

@@ -6,7 +6,7 @@ use malote::{Transport, chain, inspect::Inspect, sqlite::Sqlite, topology::Topol
 use malote_console::{
     access::Access,
     facts::Service,
-    index::{Index, follow},
+    index::{Index, follow_after_erasures},
     pages::{self, Console},
     reconcile::Reconciler,
     verify::Verifier,
@@ -78,7 +78,7 @@ impl EmbeddedConsole {
         if let Some((index, transport)) = index.clone().zip(transport.clone()) {
             let topics = topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics()));
             let topics: BTreeSet<String> = topics.collect();
-            tokio::spawn(follow(index, transport, topics.into_iter().collect(), KEEP, stop.clone()));
+            tokio::spawn(follow_after_erasures(index, transport, topics.into_iter().collect(), KEEP, stop.clone()));
         }
         let services = topology.services.iter().map(|of| self.service(&of.name, settings.place(&of.name)));
         let verifier = Verifier::new(services.clone().collect(), topology.clone(), transport.clone());

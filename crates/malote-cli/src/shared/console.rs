@@ -13,7 +13,7 @@ use crate::{
 };
 use malote_console::{
     access::Access,
-    index::follow,
+    index::follow_after_erasures,
     pages::{self, Console},
 };
 use std::{collections::BTreeSet, io, net::SocketAddr, time::Duration};
@@ -61,7 +61,7 @@ pub async fn start(options: Options<'_>, configure: impl FnOnce(Console) -> Cons
     let topics: BTreeSet<String> =
         topology.services.iter().flat_map(|of| of.topics().into_iter().chain(of.emitted_topics())).collect();
     let indexing = index.clone().zip(transport.clone()).filter(|_| !topics.is_empty()).map(|(index, transport)| {
-        tokio::spawn(follow(index, transport, topics.into_iter().collect(), keep, stop.clone()))
+        tokio::spawn(follow_after_erasures(index, transport, topics.into_iter().collect(), keep, stop.clone()))
     });
     if index.is_none() {
         say("malote: no event index; pass --transport URL to build one");

@@ -1,22 +1,31 @@
 -- Searchable values and erasures. Earlier releases ignore these tables, and may share the file.
 
--- The keyed hash of a value that an event has, or the state of its saga.
+-- The keyed hash of a value that an event has.
 CREATE TABLE term (hash BLOB NOT NULL, event INTEGER NOT NULL, PRIMARY KEY (hash, event)) WITHOUT ROWID;
 CREATE INDEX term_event ON term (event);
 
--- A saga whose state is searchable. The terms belong to `event`, the first one that was read from `source`.
+-- A saga whose state `source` may have. The row stays while the index has any event of the saga.
 CREATE TABLE saga_state (
-    event    INTEGER PRIMARY KEY,
-    saga     TEXT NOT NULL,
-    source   TEXT NOT NULL,
-    is_read  INTEGER NOT NULL DEFAULT 0,
-    key_hash TEXT,
+    id          INTEGER PRIMARY KEY,
+    saga        TEXT NOT NULL,
+    source      TEXT NOT NULL,
+    -- the number of its events, now and when the state was read
+    events      INTEGER NOT NULL DEFAULT 0,
+    events_read INTEGER NOT NULL DEFAULT 0,
+    started_at  INTEGER NOT NULL,
+    last_at     INTEGER NOT NULL,
+    -- of its business key, as in `erasure`
+    key_hash    BLOB,
     UNIQUE (saga, source)
 );
-CREATE INDEX saga_state_unread ON saga_state (source) WHERE NOT is_read;
+CREATE INDEX saga_state_unread ON saga_state (source) WHERE events_read < events;
 
--- A key's hash as the audit log has it, and the time of its latest erasure.
-CREATE TABLE erasure (id INTEGER PRIMARY KEY, key_hash TEXT NOT NULL UNIQUE, at INTEGER NOT NULL);
+-- The keyed hash of a value that a saga's state has had.
+CREATE TABLE state_term (hash BLOB NOT NULL, state INTEGER NOT NULL, PRIMARY KEY (hash, state)) WITHOUT ROWID;
+CREATE INDEX state_term_state ON state_term (state);
+
+-- A key's hash (see `erasure_hash`) or the ID of a saga that had the key, and the time of its latest erasure.
+CREATE TABLE erasure (id INTEGER PRIMARY KEY, key_hash BLOB NOT NULL UNIQUE, at INTEGER NOT NULL);
 CREATE INDEX erasure_at ON erasure (at);
 
 -- The last event to which all erasures have been applied.
@@ -34,7 +43,11 @@ CREATE TABLE coverage (
 
 CREATE TRIGGER search_pruned AFTER DELETE ON event BEGIN
     DELETE FROM term WHERE event = old.n;
-    DELETE FROM saga_state WHERE event = old.n;
+    DELETE FROM saga_state WHERE saga = old.saga AND NOT EXISTS (SELECT 1 FROM event WHERE saga = old.saga);
+END;
+
+CREATE TRIGGER state_pruned AFTER DELETE ON saga_state BEGIN
+    DELETE FROM state_term WHERE state = old.id;
 END;
 
 -- SQLite reuses the numbers of the last rows.

@@ -21,15 +21,16 @@ pub(super) struct Field {
     /// Differs for each key, service and path.
     pub id: Vec<u8>,
     matcher: Masks,
+    key: Hmac<Sha256>,
     mac: Hmac<Sha256>,
 }
 
 impl Field {
     fn new(key: &str, service: &str, path: &str) -> Self {
-        let mac = Hmac::<Sha256>::new_from_slice(key.as_bytes()).expect("a key of any length");
-        let mac = mac.chain_update(format!("{service}\0{path}\0"));
+        let key = Hmac::<Sha256>::new_from_slice(key.as_bytes()).expect("a key of any length");
+        let mac = key.clone().chain_update(format!("{service}\0{path}\0"));
         let id = mac.clone().finalize().into_bytes().to_vec();
-        Self { service: service.to_owned(), path: path.to_owned(), id, matcher: Masks::read(path), mac }
+        Self { service: service.to_owned(), path: path.to_owned(), id, matcher: Masks::read(path), key, mac }
     }
 
     /// What the index stores of a value. It takes the value's audit hash, which is all that an erasure has.
@@ -42,6 +43,14 @@ impl Field {
         let mut values = Vec::new();
         self.matcher.visit(document, &mut Vec::new(), &mut |value| collect(value, &mut values));
         values
+    }
+}
+
+/// What the index stores of an erased key. With searchable fields it may be one of their values, so it is keyed too.
+pub(super) fn erasure_hash(fields: &[Field], audit_hash: &str) -> Vec<u8> {
+    match fields.first() {
+        Some(field) => field.key.clone().chain_update(audit_hash).finalize().into_bytes()[..16].to_vec(),
+        None => audit_hash.as_bytes().to_vec(),
     }
 }
 

@@ -10,13 +10,14 @@ mod flows;
 mod positions;
 mod rates;
 mod read;
+mod sagas;
 mod search;
 mod sync;
 
 pub use flows::Line;
 pub(crate) use flows::{FlowFilter, Position};
 pub(crate) use rates::Rate;
-pub use read::follow;
+pub use read::{follow, follow_after_erasures};
 pub(crate) use search::Matches;
 
 use crate::facts::Event;
@@ -131,7 +132,7 @@ impl Index {
         reader.pragma_update(None, "cache_size", -16_384)?;
         // overwrites erased keys, and keeps the statements of a batch prepared
         writer.pragma_update(None, "secure_delete", "ON")?;
-        writer.set_prepared_statement_cache_capacity(32);
+        writer.set_prepared_statement_cache_capacity(48);
         let (fields, progress) = (OnceLock::new(), sync::Progress::default());
         Ok(Self(Arc::new(Inner { writer: writer.into(), reader: reader.into(), group, fields, progress })))
     }

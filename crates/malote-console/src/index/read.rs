@@ -9,7 +9,7 @@ use std::{
     sync::Arc,
     time::{Duration, SystemTime},
 };
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 /// Events that are written at once, and how long to gather them: each commit waits for the disk, and so does each
@@ -18,6 +18,8 @@ const BATCH: usize = 2_000;
 const LINGER: Duration = Duration::from_millis(500);
 const BACKOFF: Backoff = Backoff { first: Duration::from_millis(500), most: Duration::from_secs(30) };
 const PRUNE_EVERY: Duration = Duration::from_secs(600);
+/// A database that does not answer delays indexing for so long.
+const ERASURES_WAIT: Duration = Duration::from_secs(5);
 
 /// The latest assignment of each topic and partition.
 type Assignments = BTreeMap<(String, i32), u64>;
@@ -41,6 +43,19 @@ pub async fn follow(
         }
     };
     stop.run_until_cancelled(reads).await;
+}
+
+/// Like [`follow`], but first lets [`serve`](crate::pages::serve()) read the erasures, so that no erased key is indexed again.
+#[doc(hidden)]
+pub async fn follow_after_erasures(
+    index: Index,
+    transport: Arc<dyn Transport>,
+    topics: Vec<String>,
+    keep: Duration,
+    stop: CancellationToken,
+) {
+    let _ = stop.run_until_cancelled(timeout(ERASURES_WAIT, index.0.progress.first_sync.cancelled())).await;
+    Box::pin(follow(index, transport, topics, keep, stop)).await;
 }
 
 async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep: Duration) -> Result<(), String> {

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     actions::Id,
+    exact_json,
     failure_details::{FailureDetail, of_letters},
 };
 use malote::{
@@ -16,7 +17,7 @@ use malote::{
 };
 use maud::{Markup, html};
 use serde_json::Value;
-use std::{cmp::Reverse, collections::BTreeSet};
+use std::collections::BTreeSet;
 
 /// A shorter value would match all over a stack.
 const MIN_MASKED_BYTES: usize = 3;
@@ -75,19 +76,45 @@ async fn latest(store: &dyn Inspect, by: String, members: Vec<Id>) -> Result<Opt
 
 /// Free text has no fields, so this hides the values that the masks hide in the message's payload.
 pub(super) fn masked(masks: &Masks, mut detail: FailureDetail) -> FailureDetail {
-    let mut payload: Value = serde_json::from_slice(&detail.payload).unwrap_or_default();
+    let mut payload = exact_json::parse(&detail.payload).unwrap_or_default();
     let all = values(&payload);
     masks.hide(&mut payload);
     let visible = values(&payload);
-    let mut hidden = Vec::from_iter(all.difference(&visible).filter(|value| value.len() >= MIN_MASKED_BYTES));
-    // one value may contain another
-    hidden.sort_by_key(|value| Reverse(value.len()));
+    let hidden = Vec::from_iter(all.difference(&visible).filter(|value| value.len() >= MIN_MASKED_BYTES));
     for text in detail.stack.iter_mut().chain([&mut detail.message]) {
-        for value in &hidden {
-            *text = text.replace(value.as_str(), "•••");
-        }
+        *text = hide(text, &hidden);
     }
     detail
+}
+
+/// Replaces the values, which may overlap, and what remains of them on each side of a `…` that shortened the text.
+fn hide(text: &str, values: &[&String]) -> String {
+    let mut is_hidden = vec![false; text.len()];
+    for value in values {
+        for (at, _) in text.match_indices(value.as_str()) {
+            is_hidden[at..at + value.len()].fill(true);
+        }
+        for (start, cut) in text.match_indices('…') {
+            let (bytes, value, end) = (text.as_bytes(), value.as_bytes(), start + cut.len());
+            let (before, after) = (&bytes[..start], &bytes[end..]);
+            is_hidden[start - overlap(before, value)..start].fill(true);
+            is_hidden[end..end + overlap(value, after)].fill(true);
+        }
+    }
+    let mut shown = String::new();
+    for (at, character) in text.char_indices() {
+        if !is_hidden[at] {
+            shown.push(character);
+        } else if at == 0 || !is_hidden[at - 1] {
+            shown.push_str("•••");
+        }
+    }
+    shown
+}
+
+/// The length of the longest suffix of `left` that is a prefix of `right`.
+fn overlap(left: &[u8], right: &[u8]) -> usize {
+    (1..=left.len().min(right.len())).rfind(|&length| left.ends_with(&right[..length])).unwrap_or(0)
 }
 
 /// All strings and numbers, including those of JSON within a string.
@@ -108,6 +135,15 @@ fn values(value: &Value) -> BTreeSet<String> {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn a_masked_value_that_was_cut_is_hidden() {
+        let (email, name) = ("joão@shop.test".to_owned(), "shop".to_owned());
+        for (text, shown) in [("to joão@shop.t… failed", "to •••… failed"), ("joã…p.test!", "•••…•••!"), ("…", "…")]
+        {
+            assert_eq!(hide(text, &[&name, &email]), shown);
+        }
+    }
 
     #[test]
     fn the_masked_values_of_the_payload_are_hidden_in_message_and_stack() {

@@ -143,6 +143,7 @@ async fn latest(visit: &Visit, query: &FlowQuery, most: Limit) -> Response {
         (layout::heading("Flows", "Flows across all services, most recently changed first."))
         (layout::silent(silent))
         (live::stale_notice(page.stale.as_deref()))
+        @if let Some(index) = &visit.console.index { (notices(&index.unread_erasures())) }
         (filters(&visit.console, query))
         @if !unindexed.is_empty() {
             p.notice { "These flows are in this state but not indexed, so the other filters do not apply:" }

@@ -8,17 +8,25 @@ use axum::Router;
 use chrono::TimeDelta;
 use malote::{
     Clock as _, SystemClock,
-    inspect::{AuditInfo, Inspect as _},
+    inspect::{AuditInfo, Inspect as _, hidden_key},
     saga::{Status, Stored},
     topology::Topology,
 };
 use malote_console::{
     access::{Access, User},
-    index::Index,
-    pages::router,
+    index::{Index, follow_after_erasures},
+    pages::{router, serve},
 };
 use malote_core::{Envelope, saga::INSTANCE};
+use malote_sqlite::Embedded;
+use malote_testkit::{
+    conformance::transport::{ensure, publish},
+    wait::wait_until,
+};
 use serde_json::{Value, json};
+use std::{sync::Arc, time::Duration};
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 pub const SUPPORT: &str = "the-token-with-payloads";
@@ -136,6 +144,9 @@ async fn an_erasure_applies_to_a_stopped_and_to_a_rebuilt_index() {
     erase(&shop, "7").await;
     assert_eq!(found(&pages, "7").await, ["maria-1"]);
     assert!(search(&pages, "7").await["notes"].to_string().contains("was erased"));
+    assert_not_stored(&shop, "index.db", &hidden_key("7"));
+    let with_new_key = start(&mut shop, "index.db", Some("t"));
+    assert!(search(&with_new_key, "7").await["notes"].to_string().contains("was erased"));
 }
 
 #[tokio::test]
@@ -161,10 +172,87 @@ async fn a_saga_is_found_by_its_state_until_any_of_its_names_is_erased() {
     }
 }
 
+/// An event of the saga 1, so many minutes from now.
+fn step(minutes: i64) -> Envelope {
+    let headers = vec![(INSTANCE.into(), Uuid::from_u128(1).to_string())];
+    Envelope { headers, time: SystemClock.now() + TimeDelta::minutes(minutes), ..order("room-1", json!({})) }
+}
+
+#[tokio::test]
+async fn a_saga_is_found_by_its_later_states_while_it_has_any_event() {
+    let mut shop = Shop::new().await;
+    shop.add_saga(&saga(1, Status::Running)).await;
+    let pages = start(&mut shop, "index.db", None);
+    let reply = Envelope { source: "hotel".into(), ..step(60) };
+    // the last change is the handling of the reply, which publishes nothing
+    for (value, event) in [("6", Some(step(-30))), ("7", Some(step(-20))), ("8", Some(reply)), ("9", None)] {
+        shop.file().execute("UPDATE malote_saga SET state = json_object('customer_id', ?1)", [value]).unwrap();
+        shop.publish(event).await;
+        assert_eq!(found(&pages, value).await.len(), 1, "{value}");
+    }
+    assert_eq!(shop.index.prune(SystemClock.now()).await.unwrap(), 2);
+    assert_eq!(found(&pages, "7").await.len(), 1);
+}
+
+#[tokio::test]
+async fn a_later_event_does_not_restore_an_erased_state() {
+    for name in ["7", "room-1", Uuid::from_u128(1).to_string().as_str()] {
+        let mut shop = Shop::new().await;
+        shop.add_saga(&Stored { state: json!({"customer_id": 7}).to_string(), ..saga(1, Status::Running) }).await;
+        let pages = start(&mut shop, "index.db", None);
+        shop.publish([step(-30)]).await;
+        assert_eq!(found(&pages, "7").await.len(), 1);
+        erase(&shop, name).await;
+        shop.index.prune(SystemClock.now()).await.unwrap();
+        shop.publish([step(60)]).await;
+        assert_eq!(found(&pages, "7").await, [""; 0], "{name}");
+    }
+}
+
+#[tokio::test]
+async fn long_numbers_are_found_exactly() {
+    let mut shop = Shop::new().await;
+    let pages = start(&mut shop, "index.db", None);
+    let payload = r#"{"customer_id": [89550000000000000001, 0.12345678901234567890, 7.0]}"#;
+    let plain = Envelope { payload: payload.into(), ..order("a", Value::Null) };
+    shop.publish([plain, order("b", json!({"body": payload}))]).await;
+    for value in ["89550000000000000001", "0.1234567890123456789", "7"] {
+        assert_eq!(found(&pages, value).await, ["a", "b"], "{value}");
+    }
+    assert_eq!(found(&pages, "89550000000000000002").await, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_served_console_without_searchable_fields_applies_erasures() {
+    let (mut shop, hour, stop) = (Shop::new().await, Duration::from_secs(3600), CancellationToken::new());
+    let log = Embedded::builder().lease(hour).open(shop.folder.path().join("log.db")).await.unwrap();
+    ensure(&log, &["things"]).await;
+    publish(&log, vec![order("maria-1", json!({}))]).await;
+    shop.publish([order("maria-1", json!({}))]).await;
+    erase(&shop, "maria-1").await;
+
+    let reads = follow_after_erasures(shop.index.clone(), Arc::new(log), vec!["things".into()], hour, stop.clone());
+    let reads = tokio::spawn(reads);
+    let served = console(vec![shop.service()], Some(shop.index.clone()), Topology::default(), Access::open());
+    let serves = tokio::spawn(serve(TcpListener::bind("127.0.0.1:0").await.unwrap(), served, stop.clone()));
+    let keys = async || Vec::from_iter(shop.index.latest(9).await.unwrap().into_iter().map(|event| event.key));
+    wait_until("both events have lost their key", keys, |keys| *keys == ["(erased 1)"; 2]).await;
+    stop.cancel();
+    reads.await.unwrap();
+    serves.await.unwrap().unwrap();
+
+    search(&start(&mut shop, "index.db", None), "7").await;
+    let file = rusqlite::Connection::open(shop.folder.path().join("index.db")).unwrap();
+    let mut unkeyed = file.prepare("SELECT 1 FROM erasure WHERE key_hash = ?1").unwrap();
+    assert!(!unkeyed.exists([hidden_key("maria-1").as_bytes()]).unwrap());
+}
+
 #[tokio::test]
 async fn a_search_reports_an_unreadable_audit_log() {
     let mut shop = Shop::new().await;
     let pages = start(&mut shop, "index.db", None);
     shop.file().execute_batch("DROP TABLE malote_audit").unwrap();
     assert!(search(&pages, "7").await["notes"].to_string().contains("erasures and sagas of shop failed"));
+    let flows = Browser::of(&pages, SUPPORT).await.get("/flows").await;
+    assert!(flows.text.contains("until the audit log of shop is read"));
 }

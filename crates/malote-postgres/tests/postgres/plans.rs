@@ -132,6 +132,8 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("page_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", "0::float8", NO_TEXT, LIMIT, ID, NO_TIME]),
     ("list_sagas", Inspection, &[NO_TEXT, "1::int8", "'{running}'::text[]", WAIT, NO_TEXT, LIMIT]),
     ("list_sagas_by_id", Inspection, &[IDS]),
+    ("list_searchable_sagas", Inspection, &[IDS]),
+    ("list_erasures", Inspection, &["now()"]),
     ("list_recent_sagas", Inspection, &["3.6e9::float8", LIMIT]),
     ("status_outbox", Inspection, &[LIMIT]),
     ("status_consumers", Inspection, &[LIMIT]),
@@ -152,6 +154,8 @@ const FILL: &str = "SET LOCAL session_replication_role = replica;
     SELECT n, 'c', 't', key, key, id, current_date, 't', 'unhandled', '{}', '{}' FROM numbers;
     INSERT INTO malote.dead (by, what, topic, key, reason, attempts, header_names, header_values)
     SELECT 'consumer c', key, 't', key, '', 1, '{}', '{}' FROM numbers;
+    INSERT INTO malote.audit (at, actor, act, target, reason, outcome)
+    SELECT now() - n * interval '1 hour', '', 'erase', key, '', '' FROM numbers;
     INSERT INTO malote.run (consumer, what, begun) SELECT 'c', key, 1 FROM numbers;
     INSERT INTO malote.flow (consumer, type, key, event_id, due_at) SELECT 'c', 't', key, id, due FROM numbers;
     INSERT INTO malote.idempotency (request, caller, scope, key, fingerprint, owner, lease_until)

@@ -118,20 +118,21 @@ pub async fn old_answers_go<S: ServiceStore + IdempotencyStore>(store: S) {
     assert_eq!(prune(&store, Prune::Answers(Duration::ZERO), 2).await, 5);
 }
 
-/// Audit rows are pruned once they are old enough. A dry run reports more only if rows are due beyond its limit.
+/// Old audit rows are pruned, except erasures. A dry run reports more only if rows are due beyond its limit.
 pub async fn old_acts_go<S: ServiceStore>(store: S) {
     for n in 0..5 {
         let act = AuditInfo { actor: "conformance".into(), reason: format!("act {n}") };
         store.erase(&act, "nobody", false).await.unwrap();
+        store.note(&act, "pause", "nobody", "paused").await.unwrap();
     }
     assert_eq!(prune(&store, Prune::Audit(LONG), 2).await, 0);
-    assert_eq!(store.audit(10).await.unwrap().len(), 5);
+    assert_eq!(store.audit(20).await.unwrap().len(), 10);
     for (most, rows, more) in [(4, 4, true), (5, 5, false), (6, 5, false)] {
         let dry = store.prune(Prune::Audit(Duration::ZERO), most, true).await.unwrap();
         assert_eq!((dry.rows, dry.more), (rows, more), "a dry run of at most {most}");
     }
     assert_eq!(prune(&store, Prune::Audit(Duration::ZERO), 2).await, 5);
-    assert!(store.audit(10).await.unwrap().is_empty());
+    assert_eq!(Vec::from_iter(store.audit(10).await.unwrap().into_iter().map(|row| row.act)), ["erase"; 5]);
 }
 
 /// The beginning of an act stays until its end is there, whoever else did the same before or since.

@@ -22,6 +22,7 @@ mod redrive;
 mod replay;
 mod saga_details;
 mod sagas;
+mod search;
 mod signals;
 
 pub use action::Action;
@@ -36,6 +37,7 @@ pub use query::{Param, Query};
 pub use replay::Replayed;
 pub use saga_details::{KeptSignal, SagaDetails, SagaName, SagaWait, WaitKind};
 pub use sagas::{FinishedRequest, PagedSaga, SagaRequest, SagaSpan};
+pub use search::SearchableSaga;
 pub use signals::{SignalOutcome, coordinator_of, without_timers};
 
 use crate::{
