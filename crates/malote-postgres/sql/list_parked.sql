@@ -10,7 +10,8 @@ SELECT p.n, p.consumer, p.topic, p.key, p.what, p.type, p.attempts, p.parked_at,
    AND coalesce(($1::int8[] IS NULL OR p.n = ANY ($1)) AND ($2::text IS NULL OR p.consumer = $2 OR 'consumer ' || p.consumer = $2)
        AND ($3::text IS NULL OR p.type = $3)
        AND ($4::text IS NULL OR p.topic = $4) AND ($5::text[] IS NULL OR p.key = ANY ($5)
-            OR left(p.key, -44) = ANY ($5) AND right(p.key, 44) LIKE ' (saga %)') AND ($6::text IS NULL OR p.class = $6)
+            OR cardinality($5) > 1 AND right(p.key, 44) LIKE ' (saga %)'
+               AND (left(p.key, -44) = ANY ($5) OR left(right(p.key, 37), 36) = ANY ($5))) AND ($6::text IS NULL OR p.class = $6)
        AND ($7::text IS NULL OR p.event_id::text = $7 OR p.what = $7 OR starts_with(p.what, $7 || ' from ')
             OR convert_to($7, 'UTF8') = p.header_values[array_position(p.header_names, 'ce_correlationid')])
        AND ($8::timestamptz IS NULL OR p.parked_at >= $8) AND ($9::timestamptz IS NULL OR p.parked_at < $9), false)

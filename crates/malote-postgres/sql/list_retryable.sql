@@ -6,7 +6,8 @@ SELECT p.consumer, p.topic, p.key, p.what, p.type, p.attempts, p.parked_at, p.cl
                       ORDER BY p.n LIMIT 1) AS p
  WHERE (l.consumer, l.topic, l.key) > ($11, $12, $13)
    AND coalesce(l.due_at IS NOT NULL AND NOT l.held AND ($5::text[] IS NULL OR l.key = ANY ($5)
-        OR left(l.key, -44) = ANY ($5) AND right(l.key, 44) LIKE ' (saga %)'), false)
+        OR cardinality($5) > 1 AND right(l.key, 44) LIKE ' (saga %)'
+           AND (left(l.key, -44) = ANY ($5) OR left(right(l.key, 37), 36) = ANY ($5))), false)
    AND coalesce(($1::int8[] IS NULL OR p.n = ANY ($1)) AND ($2::text IS NULL OR p.consumer = $2 OR 'consumer ' || p.consumer = $2)
        AND ($3::text IS NULL OR p.type = $3)
        AND ($4::text IS NULL OR p.topic = $4) AND ($6::text IS NULL OR p.class = $6)

@@ -12,7 +12,8 @@ SELECT d.id, d.by, d.what, d.type, d.topic, d.key, d."partition", d."offset", d.
  WHERE coalesce(d.n + 4611686018427387904, d.id) > $11 AND ($1::int8[] IS NULL OR d.id = ANY ($1))
    AND coalesce(d.id <= $12 AND ($2::text IS NULL OR d.by = $2) AND ($3::text IS NULL OR d.type = $3)
        AND ($4::text IS NULL OR d.topic = $4) AND ($5::text[] IS NULL OR d.key = ANY ($5)
-            OR left(d.key, -44) = ANY ($5) AND right(d.key, 44) LIKE ' (saga %)') AND ($6::text IS NULL OR d.class = $6)
+            OR cardinality($5) > 1 AND right(d.key, 44) LIKE ' (saga %)'
+               AND (left(d.key, -44) = ANY ($5) OR left(right(d.key, 37), 36) = ANY ($5))) AND ($6::text IS NULL OR d.class = $6)
        AND ($7::text IS NULL OR d.event_id::text = $7 OR d.correlation_id = $7 OR starts_with(d.what, $7 || ' from '))
        AND ($8::timestamptz IS NULL OR d.last_at >= $8) AND ($9::timestamptz IS NULL OR d.last_at < $9), false)
  ORDER BY coalesce(d.n + 4611686018427387904, d.id)

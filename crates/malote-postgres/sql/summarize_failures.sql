@@ -17,7 +17,8 @@ WITH RECURSIVE definitions AS (
          WHERE coalesce($12, 'dead') = 'dead' AND ($1::int8[] IS NULL OR d.id IN (SELECT unnest($1)))
            AND coalesce(($2::text IS NULL OR d.by = $2) AND ($3::text IS NULL OR d.type = $3) AND ($4::text IS NULL OR d.topic = $4)
                AND ($5::text[] IS NULL OR d.key = ANY ($5)
-                    OR left(d.key, -44) = ANY ($5) AND right(d.key, 44) LIKE ' (saga %)') AND ($6::text IS NULL OR d.class = $6)
+                    OR cardinality($5) > 1 AND right(d.key, 44) LIKE ' (saga %)'
+                       AND (left(d.key, -44) = ANY ($5) OR left(right(d.key, 37), 36) = ANY ($5))) AND ($6::text IS NULL OR d.class = $6)
                AND ($7::text IS NULL OR d.event_id::text = $7 OR starts_with(d.what, $7 || ' from ')
                     OR d.correlation_id = $7)
                AND ($8::timestamptz IS NULL OR d.last_at >= $8) AND ($9::timestamptz IS NULL OR d.last_at < $9), false)
@@ -33,7 +34,8 @@ WITH RECURSIVE definitions AS (
            AND (coalesce(p.class, '') <> 'limited' OR $6 = 'limited')
            AND coalesce(($2::text IS NULL OR p.consumer = $2) AND ($3::text IS NULL OR p.type = $3) AND ($4::text IS NULL OR p.topic = $4)
                AND ($5::text[] IS NULL OR p.key = ANY ($5)
-                    OR left(p.key, -44) = ANY ($5) AND right(p.key, 44) LIKE ' (saga %)') AND ($6::text IS NULL OR p.class = $6)
+                    OR cardinality($5) > 1 AND right(p.key, 44) LIKE ' (saga %)'
+                       AND (left(p.key, -44) = ANY ($5) OR left(right(p.key, 37), 36) = ANY ($5))) AND ($6::text IS NULL OR p.class = $6)
                AND ($7::text IS NULL OR p.event_id::text = $7 OR starts_with(p.what, $7 || ' from ')
                     OR p.what = $7 OR convert_to($7, 'UTF8') = p.header_values[array_position(p.header_names, 'ce_correlationid')])
                AND ($8::timestamptz IS NULL OR p.parked_at >= $8) AND ($9::timestamptz IS NULL OR p.parked_at < $9), false)

@@ -252,6 +252,7 @@ statements!(Statements in "":
     list_dead_records,
     list_declarations,
     list_erasures,
+    list_erasable_letters,
     list_failed_attempts,
     list_failure_details,
     list_gap_holders,

@@ -14,8 +14,12 @@ SELECT d.id, d.by, d.what, d.type, d.topic, d.key, d."partition", d."offset", d.
    AND ($3 IS NULL OR d.type = $3)
    AND ($4 IS NULL OR d.topic = $4)
    AND ($5 IS NULL OR d.id IN (
-        SELECT k.id FROM json_each($5) AS j CROSS JOIN malote_dead AS k ON k.key BETWEEN j.value AND j.value || ' (saga!'
-         WHERE k.key = j.value OR length(k.key) = length(j.value) + 44 AND substr(k.key, -44) GLOB ' (saga *)'))
+        SELECT id FROM malote_dead WHERE key IN (SELECT value FROM json_each($5))
+        UNION ALL
+        SELECT id FROM malote_dead
+         WHERE json_array_length($5) > 1 AND substr(key, -44) GLOB ' (saga *)'
+           AND (substr(key, 1, length(key) - 44) IN (SELECT value FROM json_each($5))
+                OR substr(key, -37, 36) IN (SELECT value FROM json_each($5)))))
    AND ($6 IS NULL OR d.class = $6)
    AND ($7 IS NULL OR d.event_id = $7 OR d.correlation_id = $7 OR substr(d.what, 1, length($7) + 6) = $7 || ' from ')
    AND ($8 IS NULL OR d.last_at >= $8)

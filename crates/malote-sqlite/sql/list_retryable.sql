@@ -9,7 +9,9 @@ SELECT p.consumer, p.topic, p.key, p.what, p.type, p.attempts, p.parked_at, p.cl
    AND ($3 IS NULL OR p.type = $3)
    AND ($4 IS NULL OR p.topic = $4)
    AND ($5 IS NULL OR l.key IN (SELECT value FROM json_each($5))
-        OR substr(l.key, -44) GLOB ' (saga *)' AND substr(l.key, 1, length(l.key) - 44) IN (SELECT value FROM json_each($5)))
+        OR json_array_length($5) > 1 AND substr(l.key, -44) GLOB ' (saga *)'
+           AND (substr(l.key, 1, length(l.key) - 44) IN (SELECT value FROM json_each($5))
+                OR substr(l.key, -37, 36) IN (SELECT value FROM json_each($5))))
    AND ($6 IS NULL OR p.class = $6)
    AND ($7 IS NULL OR p.event_id = $7 OR substr(p.what, 1, length($7) + 6) = $7 || ' from '
         OR EXISTS (SELECT 1 FROM json_each(p.record_headers) AS header

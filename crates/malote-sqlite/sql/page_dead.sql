@@ -13,7 +13,9 @@ SELECT d.id, d.by, d.what, d.type, d.topic, d.key, d."partition", d."offset", d.
    AND ($3 IS NULL OR d.type = $3)
    AND ($4 IS NULL OR d.topic = $4)
    AND ($5 IS NULL OR d.key IN (SELECT value FROM json_each($5))
-        OR substr(d.key, -44) GLOB ' (saga *)' AND substr(d.key, 1, length(d.key) - 44) IN (SELECT value FROM json_each($5)))
+        OR json_array_length($5) > 1 AND substr(d.key, -44) GLOB ' (saga *)'
+           AND (substr(d.key, 1, length(d.key) - 44) IN (SELECT value FROM json_each($5))
+                OR substr(d.key, -37, 36) IN (SELECT value FROM json_each($5))))
    AND ($6 IS NULL OR d.class = $6)
    AND ($7 IS NULL OR d.event_id = $7 OR d.correlation_id = $7 OR substr(d.what, 1, length($7) + 6) = $7 || ' from ')
    AND ($8 IS NULL OR d.last_at >= $8)

@@ -20,7 +20,9 @@ WITH RECURSIVE definitions (definition, version) AS (
          WHERE coalesce($12, 'dead') = 'dead' AND ($1 IS NULL OR d.id IN (SELECT value FROM json_each($1)))
            AND coalesce(($2 IS NULL OR d.by = $2) AND ($3 IS NULL OR d.type = $3) AND ($4 IS NULL OR d.topic = $4)
                AND ($5 IS NULL OR d.key IN (SELECT value FROM json_each($5))
-                    OR substr(d.key, -44) GLOB ' (saga *)' AND substr(d.key, 1, length(d.key) - 44) IN (SELECT value FROM json_each($5))) AND ($6 IS NULL OR d.class = $6)
+                    OR json_array_length($5) > 1 AND substr(d.key, -44) GLOB ' (saga *)'
+                       AND (substr(d.key, 1, length(d.key) - 44) IN (SELECT value FROM json_each($5))
+                            OR substr(d.key, -37, 36) IN (SELECT value FROM json_each($5)))) AND ($6 IS NULL OR d.class = $6)
                AND ($7 IS NULL OR d.event_id = $7 OR substr(d.what, 1, length($7) + 6) = $7 || ' from '
                     OR d.correlation_id = $7)
                AND ($8 IS NULL OR d.last_at >= $8) AND ($9 IS NULL OR d.last_at < $9), false)
@@ -36,7 +38,9 @@ WITH RECURSIVE definitions (definition, version) AS (
            AND (coalesce(p.class, '') <> 'limited' OR $6 = 'limited')
            AND coalesce(($2 IS NULL OR p.consumer = $2) AND ($3 IS NULL OR p.type = $3) AND ($4 IS NULL OR p.topic = $4)
                AND ($5 IS NULL OR p.key IN (SELECT value FROM json_each($5))
-                    OR substr(p.key, -44) GLOB ' (saga *)' AND substr(p.key, 1, length(p.key) - 44) IN (SELECT value FROM json_each($5))) AND ($6 IS NULL OR p.class = $6)
+                    OR json_array_length($5) > 1 AND substr(p.key, -44) GLOB ' (saga *)'
+                       AND (substr(p.key, 1, length(p.key) - 44) IN (SELECT value FROM json_each($5))
+                            OR substr(p.key, -37, 36) IN (SELECT value FROM json_each($5)))) AND ($6 IS NULL OR p.class = $6)
                AND ($7 IS NULL OR p.event_id = $7 OR substr(p.what, 1, length($7) + 6) = $7 || ' from '
                     OR EXISTS (SELECT 1 FROM json_each(p.record_headers) AS header
                                 WHERE header.value ->> 0 = 'ce_correlationid' AND header.value ->> 1 = lower(hex($7))))

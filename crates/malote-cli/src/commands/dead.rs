@@ -107,11 +107,11 @@ fn number(text: &str) -> Result<i64, String> {
 }
 
 /// Narrows a filter to the dead letters of a cause.
-async fn within(cause: &Cause, store: &Store, filter: Filter) -> Result<Filter, StoreError> {
+async fn within(cause: &Cause, store: &Store, filter: Filter, sagas: &[String]) -> Result<Filter, StoreError> {
     let Some(cause) = cause.id() else { return Ok(filter) };
     let (mut ids, mut above) = (Vec::new(), 0);
     loop {
-        let rows = store.inspect().dead_above(&filter, above, BATCH).await?;
+        let rows = prefixes::lists(store, sagas)?.dead_above(&filter, above, BATCH).await?;
         let Some(last) = rows.last() else { return Ok(Filter { ids: Some(ids), ..filter }) };
         above = last.id;
         ids.extend(causes::of_cause(&rows, &cause));
@@ -139,19 +139,20 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     match &args.command {
         Command::List { selection, failures, cause, group, listing } => {
             let filter = failures.of_dead(selection.filter()?);
+            let sagas = prefixes::saga_names(&listing.database, &filter).await?;
             let full_filter = async |store: &Store| {
-                let filter = prefixes::expand(store, RowKind::Dead, &filter).await?;
-                within(cause, store, filter).await
+                let filter = prefixes::expand(store, RowKind::Dead, &filter, &sagas).await?;
+                within(cause, store, filter, &sagas).await
             };
             if *group {
-                return listing.by_cause(FailureKind::GivenUp, full_filter).await;
+                return listing.by_cause(FailureKind::GivenUp, &sagas, full_filter).await;
             }
             let fetch = async |store: &Store, limit| {
                 let filter = full_filter(store).await?;
                 // programs were promised the order of their numbers
                 match listing.is_json() {
-                    true => store.inspect().dead(&filter, limit).await,
-                    false => store.inspect().latest_dead(&filter, limit).await,
+                    true => prefixes::lists(store, &sagas)?.dead_above(&filter, 0, limit).await,
+                    false => prefixes::lists(store, &sagas)?.latest_dead(&filter, limit).await,
                 }
             };
             listing.run(fetch).await
@@ -282,7 +283,7 @@ fn text(service: &str, row: &DeadRow, saga: Option<&SagaRef>, record: Option<&Re
         ("message", row.what.clone()),
         ("type", or(&row.kind)),
         ("from", format!("{}{position}", row.topic)),
-        ("key", malote_console::keys::key_of_lane(&or(&row.key)).to_owned()),
+        ("key", or(&row.key)),
         ("key state", held.into()),
         ("newer", newer),
         ("class", row.class.clone()),

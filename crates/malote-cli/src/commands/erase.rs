@@ -15,7 +15,7 @@ use malote_console::actions::{Action, Request, Selection};
 /// Each console also erases the key and its searchable values from its index, even if no message matches.
 #[derive(clap::Args)]
 pub struct Args {
-    /// Ordering key
+    /// The whole ordering key
     key: String,
     #[command(flatten)]
     action: ActionArgs,

@@ -10,6 +10,7 @@ use malote::{
     snapshot::read_service,
 };
 use malote_console::documents::OutboxEntry;
+use malote_core::internal::operator::Span;
 use std::collections::HashSet;
 
 /// List outbox events: pending ones first, then the newest
@@ -28,20 +29,20 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.selection.filter()?;
         let fetch = async |store: &Store, limit| {
-            let filter = prefixes::expand(store, RowKind::Outbox, &filter).await?;
-            let inspect = store.inspect();
+            let filter = prefixes::expand(store, RowKind::Outbox, &filter, &[]).await?;
+            let (inspect, lists) = (store.inspect(), prefixes::lists(store, &[])?);
             if read_service("", inspect).await.is_ok_and(|service| service.is_relay_stopped()) {
                 say("malote: a relay is stopped, so events shown as published may not be; see `malote status`");
             }
             let pending = Filter { pending: true, ..filter.clone() };
             // JSON is ordered by position, which scripts rely on
             let rows = match (self.pending, self.listing.is_json()) {
-                (true, _) => inspect.outbox(&pending, limit).await?,
-                (_, true) => inspect.outbox(&filter, limit).await?,
+                (true, _) => lists.page_outbox(&pending, Span::ALL, limit).await?,
+                (_, true) => lists.page_outbox(&filter, Span::ALL, limit).await?,
                 _ => {
-                    let mut rows = inspect.newest(&pending, limit).await?;
+                    let mut rows = lists.newest(&pending, limit).await?;
                     let waits: HashSet<_> = rows.iter().map(|row| row.seq).collect();
-                    let latest = inspect.newest(&filter, limit).await?;
+                    let latest = lists.newest(&filter, limit).await?;
                     rows.extend(latest.into_iter().filter(|row| !waits.contains(&row.seq)));
                     rows.truncate(limit as usize);
                     rows

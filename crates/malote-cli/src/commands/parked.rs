@@ -33,15 +33,16 @@ pub struct Args {
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.failures.of_parked(self.selection.filter()?)?;
+        let sagas = prefixes::saga_names(&self.listing.database, &filter).await?;
         // the store orders them by key, so finding the oldest takes all of them
         let all = Status::COUNTED as u32;
         let fetch = async |store: &Store, limit| {
-            let filter = prefixes::expand(store, RowKind::Parked, &filter).await?;
-            store.inspect().parked(&filter, limit).await
+            let filter = prefixes::expand(store, RowKind::Parked, &filter, &sagas).await?;
+            prefixes::lists(store, &sagas)?.parked(&filter, limit).await
         };
         if self.group {
-            let full_filter = async |store: &Store| prefixes::expand(store, RowKind::Parked, &filter).await;
-            return self.listing.by_cause(FailureKind::Retried, full_filter).await;
+            let full_filter = async |store: &Store| prefixes::expand(store, RowKind::Parked, &filter, &sagas).await;
+            return self.listing.by_cause(FailureKind::Retried, &sagas, full_filter).await;
         }
         let fetch = async |store: &Store, limit| match self.listing.is_json() {
             true => with_attempts(store, fetch(store, limit).await?.into_iter().map(|row| (row, 0)).collect()).await,

@@ -1,10 +1,16 @@
-//! A saga's definition, for a terminal.
+//! A saga's definition.
 
-use super::{Cell, joined, plain, table_with_details};
+use super::{Cell, joined, plain, plain_lines, table_with_details};
 use malote::saga::{Outline, StepOutline};
+use std::io::{IsTerminal as _, stdout};
+
+/// Plain text for a terminal, and otherwise Markdown.
+pub fn text(outline: &Outline) -> String {
+    if stdout().is_terminal() { for_terminal(outline) } else { plain_lines(&outline.table()) }
+}
 
 /// A row for each step, with its replies, compensations and timeout beneath it.
-pub fn text(outline: &Outline) -> String {
+fn for_terminal(outline: &Outline) -> String {
     let table = table_with_details(&["step", "kind", "command"], outline.steps.iter().map(row));
     format!("saga {} version {}\n{table}", plain(&outline.saga), outline.version)
 }

@@ -5,7 +5,7 @@ use crate::{
     output::{self, Cell, CommandError, Exit, ServiceRow, ago, plain, say, text},
 };
 use malote::{
-    Class, StoreError,
+    StoreError,
     inspect::{DeadRow, Filter, Status},
 };
 use malote_console::{
@@ -13,7 +13,6 @@ use malote_console::{
     keys::key_of_lane,
     pages::summary::{Figure, Summary, count_matching},
 };
-use malote_core::internal::operator::Operator;
 use serde::Serialize;
 
 #[derive(Serialize)]
@@ -24,12 +23,13 @@ struct Entry<'s> {
     exact: bool,
 }
 
-async fn count(store: &Store, kind: FailureKind, filter: Filter) -> Result<Vec<FailureCount>, StoreError> {
-    let operator = Operator::of(store.inspect()).ok_or_else(|| StoreError {
-        doing: "counting failures".into(),
-        class: Class::Final,
-        source: "this store does not support it".into(),
-    })?;
+async fn count(
+    store: &Store,
+    kind: FailureKind,
+    filter: Filter,
+    sagas: &[String],
+) -> Result<Vec<FailureCount>, StoreError> {
+    let operator = super::prefixes::lists(store, sagas)?;
     count_matching(operator, Some(kind), &filter, Status::COUNTED as u32).await
 }
 
@@ -39,9 +39,11 @@ pub async fn print(
     limit: u32,
     as_json: bool,
     kind: FailureKind,
+    sagas: &[String],
     filter: &impl AsyncFn(&Store) -> Result<Filter, StoreError>,
 ) -> Result<Exit, CommandError> {
-    let mut results = database.query(async |store: &Store| count(store, kind, filter(store).await?).await).await?;
+    let mut results =
+        database.query(async |store: &Store| count(store, kind, filter(store).await?, sagas).await).await?;
     let counted = results.answers.iter_mut().map(|ServiceRow { service, row }| (service.clone(), std::mem::take(row)));
     let summary = Summary::of(&counted.collect());
     let mut groups: Vec<_> =

@@ -22,7 +22,7 @@ pub struct Filters {
     /// Topic
     #[arg(long)]
     topic: Option<String>,
-    /// Ordering key or a saga's business key, or a unique prefix
+    /// Ordering key or, except for discard and replay, a saga's business key; or a unique prefix
     #[arg(long)]
     key: Option<String>,
     /// Event ID or correlation ID, or a unique prefix

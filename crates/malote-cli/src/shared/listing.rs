@@ -85,10 +85,11 @@ impl Listing {
     pub async fn by_cause(
         &self,
         kind: FailureKind,
+        sagas: &[String],
         filter: impl AsyncFn(&Store) -> Result<Filter, StoreError>,
     ) -> Result<Exit, CommandError> {
         self.watch
-            .run(Keep::Top, async || causes::print(&self.database, self.limit, self.json, kind, &filter).await)
+            .run(Keep::Top, async || causes::print(&self.database, self.limit, self.json, kind, sagas, &filter).await)
             .await
     }
 }

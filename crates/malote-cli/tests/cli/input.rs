@@ -210,7 +210,7 @@ fn a_key_may_be_shortened_to_what_only_one_has() {
     let act = "--reason x --yes";
     let output = cli.both(3, &format!("erase customer-1 {act}"));
     assert!(output.contains("is a prefix of customer-17; --yes requires the full value"), "{output}");
-    assert!(cli.both(0, "erase customer-1 --dry-run").contains("customer-17"));
+    assert!(cli.both(3, "erase customer-1 --dry-run").contains("customer-17; erase requires the full value"));
     cli.ends(3, &format!("dead discard --key 5a11 {act}"));
     let output = cli.both(0, "dead discard --key 5a11 --dry-run");
     assert!(output.contains(&format!("5a11 matches {id}")), "{output}");

@@ -1,7 +1,7 @@
 //! Lists lead with the business key, unaltered, and every action accepts it.
 
 use crate::common::{api::Api, *};
-use malote::{postgres::Postgres, saga::id_for_key};
+use malote::{inspect::hidden_key, postgres::Postgres, saga::id_for_key};
 use malote_console::text::plain;
 use malote_core::internal::document::Document;
 use serde_json::json;
@@ -34,13 +34,21 @@ async fn a_key_selects_the_lanes_of_all_its_sagas<S: TestStore>(cli: Cli, store:
     let others = ["b-1".into(), "b-1 (saga of old)".into(), lane("b-10", 1)];
     let lanes = Vec::from_iter((1..=12).map(|saga| lane("b-1", saga)).chain(others));
     fail(&cli, &store, "hold.v1", &lanes).await;
+    let discard = cli.json("dead discard --key b-1 --dry-run");
+    assert_eq!((&discard["done"], &discard["excluded"]), (&json!(1), &json!(12)));
     for (list, action) in [("dead list", "dead redrive"), ("parked", "retry")] {
         let table = cli.text(&format!("{list} --key b-1"));
         assert_eq!(table.matches("\nb-1  hold.v1").count(), 13, "{table}");
+        assert!(!table.contains("canary"), "{table}");
         assert!(column(&cli.json(list), "key").contains(&lanes[0]), "JSON has the lane");
         assert_eq!(cli.json(&format!("{list} --key b-1 --group"))[0]["count"], 13);
         let preview = cli.both(0, &format!("{action} --key b-1 --dry-run"));
         assert_eq!(preview.matches("b-1  hold.v1").count(), 13, "{preview}");
+        assert!(preview.contains(&format!("in ledger, saga {}", Uuid::from_u128(12))), "{preview}");
+        assert_eq!(
+            rows(&cli.json(&format!("{list} --key {}", Uuid::from_u128(1)))),
+            1 + usize::from(list == "dead list")
+        );
         assert_eq!(cli.json(&format!("{action} --key '{}' --dry-run", lanes[0]))["done"], 1);
         assert_eq!(cli.json(&format!("{action} --key b-1 {WHY}"))["done"], 13);
     }
@@ -89,11 +97,33 @@ async fn a_business_key_stands_for_its_saga_and_its_timers() {
     let api = Api::start(&cli, "--users users").await;
     let listed = api.get(200, "/sagas?key=t-1").await;
     assert_eq!(column(&listed["items"], "id"), [id.to_string()]);
-    for (action, key, count) in
-        [("saga_abandon", "t-1", 1), ("saga_abandon", "t-2", 0), ("discard", "t-1", 2), ("erase", "t-1", 2)]
-    {
+    for (action, key, count) in [
+        ("saga_abandon", "t-1", 1),
+        ("saga_abandon", "t-2", 0),
+        ("redrive", "t-1", 2),
+        ("discard", "t-1", 0),
+        ("erase", "t-1", 0),
+    ] {
         let request = json!({"service": listed["items"][0]["service"], "action": action, "select": {"key": key}});
-        assert_eq!(api.post(200, "/actions/preview", &request).await["count"], count, "{action} {key}");
+        let preview = api.post(200, "/actions/preview", &request).await;
+        assert_eq!((&preview["count"], rows(&preview["sample"])), (&json!(count), count), "{action} {key}");
     }
-    assert_eq!(cli.json(&format!("erase t-1 {WHY}"))["done"], 2);
+    assert_eq!(rows(&api.get(200, "/sagas?key=t-1&status=stuck").await["items"]), 0);
+    cli.prints(3, &format!("erase t-1 {WHY}"), &["excludes 2 messages"]);
+    assert_eq!(rows(&cli.json("dead list --key t-1")), 2);
+    assert!(column(&cli.json("audit --action erase"), "target").contains(&hidden_key(&id.to_string())));
+
+    // a participant has no sagas, and the command has another ordering key
+    let (stock, participant) = on_sqlite().await;
+    fail(&stock, &participant.store, "hold.v1", &[lane("sku-7", id.as_u128()), lane("sku-7", 1), "t-10".into()]).await;
+    let settings =
+        format!("services.order.store = {}\nservices.stock.store = {}", json!(cli.store()), json!(stock.store()));
+    let both = Cli::new(&[("malote.toml", &settings)]);
+    for (list, action) in [("dead list", "dead redrive"), ("parked", "retry")] {
+        assert_eq!(
+            column(&both.json(&format!("{list} --key t-1 --service stock")), "key"),
+            [lane("sku-7", id.as_u128())]
+        );
+        assert_eq!(both.json(&format!("{action} --key t-1 --service stock {WHY}"))["done"], 1);
+    }
 }

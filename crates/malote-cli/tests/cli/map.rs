@@ -14,8 +14,8 @@ fn prints_the_flow_that_the_repository_names() {
     let (text, err) = cli.ends(0, "map");
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains("(edge)") && words.contains("payment.approved.v1 → ledger"), "{text}");
-    assert!(words.contains("stock.reserve.v1 → inventory") && text.contains("saga place-order version 1"), "{text}");
-    assert!(!text.contains("saga-timer") && !text.contains('`'), "{text}");
+    assert!(words.contains("stock.reserve.v1 → inventory") && text.contains("# place-order version 1"), "{text}");
+    assert!(!text.contains("saga-timer"), "{text}");
     cli.prints(0, "map --timers", &["order.saga-timer.v1"]);
     cli.prints(0, "map --format json", &["order.saga-timer.v1"]);
     assert_eq!(err, "");
@@ -78,12 +78,10 @@ fn shows_sagas_as_tables_and_pictures() {
     let cli = Cli::new(&[("shop.json", &shop(30_000, "")), ("till.json", &till("paid.v1"))]);
     let map = |more: &str| format!("map shop.json till.json {more}");
     let (text, err) = cli.ends(0, &map(""));
-    let parts =
-        ["pay.v1", "saga buy version 3\n", "take money  pivot  pay.v1\n    done: paid.v1\n", "coordinated by shop"];
+    let parts = ["pay.v1", "# buy version 3\n", "| take money | pivot |", "coordinated by shop"];
     assert!(parts.iter().all(|part| text.contains(part)) && err.is_empty(), "{text}{err}");
     let table = cli.text(&map("--saga buy"));
-    assert!(table.starts_with("saga buy version 3\n"), "{table}");
-    cli.prints(0, &map("--format markdown"), &["# buy version 3\n", "| take money | pivot |"]);
+    assert!(table.starts_with("# buy version 3\n"), "{table}");
     assert_eq!(cli.text(&map("--saga buy@3")), table);
     let picture = cli.text(&map("--saga buy --format mermaid"));
     assert!(picture.starts_with("flowchart TD\n") && picture.contains("take money"), "{picture}");
@@ -107,8 +105,7 @@ fn tells_what_is_wrong_with_sagas() {
         ("till.json", &till("paid.v1")),
         ("other.json", &till("paid.v2")),
     ]);
-    let expected =
-        "saga buy version 3 of shop sends pay.v1 in step \"take money\", which has no handler; add .command(…)";
+    let expected = "# buy version 3 of shop sends pay.v1 in step \"take money\", which has no handler; add .command(…)";
     cli.complains(1, "map shop.json", &[expected]);
     let mistake = "shop would not start: the step \"take money\" may be left out\n  and more\n";
     cli.complains(1, "map wrong.json till.json", &[mistake]);

@@ -251,13 +251,12 @@ async fn what_nobody_has_code_for_is_told<S: TestStore>(cli: Cli, orders: Orders
 
 async fn a_definition_is_described<S: TestStore>(cli: Cli, orders: Orders<S>) {
     cli.until("status", |found| rows(&found[0]["saga_versions"]) == 1).await;
-    cli.prints(0, "saga describe purchase", &["saga purchase version 1\nSTEP"]);
-    let table = cli.text("saga describe purchase --markdown");
+    let table = cli.text("saga describe purchase");
     assert!(
         table.starts_with("# purchase version 1\n") && table.contains("| reserve stock | compensatable |"),
         "{table}"
     );
-    assert_eq!(cli.text("saga describe purchase --version 1 --markdown"), table);
+    assert_eq!(cli.text("saga describe purchase --version 1"), table);
     let picture = cli.text("saga describe purchase --mermaid");
     assert!(picture.starts_with("flowchart TD\n"), "{picture}");
     let outline = cli.json("saga describe purchase");

@@ -165,12 +165,27 @@ impl Run<'_> {
     /// One transaction erases a key, so that none of its messages runs without its predecessors.
     pub(super) async fn erase(&mut self) -> Result<(), StoreError> {
         let (store, filter) = (self.source.store, self.source.request.select.filter());
-        if self.options.dry {
-            let size = super::preview::MAX_CHECKED as u32;
-            store.dead(&filter, size).await?.iter().for_each(|row| self.sample.add(row.into()));
-            store.parked(&filter, size).await?.iter().for_each(|row| self.sample.add(row.into()));
+        let (key, dry, size) =
+            (filter.key.as_deref().unwrap_or_default(), self.options.dry, super::preview::MAX_CHECKED as u32);
+        let (mut dead, mut parked);
+        let acted = if let Some(operator) = self.source.with_sagas() {
+            let mut ids = operator.erasable_letters(key).await?;
+            ids.sort_unstable();
+            dead = operator.dead_above(&filter, 0, size).await?;
+            dead.retain(|row| ids.binary_search(&row.id).is_err());
+            parked = operator.parked(&filter, size).await?;
+            let listed = dead.len() + parked.len();
+            parked.retain(|row| operator.erases_lane(key, &row.lane.key));
+            self.report.excluded = (listed - parked.len()) as u64;
+            dead = store.dead(&Filter { ids: Some(ids), ..Filter::default() }, size).await?;
+            operator.erase(self.audit, key, dry).await?
+        } else {
+            (dead, parked) = (store.dead(&filter, size).await?, store.parked(&filter, size).await?);
+            store.erase(self.audit, key, dry).await?
+        };
+        if dry {
+            dead.iter().map(Item::from).chain(parked.iter().map(Item::from)).for_each(|item| self.sample.add(item));
         }
-        let acted = store.erase(self.audit, filter.key.as_deref().unwrap_or_default(), self.options.dry).await?;
         self.record(acted);
         Ok(())
     }

@@ -30,4 +30,4 @@ pub use request::{Id, Request, Selection};
 pub use run::{Finished, Options, run};
 pub use sample::Sample;
 pub use select::existing;
-pub(crate) use select::selects_any;
+pub(crate) use select::{matches_saga, selects_any};

@@ -1,7 +1,11 @@
 //! The progress and the result of an action.
 
 use super::{Continuation, Id, Request};
-use crate::{keys::key_of_lane, story::event_label, text::count};
+use crate::{
+    keys::{key_of_lane, split_lane},
+    story::event_label,
+    text::count,
+};
 use malote_core::internal::operator::LaneId;
 use serde::Serialize;
 use std::fmt;
@@ -21,6 +25,8 @@ pub struct Report {
     pub done: u64,
     /// How many of them are redriven ahead of an older dead letter with their key.
     pub overtaking: u64,
+    /// The messages of the key's sagas that an erasure, a discard or a replay does not select.
+    pub excluded: u64,
     /// The first refused rows.
     pub refused: Vec<Refusal>,
     /// The number of refused rows.
@@ -45,6 +51,7 @@ impl Report {
             total: 0,
             done: 0,
             overtaking: 0,
+            excluded: 0,
             refused: Vec::new(),
             refused_total: 0,
             skipped: 0,
@@ -58,6 +65,14 @@ impl Report {
     pub fn overtaking_warning(overtaking: u64, dry_run: bool) -> Option<String> {
         let (letters, verb) = (count(overtaking, "dead letter"), if dry_run { "would overtake" } else { "overtook" });
         (overtaking > 0).then(|| format!("{letters} {verb} an older one with the same key, making it stale"))
+    }
+
+    /// The warning about the messages that a key does not select, if there are any.
+    pub fn excluded_warning(excluded: u64) -> Option<String> {
+        let messages = count(excluded, "message");
+        (excluded > 0).then(|| {
+            format!("this excludes {messages} of the key's sagas; select each by the key that a JSON list shows")
+        })
     }
 
     /// Reconciles the initial count with the rows that the run has found.
@@ -125,6 +140,14 @@ pub struct Item {
 }
 
 impl Item {
+    /// The consumer and the saga, which tell the lanes of one key apart.
+    pub(crate) fn place(&self) -> Option<String> {
+        let LaneId { consumer, key, .. } = self.lane.as_ref()?;
+        let saga = split_lane(key).map(|(_, id)| id).or(self.business_key.as_ref().map(|_| key.as_str()));
+        let saga = saga.map(|id| format!(", saga {id}")).unwrap_or_default();
+        Some(format!("in {}{saga}", consumer.strip_prefix("consumer ").unwrap_or(consumer)))
+    }
+
     pub(crate) fn shown_key(&self) -> Option<&str> {
         self.business_key.as_deref().or(self.key.as_deref().map(key_of_lane))
     }
@@ -133,7 +156,8 @@ impl Item {
 impl fmt::Display for Item {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (key, id) = (self.shown_key(), self.event.clone().or(self.id.map(|id| id.to_string())));
-        let parts = [key, Some(event_label(&self.kind)), id.as_deref().filter(|id| Some(*id) != key)];
+        let place = self.place();
+        let parts = [key, Some(event_label(&self.kind)), id.as_deref().filter(|id| Some(*id) != key), place.as_deref()];
         f.write_str(&Vec::from_iter(parts.into_iter().flatten()).join("  "))
     }
 }

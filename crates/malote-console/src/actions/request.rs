@@ -99,6 +99,9 @@ pub struct Selection {
     /// Only failed messages whose type is unknown, as in a group that is named after its topic.
     #[serde(skip)]
     pub untyped: bool,
+    /// With a key: the saga definitions of all services, which a participant's database lacks.
+    #[serde(skip)]
+    pub saga_names: Vec<String>,
 }
 
 impl From<Filter> for Selection {
@@ -268,7 +271,9 @@ impl Request {
     pub fn arguments(&self) -> String {
         let mut words = vec![self.action.command().to_owned()];
         words.extend(self.select.ids.iter().map(Id::to_string));
-        let options = self.options().into_iter().map(|(option, value)| (option.name(), value));
+        let mut options = self.options();
+        options.retain(|(option, _)| !matches!(option, Parameter::Key) || self.last_argument().is_empty());
+        let options = options.into_iter().map(|(option, value)| (option.name(), value));
         words.extend(options.map(|(name, value)| match value {
             None if self.action.is_saga() => "--stuck".to_owned(),
             None => format!("--{name}"),
@@ -279,6 +284,13 @@ impl Request {
             Some(value) => format!("--{name} {}", quoted(&value)),
         }));
         words.join(" ")
+    }
+
+    /// What must end the command: a key that would be read as an option. [`Self::arguments`] omits it.
+    pub fn last_argument(&self) -> String {
+        let is_positional = self.action == Action::Erase || self.action.is_saga();
+        let key = self.select.key.as_deref().filter(|key| is_positional && key.starts_with('-'));
+        key.map(|key| format!(" -- {}", quoted(key))).unwrap_or_default()
     }
 
     /// The filters and options that are set. A flag has no value.

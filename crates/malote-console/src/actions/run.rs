@@ -95,9 +95,10 @@ impl Run<'_> {
         let name = request.action.name();
         request.check().map_err(|why| StoreError { doing: name.into(), class: Class::Final, source: why.into() })?;
         self.audit.check(name)?;
+        self.report.excluded = Box::pin(self.source.count_excluded()).await?;
         let state = match request.action {
             Action::Erase if self.options.stop.is_cancelled() => return Ok(RunState::Stopped),
-            Action::Erase => self.erase().await.map(|()| RunState::Finished)?,
+            Action::Erase => Box::pin(self.erase()).await.map(|()| RunState::Finished)?,
             _ => self.batches(progress).await?,
         };
         // for a replay, a new count would include earlier copies of the events that were just sent

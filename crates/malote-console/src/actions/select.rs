@@ -93,8 +93,35 @@ pub(super) struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
+    /// A discard or a replay cannot be undone, so its key does not extend to sagas: customer 42 is not order 42.
+    fn scoped(self) -> Option<Operator<'a>> {
+        let is_exact = matches!(self.request.action, Action::Discard | Action::Replay);
+        if is_exact { Operator::of(self.store) } else { self.with_sagas() }
+    }
+
+    pub fn with_sagas(self) -> Option<Operator<'a>> {
+        Some(Operator::of(self.store)?.with_sagas(&self.request.select.saga_names))
+    }
+
+    /// Counts the rows that a list shows for the key, but that a discard or a replay does not select.
+    pub async fn count_excluded(self) -> Result<u64, StoreError> {
+        let filter = self.request.select.filter();
+        let Some((listed, selected)) = self.with_sagas().zip(self.scoped()).filter(|_| filter.key.is_some()) else {
+            return Ok(0);
+        };
+        let mut counts = Vec::new();
+        for operator in [listed, selected] {
+            counts.push(match self.request.action {
+                Action::Discard => operator.count_dead(&filter, Span::ALL).await?.count,
+                Action::Replay => operator.count_replayable(&filter, Span::ALL).await?.count,
+                _ => 0,
+            });
+        }
+        Ok(counts[0].saturating_sub(counts[1]))
+    }
+
     pub fn operator(self) -> Result<Operator<'a>, StoreError> {
-        Operator::of(self.store).ok_or_else(|| StoreError {
+        self.scoped().ok_or_else(|| StoreError {
             doing: self.request.action.name().into(),
             class: Class::Final,
             source: "this store does not support the action".into(),
@@ -107,7 +134,7 @@ impl<'a> Source<'a> {
             return Ok(from.clone());
         }
         let all = Filter::default();
-        Ok(Continuation::start(match (self.request.action, Operator::of(self.store)) {
+        Ok(Continuation::start(match (self.request.action, self.scoped()) {
             (Action::Redrive | Action::Discard, _) => {
                 self.store.latest_dead(&all, 1).await?.pop().map_or(0, |row| row.id)
             }
@@ -122,7 +149,7 @@ impl<'a> Source<'a> {
     pub async fn count(self, from: &Continuation) -> Result<u64, StoreError> {
         let Request { action, select, .. } = self.request;
         let is_plain = select.cause.is_none() && select.ids.is_empty() && !select.untyped;
-        match (action, Operator::of(self.store).filter(|_| is_plain)) {
+        match (action, self.scoped().filter(|_| is_plain)) {
             (Action::Redrive | Action::Discard, Some(operator)) => {
                 Ok(operator.count_dead(&select.filter(), from.span()).await?.count)
             }
@@ -166,7 +193,7 @@ impl<'a> Source<'a> {
         let (select, span) = (&self.request.select, from.span());
         let candidate =
             |position: i64, row: DeadRow| (Position::Number(position), matches_letter(select, &row).then_some(row));
-        let Some(operator) = Operator::of(self.store) else {
+        let Some(operator) = self.scoped() else {
             let rows = self.store.dead_above(&select.filter(), span.after, limit).await?;
             return Ok(rows.into_iter().filter(|row| row.id <= span.upto).map(|row| candidate(row.id, row)).collect());
         };
@@ -176,7 +203,7 @@ impl<'a> Source<'a> {
 
     /// The selected letters in `rest` that a newer parked message would overtake if only `batch` were redriven.
     pub async fn followers(self, batch: &[DeadRow], rest: &Continuation) -> Result<Vec<DeadRow>, StoreError> {
-        let Some(operator) = Operator::of(self.store) else { return Ok(Vec::new()) };
+        let Some(operator) = self.scoped() else { return Ok(Vec::new()) };
         let ids: Vec<i64> = batch.iter().map(|row| row.id).collect();
         let mut rows = operator.followers(&self.request.select.filter(), rest.span(), &ids).await?;
         rows.retain(|row| matches_letter(&self.request.select, row));
@@ -192,7 +219,7 @@ impl<'a> Source<'a> {
 
     async fn keys(self, from: &Continuation, limit: u32) -> Result<Vec<Candidate<ParkedRow>>, StoreError> {
         let (select, filter) = (&self.request.select, self.key_filter(from));
-        let rows = match Operator::of(self.store) {
+        let rows = match self.scoped() {
             Some(operator) => operator.page_retryable(&filter, from.key(), limit).await?,
             None => {
                 let mut rows = self.store.parked(&filter, u32::MAX).await?;
@@ -231,7 +258,7 @@ impl<'a> Source<'a> {
 
     async fn sagas(self, from: &Continuation, limit: u32) -> Result<Vec<Candidate<Stored>>, StoreError> {
         let select = &self.request.select;
-        let Some(operator) = Operator::of(self.store).filter(|_| !select.is_named()) else {
+        let Some(operator) = self.scoped().filter(|_| !select.is_named()) else {
             return self.sagas_by_id(from, limit).await;
         };
         let sagas = operator.page_sagas(&select.saga_filter(), from.saga_span(), limit).await?;
@@ -265,7 +292,7 @@ fn matches_letter(select: &Selection, row: &DeadRow) -> bool {
     select.has_cause(&row.reason) && (!select.untyped || row.kind.is_none())
 }
 
-fn matches_saga(select: &Selection, saga: &Stored) -> bool {
+pub(crate) fn matches_saga(select: &Selection, saga: &Stored) -> bool {
     let is_at = |step: &String| saga.waiting().iter().any(|leg| leg.step == *step || leg.to_string() == *step);
     select.saga_filter().wanted().contains(&saga.status)
         && select.definition.as_ref().is_none_or(|definition| *definition == saga.definition)

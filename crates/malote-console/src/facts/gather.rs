@@ -18,7 +18,7 @@ use malote::{
     snapshot::{lease_holders, read_processes},
     topology::{Reaction, Topology},
 };
-use malote_core::{cut_reason, saga::EntryKind};
+use malote_core::{cut_reason, internal::operator::Operator, saga::EntryKind};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -159,12 +159,10 @@ impl FlowIds {
         Self { names, ids, sagas: sagas.into_iter().take(MAX_NAMES).collect(), begun }
     }
 
-    /// A key also selects the lanes of other sagas that share it. They belong to the flow only if it is named by that key.
-    fn has_lane(&self, lane: &str) -> bool {
-        crate::keys::split_lane(lane).is_none_or(|(key, saga)| {
-            self.names.first().is_some_and(|name| name == key || name == lane)
-                || self.sagas.iter().any(|id| id.to_string() == saga)
-        })
+    /// The flow's own name, and its sagas. Its other keys may be shared with the sagas of other flows.
+    fn saga_filters(&self) -> Vec<Filter> {
+        let keys = BTreeSet::from_iter(self.sagas.iter().map(Uuid::to_string).chain(self.names.first().cloned()));
+        keys.iter().map(|key| of_key(key)).collect()
     }
 
     /// Each name as a key and as an event.
@@ -382,16 +380,20 @@ async fn read_facts(store: &dyn Inspect, about: &FlowIds, facts: &mut ServiceFac
 
 /// The lanes in which something of the flow waits, whole: what is in front may be of another flow.
 async fn parked(store: &dyn Inspect, about: &FlowIds) -> Result<Vec<ParkedRow>, StoreError> {
-    let mut lanes = BTreeSet::new();
+    let mut found = Vec::new();
     for filter in about.filters() {
-        let mut rows = store.parked(&filter, MAX_ROWS).await?;
-        rows.retain(|row| filter.key.is_none() || about.has_lane(&row.lane.key));
-        lanes.extend(rows.into_iter().map(|row| (row.consumer, row.lane.topic, row.lane.key)));
+        found.extend(store.parked(&filter, MAX_ROWS).await?);
     }
+    if let Some(operator) = Operator::of(store) {
+        for filter in about.saga_filters() {
+            found.extend(operator.with_sagas(&[]).parked(&filter, MAX_ROWS).await?);
+        }
+    }
+    let lanes = BTreeSet::from_iter(found.into_iter().map(|row| (row.consumer, row.lane.topic, row.lane.key)));
     let mut rows = Vec::new();
     for (consumer, topic, key) in lanes {
         let lane = Filter { by: Some(consumer), topic: Some(topic), ..of_key(&key) };
-        rows.extend(store.parked(&lane, MAX_ROWS).await?.into_iter().filter(|row| row.lane.key == key));
+        rows.extend(store.parked(&lane, MAX_ROWS).await?);
     }
     Ok(rows)
 }
@@ -407,7 +409,12 @@ async fn dead(
     for name in &about.names {
         rows.extend(store.dead(&of_key(name), MAX_ROWS).await?);
     }
-    rows.retain(|row| row.key.as_deref().is_none_or(|lane| about.has_lane(lane)));
+    // this scans too; the inbox names the dead letters of known events
+    if let Some(operator) = Operator::of(store).filter(|_| about.ids.is_empty() || handled.is_none()) {
+        for filter in about.saga_filters() {
+            rows.extend(operator.with_sagas(&[]).dead_above(&filter, 0, MAX_ROWS).await?);
+        }
+    }
     let events: Vec<String> = match handled.filter(|_| !about.ids.is_empty()) {
         Some(handled) => {
             let dead = handled.iter().filter(|row| row.state == "dead").map(|row| row.event.to_string());

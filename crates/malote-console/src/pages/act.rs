@@ -103,7 +103,8 @@ async fn respond(visit: &Visit, target: Option<Target>, form: Option<ActForm>) -
 
 async fn open(visit: &Visit, target: Target) -> Result<(Arc<dyn Inspect>, Request), String> {
     let store = live::service(&visit.console, target.service())?.shared_store().await?;
-    let request = target.into_request(&*store).await.map_err(|error| chain(&error))?;
+    let mut request = target.into_request(&*store).await.map_err(|error| chain(&error))?;
+    request.select.saga_names = super::names::definitions(&visit.console, request.select.key.as_deref()).await;
     Ok((store, request))
 }
 
@@ -143,7 +144,10 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
     let subject = subject(request, if unlisted == 0 { &preview.sample } else { &[] });
     let title = format!("{} {}{subject}", layout::verb(action), count(preview.count, action.noun()));
     let payload = if action == Action::SagaSignal { " --payload JSON" } else { "" };
-    let command = (visit.console.command)(&(request.arguments() + payload), Some(&request.service)) + " --reason TEXT";
+    let command = (visit.console.command)(&(request.arguments() + payload), Some(&request.service))
+        + " --reason TEXT"
+        + &request.last_argument();
+    let arguments = request.arguments() + &request.last_argument();
     let body = html! {
         h1 { (title) " in " (sanitize(&request.service)) "?" }
         p.headline { (effect(action).0) }
@@ -152,6 +156,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         @if let Some(signal) = &request.signal { p { "Signal: " strong { (plain(signal)) } } }
         @if request.force_stale { p.notice { "Includes dead letters whose key has had a newer message handled, or an older one fail again." } }
         (overtaking(report))
+        (excluded(report))
         @if let Some(error) = error { p.notice role="alert" { (sanitize(error)) } }
         @if report.remaining > 0 { p.facts { (count(report.remaining, action.noun())) " counted but not checked by this dry run." } }
         @if preview.count == 0 && report.refused_total == 0 && action != Action::Erase { p.empty { (NOTHING) } }
@@ -175,12 +180,16 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         @if preview.count > 0 || action == Action::Erase {
             (confirmation(visit, request, preview, &title, form))
             // the command has no options for these, and a key that looks like a password would be altered
-            @if !request.select.untyped && redacted(&request.arguments()) == request.arguments() {
+            @if !request.select.untyped && redacted(&arguments) == arguments {
                 section { ul.acts { li { p { "The same on the command line" } (layout::command(&command)) } } }
             }
         } @else { p.choice { (back("/failures", "Back to failures")) } }
     };
     visit.page("", &title, "", &body)
+}
+
+pub(super) fn excluded(report: &Report) -> Markup {
+    html! { @if let Some(warning) = Report::excluded_warning(report.excluded) { p.notice { "Warning: " (warning) "." } } }
 }
 
 fn item(item: &Item) -> Markup {
@@ -191,6 +200,7 @@ fn item(item: &Item) -> Markup {
             strong { (plain(event_label(&item.kind))) }
             @if let Some(Id::Number(number)) = item.id { " #" (number) }
             @if let Some(event) = &item.event { ", event " span.id { (plain(event)) } }
+            @if let Some(place) = item.place() { ", " (plain(&place)) }
             @if !item.commands.is_empty() { ", sends " (sanitize(&item.commands.join(", "))) }
             @if let Some(reason) = &item.reason { p.why { (layout::prose(reason)) } }
         }

@@ -123,7 +123,7 @@ fn render(
         (to_come(story))
         section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (timeline::render(grouped, visit)) }
         @for note in &story.notes { p.notice { (layout::prose(note)) } }
-        @if visit.may(Permission::Administer) { (erase(story, visit)) }
+        @if visit.may(Permission::Administer) { (erase(story, grouped.key, visit)) }
     }
 }
 
@@ -207,13 +207,13 @@ fn links(story: &Story, visit: &Visit) -> Markup {
     }
 }
 
-fn erase(story: &Story, visit: &Visit) -> Markup {
+fn erase(story: &Story, key: &str, visit: &Visit) -> Markup {
     let services: BTreeSet<&str> = story.moments.iter().map(|moment| moment.service.as_str()).collect();
-    let task = |service: &str| ActRequest { key: Some(story.id.clone()), ..ActRequest::new(service, Verb::Erase) };
+    let task = |service: &str| ActRequest { key: Some(key.to_owned()), ..ActRequest::new(service, Verb::Erase) };
     html! {
         section { details {
             summary { "Erase personal data" }
-            p.choice { @for service in services { span { (button(&task(service), &story.id, visit)) " in " (sanitize(service)) } } }
+            p.choice { @for service in services { span { (button(&task(service), key, visit)) " in " (sanitize(service)) } } }
         } }
     }
 }

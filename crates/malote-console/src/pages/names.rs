@@ -18,6 +18,16 @@ pub(super) async fn read(console: &Console, ids: Vec<Uuid>, unreachable: &[(Stri
     SagaNames(answers.into_iter().flatten().flat_map(|names| names.0).collect())
 }
 
+/// For a selection with a key: the saga definitions of the topology, and of the services that answer.
+pub(super) async fn definitions(console: &Console, key: Option<&str>) -> Vec<String> {
+    if key.is_none() {
+        return Vec::new();
+    }
+    let (stored, _) = Box::pin(live::each(console, |_, store| store.saga_definitions())).await;
+    let declared = console.topology.sagas().map(|(_, outline)| outline);
+    stored.iter().flatten().chain(declared).map(|outline| outline.saga.clone()).collect()
+}
+
 /// The key of a lane or a saga in a link to its flow, and the saga's name.
 pub(super) fn link(names: &SagaNames, lane: &str) -> Markup {
     html! {

@@ -2,7 +2,7 @@
 
 use super::{
     Console,
-    act::{MAX_LISTED, NOTHING, overtaking, refusals, subject},
+    act::{MAX_LISTED, NOTHING, excluded, overtaking, refusals, subject},
     layout::{self, back, time},
     live, names, sanitize, target,
     visit::Visit,
@@ -96,6 +96,7 @@ pub(super) async fn page(visit: Visit, Query(params): Query<Params>) -> Response
         } @else { (progress(&run)) }
         @if visit.may(request.action.needs()) { (controls(&run, &visit)) }
         (overtaking(report))
+        (excluded(report))
         @match &settled {
             Ok(settled) => (outcomes(settled, &sagas, report.done)),
             Err(why) => p.notice role="alert" { "The outcome cannot be read: " (sanitize(why)) },

@@ -133,8 +133,11 @@ fn of_saga(service: &ServiceFacts, facts: &SagaFacts, add: &mut impl FnMut(&str,
 /// How a parked message is chosen. A key that cannot be typed, or that looks like a password, is no help.
 fn selector(one: &Pending) -> String {
     match (&one.key, one.event) {
-        (Some(key), Some(event)) if key.chars().any(unseen) || redacted(key) != *key => format!("--event {event}"),
-        (Some(key), _) => format!("--key {}", quoted(key_of_lane(key))),
+        // other sagas may have lanes with the same key
+        (Some(key), Some(event)) if key_of_lane(key) != key || key.chars().any(unseen) || redacted(key) != *key => {
+            format!("--event {event}")
+        }
+        (Some(key), _) => format!("--key {}", quoted(key)),
         (None, Some(event)) => format!("--event {event}"),
         (None, None) => "--all".into(),
     }

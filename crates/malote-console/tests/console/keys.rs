@@ -1,9 +1,16 @@
 //! The lists name their rows by business key and saga.
 
-use crate::shop::{Shop, envelope, letter, saga};
+use crate::{
+    browser::{Browser, console},
+    shop::{Shop, envelope, letter, saga},
+};
 use malote::{
     saga::{Status, Stored, id_for_key},
     topology::Topology,
+};
+use malote_console::{
+    access::{Access, User},
+    pages::router,
 };
 use malote_core::{DeadLetter, Envelope, saga::INSTANCE};
 
@@ -37,4 +44,19 @@ async fn sagas_are_filtered_by_name_and_status() {
         assert_eq!(browser.get(&format!("/sagas?{query}")).await.links("/flow?").len(), rows, "{query}");
     }
     assert_eq!(browser.get("/sagas?name=trip").await.links("/sagas?state=stuck"), ["/sagas?state=stuck&name=trip"]);
+}
+
+#[tokio::test]
+async fn a_sagas_page_erases_the_key_in_its_heading() {
+    let (shop, id) = (Shop::new().await, id_for_key("purchase", "-1"));
+    shop.add_saga(&Stored { id, ..saga(1, Status::Running) }).await;
+    let mut command = Envelope { kind: "hold.v1".into(), source: "shop".into(), ..envelope("-1") };
+    command.headers.push((INSTANCE.into(), id.to_string()));
+    shop.publish([command]).await;
+    let access = Access::listed(User::read("ana act,administer the-token-of-user-ana").unwrap(), None);
+    let pages = router(console(vec![shop.service()], Some(shop.index.clone()), Topology::default(), access));
+    let browser = Browser::of(&pages, "the-token-of-user-ana").await;
+    let links = browser.get(&format!("/flow?id={id}")).await.links("/act?");
+    let page = browser.get(links.iter().find(|link| link.contains("erase")).unwrap()).await.text;
+    assert!(page.contains("TEXT</span> <span>--</span> <span>-1<"), "{page}");
 }

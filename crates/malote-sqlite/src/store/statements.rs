@@ -69,6 +69,7 @@ statements! {
     list_audit,
     list_dead,
     list_erasures,
+    list_erasable_letters,
     list_failed_attempts,
     list_handled,
     list_known_types,

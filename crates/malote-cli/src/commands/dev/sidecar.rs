@@ -270,13 +270,17 @@ impl<'a> Supervisor<'a> {
             let _stop = stop.clone().drop_guard();
             Box::pin(sidecar.run(&server, url.as_deref(), &health, &stop)).await
         };
-        tokio::join!(
+        let (result, ..) = tokio::join!(
             running,
             print_sagas,
             stop.run_until_cancelled(announce),
             stop.run_until_cancelled(stop_when_outdated)
-        )
-        .0
+        );
+        if has_sagas {
+            // the transitions since the last poll; a database that hangs must not prevent the stop
+            let _ = timeout(RETRY, history.poll(self.name, &server)).await;
+        }
+        result
     }
 
     async fn rewind(&self, delivery: &Delivery, store: Url) -> Result<(), CommandError> {

@@ -51,8 +51,6 @@ enum Format {
     /// One line per route (consumes → service → emits), then a table per saga
     #[default]
     Text,
-    /// The same as Markdown
-    Markdown,
     /// A Mermaid flowchart
     Mermaid,
     /// A Graphviz digraph
@@ -84,10 +82,6 @@ fn render(map: &Map, format: Format, with_timers: bool) -> Result<String, Comman
     Ok(match format {
         Format::Text => topology.sagas().fold(routes, |text, (service, saga)| {
             format!("{text}\n{}coordinated by {}\n", outline::text(saga), plain(service))
-        }),
-        Format::Markdown => topology.sagas().fold(format!("```text\n{routes}```\n"), |text, (service, saga)| {
-            let of = format!("\n{}\n\ncoordinated by {service}\n", saga.table().trim_end());
-            text + &plain_lines(&of)
         }),
         Format::Mermaid => plain_lines(&topology.mermaid()),
         Format::Dot => plain_lines(&topology.dot()),
@@ -136,7 +130,6 @@ fn render_saga(topology: &Topology, wanted: &str, format: Format) -> Result<Stri
     };
     Ok(match format {
         Format::Text => outline::text(saga),
-        Format::Markdown => plain_lines(&saga.table()),
         Format::Mermaid => plain_lines(&saga.mermaid()),
         Format::Json => {
             serde_json::to_string_pretty(saga).map_err(|error| CommandError::new("the saga", error))? + "\n"

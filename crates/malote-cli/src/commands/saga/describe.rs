@@ -21,9 +21,6 @@ pub struct Args {
     /// Print a Mermaid flowchart
     #[arg(long)]
     mermaid: bool,
-    /// Print a Markdown table
-    #[arg(long, conflicts_with_all = ["json", "mermaid"])]
-    markdown: bool,
     #[command(flatten)]
     database: DatabaseArgs,
 }
@@ -40,11 +37,8 @@ impl Args {
         if self.json {
             output::json(&selected)?;
         } else {
-            let drawn = |outline: &Outline| match () {
-                () if self.mermaid => outline.mermaid(),
-                () if self.markdown => outline.table(),
-                () => output::outline::text(outline),
-            };
+            let drawn =
+                |outline: &Outline| if self.mermaid { outline.mermaid() } else { output::outline::text(outline) };
             let texts = selected.iter().map(|of| plain_lines(&drawn(&of.row)));
             output::print(&texts.collect::<Vec<_>>().join("\n"))?;
         }

@@ -86,8 +86,9 @@ impl<'a> Plan<'a> {
         request.check().map_err(|why| CommandError::new(action.name(), why))?;
         let services = database.open().await?;
         let mut plan = Self { action, is_all, targets: Vec::new(), missing: BTreeSet::new(), args, database };
+        request.select.saga_names = prefixes::saga_names(database, &request.select.filter()).await?;
         if request.continuation.is_none() {
-            let filter = prefixes::expand_for_act(&services, row_kinds(action), request.select.filter(), args).await?;
+            let filter = prefixes::expand_for_act(&services, row_kinds(action), &request, args).await?;
             (request.select.key, request.select.event) = (filter.key, filter.event);
         } else if services.len() > 1 {
             return Err(CommandError::new("--continue", "a token belongs to one service; add --service"));

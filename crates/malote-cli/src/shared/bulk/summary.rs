@@ -25,6 +25,7 @@ pub struct Summary<'p> {
     total: u64,
     pub done: u64,
     overtaking: u64,
+    excluded: u64,
     refused: Vec<Refusal>,
     refused_total: u64,
     skipped: u64,
@@ -65,6 +66,7 @@ impl<'p> Summary<'p> {
             total: plan.missing.len() as u64,
             done: 0,
             overtaking: 0,
+            excluded: 0,
             refused: plan.missing.iter().map(missing).collect(),
             refused_total: plan.missing.len() as u64,
             skipped: 0,
@@ -82,6 +84,7 @@ impl<'p> Summary<'p> {
         self.total += report.total;
         self.done += done;
         self.overtaking += report.overtaking;
+        self.excluded += report.excluded;
         self.refused.extend(report.refused);
         self.refused_total += report.refused_total;
         self.skipped += report.skipped;
@@ -90,8 +93,9 @@ impl<'p> Summary<'p> {
         if state != RunState::Finished && !self.dry_run {
             let limit = request.limit.and_then(|limit| NonZeroU64::new(limit.get().saturating_sub(done)));
             let rest = Request { limit, continuation: continuation.clone(), ..request.clone() };
-            let command =
-                self.plan.database.command(&rest.arguments(), Some(&request.service)) + &self.plan.args.repeated();
+            let command = self.plan.database.command(&rest.arguments(), Some(&request.service))
+                + &self.plan.args.repeated()
+                + &rest.last_argument();
             self.unfinished.push(Unfinished { service: rest.service, remaining, continuation, command });
         }
     }
@@ -128,6 +132,7 @@ impl<'p> Summary<'p> {
             text += &format!("{} changed in the meantime, and needed no action\n", count(self.skipped, action.noun()));
         }
         text += &overtaking_text(self.overtaking, self.dry_run);
+        text.extend(Report::excluded_warning(self.excluded).map(|warning| warning + "\n"));
         text += &refusals_text(&self.refused, self.refused_total, several);
         if self.state != RunState::Finished {
             let why = if self.state == RunState::Limited { "--limit reached" } else { "stopped" };
@@ -184,6 +189,7 @@ pub fn preview_text(request: &Request, preview: &Preview, several: bool) -> Stri
         text += &sample_text(&preview.sample, &preview.commands, preview.count);
     }
     text += &overtaking_text(report.overtaking, true);
+    text.extend(Report::excluded_warning(report.excluded).map(|warning| warning + "\n"));
     if preview.unchecked > 0 {
         text += &format!("the first {} were checked; later ones may be refused\n", report.total - report.remaining);
     }

@@ -1,6 +1,7 @@
 //! The console's API, tokens and notifications, over HTTP.
 
 mod access;
+mod failure_details;
 mod notifications;
 mod schemathesis;
 mod search;

@@ -1,7 +1,10 @@
 //! Previews, starts and stops actions.
 
 use super::{Call, Problem, Reply, body, parameters::Format, require};
-use crate::actions::{self, Action, Request, RunStatus};
+use crate::{
+    actions::{self, Action, Request, RunStatus},
+    pages::names::definitions,
+};
 use axum::http::StatusCode;
 use malote::inspect::{AuditInfo, Permission};
 use serde_json::{Value, json};
@@ -13,7 +16,8 @@ use uuid::Uuid;
 pub(super) const MAX_REASON_CHARS: usize = 1000;
 
 pub(super) async fn preview(call: Call) -> Reply {
-    let request = request(&call)?;
+    let mut request = request(&call)?;
+    request.select.saga_names = definitions(&call.console, request.select.key.as_deref()).await;
     if call.body.contains_key("reason") {
         audit(&call, request.action.needs())?;
     }
@@ -23,7 +27,8 @@ pub(super) async fn preview(call: Call) -> Reply {
 }
 
 pub(super) async fn start(call: Call) -> Reply {
-    let request = request(&call)?;
+    let mut request = request(&call)?;
+    request.select.saga_names = definitions(&call.console, request.select.key.as_deref()).await;
     let audit = audit(&call, request.action.needs())?;
     let store = call.service(&request.service)?.shared_store().await.map_err(Problem::unavailable)?;
     let started = call.console.runs.start(store, request, audit);

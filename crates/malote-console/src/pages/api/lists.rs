@@ -5,11 +5,13 @@ use super::{
     parameters::{self, Parameters},
 };
 use crate::{
-    actions::Selection,
+    actions::{Selection, matches_saga},
     documents::{OutboxEntry, ParkedEntry, SagaEntry},
     facts::Service,
     keys::{audit_entries, sagas_of_key},
+    pages::names::definitions,
 };
+use axum::http::StatusCode;
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use malote::{
     inspect::{AuditFilter, Filter, ScheduledRow},
@@ -62,10 +64,11 @@ pub(super) async fn page(call: Call, list: List) -> Reply {
         (services, after) = (services.split_off(first), key);
     }
     let select = selection(&call.query);
+    let sagas = definitions(&call.console, select.key.as_deref()).await;
     let (mut items, mut room) = (Vec::new(), call.query.limit());
     for service in services {
         // one more row shows whether there is a next page
-        let rows = Box::pin(read(list, service, &call.query, &after, room + 1)).await;
+        let rows = Box::pin(read(list, service, &call.query, &sagas, &after, room + 1)).await;
         for (key, mut row) in rows.map_err(|problem| problem.in_service(&service.name))? {
             if room == 0 {
                 return Ok(json!({"items": items, "next": Cursor(list, service.name.clone(), after).encode()}));
@@ -107,15 +110,17 @@ async fn read(
     list: List,
     service: &Service,
     query: &Parameters,
+    sagas: &[String],
     after: &Value,
     limit: u32,
 ) -> Result<Vec<(Value, Value)>, Problem> {
     let store = service.store().await.map_err(Problem::unavailable)?;
     let operator = Operator::of(store).ok_or_else(|| Problem::unavailable("this store does not support pagination"))?;
+    let operator = operator.with_sagas(sagas);
     let filter = Filter { pending: query.get("pending").unwrap_or(false), ..selection(query).filter() };
     let span = || sort_key(after).map(|after| after.map_or(Span::ALL, |after| Span { after, ..Span::ALL }));
     Ok(match list {
-        List::Dead => keyed(&store.dead_above(&filter, span()?.after, limit).await?, |row| row.id),
+        List::Dead => keyed(&operator.dead_above(&filter, span()?.after, limit).await?, |row| row.id),
         List::Parked => {
             let after: Option<ParkedCursor> = sort_key(after)?;
             let page = operator.page_parked(&selection(query).parked_filter(), after.as_ref(), limit).await?;
@@ -143,9 +148,20 @@ async fn read(
             let span = SagaSpan { after: sort_key(after)?, changed_by: None };
             let mut page = Vec::new();
             if let Some(key) = query.text("key") {
+                if filter.older_than.is_some() {
+                    return Err(Problem::new(
+                        StatusCode::BAD_REQUEST,
+                        "older_than_seconds cannot be combined with key",
+                    ));
+                }
+                let select = Selection { status: filter.statuses.clone(), cause: None, ..selection(query) };
                 let mut ids = sagas_of_key(store, &key).await?;
                 ids.retain(|id| Some(*id) > span.after);
                 for id in ids {
+                    // or else the query would search all later sagas for a match
+                    if !store.saga(id).await?.is_some_and(|saga| matches_saga(&select, &saga)) {
+                        continue;
+                    }
                     let from = SagaSpan { after: id.as_u128().checked_sub(1).map(Uuid::from_u128), changed_by: None };
                     page.extend(operator.page_sagas(&filter, from, 1).await?.pop().filter(|saga| saga.row.id == id));
                 }

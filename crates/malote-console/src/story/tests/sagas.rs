@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::story::timeline::Timeline;
+use malote::inspect::AuditRow;
 
 /// The ledger's inbox has these states and times for the three commands.
 fn resent(inbox: &[(&str, i64)]) -> Facts {
@@ -62,4 +63,38 @@ fn resends_are_counted_and_a_dead_letter_is_noted_on_its_step() {
     assert_eq!(row.notes(), ["ledger gave up on approved (after 2 attempts: no such account)"]);
     assert_eq!(Vec::from_iter(grouped.pending.iter().map(|counted| counted.1)), [1, 2, 1]);
     assert!(grouped.others.is_empty());
+}
+
+#[test]
+fn a_redrive_after_a_resend_leaves_open_which_of_them_ran() {
+    let mut facts = resent(&[("done", 9), ("done", 3)]);
+    let (actor, reason, outcome) = Default::default();
+    let target = format!("dead letter 4 (consumer ledger, {})", id(1));
+    facts.services[2].audit =
+        vec![AuditRow { id: 1, at: at(8), act: "redrive".into(), target, actor, reason, outcome }];
+    assert_eq!(outcomes(&facts, Some(true)), "acknowledged acknowledged");
+}
+
+#[test]
+fn an_outline_tells_commands_from_events_and_participants_from_observers() {
+    let mut facts = resent(&[("done", 1), ("done", 2)]);
+    let outline = r#"{"saga": "buy", "version": 1, "steps": [{"stage": 0, "name": "pay", "kind": "pivot", "per_part": false,
+        "conditional": false, "deadline_ms": 1, "attempts": 3, "undone_by": [],
+        "asks": {"command": {"name": "approved", "topic": "t"}, "done": {"name": "settled", "topic": "t"}}}]}"#;
+    facts.services[0].sagas[0].outline = Some(serde_json::from_str(outline).unwrap());
+    let mut observed = facts.clone();
+    observed.flow.services[2] = service("ledger", &[("approved", &["counted"])]);
+    observed.flow.services.push(service("bank", &[("approved", &["settled"])]));
+    assert_eq!(outcomes(&observed, None), "handled handled");
+    // without an index, nothing links a command to its saga
+    facts.services[0].sagas[0].log.clear();
+    facts.events.iter_mut().for_each(|event| event.saga = None);
+    assert_eq!(outcomes(&facts, None), "acknowledged acknowledged");
+}
+
+#[test]
+fn a_retry_names_the_event_because_other_sagas_may_share_its_key() {
+    let mut facts = approved();
+    facts.services[2].parked = vec![parked(2, &format!("{KEY} (saga {})", id(9)), 1)];
+    assert_eq!(commands(&told(&facts)), [format!("malote retry --event {} --service ledger --reason TEXT", id(2))]);
 }

@@ -27,23 +27,15 @@ macro_rules! operator_methods {
                 operator.fetch("listing stuck flows", Query::new("list_stuck_flows").bind(most));
 
             outbox(filter: &'a Filter, most: u32) -> Vec<OutboxRow> = operator.page_outbox(filter, Span::ALL, most);
-            newest(filter: &'a Filter, most: u32) -> Vec<OutboxRow> = async move {
-                let query = operator.outbox_query(filter, Span::ALL, most).await?;
-                operator.fetch("listing the outbox", query.descending()).await
-            };
+            newest(filter: &'a Filter, most: u32) -> Vec<OutboxRow> = operator.newest(filter, most);
             refused(positions: &'a [i64]) -> Vec<i64> = operator.refused(positions);
             payloads(positions: &'a [i64]) -> Vec<PayloadRow> =
                 operator.fetch("reading payloads", Query::new("list_payloads").bind(positions));
 
-            parked(filter: &'a Filter, most: u32) -> Vec<ParkedRow> = async move {
-                Ok(operator.page_parked(filter, None, most).await?.into_iter().map(|message| message.row).collect())
-            };
+            parked(filter: &'a Filter, most: u32) -> Vec<ParkedRow> = operator.parked(filter, most);
             dead(filter: &'a Filter, most: u32) -> Vec<DeadRow> = operator.dead_above(filter, 0, most);
             dead_above(filter: &'a Filter, above: i64, most: u32) -> Vec<DeadRow> = operator.dead_above(filter, above, most);
-            latest_dead(filter: &'a Filter, most: u32) -> Vec<DeadRow> = async move {
-                let query = operator.filtered("list_dead", filter, most).await?;
-                operator.fetch("listing dead letters", query.bind(0_i64).descending()).await
-            };
+            latest_dead(filter: &'a Filter, most: u32) -> Vec<DeadRow> = operator.latest_dead(filter, most);
             dead_letter(id: i64) -> Option<(DeadRow, DeadLetter)> = operator.dead_letter(id);
             complete(rows: RowKind, named: LookupField, beginning: &'a str, most: u32) -> Vec<String> =
                 operator.complete(rows, named, beginning, most);

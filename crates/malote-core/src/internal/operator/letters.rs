@@ -77,6 +77,12 @@ impl Operator<'_> {
         self.fetch("listing dead letters", query.bind(span.after).bind(span.upto)).await
     }
 
+    /// Returns dead letters, newest first.
+    pub async fn latest_dead(self, filter: &Filter, limit: u32) -> Result<Vec<DeadRow>, StoreError> {
+        let query = self.filtered("list_dead", filter, limit).await?;
+        self.fetch("listing dead letters", query.bind(0_i64).descending()).await
+    }
+
     /// Returns dead letters by id.
     pub async fn dead_above(self, filter: &Filter, above: i64, limit: u32) -> Result<Vec<DeadRow>, StoreError> {
         self.fetch("listing dead letters", self.filtered("list_dead", filter, limit).await?.bind(above)).await

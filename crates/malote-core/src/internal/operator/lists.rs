@@ -23,14 +23,20 @@ impl Operator<'_> {
     /// Binds a filter: `$1` ids, `$2` by, `$3` type, `$4` topic, `$5` keys, `$6` class, `$7` event, `$8` since and `$9`
     /// until. `$10` is the limit.
     ///
-    /// A key in `$5` also matches its sagas' lanes, whose suffix ` (saga ID)` has 44 characters.
+    /// A single key in `$5` matches exactly. Several also match either part of `KEY (saga ID)`, whose suffix has 44 characters.
     pub async fn filtered(self, name: &'static str, filter: &Filter, limit: u32) -> Result<Query, StoreError> {
         let mut keys = None;
         if let Some(key) = &filter.key {
-            let stored = self.0.stored_key(key);
+            let mut all = vec![self.0.stored_key(key)];
             // lanes shorten a long key, but the outbox does not
-            let whole = (stored.chars().count() < key.chars().count()).then(|| key.clone());
-            keys = Some(Vec::from_iter(self.timer_keys(key).await?.into_iter().chain([stored]).chain(whole)));
+            let whole = if all[0].chars().count() < key.chars().count() { key.clone() } else { all[0].clone() };
+            if self.1.is_some() {
+                all.push(whole);
+                all.extend(self.derived_ids(key).await?);
+            } else if name == "list_outbox" {
+                all.push(whole);
+            }
+            keys = Some(all);
         }
         Ok(Query::new(name)
             .bind(filter.ids.as_deref())
@@ -43,11 +49,6 @@ impl Operator<'_> {
             .bind(filter.since)
             .bind(filter.until)
             .bind(limit))
-    }
-
-    /// The ordering keys of the starts, signals and timers of the sagas with this business key: their IDs.
-    pub(super) async fn timer_keys(self, key: &str) -> Result<Vec<String>, StoreError> {
-        Ok(Box::pin(self.sagas_by_key(key)).await?.iter().map(ToString::to_string).collect())
     }
 
     /// Returns audit entries with ids below `before`, newest first.

@@ -49,18 +49,25 @@ use executor::ColumnSink;
 
 /// An operator's handle on a store.
 #[derive(Clone, Copy)]
-pub struct Operator<'s>(pub(super) &'s dyn Executor);
+pub struct Operator<'s>(pub(super) &'s dyn Executor, Option<&'s [String]>);
 
 impl<'s> Operator<'s> {
     /// Wraps a store.
     pub fn new(store: &'s dyn Executor) -> Self {
-        Self(store)
+        Self(store, None)
+    }
+
+    /// Makes a filter's key, which is otherwise one lane, select the lanes of its ordering key and of the sagas that have it
+    /// as their business key or ID. `names` are saga definitions that other services have.
+    #[must_use]
+    pub fn with_sagas(self, names: &'s [String]) -> Self {
+        Self(self.0, Some(names))
     }
 
     /// Returns `None` for a store that is not part of malote.
     pub fn of(store: &'s dyn Inspect) -> Option<Self> {
         let store = store.internal()?;
-        Some(Self(store))
+        Some(Self(store, None))
     }
 
     /// Runs a read-only query, and decodes its rows.

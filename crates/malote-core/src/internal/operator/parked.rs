@@ -75,6 +75,11 @@ impl Operator<'_> {
         self.fetch("listing parked messages", query).await
     }
 
+    /// Returns the first parked messages.
+    pub async fn parked(self, filter: &Filter, limit: u32) -> Result<Vec<ParkedRow>, StoreError> {
+        Ok(self.page_parked(filter, None, limit).await?.into_iter().map(|message| message.row).collect())
+    }
+
     /// Counts the rows of [`page_retryable`](Self::page_retryable).
     pub async fn count_retryable(self, filter: &Filter, after: Option<&LaneId>) -> Result<u64, StoreError> {
         let query = self.after_lane("list_retryable", filter, after, u32::MAX).await?.aggregate(Extent::COUNT);

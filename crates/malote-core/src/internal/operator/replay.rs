@@ -42,6 +42,11 @@ impl Operator<'_> {
         self.fetch("listing the outbox", self.outbox_query(filter, span, limit).await?).await
     }
 
+    /// Returns outbox rows, newest first.
+    pub async fn newest(self, filter: &Filter, limit: u32) -> Result<Vec<OutboxRow>, StoreError> {
+        self.fetch("listing the outbox", self.outbox_query(filter, Span::ALL, limit).await?.descending()).await
+    }
+
     /// Returns which of these positions were rejected.
     pub async fn refused(self, positions: &[i64]) -> Result<Vec<i64>, StoreError> {
         self.column("listing rejected rows", "seq", Query::new("list_refused").bind(positions)).await

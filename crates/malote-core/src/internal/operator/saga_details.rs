@@ -229,6 +229,13 @@ impl Operator<'_> {
         Ok(self.sagas_by_id(&Vec::from_iter(ids)).await?.into_iter().map(|row| row.saga.id).collect())
     }
 
+    /// The IDs that sagas with this business key have, also those that are pruned or in another service.
+    pub(super) async fn derived_ids(self, key: &str) -> Result<BTreeSet<String>, StoreError> {
+        let outlines = Box::pin(self.saga_outlines()).await?;
+        let names = outlines.iter().map(|outline| &outline.saga).chain(self.1.unwrap_or_default());
+        Ok(names.map(|name| id_for_key(name, key).to_string()).collect())
+    }
+
     /// Returns the names of those of these sagas that exist.
     pub async fn saga_names(self, ids: &[Uuid]) -> Result<HashMap<Uuid, SagaName>, StoreError> {
         let rows = self.sagas_by_id(ids).await?.into_iter();
