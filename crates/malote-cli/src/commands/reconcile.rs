@@ -165,7 +165,9 @@ fn render(report: &Report, command: &dyn Fn(&str) -> String) -> String {
         let rows = report.differences.iter().map(|of| {
             [&of.key, &of.summary, &values(report, &of.left), &values(report, &of.right)].map(|cell| text(cell)).into()
         });
-        out += &output::table(&["key", "difference", &plain(&report.left), &plain(&report.right)], rows);
+        let [left, right] =
+            if report.left == report.right { ["left", "right"] } else { [&*report.left, &*report.right] };
+        out += &output::table(&["key", "difference", &plain(left), &plain(right)], rows);
         out += &more(report.counts.different, report.differences.len());
         let (rule, key) = (quoted(&report.rule), quoted(&first.key));
         let [show, accept] = [format!("show {key}"), format!("reconcile {rule} --key={key} --accept --reason TEXT")]
@@ -176,6 +178,7 @@ fn render(report: &Report, command: &dyn Fn(&str) -> String) -> String {
         let rows = report.undecided.iter().map(|of| vec![text(&of.key), text(&of.reason)]);
         out += &output::table(&["undecided key", "reason"], rows);
         out += &more(report.counts.undecided, report.undecided.len());
+        out += "If keys normally wait for this long, set the rule's `grace`.\n";
     }
     out
 }

@@ -17,7 +17,7 @@ use uuid::Uuid;
 #[derive(clap::Args)]
 pub struct Args {
     /// Event IDs of failed messages, from `malote parked --json` or the console
-    #[arg(value_name = "ID")]
+    #[arg(value_name = "ID", value_parser = event_id)]
     ids: Vec<Uuid>,
     /// All parked messages
     #[arg(long)]
@@ -36,6 +36,10 @@ pub struct Args {
     action: ActionArgs,
     #[command(flatten)]
     database: DatabaseArgs,
+}
+
+fn event_id(text: &str) -> Result<Uuid, &'static str> {
+    text.parse().map_err(|_| "expected an event ID; to select a key, use --key")
 }
 
 impl Args {

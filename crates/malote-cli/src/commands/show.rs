@@ -63,7 +63,12 @@ impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let (index, topology) = (self.index.find()?, sources::topology()?);
         let services = Services::of(&self.database).await?;
-        let mut asked = look_up(bare(&self.id), index.as_ref(), &services.list, &topology, clock::now()).await;
+        let about = |id| Box::pin(look_up(id, index.as_ref(), &services.list, &topology, clock::now()));
+        let mut asked = about(self.id.as_str()).await;
+        // spaces or quotes around it may be part of a key, or come from pasting
+        if matches!(asked, Ok((FlowLookup::Unknown { .. }, _))) && bare(&self.id) != self.id {
+            asked = about(bare(&self.id)).await;
+        }
         let mut failures = Vec::new();
         if let Ok((FlowLookup::One(facts), context)) = &mut asked {
             if self.payload {

@@ -307,7 +307,7 @@ async fn each_committed_transition_of_a_saga_is_printed_once() {
     for end in ["dear: completed", "poor: compensated", "broken: stuck (charge: the command became a dead letter"] {
         dev.prints(end);
     }
-    let output = dev.prints("malote saga show broken --service shop");
+    let output = dev.prints("malote show broken");
     let lines = |key: &str| {
         let prefix = format!("shop   | saga trip {key}: ");
         Vec::from_iter(output.lines().filter_map(|line| line.strip_prefix(prefix.as_str()))).join("; ")

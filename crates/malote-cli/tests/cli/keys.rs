@@ -72,6 +72,12 @@ async fn a_key_is_accepted_as_it_is_shown() {
         cli.complains(0, &format!("{discard} --dry-run"), &[&format!("{shown}  hold.v1")]);
         assert_eq!(cli.json(&format!("{discard} {WHY}"))["done"], 1, "{shown}");
     }
+    let alike = ["pad", " pad ", "'pad'"];
+    ledger.publish(&alike.map(|key| moved(key, 1))).await;
+    for key in alike {
+        let shown = cli.output(&format!("show {} --json", quoted(key))).stdout;
+        assert_eq!(serde_json::from_slice::<serde_json::Value>(&shown).unwrap()["id"], key);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -56,6 +56,12 @@ pub(super) async fn page(visit: Visit, Query(search): Query<Search>, Query(query
         return latest(&visit, &query, search.most).await;
     }
     let console = &visit.console;
+    // spaces around it may be part of a key
+    if q != search.q
+        && find(&search.q, console.index.as_ref(), &console.services).await.ok().flatten().as_ref() == Some(&search.q)
+    {
+        return Redirect::to(&link(&search.q)).into_response();
+    }
     let is_searchable = console.index.as_ref().is_some_and(Index::is_searchable);
     let named = find(q, console.index.as_ref(), &console.services).await.ok().flatten();
     let is_prefix = named.as_deref().is_some_and(|name| name != q);

@@ -99,6 +99,9 @@ pub(super) fn of(facts: &Facts, context: &Context, pending: &[Pending], command:
         }
     }
     for (service, saga) in sagas.filter(|_| !is_cause) {
+        if saga.saga.status == malote::saga::Status::Stuck {
+            of_saga(service, saga, &mut add);
+        }
         add(&service.name, &format!("saga show {}", saga.saga.id), None, "show the waiting saga");
     }
     // a saga's history says why a step was refused; elsewhere only the events do

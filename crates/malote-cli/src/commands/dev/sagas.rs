@@ -162,10 +162,11 @@ impl Transition {
                 && plain(key) == **key
         };
         let saga = self.key.as_ref().filter(is_usable).map_or_else(|| self.id.to_string(), |key| quoted(key));
-        let saga = format!("{saga} --service {}", quoted(service));
+        // it includes the participant's failure
         if self.what == EntryKind::Stuck {
-            return vec![format!("malote saga show {saga}")];
+            return vec![format!("malote show {saga}")];
         }
+        let saga = format!("{saga} --service {}", quoted(service));
         let steps = self.outline.iter().flat_map(|outline| &outline.steps);
         steps
             .filter(|step| step.is_wait() && self.step.as_ref() == Some(&step.name))
@@ -188,7 +189,7 @@ mod tests {
         {
             let row = json!({"id": id, "saga": "s", "key": key, "what": "stuck", "is_undo": false, "is_key_unique": is_unique});
             let transition: Transition = serde_json::from_str(&row.to_string()).unwrap();
-            assert_eq!(transition.commands("shop"), [format!("malote saga show {named} --service shop")]);
+            assert_eq!(transition.commands("shop"), [format!("malote show {named}")]);
         }
     }
 }

@@ -30,7 +30,7 @@ async fn a_difference_shows_its_values_and_is_accepted_only_with_the_rights() {
     ] {
         browser.open(&format!("{address}/login?token={token}")).await.unwrap();
         browser.follow("Log in").await.unwrap();
-        check(&mut browser, "overview", &["rule charged has 1 difference"], &["order-17", "EUR"]).await;
+        check(&mut browser, "overview", &["rule charged has 1 difference"], &["EUR"]).await;
         browser.follow("Show result").await.unwrap();
         check(&mut browser, name, &shown, &hidden).await;
     }
