@@ -7,7 +7,7 @@ SELECT count(*) AS rows
          WHERE $1 = 'dead' AND last_at < (SELECT malote.clock()) - $2 * interval '1 microsecond' AND NOT holds_key
         UNION ALL
         SELECT FROM malote.audit a
-         WHERE $1 = 'audit' AND at < (SELECT malote.clock()) - $2 * interval '1 microsecond'
+         WHERE $1 = 'audit' AND act <> 'erase' AND at < (SELECT malote.clock()) - $2 * interval '1 microsecond'
            AND NOT (a.outcome = 'begun' AND EXISTS (
                SELECT FROM malote.audit b
                  LEFT JOIN LATERAL (SELECT o.outcome FROM malote.audit o

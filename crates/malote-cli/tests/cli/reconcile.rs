@@ -113,7 +113,7 @@ async fn unfinished_work_keeps_a_key_in_flight<S: TestStore>(cli: Cli, orders: O
     orders.completed(ended).await;
     orders.stuck(id).await;
     orders.stuck(id_for_key("purchase", "B-1")).await;
-    cli.env("MALOTE_TRANSPORT", "embedded:log.db").ends(0, "verify");
+    cli.env("MALOTE_TRANSPORT", "embedded:log.db").ends(0, "verify --wait 120");
     orders.running.stop().await;
     let work = format!(
         r#"INSERT INTO malote.scheduled VALUES ('{id}', '3027-01-01', 't', 't', 'scheduled', '{{}}', '', 'epoch');
@@ -159,7 +159,7 @@ async fn a_rule_that_cannot_run_is_undecided_and_changes_nothing<S: TestStore>(c
 }
 
 #[test]
-fn a_stale_replica_causes_no_difference() {
+fn a_stale_replica_neither_causes_nor_clears_a_difference() {
     let cli = Cli::new(&[]).migrated(&["ledger.db", "replica.db"]);
     cli.sql("ledger.db", "CREATE TABLE t AS SELECT 'a' AS key, 2 AS n");
     cli.sql("replica.db", "CREATE TABLE t AS SELECT 'a' AS key, 1 AS n UNION SELECT 'deleted', 1");
@@ -167,6 +167,12 @@ fn a_stale_replica_causes_no_difference() {
     let project =
         with_rule(&cli.env("MALOTE_STORE", cli.path("ledger.db")), "SELECT * FROM t", "SELECT * FROM t", &replica);
     project.prints(0, "reconcile", &["2 keys agree", "lag is unknown"]);
+
+    let project =
+        with_rule(&cli.env("MALOTE_STORE", cli.path("ledger.db")), "SELECT 'a', 1 AS n", "SELECT * FROM t", &replica);
+    for options in ["--key a", ""] {
+        reconcile(&project, 1, options);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -409,8 +409,10 @@ async fn dead(
     for name in &about.names {
         rows.extend(store.dead(&of_key(name), MAX_ROWS).await?);
     }
-    // this scans too; the inbox names the dead letters of known events
-    if let Some(operator) = Operator::of(store).filter(|_| about.ids.is_empty() || handled.is_none()) {
+    // this scans too; the inbox names the dead letters of known events, but not of pruned ones
+    if let Some(operator) =
+        Operator::of(store).filter(|_| about.ids.is_empty() || handled.is_none() || !about.sagas.is_empty())
+    {
         for filter in about.saga_filters() {
             rows.extend(operator.with_sagas(&[]).dead_above(&filter, 0, MAX_ROWS).await?);
         }

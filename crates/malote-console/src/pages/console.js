@@ -23,7 +23,7 @@ const isInUse = () => {
   const isChosen = main.querySelector("option:checked:not([selected]), input:checked");
   const isScrolled = [...main.querySelectorAll(".wide")].some((table) => table.scrollLeft > 0);
   // a form that acts is about what somebody has seen, and a click on what is replaced meanwhile would be lost
-  const stays = main.querySelector("[open], form[method=post], a:hover, button:hover, :focus-visible, select:focus");
+  const stays = main.querySelector("[open], form[method=post], a:hover, button:hover, summary:hover, :focus-visible, select:focus");
   return document.hidden || String(getSelection()) || stays || isTyped || isChosen || isScrolled;
 };
 

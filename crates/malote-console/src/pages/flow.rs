@@ -209,11 +209,16 @@ fn links(story: &Story, visit: &Visit) -> Markup {
 
 fn erase(story: &Story, key: &str, visit: &Visit) -> Markup {
     let services: BTreeSet<&str> = story.moments.iter().map(|moment| moment.service.as_str()).collect();
-    let task = |service: &str| ActRequest { key: Some(key.to_owned()), ..ActRequest::new(service, Verb::Erase) };
+    // an erasure takes one name literally, and the flow may have been found by another
+    let keys = if key == story.id { vec![key] } else { vec![key, story.id.as_str()] };
+    let task =
+        |service: &str, key: &str| ActRequest { key: Some(key.to_owned()), ..ActRequest::new(service, Verb::Erase) };
     html! {
         section { details {
             summary { "Erase personal data" }
-            p.choice { @for service in services { span { (button(&task(service), key, visit)) " in " (sanitize(service)) } } }
+            @for key in keys {
+                p.choice { @for service in &services { span { (button(&task(service, key), key, visit)) " in " (sanitize(service)) } } }
+            }
         } }
     }
 }

@@ -21,6 +21,7 @@ pub(super) struct Queries<'q> {
     rule: &'q Rule,
     timeout: Duration,
     pub layout: Layout,
+    pub uses_replicas: bool,
 }
 
 impl<'q> Queries<'q> {
@@ -29,7 +30,12 @@ impl<'q> Queries<'q> {
             let side = &rule.sides[index];
             within(rule, index, timeout, side.primary.describe(&side.query, timeout))
         };
-        Ok(Self { rule, timeout, layout: Layout::new(rule, try_join(describe(0), describe(1)).await?.into())? })
+        Ok(Self {
+            rule,
+            timeout,
+            uses_replicas: true,
+            layout: Layout::new(rule, try_join(describe(0), describe(1)).await?.into())?,
+        })
     }
 
     fn selection(&self, side: usize) -> Selection<'_> {
@@ -90,7 +96,8 @@ impl<'q> Queries<'q> {
         };
         let period = self.layout.times[index].filter(|_| period != Period::default()).map(|column| (column, period));
         let (side, selection) = (&self.rule.sides[index], Selection { period, ..self.selection(index) });
-        let read = side.replica.as_ref().unwrap_or(&side.primary).read(selection, &mut add);
+        let read =
+            side.replica.as_ref().filter(|_| self.uses_replicas).unwrap_or(&side.primary).read(selection, &mut add);
         within(self.rule, index, self.timeout, read).await
     }
 

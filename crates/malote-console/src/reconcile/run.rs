@@ -58,6 +58,12 @@ impl Run<'_> {
     async fn all_keys(&mut self) -> Result<(), String> {
         self.report.notes = self.queries.await_replicas().await?;
         self.changes.mark_all(self.reconciler.verifier.period == Period::default());
+        // a replica that may be stale cannot show that a difference is gone
+        let uses_replicas = self.report.notes.is_empty() || self.changes.gone().is_empty();
+        if !uses_replicas {
+            self.report.notes = vec!["The primaries were read, because a replica's lag is unknown.".into()];
+        }
+        self.queries.uses_replicas = uses_replicas;
         let mut join = self.queries.join(self.reconciler.verifier.period, self.on_step).await?;
         self.read_at = Instant::now();
         let (passes, mut batch, mut skipped) = (join.passes(), Vec::new(), 0);
@@ -69,14 +75,16 @@ impl Run<'_> {
             while batch.len() >= BATCH || (index + 1 == passes.len() && !batch.is_empty()) {
                 let (keys, counts) = (batch.split_off(batch.len().saturating_sub(BATCH)), self.report.counts);
                 match self.report.error.is_some() || counts.different + counts.undecided >= BATCH as u64 {
-                    true => skipped += keys.len() as u64,
+                    true => {
+                        skipped += keys.len() as u64;
+                        keys.iter().for_each(|key| self.changes.mark(key, false));
+                    }
                     false => Box::pin(self.decide(&keys)).await,
                 }
             }
             tokio::task::yield_now().await;
         }
         if skipped > 0 {
-            self.changes.mark_all(false);
             self.report.counts.undecided += skipped;
             self.report.notes.push(format!(
                 "Not examined: {} that disagreed at the first read. Check the rule, or narrow the period.",

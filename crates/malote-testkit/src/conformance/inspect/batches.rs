@@ -50,7 +50,7 @@ pub async fn batches_take_a_fixed_number_of_statements<S: ServiceStore>(store: S
             Vec::from_iter(operator.page_incidents(Span::ALL, BATCH).await.unwrap().iter().map(|row| row.id));
         assert_eq!(operator.count_incidents(Span::ALL).await.unwrap().count, rows);
         counting.take();
-        for (dry, statements) in [(true, [3, 2, 3, 1, 1, 1]), (false, [13, 13, 7, 4, 5, 13])] {
+        for (dry, statements) in [(true, [3, 2, 3, 1, 1, 1]), (false, [13, 13, 7, 4, 5, 14])] {
             let mut costs = Vec::new();
             assert_eq!(
                 operator

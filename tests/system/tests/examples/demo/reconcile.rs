@@ -6,7 +6,7 @@ use system_tests::System;
 
 /// Runs all rules, and returns their differences.
 fn differences(system: &System, exit_code: i32) -> Vec<Value> {
-    let output = system.command("malote").args(["reconcile", "--json"]).output().unwrap();
+    let output = system.command("malote").args(["reconcile", "--json", "--wait", "120"]).output().unwrap();
     assert_eq!(output.status.code(), Some(exit_code), "{output:?}");
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     let rules = report["rules"].as_array().unwrap();

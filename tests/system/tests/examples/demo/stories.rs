@@ -143,6 +143,6 @@ async fn what_an_order_waits_for_is_found() {
     let story = demo.story(&waits, |story| story.stands == FlowState::Retrying).await;
     let pending: Vec<_> = story.pending.iter().map(|one| (one.service.as_str(), one.what.as_str())).collect();
     assert_eq!(pending, [("billing", "payment.authorise.v1"), ("order", "authorise payment")]);
-    assert_suggests(&story, &format!("malote retry --event {} --service billing", story.pending[0].event.unwrap()));
+    assert_suggests(&story, &format!("malote retry --key {waits} --service billing"));
     assert!(demo.page(&format!("/flow?id={waits}")).await.contains("payment.authorise.v1"));
 }
