@@ -39,7 +39,6 @@ async fn a_key_selects_the_lanes_of_all_its_sagas<S: TestStore>(cli: Cli, store:
     for (list, action) in [("dead list", "dead redrive"), ("parked", "retry")] {
         let table = cli.text(&format!("{list} --key b-1"));
         assert_eq!(table.matches("\nb-1  hold.v1").count(), 13, "{table}");
-        assert!(!table.contains("canary"), "{table}");
         assert!(column(&cli.json(list), "key").contains(&lanes[0]), "JSON has the lane");
         assert_eq!(cli.json(&format!("{list} --key b-1 --group"))[0]["count"], 13);
         let preview = cli.both(0, &format!("{action} --key b-1 --dry-run"));
@@ -61,7 +60,9 @@ async fn a_key_is_accepted_as_it_is_shown() {
     let keys = ["token=abc", "pwd=abc", "sip://user:pw@host", "a\n\u{1b}[2J", "b\\n", long.as_str()].map(str::to_owned);
     fail(&cli, &ledger.store, "hold.v1", &keys).await;
     let api = Api::start(&cli, "--users users").await;
-    assert_eq!(column(&api.get(200, "/dead-letters").await["items"], "key"), keys);
+    let letters = api.get(200, "/dead-letters").await;
+    assert_eq!(column(&letters["items"], "key"), keys);
+    assert!(!letters.to_string().contains("canary"), "{letters}");
     let table = cli.text("dead list");
     for key in keys {
         let request = json!({"service": "ledger", "action": "discard", "select": {"key": key}});

@@ -105,7 +105,8 @@ fn tells_what_is_wrong_with_sagas() {
         ("till.json", &till("paid.v1")),
         ("other.json", &till("paid.v2")),
     ]);
-    let expected = "# buy version 3 of shop sends pay.v1 in step \"take money\", which has no handler; add .command(…)";
+    let expected =
+        "saga buy version 3 of shop sends pay.v1 in step \"take money\", which has no handler; add .command(…)";
     cli.complains(1, "map shop.json", &[expected]);
     let mistake = "shop would not start: the step \"take money\" may be left out\n  and more\n";
     cli.complains(1, "map wrong.json till.json", &[mistake]);

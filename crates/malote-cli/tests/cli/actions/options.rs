@@ -52,7 +52,7 @@ const CASES: &[Case] = &[
     case("[ID]...", "IDs, from", "2 4 9", "24").ends(Some(3), "no open incident"),
     case("[ID]...", "Saga IDs, unique prefixes", "00000002 00000004", "24"),
     case("[ID]...", "Event IDs", "00000004-0000-7000-8000-000000000000", "4"),
-    case("<KEY>", "Ordering key", "k1", "FIRST_KEY"),
+    case("<KEY>", "whole ordering key", "k1", "FIRST_KEY"),
     case("--all", "All", "--all", "1234"),
     case("--type", "Event type", "--type common", "123"),
     case("--type", "Kind of incident", "--type common", "123"),

@@ -80,7 +80,7 @@ fn an_outline_tells_commands_from_events_and_participants_from_observers() {
     let mut facts = resent(&[("done", 1), ("done", 2)]);
     let outline = r#"{"saga": "buy", "version": 1, "steps": [{"stage": 0, "name": "pay", "kind": "pivot", "per_part": false,
         "conditional": false, "deadline_ms": 1, "attempts": 3, "undone_by": [],
-        "asks": {"command": {"name": "approved", "topic": "t"}, "done": {"name": "settled", "topic": "t"}}}]}"#;
+        "asks": {"command": {"type": "approved", "topic": "t"}, "done": {"type": "settled", "topic": "t"}}}]}"#;
     facts.services[0].sagas[0].outline = Some(serde_json::from_str(outline).unwrap());
     let mut observed = facts.clone();
     observed.flow.services[2] = service("ledger", &[("approved", &["counted"])]);
