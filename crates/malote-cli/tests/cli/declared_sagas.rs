@@ -27,6 +27,21 @@ fn the_map_and_the_contracts_have_a_documents_routes() {
     }
 }
 
+#[test]
+fn check_warns_of_a_searchable_field_that_nothing_has() {
+    let more = format!("services.shop.searchable = ['n', 'max', 'buyer.taxId', 'buyer.tax_di', 'city']\n{WORKER}");
+    let cli = project(true, JOB, &more);
+    for (state, warnings) in [(r#""integer""#, 2), (r#""integer", "address": "object?""#, 1)] {
+        let job = JOB.replace(r#""integer""#, state);
+        let sold = r#"{"type": "sold", "terminal": true, "schema": {"properties": {"buyer": {"properties": {"tax_id": {}}}}}}"#;
+        cli.write("shop.json", format!(r#"{{"service": "shop", "emits": [{sold}], "sagas": [{job}]}}"#));
+        let report = cli.text("check");
+        assert_eq!(report.matches("warning: searchable").count(), warnings, "{report}");
+        assert_eq!(report.matches("not checked: searchable").count(), 2 - warnings, "{report}");
+        assert!(report.contains(r#"did you mean "tax_id"?"#), "{report}");
+    }
+}
+
 #[tokio::test]
 async fn migrate_stores_documents_with_their_topics_and_refuses_mistakes() {
     for is_embedded in [false, true] {

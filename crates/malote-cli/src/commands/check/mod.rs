@@ -9,6 +9,7 @@ mod declarations;
 mod moves;
 mod report;
 mod sagas;
+mod searchable;
 #[cfg(feature = "contracts")]
 mod stores;
 
@@ -76,6 +77,7 @@ impl Args {
         })?;
         let (map, declared) = (documents.load(&Current)?, documents.sagas(&Current)?);
         declarations::check(self, &documents, compared.as_deref(), &mut report.declarations).await?;
+        searchable::check(&map, &declared, &mut report.declarations)?;
         sagas::check(&map, &declared, &mut report.sagas);
         routing(&documents, &map, &report.sagas, &mut report.routing)?;
         #[cfg(feature = "contracts")]

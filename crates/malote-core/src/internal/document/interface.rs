@@ -84,6 +84,10 @@ impl Document {
         requests.filter_map(|request| request.command()).map(|kind| self.command_type(kind)).collect()
     }
 
+    pub fn state_fields(&self) -> impl Iterator<Item = (&str, Type)> {
+        self.model.state.iter().map(|(name, declared)| (name.as_str(), declared.kind))
+    }
+
     /// Its commands and end events.
     pub fn written(&self) -> Vec<Payload> {
         let payload = |place: String, kind: &str, mapping: &Mapping| Payload {
