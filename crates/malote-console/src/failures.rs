@@ -3,6 +3,7 @@
 use crate::{
     acts::{ActRequest, Verb},
     facts::flow_of_lane,
+    failure_details::FailureDetail,
     story::Act,
     text::quoted,
 };
@@ -37,6 +38,18 @@ pub struct Failure<'l> {
     name: String,
     /// How many failures it stands for.
     count: u64,
+}
+
+impl Failure<'_> {
+    /// The index of its group.
+    pub(crate) fn position(&self, groups: &[Group]) -> Option<usize> {
+        let cause = cause(self.reason);
+        let own = (self.stands, self.service, self.by, self.what, self.has_type, self.class);
+        groups.iter().position(|of| {
+            of.cause == cause
+                && own == (of.stands, &*of.service, of.by.as_deref(), &*of.what, of.has_type, of.class.as_deref())
+        })
+    }
 }
 
 /// The failures with one error text: a row of `summarize_failures.sql`.
@@ -129,6 +142,9 @@ pub struct Group {
     #[doc(hidden)]
     #[serde(skip)]
     pub lanes: Vec<String>,
+    /// The masked exception of one of them, for a visitor who may see payloads.
+    #[serde(skip)]
+    pub(crate) detail: Option<FailureDetail>,
 }
 
 /// The kind of a failure; those that need a person sort first.
@@ -164,6 +180,7 @@ impl Group {
             since: failure.since,
             samples: Vec::new(),
             lanes: Vec::new(),
+            detail: None,
         }
     }
 

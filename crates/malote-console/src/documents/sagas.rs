@@ -44,6 +44,9 @@ pub struct FlowSaga {
     pub service: String,
     pub id: Uuid,
     pub definition: String,
+    /// Its key or ID, quoted for a command line.
+    #[serde(skip)]
+    pub argument: String,
     #[serde(flatten)]
     pub details: SagaDetails,
 }

@@ -3,7 +3,7 @@
 use super::{
     Context, Event, Facts, SagaFacts, Service, ServiceFacts,
     names::{LATEST_ROWS, Resolved, names, resolve, saga_aliases},
-    operations, skipped,
+    operations, saga_argument, skipped,
     source::Source,
 };
 use crate::{
@@ -18,7 +18,11 @@ use malote::{
     snapshot::{lease_holders, read_processes},
     topology::{Reaction, Topology},
 };
-use malote_core::{cut_reason, internal::operator::Operator, saga::EntryKind};
+use malote_core::{
+    cut_reason,
+    internal::operator::Operator,
+    saga::{EntryKind, id_for_key},
+};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use uuid::Uuid;
@@ -323,10 +327,14 @@ async fn service_facts(source: &Source<'_>, about: &FlowIds, events: &[Event]) -
     if let Some(store) = source.store() {
         let ids: Vec<Uuid> = facts.sagas.iter().map(|of| of.saga.id).collect();
         let mut details = source.or_default(saga_details(store, &ids).await);
-        context.sagas.extend(facts.sagas.iter().filter_map(|SagaFacts { saga, .. }| {
+        for SagaFacts { saga, .. } in &facts.sagas {
+            let Some(details) = details.remove(&saga.id) else { continue };
+            // a saga that was started from Rust does not store its key
+            let key = details.key.iter().chain(&about.names).find(|key| id_for_key(&saga.definition, key) == saga.id);
+            let argument = saga_argument(store, saga.id, key.map(String::as_str)).await;
             let (service, definition) = (facts.name.clone(), saga.definition.clone());
-            Some(FlowSaga { service, id: saga.id, definition, details: details.remove(&saga.id)? })
-        }));
+            context.sagas.push(FlowSaga { service, id: saga.id, definition, argument, details });
+        }
     }
     facts.silent = source.error();
     (facts, context)

@@ -1,5 +1,6 @@
 //! The raw facts about a flow: its events, and its rows in the services' databases.
 
+mod argument;
 mod gather;
 mod names;
 mod operations;
@@ -9,6 +10,8 @@ mod processes;
 mod skipped;
 mod source;
 
+#[doc(hidden)]
+pub use argument::saga_argument;
 pub(crate) use gather::MAX_ROWS;
 #[doc(hidden)]
 pub use gather::look_up;

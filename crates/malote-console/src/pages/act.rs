@@ -164,7 +164,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
             section.panel {
                 h2 { "Commands to be sent" }
                 ul.plain { @for (command, times) in &preview.commands {
-                    li { code { (sanitize(command)) } " × " (times) @if report.remaining > 0 { "+" } }
+                    li { code { (plain(command)) } " × " (times) @if report.remaining > 0 { "+" } }
                 } }
             }
         }
@@ -201,7 +201,7 @@ fn item(item: &Item) -> Markup {
             @if let Some(Id::Number(number)) = item.id { " #" (number) }
             @if let Some(event) = &item.event { ", event " span.id { (plain(event)) } }
             @if let Some(place) = item.place() { ", " (plain(&place)) }
-            @if !item.commands.is_empty() { ", sends " (sanitize(&item.commands.join(", "))) }
+            @if !item.commands.is_empty() { ", sends " (plain(&item.commands.join(", "))) }
             @if let Some(reason) = &item.reason { p.why { (layout::prose(reason)) } }
         }
     }
@@ -215,7 +215,7 @@ fn confirmation(visit: &Visit, request: &Request, preview: &Preview, title: &str
             (visit.form_token())
             (layout::reason_field(&form.reason, preview.count == 1))
             @if let Some(reply) = &preview.reply_type {
-                label for="answer" { "The step's reply, as JSON of type " code { (sanitize(reply)) } ". Later steps use it." }
+                label for="answer" { "The step's reply, as JSON of type " code { (plain(reply)) } ". Later steps use it." }
                 textarea #answer name="answer" rows="4" required spellcheck="false" { (form.answer.as_deref().unwrap_or_default()) }
             }
             @if request.action == Action::SagaSignal {

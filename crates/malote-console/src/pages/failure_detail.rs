@@ -3,13 +3,16 @@
 use super::{
     Console, Masks,
     layout::{flow_link, time},
-    live, sanitize,
+    live::{self, Rows},
+    sanitize,
     visit::Visit,
 };
 use crate::{
     actions::Id,
     exact_json,
     failure_details::{FailureDetail, of_letters},
+    failures::{self, Group},
+    story::id_of,
 };
 use malote::{
     StoreError,
@@ -17,10 +20,12 @@ use malote::{
 };
 use maud::{Markup, html};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A shorter value would match all over a stack.
 const MIN_MASKED_BYTES: usize = 3;
+/// How much of a message a card shows.
+const EXCERPT_BYTES: usize = 200;
 
 pub(super) fn render(console: &Console, detail: &FailureDetail) -> Markup {
     let detail = masked(&console.masks, detail.clone());
@@ -34,6 +39,52 @@ pub(super) fn render(console: &Console, detail: &FailureDetail) -> Markup {
 fn printed(text: &str) -> Markup {
     let text = text.replace('\t', "    ");
     html! { pre tabindex="0" { code { @for line in text.lines() { (sanitize(line)) "\n" } } } }
+}
+
+/// The beginning of a masked message, on one line.
+pub(super) fn excerpt(detail: &FailureDetail) -> Markup {
+    let text = sanitize(&Vec::from_iter(detail.message.split_whitespace()).join(" "));
+    let (shown, rest) = text.split_at(text.floor_char_boundary(EXCERPT_BYTES));
+    html! { @if !shown.is_empty() { p.why { "Example: " code { (shown) @if !rest.is_empty() { "…" } } } } }
+}
+
+/// Gives each group the detail of its first member among these rows. Returns notes on what could not be read.
+pub(super) async fn add_to_groups(visit: &Visit, groups: &mut [Group], rows: &[Rows]) -> Markup {
+    if !visit.may(Permission::ViewPayload) {
+        return Markup::default();
+    }
+    let mut errors = Vec::new();
+    for service in rows {
+        let members = first_members(groups, service);
+        let ids = Vec::from_iter(members.values().filter_map(|(_, what)| id_of(what)));
+        let read = live::one(&visit.console, &service.name, |_, store| {
+            let ids = ids.clone();
+            Box::pin(async move { FailureDetail::list(store, &ids).await })
+        });
+        let details = read.await.map_err(|why| errors.push(format!("{}: {why}", service.name))).unwrap_or_default();
+        for (group, (consumer, what)) in members {
+            let detail = details.iter().find(|detail| detail.consumer == consumer && detail.what == what);
+            groups[group].detail = detail.map(|detail| masked(&visit.console.masks, detail.clone()));
+        }
+    }
+    html! { @for why in &errors { p.facts.note { "Exception messages could not be read from " (sanitize(why)) } } }
+}
+
+/// By the index of a group: the consumer and the name of its first message among these rows.
+fn first_members<'r>(groups: &[Group], rows: &'r Rows) -> BTreeMap<usize, (&'r str, &'r str)> {
+    let dead = rows.dead.iter().filter_map(|row| {
+        let group = failures::dead(&rows.name, std::slice::from_ref(row)).next()?.position(groups)?;
+        Some((group, (row.by.strip_prefix("consumer ")?, row.what.as_str())))
+    });
+    let parked = rows.parked.iter().filter_map(|row| {
+        let group = failures::parked(&rows.name, std::slice::from_ref(row)).next()?.position(groups)?;
+        Some((group, (row.consumer.as_str(), row.what.as_str())))
+    });
+    let mut members = BTreeMap::new();
+    for (group, member) in dead.chain(parked) {
+        members.entry(group).or_insert(member);
+    }
+    members
 }
 
 /// The latest detail among these members of a failure group.

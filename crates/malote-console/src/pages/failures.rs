@@ -1,6 +1,7 @@
 //! What fails or was given up, grouped by its cause.
 
 use super::{
+    failure_detail,
     group::{self, Cursor, GroupId},
     layout::{self, ago},
     limit::Limit,
@@ -59,8 +60,9 @@ pub(super) fn card(group: &Group, summary: &Summary, visit: &Visit) -> Markup {
             h3 { (sanitize(&group.service)) ": " (plain(event_label(&group.what))) }
             ul.samples { @for lane in &group.lanes { li { (names::link(&summary.names, lane)) } } }
             p.why { @if group.reason.is_empty() { (no_reason) } @else { (sanitize(&group.reason)) } }
+            @if let Some(detail) = &group.detail { (failure_detail::excerpt(detail)) }
             p.facts { strong { (summary.size(group).of(thing)) } ", " @if group.count > 1 { "the oldest " } (since) }
-            p.choice { (id.buttons(visit)) a href=(id.link()) { "Open list" } }
+            p.choice { (id.buttons(visit)) a href=(id.link()) { "Show details" } }
             details { summary { "Show commands" } (layout::commands(&group.acts(&visit.console.command))) }
         }
     }
@@ -77,14 +79,16 @@ pub(super) async fn page(
         Err(_) if group.is_some() => return visit.failed(StatusCode::BAD_REQUEST, super::INVALID_PARAMETER),
         Err(_) => {}
     }
-    let (summary, _, silent) = summary::read(&visit.console).await;
+    let (mut summary, rows, silent) = summary::read(&visit.console).await;
+    let unread = Box::pin(failure_detail::add_to_groups(&visit, &mut summary.groups, &rows)).await;
     let groups = &summary.groups;
     let body = html! {
-        (layout::heading("Failures", "Grouped by cause. Act on a whole group, or open its list to select. Every action shows a dry run first."))
+        (layout::heading("Failures", "Grouped by cause. Act on a whole group, or open its details to select. Every action shows a dry run first."))
         (layout::silent(&silent))
         (run::unfinished(&visit.console))
         @if groups.is_empty() { (layout::none("No failures", &silent)) }
         (cut(&summary))
+        (unread)
         div.cards { @for group in groups.iter().take(most.rows()) { (card(group, &summary, &visit)) } }
         @if groups.len() > most.rows() { (most.cut(&format!("the first of {} groups", groups.len()), "/failures", &[])) }
     };

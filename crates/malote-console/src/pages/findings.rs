@@ -12,7 +12,7 @@ use super::{
 use crate::{
     actions::{self, Selection},
     failures::FailureKind,
-    text::{arguments, count},
+    text::{arguments, count, plain},
 };
 use malote_core::internal::diagnosis::{Finding, Kind, ServiceSnapshot, Severity, Snapshot, Subject};
 use maud::{Markup, html};
@@ -135,13 +135,13 @@ fn overdue(service: &ServiceSnapshot) -> Markup {
             @let flows = service.stuck_flows.iter().filter(|flow| flow.kind == kind.kind);
             article.card.bad {
                 (layout::signed("badge bad", "!", "overdue"))
-                h3 { (sanitize(&service.name)) ": " (sanitize(&kind.kind)) }
+                h3 { (sanitize(&service.name)) ": " (plain(&kind.kind)) }
+                ul.samples { @for flow in flows.clone().take(SAMPLES) { li { (flow_link(&flow.key)) } } }
                 p.why { "No outcome within the deadline." }
                 p.facts {
                     strong { (Figure::capped(kind.stuck).of("flow")) }
                     @if let Some(first) = flows.clone().next() { ", the oldest started " (ago(first.begun_at)) " ago" }
                 }
-                ul.samples { @for flow in flows.take(SAMPLES) { li { (flow_link(&flow.key)) } } }
             }
         }
     }

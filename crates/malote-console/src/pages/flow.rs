@@ -104,7 +104,7 @@ fn render(
         h1.flow {
             span.id { (plain(grouped.key)) } " "
             @if let Some(name) = grouped.name() { span { (plain(&name)) } " " }
-            (state(story, facts))
+            (state(story, grouped))
         }
         p.headline { (sanitize(&story.headline)) "." }
         @for (of, _) in &grouped.sagas { (saga_panel(of, context, visit)) }
@@ -165,14 +165,11 @@ fn target(task: &ActRequest, story: &Story, facts: &Facts) -> String {
 }
 
 /// Only a flow that has completed gets a green tick.
-fn state(story: &Story, facts: &Facts) -> Markup {
-    let failure = match facts.services.iter().flat_map(|service| &service.sagas).next_back() {
-        Some(of) => (of.saga.status != Status::Completed).then(|| of.saga.status.as_str()),
-        None => story::failure(&facts.events).map(|_| "failed"),
-    };
-    match failure.filter(|_| story.stands == FlowState::Ended) {
-        Some(outcome) => layout::signed("badge warn", "✕", &format!("ended: {outcome}")),
-        None => badge(story.stands),
+fn state(story: &Story, grouped: &Timeline<'_>) -> Markup {
+    match grouped.state {
+        word if word == story.stands.as_str() => badge(story.stands),
+        word if word == Status::Completed.as_str() => sagas::status(Status::Completed),
+        word => layout::signed("badge warn", "✕", word),
     }
 }
 

@@ -9,6 +9,7 @@ use crate::{
     facts::flow_of_lane,
     index::{FlowFilter, IndexError, Line, Position},
     keys::{SagaNames, saga_of_lane},
+    story::step_or_outcome,
 };
 use chrono::{DateTime, NaiveDateTime, TimeDelta, Utc};
 use futures::{FutureExt as _, future::join};
@@ -62,6 +63,9 @@ pub(crate) struct Flow {
     pub outcome: &'static str,
     pub first_event: String,
     pub last_event: String,
+    /// Its saga's current steps, or how that ended.
+    #[serde(skip)]
+    pub step: Option<String>,
     pub changed_at: DateTime<Utc>,
 }
 
@@ -163,7 +167,7 @@ pub(super) async fn list_within(
         let states = States::new(&console.topology, &answers.0, progress);
         unindexed.extend(found.unindexed.iter().filter_map(|id| names.get(id).cloned()));
         unread = silent;
-        let checked = found.lines.into_iter().map(|line| flow(states.of(&line), line, &sagas)).zip(found.positions);
+        let checked = found.lines.into_iter().map(|line| flow(&states, line, &sagas)).zip(found.positions);
         let mut matching = checked.filter(|(flow, _)| query.outcome.is_empty() || query.outcome == flow.outcome);
         let room = limit - flows.len();
         flows.extend(matching.by_ref().take(room).map(|(flow, _)| flow));
@@ -196,14 +200,14 @@ pub(super) async fn list_within(
 }
 
 /// The IDs that a flow's sagas may have. A start has its saga's ID only as its key.
-fn sagas_of(line: &Line) -> BTreeSet<Uuid> {
+pub(super) fn sagas_of(line: &Line) -> BTreeSet<Uuid> {
     let timers = line.events.iter().filter(|event| coordinator_of(&event.kind).is_some());
     let started = coordinator_of(&line.began_with).and_then(|_| saga_of_lane(&line.name));
     let named = line.events.iter().filter_map(|event| event.saga);
     timers.filter_map(|event| saga_of_lane(&event.key)).chain(started).chain(named).collect()
 }
 
-fn flow(state: State, line: Line, sagas: &SagaNames) -> Flow {
+fn flow(states: &States<'_>, line: Line, sagas: &SagaNames) -> Flow {
     let saga = saga_of_lane(&line.name).into_iter().chain(sagas_of(&line)).find_map(|id| sagas.0.get_key_value(&id));
     let (key, name) = match (saga, coordinator_of(&line.began_with)) {
         (Some((id, saga)), _) => {
@@ -214,9 +218,20 @@ fn flow(state: State, line: Line, sagas: &SagaNames) -> Flow {
         (None, Some(service)) => (None, format!("saga of {service}")),
         (None, None) => (None, line.began_with.clone()),
     };
+    let (state, step) = (states.of(&line), saga.and_then(|(id, _)| states.saga(*id)).map(step_or_outcome));
     let Line { name: id, began_with, latest, .. } = line;
     let (key, outcome) = (key.unwrap_or_else(|| id.clone()), state.outcome());
-    Flow { id, key, name, state, outcome, first_event: began_with, last_event: latest.kind, changed_at: latest.at }
+    Flow {
+        id,
+        key,
+        name,
+        state,
+        outcome,
+        first_event: began_with,
+        last_event: latest.kind,
+        step,
+        changed_at: latest.at,
+    }
 }
 
 /// The ids of a service's events and sagas that are in one of [`STATES`], each with its lane or ID.

@@ -14,6 +14,7 @@ use super::{
 use crate::{
     facts::{Context, FlowLookup, find, index_age},
     index::Index,
+    text::plain,
 };
 use axum::{
     extract::Query,
@@ -177,7 +178,7 @@ fn table(flows: &[Flow]) -> Markup {
         @if !flows.is_empty() {
             div.panel.wide tabindex="0" role="region" aria-label="Flows" {
                 table.flows {
-                    thead { tr { th { "Key" } th { "Saga or first event" } th { "State" } th { "Outcome or latest event" } th { "Last change" } } }
+                    thead { tr { th { "Key" } th { "Saga or first event" } th { "State" } th { "Step, outcome or latest event" } th { "Last change" } } }
                     tbody { @for flow in flows { (row(flow)) } }
                 }
             }
@@ -207,13 +208,13 @@ fn select<'a>(name: &str, chosen: &'a str, mut options: BTreeMap<&'a str, &'a st
     options.entry(chosen).or_insert(chosen);
     html! {
         select name=(name) {
-            @for (value, label) in options { option value=(sanitize(value)) selected[value == chosen] { (sanitize(label)) } }
+            @for (value, label) in options { option value=(plain(value)) selected[value == chosen] { (plain(label)) } }
         }
     }
 }
 
 fn row(flow: &Flow) -> Markup {
-    let event = crate::text::plain(if let State::Failed(kind) = &flow.state {
+    let event = plain(if let State::Failed(kind) = &flow.state {
         kind.as_str()
     } else {
         crate::story::event_label(&flow.last_event)
@@ -221,9 +222,10 @@ fn row(flow: &Flow) -> Markup {
     html! {
         tr {
             th scope="row" { (key_link(&flow.key, &flow.id)) }
-            td { (crate::text::plain(&flow.name)) }
+            td { (plain(&flow.name)) }
             td { (flow.state.badge()) }
-            td { @if flow.state.has_ended() { strong { (event) } } @else { (event) } }
+            @if let Some(step) = &flow.step { td.sentence { (sanitize(step)) } }
+            @else { td { @if flow.state.has_ended() { strong { (event) } } @else { (event) } } }
             td { (time(flow.changed_at)) }
         }
     }

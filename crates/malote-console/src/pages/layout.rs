@@ -32,8 +32,8 @@ fn icon(path: &str) -> Markup {
     html! { svg.icon viewBox="0 0 16 16" aria-hidden="true" { path d=(path) {} } }
 }
 
-/// A page: its path among [`PAGES`], its title, what was searched for, who looks at it, and its body.
-pub(super) fn page(path: &str, title: &str, searched: &str, account: &Markup, body: &Markup) -> Response {
+/// A page: its path among [`PAGES`], its title, its search box, who looks at it, and its body.
+pub(super) fn page(path: &str, title: &str, search: &Markup, account: &Markup, body: &Markup) -> Response {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -55,12 +55,7 @@ pub(super) fn page(path: &str, title: &str, searched: &str, account: &Markup, bo
                             a href=(to) aria-current=[(to == path).then_some("page")] { (icon(drawing)) (name) }
                         }
                     }
-                    form role="search" action="/flows" {
-                        label.unseen for="q" { "Search by ID or key" }
-                        input #q type="search" name="q" value=(plain(searched)) placeholder="Find an ID or key"
-                            autocomplete="off" spellcheck="false";
-                        kbd aria-hidden="true" { "/" }
-                    }
+                    (search)
                 }
                 p #stale role="status" {}
                 main #main tabindex="-1" { (body) }
@@ -71,9 +66,21 @@ pub(super) fn page(path: &str, title: &str, searched: &str, account: &Markup, bo
     Html(page.into_string()).into_response()
 }
 
+pub(super) fn search_box(searched: &str, has_fields: bool) -> Markup {
+    let what = if has_fields { "ID, key or field value" } else { "ID or key" };
+    html! {
+        form role="search" action="/flows" {
+            label.unseen for="q" { "Search by " (what) }
+            input #q type="search" name="q" value=(plain(searched)) placeholder=(if has_fields { what } else { "Find an ID or key" })
+                autocomplete="off" spellcheck="false";
+            kbd aria-hidden="true" { "/" }
+        }
+    }
+}
+
 pub(super) fn error(status: StatusCode, why: &str, account: &Markup) -> Response {
     let body = html! { h1 { (status.canonical_reason().unwrap_or("Error")) } p { (prose(why)) } };
-    (status, page("", "Error", "", account, &body)).into_response()
+    (status, page("", "Error", &search_box("", false), account, &body)).into_response()
 }
 
 /// A time, whole for machines and short for people.

@@ -7,7 +7,7 @@ use super::{
     summary::{self, Figure, Summary},
     visit::Visit,
 };
-use crate::failures::FailureKind;
+use crate::{failures::FailureKind, text::plain};
 use axum::response::Response;
 use chrono::TimeDelta;
 use futures::future::join;
@@ -177,7 +177,7 @@ fn row(arrow: &Arrow<'_>, rates: Option<&Rates>, summary: &Summary) -> Markup {
     let flows = format!("/flows?{}", serde_urlencoded::to_string([("type", arrow.event)]).unwrap_or_default());
     html! {
         tr {
-            th scope="row" { a.id href=(flows) { (sanitize(arrow.event)) } }
+            th scope="row" { a.id href=(flows) { (plain(arrow.event)) } }
             td { @if arrow.from.is_empty() { "none" } @else { (sanitize(&arrow.from.join(", "))) } }
             td { @if arrow.to.is_empty() { "none" } @else { (sanitize(&arrow.to.join(", "))) } }
             td.number { @if let Some(rates) = rates { (sum(rates, |_, kind| kind == arrow.event)) } @else { "–" } }

@@ -3,7 +3,7 @@
 use super::{
     Console,
     chart::{self, Traffic},
-    failures, findings, layout, live, run, sanitize,
+    failure_detail, failures, findings, layout, live, run, sanitize,
     summary::{self, Figure, Summary},
     visit::Visit,
 };
@@ -20,8 +20,9 @@ use maud::{Markup, html};
 
 pub(super) async fn page(visit: Visit) -> Response {
     let console = &visit.console;
-    let (snapshot, (summary, rows, unlisted), traffic) =
+    let (snapshot, (mut summary, rows, unlisted), traffic) =
         join3(live::snapshot(console), summary::read(console), traffic(console)).await;
+    let unread = Box::pin(failure_detail::add_to_groups(&visit, &mut summary.groups, &rows)).await;
     let (findings, stale) = (diagnose(&snapshot), live::stale_index(console, &rows).await);
     let body = html! {
         (layout::heading("Overview", "Open problems and service health."))
@@ -29,6 +30,7 @@ pub(super) async fn page(visit: Visit) -> Response {
         (failures::cut(&summary))
         (run::unfinished(console))
         (findings::section(&findings, &snapshot, &summary, &visit))
+        (unread)
         (stale)
         (super::monitor::notice(console))
         div.columns {

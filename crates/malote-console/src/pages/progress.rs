@@ -2,6 +2,7 @@
 
 use super::{
     Console,
+    flow_list::sagas_of,
     layout::{self, badge},
     live::{self, Rows, Unreachable},
     sagas, sanitize,
@@ -14,7 +15,7 @@ use crate::{
 use malote::{
     Clock as _, StoreError, SystemClock,
     inspect::{Filter, Inspect},
-    saga::Status,
+    saga::{Status, Stored},
     snapshot::read_processes,
     topology::{Route, Topology},
 };
@@ -88,7 +89,7 @@ pub(super) struct Progress {
     parked: Vec<String>,
     /// Only read if it lacks an event.
     is_down: bool,
-    sagas: HashMap<Uuid, Status>,
+    sagas: HashMap<Uuid, Stored>,
     /// The keys of its open flows and unpublished events.
     open: HashSet<String>,
 }
@@ -102,7 +103,7 @@ pub(super) async fn read(console: &Console, lines: &[Line]) -> (HashMap<String, 
         let consumed = consumed.map(|event| event.id).collect();
         let topology = &console.topology;
         let is_participant = topology.sagas().next().is_some() && topology.sagas().all(|(service, _)| service != name);
-        let sagas = events().filter(|_| !is_participant).filter_map(|event| event.saga).collect();
+        let sagas = lines.iter().filter(|_| !is_participant).flat_map(sagas_of).collect();
         let progress = read_service(store, consumed, sagas, keys.clone());
         Box::pin(async move { Ok((name.to_owned(), progress.await?)) })
     })
@@ -129,7 +130,7 @@ async fn read_service(
         progress.is_down = processes.is_ok_and(|processes| processes.runs == Some(false));
     }
     for id in sagas {
-        progress.sagas.extend(store.saga(id).await?.map(|saga| (id, saga.status)));
+        progress.sagas.extend(store.saga(id).await?.map(|saga| (id, Stored { state: String::new(), ..saga })));
     }
     let unpublished = store.outbox(&Filter { pending: true, ..Filter::default() }, live::MAX_ROWS).await?;
     progress.open.extend(unpublished.into_iter().map(|row| row.key));
@@ -217,9 +218,14 @@ impl<'a> States<'a> {
         awaited.collect()
     }
 
+    pub fn saga(&self, id: Uuid) -> Option<&Stored> {
+        self.services.values().find_map(|of| of.sagas.get(&id))
+    }
+
     fn sagas(&self, line: &Line) -> Vec<Option<Status>> {
-        let status = |id| self.services.values().find_map(|of| of.sagas.get(&id).copied());
-        line.events.iter().filter_map(|event| event.saga).map(status).collect()
+        // in the order of their events; a saga that has sent no command is known only by its start
+        let ids = line.events.iter().filter_map(|event| event.saga).chain(sagas_of(line));
+        ids.map(|id| self.saga(id).map(|saga| saga.status)).collect()
     }
 
     fn is_open(&self, line: &Line) -> bool {

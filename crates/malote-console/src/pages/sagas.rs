@@ -172,12 +172,12 @@ pub(super) fn waits(service: &str, saga: Uuid, details: &SagaDetails, visit: &Vi
                 p { "It " (sanitize(&wait.describe(now))) "." }
                 p.facts { "Since " (time(wait.since)) @if let Some(until) = wait.until { ", until " (time(until)) } }
                 @if visit.may(request.action.needs()) {
-                    p.choice { @for signal in &wait.signals { a.button href=(link(signal)) { "Signal: " (sanitize(signal)) } } }
+                    p.choice { @for signal in &wait.signals { a.button href=(link(signal)) { "Signal: " (plain(signal)) } } }
                 }
             }
         }
         @for kept in &details.kept_signals {
-            p.wait { "Signal " (sanitize(&kept.kind)) " arrived early, and is kept for \"" (sanitize(&kept.step)) "\"." }
+            p.wait { "Signal " (plain(&kept.kind)) " arrived early, and is kept for \"" (sanitize(&kept.step)) "\"." }
         }
         @if let Some(advice) = details.advice { p.notice { (advice) } }
     }

@@ -2,7 +2,7 @@
 
 use super::{layout, reconcile, sanitize, visit::Visit};
 use crate::{
-    text::{count, millis},
+    text::{count, millis, plain},
     verify::{Outcome, Report, Verified},
 };
 use axum::{extract::Query, response::Response};
@@ -141,7 +141,7 @@ fn missing(report: &Report) -> Markup {
                 @for event in &report.missing {
                     tr {
                         th scope="row" { (layout::flow_link(&event.key)) }
-                        td { (sanitize(&event.kind)) }
+                        td { (plain(&event.kind)) }
                         td { (sanitize(&event.service)) }
                         td { (sanitize(&event.consumer)) }
                         td { (layout::time(event.created_at)) }

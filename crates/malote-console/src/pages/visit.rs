@@ -1,7 +1,7 @@
 //! A request of somebody who may make it.
 
 use super::{Console, layout};
-use crate::access::Visitor;
+use crate::{access::Visitor, index::Index};
 use axum::{
     extract::FromRequestParts,
     http::{StatusCode, request::Parts},
@@ -28,7 +28,9 @@ impl FromRequestParts<Arc<Console>> for Visit {
 impl Visit {
     /// A page; see [`layout::page`].
     pub fn page(&self, path: &str, title: &str, searched: &str, body: &Markup) -> Response {
-        layout::page(path, title, searched, &self.account(), body)
+        let has_fields =
+            self.may(Permission::ViewPayload) && self.console.index.as_ref().is_some_and(Index::is_searchable);
+        layout::page(path, title, &layout::search_box(searched, has_fields), &self.account(), body)
     }
 
     /// That something could not be shown or done.

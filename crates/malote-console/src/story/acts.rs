@@ -44,14 +44,14 @@ pub(super) fn of(facts: &Facts, context: &Context, pending: &[Pending], command:
         if saga.passive_waits().any(|wait| wait.is_due(facts.now)) {
             add(&saga.service, "status", None, "check that the saga's coordinator runs");
         }
-        for (_, arguments, meaning) in signal_acts(saga.id, &saga.details) {
+        for (_, arguments, meaning) in signal_acts(&saga.argument, &saga.details) {
             add(&saga.service, &(arguments + REASON), None, meaning);
         }
     }
     // a saga that only waits for something else is helped by that
     let sagas = facts.services.iter().flat_map(|service| service.sagas.iter().map(move |saga| (service, saga)));
     let is_cause = pending.first().is_none_or(|first| first.saga.is_some());
-    sagas.clone().filter(|_| is_cause).for_each(|(service, saga)| of_saga(service, saga, &mut add));
+    sagas.clone().filter(|_| is_cause).for_each(|(service, saga)| of_saga(service, saga, context, &mut add));
     for one in pending {
         match one.why {
             PendingReason::GivenUp => {
@@ -100,9 +100,9 @@ pub(super) fn of(facts: &Facts, context: &Context, pending: &[Pending], command:
     }
     for (service, saga) in sagas.filter(|_| !is_cause) {
         if saga.saga.status == malote::saga::Status::Stuck {
-            of_saga(service, saga, &mut add);
+            of_saga(service, saga, context, &mut add);
         }
-        add(&service.name, &format!("saga show {}", saga.saga.id), None, "show the waiting saga");
+        add(&service.name, &format!("saga show {}", argument(saga.saga.id, context)), None, "show the waiting saga");
     }
     // a saga's history says why a step was refused; elsewhere only the events do
     let has_reason = facts.events.iter().any(|event| event.reason.is_some());
@@ -126,8 +126,18 @@ fn maybe_lost<'f>(facts: &'f Facts, unhandled: &Pending) -> Option<&'f Event> {
     ((facts.now - event.at - INDEX_DELAY).as_seconds_f64() > behind).then_some(event)
 }
 
-fn of_saga(service: &ServiceFacts, facts: &SagaFacts, add: &mut impl FnMut(&str, &str, Option<ActRequest>, &str)) {
-    for act in facts.outline.iter().flat_map(|outline| saga_acts(&facts.saga, outline)) {
+fn argument(saga: Uuid, context: &Context) -> String {
+    context.sagas.iter().find(|of| of.id == saga).map_or_else(|| saga.to_string(), |of| of.argument.clone())
+}
+
+fn of_saga(
+    service: &ServiceFacts,
+    facts: &SagaFacts,
+    context: &Context,
+    add: &mut impl FnMut(&str, &str, Option<ActRequest>, &str),
+) {
+    let argument = argument(facts.saga.id, context);
+    for act in facts.outline.iter().flat_map(|outline| saga_acts_for(&argument, &facts.saga, outline)) {
         let task = ActRequest::saga(&service.name, facts.saga.id, &act.deed);
         add(&service.name, &act.arguments, Some(task), act.meaning);
     }
@@ -158,11 +168,11 @@ pub struct SagaAct {
 }
 
 /// For each signal that a saga waits for: its step, the command's arguments without the reason, and its effect.
-pub fn signal_acts(saga: Uuid, details: &SagaDetails) -> Vec<(Option<String>, String, &'static str)> {
+pub fn signal_acts(argument: &str, details: &SagaDetails) -> Vec<(Option<String>, String, &'static str)> {
     let meanings = ["send the signal that completes the step", "send the signal that refuses the step"];
     let acts = details.waiting.iter().flat_map(|wait| {
         wait.signals.iter().zip(meanings).map(move |(signal, meaning)| {
-            (wait.step.clone(), format!("saga signal {saga} --signal {} --payload JSON", quoted(signal)), meaning)
+            (wait.step.clone(), format!("saga signal {argument} --signal {} --payload JSON", quoted(signal)), meaning)
         })
     });
     acts.collect()
@@ -170,8 +180,13 @@ pub fn signal_acts(saga: Uuid, details: &SagaDetails) -> Vec<(Option<String>, St
 
 /// What a person may do to a saga now.
 pub fn saga_acts(saga: &Stored, outline: &Outline) -> Vec<SagaAct> {
+    saga_acts_for(&saga.id.to_string(), saga, outline)
+}
+
+/// Like [`saga_acts`], with the quoted key or ID by which the commands name the saga.
+pub fn saga_acts_for(argument: &str, saga: &Stored, outline: &Outline) -> Vec<SagaAct> {
     let act = |deed: SagaAction| {
-        let mut arguments = format!("saga {} {}", deed.as_str(), saga.id);
+        let mut arguments = format!("saga {} {argument}", deed.as_str());
         if let Some(step) = deed.step() {
             arguments += &format!(" --step {}", quoted(step));
         }

@@ -26,7 +26,7 @@ pub mod timeline;
 
 #[doc(hidden)]
 pub use self::{
-    acts::signal_acts,
+    acts::{saga_acts_for, signal_acts},
     steps::{command_of, label, state_of},
 };
 pub use acts::{Act, SagaAct, saga_acts};
@@ -36,7 +36,7 @@ pub use moments::{Moment, MomentOutcome};
 pub(crate) use outcome::failure;
 pub(crate) use pending::{INBOX_RETENTION, id_of};
 pub use pending::{Pending, PendingReason, saga_reason};
-pub(crate) use steps::{event_label, passive_step};
+pub(crate) use steps::{event_label, passive_step, step_or_outcome};
 
 // their former names; see malote-core's `former_names.rs`
 #[deprecated]

@@ -1,6 +1,6 @@
 //! How saga steps and a coordinator's own messages are named for operators.
 
-use malote::saga::{Leg, Outline, StepOutline, StepState, Stored};
+use malote::saga::{Direction, Leg, Outline, Status, StepOutline, StepState, Stored};
 use malote_core::internal::operator::coordinator_of;
 
 /// The type of a step's command. A wait or a sleep has none.
@@ -17,6 +17,21 @@ pub fn state_of(leg: &Leg, step: Option<&StepOutline>) -> &'static str {
         (StepState::LeftOut, _) if leg.doing.asks > 0 => "cancelled",
         (StepState::Refused { .. }, _) if leg.has_fault() && leg.doing.asks == 0 => "not sent",
         (state, _) => state.as_str(),
+    }
+}
+
+/// The steps at which a saga waits or is stuck, or how it ended.
+pub(crate) fn step_or_outcome(saga: &Stored) -> String {
+    let waiting = saga.waiting();
+    let steps = Vec::from_iter(saga.legs.iter().filter(|leg| waiting.contains(&leg.id)).map(|leg| {
+        let undo = if leg.direction() == Direction::Undo { "compensation of " } else { "" };
+        format!("{undo}\"{}\"", leg.id)
+    }));
+    match saga.status {
+        _ if !steps.is_empty() => format!("at {}", steps.join(", ")),
+        Status::Running => "starting".into(),
+        Status::Completed => "all steps finished".into(),
+        status => saga.reason.clone().unwrap_or_else(|| status.as_str().into()),
     }
 }
 

@@ -1,6 +1,9 @@
 //! A story as the page and the command show it: one row for each step of a saga, and repeats as counts.
 
-use super::{Moment, MomentOutcome, Pending, PendingReason, Story, command_of, label, moments::step, state_of};
+use super::{
+    FlowState, Moment, MomentOutcome, Pending, PendingReason, Story, command_of, failure, label, moments::step,
+    state_of,
+};
 use crate::{
     facts::{Context, Facts, SagaFacts, operations},
     text::millis,
@@ -16,6 +19,8 @@ use uuid::Uuid;
 pub struct Timeline<'s> {
     /// The business key of the flow's only saga, or else the ID that was looked up.
     pub key: &'s str,
+    /// The flow's state in words; once it has ended, its outcome.
+    pub state: &'static str,
     /// Each saga, with its steps and compensations in the order in which they began.
     pub sagas: Vec<(&'s SagaFacts, Vec<StepRow<'s>>)>,
     /// The moments that belong to no step.
@@ -65,7 +70,12 @@ impl<'s> Timeline<'s> {
             }),
             _ => None,
         };
-        Self { key: key.unwrap_or(&story.id), sagas, others, pending: pending(story, facts) }
+        let state = match (story.stands, sagas.last()) {
+            (FlowState::Ended, Some((of, _))) => of.saga.status.as_str(),
+            (FlowState::Ended, None) if failure(&facts.events).is_some() => "failed",
+            (state, _) => state.as_str(),
+        };
+        Self { key: key.unwrap_or(&story.id), state, sagas, others, pending: pending(story, facts) }
     }
 
     /// The names of its sagas, if it has any.

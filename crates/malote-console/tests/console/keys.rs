@@ -5,7 +5,7 @@ use crate::{
     shop::{Shop, envelope, letter, saga},
 };
 use malote::{
-    saga::{Status, Stored, id_for_key},
+    saga::{Leg, LegId, Status, StepState, Stored, id_for_key},
     topology::Topology,
 };
 use malote_console::{
@@ -30,6 +30,28 @@ async fn lists_lead_with_the_unaltered_key_and_the_sagas_name() {
         let rest = page.split_once(&format!("/flow?id={id}\">{key}</a>")).map(|(_, rest)| rest);
         assert!(rest.is_some_and(|rest| rest.contains(">purchase<")), "{path}: {page}");
         assert!(!page.contains("(saga ") && !page.contains("canary"), "{path}: {page}");
+    }
+}
+
+#[tokio::test]
+async fn the_list_of_flows_shows_a_sagas_step_or_how_it_ended() {
+    let shop = Shop::new().await;
+    let leg = Leg { id: LegId::of("approval"), state: StepState::Asked, doing: Default::default(), undoing: None };
+    for (saga, state, step) in [
+        (Stored { legs: vec![leg], ..saga(1, Status::Running) }, "in progress", "at &quot;approval&quot;"),
+        (
+            Stored { reason: Some("card declined".into()), ..saga(2, Status::Compensated) },
+            "compensated",
+            "card declined",
+        ),
+    ] {
+        let id = saga.id.to_string();
+        shop.add_saga(&saga).await;
+        // only the key of its start names the saga
+        shop.publish([Envelope { kind: "shop.saga-timer.v1".into(), source: "shop".into(), ..envelope(&id) }]).await;
+        let page = shop.browser(Topology::default()).get("/flows").await.text;
+        let row = page.split("<tr>").find(|row| row.contains(&id)).unwrap();
+        assert!(row.contains(state) && row.contains(step), "{row}");
     }
 }
 

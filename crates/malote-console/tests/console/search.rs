@@ -93,6 +93,10 @@ async fn declared_fields_are_found_and_stored_only_as_hashes() {
     assert_eq!(found(&pages, "4711").await, ["a", "b", "c"]);
     assert_eq!(found(&pages, "maria@example.org").await, ["a"]);
     assert_eq!(found(&pages, "471").await, [""; 0]);
+    for (token, may_search) in [(SUPPORT, true), (VIEWER, false)] {
+        let page = Browser::of(&pages, token).await.get("/audit").await.text;
+        assert_eq!(page.contains("placeholder=\"ID, key or field value"), may_search);
+    }
     assert_not_stored(&shop, "index.db", "maria");
     assert_not_stored(&shop, "index.db", &std::fs::read_to_string(shop.folder.path().join("key")).unwrap());
 

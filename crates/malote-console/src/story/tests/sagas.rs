@@ -66,6 +66,17 @@ fn resends_are_counted_and_a_dead_letter_is_noted_on_its_step() {
 }
 
 #[test]
+fn the_heading_says_how_a_saga_ended() {
+    for status in [Status::Completed, Status::Compensated, Status::Abandoned] {
+        let facts = with_saga(status, Vec::new(), Vec::new());
+        for (stands, expected) in [(FlowState::Ended, status.as_str()), (FlowState::Retrying, "retrying")] {
+            let story = Story { stands, ..told(&facts) };
+            assert_eq!(Timeline::new(&story, &facts, &Context::default()).state, expected);
+        }
+    }
+}
+
+#[test]
 fn a_redrive_after_a_resend_leaves_open_which_of_them_ran() {
     let mut facts = resent(&[("done", 9), ("done", 3)]);
     let (actor, reason, outcome) = Default::default();

@@ -84,6 +84,8 @@ async fn an_approver_sees_the_state_only_with_the_permission() {
         let heading = browser.eval("document.querySelector('h1').textContent").await.unwrap();
         assert!(heading.as_str().unwrap().starts_with("B-1030 trip"), "{heading}");
         assert_eq!(browser.eval(PRIMARY_BUTTONS).await.unwrap(), json!(Vec::from_iter(may_act.then_some(signal))));
+        let source = browser.eval("document.body.textContent").await.unwrap().to_string();
+        assert!(source.contains("malote saga signal B-1030 --signal"), "{source}");
         let closed = browser.text().await.unwrap();
         assert_eq!((closed.contains(&booking.guest), closed.contains("handled hotel")), (may_see, false), "{closed}");
 

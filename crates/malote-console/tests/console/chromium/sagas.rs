@@ -112,7 +112,7 @@ async fn one_confirmation_retries_a_thousand_stuck_sagas() {
     browser.open(&format!("{address}/login?token={token}")).await.unwrap();
     browser.follow("Log in").await.unwrap();
     shows(&mut browser, "overview", &["1000 sagas", "no carrier accepts"]).await;
-    browser.follow("Open list").await.unwrap();
+    browser.follow("Show details").await.unwrap();
     // a refresh must not clear the selection
     browser.eval("document.querySelectorAll('[name=id]')[7].click(); refresh()").await.unwrap();
     shows(&mut browser, "list", &["Next page"]).await;
