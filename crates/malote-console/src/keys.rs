@@ -2,11 +2,14 @@
 //!
 //! A saga's commands and replies wait in the lane `KEY (saga ID)`. Its start, signals and timers have its ID as their key.
 
+use crate::actions::{Selection, matches_saga};
 use malote::{
     StoreError,
     inspect::{AuditFilter, AuditRow, Inspect},
+    saga::{SagaFilter, SagaRow},
+    store_url::bare,
 };
-use malote_core::internal::operator::{Operator, SagaName};
+use malote_core::internal::operator::{Operator, SagaName, SagaSpan};
 use std::{cmp::Reverse, collections::HashMap};
 use uuid::Uuid;
 
@@ -85,13 +88,30 @@ impl SagaNames {
 }
 
 /// The IDs of the sagas that a key from a list stands for, in ascending order. They need not exist.
-pub(crate) async fn sagas_of_key(store: &dyn Inspect, key: &str) -> Result<Vec<Uuid>, StoreError> {
+pub async fn sagas_of_key(store: &dyn Inspect, key: &str) -> Result<Vec<Uuid>, StoreError> {
     let mut ids = Vec::from_iter(saga_of_lane(key));
     if let Some(operator) = Operator::of(store) {
         ids.extend(Box::pin(operator.sagas_by_key(key)).await?);
     }
     ids.sort_unstable();
     Ok(ids)
+}
+
+/// The sagas of a key that match a filter, by ID. The filter must not have `older_than`.
+pub async fn saga_rows(store: &dyn Inspect, key: &str, filter: &SagaFilter) -> Result<Vec<SagaRow>, StoreError> {
+    let Some(operator) = Operator::of(store) else { return Ok(Vec::new()) };
+    let SagaFilter { definition, version, statuses: status, step: at_step, .. } = filter.clone();
+    let select = Selection { key: Some(key.to_owned()), definition, version, status, at_step, ..Selection::default() };
+    let mut rows = Vec::new();
+    for id in sagas_of_key(store, key).await? {
+        // or else the query would search all later sagas for a match
+        if store.saga(id).await?.is_some_and(|saga| matches_saga(&select, &saga)) {
+            let from = SagaSpan { after: id.as_u128().checked_sub(1).map(Uuid::from_u128), changed_by: None };
+            let found = operator.page_sagas(filter, from, 1).await?.pop();
+            rows.extend(found.map(|saga| saga.row).filter(|row| row.id == id));
+        }
+    }
+    Ok(rows)
 }
 
 /// Audit entries with ids below `before`, newest first. A business key also finds the entries of its sagas.
@@ -106,6 +126,8 @@ pub async fn audit_entries(
     let Some(key) = &filter.key else { return Ok(rows) };
     let mut aliases: Vec<String> = operator.sagas_by_key(key).await?.iter().map(Uuid::to_string).collect();
     aliases.extend(unescaped(key));
+    // spaces and quotes are part of a key, but not of a pasted ID
+    aliases.extend(Uuid::try_parse(bare(key)).ok().map(|id| id.to_string()).filter(|id| id != key));
     for alias in aliases {
         let filter = AuditFilter { key: Some(alias), ..filter.clone() };
         rows.extend(operator.page_audit(&filter, before, limit).await?);

@@ -10,7 +10,7 @@ use crate::{
         bulk::{self, BatchArgs},
         causes,
         confirm::ActionArgs,
-        filters::{Cause, FailureFilters, Filters},
+        filters::{Cause, FailureFilters, Filters, with_ids_or_key},
         listing::{Listing, OUTPUT},
         outcome::Wait,
         prefixes,
@@ -77,6 +77,9 @@ enum Command {
         /// Redrive even if a newer message with the same key has been handled, or an older one has failed again
         #[arg(long, alias = "although-newer")]
         force_stale: bool,
+        /// IDs from `malote dead list`, or one key. A numeric key needs --key, and an ambiguous ID --service
+        #[arg(value_name = "ID")]
+        ids: Vec<String>,
         #[command(flatten)]
         which: DeadSelection,
         #[command(flatten)]
@@ -90,6 +93,10 @@ enum Command {
     },
     /// Discard dead letters permanently
     Discard {
+        // no key here: a numeric one would discard an unrelated dead letter
+        /// IDs from `malote dead list`; add --service if they are ambiguous
+        #[arg(value_name = "ID", value_parser = number, value_delimiter = ',')]
+        ids: Vec<i64>,
         #[command(flatten)]
         which: DeadSelection,
         #[command(flatten)]
@@ -103,7 +110,7 @@ enum Command {
 
 fn number(text: &str) -> Result<i64, String> {
     let digits = text.trim().trim_start_matches('#');
-    digits.parse().map_err(|_| "expected a numeric ID; see `malote dead list`".to_owned())
+    digits.parse().map_err(|_| "expected a numeric ID; `malote dead list --key KEY` lists those of a key".to_owned())
 }
 
 /// Narrows a filter to the dead letters of a cause.
@@ -121,9 +128,6 @@ async fn within(cause: &Cause, store: &Store, filter: Filter, sagas: &[String]) 
 /// Selects the dead letters for an action.
 #[derive(clap::Args)]
 pub struct DeadSelection {
-    /// IDs from `malote dead list`; add --service if they are ambiguous
-    #[arg(value_name = "ID", value_parser = number, value_delimiter = ',')]
-    ids: Vec<i64>,
     /// All dead letters
     #[arg(long)]
     all: bool,
@@ -158,12 +162,14 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
             listing.run(fetch).await
         }
         Command::Show { id, payload, database, json } => show(*id, *payload, database, *json).await,
-        Command::Redrive { which, force_stale, batch, wait, action, database } => {
-            let request = Request { force_stale: *force_stale, ..batch.request(Action::Redrive, which.select()?) };
+        Command::Redrive { ids, which, force_stale, batch, wait, action, database } => {
+            let select = with_ids_or_key(which.select()?, ids, |text| number(text).ok().map(Id::Number))?;
+            let request = Request { force_stale: *force_stale, ..batch.request(Action::Redrive, select) };
             bulk::execute(request, wait.patience(), action, database).await
         }
-        Command::Discard { which, batch, action, database } => {
-            bulk::execute(batch.request(Action::Discard, which.select()?), None, action, database).await
+        Command::Discard { ids, which, batch, action, database } => {
+            let select = Selection { ids: ids.iter().copied().map(Id::Number).collect(), ..which.select()? };
+            bulk::execute(batch.request(Action::Discard, select), None, action, database).await
         }
     }
 }
@@ -171,8 +177,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
 impl DeadSelection {
     fn select(&self) -> Result<Selection, CommandError> {
         let filter = self.failures.of_dead(self.selection.filter()?);
-        let ids = self.ids.iter().copied().map(Id::Number).collect();
-        Ok(Selection { all: self.all, ids, cause: self.cause.id(), ..Selection::from(filter) })
+        Ok(Selection { all: self.all, cause: self.cause.id(), ..Selection::from(filter) })
     }
 }
 

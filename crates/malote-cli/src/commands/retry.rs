@@ -6,19 +6,18 @@ use crate::{
     shared::{
         bulk::{self, BatchArgs},
         confirm::ActionArgs,
-        filters::{Cause, FailureFilters, Filters},
+        filters::{Cause, FailureFilters, Filters, with_ids_or_key},
         outcome::Wait,
     },
 };
 use malote_console::actions::{Action, Id, Selection};
-use uuid::Uuid;
 
 /// Retry parked messages now, without waiting for their backoff
 #[derive(clap::Args)]
 pub struct Args {
-    /// Event IDs of failed messages, from `malote parked --json` or the console
-    #[arg(value_name = "ID", value_parser = event_id)]
-    ids: Vec<Uuid>,
+    /// Event IDs from `malote parked --json` or the console, or one key. A key that is a UUID needs --key
+    #[arg(value_name = "ID")]
+    ids: Vec<String>,
     /// All parked messages
     #[arg(long)]
     all: bool,
@@ -38,15 +37,11 @@ pub struct Args {
     database: DatabaseArgs,
 }
 
-fn event_id(text: &str) -> Result<Uuid, &'static str> {
-    text.parse().map_err(|_| "expected an event ID; to select a key, use --key")
-}
-
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let filter = self.failures.of_parked(self.selection.filter()?)?;
-        let ids = self.ids.iter().copied().map(Id::Uuid).collect();
-        let select = Selection { all: self.all, ids, cause: self.cause.id(), ..Selection::from(filter) };
+        let select = Selection { all: self.all, cause: self.cause.id(), ..Selection::from(filter) };
+        let select = with_ids_or_key(select, &self.ids, |text| text.parse().ok().map(Id::Uuid))?;
         bulk::execute(self.batch.request(Action::Retry, select), self.wait.patience(), &self.action, &self.database)
             .await
     }

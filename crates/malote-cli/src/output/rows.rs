@@ -63,8 +63,9 @@ impl TableRow for ParkedEntry {
     const HEAD: &'static [&'static str] = &["key", "type", "next"];
     const NONE: &'static str = "no parked messages";
     const NEXT: Option<&'static str> = Some(
-        "Once the cause is fixed, `malote retry --all --reason TEXT` retries them all.\n`malote parked --group` groups them by \
-         cause.",
+        "`malote show KEY --payload` shows the flow, and the failure's message and stack if they are stored.\n\
+         Once the cause is fixed, `malote retry --all --reason TEXT` retries them all.\n\
+         `malote parked --group` groups them by cause.",
     );
     fn rank(&self) -> Rank {
         Rank::oldest(u8::from(!self.row.held), self.row.parked_at)
@@ -252,7 +253,7 @@ impl TableRow for RelayWithLeader {
 impl TableRow for SagaEntry {
     const HEAD: &'static [&'static str] = &["key", "saga", "status"];
     const NONE: &'static str = "no matching sagas";
-    const NEXT: Option<&'static str> = Some("`malote saga show KEY` shows the history and available actions.");
+    const NEXT: Option<&'static str> = Some("`malote show KEY` shows the steps, failures and available actions.");
     fn rank(&self) -> Rank {
         match self.row.status {
             Status::Stuck => Rank::oldest(0, self.row.changed_at),

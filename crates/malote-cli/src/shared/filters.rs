@@ -6,7 +6,10 @@ use crate::{
 };
 use chrono::{DateTime, Utc};
 use malote::{Class, inspect::Filter, store_url::bare};
-use malote_console::{actions::Action, failures::CAUSE_DIGITS};
+use malote_console::{
+    actions::{Action, Id, Selection},
+    failures::CAUSE_DIGITS,
+};
 use malote_core::{GivenUpBy, inspect::AuditFilter};
 
 /// Over the filters, in the help of a command.
@@ -137,9 +140,8 @@ pub struct AuditFilters {
 impl AuditFilters {
     pub fn filter(&self) -> Result<AuditFilter, CommandError> {
         let (since, until) = span(self.since, self.until)?;
-        let texts = [&self.key, &self.actor, &self.action];
-        let [key, actor, act] = texts.map(|text| text.as_deref().map(|text| bare(text).to_owned()));
-        Ok(AuditFilter { key, actor, act, since, until })
+        let [actor, act] = [&self.actor, &self.action].map(|text| text.as_deref().map(|text| bare(text).to_owned()));
+        Ok(AuditFilter { key: self.key.clone(), actor, act, since, until })
     }
 }
 
@@ -158,6 +160,20 @@ pub fn span(since: Option<Moment>, until: Option<Moment>) -> Result<Span, Comman
         say(&format!("malote: {times} (UTC)"));
     }
     Ok((since.map(|time| time.at), until.map(|time| time.at)))
+}
+
+/// Adds an action's positional arguments to its selection. They are IDs if `parse` accepts them all, or else one key.
+pub fn with_ids_or_key(
+    select: Selection,
+    arguments: &[String],
+    parse: fn(&str) -> Option<Id>,
+) -> Result<Selection, CommandError> {
+    let ids: Option<Vec<Id>> = arguments.iter().flat_map(|argument| argument.split(',')).map(parse).collect();
+    match (ids, arguments) {
+        (Some(ids), _) => Ok(Selection { ids, ..select }),
+        (None, [key]) if !key.is_empty() && select.key.is_none() => Ok(Selection { key: Some(key.clone()), ..select }),
+        _ => Err(CommandError("expected either IDs or one key".to_owned())),
+    }
 }
 
 /// An act needs either `--all` or filters.

@@ -49,7 +49,7 @@ async fn a_key_selects_the_lanes_of_all_its_sagas<S: TestStore>(cli: Cli, store:
             1 + usize::from(list == "dead list")
         );
         assert_eq!(cli.json(&format!("{action} --key '{}' --dry-run", lanes[0]))["done"], 1);
-        assert_eq!(cli.json(&format!("{action} --key b-1 {WHY}"))["done"], 13);
+        assert_eq!(cli.json(&format!("{action} b-1 {WHY}"))["done"], 13);
     }
 }
 
@@ -74,6 +74,8 @@ async fn a_key_is_accepted_as_it_is_shown() {
         assert_eq!(cli.json(&format!("{discard} {WHY}"))["done"], 1, "{shown}");
     }
     let alike = ["pad", " pad ", "'pad'"];
+    cli.ends(3, &format!("erase ' pad ' {WHY}"));
+    assert_eq!(alike.map(|key| rows(&cli.json(&format!("audit --key {}", quoted(key))))), [0, 1, 0]);
     ledger.publish(&alike.map(|key| moved(key, 1))).await;
     for key in alike {
         let shown = cli.output(&format!("show {} --json", quoted(key))).stdout;
@@ -100,6 +102,9 @@ async fn a_business_key_stands_for_its_saga_and_its_timers() {
         assert!(!table.contains(&id.to_string()) && !table.contains("saga-timer"), "{list}: {table}");
     }
     assert_eq!(cli.json(&format!("saga abandon t-1 {uuid} --dry-run"))["done"], 2);
+    assert_eq!(cli.json("saga abandon --key t-1 --definition trip --dry-run")["done"], 1);
+    assert_eq!(column(&cli.json("saga list --key t-1"), "id"), [id.to_string()]);
+    assert_eq!(rows(&cli.json("saga list --key t-1 --stuck")), 0);
 
     let api = Api::start(&cli, "--users users").await;
     let listed = api.get(200, "/sagas?key=t-1").await;
@@ -133,4 +138,6 @@ async fn a_business_key_stands_for_its_saga_and_its_timers() {
         );
         assert_eq!(both.json(&format!("{action} --key t-1 --service stock {WHY}"))["done"], 1);
     }
+    both.prints(0, "saga list --service order", &["`malote show KEY`"]);
+    both.prints(0, "parked --service stock", &["`malote show KEY --payload`"]);
 }

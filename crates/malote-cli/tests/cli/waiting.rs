@@ -75,6 +75,8 @@ async fn each_outcome_of_a_signal_is_reported<S: TestStore>(cli: Cli, store: S) 
     let sagas = checkouts(&store, &["o-1"]).await;
     let running = coordinator(&cli, &store, &sagas).await;
     let awaited = "at \"payment\" for signal card.charged.v1 or card.declined.v1; deadline in 1d 23h";
+    assert_eq!(cli.json("scheduled --key o-1")[0]["key"], id("o-1").to_string());
+    assert_eq!(rows(&cli.json("scheduled --key other")), 0);
     for view in ["show o-1", "saga show o-1", "saga list"] {
         cli.prints(0, view, &[awaited]);
     }

@@ -25,7 +25,10 @@ use malote::{
     saga::{SagaAction, SagaFilter, Status},
     store_url::bare,
 };
-use malote_console::documents::SagaEntry;
+use malote_console::{
+    documents::SagaEntry,
+    keys::{saga_rows, unescaped},
+};
 use std::time::Duration;
 
 /// Check, test, list, inspect, signal or repair sagas
@@ -86,6 +89,9 @@ struct List {
     /// Status: running, compensating, completed, compensated, stuck, abandoned; may be repeated
     #[arg(long, value_name = "STATUS", value_parser = status)]
     status: Vec<Status>,
+    /// Business key or whole saga ID
+    #[arg(long, conflicts_with = "older_than")]
+    key: Option<String>,
     /// Definition name
     #[arg(long, value_name = "NAME")]
     definition: Option<String>,
@@ -118,6 +124,13 @@ impl List {
             step: self.step.clone(),
         };
         let fetch = async |store: &Store, limit: u32| {
+            if let Some(key) = &self.key {
+                let mut rows = Box::pin(saga_rows(store.inspect(), key, &filter)).await?;
+                if let Some(key) = unescaped(key).filter(|_| rows.is_empty()) {
+                    rows = Box::pin(saga_rows(store.inspect(), &key, &filter)).await?;
+                }
+                return SagaEntry::read(store.inspect(), rows).await;
+            }
             // programs were promised the longest idle first
             if self.listing.is_json() {
                 return SagaEntry::read(store.inspect(), store.inspect().sagas(&filter, limit).await?).await;

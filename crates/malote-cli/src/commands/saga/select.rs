@@ -17,6 +17,9 @@ pub struct SagaSelection {
     /// Saga IDs, unique prefixes, or business keys
     #[arg(value_name = "ID", value_parser = find::parse_prefix)]
     ids: Vec<IdPrefix>,
+    /// Business key, in place of an ID
+    #[arg(long, value_parser = find::parse_prefix, conflicts_with = "ids", help_heading = FILTERS)]
+    key: Option<IdPrefix>,
     /// All stuck sagas that match the other filters
     #[arg(long, conflicts_with = "status", help_heading = FILTERS)]
     stuck: bool,
@@ -42,13 +45,15 @@ pub struct SagaSelection {
 impl SagaSelection {
     /// The ID, if the selection consists of exactly one.
     pub fn single(&self) -> Option<&IdPrefix> {
-        self.ids.first().filter(|_| self.ids.len() == 1 && !self.stuck && self.filters() == Selection::default())
+        self.named()
+            .first()
+            .filter(|_| self.named().len() == 1 && !self.stuck && self.filters() == Selection::default())
     }
 
     pub async fn resolve(&self, database: &DatabaseArgs) -> Result<Selection, CommandError> {
         let mut select = self.filters();
-        let services = if self.ids.is_empty() { Vec::new() } else { database.open().await? };
-        for prefix in &self.ids {
+        let services = if self.named().is_empty() { Vec::new() } else { database.open().await? };
+        for prefix in self.named() {
             select.ids.push(Id::Uuid(prefix.expand(database, &services).await?));
         }
         for service in services {
@@ -59,6 +64,10 @@ impl SagaSelection {
             stuck => select.all = stuck,
         }
         Ok(select)
+    }
+
+    fn named(&self) -> &[IdPrefix] {
+        if self.key.is_some() { self.key.as_slice() } else { &self.ids }
     }
 
     fn filters(&self) -> Selection {

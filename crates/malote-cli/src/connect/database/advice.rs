@@ -11,10 +11,13 @@ impl DatabaseArgs {
         // MALOTE_STORE applies to the next command, too
         let store = self.store.as_ref().filter(|store| env::var("MALOTE_STORE").ok().as_ref() != Some(store));
         let store = store.map(|store| secrets::with_placeholder(store));
+        // a flow continues in other services; with a URL, the option may be needed to name the database
+        let spans_services =
+            self.store.is_none() && (command.starts_with("show ") || command.starts_with("saga show "));
         let options = [
             ("--store", store.as_deref()),
             ("--schema", self.schema.as_deref()),
-            ("--service", service.or(self.service.as_deref())),
+            ("--service", service.or(self.service.as_deref().filter(|_| !spans_services))),
         ];
         let options =
             options.iter().filter_map(|(name, value)| value.map(|value| format!(" {name} {}", quoted(value))));

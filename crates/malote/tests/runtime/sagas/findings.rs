@@ -47,7 +47,8 @@ async fn rejected_commands_are_a_warning_for_an_hour<S: TestStore>(shop: Shop<S>
         "sagas of purchase are failing: 5 of the last 5 had to compensate because a command failed or got no reply, at reserve stock"
     );
     let command = finding.commands[0].words.join(" ");
-    assert!(ids.iter().any(|id| command == format!("saga show {id}")), "{command}");
+    assert!(ids.iter().any(|id| command == format!("show {id}")), "{command}");
+    assert!(!finding.commands[0].is_for_service, "the participant has the failure");
     shop.order.advance_clock(2 * HOUR).await;
     assert_eq!(failing(&shop.order).await, None);
 }
