@@ -125,7 +125,7 @@ impl Args {
     /// The heading, and what has happened.
     fn history(&self, story: &Story, timeline: &Timeline<'_>) -> String {
         let name = timeline.name().map(|name| format!(" ({})", plain(&name))).unwrap_or_default();
-        let mut rendered = format!("{}{name}: {}\n", plain(timeline.key), story.stands.as_str());
+        let mut rendered = format!("{}{name}: {}\n", plain(timeline.key), timeline.state);
         for (SagaFacts { saga, .. }, rows) in &timeline.sagas {
             rendered += &format!("\nSaga {} {}\n", plain(&saga.definition), saga.id);
             if !saga.state.is_empty() {

@@ -190,11 +190,17 @@ async fn a_document_saga_is_shown_before_its_start_and_with_a_malformed_state() 
     until(&sagas, id("1042"), Status::Stuck).await;
     cli.until("saga show 1042", |saga| rows(&saga["kept_signals"]) == 1).await;
     for view in ["show 1042", "saga show 1042"] {
-        cli.prints(0, view, &["amount", "The initial state does not match the document"]);
+        cli.prints(0, view, &["amount", "The initial state does not match the document", "saga compensate 1042 "]);
     }
     cli.prints(0, &format!("show {}", id("1042")), &["1042 (checkout): "]);
     assert_eq!(column(&cli.json("saga show 1042")["acts"], "act"), ["skip", "compensate", "abandon"]);
     assert_nothing_internal(&cli, "1042");
     cli.prints(0, &format!("saga compensate 1042 {WHY}"), &["the saga is compensated"]);
     running.stop().await;
+
+    let twin = Document::parse(&document.replace("checkout", "refund")).unwrap();
+    store.store_saga_documents("order", &[twin]).await.unwrap();
+    store.run(r#"SELECT malote.start_saga('order', 'refund', '{"order": 1042, "amount": 1}')"#).await;
+    let argument = malote_console::facts::saga_argument(&store, id("1042"), Some("1042")).await;
+    assert_eq!(argument, id("1042").to_string(), "the key is ambiguous");
 }

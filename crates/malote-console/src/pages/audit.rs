@@ -36,8 +36,9 @@ impl Search {
     }
 
     fn filter(&self) -> AuditFilter {
-        let [actor, act, key, _] =
+        let [actor, act, ..] =
             self.fields().map(|(.., text)| Some(text.trim().to_owned()).filter(|text| !text.is_empty()));
+        let key = Some(self.key.clone()).filter(|key| !key.trim().is_empty());
         AuditFilter { actor, act, key, ..AuditFilter::default() }
     }
 

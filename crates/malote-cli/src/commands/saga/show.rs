@@ -19,7 +19,8 @@ use malote::{
 };
 use malote_console::{
     documents::saga_details,
-    story::{SagaAct, label, saga_acts, signal_acts},
+    facts::saga_argument,
+    story::{SagaAct, label, saga_acts_for, signal_acts},
 };
 use malote_core::{
     internal::{diagnosis::SAGA_CODE_SECONDS, operator::SagaDetails, saga_timers::SagaTimers},
@@ -131,6 +132,7 @@ async fn story(database: &DatabaseArgs, found: &FoundSaga, payload: bool) -> Res
     let due: BTreeMap<_, _> = due.iter().filter_map(|row| Some((row.id.parse().ok()?, row.due_at))).collect();
     let history = inspect.saga_log(saga.id).await?;
     let details = saga_details(inspect, &[saga.id]).await?.remove(&saga.id).unwrap_or_default();
+    let argument = saga_argument(inspect, saga.id, details.key.as_deref()).await;
     let versions = inspect.status().await?.saga_versions;
     let is_its_version =
         |of: &malote_core::saga::SagaVersion| of.definition == saga.definition && of.version == saga.version;
@@ -148,7 +150,7 @@ async fn story(database: &DatabaseArgs, found: &FoundSaga, payload: bool) -> Res
         state: payload.then(|| serde_json::from_str(&saga.state).unwrap_or_else(|_| saga.state.clone().into())),
         steps: steps::of(saga, outline.as_ref(), &due),
         awaited: inspect.open_deeds(saga.id).await?.into_iter().map(awaited).collect(),
-        acts: outline.as_ref().map(|outline| acts(database, found, outline, &details)).unwrap_or_default(),
+        acts: outline.as_ref().map(|outline| acts(database, found, outline, &details, &argument)).unwrap_or_default(),
         details,
         history,
         outlined: outline.is_some(),
@@ -165,16 +167,17 @@ fn acts(
     FoundSaga { service, saga, .. }: &FoundSaga,
     outline: &Outline,
     details: &SagaDetails,
+    argument: &str,
 ) -> Vec<AllowedAction> {
     let act = |SagaAct { deed, arguments, meaning }| {
         let command = database.command(&arguments, Some(&service.name)) + " --reason TEXT";
         AllowedAction { act: deed.as_str(), step: deed.step().map(str::to_owned), command, meaning }
     };
-    let signals = signal_acts(saga.id, details).into_iter().map(|(step, arguments, meaning)| {
+    let signals = signal_acts(argument, details).into_iter().map(|(step, arguments, meaning)| {
         let command = database.command(&arguments, Some(&service.name)) + " --reason TEXT";
         AllowedAction { act: "signal", step, command, meaning }
     });
-    signals.chain(saga_acts(saga, outline).into_iter().map(act)).collect()
+    signals.chain(saga_acts_for(argument, saga, outline).into_iter().map(act)).collect()
 }
 
 impl Story {

@@ -13,8 +13,8 @@ fn between<'t>(text: &'t str, before: &str, after: char) -> &'t str {
     text.split_once(before).unwrap().1.split_once(after).unwrap().0
 }
 
-/// The flow's page and the group's page, as a user sees them.
-async fn pages(api: &Api, token: &str) -> [String; 2] {
+/// The pages that show the failure, as a user sees them.
+async fn pages(api: &Api, token: &str) -> [String; 4] {
     let client = Client::builder().no_proxy().redirect(Policy::none()).build().unwrap();
     let get = async |path: &str, cookie: &str| {
         let response = client.get(format!("{}{path}", api.url)).header("cookie", cookie).send().await.unwrap();
@@ -24,8 +24,9 @@ async fn pages(api: &Api, token: &str) -> [String; 2] {
     let login = client.post(format!("{}/login", api.url)).header("content-type", "application/x-www-form-urlencoded");
     let response = login.body(form).send().await.unwrap();
     let cookie = between(response.headers()["set-cookie"].to_str().unwrap(), "", ';');
-    let group = between(&get("/failures", cookie).await, "/failures?", '"').replace("&amp;", "&");
-    [get("/flow?id=k", cookie).await, get(&format!("/failures?{group}"), cookie).await]
+    let cards = get("/failures", cookie).await;
+    let group = between(&cards, "/failures?", '"').replace("&amp;", "&");
+    [cards, get("/", cookie).await, get("/flow?id=k", cookie).await, get(&format!("/failures?{group}"), cookie).await]
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -5,10 +5,10 @@ use super::{
     parameters::{self, Parameters},
 };
 use crate::{
-    actions::{Selection, matches_saga},
+    actions::Selection,
     documents::{OutboxEntry, ParkedEntry, SagaEntry},
     facts::Service,
-    keys::{audit_entries, sagas_of_key},
+    keys::{audit_entries, saga_rows},
     pages::names::definitions,
 };
 use axum::http::StatusCode;
@@ -146,29 +146,17 @@ async fn read(
                 Status::ALL.into_iter().filter(|status| wanted.as_deref() == Some(status.as_str())).collect();
             let filter = SagaFilter { statuses, ..selection(query).saga_filter() };
             let span = SagaSpan { after: sort_key(after)?, changed_by: None };
-            let mut page = Vec::new();
-            if let Some(key) = query.text("key") {
+            let rows = if let Some(key) = query.text("key") {
                 if filter.older_than.is_some() {
                     return Err(Problem::new(
                         StatusCode::BAD_REQUEST,
                         "older_than_seconds cannot be combined with key",
                     ));
                 }
-                let select = Selection { status: filter.statuses.clone(), cause: None, ..selection(query) };
-                let mut ids = sagas_of_key(store, &key).await?;
-                ids.retain(|id| Some(*id) > span.after);
-                for id in ids {
-                    // or else the query would search all later sagas for a match
-                    if !store.saga(id).await?.is_some_and(|saga| matches_saga(&select, &saga)) {
-                        continue;
-                    }
-                    let from = SagaSpan { after: id.as_u128().checked_sub(1).map(Uuid::from_u128), changed_by: None };
-                    page.extend(operator.page_sagas(&filter, from, 1).await?.pop().filter(|saga| saga.row.id == id));
-                }
+                saga_rows(store, &key, &filter).await?.into_iter().filter(|row| Some(row.id) > span.after).collect()
             } else {
-                page = operator.page_sagas(&filter, span, limit).await?;
-            }
-            let rows = page.into_iter().map(|saga| saga.row).collect();
+                operator.page_sagas(&filter, span, limit).await?.into_iter().map(|saga| saga.row).collect()
+            };
             keyed(&SagaEntry::read(store, rows).await?, |entry| entry.row.id)
         }
         List::Incidents => keyed(&operator.page_incidents(span()?, limit).await?, |row| row.id),

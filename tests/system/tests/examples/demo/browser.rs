@@ -181,14 +181,14 @@ async fn whoever_is_on_call_finds_what_does_not_move() {
     let declined = order(&demo.orders, "tok_declined", "Rua das Flores 1").await;
     let nowhere = order(&demo.orders, "tok_ok", "Nowhere 1").await;
     let refund = order(&demo.orders, "tok_refund_fails", "Rua das Flores 1").await;
-    demo.prints(&["show", &declined], &["ended", "the card was declined"]).await;
-    demo.finds("declined-card", &declined, &["ended", "the card was declined"]).await;
+    demo.prints(&["show", &declined], &["compensated", "the card was declined"]).await;
+    demo.finds("declined-card", &declined, &["compensated", "the card was declined"]).await;
     demo.prints(&["show", &nowhere], &["request delivery", "1 attempt", "nobody delivers there", "malote saga retry"])
         .await;
     demo.finds("no-delivery", &nowhere, &["needs an operator", "request delivery", "nobody delivers there", "Retry"])
         .await;
     demo.readme_screenshot().await;
-    demo.finds("confirmed", &refund, &["ended", "Compensate"]).await;
+    demo.finds("confirmed", &refund, &["is completed", "Compensate"]).await;
     demo.acts("Compensate").await;
     demo.prints(&["show", &refund], &["capture payment", "takes no refunds", "malote saga skip"]).await;
     demo.finds("refused-refund", &refund, &["needs an operator", "capture payment", "takes no refunds", "Skip"]).await;
