@@ -29,8 +29,8 @@ RECORD_WRITERS = r"""CREATE TABLE writer (name text, event jsonb);
         GET DIAGNOSTICS stack = PG_CONTEXT;
         INSERT INTO public.writer VALUES (substring(stack FROM 'function malote\.(\w+)'), to_jsonb(NEW));
         RETURN NULL;
-    END $$;
-    CREATE TRIGGER record_writer AFTER INSERT ON malote.inbox FOR EACH ROW EXECUTE FUNCTION record_writer()"""
+    END $$"""
+TRIGGER = "CREATE TRIGGER record_writer AFTER INSERT ON malote.{} FOR EACH ROW EXECUTE FUNCTION record_writer()"
 STEPS = {
     "before_a_query": ["publish", "sql:SELECT 1", "publish"],
     "hidden_savepoint": ["publish", "sql:/* select */ SavePoint s", "publish", "sql:ROLLBACK TO s"],
@@ -102,11 +102,12 @@ def holds(system: System, pytestconfig: pytest.Config) -> Iterator[bool]:
         pytest.skip("the fast path is optional")
     system.db.execute(RECORD_WRITERS)
     # a transaction for each table, which cannot deadlock with the sidecar
-    system.db.execute(RECORD_WRITERS.splitlines()[-1].replace("inbox", "outbox"))
-    yield HOLDS[adapter]
     for table in ["inbox", "outbox"]:
-        system.db.execute(f"DROP TRIGGER record_writer ON malote.{table}")
-    system.db.execute("DROP FUNCTION record_writer; DROP TABLE writer")
+        system.db.execute(TRIGGER.format(table))
+    yield HOLDS[adapter]
+    # DROP TRIGGER could: it locks the partitions before their parent, and queries do the opposite
+    for table in ["inbox", "outbox"]:
+        system.db.execute(f"ALTER TABLE malote.{table} DISABLE TRIGGER record_writer")
 
 
 @pytest.mark.parametrize("warm", ["without_flows"], indirect=True)

@@ -190,17 +190,21 @@ impl Gate {
     /// Every insert into the inbox or the outbox fails with the error of a full disk. Filling a real one needs root.
     async fn fill_disk(&mut self, service: &'static str) -> &'static str {
         const FILL: &str = "CREATE FUNCTION disk_full() RETURNS trigger LANGUAGE plpgsql
-                AS $$BEGIN RAISE disk_full USING MESSAGE = 'No space left on device'; END$$;
-            CREATE TRIGGER disk_full BEFORE INSERT ON malote.inbox EXECUTE FUNCTION disk_full();
-            CREATE TRIGGER disk_full BEFORE INSERT ON malote.outbox EXECUTE FUNCTION disk_full()";
+                AS $$BEGIN RAISE disk_full USING MESSAGE = 'No space left on device'; END$$";
         let database = self.system.backend.database(service);
         self.postgres.sql(&database, FILL);
+        // one table at a time, or this could deadlock with a handler
+        for table in ["inbox", "outbox"] {
+            let create =
+                format!("CREATE TRIGGER disk_full BEFORE INSERT ON malote.{table} EXECUTE FUNCTION disk_full()");
+            self.postgres.sql(&database, &create);
+        }
         self.burst().await;
         self.wait_up_to(5_000).await;
         let free =
             "CREATE OR REPLACE FUNCTION disk_full() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'";
         self.postgres.sql(&database, free);
-        // one table at a time, or this could deadlock with a handler
+        // a statement's trigger is only on the parent, so each DROP locks one table
         for drop in ["TRIGGER disk_full ON malote.inbox", "TRIGGER disk_full ON malote.outbox", "FUNCTION disk_full"] {
             self.postgres.sql(&database, &format!("DROP {drop}"));
         }

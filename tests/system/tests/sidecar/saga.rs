@@ -46,7 +46,8 @@ async fn the_order_saga_completes_and_compensates_with_python() {
     let diverted = async || order.texts("SELECT id::text FROM malote.outbox WHERE topic = 'detour'").await;
     let command = wait_until("the command is sent", diverted, |ids| !ids.is_empty()).await.remove(0);
     compensate(&system, &id).await;
-    order.execute("DROP TRIGGER divert ON malote.outbox").await.unwrap();
+    // DROP TRIGGER locks the partition before its parent, and could deadlock with the relay
+    order.execute("ALTER TABLE malote.outbox DISABLE TRIGGER divert").await.unwrap();
     let resend = "INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
         SELECT id, type, 'shipping.commands.v1', key, headers, payload FROM malote.outbox WHERE topic = 'detour'";
     order.execute(resend).await.unwrap();
