@@ -207,7 +207,7 @@ async fn requests_with_a_handler_for_one_item_share_a_transaction() {
 async fn requests_with_a_slow_handler_for_one_item_run_side_by_side() {
     let Some(store) = bank::<Postgres>().await else { return };
     let process = Process::with_handler(Idempotency::new(store, "bank").single_commit(), true).await;
-    join_all((0..16).map(|n| process.send(&format!("slow{n}")))).await;
+    join_all((0..32).map(|n| process.send(&format!("slow{n}")))).await;
     let held = process.send("gate");
     process.shared.batches.until(|all| all.iter().any(|keys| keys[0] == "gate")).await;
     assert_eq!(process.send("a").await.unwrap().status, 202);
