@@ -12,8 +12,7 @@ use sqlx::AssertSqlSafe;
 use std::error::Error;
 
 /// Waits for the transactions that have published without the declaration.
-const AWAIT_WRITERS: &str =
-    "SET LOCAL lock_timeout = '10s'; LOCK malote.outbox, malote.scheduled IN SHARE ROW EXCLUSIVE MODE";
+const AWAIT_WRITERS: &str = "SET LOCAL lock_timeout = '10s'; LOCK malote.{table} IN SHARE ROW EXCLUSIVE MODE";
 const REROUTE: &str = "
     WITH scheduled AS (
         UPDATE malote.scheduled SET topic = malote.declared_topic(type, NULL) WHERE type = ANY ($1) AND coalesce(topic, type) = type)
@@ -52,9 +51,11 @@ async fn reroute(store: &Postgres, schema: Option<&str>, declared: &ServiceTopol
     }
     pending::declare_types(store, declared).await?;
     let types = Vec::from_iter(events.iter().map(|event| event.name.clone()));
-    let mut tx = store.pool().begin().await?;
-    sqlx::raw_sql(AssertSqlSafe(qualify(AWAIT_WRITERS, schema))).execute(&mut *tx).await?;
-    let moved = sqlx::query(AssertSqlSafe(qualify(REROUTE, schema))).bind(types).execute(&mut *tx).await?;
-    tx.commit().await?;
+    // a transaction for each table, because the application writes them in either order
+    for table in ["scheduled", "outbox"] {
+        let wait = qualify(&AWAIT_WRITERS.replace("{table}", table), schema);
+        sqlx::raw_sql(AssertSqlSafe(wait)).execute(store.pool()).await?;
+    }
+    let moved = sqlx::query(AssertSqlSafe(qualify(REROUTE, schema))).bind(types).execute(store.pool()).await?;
     Ok(moved.rows_affected())
 }
