@@ -315,7 +315,7 @@ groups:
           runbook: docs/operating/alarms.md#malotedatadiffers
 
       - alert: MaloteRuleUndecided
-        expr: max by (service) (malote_findings{kind="rule_undecided"}) > 0
+        expr: max by (service) (malote_findings{kind=~"rule_undecided|rule_overdue"}) > 0
         for: 30m
         labels:
           severity: warning

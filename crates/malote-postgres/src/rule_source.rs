@@ -9,16 +9,23 @@ use crate::{
 use futures::TryStreamExt;
 use malote_core::{
     BoxFuture, chain,
-    internal::reconcile::{Column, OnRow, Selection, Source},
+    internal::reconcile::{Column, LogPosition, OnRow, Selection, Source},
 };
 use sqlx::{
-    AssertSqlSafe, Column as _, ConnectOptions, Connection, Executor, PgConnection, Row, SqlSafeStr, Statement,
-    TypeInfo,
+    AssertSqlSafe, Column as _, ConnectOptions, Connection, Executor, FromRow, PgConnection, Row, SqlSafeStr,
+    Statement, TypeInfo,
 };
 use std::time::Duration;
 use uuid::Uuid;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+const NUMBERS: [&str; 8] = ["BOOL", "FLOAT4", "FLOAT8", "INT2", "INT4", "INT8", "MONEY", "NUMERIC"];
+/// A database's name, its server's position, and whether it receives changes.
+const WRITTEN: &str = "SELECT current_database()::text, (pg_current_wal_flush_lsn() - '0/0')::int8, true";
+const REPLAYED: &str = "
+    SELECT datname::text, CASE WHEN pg_is_in_recovery() THEN (pg_last_wal_replay_lsn() - '0/0')::int8 END,
+           pg_is_in_recovery() OR EXISTS (SELECT FROM pg_subscription WHERE subdbid = d.oid AND subenabled)
+      FROM pg_database d WHERE datname = current_database()";
 
 /// A database, which needs no malote tables.
 pub struct RuleSource {
@@ -52,7 +59,7 @@ fn begin(url: &str, timeout: Duration) -> BoxFuture<'_, Result<PgConnection, Pro
         let begin = format!(
             "BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY; DEALLOCATE ALL; SET LOCAL statement_timeout = {millis}; \
              SET LOCAL idle_in_transaction_session_timeout = {millis}; SET LOCAL extra_float_digits = 1; \
-             SET LOCAL row_security = off; {set_path}"
+             SET LOCAL intervalstyle = postgres; SET LOCAL bytea_output = hex; SET LOCAL row_security = off; {set_path}"
         );
         connection.execute(AssertSqlSafe(begin)).await?;
         Ok(connection)
@@ -64,16 +71,25 @@ async fn end(mut connection: PgConnection) -> Result<(), String> {
     connection.close().await.map_err(failed)
 }
 
+async fn require_primary(connection: &mut PgConnection) -> Result<(), String> {
+    let row = connection.fetch_one("SELECT pg_catalog.pg_is_in_recovery()").await.map_err(failed)?;
+    match row.try_get(0).map_err(failed)? {
+        true => Err("the server is a standby; name the primary as `store`, and the standby as `replica`".into()),
+        false => Ok(()),
+    }
+}
+
 impl Source for RuleSource {
     fn describe<'a>(&'a self, query: &'a str, timeout: Duration) -> BoxFuture<'a, Result<Vec<Column>, String>> {
         Box::pin(async move {
             let mut connection = self.begin(timeout).await?;
+            require_primary(&mut connection).await?;
             let sql = AssertSqlSafe(format!("SELECT * FROM ({query}\n) AS q")).into_sql_str();
             // no row has been read, so the message quotes only the query
             let statement = connection.prepare(sql).await.map_err(|error| message(&error))?;
             let columns = Vec::from_iter(statement.columns().iter().map(|column| {
                 let kind = column.type_info().name().to_owned();
-                let is_text = matches!(&*kind, "TEXT" | "VARCHAR" | "CHAR");
+                let is_text = !NUMBERS.contains(&&*kind);
                 Column { name: column.name().to_owned(), kind, is_text }
             }));
             end(connection).await.map(|()| columns)
@@ -84,10 +100,7 @@ impl Source for RuleSource {
         Box::pin(async move {
             let mut connection = self.begin(selection.timeout).await?;
             if selection.keys.is_some() {
-                let row = connection.fetch_one("SELECT pg_catalog.pg_is_in_recovery()").await.map_err(failed)?;
-                if row.try_get::<bool, _>(0).map_err(failed)? {
-                    return Err("the server is a standby, but only the primary can confirm a difference".into());
-                }
+                require_primary(&mut connection).await?;
             }
             let mut rows = statement(&selection).fetch(&mut connection);
             while let Some(row) = rows.try_next().await.map_err(failed)? {
@@ -100,18 +113,18 @@ impl Source for RuleSource {
         })
     }
 
-    fn log_position(&self, is_standby: bool, timeout: Duration) -> BoxFuture<'_, Result<Option<i64>, String>> {
+    fn log_position(&self, is_standby: bool, timeout: Duration) -> BoxFuture<'_, Result<Option<LogPosition>, String>> {
         Box::pin(async move {
-            let query = match is_standby {
-                true => "SELECT CASE WHEN pg_is_in_recovery() THEN (pg_last_wal_replay_lsn() - '0/0')::int8 END",
-                false => "SELECT (pg_current_wal_flush_lsn() - '0/0')::int8",
-            };
             let mut connection = self.begin(timeout).await?;
-            match connection.fetch_one(query).await {
-                Ok(row) => end(connection).await.and(row.try_get(0).map_err(failed)),
+            let row = match connection.fetch_one(if is_standby { REPLAYED } else { WRITTEN }).await {
                 // a managed server may lack these functions
-                Err(sqlx::Error::Database(_)) => Ok(None),
-                Err(error) => Err(failed(error)),
+                Err(sqlx::Error::Database(_)) => return Ok(None),
+                row => row.map_err(failed)?,
+            };
+            end(connection).await?;
+            match <(String, Option<i64>, bool)>::from_row(&row).map_err(failed)? {
+                (database, offset, true) => Ok(offset.map(|offset| LogPosition { database, offset })),
+                _ => Err("it is neither a standby nor a subscriber; it may have been promoted".into()),
             }
         })
     }
@@ -142,7 +155,8 @@ fn statement(selection: &Selection<'_>) -> crate::sql::Query {
             _ => select(&format!("{} = ANY ($1)", text(0))).bind(keys.to_vec()),
         },
         (None, Some((at, period))) => {
-            select(&format!("c{at} IS NULL OR ($1 IS NULL OR c{at} >= $1) AND ($2 IS NULL OR c{at} < $2)"))
+            let since = if columns[at].kind == "DATE" { "$1::date" } else { "$1" };
+            select(&format!("c{at} IS NULL OR ($1 IS NULL OR c{at} >= {since}) AND ($2 IS NULL OR c{at} < $2)"))
                 .bind(period.since)
                 .bind(period.until)
         }
@@ -156,6 +170,10 @@ fn message(error: &sqlx::Error) -> String {
 
 fn failed(error: sqlx::Error) -> String {
     match error.as_database_error().and_then(|error| error.code()) {
+        Some(code) if code == "22P05" => "a key or value has a character that the other encoding lacks".into(),
+        Some(code) if code == "40001" => {
+            format!("{}; see hot_standby_feedback and max_standby_streaming_delay", message(&error))
+        }
         // the message of a data exception or a RAISE may quote a value
         Some(code) if code.starts_with("22") || code.starts_with("P0") => {
             format!("a row caused an error (SQLSTATE {code}); run the query to see its message")

@@ -54,13 +54,16 @@ pub struct Args {
     #[arg(long, value_name = "N", default_value_t = 20)]
     limit: usize,
     /// Accept the differences of the given keys, until their rows change
-    #[arg(long, requires_all = ["keys", "reason"])]
+    #[arg(long, group = "action", requires_all = ["keys", "reason"])]
     accept: bool,
-    /// Reason for accepting them, recorded in the audit log
-    #[arg(long, value_name = "TEXT", value_parser = not_blank, requires = "accept")]
+    /// Delete the findings of the named rules instead of running them, after removing or renaming a rule
+    #[arg(long, group = "action", requires_all = ["rules", "reason"], conflicts_with_all = ["keys", "since", "until", "json"])]
+    forget: bool,
+    /// Reason for --accept or --forget, recorded in the audit log
+    #[arg(long, value_name = "TEXT", value_parser = not_blank, requires = "action")]
     reason: Option<String>,
     /// Name to record in the audit log [default: your login name]
-    #[arg(long, value_name = "NAME", value_parser = not_blank, requires = "accept")]
+    #[arg(long, value_name = "NAME", value_parser = not_blank, requires = "action")]
     actor: Option<String>,
     /// Print JSON
     #[arg(long)]
@@ -72,7 +75,16 @@ pub struct Args {
 impl Args {
     pub async fn run(&self) -> Result<Exit, CommandError> {
         let (since, until) = filters::span(self.since, self.until)?;
-        let transport = self.database.transport(self.transport.as_deref()).await?;
+        if self.forget {
+            let (reconciler, opened) = reconciler(&self.database, None).await?;
+            let forgotten = self.forget(&reconciler).await;
+            opened.close().await;
+            return forgotten;
+        }
+        let transport = self.database.transport(self.transport.as_deref()).await.unwrap_or_else(|error| {
+            say(&plain(&format!("warning: continuing without the transport: {}", error.0)));
+            None
+        });
         let (mut reconciler, opened) = reconciler(&self.database, transport).await?;
         self.select(&mut reconciler.rules)?;
         let verifier = &mut reconciler.verifier;
@@ -97,14 +109,16 @@ impl Args {
     }
 
     fn select(&self, rules: &mut Vec<Rule>) -> Result<(), CommandError> {
+        let names = Vec::from_iter(rules.iter().map(|rule| rule.name.clone()));
+        if let Some(unknown) = self.rules.iter().find(|name| !names.contains(name)) {
+            let known = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+            let why = format!("no such rule ({FILE} has {known}); if it was removed, --forget deletes its findings");
+            return Err(CommandError::new(unknown, why));
+        }
         if rules.is_empty() {
             let why =
                 "no rule applies; add [reconcile.NAME] with left.service, left.query, right.service and right.query";
             return Err(CommandError::new(FILE, why));
-        }
-        let names = Vec::from_iter(rules.iter().map(|rule| rule.name.clone()));
-        if let Some(unknown) = self.rules.iter().find(|name| !names.contains(name)) {
-            return Err(CommandError::new(unknown, format!("no such rule; the rules are {}", names.join(", "))));
         }
         rules.retain(|rule| self.rules.is_empty() || self.rules.contains(&rule.name));
         if !self.keys.is_empty() && self.rules.is_empty() && rules.len() > 1 {
@@ -112,6 +126,10 @@ impl Args {
         }
         for rule in rules {
             rule.timeout = self.timeout.unwrap_or(rule.timeout);
+            if self.accept {
+                // a key in flight is not accepted, so it must not exit with 0
+                rule.grace = Duration::ZERO;
+            }
             if self.since.or(self.until).is_some() && rule.sides.iter().any(|side| side.time.is_none()) {
                 let why = "--since and --until need left.time and right.time, each a column of its query";
                 return Err(CommandError::new(format!("{FILE}: reconcile.{}", rule.name), why));
@@ -123,23 +141,58 @@ impl Args {
     async fn run_rules(&self, reconciler: &Reconciler) -> Result<Vec<Report>, CommandError> {
         let mut reports = Vec::new();
         for rule in &reconciler.rules {
+            let failed = |why: String| CommandError::new(&rule.sides[0].service, why);
+            let earlier = if self.accept { Some(reconciler.differences(rule).await.map_err(failed)?) } else { None };
             let bar = output::progress_bar("Reading");
             bar.enable_steady_tick(Duration::from_millis(250));
             let mut report = reconciler.reconcile(rule, &self.keys, &|step| draw(&bar, rule, step)).await;
             bar.finish_and_clear();
-            if let Some(reason) = self.reason.clone().filter(|_| self.accept && !report.differences.is_empty()) {
-                let audit = AuditInfo { actor: actor(self.actor.as_deref())?, reason };
-                let accepted = reconciler.accept(rule, &report.differences, &audit).await;
-                accepted.map_err(|why| CommandError::new(&report.left, why))?;
-                for difference in report.differences.drain(..) {
-                    say(&plain(&format!("Accepted {}: {}", difference.key, difference.summary)));
+            if let Some(earlier) = earlier {
+                let accepted = Vec::from_iter(report.differences.extract_if(.., |of| !earlier.has_other(of)));
+                reconciler.accept(rule, &accepted, &self.audit()?).await.map_err(failed)?;
+                for of in &accepted {
+                    let [left, right] = [&of.left, &of.right].map(|rows| values(&report, rows));
+                    say(&plain(&format!("Accepted {}: {} (left: {left}; right: {right})", of.key, of.summary)));
                 }
-                report.counts.accepted += std::mem::take(&mut report.counts.different);
+                if !report.differences.is_empty() {
+                    report.notes.push(
+                        "Not accepted: these have changed since the last run. Check them, and repeat the command."
+                            .into(),
+                    );
+                }
+                report.counts.accepted += accepted.len() as u64;
+                report.counts.different -= accepted.len() as u64;
                 report.conclude();
             }
             reports.push(report);
         }
         Ok(reports)
+    }
+
+    async fn forget(&self, reconciler: &Reconciler) -> Result<Exit, CommandError> {
+        let ((_, selected), audit, mut exit) = (self.database.unfiltered().await?, self.audit()?, Exit::Refused);
+        for service in
+            reconciler.verifier.services.iter().filter(|of| selected.as_ref().is_none_or(|name| *name == of.name))
+        {
+            for rule in &self.rules {
+                if reconciler
+                    .forget(service, rule, &audit)
+                    .await
+                    .map_err(|why| CommandError::new(&service.name, why))?
+                {
+                    say(&plain(&format!("Deleted the findings of {rule} in {}.", service.name)));
+                    exit = Exit::Fine;
+                }
+            }
+        }
+        if matches!(exit, Exit::Refused) {
+            say("No finding matches.");
+        }
+        Ok(exit)
+    }
+
+    fn audit(&self) -> Result<AuditInfo, CommandError> {
+        Ok(AuditInfo { actor: actor(self.actor.as_deref())?, reason: self.reason.clone().unwrap_or_default() })
     }
 }
 
@@ -165,8 +218,7 @@ fn render(report: &Report, command: &dyn Fn(&str) -> String) -> String {
         let rows = report.differences.iter().map(|of| {
             [&of.key, &of.summary, &values(report, &of.left), &values(report, &of.right)].map(|cell| text(cell)).into()
         });
-        let [left, right] =
-            if report.left == report.right { ["left", "right"] } else { [&*report.left, &*report.right] };
+        let [left, right] = report.sides();
         out += &output::table(&["key", "difference", &plain(left), &plain(right)], rows);
         out += &more(report.counts.different, report.differences.len());
         let (rule, key) = (quoted(&report.rule), quoted(&first.key));
@@ -178,7 +230,6 @@ fn render(report: &Report, command: &dyn Fn(&str) -> String) -> String {
         let rows = report.undecided.iter().map(|of| vec![text(&of.key), text(&of.reason)]);
         out += &output::table(&["undecided key", "reason"], rows);
         out += &more(report.counts.undecided, report.undecided.len());
-        out += "If keys normally wait for this long, set the rule's `grace`.\n";
     }
     out
 }

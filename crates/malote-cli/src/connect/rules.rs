@@ -73,7 +73,7 @@ fn rule(name: &str, of: reconcile::Rule, services: &[(String, Url)]) -> Result<R
     };
     let rule = Rule::new(name, side("left", of.left)?, side("right", of.right)?);
     let (grace, timeout) = (of.grace.unwrap_or(rule.grace), of.timeout.unwrap_or(rule.timeout));
-    Ok(Rule { keys, equal: of.equal, via: of.via, grace, timeout, ..rule })
+    Ok(Rule { keys, equal: of.equal, via: of.via, max_age: of.max_age, grace, timeout, ..rule })
 }
 
 fn source(url: Url) -> Result<Arc<dyn Source>, CommandError> {
@@ -92,7 +92,7 @@ fn source(url: Url) -> Result<Arc<dyn Source>, CommandError> {
 fn unusable(name: &str, of: reconcile::Rule, error: CommandError) -> Rule {
     let source = Arc::new(Unusable(error.0));
     let side = |of: reconcile::Side| Side { time: of.time, ..Side::new(&of.service, "", source.clone()) };
-    Rule::new(name, side(of.left), side(of.right))
+    Rule { max_age: of.max_age, ..Rule::new(name, side(of.left), side(of.right)) }
 }
 
 struct Unusable(String);

@@ -55,6 +55,9 @@ impl IndexArgs {
 
     /// A console's index, with the searchable fields of the settings. With `create`, a missing file is created.
     pub fn for_console(&self, create: bool, access: &Access) -> Result<Option<Index>, CommandError> {
+        if !create && self.index.is_some() && !self.path().exists() {
+            return Err(CommandError::new(self.path().display(), "no such index; creating one needs --transport"));
+        }
         let index = if create { Some(open(&self.path(), Index::open)?) } else { self.find()? };
         if let (Some(index), Ok(settings)) = (&index, settings::get()) {
             let mut fields = Vec::new();

@@ -23,6 +23,9 @@ pub struct Rule {
     /// How long a key may be in flight without being undecided [default: 0s]
     #[serde(default, deserialize_with = "age")]
     pub grace: Option<Duration>,
+    /// `malote status --check` fails if the latest complete run is older than this [default: no limit]
+    #[serde(default, deserialize_with = "age")]
+    pub max_age: Option<Duration>,
     /// Time limit of each query [default: 60s]
     #[serde(default, deserialize_with = "age")]
     pub timeout: Option<Duration>,

@@ -3,7 +3,7 @@
 use crate::common::{saga::Orders, *};
 use malote::{Failure, Runtime, Service, postgres::Postgres};
 use malote_core::saga::id_for_key;
-use malote_testkit::servers::unique;
+use malote_testkit::servers::{self, unique};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -12,6 +12,8 @@ on_each_store!(
     a_key_is_in_flight_until_its_events_are_final,
     unfinished_work_keeps_a_key_in_flight,
     a_period_finds_counterparts_outside_it,
+    an_acceptance_covers_neither_unseen_rows_nor_a_recurrence,
+    a_rule_is_overdue_until_it_completes_or_is_forgotten,
     a_rule_that_cannot_run_is_undecided_and_changes_nothing,
 );
 
@@ -67,7 +69,43 @@ async fn each_kind_of_difference_is_found_and_stays_accepted_until_it_changes<S:
     project.ends(0, "status --check");
     let changed = with_rule(&cli, &left.replace("'c', 1", "'c', 2"), &right, "");
     assert_eq!(column(&reconcile(&changed, 1, "")["differences"], "key"), ["c"]);
-    project.prints(4, "reconcile --key z", &["neither query returns this key"]);
+    project.prints(4, "reconcile --key z", &["nothing to compare"]);
+}
+
+async fn an_acceptance_covers_neither_unseen_rows_nor_a_recurrence<S: TestStore>(cli: Cli, _: S) {
+    let with = |right: &str| with_rule(&cli, &rows_of("('a', 1)"), &rows_of(right), "");
+    reconcile(&with("('a', 2)"), 1, "");
+    for code in [1, 0] {
+        reconcile(&with("('a', 3)"), code, "--key a --accept --reason x");
+    }
+    for (right, code) in [("('a', 3)", 0), ("('a', 3)", 0), ("('a', 1)", 0), ("('a', 3)", 1), ("('a', 1), ('b', 1)", 1)]
+    {
+        reconcile(&with(right), code, "");
+    }
+    // the orphan is deleted
+    reconcile(&with("('a', 1)"), 0, "--key b");
+    cli.ends(0, "status --check");
+}
+
+async fn a_rule_is_overdue_until_it_completes_or_is_forgotten<S: TestStore>(cli: Cli, store: S) {
+    let with = |right: &str| with_rule(&cli, "SELECT 1", right, "max_age = '1h'");
+    let wait = dialect(&cli, "UPDATE malote.finding SET found_at = 'epoch'");
+    reconcile(&with("broken"), 4, "");
+    store.run(&wait).await;
+    reconcile(&with("broken"), 4, "");
+    reconcile(&with("SELECT 1"), 0, "--key 1");
+    cli.complains(1, "status --check", &["rule books has had no complete run"]);
+    reconcile(&with("SELECT 1"), 0, "");
+    cli.ends(0, "status --check");
+
+    reconcile(&with("SELECT 2"), 1, "");
+    store.run(&wait).await;
+    cli.rejects("reconcile books", "--forget");
+    for (rule, code) in [("other", 3), ("books", 0)] {
+        cli.ends(code, &format!("reconcile {rule} --forget --reason retired"));
+    }
+    cli.ends(0, "status --check");
+    cli.prints(0, "audit", &["forget", "retired"]);
 }
 
 async fn a_key_is_in_flight_until_its_events_are_final<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
@@ -93,12 +131,13 @@ async fn a_key_is_in_flight_until_its_events_are_final<S: TestStore>(cli: Cli, l
     assert_eq!(column(&report["undecided"], "key"), ["backlog", "parked", "unpublished"]);
     let report = reconcile(&with_rule(&cli, &left, "SELECT key, n FROM booked", "grace = '1h'"), 1, "");
     assert_eq!(report["counts"], json!({"keys": 4, "different": 1, "accepted": 0, "in_flight": 3, "undecided": 0}));
-    assert_eq!(reconcile(&project, 4, "--key parked --accept --reason x")["counts"]["accepted"], 0);
+    let patient = with_rule(&cli, &left, "SELECT key, n FROM booked", "grace = '1h'");
+    assert_eq!(reconcile(&patient, 4, "--key parked --accept --reason x")["counts"]["accepted"], 0);
 
     // a known difference outlasts new activity, and its repair counts although other keys are undecided
     let differs = || project.json("status").to_string().contains("data_differs");
     ledger.publish(&[moved("dead", 2)]).await;
-    reconcile(&with_rule(&cli, &left, "SELECT key, n FROM booked", "grace = '1h'"), 4, "");
+    reconcile(&patient, 4, "");
     assert!(differs());
     ledger.store.run("INSERT INTO booked VALUES ('dead', 1, 1)").await;
     reconcile(&project, 4, "");
@@ -166,7 +205,7 @@ fn a_stale_replica_neither_causes_nor_clears_a_difference() {
     let replica = format!("right.replica = '{}'", cli.path("replica.db").display());
     let project =
         with_rule(&cli.env("MALOTE_STORE", cli.path("ledger.db")), "SELECT * FROM t", "SELECT * FROM t", &replica);
-    project.prints(0, "reconcile", &["2 keys agree", "lag is unknown"]);
+    project.prints(0, "reconcile", &["1 key agrees", "Not compared: 1 key", "lag is unknown"]);
 
     let project =
         with_rule(&cli.env("MALOTE_STORE", cli.path("ledger.db")), "SELECT 'a', 1 AS n", "SELECT * FROM t", &replica);
@@ -181,11 +220,20 @@ async fn a_viewer_can_reconcile_and_a_query_neither_writes_nor_quotes_values() {
     let role = unique("viewer");
     let grants = cli.text(&format!("grants viewer {role}"));
     store.run(&format!("CREATE SEQUENCE s; CREATE ROLE {role} LOGIN PASSWORD 'viewer'; {grants}")).await;
+    store
+        .run(&format!("ALTER ROLE {role} SET intervalstyle = iso_8601; ALTER ROLE {role} SET bytea_output = escape"))
+        .await;
     let viewer =
         cli.env("MALOTE_STORE", format!("postgres://{role}:viewer@{}", cli.store().rsplit_once('@').unwrap().1));
     let left = rows_of("(md5('1')::uuid, 1e20::float8), (md5('2')::uuid, 0.1::float8 + 0.2)");
     let right = rows_of("(md5('1')::uuid::text, 1e20), (md5('2')::uuid::text, 0.3), ('no UUID', 1)");
     with_rule(&viewer, &left, &right, "").prints(1, "reconcile", &["2 differences in 3 keys", "will not reflect"]);
+    let spelt = r"SELECT 1, '1 day' AS interval, '\x61' AS bytea";
+    reconcile(&with_rule(&viewer, "SELECT 1, interval '1 day', bytea 'a'", spelt, ""), 0, "");
+    reconcile(&with_rule(&viewer, "SELECT 1, jsonb 'true'", "SELECT 1, jsonb '1'", ""), 1, "");
+    let [left, right] = [1, 2].map(|key| format!("SELECT {key}, date '2020-01-01'"));
+    let dated = with_rule(&viewer, &left, &right, "left.time = 'date'\nright.time = 'date'");
+    dated.prints(1, "reconcile --since 2020-01-01T12:00:00Z", &["2 differences", "read as UTC"]);
 
     store
         .run("CREATE TABLE t AS SELECT 1 AS key; GRANT SELECT ON t TO PUBLIC; ALTER TABLE t ENABLE ROW LEVEL SECURITY")
@@ -194,4 +242,32 @@ async fn a_viewer_can_reconcile_and_a_query_neither_writes_nor_quotes_values() {
     with_rule(&cli, "SELECT nextval('s')", "SELECT 1", "").prints(4, "reconcile", &["read-only transaction"]);
     let text = with_rule(&cli, "SELECT ('canary' || random())::int", "SELECT 1", "").both(4, "reconcile");
     assert!(text.contains("22P02") && !text.contains("canary"), "{text}");
+}
+
+#[test]
+fn only_a_current_standby_of_the_primary_takes_the_first_read() {
+    let Some(primary) = servers::Postgres::start_or_skip() else { return };
+    let cli = Cli::new(&[]).env("MALOTE_STORE", primary.create_database("ledger").unwrap());
+    cli.ends(0, "migrate");
+    let standby = servers::Postgres::builder().standby_of(&primary).unwrap();
+    let run = |setting: &str, url: String, code: i32, expected: &str| {
+        // only a standby returns the second key
+        let right = "SELECT 1 UNION SELECT 2 WHERE pg_is_in_recovery()";
+        with_rule(&cli, "SELECT 1", right, &format!("right.{setting} = '{url}'")).prints(
+            code,
+            "reconcile",
+            &[expected],
+        );
+    };
+    run("replica", standby.url("ledger"), 0, "Not compared: 1 key");
+    run("replica", standby.url("postgres"), 4, "another server or database");
+    run("replica", standby.url("missing"), 4, "on the replica of ledger");
+    let as_primary = format!("right.store = '{}'", standby.url("ledger"));
+    with_rule(&cli, "SELECT 1", "SELECT 1", &as_primary).prints(4, "reconcile", &["is a standby"]);
+
+    standby.psql("ledger", "SELECT pg_promote()").unwrap();
+    run("replica", standby.url("ledger"), 4, "may have been promoted");
+    // a base backup begins a new WAL segment, so this one is ahead of the primary
+    let diverged = servers::Postgres::builder().standby_of(&standby).unwrap();
+    run("replica", diverged.url("ledger"), 4, "another server or database");
 }

@@ -156,6 +156,7 @@ fn may_hide(outage: &Finding, finding: &Finding) -> bool {
         | Kind::Incident
         | Kind::OutboxLag
         | Kind::OutboxStopped
+        | Kind::RuleOverdue
         | Kind::ScheduledLate
         | Kind::StuckFlows
         | Kind::StuckSagas => outage.service == finding.service,

@@ -121,7 +121,7 @@ fn card(finding: &Finding, visit: &Visit) -> Markup {
                     }
                 }
             }
-            @if matches!(finding.kind, Kind::DataDiffers | Kind::RuleUndecided) && visit.console.reconciliation.is_some() {
+            @if matches!(finding.kind, Kind::DataDiffers | Kind::RuleOverdue | Kind::RuleUndecided) && visit.console.reconciliation.is_some() {
                 p.choice { a.button href="/verify" { "Show result" } }
             }
             @if let Some(request) = request { p.choice { (request.button(visit)) } }

@@ -1,6 +1,7 @@
 //! Services in a row, and an arc for the events between each two: forwards above, backwards below.
 
 use super::sanitize;
+use crate::text::plain;
 use maud::{Markup, html};
 
 /// From one service to the next, and the size of its box.
@@ -27,13 +28,13 @@ pub(super) struct Edge {
 
 impl Edge {
     pub fn new(from: usize, to: usize, class: &'static str, events: &[&str], figures: String) -> Self {
-        let mut lines = Vec::from_iter(events.iter().map(|event| tail(&sanitize(event))));
+        let mut lines = Vec::from_iter(events.iter().map(|event| tail(&plain(event))));
         if lines.len() > MAX_EVENTS {
             lines.truncate(MAX_EVENTS - 1);
             lines.push(format!("and {} more", events.len() - lines.len()));
         }
         lines.extend((!figures.is_empty()).then_some(figures));
-        Self { from, to, class, lines, tooltip: sanitize(&events.join(", ")) }
+        Self { from, to, class, lines, tooltip: plain(&events.join(", ")) }
     }
 
     /// Negative for one that leads back.

@@ -92,7 +92,8 @@ fn card(Reconciled { at, took, report, .. }: &Reconciled, visit: &Visit) -> Mark
             div.titled { h3 { (plain(&report.rule)) } (layout::signed(&format!("badge {class}"), sign, word)) }
             p { (sanitize(&report.headline())) }
             p.facts {
-                "Compared " (sanitize(&report.left)) " with " (sanitize(&report.right)) " " (layout::ago(*at)) " ago, in " (took) "."
+                @if report.left == report.right { "Compared two queries in " } @else { "Compared " (sanitize(&report.left)) " with " }
+                (sanitize(&report.right)) " " (layout::ago(*at)) " ago, in " (took) "."
                 @if report.counts.accepted > 0 { " The " a href="/audit?act=accept" { "audit log" } " lists the acceptances." }
             }
             @if let Some(error) = &report.error { p.notice role="alert" { (layout::prose(error)) } }
@@ -126,9 +127,9 @@ fn difference(report: &Report, difference: &Difference, visit: &Visit) -> Markup
         p { (layout::flow_link(&difference.key)) ": " (sanitize(&difference.summary)) }
         @if visit.may(Permission::ViewPayload) && !report.columns.is_empty() {
             div.wide tabindex="0" role="region" aria-label={ "Values of " (plain(&difference.key)) } { table {
-                thead { tr { th { "Service" } @for column in &report.columns { th { (plain(column)) } } } }
+                thead { tr { th { "Side" } @for column in &report.columns { th { (plain(column)) } } } }
                 tbody {
-                    @for (service, rows) in [(&report.left, &difference.left), (&report.right, &difference.right)] {
+                    @for (service, rows) in report.sides().into_iter().zip([&difference.left, &difference.right]) {
                         @for row in rows {
                             tr {
                                 th scope="row" { (sanitize(service)) }

@@ -1,6 +1,6 @@
 //! Runs the rules periodically, and keeps their latest results for the pages.
 
-use super::{Outcome, Reconciler, Report, Rule};
+use super::{Difference, Outcome, Reconciler, Report, Rule};
 use chrono::{DateTime, Utc};
 use futures::future::join_all;
 use malote::{Clock as _, SystemClock};
@@ -46,8 +46,14 @@ impl Reconciler {
                     let result = run(&reconciler, rule).await;
                     sender.send_modify(|results| {
                         let (before, report) = (results[n].as_ref().map(|last| last.report.outcome), &result.report);
-                        if report.outcome == Outcome::Different && before != Some(Outcome::Different) {
-                            tracing::warn!("rule {} has differences; `malote reconcile` lists them", report.rule);
+                        match Some(report.outcome).filter(|now| Some(*now) != before) {
+                            Some(Outcome::Different) => {
+                                tracing::warn!("rule {} has differences; `malote reconcile` lists them", report.rule)
+                            }
+                            Some(Outcome::Undecided) if report.error.is_some() => {
+                                tracing::warn!("rule {} failed; `malote reconcile` shows why", report.rule)
+                            }
+                            _ => {}
                         }
                         results[n] = Some(result);
                     });
@@ -68,30 +74,36 @@ async fn run(reconciler: &Reconciler, rule: &Rule) -> Reconciled {
 }
 
 impl Latest {
-    /// Each rule with its result, if it has one yet. Waits up to `limit` to learn what has been accepted since.
+    /// Each rule with its result, if it has one yet. Waits up to `limit` to learn what has changed since.
     pub(crate) async fn get(&self, limit: Duration) -> Vec<(&Rule, Option<Reconciled>)> {
         let results = self.results.borrow().clone();
         let mut results = Vec::from_iter(self.reconciler.rules.iter().zip(results));
         let mut updates = Vec::new();
         for (rule, result) in &mut results {
             if let Some(result) = result {
-                updates.push(self.subtract_accepted(rule, &mut result.report, limit));
+                updates.push(self.update(rule, &mut result.report, limit));
             }
         }
         join_all(updates).await;
         results
     }
 
-    /// Asks the database, because the command and other replicas accept differences too.
-    async fn subtract_accepted(&self, rule: &Rule, report: &mut Report, limit: Duration) {
-        let listed = Vec::from_iter(report.differences.iter().map(|difference| difference.fingerprint));
-        let Ok(Ok(accepted)) = timeout(limit, self.reconciler.accepted(rule, &listed)).await else {
-            report.notes.push("Acceptances since this run could not be read.".into());
+    /// Asks the database, because the command and other consoles find, clear and accept differences too.
+    async fn update(&self, rule: &Rule, report: &mut Report, limit: Duration) {
+        let Ok(Ok(stored)) = timeout(limit, self.reconciler.differences(rule)).await else {
+            report.notes.push("Changes since this run could not be read.".into());
             return;
         };
-        report.differences.retain(|difference| !accepted.contains(&difference.fingerprint));
-        report.counts.different -= accepted.len() as u64;
-        report.counts.accepted += accepted.len() as u64;
+        let Report { differences, counts, .. } = report;
+        let accepted = differences.extract_if(.., |of| stored.accepted.contains(&of.fingerprint)).count() as u64;
+        counts.different -= accepted;
+        counts.accepted += accepted;
+        let (open, is_open) = (stored.open.len() as u64, |of: &Difference| stored.open.contains(&of.fingerprint));
+        if !report.is_unstored && (open != counts.different || !differences.iter().all(is_open)) {
+            differences.retain(is_open);
+            counts.different = open;
+            report.notes.push("The number of differences includes the results of other runs.".into());
+        }
         report.conclude();
     }
 

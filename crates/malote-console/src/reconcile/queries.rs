@@ -19,20 +19,18 @@ const REPLICA_POLL: Duration = Duration::from_millis(500);
 
 pub(super) struct Queries<'q> {
     rule: &'q Rule,
-    timeout: Duration,
     pub layout: Layout,
     pub uses_replicas: bool,
 }
 
 impl<'q> Queries<'q> {
-    pub async fn describe(rule: &'q Rule, timeout: Duration) -> Result<Self, String> {
+    pub async fn describe(rule: &'q Rule) -> Result<Self, String> {
         let describe = |index: usize| {
             let side = &rule.sides[index];
-            within(rule, index, timeout, side.primary.describe(&side.query, timeout))
+            within(rule, index, Server::Primary, side.primary.describe(&side.query, rule.timeout))
         };
         Ok(Self {
             rule,
-            timeout,
             uses_replicas: true,
             layout: Layout::new(rule, try_join(describe(0), describe(1)).await?.into())?,
         })
@@ -46,27 +44,34 @@ impl<'q> Queries<'q> {
             values,
             period: None,
             keys: None,
-            timeout: self.timeout,
+            timeout: self.rule.timeout,
         }
     }
 
     /// Waits until the replicas have the primaries' commits so far. Returns a note for each whose lag is unknown.
     pub async fn await_replicas(&self) -> Result<Vec<String>, String> {
-        let (Self { rule, timeout, .. }, mut notes) = (self, Vec::new());
+        let (rule, timeout, mut notes) = (self.rule, self.rule.timeout, Vec::new());
         for (index, side) in rule.sides.iter().enumerate() {
             let Some(replica) = &side.replica else { continue };
-            let written = within(rule, index, *timeout, side.primary.log_position(false, *timeout)).await?;
-            let (started, service) = (Instant::now(), &side.service);
+            let written = || within(rule, index, Server::Primary, side.primary.log_position(false, timeout));
+            let (before, started, service) = (written().await?, Instant::now(), &side.service);
             loop {
-                match within(rule, index, *timeout, replica.log_position(true, *timeout)).await?.zip(written) {
-                    Some((replayed, written)) if replayed >= written => break,
-                    Some(_) if started.elapsed() < *timeout => sleep(REPLICA_POLL).await,
-                    Some(_) => return Err(format!("the replica of {service} has not caught up within {timeout:?}")),
-                    None => {
-                        notes.push(format!("{service}: the replica's lag is unknown; later changes are not checked."));
-                        break;
+                let replayed = within(rule, index, Server::Replica, replica.log_position(true, timeout)).await?;
+                let Some((replayed, before)) = replayed.zip(before.as_ref()) else {
+                    notes.push(format!("{service}: the replica's lag is unknown; later changes are not checked."));
+                    break;
+                };
+                if replayed.offset >= before.offset {
+                    // a standby is never ahead of its own primary
+                    match written().await? {
+                        Some(now) if replayed.offset <= now.offset && replayed.database == now.database => break,
+                        _ => return Err(format!("the replica of {service} follows another server or database")),
                     }
                 }
+                if started.elapsed() >= timeout {
+                    return Err(format!("the replica of {service} has not caught up within {timeout:?}"));
+                }
+                sleep(REPLICA_POLL).await;
             }
         }
         Ok(notes)
@@ -96,19 +101,21 @@ impl<'q> Queries<'q> {
         };
         let period = self.layout.times[index].filter(|_| period != Period::default()).map(|column| (column, period));
         let (side, selection) = (&self.rule.sides[index], Selection { period, ..self.selection(index) });
-        let read =
-            side.replica.as_ref().filter(|_| self.uses_replicas).unwrap_or(&side.primary).read(selection, &mut add);
-        within(self.rule, index, self.timeout, read).await
+        let (server, source) = match &side.replica {
+            Some(replica) if self.uses_replicas => (Server::Replica, replica),
+            _ => (Server::Primary, &side.primary),
+        };
+        within(self.rule, index, server, source.read(selection, &mut add)).await
     }
 
-    /// Reads keys on the primaries, and returns those that have rows. No period applies: a counterpart may lie outside it.
+    /// Reads keys on the primaries, and returns those that agree or differ. No period applies: a counterpart may lie outside it.
     pub async fn compare(&self, keys: &[String]) -> Result<HashMap<String, Option<Difference>>, String> {
         let (mut left, mut right) = try_join(self.rows(0, keys), self.rows(1, keys)).await?;
-        let found = keys.iter().filter_map(|key| match [left.remove(key), right.remove(key)] {
-            [None, None] => None,
-            rows => {
-                Some((key.clone(), Rows::compare(self.rule, &self.layout, key, rows.map(Option::unwrap_or_default))))
-            }
+        let found = keys.iter().filter_map(|key| {
+            let rows = [left.remove(key), right.remove(key)];
+            let has_both = rows.iter().all(Option::is_some);
+            let difference = Rows::compare(self.rule, &self.layout, key, rows.map(Option::unwrap_or_default));
+            (has_both || difference.is_some()).then(|| (key.clone(), difference))
         });
         Ok(found.collect())
     }
@@ -121,22 +128,28 @@ impl<'q> Queries<'q> {
         };
         let read =
             self.rule.sides[index].primary.read(Selection { keys: Some(keys), ..self.selection(index) }, &mut add);
-        within(self.rule, index, self.timeout, read).await?;
+        within(self.rule, index, Server::Primary, read).await?;
         Ok(found)
     }
+}
+
+enum Server {
+    Primary,
+    Replica,
 }
 
 async fn within<T>(
     rule: &Rule,
     side: usize,
-    timeout: Duration,
+    server: Server,
     read: BoxFuture<'_, Result<T, String>>,
 ) -> Result<T, String> {
-    let started = Instant::now();
+    let (started, timeout) = (Instant::now(), rule.timeout);
     let why = match tokio::time::timeout(timeout, read).await {
         Ok(Ok(value)) => return Ok(value),
         Ok(Err(error)) if started.elapsed() < timeout => error,
         _ => format!("it exceeded the rule's timeout of {timeout:?}"),
     };
-    Err(format!("the {} query, on {}: {why}", ["left", "right"][side], rule.sides[side].service))
+    let replica = if matches!(server, Server::Replica) { "the replica of " } else { "" };
+    Err(format!("the {} query, on {replica}{}: {why}", ["left", "right"][side], rule.sides[side].service))
 }

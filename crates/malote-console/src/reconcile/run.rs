@@ -7,7 +7,7 @@ use std::{collections::BTreeSet, time::Duration};
 use tokio::time::{Instant, sleep};
 
 /// Candidates per batch. Once as many are different or undecided, the rest are only counted, because each batch scans the outboxes.
-const BATCH: usize = 5_000;
+pub(super) const BATCH: usize = 5_000;
 /// The first pause, in which most keys in flight settle. It doubles.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -20,6 +20,8 @@ struct Run<'r> {
     changes: &'r mut Changes,
     /// When the first read ended.
     read_at: Instant,
+    /// The number of candidates that a later read did not return.
+    vanished: u64,
 }
 
 pub(super) async fn run(
@@ -30,11 +32,11 @@ pub(super) async fn run(
     report: &mut Report,
     changes: &mut Changes,
 ) -> Result<(), String> {
-    let queries = Queries::describe(rule, rule.timeout).await?;
+    let queries = Queries::describe(rule).await?;
     rule.path().into_iter().try_for_each(|name| reconciler.service(name).map(drop))?;
-    *changes = Changes::new(reconciler.open_differences(rule).await?);
+    *changes = Changes::new(reconciler.differences(rule).await?);
     report.columns = queries.layout.names.clone();
-    let mut run = Run { reconciler, rule, queries, on_step, report, changes, read_at: Instant::now() };
+    let mut run = Run { reconciler, rule, queries, on_step, report, changes, read_at: Instant::now(), vanished: 0 };
     if keys.is_empty() { run.all_keys().await } else { run.given_keys(keys).await }
 }
 
@@ -45,11 +47,13 @@ fn keys_of(candidates: &[Candidate]) -> Vec<String> {
 impl Run<'_> {
     async fn given_keys(&mut self, keys: &[String]) -> Result<(), String> {
         let found = self.queries.compare(keys).await?;
-        let (known, unknown): (Vec<_>, Vec<_>) =
-            BTreeSet::from_iter(keys).into_iter().cloned().partition(|key| found.contains_key(key));
+        let (known, unknown): (Vec<_>, Vec<_>) = BTreeSet::from_iter(keys)
+            .into_iter()
+            .cloned()
+            .partition(|key| found.contains_key(key) || self.changes.earlier.is_open(key));
         self.report.counts.keys = (known.len() + unknown.len()) as u64;
         for key in unknown {
-            self.add_undecided(key, "neither query returns this key");
+            self.add_undecided(key, "the queries return nothing to compare for this key");
         }
         Box::pin(self.decide(&known)).await;
         Ok(())
@@ -59,11 +63,14 @@ impl Run<'_> {
         self.report.notes = self.queries.await_replicas().await?;
         self.changes.mark_all(self.reconciler.verifier.period == Period::default());
         // a replica that may be stale cannot show that a difference is gone
-        let uses_replicas = self.report.notes.is_empty() || self.changes.gone().is_empty();
+        let uses_replicas = self.report.notes.is_empty() || self.changes.earlier.open.is_empty();
         if !uses_replicas {
             self.report.notes = vec!["The primaries were read, because a replica's lag is unknown.".into()];
         }
         self.queries.uses_replicas = uses_replicas;
+        if self.reconciler.verifier.period != Period::default() && self.queries.layout.has_zoneless_time() {
+            self.add_note("A time column without a time zone was read as UTC.".into());
+        }
         let mut join = self.queries.join(self.reconciler.verifier.period, self.on_step).await?;
         self.read_at = Instant::now();
         let (passes, mut batch, mut skipped) = (join.passes(), Vec::new(), 0);
@@ -84,6 +91,13 @@ impl Run<'_> {
             }
             tokio::task::yield_now().await;
         }
+        self.report.counts.keys -= self.vanished;
+        if self.vanished > 0 {
+            self.add_note(format!(
+                "Not compared: {} that disagreed, and that a later read did not return. Either the rows changed, or a query uses LIMIT or sampling.",
+                count(self.vanished, "key")
+            ));
+        }
         if skipped > 0 {
             self.report.counts.undecided += skipped;
             self.report.notes.push(format!(
@@ -99,6 +113,10 @@ impl Run<'_> {
         let (open, error) = match self.candidates(keys).await {
             Ok(mut candidates) => {
                 let error = self.confirm(&mut candidates).await.err();
+                let is_waiting = |of: &Candidate| of.is_within(Duration::MAX) && !of.is_within(self.rule.grace);
+                if error.is_none() && candidates.iter().any(is_waiting) {
+                    self.add_note("If keys are normally in flight for this long, raise the rule's `grace`.".into());
+                }
                 (Vec::from_iter(candidates.iter().map(|of| (of.difference.key.clone(), of.reason().to_owned()))), error)
             }
             Err(error) => (keys.iter().map(|key| (key.clone(), String::new())).collect(), Some(error)),
@@ -114,6 +132,12 @@ impl Run<'_> {
         report.undecided.truncate(listed);
     }
 
+    fn add_note(&mut self, note: String) {
+        if !self.report.notes.contains(&note) {
+            self.report.notes.push(note);
+        }
+    }
+
     fn add_undecided(&mut self, key: String, reason: &str) {
         self.changes.mark(&key, false);
         self.report.counts.undecided += 1;
@@ -122,14 +146,14 @@ impl Run<'_> {
 
     /// The keys that also disagree on the primaries, and are not accepted.
     async fn candidates(&mut self, keys: &[String]) -> Result<Vec<Candidate>, String> {
-        let mut differences = Vec::from_iter(self.queries.compare(keys).await?.into_values().flatten());
-        if !differences.is_empty() {
-            let fingerprints = Vec::from_iter(differences.iter().map(|difference| difference.fingerprint));
-            let accepted = self.reconciler.accepted(self.rule, &fingerprints).await?;
-            differences.retain(|difference| !accepted.contains(&difference.fingerprint));
-            self.report.counts.accepted += (fingerprints.len() - differences.len()) as u64;
-        }
-        Ok(differences.into_iter().map(Candidate::new).collect())
+        let found = self.queries.compare(keys).await?;
+        self.vanished += (keys.len() - found.len()) as u64;
+        let found = found.into_values().flatten();
+        let (accepted, others): (Vec<_>, Vec<_>) =
+            found.partition(|of| self.changes.earlier.accepted.contains(&of.fingerprint));
+        self.report.counts.accepted += accepted.len() as u64;
+        self.changes.seen.extend(accepted.iter().map(|difference| difference.fingerprint));
+        Ok(others.into_iter().map(Candidate::new).collect())
     }
 
     /// Leaves the undecided candidates.
@@ -139,10 +163,9 @@ impl Run<'_> {
         while !candidates.is_empty() {
             (self.on_step)(Step::Confirming(total - candidates.len() as u64, total));
             let patience = (pause - PAUSE).min(verifier.wait.saturating_sub(self.read_at.elapsed()));
-            let (activities, mut notes) =
+            let (activities, notes) =
                 Box::pin(verifier.activities(&self.rule.path(), &keys_of(candidates), patience)).await?;
-            notes.retain(|note| !self.report.notes.contains(note));
-            self.report.notes.extend(notes);
+            notes.into_iter().for_each(|note| self.add_note(note));
             candidates.iter_mut().zip(activities).for_each(|(candidate, activity)| candidate.observe(activity));
             self.reread(candidates).await?;
             let left = verifier.wait.saturating_sub(self.read_at.elapsed());
@@ -165,13 +188,14 @@ impl Run<'_> {
     async fn reread(&mut self, candidates: &mut Vec<Candidate>) -> Result<(), String> {
         let mut found = self.queries.compare(&keys_of(candidates)).await?;
         for mut candidate in std::mem::take(candidates) {
+            self.vanished += u64::from(!found.contains_key(&candidate.difference.key));
             let Some(difference) = found.remove(&candidate.difference.key).flatten() else { continue };
             candidate.reread(difference);
             if candidate.is_confirmed() {
-                self.changes.found.push(candidate.difference.fingerprint);
+                self.changes.seen.insert(candidate.difference.fingerprint);
                 self.report.counts.different += 1;
                 self.report.differences.push(candidate.difference);
-            } else if candidate.is_within(self.rule.grace) && !self.changes.is_open(&candidate.difference.key) {
+            } else if candidate.is_within(self.rule.grace) && !self.changes.earlier.is_open(&candidate.difference.key) {
                 self.report.counts.in_flight += 1;
             } else {
                 candidates.push(candidate);

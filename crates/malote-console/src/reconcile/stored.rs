@@ -2,21 +2,22 @@
 //!
 //! The fingerprints of open differences are stored too, so that accepting the last one can end the finding.
 
-use super::{Difference, Reconciler, Report, Rule};
-use crate::{acts::control::internal, text::count};
+use super::{Difference, Reconciler, Report, Rule, run::BATCH};
+use crate::{acts::control::internal, facts::Service, text::count};
 use malote::{StoreError, chain, inspect::AuditInfo};
-use malote_core::internal::{InternalStore, diagnosis::Kind, operator::Operator, reconcile::Changes, store_result};
-use std::collections::{BTreeMap, HashSet};
-use uuid::Uuid;
+use malote_core::internal::{
+    InternalStore, StoredFinding,
+    diagnosis::Kind,
+    operator::Operator,
+    reconcile::{Changes, Stored},
+    store_result,
+};
+use std::collections::BTreeMap;
 
 impl Reconciler {
-    /// Returns those of these differences that are accepted.
-    pub(super) async fn accepted(&self, rule: &Rule, fingerprints: &[Uuid]) -> Result<HashSet<Uuid>, String> {
-        if fingerprints.is_empty() {
-            return Ok(HashSet::new());
-        }
-        let operator = Operator::new(self.left_store(rule).await?);
-        Ok(self.verifier.query(operator.accepted_differences(&rule.name, fingerprints)).await?.into_iter().collect())
+    /// Returns the stored differences.
+    pub async fn differences(&self, rule: &Rule) -> Result<Stored, String> {
+        self.verifier.query(Operator::new(self.left_store(rule).await?).differences(&rule.name)).await
     }
 
     /// Accepts differences until their rows change, and updates the rule's finding.
@@ -30,8 +31,20 @@ impl Reconciler {
         updated.map_err(|why| format!("the acceptance is recorded, but the rule's finding is not updated: {why}"))
     }
 
-    pub(super) async fn open_differences(&self, rule: &Rule) -> Result<Vec<Uuid>, String> {
-        self.verifier.query(Operator::new(self.left_store(rule).await?).open_differences(&rule.name)).await
+    /// Deletes a rule's findings in a service, and returns whether it had any. The rule need not exist.
+    pub async fn forget(&self, service: &Service, rule: &str, audit: &AuditInfo) -> Result<bool, String> {
+        let store = internal(service.store().await?).map_err(|error| chain(&error))?;
+        let forget = async {
+            let findings = findings_of(store, rule).await?;
+            if !findings.is_empty() {
+                Operator::new(store).forget_differences(audit, rule).await?;
+            }
+            for (kind, subject) in &findings {
+                store.remove_finding(*kind, subject).await?;
+            }
+            Ok::<_, StoreError>(!findings.is_empty())
+        };
+        self.verifier.query(forget).await
     }
 
     /// Stores the findings of a run. Only one over all keys can tell whether the rule is undecided.
@@ -44,9 +57,13 @@ impl Reconciler {
     ) -> Result<(), String> {
         let store = self.left_store(rule).await?;
         let update = async {
-            Operator::new(store).update_differences(&rule.name, &changes.found, &changes.gone()).await?;
+            Operator::new(store).update_differences(&rule.name, &changes.found(), &changes.gone()).await?;
             count_open(store, rule).await?;
-            if is_whole { set_finding(store, Kind::RuleUndecided, &rule.name, undecided(report)).await } else { Ok(()) }
+            if !is_whole {
+                return Ok(());
+            }
+            set_finding(store, Kind::RuleUndecided, &rule.name, undecided(report)).await?;
+            renew(store, rule, report.error.is_none()).await
         };
         self.verifier.query(update).await
     }
@@ -65,8 +82,26 @@ pub(super) fn unstored(rule: &Rule, report: &Report) -> Vec<(Kind, String)> {
 
 /// Derives the finding from the open differences.
 async fn count_open(store: &dyn InternalStore, rule: &Rule) -> Result<(), StoreError> {
-    let open = Operator::new(store).open_differences(&rule.name).await?;
+    let open = Operator::new(store).differences(&rule.name).await?.open;
     set_finding(store, Kind::DataDiffers, &rule.name, different(rule, open.len() as u64)).await
+}
+
+/// The kinds and subjects of a rule's findings.
+async fn findings_of(store: &dyn InternalStore, rule: &str) -> Result<Vec<(Kind, String)>, StoreError> {
+    let own = store.stored_findings().await?.into_iter().filter(|of| of.rule().is_some_and(|(name, _)| name == rule));
+    Ok(own.filter_map(|of| Some((*Kind::ALL.iter().find(|kind| kind.as_str() == of.kind)?, of.subject))).collect())
+}
+
+/// Restarts the time until the rule is overdue. A failed run starts it only if it is not running.
+async fn renew(store: &dyn InternalStore, rule: &Rule, is_complete: bool) -> Result<(), StoreError> {
+    let mut earlier = findings_of(store, &rule.name).await?;
+    earlier.retain(|(kind, _)| *kind == Kind::RuleOverdue);
+    if !is_complete && !earlier.is_empty() {
+        return Ok(());
+    }
+    let subject = rule.max_age.map(|max_age| StoredFinding::overdue_subject(&rule.name, max_age));
+    let found = BTreeMap::from_iter(subject.zip(Some(format!("rule {} has had no complete run", rule.name))));
+    store_result(store, Kind::RuleOverdue, &found, &|subject: &str| earlier.iter().any(|of| of.1 == subject)).await
 }
 
 /// Saves a rule's finding, or deletes it.
@@ -81,9 +116,12 @@ async fn set_finding(
 }
 
 fn different(Rule { name, sides: [left, right], .. }: &Rule, keys: u64) -> Option<String> {
-    (keys > 0).then(|| {
-        format!("rule {name} has {} between {} and {}", count(keys, "difference"), left.service, right.service)
-    })
+    let place = match (&left.service, &right.service) {
+        (left, right) if left == right => format!("in {left}"),
+        (left, right) => format!("between {left} and {right}"),
+    };
+    let bound = if keys >= BATCH as u64 { "at least " } else { "" };
+    (keys > 0).then(|| format!("rule {name} has {bound}{} {place}", count(keys, "difference")))
 }
 
 /// Omits the error, because a database's message can quote a value.

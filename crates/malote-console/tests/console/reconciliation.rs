@@ -75,7 +75,7 @@ async fn findings(shop: &Shop) -> Vec<String> {
 #[tokio::test]
 async fn only_a_run_that_decides_its_key_clears_a_finding() {
     let shop = diverged_shop().await;
-    let (reconciler, found) = (reconciler(&shop), "rule charged has 1 difference between shop and shop");
+    let (reconciler, found) = (reconciler(&shop), "rule charged has 1 difference in shop");
     run(&reconciler, &[]).await;
     run(&reconciler, &["order-16".into()]).await;
     assert_eq!(findings(&shop).await, [found]);
@@ -94,7 +94,7 @@ async fn accepting_the_last_difference_ends_the_finding_until_a_row_changes() {
     let first = run(&reconciler, &[]).await;
     shop.file().execute_batch("DELETE FROM charges WHERE id = 'order-16'").unwrap();
     accept(&reconciler, &run(&reconciler, &["order-16".into()]).await).await;
-    assert_eq!(findings(&shop).await, ["rule charged has 1 difference between shop and shop"]);
+    assert_eq!(findings(&shop).await, ["rule charged has 1 difference in shop"]);
     for _ in 0..2 {
         accept(&reconciler, &first).await;
         assert_eq!(findings(&shop).await, [""; 0]);
@@ -108,7 +108,7 @@ async fn accepting_the_last_difference_ends_the_finding_until_a_row_changes() {
     let changed = run(&reconciler, &[]).await;
     assert_eq!(changed.counts.different, 2);
     accept(&reconciler, &changed).await;
-    assert_eq!(findings(&shop).await, ["rule charged has 1 difference between shop and shop"]);
+    assert_eq!(findings(&shop).await, ["rule charged has 1 difference in shop"]);
 }
 
 #[tokio::test]
@@ -155,5 +155,17 @@ async fn the_api_reports_a_result_that_could_not_be_stored() {
     for (name, value) in [("RuleResult", &rule), ("Difference", &rule["differences"][0])] {
         let documented = schemas[name]["properties"].as_object().unwrap();
         assert!(value.as_object().unwrap().keys().all(|field| documented.contains_key(field)), "{value}");
+    }
+}
+
+#[tokio::test]
+async fn the_page_follows_the_results_of_other_runs() {
+    let shop = diverged_shop().await;
+    let viewer = Browser::of(&pages(&shop, ONCE).await, VIEWER).await;
+    for (amount, headline) in [("EUR 120", "2 keys agree"), ("EUR 1", "1 difference in 2 keys")] {
+        shop.file().execute("UPDATE charges SET amount = ?1 WHERE id = 'order-17'", [amount]).unwrap();
+        run(&reconciler(&shop), &[]).await;
+        let page = viewer.get("/verify").await.text;
+        assert!(page.contains(headline) && page.contains("other runs"), "{page}");
     }
 }

@@ -52,6 +52,21 @@ impl StoredFinding {
     pub fn throttle_prefix(consumer: &str, kind: &str) -> String {
         format!("{consumer} {kind} on ")
     }
+
+    /// The subject under which each complete run of a rule stores [`Kind::RuleOverdue`] in advance. It applies from this age.
+    pub fn overdue_subject(rule: &str, max_age: Duration) -> String {
+        format!("{} {rule}", max_age.as_secs())
+    }
+
+    /// The reconciliation rule that it concerns, and the age from which it applies.
+    pub fn rule(&self) -> Option<(&str, Duration)> {
+        if self.kind == Kind::RuleOverdue.as_str() {
+            let (seconds, rule) = self.subject.split_once(' ')?;
+            return Some((rule, Duration::from_secs(seconds.parse().ok()?)));
+        }
+        let is_of_rule = [Kind::DataDiffers, Kind::RuleUndecided].iter().any(|kind| kind.as_str() == self.kind);
+        is_of_rule.then_some((&self.subject, Duration::ZERO))
+    }
 }
 
 impl FromRow for StoredFinding {

@@ -135,6 +135,8 @@ kinds! {
     StuckFlows = "stuck_flows", Critical;
     /// A reconciliation rule has differences that are not accepted.
     DataDiffers = "data_differs", Critical;
+    /// A reconciliation rule has had no complete run within its `max_age`.
+    RuleOverdue = "rule_overdue", Critical;
     /// A service's database could not be read.
     DatabaseUnreadable = "database_unreadable", Unknown;
     /// A part of a service's state could not be read.

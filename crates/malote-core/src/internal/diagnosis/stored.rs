@@ -12,6 +12,7 @@ pub(super) fn findings(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fi
     });
     // a throttle already has a finding
     let stored = service.stored_findings.iter().filter(|stored| stored.kind != Kind::TypeThrottled.as_str());
+    let stored = stored.filter(|stored| stored.rule().is_none_or(|(_, from)| stored.age >= from));
     full.into_iter().chain(stored.map(|stored| finding(stored, limits_all_waits))).collect()
 }
 
@@ -27,6 +28,9 @@ fn finding(stored: &StoredFinding, limits_all_waits: bool) -> Finding {
         Kind::DataDiffers => finding
             .advice("Repair the data and run the rule again, or accept each difference.")
             .global_command(&["reconcile", stored.subject.as_str()]),
+        Kind::RuleOverdue => Finding::new(kind, format!("{} for {}", stored.summary, age(stored.age.as_secs_f64())))
+            .advice("Differences may go unnoticed. Check the console or job that runs it.")
+            .global_command(&["reconcile", stored.rule().map_or("", |(rule, _)| rule)]),
         Kind::RuleUndecided => finding
             .advice("Differences may go unnoticed. Run the rule to see what is in flight or unreadable.")
             .global_command(&["reconcile", stored.subject.as_str()]),

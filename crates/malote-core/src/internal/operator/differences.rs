@@ -4,24 +4,36 @@ use super::{Operator, Query};
 use crate::{
     StoreError,
     inspect::{AuditInfo, of_key},
-    internal::reconcile::Difference,
+    internal::{
+        reconcile::{Difference, Stored},
+        text::count,
+    },
+    rows::{Columns, FromRow, Unreadable},
 };
 use std::collections::{BTreeSet, HashSet};
 use uuid::Uuid;
 
 impl Operator<'_> {
-    /// Returns those of these differences that are accepted.
-    pub async fn accepted_differences(self, rule: &str, fingerprints: &[Uuid]) -> Result<Vec<Uuid>, StoreError> {
-        let query = Query::new("list_accepted_differences").bind(rule).bind(fingerprints);
-        self.column("reading accepted differences", "fingerprint", query).await
+    /// Returns a rule's stored differences.
+    pub async fn differences(self, rule: &str) -> Result<Stored, StoreError> {
+        let mut stored = Stored::default();
+        for row in self.fetch::<Row>("reading differences", Query::new("list_differences").bind(rule)).await? {
+            let set = if row.is_accepted { &mut stored.accepted } else { &mut stored.open };
+            set.insert(row.fingerprint);
+        }
+        Ok(stored)
     }
 
-    /// Returns a rule's open differences.
-    pub async fn open_differences(self, rule: &str) -> Result<Vec<Uuid>, StoreError> {
-        self.column("reading open differences", "fingerprint", Query::new("list_open_differences").bind(rule)).await
+    /// Deletes a rule's open differences, with an audit entry.
+    pub async fn forget_differences(self, audit: &AuditInfo, rule: &str) -> Result<(), StoreError> {
+        let open = Vec::from_iter(self.differences(rule).await?.open);
+        let mut action = self.begin(audit, "deleting differences").await?;
+        action.note("forget", &format!("findings (rule {rule})"), &count(open.len() as u64, "difference"));
+        action.execute(Query::new("remove_differences").bind(rule).bind(open)).await?;
+        action.commit().await
     }
 
-    /// Opens the differences in `found` and deletes those in `gone`, unless they are accepted. Needs no privilege if both are empty.
+    /// Deletes the differences in `gone`, and opens those in `found` unless they are accepted. Needs no privilege if both are empty.
     pub async fn update_differences(self, rule: &str, found: &[Uuid], gone: &[Uuid]) -> Result<(), StoreError> {
         if found.is_empty() && gone.is_empty() {
             return Ok(());
@@ -50,5 +62,16 @@ impl Operator<'_> {
             }
         }
         action.commit().await
+    }
+}
+
+struct Row {
+    fingerprint: Uuid,
+    is_accepted: bool,
+}
+
+impl FromRow for Row {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { fingerprint: row.get("fingerprint")?, is_accepted: row.get("is_accepted")? })
     }
 }

@@ -1,45 +1,70 @@
 //! Which stored differences a run adds and removes.
 
-use super::rows::key_hash;
-use std::collections::HashMap;
+use super::{Difference, rows::key_hash};
+use std::collections::{BTreeSet, HashMap};
 use uuid::Uuid;
 
-/// Changes to a rule's open differences. Only those from before the run can be gone: another run may have newer rows.
+/// The fingerprints of a rule's differences.
+#[derive(Default)]
+pub struct Stored {
+    /// Those that are not accepted.
+    pub open: BTreeSet<Uuid>,
+    /// The others.
+    pub accepted: BTreeSet<Uuid>,
+}
+
+impl Stored {
+    /// Whether a key has an open difference.
+    pub fn is_open(&self, key: &str) -> bool {
+        let [first, last] = [0, u64::MAX].map(|rows| Uuid::from_u64_pair(key_hash(key), rows));
+        self.open.range(first..=last).next().is_some()
+    }
+
+    /// Whether this key's open difference is another one.
+    pub fn has_other(&self, difference: &Difference) -> bool {
+        self.is_open(&difference.key) && !self.open.contains(&difference.fingerprint)
+    }
+
+    fn all(&self) -> impl Iterator<Item = Uuid> {
+        self.open.iter().chain(&self.accepted).copied()
+    }
+}
+
+/// Changes to a rule's differences. Only those from before the run can be gone: another run may have newer rows.
 #[derive(Default)]
 pub struct Changes {
-    /// By key hash, the earlier fingerprints, and whether this run decides the key.
-    earlier: HashMap<u64, (Vec<Uuid>, bool)>,
-    /// The fingerprints of the confirmed differences.
-    pub found: Vec<Uuid>,
+    /// The differences at the start of the run.
+    pub earlier: Stored,
+    /// By the hash of each of their keys, whether this run decides it.
+    decided: HashMap<u64, bool>,
+    /// The confirmed and the accepted differences of this run.
+    pub seen: BTreeSet<Uuid>,
 }
 
 impl Changes {
-    /// Takes the fingerprints that are open at the start of a run.
-    pub fn new(open: Vec<Uuid>) -> Self {
-        let mut changes = Self::default();
-        for fingerprint in open {
-            changes.earlier.entry(fingerprint.as_u64_pair().0).or_default().0.push(fingerprint);
-        }
-        changes
-    }
-
-    /// Whether an earlier run has confirmed a difference of this key.
-    pub fn is_open(&self, key: &str) -> bool {
-        self.earlier.contains_key(&key_hash(key))
+    /// Starts with no key decided.
+    pub fn new(earlier: Stored) -> Self {
+        let decided = earlier.all().map(|fingerprint| (fingerprint.as_u64_pair().0, false)).collect();
+        Self { earlier, decided, seen: BTreeSet::new() }
     }
 
     /// Marks all keys as decided, or none.
     pub fn mark_all(&mut self, is_decided: bool) {
-        self.earlier.values_mut().for_each(|of| of.1 = is_decided);
+        self.decided.values_mut().for_each(|of| *of = is_decided);
     }
 
     /// Marks one key.
     pub fn mark(&mut self, key: &str, is_decided: bool) {
-        self.earlier.entry(key_hash(key)).and_modify(|of| of.1 = is_decided);
+        self.decided.entry(key_hash(key)).and_modify(|of| *of = is_decided);
     }
 
-    /// The fingerprints to remove, before [`Self::found`] is added.
+    /// The fingerprints to add.
+    pub fn found(&self) -> Vec<Uuid> {
+        self.seen.difference(&self.earlier.open).filter(|of| !self.earlier.accepted.contains(of)).copied().collect()
+    }
+
+    /// The fingerprints to remove. An acceptance ends too, or it would hide a recurrence.
     pub fn gone(&self) -> Vec<Uuid> {
-        self.earlier.values().filter(|of| of.1).flat_map(|of| &of.0).copied().collect()
+        self.earlier.all().filter(|of| self.decided[&of.as_u64_pair().0] && !self.seen.contains(of)).collect()
     }
 }

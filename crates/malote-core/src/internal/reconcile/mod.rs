@@ -16,8 +16,8 @@ mod rule;
 mod tests;
 
 pub use candidate::{Activity, Candidate, Hold};
-pub use changes::Changes;
+pub use changes::{Changes, Stored};
 pub use join::{Join, Spill};
 pub use report::{Counts, Difference, DifferenceKind, Outcome, Report, Undecided};
 pub use rows::Rows;
-pub use rule::{Column, Keys, Layout, OnRow, Rule, Selection, Side, Source};
+pub use rule::{Column, Keys, Layout, LogPosition, OnRow, Rule, Selection, Side, Source};

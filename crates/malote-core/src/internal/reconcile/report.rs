@@ -111,12 +111,18 @@ impl Report {
         };
     }
 
+    /// What to call the sides.
+    pub fn sides(&self) -> [&str; 2] {
+        if self.left == self.right { ["left", "right"] } else { [&self.left, &self.right] }
+    }
+
     /// A sentence without keys or values.
     pub fn headline(&self) -> String {
         let Counts { keys, different, accepted, in_flight, undecided } = self.counts;
         let others = [(undecided, "undecided"), (in_flight, "in flight"), (accepted, "accepted")];
         let others = String::from_iter(others.iter().filter(|of| of.0 > 0).map(|(n, what)| format!(", {n} {what}")));
         match (different, &self.error) {
+            (1.., Some(_)) => format!("{}{others}. The comparison is incomplete.", count(different, "difference")),
             (1.., _) => format!("{} in {}{others}.", count(different, "difference"), count(keys, "key")),
             (_, Some(_)) => format!("The comparison is incomplete{others}."),
             _ if keys == 0 => "Neither query returned a row.".into(),

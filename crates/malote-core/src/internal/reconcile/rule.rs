@@ -19,6 +19,8 @@ pub struct Rule {
     pub via: Vec<String>,
     /// How long a key may be in flight without being undecided.
     pub grace: Duration,
+    /// The age of the latest complete run at which the rule is overdue.
+    pub max_age: Option<Duration>,
     /// The time limit of each query.
     pub timeout: Duration,
 }
@@ -34,6 +36,7 @@ impl Rule {
             equal: None,
             via: Vec::new(),
             grace: Duration::ZERO,
+            max_age: None,
             timeout: Duration::from_secs(60),
         }
     }
@@ -99,14 +102,26 @@ pub type OnRow<'a> = dyn FnMut(Option<&str>, &[Option<&str>]) -> Result<(), Stri
 
 /// A database that runs users' queries read-only. Its errors quote no values.
 pub trait Source: Send + Sync {
-    /// Returns the columns of a query.
+    /// Returns the columns of a query. Fails on a standby.
     fn describe<'a>(&'a self, query: &'a str, timeout: Duration) -> BoxFuture<'a, Result<Vec<Column>, String>>;
     /// Streams rows, in any order.
     fn read<'a>(&'a self, selection: Selection<'a>, on_row: &'a mut OnRow<'a>) -> BoxFuture<'a, Result<(), String>>;
     /// Returns how much of its log a primary has written, or a standby has replayed; `None` if that is unknown.
-    fn log_position(&self, _is_standby: bool, _timeout: Duration) -> BoxFuture<'_, Result<Option<i64>, String>> {
+    fn log_position(
+        &self,
+        _is_standby: bool,
+        _timeout: Duration,
+    ) -> BoxFuture<'_, Result<Option<LogPosition>, String>> {
         Box::pin(async { Ok(None) })
     }
+}
+
+/// A position in a server's write-ahead log.
+pub struct LogPosition {
+    /// The database through which it was read.
+    pub database: String,
+    /// The offset in bytes.
+    pub offset: i64,
 }
 
 /// A column of a query.
@@ -191,6 +206,13 @@ impl Layout {
         let values = |side| names.iter().map(|name| find(side, name)).collect::<Result<Vec<_>, _>>();
         let values = [values(0)?, values(1)?];
         Ok(Self { names, columns, values, times })
+    }
+
+    /// Whether a time column is known to lack a time zone.
+    pub fn has_zoneless_time(&self) -> bool {
+        (0..2).any(|side| {
+            self.times[side].is_some_and(|at| matches!(&*self.columns[side][at].kind, "TIMESTAMP" | "DATE"))
+        })
     }
 
     /// The form in which a value of this compared column is equal to all its spellings.

@@ -1,2 +1,0 @@
--- Those of the differences $2 of the rule $1 that are accepted.
-SELECT fingerprint FROM malote_difference WHERE rule = +$1 AND fingerprint IN (SELECT value FROM json_each($2)) AND accepted_at IS NOT NULL
