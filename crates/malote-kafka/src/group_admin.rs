@@ -83,7 +83,7 @@ impl GroupAdmin for KafkaShared {
     }
 }
 
-fn bounds(PartitionState { assigned, topic_id, first, recent, end, .. }: PartitionState) -> PartitionBounds {
+fn bounds(PartitionState { assigned, topic_id, group, first, recent, end, .. }: PartitionState) -> PartitionBounds {
     PartitionBounds {
         topic: assigned.topic,
         partition: assigned.partition,
@@ -91,5 +91,6 @@ fn bounds(PartitionState { assigned, topic_id, first, recent, end, .. }: Partiti
         first,
         at_time: recent.min(end),
         end,
+        committed: Some(group.map_or(first, |group| group.offset())),
     }
 }

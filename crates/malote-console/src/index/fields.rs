@@ -9,10 +9,11 @@ use hmac::{Hmac, Mac as _};
 use serde_json::Value;
 use sha2::Sha256;
 use std::{
-    fs::{self, File},
+    fs,
     io::{self, ErrorKind, Write as _},
     path::Path,
 };
+use tempfile::NamedTempFile;
 
 /// A field that a service declares searchable.
 pub(super) struct Field {
@@ -91,13 +92,16 @@ impl Index {
 }
 
 fn stored_key(path: &Path) -> io::Result<String> {
-    let mut options = File::options();
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    match options.write(true).create_new(true).open(path) {
-        Ok(mut file) => file.write_all(random_secret().as_bytes()).and_then(|()| file.sync_all())?,
-        Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-        Err(error) => return Err(error),
+    if !path.try_exists()? {
+        // only its owner can read it, and a failed write leaves no partial key
+        let mut file = NamedTempFile::new_in(path.with_file_name("."))?;
+        file.write_all(random_secret().as_bytes())?;
+        file.as_file().sync_all()?;
+        if let Err(failure) = file.persist_noclobber(path)
+            && failure.error.kind() != ErrorKind::AlreadyExists
+        {
+            return Err(failure.error);
+        }
     }
     let key = fs::read_to_string(path)?;
     key.parse::<Secret>().map_err(io::Error::other)?;

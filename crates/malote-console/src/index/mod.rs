@@ -7,6 +7,7 @@
 mod erasures;
 mod fields;
 mod flows;
+mod gaps;
 mod positions;
 mod rates;
 mod read;
@@ -126,7 +127,7 @@ impl Index {
         if flags.contains(OpenFlags::SQLITE_OPEN_CREATE) {
             rates::add_tally(&mut writer)?;
         }
-        let group = writer.query_row("SELECT consumer_group FROM reader", [], |row| row.get(0))?;
+        let group = positions::group(&writer)?;
         let reader = open()?;
         // in KiB; one list of flows touches more pages than the default holds
         reader.pragma_update(None, "cache_size", -16_384)?;
@@ -137,7 +138,7 @@ impl Index {
         Ok(Self(Arc::new(Inner { writer: writer.into(), reader: reader.into(), group, fields, progress })))
     }
 
-    /// The consumer group in which it reads.
+    /// The consumer group that the file had when it was opened. [`follow`] gives a restored file a new one.
     pub fn group(&self) -> &str {
         &self.0.group
     }

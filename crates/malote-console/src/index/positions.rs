@@ -1,11 +1,38 @@
 //! How far the index has read. Its group may expire, so only the index can tell what it has missed.
 
 use super::{Index, IndexError, Published, search::add_events};
+use chrono::{DateTime, Utc};
+use malote::{Clock as _, SystemClock};
 use malote_core::{RecordOffset, internal::positions::PartitionBounds};
 use rusqlite::{Connection, OptionalExtension, TransactionBehavior};
+use std::ops::Range;
 
-pub(super) fn add_table(connection: &mut Connection) -> rusqlite::Result<()> {
-    if connection.table_exists(None, "position")? || connection.is_readonly("main")? {
+/// A topic, a partition, and its offsets after the index's position that the group may have passed.
+type Unread = (String, i32, Range<i64>);
+
+pub(super) fn group(connection: &Connection) -> rusqlite::Result<String> {
+    connection.query_row("SELECT consumer_group FROM reader", [], |row| row.get(0))
+}
+
+/// A sentence that names the topics whose records have expired unread, if there are any.
+pub(super) fn gap_note(connection: &Connection) -> rusqlite::Result<Option<String>> {
+    if !connection.table_exists(None, "gap")? {
+        return Ok(None);
+    }
+    let sql = "SELECT group_concat(topic, ', '), max(found_at) FROM gap";
+    let (topics, at) = connection.query_row(sql, [], |row| <(Option<String>, Option<i64>)>::try_from(row))?;
+    Ok(topics.zip(at).map(|(topics, at)| {
+        let at = DateTime::from_timestamp(at / 1000, 0).unwrap_or_default();
+        format!("Records of {topics} expired before the console read them. Events until {at} may be missing.")
+    }))
+}
+
+pub(super) fn add_tables(connection: &mut Connection) -> rusqlite::Result<()> {
+    if connection.is_readonly("main")? {
+        return Ok(());
+    }
+    connection.execute_batch(include_str!("../../sql/gap.sql"))?;
+    if connection.table_exists(None, "position")? {
         return Ok(());
     }
     let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
@@ -27,16 +54,31 @@ impl Index {
     pub(super) async fn has_gap_before(&self, place: RecordOffset) -> Result<bool, IndexError> {
         let RecordOffset { topic, partition, offset, .. } = place;
         let next = self.run(false, move |connection| load(connection, &topic, partition)).await?;
-        Ok(next.is_some_and(|next| next < offset))
+        Ok(next.unwrap_or(0) < offset)
     }
 
-    /// Logs the unread records that these partitions no longer have, and moves past them.
-    pub(super) async fn skip_expired(&self, partitions: Vec<PartitionBounds>) -> Result<(), IndexError> {
-        let group = self.group().to_owned();
+    /// Forgets the gaps whose events would have been pruned.
+    pub(super) async fn prune_gaps(&self, before: DateTime<Utc>) -> Result<usize, IndexError> {
+        let before = before.timestamp_millis();
+        self.run(true, move |connection| connection.execute("DELETE FROM gap WHERE found_at < ?1", [before])).await
+    }
+
+    /// Reports the unread records that these partitions no longer have, moves past them, and returns what remains.
+    pub(super) async fn skip_expired(
+        &self,
+        group: String,
+        partitions: Vec<PartitionBounds>,
+    ) -> Result<Vec<Unread>, IndexError> {
         self.run(true, move |connection| {
             let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-            for PartitionBounds { topic, partition, first: oldest, .. } in partitions {
-                let next = load(&tx, &topic, partition)?.unwrap_or(oldest);
+            let (now, mut unread) = (SystemClock.now().timestamp_millis(), Vec::new());
+            for PartitionBounds { topic, partition, first: oldest, end, committed, .. } in partitions {
+                let position = load(&tx, &topic, partition)?;
+                if position.unwrap_or(0) < oldest {
+                    tx.execute("INSERT OR REPLACE INTO gap (topic, found_at) VALUES (?1, ?2)", (&topic, now))?;
+                }
+                // for a new index, that is no error
+                let next = position.unwrap_or(oldest);
                 if next < oldest {
                     tracing::error!(
                         group = group.as_str(),
@@ -47,9 +89,13 @@ impl Index {
                         "records expired before the console read them; its index continues without their events"
                     );
                 }
-                save(&tx, &topic, partition, next.max(oldest))?;
+                let (next, end) = (next.max(oldest), committed.unwrap_or(end));
+                save(&tx, &topic, partition, next)?;
+                if next < end {
+                    unread.push((topic, partition, next..end));
+                }
             }
-            tx.commit()
+            tx.commit().map(|()| unread)
         })
         .await
     }

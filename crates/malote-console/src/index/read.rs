@@ -1,14 +1,10 @@
 //! Fills the index: reads the topics as one more consumer group.
 
-use super::{Index, IndexError, Published, positions};
-use chrono::TimeDelta;
+use super::{Index, IndexError, Published, gaps, positions};
+use chrono::{DateTime, TimeDelta, Utc};
 use malote::{Clock as _, SystemClock, Transport, TransportError, chain, retry::Backoff};
 use malote_core::{Delivery, RecordOffset, Subscription, wire};
-use std::{
-    collections::BTreeMap,
-    sync::Arc,
-    time::{Duration, SystemTime},
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
@@ -60,9 +56,14 @@ pub async fn follow_after_erasures(
 
 async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep: Duration) -> Result<(), String> {
     let describe = |error: TransportError| chain(&error);
-    index.run(true, positions::add_table).await.map_err(|error| error.to_string())?;
-    report_expired(index, transport, topics).await.map_err(|error| error.to_string())?;
-    let mut subscription = transport.subscribe(index.group(), topics).await.map_err(describe)?;
+    index.run(true, positions::add_tables).await.map_err(|error| error.to_string())?;
+    let mut group = index.run(false, |file| positions::group(file)).await.map_err(|error| error.to_string())?;
+    match gaps::check(index, transport, &group, topics, kept_since(keep)).await {
+        Ok(replaced) => group = replaced.unwrap_or(group),
+        // the check is repeated before a position moves past a gap
+        Err(why) => tracing::warn!("cannot tell whether the event index has missed records: {why}"),
+    }
+    let mut subscription = transport.subscribe(&group, topics).await.map_err(describe)?;
     let mut assignments = Assignments::new();
     let mut pruned = None::<Instant>;
     loop {
@@ -72,8 +73,11 @@ async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep:
         }
         let deliveries = subscription.next(BATCH).await.map_err(describe)?;
         let is_behind = deliveries.len() >= BATCH / 10;
-        if resumes_after_gap(index, &mut assignments, &deliveries).await.map_err(|error| error.to_string())? {
-            report_expired(index, transport, topics).await.map_err(|error| error.to_string())?;
+        if resumes_after_gap(index, &mut assignments, &deliveries).await.map_err(|error| error.to_string())?
+            && gaps::check(index, transport, &group, topics, kept_since(keep)).await?.is_some()
+        {
+            // `follow` subscribes again, in the new group
+            return Ok(());
         }
         store_batch(index, &mut *subscription, deliveries).await?;
         if !is_behind {
@@ -97,16 +101,6 @@ async fn resumes_after_gap(
     Ok(has_gap)
 }
 
-/// A gap alone proves no loss: on Kafka, transactions and compaction leave some.
-async fn report_expired(index: &Index, transport: &dyn Transport, topics: &[String]) -> Result<(), IndexError> {
-    let Some(groups) = transport.groups() else { return Ok(()) };
-    match groups.bounds(index.group(), topics, SystemTime::now()).await {
-        Ok(partitions) => index.skip_expired(partitions).await?,
-        Err(error) => tracing::warn!("cannot tell whether the event index has missed records: {}", chain(&error)),
-    }
-    Ok(())
-}
-
 async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec<Delivery>) -> Result<(), String> {
     let mut last = BTreeMap::new();
     let mut events = Vec::with_capacity(deliveries.len());
@@ -122,8 +116,13 @@ async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec
     from.acknowledge(&places).await.map_err(|error| chain(&error))
 }
 
+fn kept_since(keep: Duration) -> DateTime<Utc> {
+    SystemClock.now() - TimeDelta::from_std(keep).unwrap_or(TimeDelta::MAX)
+}
+
 async fn prune(index: &Index, keep: Duration) -> Result<(), IndexError> {
-    let before = SystemClock.now() - TimeDelta::from_std(keep).unwrap_or(TimeDelta::MAX);
+    let before = kept_since(keep);
+    index.prune_gaps(before).await?;
     while index.prune(before).await? > 0 {}
     Ok(())
 }

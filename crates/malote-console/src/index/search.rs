@@ -3,7 +3,7 @@
 use super::{
     Index, IndexError, Published, erasures,
     fields::{Field, erasure_hash},
-    insert, last_row,
+    insert, last_row, positions,
 };
 use crate::exact_json;
 use chrono::DateTime;
@@ -93,6 +93,7 @@ fn find(connection: &Connection, fields: &[Field], hash: &str) -> rusqlite::Resu
     let (mut flows, mut notes, mut unseen) = (BTreeMap::new(), Vec::new(), Vec::new());
     let erased = erasures::since(connection, &erasure_hash(fields, hash), i64::MIN)?.map(|erasure| erasure.at);
     notes.extend(erased.map(|at| format!("This value was erased at {}. Earlier events are not searched.", time(at))));
+    notes.extend(positions::gap_note(connection)?);
     let lists = [
         ("events", include_str!("../../sql/search/list_matches.sql")),
         ("sagas", include_str!("../../sql/search/list_state_matches.sql")),

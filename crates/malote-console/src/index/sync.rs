@@ -69,7 +69,10 @@ impl Index {
         let parts = services.iter().map(|service| format!("Reading the erasures and sagas of {}", service.name));
         let parts = parts.zip(results).chain([("Applying erasures".to_owned(), applied)]);
         let notes = parts.filter_map(|(part, result)| match result {
-            Ok(result) => result.err().map(|why| format!("{part} failed: {why}.")),
+            Ok(result) => result.err().map(|why| {
+                let stop = if why.ends_with(['.', '?']) { "" } else { "." };
+                format!("{part} failed: {why}{stop}")
+            }),
             Err(_) => Some(format!("{part} has not finished.")),
         });
         notes.collect()

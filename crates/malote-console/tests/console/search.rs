@@ -7,14 +7,14 @@ use crate::{
 use axum::Router;
 use chrono::TimeDelta;
 use malote::{
-    Clock as _, SystemClock,
+    Clock as _, SystemClock, Transport as _,
     inspect::{AuditInfo, Inspect as _, hidden_key},
     saga::{Status, Stored},
     topology::Topology,
 };
 use malote_console::{
     access::{Access, User},
-    index::{Index, follow_after_erasures},
+    index::{Index, follow, follow_after_erasures},
     pages::{router, serve},
 };
 use malote_core::{Envelope, saga::INSTANCE};
@@ -31,6 +31,7 @@ use uuid::Uuid;
 
 pub const SUPPORT: &str = "the-token-with-payloads";
 pub const VIEWER: &str = "the-token-without-payloads";
+const HOUR: Duration = Duration::from_secs(3600);
 const FIELDS: [(&str, &str); 2] = [("shop", "customer_id"), ("shop", "customer.email")];
 
 /// Opens an index file with the searchable fields, and returns a console's pages.
@@ -249,6 +250,81 @@ async fn a_served_console_without_searchable_fields_applies_erasures() {
     let file = rusqlite::Connection::open(shop.folder.path().join("index.db")).unwrap();
     let mut unkeyed = file.prepare("SELECT 1 FROM erasure WHERE key_hash = ?1").unwrap();
     assert!(!unkeyed.exists([hidden_key("maria-1").as_bytes()]).unwrap());
+}
+
+async fn open_log(shop: &Shop) -> Embedded {
+    let log = Embedded::builder().lease(HOUR).partitions(1).open(shop.folder.path().join("log.db")).await.unwrap();
+    ensure(&log, &["things"]).await;
+    log
+}
+
+fn connect(shop: &Shop, file: &str) -> rusqlite::Connection {
+    rusqlite::Connection::open(shop.folder.path().join(file)).unwrap()
+}
+
+/// Publishes orders of the customer 7, follows the log until the index has `total` events, and returns its group.
+async fn index_orders(shop: &Shop, log: &Embedded, file: &str, keys: &[&str], total: usize) -> String {
+    for key in keys {
+        publish(log, vec![order(key, json!({"customer_id": 7}))]).await;
+    }
+    let (topics, stop) = (vec!["things".to_owned()], CancellationToken::new());
+    let reads = tokio::spawn(follow(shop.index.clone(), Arc::new(log.clone()), topics.clone(), HOUR, stop.clone()));
+    let indexed = async || shop.index.latest(9).await.unwrap().len();
+    wait_until("the events are indexed", indexed, |count| *count == total).await;
+    let group = Index::existing(&shop.folder.path().join(file)).unwrap().group().to_owned();
+    let lagging = async || log.unread(&group, &topics).await.unwrap().unwrap().len();
+    wait_until("they are acknowledged", lagging, |count| *count == 0).await;
+    stop.cancel();
+    reads.await.unwrap();
+    group
+}
+
+#[tokio::test]
+async fn a_search_reports_expired_records_until_their_events_would_be_pruned() {
+    let mut shop = Shop::new().await;
+    let log = open_log(&shop).await;
+    let pages = start(&mut shop, "index.db", None);
+    index_orders(&shop, &log, "index.db", &["a"], 1).await;
+    assert_eq!(search(&pages, "7").await["notes"], json!([]));
+    publish(&log, vec![order("lost", json!({"customer_id": 7}))]).await;
+    connect(&shop, "log.db").execute_batch("UPDATE record SET written_at = 0").unwrap();
+    log.retain().await.unwrap();
+    for (file, total) in [("index.db", 2), ("rebuilt.db", 3)] {
+        let pages = start(&mut shop, file, None);
+        index_orders(&shop, &log, file, &["b"], total).await;
+        assert!(search(&pages, "7").await["notes"].to_string().contains("Records of things expired"), "{file}");
+        connect(&shop, file).execute_batch("UPDATE gap SET found_at = 0").unwrap();
+        index_orders(&shop, &log, file, &["c"], total + 1).await;
+        assert_eq!(search(&pages, "7").await["notes"], json!([]), "{file}");
+    }
+}
+
+#[tokio::test]
+async fn only_an_index_that_lacks_acknowledged_events_reads_the_topics_again() {
+    let mut shop = Shop::new().await;
+    let log = open_log(&shop).await;
+    let _pages = start(&mut shop, "index.db", None);
+    let group = index_orders(&shop, &log, "index.db", &["a"], 1).await;
+    let copy = shop.folder.path().join("copy.db");
+    connect(&shop, "index.db").execute("VACUUM INTO ?1", [copy.to_str().unwrap()]).unwrap();
+    // as after a run of 0.4.0, which saves no positions
+    connect(&shop, "index.db").execute_batch("UPDATE position SET next = 0").unwrap();
+    assert_eq!(index_orders(&shop, &log, "index.db", &["b"], 2).await, group);
+
+    let pages = start(&mut shop, "copy.db", None);
+    assert_ne!(index_orders(&shop, &log, "copy.db", &[], 2).await, group);
+    assert_eq!(found(&pages, "7").await, ["a", "b"]);
+}
+
+#[tokio::test]
+async fn a_search_reports_unpublished_events_once_they_are_overdue() {
+    let mut shop = Shop::new().await;
+    let pages = start(&mut shop, "index.db", None);
+    let write = "INSERT INTO malote_outbox (type, key, payload, created_at) VALUES ('x.v1', 'a', '', ?1)";
+    for (hours, is_overdue) in [(1, false), (-1, true)] {
+        shop.file().execute(write, [(SystemClock.now() + TimeDelta::hours(hours)).timestamp_millis()]).unwrap();
+        assert_eq!(search(&pages, "7").await["notes"].to_string().contains("shop has unpublished"), is_overdue);
+    }
 }
 
 #[tokio::test]

@@ -67,5 +67,5 @@ impl GroupAdmin for Log {
 
 fn read_bounds(row: &PgRow) -> Result<PartitionBounds, sqlx::Error> {
     let (topic, partition, topic_id, first, at_time, end) = sqlx::FromRow::from_row(row)?;
-    Ok(PartitionBounds { topic, partition, topic_id, first, at_time, end })
+    Ok(PartitionBounds { topic, partition, topic_id, first, at_time, end, committed: None })
 }
