@@ -572,6 +572,19 @@ tests:
               summary: 'A reconciliation rule of ledger stays undecided.'
               runbook: docs/operating/alarms.md#maloteruleundecided
 
+  - name: a finding of the kind rule_overdue
+    interval: 1m
+    input_series:
+      - { series: 'malote_findings{service="ledger", kind="rule_overdue", severity="critical"}', values: '0 1x70' }
+    alert_rule_test:
+      - eval_time: 32m
+        alertname: MaloteRuleUndecided
+        exp_alerts:
+          - exp_labels: { severity: warning, service: ledger }
+            exp_annotations:
+              summary: 'A reconciliation rule of ledger stays undecided.'
+              runbook: docs/operating/alarms.md#maloteruleundecided
+
   - name: a finding of the kind service_down that lasts, and one that has cleared
     interval: 1m
     input_series:

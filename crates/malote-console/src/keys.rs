@@ -126,8 +126,10 @@ pub async fn audit_entries(
     let Some(key) = &filter.key else { return Ok(rows) };
     let mut aliases: Vec<String> = operator.sagas_by_key(key).await?.iter().map(Uuid::to_string).collect();
     aliases.extend(unescaped(key));
-    // spaces and quotes are part of a key, but not of a pasted ID
-    aliases.extend(Uuid::try_parse(bare(key)).ok().map(|id| id.to_string()).filter(|id| id != key));
+    // spaces and quotes may come from pasting
+    if bare(key) != key && operator.page_audit(filter, None, 1).await?.is_empty() {
+        aliases.push(bare(key).to_owned());
+    }
     for alias in aliases {
         let filter = AuditFilter { key: Some(alias), ..filter.clone() };
         rows.extend(operator.page_audit(&filter, before, limit).await?);

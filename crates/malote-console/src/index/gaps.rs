@@ -20,7 +20,10 @@ pub(super) async fn check(
     kept_since: DateTime<Utc>,
 ) -> Result<Option<String>, String> {
     let Some(admin) = transport.groups() else { return Ok(None) };
-    let partitions = admin.bounds(group, topics, SystemTime::now()).await.map_err(|error| chain(&error))?;
+    let partitions = admin
+        .bounds(group, topics, SystemTime::UNIX_EPOCH.max(kept_since.into()))
+        .await
+        .map_err(|error| chain(&error))?;
     let unread = index.skip_expired(group.to_owned(), partitions).await.map_err(|error| error.to_string())?;
     if unread.is_empty() {
         return Ok(None);

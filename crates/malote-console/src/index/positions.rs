@@ -23,8 +23,13 @@ pub(super) fn gap_note(connection: &Connection) -> rusqlite::Result<Option<Strin
     let (topics, at) = connection.query_row(sql, [], |row| <(Option<String>, Option<i64>)>::try_from(row))?;
     Ok(topics.zip(at).map(|(topics, at)| {
         let at = DateTime::from_timestamp(at / 1000, 0).unwrap_or_default();
-        format!("Records of {topics} expired before the console read them. Events until {at} may be missing.")
+        format!("Records of {topics} may have expired before the console read them. Events before {at} may be missing.")
     }))
+}
+
+fn add_gap(connection: &Connection, topic: &str) -> rusqlite::Result<()> {
+    let now = SystemClock.now().timestamp_millis();
+    connection.execute("INSERT OR REPLACE INTO gap (topic, found_at) VALUES (?1, ?2)", (topic, now)).map(drop)
 }
 
 pub(super) fn add_tables(connection: &mut Connection) -> rusqlite::Result<()> {
@@ -57,6 +62,11 @@ impl Index {
         Ok(next.unwrap_or(0) < offset)
     }
 
+    /// Records that these topics may have gaps.
+    pub(super) async fn add_gaps(&self, topics: Vec<String>) -> Result<(), IndexError> {
+        self.run(true, move |connection| topics.iter().try_for_each(|topic| add_gap(connection, topic))).await
+    }
+
     /// Forgets the gaps whose events would have been pruned.
     pub(super) async fn prune_gaps(&self, before: DateTime<Utc>) -> Result<usize, IndexError> {
         let before = before.timestamp_millis();
@@ -71,11 +81,12 @@ impl Index {
     ) -> Result<Vec<Unread>, IndexError> {
         self.run(true, move |connection| {
             let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-            let (now, mut unread) = (SystemClock.now().timestamp_millis(), Vec::new());
-            for PartitionBounds { topic, partition, first: oldest, end, committed, .. } in partitions {
+            let mut unread = Vec::new();
+            for PartitionBounds { topic, partition, first: oldest, at_time, end, committed, .. } in partitions {
                 let position = load(&tx, &topic, partition)?;
-                if position.unwrap_or(0) < oldest {
-                    tx.execute("INSERT OR REPLACE INTO gap (topic, found_at) VALUES (?1, ?2)", (&topic, now))?;
+                // the index would not keep the records before `at_time`
+                if position.unwrap_or(0) < oldest && at_time <= oldest {
+                    add_gap(&tx, &topic)?;
                 }
                 // for a new index, that is no error
                 let next = position.unwrap_or(oldest);

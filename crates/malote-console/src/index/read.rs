@@ -73,11 +73,16 @@ async fn read(index: &Index, transport: &dyn Transport, topics: &[String], keep:
         }
         let deliveries = subscription.next(BATCH).await.map_err(describe)?;
         let is_behind = deliveries.len() >= BATCH / 10;
-        if resumes_after_gap(index, &mut assignments, &deliveries).await.map_err(|error| error.to_string())?
-            && gaps::check(index, transport, &group, topics, kept_since(keep)).await?.is_some()
-        {
-            // `follow` subscribes again, in the new group
-            return Ok(());
+        if resumes_after_gap(index, &mut assignments, &deliveries).await.map_err(|error| error.to_string())? {
+            match gaps::check(index, transport, &group, topics, kept_since(keep)).await {
+                // `follow` subscribes again, in the new group
+                Ok(Some(_)) => return Ok(()),
+                Ok(None) => {}
+                Err(why) => {
+                    tracing::warn!("cannot tell whether the event index has missed records: {why}");
+                    index.add_gaps(topics.to_vec()).await.map_err(|error| error.to_string())?;
+                }
+            }
         }
         store_batch(index, &mut *subscription, deliveries).await?;
         if !is_behind {

@@ -22,6 +22,8 @@ struct Run<'r> {
     read_at: Instant,
     /// The number of candidates that a later read did not return.
     vanished: u64,
+    /// Whether a longer grace period would decide a key.
+    exceeds_grace: bool,
 }
 
 pub(super) async fn run(
@@ -36,7 +38,17 @@ pub(super) async fn run(
     rule.path().into_iter().try_for_each(|name| reconciler.service(name).map(drop))?;
     *changes = Changes::new(reconciler.differences(rule).await?);
     report.columns = queries.layout.names.clone();
-    let mut run = Run { reconciler, rule, queries, on_step, report, changes, read_at: Instant::now(), vanished: 0 };
+    let mut run = Run {
+        reconciler,
+        rule,
+        queries,
+        on_step,
+        report,
+        changes,
+        read_at: Instant::now(),
+        vanished: 0,
+        exceeds_grace: false,
+    };
     if keys.is_empty() { run.all_keys().await } else { run.given_keys(keys).await }
 }
 
@@ -47,13 +59,15 @@ fn keys_of(candidates: &[Candidate]) -> Vec<String> {
 impl Run<'_> {
     async fn given_keys(&mut self, keys: &[String]) -> Result<(), String> {
         let found = self.queries.compare(keys).await?;
-        let (known, unknown): (Vec<_>, Vec<_>) = BTreeSet::from_iter(keys)
-            .into_iter()
-            .cloned()
-            .partition(|key| found.contains_key(key) || self.changes.earlier.is_open(key));
+        let (known, unknown): (Vec<_>, Vec<_>) =
+            BTreeSet::from_iter(keys).into_iter().cloned().partition(|key| found.contains_key(key));
         self.report.counts.keys = (known.len() + unknown.len()) as u64;
         for key in unknown {
-            self.add_undecided(key, "the queries return nothing to compare for this key");
+            match self.changes.earlier.is_open(&key) {
+                // the repair has deleted its rows
+                true => self.changes.mark(&key, true),
+                false => self.add_undecided(key, "the queries return nothing to compare for this key"),
+            }
         }
         Box::pin(self.decide(&known)).await;
         Ok(())
@@ -63,7 +77,7 @@ impl Run<'_> {
         self.report.notes = self.queries.await_replicas().await?;
         self.changes.mark_all(self.reconciler.verifier.period == Period::default());
         // a replica that may be stale cannot show that a difference is gone
-        let uses_replicas = self.report.notes.is_empty() || self.changes.earlier.open.is_empty();
+        let uses_replicas = self.report.notes.is_empty() || self.changes.gone().is_empty();
         if !uses_replicas {
             self.report.notes = vec!["The primaries were read, because a replica's lag is unknown.".into()];
         }
@@ -94,9 +108,12 @@ impl Run<'_> {
         self.report.counts.keys -= self.vanished;
         if self.vanished > 0 {
             self.add_note(format!(
-                "Not compared: {} that disagreed, and that a later read did not return. Either the rows changed, or a query uses LIMIT or sampling.",
+                "Not compared: {} disagreed at the first read, and a later read lacked the rows. Either the rows changed, or a query uses LIMIT or sampling.",
                 count(self.vanished, "key")
             ));
+        }
+        if self.exceeds_grace {
+            self.add_note("If keys are normally in flight for this long, raise the rule's `grace`.".into());
         }
         if skipped > 0 {
             self.report.counts.undecided += skipped;
@@ -114,9 +131,7 @@ impl Run<'_> {
             Ok(mut candidates) => {
                 let error = self.confirm(&mut candidates).await.err();
                 let is_waiting = |of: &Candidate| of.is_within(Duration::MAX) && !of.is_within(self.rule.grace);
-                if error.is_none() && candidates.iter().any(is_waiting) {
-                    self.add_note("If keys are normally in flight for this long, raise the rule's `grace`.".into());
-                }
+                self.exceeds_grace |= error.is_none() && candidates.iter().any(is_waiting);
                 (Vec::from_iter(candidates.iter().map(|of| (of.difference.key.clone(), of.reason().to_owned()))), error)
             }
             Err(error) => (keys.iter().map(|key| (key.clone(), String::new())).collect(), Some(error)),
@@ -138,6 +153,11 @@ impl Run<'_> {
         }
     }
 
+    fn add_vanished(&mut self, key: &str) {
+        self.changes.mark(key, false);
+        self.vanished += 1;
+    }
+
     fn add_undecided(&mut self, key: String, reason: &str) {
         self.changes.mark(&key, false);
         self.report.counts.undecided += 1;
@@ -147,7 +167,7 @@ impl Run<'_> {
     /// The keys that also disagree on the primaries, and are not accepted.
     async fn candidates(&mut self, keys: &[String]) -> Result<Vec<Candidate>, String> {
         let found = self.queries.compare(keys).await?;
-        self.vanished += (keys.len() - found.len()) as u64;
+        keys.iter().filter(|key| !found.contains_key(*key)).for_each(|key| self.add_vanished(key));
         let found = found.into_values().flatten();
         let (accepted, others): (Vec<_>, Vec<_>) =
             found.partition(|of| self.changes.earlier.accepted.contains(&of.fingerprint));
@@ -188,7 +208,9 @@ impl Run<'_> {
     async fn reread(&mut self, candidates: &mut Vec<Candidate>) -> Result<(), String> {
         let mut found = self.queries.compare(&keys_of(candidates)).await?;
         for mut candidate in std::mem::take(candidates) {
-            self.vanished += u64::from(!found.contains_key(&candidate.difference.key));
+            if !found.contains_key(&candidate.difference.key) {
+                self.add_vanished(&candidate.difference.key);
+            }
             let Some(difference) = found.remove(&candidate.difference.key).flatten() else { continue };
             candidate.reread(difference);
             if candidate.is_confirmed() {

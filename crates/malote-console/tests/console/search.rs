@@ -292,7 +292,10 @@ async fn a_search_reports_expired_records_until_their_events_would_be_pruned() {
     for (file, total) in [("index.db", 2), ("rebuilt.db", 3)] {
         let pages = start(&mut shop, file, None);
         index_orders(&shop, &log, file, &["b"], total).await;
-        assert!(search(&pages, "7").await["notes"].to_string().contains("Records of things expired"), "{file}");
+        assert!(
+            search(&pages, "7").await["notes"].to_string().contains("Records of things may have expired"),
+            "{file}"
+        );
         connect(&shop, file).execute_batch("UPDATE gap SET found_at = 0").unwrap();
         index_orders(&shop, &log, file, &["c"], total + 1).await;
         assert_eq!(search(&pages, "7").await["notes"], json!([]), "{file}");
