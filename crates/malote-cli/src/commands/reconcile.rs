@@ -170,23 +170,23 @@ impl Args {
     }
 
     async fn forget(&self, reconciler: &Reconciler) -> Result<Exit, CommandError> {
-        let ((_, selected), audit, mut exit) = (self.database.unfiltered().await?, self.audit()?, Exit::Refused);
-        for service in
-            reconciler.verifier.services.iter().filter(|of| selected.as_ref().is_none_or(|name| *name == of.name))
-        {
-            for rule in &self.rules {
-                if reconciler
-                    .forget(service, rule, &audit)
-                    .await
-                    .map_err(|why| CommandError::new(&service.name, why))?
-                {
+        let ((_, selected), audit, mut exit) = (self.database.unfiltered().await?, self.audit()?, Exit::Fine);
+        for rule in &self.rules {
+            let current = reconciler.rules.iter().find(|of| of.name == *rule).map(|of| &of.sides[0].service);
+            let applies = |name: &String| Some(name) != current && selected.as_ref().is_none_or(|only| only == name);
+            let mut is_found = false;
+            for service in reconciler.verifier.services.iter().filter(|service| applies(&service.name)) {
+                let forgotten = reconciler.forget(service, rule, &audit).await;
+                if forgotten.map_err(|why| CommandError::new(&service.name, why))? {
                     say(&plain(&format!("Deleted the findings of {rule} in {}.", service.name)));
-                    exit = Exit::Fine;
+                    is_found = true;
                 }
             }
-        }
-        if matches!(exit, Exit::Refused) {
-            say("No finding matches.");
+            if !is_found {
+                let kept = current.map(|service| format!(" It is still defined, so those in {service} remain."));
+                say(&plain(&format!("The rule {rule} has no findings to delete.{}", kept.unwrap_or_default())));
+                exit = Exit::Refused;
+            }
         }
         Ok(exit)
     }

@@ -100,12 +100,17 @@ async fn a_rule_is_overdue_until_it_completes_or_is_forgotten<S: TestStore>(cli:
 
     reconcile(&with("SELECT 2"), 1, "");
     store.run(&wait).await;
+    with("SELECT 2").ends(3, "reconcile books --forget --reason defined");
     cli.rejects("reconcile books", "--forget");
     for (rule, code) in [("other", 3), ("books", 0)] {
         cli.ends(code, &format!("reconcile {rule} --forget --reason retired"));
     }
     cli.ends(0, "status --check");
     cli.prints(0, "audit", &["forget", "retired"]);
+
+    reconcile(&with("SELECT 1"), 0, "--key 1");
+    store.run(&wait).await;
+    cli.ends(1, "status --check");
 }
 
 async fn a_key_is_in_flight_until_its_events_are_final<S: TestStore>(cli: Cli, ledger: Ledger<S>) {

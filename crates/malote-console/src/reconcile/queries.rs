@@ -16,6 +16,8 @@ use tokio::time::{Instant, sleep};
 
 const ROWS_PER_STEP: u64 = 10_000;
 const REPLICA_POLL: Duration = Duration::from_millis(500);
+/// A quiet primary may flush half a record, and the rest only with its next periodic write.
+const MIN_REPLICA_WAIT: Duration = Duration::from_secs(60);
 
 pub(super) struct Queries<'q> {
     rule: &'q Rule,
@@ -68,8 +70,9 @@ impl<'q> Queries<'q> {
                         _ => return Err(format!("the replica of {service} follows another server or database")),
                     }
                 }
-                if started.elapsed() >= timeout {
-                    return Err(format!("the replica of {service} has not caught up within {timeout:?}"));
+                let limit = timeout.max(MIN_REPLICA_WAIT);
+                if started.elapsed() >= limit {
+                    return Err(format!("the replica of {service} has not caught up within {limit:?}"));
                 }
                 sleep(REPLICA_POLL).await;
             }

@@ -59,11 +59,10 @@ impl Reconciler {
         let update = async {
             Operator::new(store).update_differences(&rule.name, &changes.found(), &changes.gone()).await?;
             count_open(store, rule).await?;
-            if !is_whole {
-                return Ok(());
+            if is_whole {
+                set_finding(store, Kind::RuleUndecided, &rule.name, undecided(report)).await?;
             }
-            set_finding(store, Kind::RuleUndecided, &rule.name, undecided(report)).await?;
-            renew(store, rule, report.error.is_none()).await
+            renew(store, rule, is_whole && report.error.is_none()).await
         };
         self.verifier.query(update).await
     }
@@ -92,7 +91,7 @@ async fn findings_of(store: &dyn InternalStore, rule: &str) -> Result<Vec<(Kind,
     Ok(own.filter_map(|of| Some((*Kind::ALL.iter().find(|kind| kind.as_str() == of.kind)?, of.subject))).collect())
 }
 
-/// Restarts the time until the rule is overdue. A failed run starts it only if it is not running.
+/// Restarts the time until the rule is overdue. A failed or partial run starts it only if it is not running.
 async fn renew(store: &dyn InternalStore, rule: &Rule, is_complete: bool) -> Result<(), StoreError> {
     let mut earlier = findings_of(store, &rule.name).await?;
     earlier.retain(|(kind, _)| *kind == Kind::RuleOverdue);
