@@ -14,7 +14,8 @@ async fn flows_that_have_not_ended_in_time_are_on_the_first_page() {
     let (_shop, pages) = troubled_shop(&["order-17".into()], Access::open()).await;
     let browser = Browser::new(&pages);
     let page = browser.get("/").await;
-    let late = page.text.split("No outcome within the deadline").nth(1).expect("a part of the page");
+    let late =
+        page.text.split("<article").find(|card| card.contains("No outcome within the deadline")).expect("a card");
     assert!(late.contains("<strong>1 flow</strong>") && late.contains("/flow?id=order-17"), "{late}");
     assert_eq!(browser.get("/flows?state=overdue").await.links("/flow?"), ["/flow?id=order-17"]);
 }

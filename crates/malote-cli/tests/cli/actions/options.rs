@@ -48,7 +48,8 @@ const REASON: &str =
 
 /// `ALL` selects every row, and `LAST` the fourth.
 const CASES: &[Case] = &[
-    case("[ID]...", "IDs from", "2 4", "24"),
+    case("[ID]...", "IDs from `malote dead list`", "2 4", "24"),
+    case("[ID]...", "or one key", "k1", "FIRST_KEY"),
     case("[ID]...", "IDs, from", "2 4 9", "24").ends(Some(3), "no open incident"),
     case("[ID]...", "Saga IDs, unique prefixes", "00000002 00000004", "24"),
     case("[ID]...", "Event IDs", "00000004-0000-7000-8000-000000000000", "4"),
@@ -59,6 +60,7 @@ const CASES: &[Case] = &[
     case("--topic", "Topic", "--topic other", "4"),
     case("--key", "Ordering key", "--key k1", "FIRST_KEY"),
     case("--key", "unique prefix", "--key oth --dry-run", "").ends(None, "oth matches other"),
+    case("--key", "in place of an ID", "--key 00000004", "4"),
     case("--event", "Event ID", "--event 00000004-0000-7000-8000-000000000000", "4"),
     case("--since", "since this time or age", "--since 1h", "123"),
     case("--until", "Before this time", "--until 1h", "4"),
