@@ -1,13 +1,13 @@
 //! Lists lead with the business key, unaltered, and every action accepts it.
 
-use crate::common::{api::Api, *};
+use crate::common::{api::Api, saga::Orders, *};
 use malote::{inspect::hidden_key, postgres::Postgres, saga::id_for_key};
 use malote_console::text::plain;
 use malote_core::internal::document::Document;
 use serde_json::json;
 use uuid::Uuid;
 
-on_each_store!(a_key_selects_the_lanes_of_all_its_sagas);
+on_each_store!(a_key_selects_the_lanes_of_all_its_sagas, the_key_option_is_no_prefix_of_an_id);
 
 const WHY: &str = "--reason fixed --yes";
 
@@ -140,4 +140,12 @@ async fn a_business_key_stands_for_its_saga_and_its_timers() {
     }
     both.prints(0, "saga list --service order", &["`malote show KEY`"]);
     both.prints(0, "parked --service stock", &["`malote show KEY --payload`"]);
+}
+
+async fn the_key_option_is_no_prefix_of_an_id<S: TestStore>(cli: Cli, orders: Orders<S>) {
+    orders.stuck(Uuid::from_u128(0x1042 << 112)).await;
+    cli.ends(0, "saga abandon 1042 --dry-run");
+    for (selection, code) in [("--key 1042", 3), ("--key 10420000", 3), ("--key 1042 --stuck", 2)] {
+        cli.complains(code, &format!("saga abandon {selection} --dry-run"), &["no such saga"]);
+    }
 }

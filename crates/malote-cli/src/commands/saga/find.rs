@@ -38,6 +38,11 @@ pub fn parse_prefix(text: &str) -> Result<IdPrefix, String> {
     if text.is_empty() { Err(expected()) } else { Ok(IdPrefix { text: text.to_owned(), typed, range }) }
 }
 
+/// The same without prefixes, so that an unknown key cannot select another saga.
+pub fn parse_key(text: &str) -> Result<IdPrefix, String> {
+    parse_prefix(text).map(|key| IdPrefix { range: key.whole().and(key.range), ..key })
+}
+
 fn expected() -> String {
     format!("expected a business key, a saga ID, or a prefix of at least {MIN_ID_DIGITS} hexadecimal digits")
 }
@@ -77,7 +82,7 @@ impl IdPrefix {
             let why = format!("ambiguous {what}; it matches {}. Use {fix}{or}", names.join(", "));
             return Err(CommandError::new(&self.text, why));
         }
-        if found.is_empty() && self.range.is_none() {
+        if found.is_empty() && self.range.is_none() && id_range(&self.text).is_none() {
             return Err(CommandError::new(plain(&self.text), format!("no such saga; {}", expected())));
         }
         let Some((service, id)) = found.into_iter().next() else { return Ok(None) };

@@ -18,7 +18,7 @@ pub struct SagaSelection {
     #[arg(value_name = "ID", value_parser = find::parse_prefix)]
     ids: Vec<IdPrefix>,
     /// Business key, in place of an ID
-    #[arg(long, value_parser = find::parse_prefix, conflicts_with = "ids", help_heading = FILTERS)]
+    #[arg(long, value_parser = find::parse_key, conflicts_with = "ids", help_heading = FILTERS)]
     key: Option<IdPrefix>,
     /// All stuck sagas that match the other filters
     #[arg(long, conflicts_with = "status", help_heading = FILTERS)]
