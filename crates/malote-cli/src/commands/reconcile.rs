@@ -1,7 +1,10 @@
 //! `malote reconcile`: compares the data of two services.
 
 use crate::{
-    connect::{database::DatabaseArgs, rules::reconciler},
+    connect::{
+        database::DatabaseArgs,
+        rules::{configured, reconciler},
+    },
     input::when::{self, Moment},
     output::{self, CommandError, Exit, plain, quoted, say, text},
     settings::FILE,
@@ -170,10 +173,16 @@ impl Args {
     }
 
     async fn forget(&self, reconciler: &Reconciler) -> Result<Exit, CommandError> {
-        let ((_, selected), audit, mut exit) = (self.database.unfiltered().await?, self.audit()?, Exit::Fine);
+        let ((all, selected), audit, mut exit) = (self.database.unfiltered().await?, self.audit()?, Exit::Fine);
+        let defined = configured(&all).await?;
+        let applies = |name: &String| selected.as_ref().is_none_or(|only| only == name);
         for rule in &self.rules {
-            let current = reconciler.rules.iter().find(|of| of.name == *rule).map(|of| &of.sides[0].service);
-            let applies = |name: &String| Some(name) != current && selected.as_ref().is_none_or(|only| only == name);
+            // any service may share the database that holds its current findings
+            if defined.contains_key(rule) {
+                say(&plain(&format!("The rule {rule} is still defined. Remove or rename it first.")));
+                exit = Exit::Refused;
+                continue;
+            }
             let mut is_found = false;
             for service in reconciler.verifier.services.iter().filter(|service| applies(&service.name)) {
                 let forgotten = reconciler.forget(service, rule, &audit).await;
@@ -183,8 +192,7 @@ impl Args {
                 }
             }
             if !is_found {
-                let kept = current.map(|service| format!(" It is still defined, so those in {service} remain."));
-                say(&plain(&format!("The rule {rule} has no findings to delete.{}", kept.unwrap_or_default())));
+                say(&plain(&format!("The rule {rule} has no findings to delete.")));
                 exit = Exit::Refused;
             }
         }

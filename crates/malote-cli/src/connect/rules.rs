@@ -37,7 +37,8 @@ pub async fn reconciler(
     Ok((Reconciler::new(verifier, rules), opened))
 }
 
-async fn configured(database: &DatabaseArgs) -> Result<BTreeMap<String, reconcile::Rule>, CommandError> {
+/// All rules, by name.
+pub async fn configured(database: &DatabaseArgs) -> Result<BTreeMap<String, reconcile::Rule>, CommandError> {
     let own = &settings::get()?.reconcile;
     match database.demo_file(DEMO_RULES).await?.filter(|_| own.is_empty()) {
         Some(path) => {

@@ -3,7 +3,10 @@
 use crate::common::{saga::Orders, *};
 use malote::{Failure, Runtime, Service, postgres::Postgres};
 use malote_core::saga::id_for_key;
-use malote_testkit::servers::{self, unique};
+use malote_testkit::{
+    servers::{self, unique},
+    wait::blocking::wait_until,
+};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -12,6 +15,7 @@ on_each_store!(
     a_key_is_in_flight_until_its_events_are_final,
     unfinished_work_keeps_a_key_in_flight,
     a_period_finds_counterparts_outside_it,
+    a_period_ends_only_the_differences_that_are_repaired,
     an_acceptance_covers_neither_unseen_rows_nor_a_recurrence,
     a_rule_is_overdue_until_it_completes_or_is_forgotten,
     a_rule_that_cannot_run_is_undecided_and_changes_nothing,
@@ -100,7 +104,12 @@ async fn a_rule_is_overdue_until_it_completes_or_is_forgotten<S: TestStore>(cli:
 
     reconcile(&with("SELECT 2"), 1, "");
     store.run(&wait).await;
-    with("SELECT 2").ends(3, "reconcile books --forget --reason defined");
+    let defined = with("SELECT 2");
+    let (path, shared) = (defined.path("malote.toml"), format!("services.billing.store = {:?}\n", cli.store()));
+    std::fs::write(&path, shared + &std::fs::read_to_string(&path).unwrap()).unwrap();
+    for selection in ["", "--service billing", &format!("--store '{}'", cli.store())] {
+        defined.complains(3, &format!("reconcile books --forget --reason x {selection}"), &["still defined"]);
+    }
     cli.rejects("reconcile books", "--forget");
     for (rule, code) in [("other", 3), ("books", 0)] {
         cli.ends(code, &format!("reconcile {rule} --forget --reason retired"));
@@ -184,6 +193,25 @@ async fn a_period_finds_counterparts_outside_it<S: TestStore>(cli: Cli, store: S
         assert_eq!(column(&reconcile(&project, 1, period)["differences"], "key"), keys);
     }
     with_rule(&cli, &left, &right, "").rejects("reconcile --since 1d", "left.time");
+}
+
+async fn a_period_ends_only_the_differences_that_are_repaired<S: TestStore>(cli: Cli, store: S) {
+    store.run("CREATE TABLE t (side int, key bigint, at timestamp); INSERT INTO t VALUES (0, 1, '2021-01-01')").await;
+    let [left, right] = [0, 1].map(|side| format!("SELECT key, at FROM t WHERE side = {side}"));
+    let project = with_rule(&cli, &left, &right, "left.time = 'at'\nright.time = 'at'");
+    let (repair, since) = ("INSERT INTO t VALUES (1, 1, '2021-01-01')", "--since 2020-06-01");
+    reconcile(&project, 0, "--key 1 --accept --reason x");
+    for (change, code) in [(repair, 0), ("DELETE FROM t WHERE side = 1", 1), (repair, 0)] {
+        store.run(change).await;
+        reconcile(&project, code, since);
+        project.ends(code, "status --check");
+    }
+
+    store.run("INSERT INTO t VALUES (1, 1, '2020-01-01')").await;
+    reconcile(&project, 1, "");
+    // the duplicate lies outside the period
+    reconcile(&project, 0, since);
+    project.ends(1, "status --check");
 }
 
 async fn a_rule_that_cannot_run_is_undecided_and_changes_nothing<S: TestStore>(cli: Cli, store: S) {
@@ -275,4 +303,24 @@ fn only_a_current_standby_of_the_primary_takes_the_first_read() {
     // a base backup begins a new WAL segment, so this one is ahead of the primary
     let diverged = servers::Postgres::builder().standby_of(&standby).unwrap();
     run("replica", diverged.url("ledger"), 4, "another server or database");
+}
+
+#[test]
+fn the_first_read_waits_for_a_lagging_standby() {
+    let Some(primary) = servers::Postgres::start_or_skip() else { return };
+    let cli = Cli::new(&[]).env("MALOTE_STORE", primary.create_database("ledger").unwrap());
+    cli.ends(0, "migrate");
+    primary.psql("ledger", "CREATE TABLE t AS SELECT 1 AS key").unwrap();
+    let standby = servers::Postgres::builder().standby_of(&primary).unwrap();
+    let until = |sql| wait_until(sql, || standby.psql("postgres", sql).unwrap(), |result| result.trim() == "t");
+    standby.psql("postgres", "SELECT pg_wal_replay_pause()").unwrap();
+    until("SELECT pg_get_wal_replay_pause_state() = 'paused'");
+    primary.psql("ledger", "INSERT INTO t VALUES (2)").unwrap();
+
+    let project = with_rule(&cli, "SELECT 1", "TABLE t", &format!("right.replica = '{}'", standby.url("ledger")));
+    let run = std::thread::spawn(move || reconcile(&project, 1, ""));
+    // each poll has its own connection
+    until("SELECT sessions >= 3 FROM pg_stat_database WHERE datname = 'ledger'");
+    standby.psql("postgres", "SELECT pg_wal_replay_resume()").unwrap();
+    assert_eq!(column(&run.join().unwrap()["differences"], "key"), ["2"]);
 }

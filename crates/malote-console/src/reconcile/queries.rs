@@ -1,6 +1,6 @@
 //! Reads both sides of a rule at the same time.
 
-use super::{Difference, Rule, Step};
+use super::{Difference, Rule};
 use crate::verify::Period;
 use futures::future::try_join;
 use malote_core::{
@@ -14,7 +14,6 @@ use std::{
 };
 use tokio::time::{Instant, sleep};
 
-const ROWS_PER_STEP: u64 = 10_000;
 const REPLICA_POLL: Duration = Duration::from_millis(500);
 /// A quiet primary may flush half a record, and the rest only with its next periodic write.
 const MIN_REPLICA_WAIT: Duration = Duration::from_secs(60);
@@ -80,27 +79,26 @@ impl<'q> Queries<'q> {
         Ok(notes)
     }
 
-    /// The first read, on the replicas if there are any.
-    pub async fn join(&self, period: Period, on_step: &(dyn Fn(Step) + Sync)) -> Result<Join, String> {
-        let state = Mutex::new((Join::new(Box::new(tempfile::spooled_tempfile(0))), 0));
-        try_join(self.scan(0, period, &state, on_step), self.scan(1, period, &state, on_step)).await?;
-        Ok(state.into_inner().unwrap_or_else(PoisonError::into_inner).0)
+    /// The first read, on the replicas if there are any. `on_key` gets the key of each row.
+    pub async fn join(&self, period: Period, mut on_key: impl FnMut(&str) + Send) -> Result<Join, String> {
+        let mut join = Join::new(Box::new(tempfile::spooled_tempfile(0)));
+        let add = Mutex::new(|side, key: Option<&str>, values: &[Option<&str>]| {
+            let key = key.ok_or("a key is NULL; exclude such rows with WHERE")?;
+            on_key(key);
+            join.add(&self.layout, side, key, values)
+        });
+        try_join(self.scan(0, period, &add), self.scan(1, period, &add)).await?;
+        Ok(join)
     }
 
     async fn scan(
         &self,
         index: usize,
         period: Period,
-        state: &Mutex<(Join, u64)>,
-        on_step: &(dyn Fn(Step) + Sync),
+        add: &Mutex<impl FnMut(usize, Option<&str>, &[Option<&str>]) -> Result<(), String> + Send>,
     ) -> Result<(), String> {
         let mut add = |key: Option<&str>, values: &[Option<&str>]| {
-            let (join, rows) = &mut *state.lock().unwrap_or_else(PoisonError::into_inner);
-            *rows += 1;
-            if rows.is_multiple_of(ROWS_PER_STEP) {
-                on_step(Step::Reading(*rows));
-            }
-            join.add(&self.layout, index, key.ok_or("a key is NULL; exclude such rows with WHERE")?, values)
+            add.lock().unwrap_or_else(PoisonError::into_inner)(index, key, values)
         };
         let period = self.layout.times[index].filter(|_| period != Period::default()).map(|column| (column, period));
         let (side, selection) = (&self.rule.sides[index], Selection { period, ..self.selection(index) });

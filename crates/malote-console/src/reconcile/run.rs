@@ -2,12 +2,13 @@
 
 use super::{Reconciler, Report, Rule, Step, Undecided, queries::Queries};
 use crate::{text::count, verify::Period};
-use malote_core::internal::reconcile::{Candidate, Changes};
+use malote_core::internal::reconcile::{Candidate, Changes, Join};
 use std::{collections::BTreeSet, time::Duration};
 use tokio::time::{Instant, sleep};
 
 /// Candidates per batch. Once as many are different or undecided, the rest are only counted, because each batch scans the outboxes.
 pub(super) const BATCH: usize = 5_000;
+const ROWS_PER_STEP: u64 = 10_000;
 /// The first pause, in which most keys in flight settle. It doubles.
 const PAUSE: Duration = Duration::from_millis(500);
 
@@ -85,7 +86,7 @@ impl Run<'_> {
         if self.reconciler.verifier.period != Period::default() && self.queries.layout.has_zoneless_time() {
             self.add_note("A time column without a time zone was read as UTC.".into());
         }
-        let mut join = self.queries.join(self.reconciler.verifier.period, self.on_step).await?;
+        let mut join = Box::pin(self.first_read()).await?;
         self.read_at = Instant::now();
         let (passes, mut batch, mut skipped) = (join.passes(), Vec::new(), 0);
         for (index, pass) in passes.iter().enumerate() {
@@ -123,6 +124,26 @@ impl Run<'_> {
             ));
         }
         Ok(())
+    }
+
+    /// With a period, it also ends the stored differences of its keys, if all their rows now agree.
+    async fn first_read(&mut self) -> Result<Join, String> {
+        let (period, mut rows, mut stored) = (self.reconciler.verifier.period, 0_u64, BTreeSet::new());
+        let on_key = |key: &str| {
+            rows += 1;
+            if rows.is_multiple_of(ROWS_PER_STEP) {
+                (self.on_step)(Step::Reading(rows));
+            }
+            if period != Period::default() && self.changes.has_earlier(key) {
+                stored.insert(key.to_owned());
+            }
+        };
+        let join = self.queries.join(period, on_key).await?;
+        for keys in Vec::from_iter(stored).chunks(BATCH) {
+            let found = self.queries.compare(keys).await?;
+            keys.iter().for_each(|key| self.changes.mark(key, found.get(key).is_none_or(Option::is_none)));
+        }
+        Ok(join)
     }
 
     async fn decide(&mut self, keys: &[String]) {

@@ -48,6 +48,11 @@ impl Changes {
         Self { earlier, decided, seen: BTreeSet::new() }
     }
 
+    /// Whether a key has an earlier difference, open or accepted.
+    pub fn has_earlier(&self, key: &str) -> bool {
+        !self.decided.is_empty() && self.decided.contains_key(&key_hash(key))
+    }
+
     /// Marks all keys as decided, or none.
     pub fn mark_all(&mut self, is_decided: bool) {
         self.decided.values_mut().for_each(|of| *of = is_decided);

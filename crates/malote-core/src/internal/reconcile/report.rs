@@ -125,7 +125,7 @@ impl Report {
             (1.., Some(_)) => format!("{}{others}. The comparison is incomplete.", count(different, "difference")),
             (1.., _) => format!("{} in {}{others}.", count(different, "difference"), count(keys, "key")),
             (_, Some(_)) => format!("The comparison is incomplete{others}."),
-            _ if keys == 0 => "Neither query returned a row.".into(),
+            _ if keys == 0 => "No key was compared.".into(),
             _ => {
                 let agreed = keys.saturating_sub(accepted + in_flight + undecided);
                 format!("{} {}{others}.", count(agreed, "key"), if agreed == 1 { "agrees" } else { "agree" })
