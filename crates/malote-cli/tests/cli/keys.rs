@@ -145,7 +145,7 @@ async fn a_business_key_stands_for_its_saga_and_its_timers() {
 async fn the_key_option_is_no_prefix_of_an_id<S: TestStore>(cli: Cli, orders: Orders<S>) {
     orders.stuck(Uuid::from_u128(0x1042 << 112)).await;
     cli.ends(0, "saga abandon 1042 --dry-run");
-    for (selection, code) in [("--key 1042", 3), ("--key 10420000", 3), ("--key 1042 --stuck", 2)] {
+    for (selection, code) in [("--key 1042", 3), ("--key 10420000", 3), ("--key a-1", 3), ("--key 1042 --stuck", 2)] {
         cli.complains(code, &format!("saga abandon {selection} --dry-run"), &["no such saga"]);
     }
 }

@@ -29,18 +29,21 @@ pub struct IdPrefix {
     /// The argument before it was trimmed: quotes and spaces may be part of a key.
     typed: String,
     range: Option<(Uuid, Uuid)>,
+    /// Whether it was given as `--key`.
+    is_key: bool,
 }
 
 /// Reads it; hyphens in an id do not count.
 pub fn parse_prefix(text: &str) -> Result<IdPrefix, String> {
     let (typed, text) = (text.to_owned(), bare(text));
     let range = saga_of_lane(text).map(|id| (id, id)).or_else(|| id_range(text));
-    if text.is_empty() { Err(expected()) } else { Ok(IdPrefix { text: text.to_owned(), typed, range }) }
+    if text.is_empty() { Err(expected()) } else { Ok(IdPrefix { text: text.to_owned(), typed, range, is_key: false }) }
 }
 
 /// The same without prefixes, so that an unknown key cannot select another saga.
 pub fn parse_key(text: &str) -> Result<IdPrefix, String> {
-    parse_prefix(text).map(|key| IdPrefix { range: key.whole().and(key.range), ..key })
+    let key = parse_prefix(text).map_err(|_| "expected a business key")?;
+    Ok(IdPrefix { range: key.whole().and(key.range), is_key: true, ..key })
 }
 
 fn expected() -> String {
@@ -82,7 +85,7 @@ impl IdPrefix {
             let why = format!("ambiguous {what}; it matches {}. Use {fix}{or}", names.join(", "));
             return Err(CommandError::new(&self.text, why));
         }
-        if found.is_empty() && self.range.is_none() && id_range(&self.text).is_none() {
+        if found.is_empty() && self.range.is_none() && !self.is_key {
             return Err(CommandError::new(plain(&self.text), format!("no such saga; {}", expected())));
         }
         let Some((service, id)) = found.into_iter().next() else { return Ok(None) };
@@ -142,7 +145,7 @@ impl IdPrefix {
     pub fn missing(&self, database: &DatabaseArgs) -> CommandError {
         let list = database.command("saga list", None);
         let why = format!("no such saga (finished sagas are eventually pruned); see `{list}`");
-        CommandError::new(&self.text, why)
+        CommandError::new(plain(&self.text), why)
     }
 }
 
