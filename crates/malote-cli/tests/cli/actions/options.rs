@@ -60,7 +60,7 @@ const CASES: &[Case] = &[
     case("--topic", "Topic", "--topic other", "4"),
     case("--key", "Ordering key", "--key k1", "FIRST_KEY"),
     case("--key", "unique prefix", "--key oth --dry-run", "").ends(None, "oth matches other"),
-    case("--key", "in place of an ID", "--key 00000004", "4"),
+    case("--key", "in place of an ID", "--key 00000004-0000-7000-8000-000000000000", "4"),
     case("--event", "Event ID", "--event 00000004-0000-7000-8000-000000000000", "4"),
     case("--since", "since this time or age", "--since 1h", "123"),
     case("--until", "Before this time", "--until 1h", "4"),
