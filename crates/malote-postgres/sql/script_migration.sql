@@ -10,6 +10,7 @@ BEGIN
     END IF;
     PERFORM set_config('lock_timeout', '5s', true);
     EXECUTE $statements$
+{locks}
 {statements}
 $statements$;
     INSERT INTO malote.migration (version, name) VALUES ({version}, '{name}');

@@ -1,12 +1,18 @@
 //! Migrations: numbered, forward only, each one transaction.
 
+pub(crate) mod locks;
+pub(crate) mod script;
+
 use crate::{
     Postgres,
     error::{class_of, sqlstate},
     identifier::Identifier,
     sql::Statement,
     store::Inner,
-    url::invalid,
+};
+use locks::{
+    Lock::{self, Exclusive, Maintenance, Writes},
+    SchemaLocks, lock_for_one_round, report_conflict,
 };
 use malote_core::{Class, Store, StoreError};
 use sqlx::{AssertSqlSafe, Executor, PgConnection, Row};
@@ -63,6 +69,33 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (39, "v0_5_0", include_str!("../sql/migrations/0039_v0_5_0.sql")),
 ];
 
+/// What each migration locks of the objects that exist before it, in the order of the first attempt. No release has tables
+/// older than version 5. A test compares this list with the locks that the files take.
+const LOCKS: &[(i32, Lock)] = &[
+    (6, Exclusive("inbox")),
+    (7, Writes("parked")),
+    (9, Exclusive("outbox_status outbox")),
+    (12, Exclusive("scheduled relay")),
+    (17, Exclusive("inbox")),
+    (17, Writes("operation")),
+    (18, Exclusive("inbox outbox")),
+    (18, Maintenance("audit budget consumer_offset custody dead flow idempotency incident lane migration operation")),
+    (18, Maintenance("parked pause recovered relay release run saga saga_act saga_definition saga_log scheduled")),
+    (18, Maintenance("setting skipped token_key")),
+    (20, Exclusive("parked")),
+    (20, Writes("dead")),
+    (24, Writes("parked")),
+    (26, Exclusive("lane")),
+    (26, Writes("dead")),
+    (27, Exclusive("consumer_offset")),
+    (33, Writes("idempotency")),
+    (36, Exclusive("operation")),
+    (37, Exclusive("saga")),
+    (38, Exclusive("saga")),
+    (39, Exclusive("idempotency parked operation saga_definition saga saga_cancellation dead")),
+    (39, Exclusive("release registration store_identity")),
+];
+
 /// The version of the tables that this library knows.
 pub(crate) const KNOWN: i64 = MIGRATIONS[MIGRATIONS.len() - 1].0 as i64;
 
@@ -74,6 +107,9 @@ impl Postgres {
     ///
     /// Idempotent, and safe to run from several processes at once; an interrupted migration rolls back. A database with
     /// a newer schema is left unchanged. If there is nothing to apply it only reads, and needs no DDL privileges.
+    ///
+    /// Each migration first takes all its locks, without a deadlock with the application. It waits as long as that takes, and
+    /// logs a warning with the lock and the session that it waits for.
     ///
     /// # Errors
     /// Fails if the server is a standby or a statement fails. To apply a migration, the role must own the schema or
@@ -89,7 +125,7 @@ impl Postgres {
             let took = loop {
                 match self.inner.migrate(*version, name, sql).await {
                     Err(error) if class_of(&error) == Class::Conflict => {
-                        tracing::info!("{} waits for transactions that use the tables", doing());
+                        report_conflict(&doing(), &error);
                         tokio::time::sleep(AGAIN).await;
                     }
                     Err(error) if sqlstate(&error).as_deref() == Some("42501") => {
@@ -112,38 +148,6 @@ impl Postgres {
         }
         Ok(taken)
     }
-
-    /// Returns the migrations after version `from` as a script, for `psql` or a migration tool. Version 0 is a database
-    /// without malote's tables. `malote migrate --sql` prints the same.
-    ///
-    /// The script has the effect of [`migrate`](Self::migrate). It skips migrations
-    /// that were applied, and has no `BEGIN` or `COMMIT`: each migration is one atomic statement.
-    ///
-    /// # Errors
-    /// Fails if the schema's name is invalid, or `from` is newer than this release.
-    pub fn migration_sql(schema: &str, from: u32) -> Result<String, StoreError> {
-        let doing = "writing the migration script";
-        let schema = Identifier::new("the schema", schema).map_err(|error| error.while_doing(doing))?;
-        if i64::from(from) > KNOWN {
-            return Err(invalid(format!("version {from} is unknown; the latest is {KNOWN}")).while_doing(doing));
-        }
-        let mut script =
-            format!("-- Migrates malote's tables in the schema {} from version {from} to {KNOWN}.\n", schema.quoted());
-        if from == 0 {
-            script += &format!("\n{}\n", create_migration_table(&schema).text().0);
-        }
-        for (version, name, sql) in MIGRATIONS.iter().filter(|(version, ..)| version.unsigned_abs() > from) {
-            script += &script_step(&schema, *version, name, &Statement::new(sql, &schema));
-        }
-        Ok(script)
-    }
-}
-
-/// One migration of a script.
-pub(crate) fn script_step(schema: &Identifier, version: i32, name: &str, statements: &Statement) -> String {
-    let step = Statement::new(include_str!("../sql/script_migration.sql"), schema);
-    let step = step.with(&[("{schema}", schema.as_str()), ("{version}", &version.to_string()), ("{name}", name)]);
-    format!("\n-- {version}: {name}\n{}\n", step.nest("{statements}", &keeping_readers(schema, statements)).text().0)
 }
 
 /// Wraps a migration, so that a backup role can still read everything after it.
@@ -151,7 +155,7 @@ fn keeping_readers(schema: &Identifier, statements: &Statement) -> Statement {
     Statement::new(include_str!("../sql/keep_readers.sql"), schema).nest("{changes}", statements)
 }
 
-pub(crate) fn create_migration_table(schema: &Identifier) -> Statement {
+fn create_migration_table(schema: &Identifier) -> Statement {
     Statement::new(include_str!("../sql/create_migration_table.sql"), schema).with(&[("{schema}", schema.as_str())])
 }
 
@@ -178,9 +182,9 @@ impl Inner {
     /// Returns `false` if the migration was already applied.
     async fn migrate(&self, version: i32, name: &str, sql: &str) -> Result<bool, sqlx::Error> {
         let mut tx = self.begin().await?;
-        self.lock_migrations(&mut tx).await?;
-        // all that use a table queue behind who waits to change it
+        // others queue behind this transaction, even if it waits for a lock that the list lacks, or its process freezes
         tx.execute("SET LOCAL lock_timeout = '200ms'; SET LOCAL idle_in_transaction_session_timeout = '5s'").await?;
+        tx.execute(lock_for_one_round(SchemaLocks::new(&self.schema, LOCKS, |other| other == version)).text()).await?;
         let schema = self.schema.quoted();
         let new = !self.is_applied(&mut tx, version).await?;
         if new {
@@ -193,15 +197,7 @@ impl Inner {
         Ok(new)
     }
 
-    /// One at a time: by a lock that ends with the transaction, however that ends.
-    async fn lock_migrations(&self, tx: &mut PgConnection) -> Result<(), sqlx::Error> {
-        let schema = self.schema.as_str();
-        let lock = format!("SELECT pg_advisory_xact_lock(pg_catalog.hashtextextended('malote migration {schema}', 0))");
-        tx.execute(AssertSqlSafe(lock)).await.map(drop)
-    }
-
     async fn is_applied(&self, tx: &mut PgConnection, version: i32) -> Result<bool, sqlx::Error> {
-        tx.execute(create_migration_table(&self.schema).text()).await?;
         let schema = self.schema.quoted();
         let asked = format!("SELECT count(*) FROM {schema}.migration WHERE version = {version}");
         let row = tx.fetch_one(AssertSqlSafe(asked)).await?;

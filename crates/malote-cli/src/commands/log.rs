@@ -106,10 +106,13 @@ impl Args {
             }
             Some(Command::Forget { group, force, .. }) => return forget(&log, group, *force).await,
             Some(Command::Close { wait }) => return close(&log, *wait).await,
-            Some(Command::Migrate { .. }) => match log.migrate_all().await.map_err(failed)? {
-                0 => "The log's tables are up to date.".to_owned(),
-                steps => format!("The log's tables are up to date, {} applied.", count(steps.into(), "migration")),
-            },
+            Some(Command::Migrate { .. }) => {
+                crate::output::migration_warnings::show();
+                match log.migrate_all().await.map_err(failed)? {
+                    0 => "The log's tables are up to date.".to_owned(),
+                    steps => format!("The log's tables are up to date, {} applied.", count(steps.into(), "migration")),
+                }
+            }
             Some(Command::Retention { age }) => {
                 log.set_retention(*age).await.map_err(failed)?;
                 format!(

@@ -60,6 +60,8 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         print(&if args.single_statement { single_statement(&script) } else { script })?;
         return Ok(Exit::Fine);
     }
+    #[cfg(not(files_only))]
+    crate::output::migration_warnings::show();
     let act = AuditInfo { actor: actor(args.actor.as_deref())?, reason: args.reason.clone() };
     let services = args.database.services().await?;
     let mut done = Vec::new();
@@ -135,17 +137,18 @@ async fn store_documents(store: &Store, name: &str, sagas: &[Document]) -> Resul
 
 #[cfg(not(files_only))]
 fn script(schema: &str, args: &Args) -> Result<String, String> {
-    use malote::postgres::{Log, Postgres};
+    use malote::postgres::Postgres;
 
-    let store = Postgres::migration_sql(schema, args.from.unwrap_or(0)).map_err(|error| chain(&error))?;
-    if !args.with_log {
-        return Ok(store);
-    }
-    if schema == "malote_log" {
-        return Err("the log needs the schema malote_log for itself; choose another --schema".to_owned());
-    }
-    let log = Log::builder("").migration_sql().map_err(|error| chain(&error))?;
-    Ok(format!("{store}\n{log}"))
+    const LOG_SCHEMA: &str = "malote_log";
+    let from = args.from.unwrap_or(0);
+    let script = match args.with_log {
+        false => Postgres::migration_sql(schema, from),
+        true if schema == LOG_SCHEMA => {
+            return Err(format!("the log needs the schema {LOG_SCHEMA} for itself; choose another --schema"));
+        }
+        true => Postgres::migration_sql_with_log(schema, from, LOG_SCHEMA),
+    };
+    script.map_err(|error| chain(&error))
 }
 
 #[cfg(files_only)]

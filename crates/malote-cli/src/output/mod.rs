@@ -5,6 +5,8 @@
 
 mod exit;
 pub mod help;
+#[cfg(not(files_only))]
+pub mod migration_warnings;
 pub mod outline;
 pub mod rows;
 pub mod usage;

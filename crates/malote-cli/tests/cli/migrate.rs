@@ -1,9 +1,10 @@
 //! `malote migrate`, on both stores.
 
-use crate::common::*;
+use crate::common::{relay::Relay, *};
 use malote::postgres::Postgres;
 use malote_testkit::servers;
-use std::fs;
+use sqlx::{AssertSqlSafe, Connection, Executor, PgConnection};
+use std::{fs, process::Stdio};
 
 #[test]
 fn it_makes_the_tables_of_a_file_and_may_be_repeated() {
@@ -34,6 +35,35 @@ fn it_makes_the_tables_of_a_database() {
         assert!(one.wait().expect("ends").success());
     }
     cli.ends(0, "migrate");
+}
+
+#[tokio::test]
+async fn a_migration_that_waits_names_the_lock_and_the_session() {
+    let Some(url) = servers::fresh_database("cli") else { return };
+    let cli = Cli::new(&[]);
+    let mut session = PgConnection::connect(&format!("{url}?application_name=report")).await.expect("connected");
+    let pid: i32 = sqlx::query_scalar("SELECT pg_backend_pid()").fetch_one(&mut session).await.expect("read");
+    for (script, next) in [("migrate --sql", "\n-- 39: "), ("log migrate --sql", "\n-- 6: ")] {
+        let released = cli.text(script).split_once(next).expect("a migration").0.to_owned();
+        session.execute(AssertSqlSafe(released)).await.expect("applied");
+    }
+    let another_migration = "SELECT pg_advisory_xact_lock(hashtextextended('malote migration other', 0))";
+    let holder = format!("which is blocked by process {pid} (role ");
+    let (store, log) = (format!("migrate --store {url}"), format!("log migrate --transport {url}"));
+    let impatient = format!("{store}?options=-c%20deadlock_timeout%3D50 --schema other");
+    for (command, lock, warning) in [
+        (&store, "TABLE malote.saga", format!("waits for the ACCESS EXCLUSIVE lock on malote.saga, {holder}")),
+        (&log, "TABLE malote_log.blocking_group", format!("lock on malote_log.blocking_group, {holder}")),
+        (&impatient, another_migration, format!("waits for another migration of the schema other, in process {pid}")),
+    ] {
+        session.execute(AssertSqlSafe(format!("BEGIN; {lock}"))).await.expect("locked");
+        let mut migration = Relay::spawn(cli.command(command).stdout(Stdio::null()));
+        let line = migration.logs(&warning);
+        assert!(line.starts_with("warning: the migration of database "), "{line}");
+        assert_eq!(line.contains("application report, idle in transaction"), warning.contains(&holder), "{line}");
+        session.execute("COMMIT").await.expect("released");
+        assert_eq!(exit_code(&mut migration.child), Some(0), "{}", migration.log());
+    }
 }
 
 #[tokio::test]

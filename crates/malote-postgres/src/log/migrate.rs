@@ -5,7 +5,13 @@ use crate::{
     Postgres,
     error::sqlstate,
     identifier::Identifier,
-    migrate::{create_migration_table, script_step},
+    migrate::{
+        locks::{
+            Lock::{self, Exclusive, Maintenance, Topics, Writes},
+            SchemaLocks, lock_for_one_round, report_conflict,
+        },
+        script::{head, step},
+    },
     sql::Statement,
     url::invalid,
 };
@@ -39,6 +45,16 @@ const MIGRATIONS: &[(&str, &[&str])] = &[
     ("log_v0_5_0", &[include_str!("../../sql/log/0006_v0_5_0.sql")]),
 ];
 
+/// What each migration locks of the objects that exist before it. A test compares this list with the locks that the files take.
+const LOCKS: &[(i32, Lock)] = &[
+    (2, Topics),
+    (2, Writes("consumer_group assignment topic")),
+    (2, Exclusive("record blocking_group segment_end log partition_end partition batch")),
+    (2, Maintenance("segment member heartbeat group_offset checkpoint")),
+    (4, Exclusive("checkpoint")),
+    (6, Exclusive("blocking_group")),
+];
+
 /// How many migrations this release cannot run without. The later ones only change retention.
 const REQUIRED_MIGRATIONS: usize = 5;
 
@@ -49,8 +65,8 @@ impl Log {
     /// Creates or upgrades the log's tables, and returns the number of migrations that were missing.
     ///
     /// Idempotent, and safe to run from several processes at once. If there is nothing to apply it only reads, and needs
-    /// no DDL privileges. An upgrade waits for transactions that use the tables, such as a dump. If the role may not
-    /// apply an upgrade that this release can run without, it logs a warning and returns 0.
+    /// no DDL privileges. An upgrade waits for transactions that use the tables, such as a dump, and names them in a warning.
+    /// If the role may not apply an upgrade that this release can run without, it logs a warning and returns 0.
     ///
     /// # Errors
     /// Fails if the server is a standby, the schema holds a store's tables, or the role may not create the tables.
@@ -81,16 +97,17 @@ impl Log {
         if missing == 0 {
             return Ok(0);
         }
-        // the script takes this lock only after it has created the schema
-        let lock =
-            format!("SELECT pg_advisory_xact_lock(hashtextextended('malote migration {}', 0));", schema.as_str());
-        let statements = Statement::of(&format!("{lock}\n{}", script(schema)), &[]);
+        let statements = format!("{}\n{}", lock_for_one_round(locks(schema)).text().0, steps(schema));
+        let statements = Statement::of(&statements, &[]);
         loop {
             let apply = async {
                 let Err(error) = database.execute(&statements).await else { return Ok(Ok(Some(missing as u32))) };
                 let advice = match sqlstate(&error).as_deref() {
                     // lock timeout, deadlock
-                    Some("55P03" | "40P01") => return Ok(Ok(None)),
+                    Some("55P03" | "40P01") => {
+                        report_conflict(doing, &error);
+                        return Ok(Ok(None));
+                    }
                     Some("42501") if applied.len() >= required => {
                         tracing::warn!(
                             "cannot upgrade the log {MISSING_PRIVILEGE}; until then, retention waits for consoles"
@@ -107,7 +124,6 @@ impl Log {
             if let Some(count) = database.run(doing, apply).await?? {
                 return Ok(count);
             }
-            tracing::info!("{doing} waits for transactions that use its tables");
             tokio::time::sleep(RETRY_DELAY).await;
         }
     }
@@ -125,10 +141,17 @@ fn schema_only_copy(schema: &Identifier) -> String {
 }
 
 pub(super) fn script(schema: &Identifier) -> String {
-    let mut script = format!("-- Creates or upgrades malote's log in the schema {}.\n", schema.quoted());
-    script += &format!("\n{}\n", create_migration_table(schema).text().0);
-    for (version, (name, parts)) in (1..).zip(MIGRATIONS) {
-        script += &script_step(schema, version, name, &Statement::new(&parts.concat(), schema));
-    }
-    script
+    head(&title(schema), &[locks(schema)]) + &steps(schema)
+}
+
+pub(crate) fn title(schema: &Identifier) -> String {
+    format!("Creates or upgrades malote's log in the schema {}.", schema.quoted())
+}
+
+pub(crate) fn locks(schema: &Identifier) -> SchemaLocks<'_> {
+    SchemaLocks::new(schema, LOCKS, |_| true)
+}
+
+pub(crate) fn steps(schema: &Identifier) -> String {
+    (1..).zip(MIGRATIONS).map(|(version, (name, parts))| step(schema, version, name, &parts.concat(), LOCKS)).collect()
 }

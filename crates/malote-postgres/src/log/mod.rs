@@ -16,7 +16,7 @@ mod database;
 mod group_admin;
 mod groups;
 mod member;
-mod migrate;
+pub(crate) mod migrate;
 mod producer;
 mod publisher;
 mod receipts;

@@ -29,6 +29,7 @@ mod isolation;
 mod lanes;
 mod log;
 mod managed;
+mod migration_locks;
 mod neighbours;
 mod old_partitions;
 mod order;

@@ -12,4 +12,5 @@ mod release;
 mod rolling_upgrade;
 mod service;
 mod sidecar;
+mod under_traffic;
 mod write;

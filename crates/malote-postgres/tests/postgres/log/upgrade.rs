@@ -9,6 +9,7 @@ use malote_testkit::{
     wait::{STALL_LIMIT, wait_until},
 };
 use sqlx::PgPool;
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering::Relaxed};
 
 const APPEND: &str = "SELECT log.append(log.incarnation(), '{1}', '{1}', '{1}', '{1}', '{k}', '{\"\"}', '{p}')";
 
@@ -55,14 +56,38 @@ async fn an_upgrade_waits_for_a_dump_and_lets_appends_pass() {
     let mut dump = fixture.admin.begin().await.unwrap();
     sqlx::query("LOCK malote_log.batch IN ACCESS SHARE MODE").execute(&mut *dump).await.unwrap();
     let meanwhile = async {
-        let waiting =
-            "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'relation'";
+        let waiting = "SELECT count(*) FROM pg_stat_activity
+                        WHERE datname = current_database() AND wait_event IN ('relation', 'PgSleep')";
         wait_until("the migration waits", async || fixture.count(waiting).await, |count| *count > 0).await;
         fixture.execute(APPEND).await;
         dump.commit().await.unwrap();
     };
     let (applied, ()) = tokio::join!(fixture.log.migrate(), meanwhile);
     assert_eq!((applied.unwrap(), fixture.records().await), (5, 4));
+}
+
+/// An append locks its topic, and then the tables.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_upgrade_gets_its_locks_while_a_topic_is_never_idle() {
+    let Some(fixture) = ring().await else { return };
+    let (appended, is_over) = (AtomicI64::new(0), AtomicBool::new(false));
+    let slow_append = format!("{}; SELECT pg_sleep(0.01)", APPEND.replace("log.", "malote_log."));
+    let relay = async || {
+        while !is_over.load(Relaxed) {
+            match sqlx::raw_sql(sqlx::AssertSqlSafe(slow_append.clone())).execute(&fixture.admin).await {
+                Ok(_) => drop(appended.fetch_add(1, Relaxed)),
+                // it began with the old function, so its relay must repeat it
+                Err(error) => assert!(error.as_database_error().unwrap().code().unwrap().starts_with("42"), "{error}"),
+            }
+        }
+    };
+    let upgrade = async {
+        wait_until("relays append", async || appended.load(Relaxed), |count| *count >= 3).await;
+        tokio::time::timeout(STALL_LIMIT, fixture.log.migrate()).await.expect("the migration ends").unwrap();
+        is_over.store(true, Relaxed);
+    };
+    tokio::join!(relay(), relay(), relay(), upgrade);
+    assert_eq!(fixture.records().await, 3 + appended.load(Relaxed));
 }
 
 #[tokio::test(flavor = "multi_thread")]

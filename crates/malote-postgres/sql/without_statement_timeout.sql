@@ -1,0 +1,5 @@
+-- The waits for a migration's locks have their own limits, which a role's statement_timeout must not turn into a failure.
+SELECT set_config('malote_migration.statement_timeout', current_setting('statement_timeout'), true);
+SET LOCAL statement_timeout = 0;
+{statements}
+SELECT set_config('statement_timeout', current_setting('malote_migration.statement_timeout'), true);
