@@ -10,7 +10,7 @@ tier_rules() { awk '/^\[/ { tier = substr($1, 2, length($1) - 2) } /^[a-z*]/ { p
 library_build() {
   local program
   # test-support aligns the dependencies' features with those of `workspace_build`, which then reuses most of this build
-  build=(--locked --no-default-features --package test-support)
+  build=(--locked --no-default-features --features "malote/http,malote/metrics-prometheus,malote/schemars" --package test-support)
   targets=(--lib)
   binaries=(--package malote-testkit --bin malote-servers)
   servers=(--without redis --without kafka)
@@ -28,6 +28,25 @@ workspace_build() {
   targets=(--tests)
   binaries=(--bins)
   servers=()
+  # librdkafka's makefile adds `-g -O2` whatever the profile, which triples its build time. CFLAGS would reach SQLite too.
+  export GNUMAKEFLAGS=CPPFLAGS=-fPIC
+}
+
+# The runtime's tests take longest to compile, and need none of those features. So every tier takes them from the library's build,
+RUNTIME=malote::runtime
+runtime_build() {
+  library_build
+  targets=(--test "${RUNTIME#*::}")
+}
+
+# and the later tiers take all other programs from the workspace's.
+others_build() {
+  local program
+  workspace_build
+  targets=(--lib)
+  for program in $(tier_rules | awk -v runtime=$RUNTIME '$2 ~ /::/ && $2 != runtime { print $2 }' | sort -u); do
+    if [[ $program = *::bin/* ]]; then targets+=(--bin "${program#*/}"); else targets+=(--test "${program#*::}"); fi
+  done
 }
 
 # Builds the programs that tests start. With --examples they get the tests' features, and nothing is compiled twice.

@@ -11,6 +11,8 @@ use std::{
 pub const STALL_LIMIT: Duration = Duration::from_secs(30);
 const FIRST_PAUSE: Duration = Duration::from_millis(1);
 const LONGEST_PAUSE: Duration = Duration::from_millis(25);
+/// A costly read, such as a command, is followed by a pause of its own length, up to this: it competes with the work that it awaits.
+const LONGEST_REST: Duration = Duration::from_millis(250);
 
 /// Polls `read` until `is_done` accepts the state, and returns that state.
 ///
@@ -21,17 +23,17 @@ const LONGEST_PAUSE: Duration = Duration::from_millis(25);
 pub async fn wait_until<T: Debug>(what: &str, mut read: impl AsyncFnMut() -> T, is_done: impl Fn(&T) -> bool) -> T {
     let mut progress = Progress::new(what, Instant::now());
     loop {
-        let state = read().await;
+        let (began, state) = (Instant::now(), read().await);
         if is_done(&state) {
             return state;
         }
-        tokio::time::sleep(progress.observe(&state, Instant::now())).await;
+        tokio::time::sleep(progress.observe(&state, Instant::now()).max(rest_after(began))).await;
     }
 }
 
 /// For tests without an async runtime.
 pub mod blocking {
-    use super::{Debug, Instant, Progress};
+    use super::{Debug, Instant, Progress, rest_after};
 
     /// [`super::wait_until`], blocking the thread.
     ///
@@ -40,13 +42,17 @@ pub mod blocking {
     pub fn wait_until<T: Debug>(what: &str, mut read: impl FnMut() -> T, is_done: impl Fn(&T) -> bool) -> T {
         let mut progress = Progress::new(what, Instant::now());
         loop {
-            let state = read();
+            let (began, state) = (Instant::now(), read());
             if is_done(&state) {
                 return state;
             }
-            std::thread::sleep(progress.observe(&state, Instant::now()));
+            std::thread::sleep(progress.observe(&state, Instant::now()).max(rest_after(began)));
         }
     }
+}
+
+fn rest_after(read_began: Instant) -> Duration {
+    read_began.elapsed().min(LONGEST_REST)
 }
 
 struct Progress<'a> {

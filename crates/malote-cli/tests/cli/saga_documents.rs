@@ -29,7 +29,10 @@ fn the_check_needs_no_settings_and_says_what_it_left_out() {
 
 #[test]
 fn without_a_file_the_declared_sagas_are_checked() {
-    let cli = project();
+    // the laws of the example take seconds
+    let document =
+        r#"{"saga": "nap", "version": 1, "key": "id", "state": {"id": "string"}, "steps": [{"sleep": "1s"}]}"#;
+    let cli = Cli::new(&[(FILE, document)]);
     cli.rejects("saga check", "no saga document found");
     cli.write("malote.toml", format!("services.shop.sagas = ['{FILE}']"));
     assert_eq!(cli.text("saga check"), cli.text(CHECK));

@@ -26,7 +26,8 @@ async fn call(_: Job, _: IdempotencyKey, calls: &Arc<AtomicUsize>) -> Outcome {
 /// Aborts the retry task during each of so many retries. Returns the number of dead letters once the next run has dealt with it.
 async fn dead_letters_after(aborts: usize, follows_crash: bool, is_suspended: bool) -> i64 {
     let (folder, calls) = (tempfile::tempdir().unwrap(), Arc::<AtomicUsize>::default());
-    let policy = Policy::default().deadline(Duration::from_secs(3600));
+    let brief = Duration::from_millis(1);
+    let policy = Policy::default().backoff(brief, brief).deadline(Duration::from_secs(3600));
     let first = consumer(&folder, Heartbeat::detached(), |service| {
         service.effect(with(calls.clone(), call), record).retry(policy)
     })

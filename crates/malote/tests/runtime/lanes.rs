@@ -1,7 +1,7 @@
 //! Lanes that another transaction changes concurrently, and commits whose acknowledgement is lost.
 
+use crate::common::proxy::{Break, Proxied, Proxy};
 use crate::common::*;
-use crate::edge::proxy::{Break, Proxied, Proxy};
 use malote::{
     Failure, IdempotencyKey, Outcome, Service,
     postgres::{Postgres, Tx},

@@ -2,7 +2,6 @@
 //! process of their own are files next to this folder.
 #![allow(missing_docs)]
 
-#[macro_use(on_each_store)]
 extern crate fixtures as common;
 
 mod adopted;
@@ -17,7 +16,6 @@ mod crashes;
 mod custom_store;
 mod declarations;
 mod dumps;
-mod edge;
 mod effects;
 mod encodings;
 mod error_conversions;

@@ -25,7 +25,6 @@ use std::{
 };
 use uuid::Uuid;
 
-const SAGAS: u64 = 1_000;
 const HOUR: Duration = Duration::from_secs(3600);
 
 macro_rules! messages {
@@ -68,12 +67,12 @@ fn purchase() -> Saga<String> {
         .step(step("ship parcel", |order: &String| Ship { order: order.clone() }).within(HOUR).retry(once))
 }
 
-async fn until_all_are(shop: &Shop, status: Status) {
+async fn until_all_are(shop: &Shop, total: u64, status: Status) {
     let count = async || {
         let all = shop.store.status().await.unwrap();
         (all.sagas.iter().filter(|of| of.status == status).map(|of| of.count).sum::<u64>(), all.outbox.last)
     };
-    wait_until(&format!("all sagas are {}", status.as_str()), count, |(count, _)| *count == SAGAS).await;
+    wait_until(&format!("all sagas are {}", status.as_str()), count, |(count, _)| *count == total).await;
 }
 
 /// Waits until the page, which refreshes itself, shows these texts.
@@ -90,6 +89,16 @@ pub async fn shows(browser: &mut Chromium, name: &str, expected: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn one_confirmation_retries_a_thousand_stuck_sagas() {
+    Box::pin(retry_all(1_000)).await;
+}
+
+/// More than a page, a batch of the action, and one of the coordinator.
+#[tokio::test(flavor = "multi_thread")]
+async fn one_confirmation_retries_several_batches_of_stuck_sagas() {
+    Box::pin(retry_all(300)).await;
+}
+
+async fn retry_all(total: u64) {
     let Some(mut browser) = Chromium::start_or_skip().await else { return };
     let (shop, has_carrier) = (Shop::new().await, Arc::new(AtomicBool::new(false)));
     let log = Arc::new(Embedded::builder().lease(HOUR).open(shop.folder.path().join("log.db")).await.unwrap());
@@ -97,21 +106,21 @@ async fn one_confirmation_retries_a_thousand_stuck_sagas() {
     let service = Service::new("shop", shop.store.clone(), log).sagas(sagas.clone());
     let service = service.command(confirm).command(with(has_carrier.clone(), ship));
     let mut tx = service.outbox().begin().await.unwrap();
-    for n in 0..SAGAS {
+    for n in 0..total {
         sagas.start(&mut tx, "purchase", Uuid::now_v7(), &format!("order-{n}")).await.unwrap();
     }
     tx.commit().await.unwrap();
     let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
     let runtime = Runtime::new().timing(Timing::QUICK).with(service);
     let running = tokio::spawn(async move { runtime.run_until(stopped).await.unwrap() });
-    until_all_are(&shop, Status::Stuck).await;
+    until_all_are(&shop, total, Status::Stuck).await;
     has_carrier.store(true, Ordering::Relaxed);
 
     let (access, token) = Access::inviting("ana");
     let address = serve(router(console(vec![shop.service()], None, Topology::default(), access))).await;
     browser.open(&format!("{address}/login?token={token}")).await.unwrap();
     browser.follow("Log in").await.unwrap();
-    shows(&mut browser, "overview", &["1000 sagas", "no carrier accepts"]).await;
+    shows(&mut browser, "overview", &[&format!("{total} sagas"), "no carrier accepts"]).await;
     browser.follow("Show details").await.unwrap();
     // a refresh must not clear the selection
     browser.eval("document.querySelectorAll('[name=id]')[7].click(); refresh()").await.unwrap();
@@ -121,17 +130,18 @@ async fn one_confirmation_retries_a_thousand_stuck_sagas() {
     browser.follow("Cancel").await.unwrap();
 
     browser.follow("Retry all purchase").await.unwrap();
-    shows(&mut browser, "preview", &["Retry 1000 sagas (purchase)", "parcel.ship.v1 × 1000"]).await;
+    shows(&mut browser, "preview", &[&format!("Retry {total} sagas (purchase)"), &format!("parcel.ship.v1 × {total}")])
+        .await;
     for (field, text) in [("rate", "500"), ("reason", "new carrier")] {
         browser.eval(&format!("document.getElementById('{field}').focus()")).await.unwrap();
         browser.write(text).await.unwrap();
     }
     browser.enter().await.unwrap();
-    until_all_are(&shop, Status::Completed).await;
-    shows(&mut browser, "result", &["Retry: 1000 sagas", ", 0 remaining"]).await;
+    until_all_are(&shop, total, Status::Completed).await;
+    shows(&mut browser, "result", &[&format!("Retry: {total} sagas"), ", 0 remaining"]).await;
     assert_eq!(browser.faults(), [""; 0]);
     let sent = "SELECT count(*) FROM malote_outbox WHERE type = 'parcel.ship.v1'";
-    assert_eq!(shop.file().query_row(sent, [], |row| row.get::<_, i64>(0)).unwrap(), 2 * SAGAS as i64);
+    assert_eq!(shop.file().query_row(sent, [], |row| row.get::<_, i64>(0)).unwrap(), 2 * total as i64);
     drop(stop);
     running.await.unwrap();
 }

@@ -1,5 +1,9 @@
-//! The HTTP edge, over real HTTP, on each store.
+//! The HTTP edge, over real HTTP, on each store. It is apart from `runtime`, which is built without Redis.
 #![cfg(all(feature = "http", feature = "sqlite", feature = "postgres"))]
+#![allow(missing_docs)]
+
+#[macro_use(on_each_store)]
+extern crate fixtures as common;
 
 /// Runs each test on every store, without and with Redis in front.
 macro_rules! on_each_edge {
@@ -8,7 +12,7 @@ macro_rules! on_each_edge {
 
         #[cfg(feature = "redis")]
         mod redis {
-            $(async fn $test<S: super::Bank>(edge: crate::edge::redis::BehindRedis<S>) {
+            $(async fn $test<S: super::Bank>(edge: crate::redis::BehindRedis<S>) {
                 Box::pin(super::$test(edge.0)).await;
             })+
             on_each_store!($($test),+);
@@ -26,7 +30,6 @@ mod handler;
 mod headers;
 mod outage;
 mod overload;
-pub mod proxy;
 #[cfg(feature = "redis")]
 mod redis;
 mod single_commit;

@@ -1,7 +1,7 @@
 //! Redis dies, freezes, forgets and lies; nothing takes effect twice and no key is locked.
 
 use crate::common::{Fixture, wait_until};
-use crate::edge::fixture::{Bank, EdgeFixture, HELD, PAY};
+use crate::fixture::{Bank, EdgeFixture, HELD, PAY};
 use malote_testkit::servers;
 use redis::AsyncCommands;
 

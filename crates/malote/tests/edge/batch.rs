@@ -1,10 +1,8 @@
 //! Requests that share a transaction. The tests run on one thread, so a request that has reached `commit_in` joins the next
 //! group.
 
-use super::{
-    fixture::{Bank, Reply, Setup},
-    proxy::{Break, Proxied},
-};
+use super::fixture::{Bank, Reply, Setup};
+use crate::common::proxy::{Break, Proxied};
 use crate::common::{Fixture, Log, Ping, RawSql, TestStore, ping};
 use axum::{Router, extract::State, http::StatusCode, response::Response, routing::post};
 use futures::future::join_all;

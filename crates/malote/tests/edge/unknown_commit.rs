@@ -1,9 +1,7 @@
 //! A database that goes silent, and one that is lost in the middle of a COMMIT.
 
-use super::{
-    fixture::{Bank, EdgeFixture, HASTY, HELD, PAY, Reply, SHORT, Setup},
-    proxy::{Break, Proxied, Proxy},
-};
+use super::fixture::{Bank, EdgeFixture, HASTY, HELD, PAY, Reply, SHORT, Setup};
+use crate::common::proxy::{Break, Proxied, Proxy};
 use crate::common::{Fixture, TestStore, signal, wait_until};
 use malote::{
     edge::{Idempotency, Limits},

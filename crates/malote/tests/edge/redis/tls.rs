@@ -1,7 +1,7 @@
 //! A Redis that accepts only TLS.
 
 use crate::common::{Fixture, wait_until};
-use crate::edge::fixture::{EdgeFixture, PAY};
+use crate::fixture::{EdgeFixture, PAY};
 use malote::{edge::Redis, sqlite::Sqlite};
 use malote_testkit::servers;
 use redis::{AsyncCommands, aio::MultiplexedConnection};
