@@ -8,15 +8,26 @@ SUITE_BIN=$CLIENTS/conformance/venv/bin
 # Each module is compiled once, at its first import, and not into the checkout.
 export PYTHONPYCACHEPREFIX=$CLIENTS/pycache
 unset PYTHONDONTWRITEBYTECODE
-export GOFLAGS="${GOFLAGS:-} -buildvcs=false"
+# Without debug information, a link is quicker.
+export GOFLAGS="${GOFLAGS:-} -buildvcs=false -ldflags=-w"
+# Go's tools, staticcheck and tsc spend up to a third of their time on collecting garbage.
+export GOGC=${GOGC:-400}
 
 # --- installation and builds, in the checkout or in a release's files --------
+
+# Puts uv on PATH if it can be had: it installs packages in a tenth of pip's time. Call it before steps that overlap.
+find_uv() { prebuilt_tool uv 0.12.21 || true; }
 
 # install_python VENV REQUIREMENTS
 install_python() {
   ! cmp -s "$2" "$1/requirements.txt" || return 0
-  [ -d "$1" ] || python3 -m venv "$1"
-  "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile --requirement "$2"
+  if has uv; then
+    [ -d "$1" ] || python3 -m venv --without-pip "$1"
+    uv pip install --quiet --python "$1/bin/python" --requirement "$2"
+  else
+    [ -x "$1/bin/pip" ] || python3 -m venv "$1"
+    "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile --requirement "$2"
+  fi
   cp "$2" "$1/requirements.txt"
 }
 
@@ -27,27 +38,46 @@ install_node() {
   cp "$1/package-lock.json" "$1/node_modules/.installed"
 }
 
-# compile_typescript FOLDER: the library, its tests and its conformance application.
-compile_typescript() (
-  cd "$1" || exit
+# install_jdbc FOLDER: PostgreSQL's driver for Java, as postgresql.jar. Maven is slow to start, so it runs only once.
+install_jdbc() {
+  local version=42.7.15
+  [ -e "$CLIENTS/java/postgresql-$version.jar" ] || mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy \
+    -Dartifact=org.postgresql:postgresql:$version -DoutputDirectory="$CLIENTS/java"
+  cp "$CLIENTS/java/postgresql-$version.jar" "$1/postgresql.jar"
+}
+
+# generate_prisma FOLDER
+generate_prisma() (
+  cd "$1/test/prisma" || exit
   # Prisma's command sends telemetry, and downloads an engine that `generate` does not use.
   # The variables prevent both; where possible, it also has no network.
   generate=(env CHECKPOINT_DISABLE=1 PRISMA_SCHEMA_ENGINE_BINARY=/usr/bin/false node_modules/.bin/prisma generate --no-hints)
   ! unshare --map-root-user --net true 2>/dev/null || generate=(unshare --map-root-user --net "${generate[@]}")
-  (cd test/prisma && "${generate[@]}" >/dev/null)
-  rm -rf build dist copies
-  node_modules/.bin/tsc -p src
-  node_modules/.bin/tsc
+  "${generate[@]}" >/dev/null
 )
+
+# compile_typescript FOLDER [OPTION…]: the library, its tests and its conformance application.
+compile_typescript() (
+  cd "$1" || exit
+  rm -rf build dist copies
+  node_modules/.bin/tsc -p src "${@:2}"
+  node_modules/.bin/tsc "${@:2}"
+)
+
+# use_go_library FOLDER: makes that module use today's library. By any other path, Go would compile and analyse it again.
+use_go_library() { go mod edit -C "$1" -replace "malote.invalid/malote=$PWD/clients/go"; }
 
 # build_client LANGUAGE: today's library and conformance application. The language `sql` is the suite.
 build_client() {
+  # scripts/clients sets this once it has built them, and then uses them in steps that overlap
+  [ -z "${CLIENTS_ARE_BUILT:-}" ] || return 0
   case $1 in
     sql) install_python "$CLIENTS/conformance/venv" clients/conformance/requirements.txt ;;
     python) install_python "$CLIENTS/python/venv" clients/python/requirements.txt ;;
     typescript)
       install_node clients/typescript
       install_node clients/typescript/test/prisma
+      generate_prisma clients/typescript
       compile_typescript clients/typescript
       ;;
     go) go build -C clients/go -o "$CLIENTS/go/conformance" ./conformance ;;

@@ -47,24 +47,59 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func createDatabase(t *testing.T, options ...string) string {
-	server, command := os.Getenv("MALOTE_TEST_POSTGRES"), os.Getenv("MALOTE")
-	if server == "" || command == "" {
-		t.Fatal("run `scripts/clients go`, or set MALOTE_TEST_POSTGRES and MALOTE")
+// template names the migrated database that tests copy, once it exists.
+var template string
+
+func TestMain(m *testing.M) {
+	m.Run()
+	if template != "" {
+		administer("DROP DATABASE " + template)
 	}
-	address, name := must(url.Parse(server)), "go_"+strings.ToLower(rand.Text())
-	address.Path, address.RawQuery = "postgres", "sslmode=disable"
-	admin := must(sql.Open("pgx", address.String()))
-	must(admin.Exec("CREATE DATABASE " + name + " " + strings.Join(options, " ")))
-	t.Cleanup(func() {
-		must(admin.Exec("DROP DATABASE " + name + " WITH (FORCE)"))
-		admin.Close()
-	})
-	address.Path = name
-	if output, err := exec.Command(command, "migrate", "--store", address.String()).CombinedOutput(); err != nil {
+}
+
+func addressOf(database string) string {
+	address := must(url.Parse(os.Getenv("MALOTE_TEST_POSTGRES")))
+	address.Path, address.RawQuery = database, "sslmode=disable"
+	return address.String()
+}
+
+func administer(statement string) {
+	admin := must(sql.Open("pgx", addressOf("postgres")))
+	defer admin.Close()
+	must(admin.Exec(statement))
+}
+
+func newDatabase(options ...string) string {
+	name := "go_" + strings.ToLower(rand.Text())
+	administer("CREATE DATABASE " + name + " " + strings.Join(options, " "))
+	return name
+}
+
+func migrate(t *testing.T, database string) {
+	if output, err := exec.Command(os.Getenv("MALOTE"), "migrate", "--store", addressOf(database)).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
-	return address.String()
+}
+
+// createDatabase copies the template, unless there are options for CREATE DATABASE.
+func createDatabase(t *testing.T, options ...string) string {
+	if os.Getenv("MALOTE_TEST_POSTGRES") == "" || os.Getenv("MALOTE") == "" {
+		t.Fatal("run `scripts/clients go`, or set MALOTE_TEST_POSTGRES and MALOTE")
+	}
+	isCopy := len(options) == 0
+	if isCopy {
+		if template == "" {
+			template = newDatabase()
+			migrate(t, template)
+		}
+		options = []string{"TEMPLATE", template, "STRATEGY FILE_COPY"}
+	}
+	name := newDatabase(options...)
+	t.Cleanup(func() { administer("DROP DATABASE " + name + " WITH (FORCE)") })
+	if !isCopy {
+		migrate(t, name)
+	}
+	return addressOf(name)
 }
 
 func TestDrivers(t *testing.T) {
