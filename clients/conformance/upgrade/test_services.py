@@ -7,23 +7,43 @@ import shutil
 import subprocess
 import uuid
 import zlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import psycopg
 import pytest
 
 from harness.process import TIMEOUT_SECONDS, environment, require_running, running, wait_for
 from harness.system import database
 from harness.web import Request
 
+# For each language, what runs a template that `scripts/released-clients` has built, and its own tests.
+SERVE = {"python": "python -m uvicorn app:app --port $PORT", "typescript": "node server.mjs", "go": "./service"}
+TEST = {
+    "python": "python -m pytest --quiet -p no:cacheprovider",
+    "typescript": "node --test service.test.mjs",
+    "go": "./service.test",
+}
+TEMPLATES = [*(("greeter", language) for language in SERVE), ("booking", "python"), ("booking", "typescript")]
+
 
 @dataclass
 class Project:
     folder: Path
     process: subprocess.Popen[bytes]
+    stores: dict[str, str]
+
+    def rows(self, service: str, query: str, *parameters: object) -> list[tuple[Any, ...]]:
+        require_running("malote dev", self.process)
+        with psycopg.connect(self.stores[service]) as db:
+            return db.execute(query, parameters).fetchall()
+
+    def wait_for_rows(self, service: str, query: str, expected: Sequence[tuple[Any, ...]]) -> None:
+        with psycopg.connect(self.stores[service], autocommit=True) as db:
+            wait_for(f"{expected} from {query}", lambda: sorted(db.execute(query)) == sorted(expected))
 
     def call(self, service: str, target: str, body: object = None) -> dict[str, Any]:
         """Sends a GET, or a POST if there is a body."""
@@ -35,7 +55,7 @@ class Project:
             request = Request("POST", target, headers, json.dumps(body).encode())
         response = request.send(int(port))
         assert response.status in (200, 202), response
-        return dict(json.loads(response.body))
+        return dict(json.loads(response.body or "{}"))
 
     def wait_for_order(self, id: str, **expected: object) -> None:
         wait_for(f"an order with {expected}", lambda: expected.items() <= self.call("order", f"/orders/{id}").items())
@@ -45,24 +65,52 @@ class Project:
         return str(self.call("order", "/orders", order)["id"])
 
 
+def variables(release: Path) -> dict[str, str]:
+    root = release / "upgraded"
+    return {
+        "PATH": f"{root}/target/polyglot/venv/bin:{os.environ['PATH']}",
+        "PYTHONPATH": f"{root}/clients/python/src",
+        "MALOTE": os.environ["MALOTE"],
+    }
+
+
+def declared(name: str, command: str) -> str:
+    return f'run = "{command}"\ndeclaration = "{name}.malote.json"'
+
+
+def from_example(folder: Path, example: Path, *names: str) -> dict[str, str]:
+    """The settings of services that run with the example's script `start` and their declaration files."""
+    for name in names:
+        shutil.copy(example / name / f"{name}.malote.json", folder)
+    return {name: declared(name, f"'{example}/start' {name}") for name in names}
+
+
+def template(release: Path, name: str, language: str) -> Path:
+    if (release.name, name) == ("0.4.0", "booking"):
+        pytest.skip("the booking came with 0.5.0")
+    return release / "upgraded/templates" / name / language
+
+
+def from_template(release: Path, name: str, language: str) -> dict[str, str]:
+    return {name: declared(name, f"cd '{template(release, name, language)}' && exec {SERVE[language]}")}
+
+
 @contextmanager
-def malote_dev(folder: Path, examples: Mapping[str, Path], is_strict: bool = True) -> Iterator[Project]:
-    """Runs each service with the script `start` and the declaration file of its example."""
+def malote_dev(release: Path, folder: Path, services: Mapping[str, str], is_strict: bool = True) -> Iterator[Project]:
+    """`services` has the settings of each service, except for its store."""
     server, output = os.environ["MALOTE_TEST_POSTGRES"], folder / "output"
     with ExitStack() as stack:
         settings = (
             f'strict_mode = {json.dumps(is_strict)}\nrelay.transport = "{stack.enter_context(database(server))}"\n'
         )
-        for name, example in examples.items():
-            shutil.copy(example / name / f"{name}.malote.json", folder)
-            settings += f"""[services.{name}]
-                store = "{stack.enter_context(database(server))}"
-                run = "'{example}/start' {name}"
-                declaration = "{name}.malote.json"\n"""
+        stores = {name: stack.enter_context(database(server)) for name in services}
+        for name, own in services.items():
+            settings += f'[services.{name}]\nstore = "{stores[name]}"\n{own}\n'
         (folder / "malote.toml").write_text(settings)
         stack.callback(lambda: print(output.read_text()))
         command = [os.environ["MALOTE"], "dev", "--allow-remote"]
-        process = stack.enter_context(running(command, {}, folder, stack.enter_context(output.open("wb"))))
+        quick = variables(release) | {"MALOTE_TEST_TIMING": "quick"}
+        process = stack.enter_context(running(command, quick, folder, stack.enter_context(output.open("wb"))))
         # it stops the applications, which have process groups of their own
         stack.callback(process.wait, TIMEOUT_SECONDS)
         stack.callback(process.terminate)
@@ -72,12 +120,13 @@ def malote_dev(folder: Path, examples: Mapping[str, Path], is_strict: bool = Tru
             return "| ready;" in output.read_text()
 
         wait_for("malote dev to be ready", is_ready)
-        yield Project(folder, process)
+        yield Project(folder, process, stores)
 
 
 def test_purchases_complete_and_are_compensated(release: Path, tmp_path: Path) -> None:
     example = release / "upgraded/examples/purchase"
-    with malote_dev(tmp_path, dict.fromkeys(["order", "inventory", "billing", "shipping"], example)) as shop:
+    services = from_example(tmp_path, example, "order", "inventory", "billing", "shipping")
+    with malote_dev(release, tmp_path, services) as shop:
         small, declined = shop.place_order(1, "tok_ok"), shop.place_order(1, "tok_declined")
         large = shop.place_order(700, "tok_ok")
         wait_for("the wait for approval", lambda: "order.approved.v1" in str(shop.call("order", f"/orders/{large}")))
@@ -97,46 +146,98 @@ def test_purchases_complete_and_are_compensated(release: Path, tmp_path: Path) -
 
 
 def test_a_purchase_completes_with_shipping_in_python(release: Path, tmp_path: Path) -> None:
+    if release.name != "0.4.0":
+        pytest.skip("since 0.5.0, the purchase expects derived replies, which this service does not send")
     examples = release / "upgraded/examples"
-    services = dict.fromkeys(["order", "inventory", "billing"], examples / "purchase")
+    services = from_example(tmp_path, examples / "purchase", "order", "inventory", "billing")
+    services |= from_example(tmp_path, examples / "polyglot", "shipping")
     # it also answers a command that this saga never sends, which strict mode refuses
-    with malote_dev(tmp_path, services | {"shipping": examples / "polyglot"}, is_strict=False) as shop:
+    with malote_dev(release, tmp_path, services, is_strict=False) as shop:
         shop.wait_for_order(shop.place_order(1, "tok_ok"), saga="completed", status="CONFIRMED")
+
+
+def test_shipping_in_python_accepts_and_refuses_commands(release: Path, tmp_path: Path) -> None:
+    services = from_example(tmp_path, release / "upgraded/examples/polyglot", "shipping")
+    # `publish` refuses a type that the service does not emit
+    send = """INSERT INTO malote.outbox (type, topic, key, headers, payload)
+              VALUES ('shipment.request.v1', 'shipping.commands.v1', %s, %s, %s) RETURNING id"""
+    # no service sends its commands, which strict mode refuses
+    with malote_dev(release, tmp_path, services, is_strict=False) as shop:
+        for address in "Porto", "Nowhere":
+            id = str(uuid.uuid4())
+            saga = {"malotesaga": "order", "malotesagaversion": "1", "malotesagaid": id}
+            headers = {"source": "order", "malotesagaoperation": f"{id}:do:1:ship", **saga}
+            payload = {"order": id, "lines": [{"sku": "book", "quantity": 1}], "address": address}
+            shop.rows("shipping", send, id, json.dumps(headers), json.dumps(payload).encode())
+        replies = "SELECT type FROM malote.outbox WHERE topic = 'order.replies.v1'"
+        shop.wait_for_rows("shipping", replies, [("shipment.requested.v1",), ("shipment.refused.v1",)])
+        assert shop.rows("shipping", "SELECT address FROM shipments") == [("Porto",)]
 
 
 def test_payments_are_settled_or_rejected(release: Path, tmp_path: Path) -> None:
     example = release / "upgraded/examples/polyglot"
-    with malote_dev(tmp_path, dict.fromkeys(["payment", "fraud", "ledger"], example)) as bank:
+    services = from_example(tmp_path, example, "payment", "fraud", "ledger")
+    # it uses plain SQL, so it has no declaration file
+    [consumes] = re.findall(r"^consumes = .*", (example / "malote.toml").read_text(), re.MULTILINE)
+    services["notification"] = f"""run = "'{example}/start' notification"\n{consumes}"""
+    shutil.copytree(example / "notification", tmp_path / "notification")
+    with malote_dev(release, tmp_path, services) as bank:
+        notices: list[tuple[str, str]] = []
 
         def pay() -> str:
             id = bank.call("payment", "/payment", {"amount": 15, "from": "alice", "to": "bob"})["id"]
             # the rule of the fraud service
             status = "SETTLED" if zlib.crc32(id.encode()) % 100 < 70 else "REJECTED"
             wait_for(f"the status {status}", lambda: bank.call("payment", f"/payment/{id}")["status"] == status)
+            notices.append((id, f"payment.{status.lower()}.v1"))
             return status
 
         outcomes: set[str] = set()
         while len(outcomes) < 2:
             outcomes.add(pay())
+        bank.wait_for_rows("notification", "SELECT payment_id, outcome FROM notifications", notices)
 
 
-@pytest.mark.parametrize(
-    ("folder", "command"),
-    [
-        ("templates/python", "python -m pytest --quiet -p no:cacheprovider"),
-        ("templates/typescript", "node --test service.test.mjs"),
-        ("templates/go", "./greeter.test"),
-        ("examples/purchase/order", "python -m pytest --quiet -p no:cacheprovider"),
-    ],
-    ids=["python", "typescript", "go", "purchase"],
-)
-def test_a_service_passes_its_own_tests(release: Path, folder: str, command: str) -> None:
-    root = release / "upgraded"
+@pytest.mark.parametrize("language", SERVE)
+def test_a_greeting_is_stored(release: Path, tmp_path: Path, language: str) -> None:
+    with malote_dev(release, tmp_path, from_template(release, "greeter", language)) as project:
+        project.call("greeter", "/greetings", {"name": "Ada"})
+        project.wait_for_rows("greeter", "SELECT name FROM greetings", [("Ada",)])
+
+
+@pytest.mark.parametrize("language", ["python", "typescript"])
+def test_bookings_complete_and_are_compensated(release: Path, tmp_path: Path, language: str) -> None:
+    with malote_dev(release, tmp_path, from_template(release, "booking", language)) as project:
+        for id, nights in ("approved", 7), ("refused", 31):
+            assert project.call("booking", "/trips", {"id": id, "nights": nights}) == {"started": True}
+        assert project.call("booking", "/trips/approved/approve", {}) == {"accepted": True}
+        ends = [("approved", "completed"), ("refused", "compensated")]
+        project.wait_for_rows("booking", "SELECT key, status FROM malote.saga", ends)
+        holds = project.rows("booking", "SELECT trip, item FROM holds ORDER BY item")
+        assert holds == [("approved", "flight"), ("approved", "hotel")]
+
+
+def run_own_tests(release: Path, folder: Path, language: str) -> None:
     with database(os.environ["MALOTE_TEST_POSTGRES"]) as url:
-        subprocess.run([os.environ["MALOTE"], "migrate", "--store", url], cwd=root, env=environment({}), check=True)
-        variables = {
-            "DATABASE_URL": url,
-            "PATH": f"{root}/target/polyglot/venv/bin:{os.environ['PATH']}",
-            "PYTHONPATH": f"{root}/clients/python/src",
-        }
-        subprocess.run(command.split(), cwd=root / folder, env=environment(variables), check=True)
+        migrate = [os.environ["MALOTE"], "migrate", "--store", url]
+        subprocess.run(migrate, cwd=release / "upgraded", env=environment({}), check=True)
+        own = environment(variables(release) | {"DATABASE_URL": url})
+        subprocess.run(TEST[language].split(), cwd=folder, env=own, check=True)
+
+
+@pytest.mark.parametrize(("name", "language"), TEMPLATES)
+def test_a_template_passes_its_own_tests(release: Path, name: str, language: str) -> None:
+    run_own_tests(release, template(release, name, language), language)
+
+
+def test_the_purchase_passes_its_own_tests(release: Path) -> None:
+    run_own_tests(release, release / "upgraded/examples/purchase/order", "python")
+
+
+def test_no_template_or_service_is_left_out(release: Path) -> None:
+    """What a release adds needs a test in this file."""
+    root = release / "upgraded"
+    assert {(folder.parent.name, folder.name) for folder in root.glob("templates/*/*")} <= set(TEMPLATES)
+    assert {start.parent.name for start in root.glob("examples/*/start")} == {"polyglot", "purchase"}
+    services = {schema.parent.name for schema in root.glob("examples/*/*/schema.sql")}
+    assert services == {"payment", "fraud", "ledger", "notification", "shipping", "order", "inventory", "billing"}
