@@ -12,11 +12,13 @@ BEGIN
         PERFORM set_config('lock_timeout', extract(epoch FROM short_wait) || 's', true);
         PERFORM pg_advisory_xact_lock(key);
     EXCEPTION WHEN lock_not_available THEN
-        SELECT format('the migration of database %I waits for another migration of the schema {schema}%s', current_database(),
-                      ', in process ' || min(pid))
-          INTO report FROM pg_locks
-         WHERE locktype = 'advisory' AND granted AND objsubid = 1 AND (classid::bigint << 32 | objid::bigint) = key
-           AND database = (SELECT oid FROM pg_database WHERE datname = current_database());
+        IF has_table_privilege('pg_locks', 'SELECT') THEN
+            -- This query's own lock gives the database's OID, because pg_database may be unreadable.
+            SELECT ', in process ' || min(pid) INTO report FROM pg_locks
+             WHERE locktype = 'advisory' AND granted AND objsubid = 1 AND (classid::bigint << 32 | objid::bigint) = key
+               AND database IN (SELECT database FROM pg_locks WHERE pid = pg_backend_pid() AND relation = 'pg_locks'::regclass);
+        END IF;
+        report := format('the migration of database %I waits for another migration of the schema {schema}%s', current_database(), report);
         RAISE WARNING '%', report;
         BEGIN
             PERFORM set_config('lock_timeout', '{patience}', true);

@@ -7,23 +7,27 @@ DECLARE
     -- a query for each migration that is missing: relation, mode, and the key of an advisory lock
     queries constant text := array_to_string(ARRAY[{queries}]::text[], ' UNION ALL ');
     deadlock_check constant interval := current_setting('deadlock_timeout');
-    this_database constant oid := (SELECT oid FROM pg_database WHERE datname = current_database());
+    sees_locks constant boolean := has_table_privilege('pg_locks', 'SELECT');
     modes constant text[] := '{AccessShareLock, RowShareLock, RowExclusiveLock, ShareUpdateExclusiveLock, ShareLock,
                                ShareRowExclusiveLock, ExclusiveLock, AccessExclusiveLock}';
-    give_up_at constant timestamptz := clock_timestamp() + '{patience}';
-    report_at timestamptz := '-infinity';
+    began constant timestamptz := clock_timestamp();
+    give_up_at constant timestamptz := began + '{patience}';
+    report_at timestamptz := began;
     needs json;
     need record;
     -- the names of the locks that were busy, the latest first
     busy text[] := '{}';
     attempt integer := 0;
     blocks_since timestamptz;
+    blocking_locks integer;
     deadline timestamptz;
     holders text[];
     pids integer[];
-    running integer[];
+    running integer[] := '{}';
     is_cycle boolean;
+    is_hopeless boolean;
     pause interval;
+    sessions jsonb;
     report text;
 BEGIN
     IF queries <> '' THEN
@@ -33,6 +37,7 @@ BEGIN
     WHILE needs IS NOT NULL LOOP
         attempt := attempt + 1;
         blocks_since := NULL;
+        blocking_locks := 0;
         BEGIN
             FOR need IN
                 -- Partitions are listed, because lock_timeout would start again for each. A role cannot alter what it does not own.
@@ -46,7 +51,7 @@ BEGIN
                            pg_class c
                      WHERE c.oid = r.oid AND pg_has_role(c.relowner, 'USAGE')
                      GROUP BY 1, 2, 3, 4, 5)
-                SELECT r.oid, r.key, l.*, array_agg(r.oid) OVER () AS relations
+                SELECT r.oid, r.key, l.*
                   FROM relation r,
                        LATERAL (SELECT r.mode UNION SELECT 'SHARE UPDATE EXCLUSIVE' WHERE r.relkind <> 'v' AND r.key IS NULL) m (mode),
                        LATERAL (SELECT
@@ -61,6 +66,7 @@ BEGIN
                  ORDER BY l.blocks, array_position(busy, l.name COLLATE "default"), r.key NULLS LAST, r.position, r.depth, r.oid
             LOOP
                 blocks_since := coalesce(blocks_since, CASE WHEN need.blocks THEN clock_timestamp() END);
+                blocking_locks := blocking_locks + need.blocks::integer;
                 BEGIN
                     IF need.is_table THEN
                         EXECUTE need.statement || ' NOWAIT';
@@ -69,17 +75,24 @@ BEGIN
                 EXCEPTION WHEN lock_not_available THEN
                 END;
 
-                WITH other AS (
-                    SELECT *, coalesce(relation, classid) = need.oid AND objid IS NOT DISTINCT FROM need.key::oid AND database = this_database
-                              AND mode = ANY (need.conflicts) AS conflicts
-                      FROM pg_locks WHERE pid IS DISTINCT FROM pg_backend_pid())
-                SELECT array_agg(virtualtransaction) FILTER (WHERE conflicts), array_agg(coalesce(pid, 0)) FILTER (WHERE conflicts),
-                       bool_or(CASE WHEN conflicts AND granted THEN pg_backend_pid() = ANY (pg_blocking_pids(pid)) END),
-                       -- a session that waits already has its deadlock check sooner
-                       min(waitstart + deadlock_check * 0.75) FILTER (
-                           WHERE waitstart > clock_timestamp() - deadlock_check * 1.25
-                             AND pid IN (SELECT pid FROM other WHERE database = this_database AND relation = ANY (need.relations)))
-                  INTO holders, pids, is_cycle, deadline FROM other;
+                deadline := NULL;
+                IF sees_locks THEN
+                    -- This query's own lock gives the database's OID, because pg_database may be unreadable.
+                    WITH all_locks AS (TABLE pg_locks),
+                    other AS (
+                        SELECT l.*, l.database = own.database AS is_here,
+                               l.database = own.database AND coalesce(l.relation, l.classid) = need.oid
+                               AND l.objid IS NOT DISTINCT FROM need.key::oid AND l.mode = ANY (need.conflicts) AS conflicts
+                          FROM all_locks l JOIN all_locks own ON own.pid = pg_backend_pid() AND own.relation = 'pg_locks'::regclass
+                         WHERE l.pid IS DISTINCT FROM own.pid)
+                    SELECT array_agg(virtualtransaction) FILTER (WHERE conflicts), array_agg(coalesce(pid, 0)) FILTER (WHERE conflicts),
+                           bool_or(CASE WHEN conflicts AND granted THEN pg_backend_pid() = ANY (pg_blocking_pids(pid)) END),
+                           -- A session that waits already has its deadlock check sooner. The first lock cannot close a cycle.
+                           min(waitstart + deadlock_check * 0.75) FILTER (
+                               WHERE blocking_locks > 1 AND waitstart > clock_timestamp() - deadlock_check * 1.25
+                                 AND pid IN (SELECT pid FROM other WHERE is_here))
+                      INTO holders, pids, is_cycle, deadline FROM other;
+                END IF;
                 IF is_cycle THEN
                     RAISE lock_not_available;
                 END IF;
@@ -100,30 +113,39 @@ BEGIN
         -- Others get at least as much time as they were blocked, and are not blocked again while the same holders run.
         pause := greatest(clock_timestamp() - blocks_since, '10ms') * (1 + random());
         LOOP
-            running := ARRAY(SELECT DISTINCT coalesce(pid, 0) FROM pg_locks WHERE virtualtransaction = ANY (holders));
-            is_cycle := EXISTS (SELECT FROM unnest(running) pid WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid)));
-            IF is_cycle OR clock_timestamp() >= least(report_at, give_up_at) THEN
-                pids := coalesce(nullif(running, '{}'), pids);
-                report := NULL;
+            PERFORM pg_sleep_for(pause);
+            IF sees_locks THEN
+                running := ARRAY(SELECT DISTINCT coalesce(pid, 0) FROM pg_locks WHERE virtualtransaction = ANY (holders));
+            END IF;
+            is_hopeless := EXISTS (SELECT FROM unnest(running) pid WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid)));
+            -- A few attempts among short transactions are normal.
+            IF is_hopeless OR clock_timestamp() >= least(give_up_at, greatest(
+                report_at, CASE WHEN running = '{}' THEN began + '3s' ELSE blocks_since + '500ms' END))
+            THEN
+                pids := ARRAY(SELECT DISTINCT unnest(coalesce(nullif(running, '{}'), pids)) ORDER BY 1);
+                sessions := '{}';
                 IF has_table_privilege('pg_stat_activity', 'SELECT') THEN
                     PERFORM pg_stat_clear_snapshot();
-                    SELECT format('process %s (%s)', pid, concat_ws(', ', nullif(backend_type, 'client backend'), 'role ' || quote_ident(usename),
-                                  'application ' || quote_ident(nullif(application_name, '')), state,
-                                  'transaction age ' || round(extract(epoch FROM clock_timestamp() - xact_start), 1) || ' s'))
-                      INTO report FROM pg_stat_activity WHERE pid = ANY (pids) ORDER BY xact_start LIMIT 1;
+                    SELECT jsonb_object_agg(pid, concat_ws(', ', nullif(backend_type, 'client backend'), 'role ' || quote_ident(usename),
+                               'application ' || quote_ident(nullif(application_name, '')),
+                               CASE WHEN running <> '{}' THEN state || ', transaction age '
+                                                              || round(extract(epoch FROM clock_timestamp() - xact_start), 1) || ' s' END))
+                      INTO sessions FROM pg_stat_activity WHERE pid = ANY (pids);
                 END IF;
-                report := format('the migration of database %I waits for %s, which is blocked by %s%s', current_database(), need.name,
-                                 coalesce(report, CASE pids[1] WHEN 0 THEN 'a prepared transaction' ELSE 'process ' || pids[1] END, 'another session'),
-                                 CASE WHEN cardinality(running) > 1 THEN format(' and %s more', cardinality(running) - 1) END);
-                IF is_cycle OR clock_timestamp() >= give_up_at THEN
+                SELECT string_agg(CASE pid WHEN 0 THEN 'a prepared transaction'
+                                  ELSE concat('process ', pid, ' (' || (sessions ->> pid::text) || ')') END, ', ')
+                  INTO report FROM unnest(pids[:3]) pid;
+                report := concat(format('the migration of database %I waits for %s, which is blocked by ', current_database(), need.name),
+                                 CASE WHEN running = '{}' AND report IS NOT NULL THEN 'one transaction after another, last by ' END,
+                                 coalesce(report, 'another session'), ' and ' || nullif(greatest(cardinality(pids) - 3, 0), 0) || ' more');
+                IF is_hopeless OR clock_timestamp() >= give_up_at THEN
                     RAISE lock_not_available USING MESSAGE = report, SCHEMA = '{schema}', HINT = CASE
-                        WHEN is_cycle THEN 'That session waits for an earlier statement of this transaction. Run the script in a transaction of its own.'
-                        ELSE 'Run it again when that transaction has ended.' END;
+                        WHEN is_hopeless THEN 'That session waits for an earlier statement of this transaction. Run the script in a transaction of its own.'
+                        ELSE 'Run it again when that transaction has ended, or while that traffic is paused.' END;
                 END IF;
                 RAISE WARNING '%', report;
                 report_at := clock_timestamp() + '10s';
             END IF;
-            PERFORM pg_sleep_for(pause);
             EXIT WHEN running = '{}';
             pause := least(2 * pause, '500ms');
         END LOOP;

@@ -86,6 +86,9 @@ async fn until(store: &Postgres, what: &str, query: &str) {
 const MIGRATION_WAITS: &str = "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database()
                                                  AND wait_event IN ('relation', 'PgSleep'))";
 
+const MIGRATION_PAUSES: &str =
+    "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep')";
+
 #[tokio::test(flavor = "multi_thread")]
 async fn the_script_aborts_no_transaction_whatever_its_lock_order() {
     let Some((url, store)) = released().await else { return };
@@ -166,4 +169,25 @@ async fn a_migration_pauses_without_locks_while_a_dump_runs() {
     until(&store, "the migration pauses without locks", &format!("SELECT 0 IN ({locks_in_pause})")).await;
     dump.execute("COMMIT").await.unwrap();
     assert!(migration.await.unwrap().unwrap() > 0);
+}
+
+/// Managed servers may hide these. The holder has another role, so its state is hidden too.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_owner_migrates_without_reading_the_catalogues_of_sessions_and_databases() {
+    for hidden in ["pg_database", "pg_stat_activity", "pg_locks"] {
+        let (Some(url), role) = (servers::fresh_database("locks"), servers::unique("owner")) else { return };
+        let admin = Postgres::connect(&url).await.unwrap();
+        let prepare = format!(
+            "CREATE ROLE {role} LOGIN; CREATE SCHEMA malote AUTHORIZATION {role}; REVOKE SELECT ON {hidden} FROM PUBLIC"
+        );
+        execute(&admin, &prepare).await;
+        let owner = Postgres::connect(&format!("{url}?user={role}")).await.unwrap();
+        execute(&owner, Postgres::migration_sql("malote", 0).unwrap().split_once("\n-- 7: ").unwrap().0).await;
+        let mut holder = begin(&url, "DELETE FROM malote.parked").await;
+        let script = Postgres::migration_sql("malote", 6).unwrap().split_once("\n-- 8: ").unwrap().0.to_owned();
+        let migration = spawn(&owner, async move |owner| execute(&owner, &script).await);
+        until(&admin, "the migration pauses", MIGRATION_PAUSES).await;
+        holder.execute("COMMIT").await.unwrap();
+        migration.await.unwrap();
+    }
 }

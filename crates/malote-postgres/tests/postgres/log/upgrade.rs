@@ -77,7 +77,10 @@ async fn an_upgrade_gets_its_locks_while_a_topic_is_never_idle() {
             match sqlx::raw_sql(sqlx::AssertSqlSafe(slow_append.clone())).execute(&fixture.admin).await {
                 Ok(_) => drop(appended.fetch_add(1, Relaxed)),
                 // it began with the old function, so its relay must repeat it
-                Err(error) => assert!(error.as_database_error().unwrap().code().unwrap().starts_with("42"), "{error}"),
+                Err(error) => assert!(
+                    ["42601", "42703"].contains(&&*error.as_database_error().unwrap().code().unwrap()),
+                    "{error}"
+                ),
             }
         }
     };
