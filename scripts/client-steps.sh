@@ -15,19 +15,10 @@ export GOGC=${GOGC:-400}
 
 # --- installation and builds, in the checkout or in a release's files --------
 
-# Puts uv on PATH if it can be had: it installs packages in a tenth of pip's time. Call it before steps that overlap.
-find_uv() { prebuilt_tool uv 0.12.21 || true; }
-
 # install_python VENV REQUIREMENTS
 install_python() {
   ! cmp -s "$2" "$1/requirements.txt" || return 0
-  if has uv; then
-    [ -d "$1" ] || python3 -m venv --without-pip "$1"
-    uv pip install --quiet --python "$1/bin/python" --requirement "$2"
-  else
-    [ -x "$1/bin/pip" ] || python3 -m venv "$1"
-    "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile --requirement "$2"
-  fi
+  install_requirements "$1" --requirement "$2"
   cp "$2" "$1/requirements.txt"
 }
 

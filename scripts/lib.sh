@@ -74,6 +74,20 @@ install_tool() {
     --config 'profile.dev.package."*".debug-assertions=false'
 }
 
+# Puts uv on PATH if it can be had: it installs packages in a tenth of pip's time. Call it before steps that overlap.
+find_uv() { prebuilt_tool uv 0.12.21 || true; }
+
+# install_requirements VENV --requirement FILE…: creates the environment if it is missing.
+install_requirements() {
+  if has uv; then
+    [ -d "$1" ] || python3 -m venv --without-pip "$1"
+    uv pip install --quiet --python "$1/bin/python" "${@:2}"
+  else
+    [ -x "$1/bin/pip" ] || python3 -m venv "$1"
+    "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile "${@:2}"
+  fi
+}
+
 # The folder of PostgreSQL's server programs, version 15 or later; fails if there is none.
 postgres_bin() {
   local folder major

@@ -43,9 +43,9 @@ runtime_build() {
 others_build() {
   local program
   workspace_build
-  targets=(--lib)
-  for program in $(tier_rules | awk -v runtime=$RUNTIME '$2 ~ /::/ && $2 != runtime { print $2 }' | sort -u); do
-    if [[ $program = *::bin/* ]]; then targets+=(--bin "${program#*/}"); else targets+=(--test "${program#*::}"); fi
+  targets=(--lib --bins)
+  for program in $(tier_rules | awk -v runtime=$RUNTIME '$2 ~ /::[^\/]*$/ && $2 != runtime { print $2 }' | sort -u); do
+    targets+=(--test "${program#*::}")
   done
 }
 
