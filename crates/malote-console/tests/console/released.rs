@@ -2,6 +2,11 @@
 //!
 //! The dumps are in `crates/malote/tests/released`, whose README says how they are made.
 
+#[path = "../../../malote/tests/released/dump.rs"]
+mod dump;
+mod reconciliation;
+mod search;
+
 use chrono::{DateTime, TimeDelta, Utc};
 use malote_console::index::{Index, Published};
 use malote_core::{Envelope, TraceContext, saga};
@@ -9,12 +14,27 @@ use rusqlite::Connection;
 use std::{
     fs,
     path::{Path, PathBuf},
-    process::Command,
 };
 use uuid::Uuid;
 
 const SAGA: Uuid = Uuid::from_u128(0x5a6a);
 const TRACE: &str = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+
+fn releases() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../malote/tests/released")
+}
+
+/// A dump of a release.
+fn read(release: &str, file: &str) -> String {
+    fs::read_to_string(releases().join(release).join(file)).unwrap()
+}
+
+fn restore_index(dump: &str, path: &Path) -> Connection {
+    let file = Connection::open(path).unwrap();
+    file.pragma_update(None, "journal_mode", "WAL").unwrap();
+    file.execute_batch(dump).unwrap();
+    file
+}
 
 fn at(seconds: i64) -> DateTime<Utc> {
     DateTime::from_timestamp(1_798_000_020 + seconds, 0).unwrap()
@@ -91,7 +111,7 @@ async fn events_by_minute(index: &Index) -> Vec<u64> {
 
 #[tokio::test]
 async fn the_index_of_each_release_is_read_and_goes_on() {
-    let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../malote/tests/released").read_dir().unwrap();
+    let releases = releases().read_dir().unwrap();
     // 0.1.0 had no console
     let dumps: Vec<_> = releases.map(|of| of.unwrap().path().join("index.sql")).filter(|dump| dump.exists()).collect();
     assert!(!dumps.is_empty());
@@ -99,9 +119,7 @@ async fn the_index_of_each_release_is_read_and_goes_on() {
         println!("{}", dump.display());
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("index.db");
-        let file = Connection::open(&path).unwrap();
-        file.pragma_update(None, "journal_mode", "WAL").unwrap();
-        file.execute_batch(&fs::read_to_string(dump).unwrap()).unwrap();
+        let file = restore_index(&fs::read_to_string(dump).unwrap(), &path);
         let group: String = file.query_row("SELECT consumer_group FROM reader", [], |row| row.get(0)).unwrap();
         let released = identity(&file);
 
@@ -117,20 +135,4 @@ async fn the_index_of_each_release_is_read_and_goes_on() {
         assert_eq!(index.prune(at(60)).await.unwrap(), 2);
         assert_eq!(events_by_minute(&index).await, [2, 1]);
     }
-}
-
-#[tokio::test]
-#[ignore = "run at a release: see crates/malote/tests/released/README.md"]
-async fn writes_the_index_of_this_version() {
-    let to = PathBuf::from(std::env::var_os("MALOTE_RELEASED").expect("MALOTE_RELEASED names a folder"));
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("index.db");
-    Index::open(&path).unwrap().add(events()).await.unwrap();
-    let output = Command::new("sqlite3").arg(&path).arg(".dump").output().unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let [application, version] = identity(&Connection::open(&path).unwrap());
-    let dump = String::from_utf8(output.stdout).unwrap();
-    let dump = format!("{dump}PRAGMA application_id = {application};\nPRAGMA user_version = {version};\n");
-    fs::create_dir_all(&to).unwrap();
-    fs::write(to.join("index.sql"), dump).unwrap();
 }

@@ -12,6 +12,9 @@ const PUBLIC_IN_0_4_0: &str = "publish cancel begin_handler finish_handler admit
     send_reply begin_request finish_request start_saga signal_saga cancel_saga read_saga saga_id test_token test_published \
     test_saga finish_upgrade clock";
 
+const ADDED_IN_0_5_0: &str = "begin_event begin_events finish_with_event finish_with_events mark_outbox check_outbox_mark \
+    reply_later_checked start_checked_saga";
+
 type Signature = (String, String, String);
 
 /// Whether every call of `old` works with `new`, which may have further arguments with defaults.
@@ -24,16 +27,24 @@ fn serves(new: &Signature, old: &Signature) -> bool {
 
 #[tokio::test]
 async fn the_public_functions_of_0_4_0_keep_their_signatures() {
-    let Some(url) = V0_4_0.postgres_database().await else { return };
+    keep_their_signatures(V0_4_0, PUBLIC_IN_0_4_0).await;
+}
+
+#[tokio::test]
+async fn the_public_functions_of_0_5_0_keep_their_signatures() {
+    keep_their_signatures(V0_5_0, &format!("{PUBLIC_IN_0_4_0} {ADDED_IN_0_5_0}")).await;
+}
+
+async fn keep_their_signatures(release: Release, names: &str) {
+    let Some(url) = release.postgres_database().await else { return };
     let store = Postgres::connect(&url).await.unwrap();
-    let read = async || -> Vec<Signature> {
-        sqlx::query_as(SIGNATURES).bind(PUBLIC_IN_0_4_0).fetch_all(store.pool()).await.unwrap()
-    };
+    let read =
+        async || -> Vec<Signature> { sqlx::query_as(SIGNATURES).bind(names).fetch_all(store.pool()).await.unwrap() };
     let lost = |released: &[Signature], today: &[Signature]| {
         Vec::from_iter(released.iter().filter(|old| !today.iter().any(|new| serves(new, old))).cloned())
     };
     let released = read().await;
-    for name in PUBLIC_IN_0_4_0.split(' ') {
+    for name in names.split(' ') {
         assert!(released.iter().any(|signature| signature.0 == name), "{name}");
     }
     store.migrate().await.unwrap();

@@ -6,11 +6,17 @@
 
 extern crate fixtures as common;
 
+mod dump;
+mod fill;
+mod function_sagas;
 mod functions;
 mod open;
+mod recovery;
 mod release;
+mod requests;
 mod rolling_upgrade;
 mod service;
 mod sidecar;
+mod statements;
 mod under_traffic;
 mod write;

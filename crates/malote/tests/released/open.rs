@@ -1,12 +1,12 @@
 //! Opens what a released version left, and brings it to its end.
 
-use crate::{common::*, release::*, service::*, write};
+use crate::{common::*, fill, release::*, service::*};
 use malote::{
     Event, IdempotencyStore, Runtime, Transport,
     inspect::{AuditInfo, Filter, Inspect, Redrive, Replay},
     postgres::Postgres,
     saga::{ReplyOutcome, Status},
-    sqlite::{Embedded, Sqlite},
+    sqlite::Sqlite,
 };
 use malote_core::{RequestClaim, internal::operator::Operator};
 use std::{ops::Range, sync::Arc};
@@ -35,6 +35,11 @@ async fn a_sqlite_store_of_0_4_0_is_brought_to_its_end() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_sqlite_store_of_0_5_0_is_brought_to_its_end() {
+    open_sqlite(V0_5_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_postgresql_store_of_0_1_0_is_brought_to_its_end() {
     open_postgres(V0_1_0).await;
 }
@@ -55,10 +60,15 @@ async fn a_postgresql_store_of_0_4_0_is_brought_to_its_end() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_postgresql_store_of_0_5_0_is_brought_to_its_end() {
+    open_postgres(V0_5_0).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_unfinished_sagas_of_0_3_0_end_on_sqlite() {
     let store = Sqlite::builder().keep_outbox(YEARS).open(&V0_3_0.sqlite_file("sqlite.sql").await).await.unwrap();
     store.migrate().await.unwrap();
-    Box::pin(end_unfinished_sagas(store, log_of(V0_3_0, "log.sql").await)).await;
+    Box::pin(end_unfinished_sagas(store, V0_3_0.embedded_log("log.sql").await)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -66,7 +76,7 @@ async fn the_unfinished_sagas_of_0_3_0_end_on_postgresql() {
     let Some(url) = V0_3_0.postgres_database().await else { return };
     let store = Postgres::builder(&url).keep_outbox(YEARS).connect().await.unwrap();
     store.migrate().await.unwrap();
-    Box::pin(end_unfinished_sagas(store, log_of(V0_3_0, "log-of-postgres.sql").await)).await;
+    Box::pin(end_unfinished_sagas(store, V0_3_0.embedded_log("log-of-postgres.sql").await)).await;
 }
 
 /// The dump has a running and a stuck saga. This sets the stuck one back to compensating, and adds one as that release's
@@ -109,7 +119,7 @@ async fn open_sqlite(release: Release) {
     let store = Sqlite::builder().keep_outbox(YEARS).open(&release.sqlite_file("sqlite.sql").await).await.unwrap();
     let (found, known) = store.tables().await.unwrap();
     assert_eq!((found, i64::from(store.migrate().await.unwrap())), (release.sqlite_tables, known - found));
-    Box::pin(bring_to_its_end(release, store, log_of(release, "log.sql").await)).await;
+    Box::pin(bring_to_its_end(release, store, release.embedded_log("log.sql").await)).await;
 }
 
 async fn open_postgres(release: Release) {
@@ -117,16 +127,11 @@ async fn open_postgres(release: Release) {
     let store = Postgres::builder(&url).keep_outbox(YEARS).connect().await.unwrap();
     let (found, known) = store.tables().await.unwrap();
     assert_eq!((found, i64::from(store.migrate().await.unwrap())), (release.tables, known - found));
-    let log = log_of(release, "log-of-postgres.sql").await;
+    let log = release.embedded_log("log-of-postgres.sql").await;
     if release.tables >= 8 {
         publish_the_skipped_row(&store, &log).await;
     }
     Box::pin(bring_to_its_end(release, store, log)).await;
-}
-
-async fn log_of(release: Release, dump: &str) -> Arc<dyn Transport> {
-    let builder = Embedded::builder().partitions(2).keep(YEARS).lease(HOUR);
-    Arc::new(builder.open(&release.sqlite_file(dump).await).await.unwrap())
 }
 
 fn act() -> AuditInfo {
@@ -176,6 +181,15 @@ async fn end_waits<S: ReplyingStore>(store: &S) {
         .await;
 }
 
+/// Makes the stored timer of the sleeping saga due.
+async fn end_sleep<S: TestStore>(store: &S) {
+    until_status(store, "asleep", Status::Running).await;
+    store
+        .execute(&format!("UPDATE malote.scheduled SET due_at = {} WHERE key = '{}'", S::NOW, trip_of("asleep")))
+        .await;
+    until_status(store, "asleep", Status::Completed).await;
+}
+
 /// What the handlers have yet to do, sorted.
 fn left_to_do(release: Release) -> Vec<String> {
     let mut left: Vec<(&str, Range<i64>)> = vec![
@@ -214,13 +228,13 @@ async fn bring_to_its_end<S: ReplyingStore + IdempotencyStore>(release: Release,
     }
 
     if release.tables >= 38 {
-        assert_eq!(store.internal().unwrap().type_limits().await.unwrap()[0].limits, write::LIMITS);
+        assert_eq!(store.internal().unwrap().type_limits().await.unwrap()[0].limits, fill::LIMITS);
         assert_eq!(Operator::of(&store).unwrap().type_starts().await.unwrap()[0].subscription, Letter::TYPE);
     }
 
-    let answered = store.claim(&write::request("answered"), &[7; 32], Uuid::now_v7(), HOUR).await.unwrap();
-    assert_eq!(answered, RequestClaim::Done(write::answer()));
-    assert_eq!(store.claim(&write::request("left"), &[7; 32], Uuid::now_v7(), HOUR).await.unwrap(), RequestClaim::Won);
+    let answered = store.claim(&fill::request("answered"), &[7; 32], Uuid::now_v7(), HOUR).await.unwrap();
+    assert_eq!(answered, RequestClaim::Done(fill::answer()));
+    assert_eq!(store.claim(&fill::request("left"), &[7; 32], Uuid::now_v7(), HOUR).await.unwrap(), RequestClaim::Won);
 
     let (act, all) = (act(), Filter::default());
     for event in [Parcel::TYPE, Letter::TYPE] {
@@ -240,15 +254,13 @@ async fn bring_to_its_end<S: ReplyingStore + IdempotencyStore>(release: Release,
         ("refused", Status::Compensated),
         ("unpaid", Status::Compensated),
     ] {
-        let query = format!(
-            "SELECT count(*) FROM malote.saga WHERE id = '{}' AND status = '{}'",
-            trip_of(key),
-            status.as_str()
-        );
-        store.until_count(&query, 1).await;
+        until_status(&store, key, status).await;
     }
     if release.tables >= 38 {
         end_waits(&store).await;
+    }
+    if release.tables >= 39 {
+        end_sleep(&store).await;
     }
     let expected = left_to_do(release);
     desk.done.until(|done| done.len() >= expected.len()).await;

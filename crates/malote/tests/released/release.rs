@@ -1,8 +1,12 @@
 //! The released versions, and their files.
 
-use crate::common::temp_path;
-use sqlx::{AssertSqlSafe, Connection, Executor, PgConnection, SqliteConnection};
-use std::path::Path;
+use crate::{
+    common::{HOUR, temp_path},
+    dump::{restore_database, restore_file},
+    service::YEARS,
+};
+use malote::{Transport, sqlite::Embedded};
+use std::{path::Path, sync::Arc};
 
 #[derive(Clone, Copy)]
 pub struct Release {
@@ -17,6 +21,7 @@ pub const V0_1_0: Release = Release { name: "0.1.0", tables: 5, sqlite_tables: 5
 pub const V0_2_0: Release = Release { name: "0.2.0", tables: 11, sqlite_tables: 11 };
 pub const V0_3_0: Release = Release { name: "0.3.0", tables: 17, sqlite_tables: 14 };
 pub const V0_4_0: Release = Release { name: "0.4.0", tables: 38, sqlite_tables: 23 };
+pub const V0_5_0: Release = Release { name: "0.5.0", tables: 39, sqlite_tables: 24 };
 
 impl Release {
     pub fn text(self, file: &str) -> String {
@@ -27,10 +32,14 @@ impl Release {
     /// Restores a SQLite file from its dump, and returns its path.
     pub async fn sqlite_file(self, dump: &str) -> String {
         let path = temp_path("released.db");
-        let mut connection = SqliteConnection::connect(&format!("sqlite:{path}?mode=rwc")).await.unwrap();
-        connection.execute(AssertSqlSafe(self.text(dump))).await.unwrap();
-        connection.close().await.unwrap();
+        restore_file(&self.text(dump), &path).await;
         path
+    }
+
+    /// Restores an embedded log, and opens it.
+    pub async fn embedded_log(self, dump: &str) -> Arc<dyn Transport> {
+        let builder = Embedded::builder().partitions(2).keep(YEARS).lease(HOUR);
+        Arc::new(builder.open(&self.sqlite_file(dump).await).await.unwrap())
     }
 
     /// Restores the PostgreSQL database, and returns its URL; `None` where there is no server.
@@ -40,10 +49,6 @@ impl Release {
 
     /// The same for any dump.
     pub async fn restore(self, dump: &str) -> Option<String> {
-        let url = malote_testkit::servers::fresh_database("released")?;
-        let mut connection = PgConnection::connect(&url).await.unwrap();
-        connection.execute(AssertSqlSafe(self.text(dump))).await.unwrap();
-        connection.close().await.unwrap();
-        Some(url)
+        restore_database(&self.text(dump)).await
     }
 }

@@ -7,7 +7,9 @@ use malote::{
     postgres::{Adoption, Layout, Postgres},
     retry::{Backoff, Policy},
     retrying,
-    saga::{Answer, Command, Deferrable, Never, ReplyOutcome, Saga, Sagas, compensation, step, wait_for},
+    saga::{
+        Answer, Command, Deferrable, Never, ReplyOutcome, Saga, Sagas, Status, compensation, sleep, step, wait_for,
+    },
     sqlite::Sqlite,
     with,
 };
@@ -30,7 +32,7 @@ const _: () = {
 /// Longer than any text is kept.
 pub const YEARS: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 
-const LONGEST_WAIT: Duration = Duration::from_secs(3650 * 24 * 3600);
+pub const LONGEST_WAIT: Duration = Duration::from_secs(3650 * 24 * 3600);
 
 /// A message of a key; `n` tells it apart.
 macro_rules! messages {
@@ -172,6 +174,11 @@ fn customs() -> Saga<(String, i64)> {
         .step(wait_for::<_, Approved>("approval", LONGEST_WAIT))
 }
 
+/// A saga that sleeps.
+fn storage() -> Saga<(String, i64)> {
+    Saga::named("storage", 1).step(sleep("shelf", LONGEST_WAIT))
+}
+
 /// The saga: a seat is booked, and paid for.
 fn trip() -> Saga<(String, i64)> {
     let book = step("book", |(key, n): &(String, i64)| Book { key: key.clone(), n: *n }).within(YEARS);
@@ -181,12 +188,24 @@ fn trip() -> Saga<(String, i64)> {
 }
 
 pub fn sagas<S: TestStore>(store: &S) -> Sagas<S> {
-    Sagas::new("desk", store.clone()).define(trip()).define(customs())
+    Sagas::new("desk", store.clone()).define(trip()).define(customs()).define(storage())
 }
 
 /// The saga of a key.
 pub fn trip_of(key: &str) -> Uuid {
     Uuid::new_v5(&Uuid::NAMESPACE_OID, key.as_bytes())
+}
+
+pub async fn start_saga<S: TestStore>(store: &S, saga: &str, key: &str, n: i64) {
+    let mut tx = Outbox::new("desk", store.clone()).begin().await.unwrap();
+    assert!(sagas(store).start(&mut tx, saga, trip_of(key), &(key, n)).await.unwrap());
+    tx.commit().await.unwrap();
+}
+
+pub async fn until_status<S: TestStore>(store: &S, key: &str, status: Status) {
+    let query =
+        format!("SELECT count(*) FROM malote.saga WHERE id = '{}' AND status = '{}'", trip_of(key), status.as_str());
+    store.until_count(&query, 1).await;
 }
 
 pub fn service<S: TestStore>(store: &S, log: &Arc<dyn Transport>, desk: &Desk) -> Service<S> {
