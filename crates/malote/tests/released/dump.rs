@@ -23,7 +23,8 @@ pub fn database(url: &str) -> String {
 /// A SQLite file, with the numbers by which it is known.
 pub fn file(path: &str) -> String {
     let number = |name: &str| format!("SELECT 'PRAGMA {name} = ' || {name} || ';' FROM pragma_{name}");
-    dump("sqlite3", &[path, ".dump", &number("application_id"), &number("user_version")])
+    // a connection that is closing may hold the lock
+    dump("sqlite3", &[path, ".timeout 30000", ".dump", &number("application_id"), &number("user_version")])
 }
 
 /// The folder of this version.

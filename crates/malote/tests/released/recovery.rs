@@ -7,16 +7,19 @@ use crate::{
     service::*,
 };
 use malote::{
-    Event, Transport,
+    Event, Outbox, Transaction, Transport,
     inspect::{AuditInfo, Filter, Inspect},
     postgres::Postgres,
     saga::Status,
     sqlite::Sqlite,
 };
-use malote_core::internal::{
-    identity::IdentityAction,
-    operator::Operator,
-    routing::{GiveUp, StoredRelease},
+use malote_core::{
+    Causation,
+    internal::{
+        identity::IdentityAction,
+        operator::Operator,
+        routing::{GiveUp, StoredRelease},
+    },
 };
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -80,14 +83,14 @@ pub async fn fill<S: Restorable>(log: &Arc<dyn Transport>) -> String {
     let desk = |store: &S| service(store, log, &Desk::default());
     complete_trips(&original, log, &["kept"]).await;
     let backup = S::dump(&place);
-    complete_trips(&original, log, &["lost", "reused"]).await;
+    complete_trips(&original, log, &["lost", "reused", "renamed"]).await;
     if S::CAN_CANCEL {
         cancel_a_saga(&original, log).await;
     }
 
     let (restored, place) = S::restore(&backup).await.expect("a server");
     let running = serve(desk(&restored)).await;
-    restored.until_count("SELECT count(*) FROM malote.saga_lost", 2 + i64::from(S::CAN_CANCEL)).await;
+    restored.until_count("SELECT count(*) FROM malote.saga_lost", 3 + i64::from(S::CAN_CANCEL)).await;
     if S::CAN_CANCEL {
         restored.until_count("SELECT count(origin) FROM malote.saga_cancellation", 1).await;
     }
@@ -103,10 +106,18 @@ pub async fn fill<S: Restorable>(log: &Arc<dyn Transport>) -> String {
     place
 }
 
+/// Starts a saga as the handler of the event `cause` would.
+async fn start_trip<S: TestStore>(store: &S, key: &str, cause: &str) {
+    let cause = Causation { causation_id: Some(trip_of(&format!("cause of {cause}"))), ..Causation::default() };
+    let mut tx = Outbox::new("desk", store.clone()).begin_after(cause).await.unwrap();
+    assert!(sagas(store).start(&mut tx, "trip", trip_of(key), &(key, 1)).await.unwrap());
+    tx.commit().await.unwrap();
+}
+
 async fn complete_trips<S: TestStore>(store: &S, log: &Arc<dyn Transport>, keys: &[&str]) {
     let running = serve(service(store, log, &Desk::default())).await;
     for key in keys {
-        start_saga(store, "trip", key, 1).await;
+        start_trip(store, key, key).await;
         until_status(store, key, Status::Completed).await;
     }
     until_all_is_read(store, log).await;
@@ -161,18 +172,21 @@ async fn recover<S: Restorable>(release: Release) {
     let why = takeover::until_held_back(&running).await;
     assert!(why.contains("malote identity takeover"), "{why}");
 
-    // only a start with the lost state continues the lost saga
+    // a start continues a lost saga only with its key, and its state or cause
     start_saga(&store, "trip", "lost", 1).await;
     start_saga(&store, "trip", "reused", 2).await;
+    start_trip(&store, "new name", "renamed").await;
     if S::CAN_CANCEL {
         start_saga(&store, "storage", "cancelled", 1).await;
     }
     store.retry_now(&audit(), &Filter::default(), false).await.unwrap();
     takeover::change(&store, "desk", IdentityAction::Takeover).await;
     until_status(&store, "lost", Status::Completed).await;
-    until_status(&store, "reused", Status::Stuck).await;
-    let reason = reason_of(&store, "reused").await;
-    assert!(reason.starts_with("@origin"), "{reason}");
+    for key in ["reused", "new name"] {
+        until_status(&store, key, Status::Stuck).await;
+        let reason = reason_of(&store, key).await;
+        assert!(reason.starts_with("@origin"), "{reason}");
+    }
     if S::CAN_CANCEL {
         until_status(&store, "cancelled", Status::Compensated).await;
         assert!(reason_of(&store, "cancelled").await.contains("a mistake"));
@@ -183,7 +197,7 @@ async fn recover<S: Restorable>(release: Release) {
     send(&store, [Letter { key: "ana".into(), n: 2 }]).await;
     desk.done.until(|done| done.iter().any(|what| what == "letter ana 2")).await;
     running.stop().await;
-    // a handler runs again if it has shared its transaction with a refused command of the other saga
+    // a handler runs again if it has shared its transaction with a refused command of another saga
     let done = BTreeSet::from_iter(desk.done.all());
     assert_eq!(Vec::from_iter(done), ["book lost 1", "letter ana 2", "pay lost 1"]);
     assert_eq!(store.count("SELECT count(*) FROM malote.operation WHERE key = 'lost'").await, 2);
