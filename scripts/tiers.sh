@@ -29,7 +29,7 @@ workspace_build() {
   binaries=(--bins)
   servers=()
   # librdkafka's makefile adds `-g -O2` whatever the profile, which triples its build time. CFLAGS would reach SQLite too.
-  export GNUMAKEFLAGS=CPPFLAGS=-fPIC
+  export GNUMAKEFLAGS='CPPFLAGS=-fPIC\ -I.'
 }
 
 # The runtime's tests take longest to compile, and need none of those features. So every tier takes them from the library's build,

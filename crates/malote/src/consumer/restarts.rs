@@ -28,7 +28,9 @@ async fn dead_letters_after(aborts: usize, follows_crash: bool, is_suspended: bo
     let (folder, calls) = (tempfile::tempdir().unwrap(), Arc::<AtomicUsize>::default());
     let brief = Duration::from_millis(1);
     let policy = Policy::default().backoff(brief, brief).deadline(Duration::from_secs(3600));
-    let first = consumer(&folder, Heartbeat::detached(), |service| {
+    let first = consumer(&folder, Heartbeat::detached(), |mut service| {
+        // with a lease, each takeover waits for seconds, and a stranded claim would expire by itself
+        service.settings.timing.claim_lease = Duration::MAX;
         service.effect(with(calls.clone(), call), record).retry(policy)
     })
     .await;
