@@ -24,6 +24,7 @@ fn no_statement_asks_another_clock() {
         // those that look at the server's own times, or at tables of others, compare them with the clock that wrote them
         let own = [
             "create_migration_table.sql",
+            "lock_tables.sql",
             "oldest_transaction.sql",
             "doctor_server.sql",
             "claim_rows.sql",
