@@ -115,14 +115,12 @@ async fn an_attempt_ends_before_the_deadlock_check_of_a_session_that_was_waiting
                         AND waitstart < clock_timestamp() - {share} * current_setting('deadlock_timeout')::interval)"
         )
     };
-    let close_the_cycle = format!(
-        "DO $$ BEGIN
-             WHILE NOT ({} OR EXISTS (SELECT FROM pg_locks WHERE relation = 'malote.saga'::regclass AND NOT granted)) LOOP
-                 PERFORM pg_sleep(0.002);
-             END LOOP;
-         END $$; DELETE FROM malote.idempotency; COMMIT",
-        has_waited(1.0)
-    );
+    let close_the_cycle = async {
+        let is_queued = "EXISTS (SELECT FROM pg_locks WHERE relation = 'malote.saga'::regclass AND NOT granted)";
+        let is_due = format!("SELECT {is_queued} OR {}", has_waited(1.0));
+        until(&store, "the migration waits, or the check has passed", &is_due).await;
+        holder.execute("DELETE FROM malote.idempotency; COMMIT").await
+    };
     let migrate = async {
         let is_due =
             format!("SELECT {} OR NOT EXISTS (SELECT FROM malote.setting WHERE name = 'open')", has_waited(0.8));
@@ -132,7 +130,7 @@ async fn an_attempt_ends_before_the_deadlock_check_of_a_session_that_was_waiting
     execute(&store, "INSERT INTO malote.setting VALUES ('open', 1)").await;
     let (waited, held, migrated) = tokio::join!(
         waiter.execute("SELECT pg_advisory_xact_lock(7); DELETE FROM malote.setting WHERE name = 'open'; COMMIT"),
-        holder.execute(AssertSqlSafe(close_the_cycle)),
+        close_the_cycle,
         migrate
     );
     waited.and(held).unwrap();

@@ -71,6 +71,7 @@ async fn an_upgrade_waits_for_a_dump_and_lets_appends_pass() {
 async fn an_upgrade_gets_its_locks_while_a_topic_is_never_idle() {
     let Some(fixture) = ring().await else { return };
     let (appended, is_over) = (AtomicI64::new(0), AtomicBool::new(false));
+    // the load under test: each append holds its topic for a while, so that they overlap
     let slow_append = format!("{}; SELECT pg_sleep(0.01)", APPEND.replace("log.", "malote_log."));
     let relay = async || {
         while !is_over.load(Relaxed) {
