@@ -1,8 +1,8 @@
-//! malote's logic without I/O, and the ports to databases and transports.
+//! malote's decisions, and the ports to databases and transports.
 //!
-//! The functions in this crate await nothing, read no clock and touch no database, so tests run exactly the code that
-//! runs in production. The ports ([`Store`], [`Transport`], [`Clock`]) specify the I/O; adapters implement them and
-//! make no decisions.
+//! The decisions read no clock and touch no database, so tests run exactly the code that runs in production. The ports
+//! ([`Store`], [`Transport`], [`Clock`]) specify the I/O, and adapters implement them. Operators' actions are written here
+//! once for all stores, so they await a port; the crate itself has no driver and no async runtime.
 //!
 //! ```text
 //!   event ──▶ Message ──seal──▶ Envelope ──▶ outbox ──▶ relay ──▶ transport
@@ -23,67 +23,78 @@
 //! | [`inspect`] | what operators can see and do |
 //! | [`rows`], [`store_url`] | what the columns of a store's tables mean; where a database is |
 
-mod batch_handler;
-mod clock;
-pub mod deadlines;
-mod deferred_reply;
-mod derived_id;
-mod envelope;
-mod event;
-mod expectation;
+// A folder for each subject. Each imports only those above it (`tests/support/tests/layers.rs`).
+
+mod text;
+
 mod failure;
-mod former_names;
+
+mod event;
+
+mod port;
+
+mod finding;
+
+pub mod relay;
+
+mod delivery;
+
+pub mod saga;
+
+mod routing;
+
+mod identity;
+
+mod transport;
+
+mod log;
+
+mod store;
+
 mod handler;
-pub mod inbox;
-pub mod inspect;
+
+mod operate;
+
+mod former_names;
 #[doc(hidden)]
 pub mod internal;
-pub mod isolation;
-mod macros;
-#[doc(hidden)]
-pub mod outage;
-#[deprecated(note = "the runtime no longer uses it; see `Service::handlers_at_once`")]
-#[allow(deprecated, reason = "its own items")]
-pub mod parallel;
-pub mod partition;
 pub mod planted;
-mod received;
-pub mod relay;
-pub mod retry;
-pub mod rows;
-pub mod saga;
-#[doc(hidden)]
-pub mod sequence;
-mod store;
-pub mod store_url;
-pub mod topology;
-mod transport;
-#[doc(hidden)]
-pub mod verify;
-pub mod wire;
 
-pub use batch_handler::{BatchHandler, BatchResultHandler, ForEach};
-pub use clock::Clock;
-pub use deferred_reply::{Deferrable, ReplyOutcome};
-pub use envelope::{Causation, Envelope, InvalidEvent, MAX_ENVELOPE_BYTES, Message, Sealer, TraceContext, Tracer};
-pub use event::{Event, EventType, Events, from_json, json_error};
-pub use expectation::{Expectation, Expectations, FlowChanges, FlowKey};
-pub use failure::{Class, Failure, Outcome, chain};
+#[allow(deprecated, reason = "the module itself is deprecated")]
+pub use delivery::parallel;
+pub use delivery::{deadlines, inbox, isolation};
+pub use event::{partition, wire};
+pub use failure::retry;
+pub use routing::topology;
+pub use store::{inspect, rows, url as store_url};
+#[doc(hidden)]
+pub use {delivery::sequence, failure::outage, operate::verify};
+
+pub use delivery::{
+    AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, DeadLetter, Due, FailureRecord, Fired, GivenUpBy, History,
+    Lane, LaneState, Parked, PartitionBacklog, PartitionLag, RetryState, Schedule, ToPark, When,
+    inbox::{Admission, Admitted, Identity},
+};
+pub use event::{
+    Causation, Clock, Envelope, Event, EventType, Events, Expectation, Expectations, FlowChanges, FlowKey,
+    IdempotencyKey, InvalidEvent, MAX_ENVELOPE_BYTES, Message, RawRecord, Received, RecordOffset, Sealer, TraceContext,
+    Tracer, from_json, json_error,
+};
+pub use failure::{Class, Failure, Outcome, REASON_BYTES, chain, cut_reason};
 pub use former_names::*;
-pub use handler::{Effect, EffectResultHandler, Handler, IdempotencyKey, Retrying, With, retrying, with};
-pub use inbox::{Admission, Admitted, Identity};
-pub use received::Received;
+pub use handler::{
+    BatchHandler, BatchResultHandler, Effect, EffectResultHandler, ForEach, Handler, Retrying, With, retrying, with,
+};
+pub use port::{BoxFuture, StoreError, TransportError};
+pub use relay::exchange::{Lease, LeaseOutcome, ProcessId, Read, Row, SaveOutcome};
+pub use routing::Release;
+pub use saga::deferred_reply::{Deferrable, ReplyOutcome};
 pub use store::{
-    AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows,
-    DeadLetter, Due, FailureRecord, Fired, GivenUpBy, History, IdempotencyStore, Lane, LaneState, Lease, LeaseOutcome,
-    Parked, ParkingStore, ProcessId, Prune, Pruned, REASON_BYTES, Read, ReadRow, Release, RequestClaim, RequestKey,
-    RetentionStore, RetryState, Row, SaveOutcome, Schedule, ServiceStore, Store, StoreError, StoredResponse,
-    TableStatus, TimerStore, ToPark, Transaction, When, cut_reason,
+    ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, IdempotencyStore, ParkingStore, Prune, Pruned, ReadRow,
+    RequestClaim, RequestKey, RetentionStore, ServiceStore, Store, StoredResponse, TableStatus, TimerStore,
+    Transaction,
 };
-pub use transport::{
-    BoxFuture, Delivery, PartitionBacklog, PartitionLag, Publisher, RawRecord, RecordOffset, Report, Reports,
-    Subscription, TopicRetention, Transport, TransportError,
-};
+pub use transport::{Delivery, Publisher, Report, Reports, Subscription, TopicRetention, Transport};
 
 // for `event!`, whose users need not depend on serde_json
 #[doc(hidden)]

@@ -22,7 +22,9 @@
 //! below the lowest remaining id had ended by that snapshot, so the read shows its rows. A later snapshot, or a list of
 //! this database's sessions, would miss a writer that commits just after the read's snapshot.
 
+pub(crate) mod anchor;
 mod cursor_tracker;
+pub(crate) mod exchange;
 mod pace;
 mod ranges;
 mod send_scheduler;

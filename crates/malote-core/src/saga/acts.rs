@@ -3,10 +3,10 @@
 use super::{
     Answered, Direction, EntryKind, Instance, SagaAction, Status, StepState,
     exchange::DecodedReply,
-    hold::is_held,
+    restore::hold::is_held,
     working_state::{LegIndex, Transition},
 };
-use crate::inspect::AuditInfo;
+use crate::port::AuditInfo;
 
 impl<S> Transition<'_, S> {
     pub(super) fn act(&mut self, act: AuditInfo, action: SagaAction) {

@@ -8,7 +8,7 @@
 //! coordinator distinguish another coordinator's messages from its own whose instance is not visible yet.
 
 use super::{NoOperation, OperationId};
-use crate::{Envelope, Received};
+use crate::event::{Envelope, Received};
 
 /// The attribute that names the definition.
 pub const DEFINITION: &str = "malotesaga";

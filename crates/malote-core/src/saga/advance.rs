@@ -8,11 +8,11 @@ use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
     StepState,
     exchange::{DecodedReply, Exchange},
+    restore::repeats::is_refused_repeat,
     working_state::{LegIndex, Transition},
 };
-use crate::{
+use crate::failure::{
     Class,
-    internal::saga_repeats::is_refused_repeat,
     retry::{Next, Policy},
 };
 use std::cmp::Ordering;

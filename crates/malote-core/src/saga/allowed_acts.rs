@@ -3,7 +3,7 @@
 
 use super::{
     Direction, Instance, Leg, Outline, SagaAction, Status, StepKind, StepState,
-    hold::{ORIGIN_STEP, is_held},
+    restore::hold::{ORIGIN_STEP, is_held},
 };
 
 impl Outline {

@@ -1,6 +1,6 @@
 //! Commands: a saga's requests to a service, each with a success and a refusal type.
 
-use crate::{Event, EventType, Received};
+use crate::event::{Contracts, Event, EventType, Received};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -67,5 +67,21 @@ impl CommandType {
     /// The types of its answers.
     pub fn answers(&self) -> impl Iterator<Item = &EventType> {
         std::iter::once(&self.done).chain(&self.refused)
+    }
+}
+
+impl Contracts {
+    /// Adds the contracts of a command that the service handles, and of its replies.
+    pub fn add_command<C: Command>(&mut self) {
+        self.add_consumed::<C>();
+        self.add::<C::Done>();
+        self.add::<C::Refused>();
+    }
+
+    /// Adds the contracts of a command that the service sends, and of its replies.
+    pub(crate) fn add_request<C: Command>(&mut self) {
+        self.add::<C>();
+        self.add_consumed::<C::Done>();
+        self.add_consumed::<C::Refused>();
     }
 }

@@ -1,9 +1,7 @@
 //! A saga's definition: its steps, in order.
 
-use super::ending::EndEvent;
-use super::step::{Step, StepDef};
-use super::{Command, Direction, Instance, LegId, Status};
-use crate::retry::Policy;
+use super::{Command, Direction, Instance, LegId, Status, Step, ending::EndEvent, step::StepDef};
+use crate::failure::retry::Policy;
 use std::fmt;
 use uuid::Uuid;
 

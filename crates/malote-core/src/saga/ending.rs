@@ -4,7 +4,7 @@ use super::{
     EntryKind, Instance, LegId, Saga, Status, StepState, exchange::check_deliverable, step::StateFn,
     working_state::Transition,
 };
-use crate::{Event, EventType, Message, topology::Contracts};
+use crate::event::{Contracts, Event, EventType, Message};
 
 /// The leg on which a saga is stuck if its end event cannot be built. Not a valid step name.
 pub(super) const END: &str = "@end";

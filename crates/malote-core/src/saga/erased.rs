@@ -1,10 +1,7 @@
 //! Type-erased sagas, so that one coordinator can hold several definitions and versions.
 
 use super::{Decision, Input, Instance, Outline, Saga, Stored, UnreadableState};
-use crate::{
-    EventType, Message,
-    topology::{Contracts, Route},
-};
+use crate::event::{Contracts, EventType, Message, Route};
 use serde::{Serialize, de::DeserializeOwned};
 use uuid::Uuid;
 
@@ -90,6 +87,11 @@ impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
 
 impl<S> Saga<S> {
     fn unreadable(&self, saga: Uuid, error: &serde_json::Error) -> UnreadableState {
-        UnreadableState { saga, definition: self.name.clone(), version: self.version, why: crate::json_error(error) }
+        UnreadableState {
+            saga,
+            definition: self.name.clone(),
+            version: self.version,
+            why: crate::event::json_error(error),
+        }
     }
 }

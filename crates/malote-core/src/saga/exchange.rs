@@ -1,7 +1,10 @@
 //! A command and its answers with their types erased: what [`advance`](super::Saga::advance) works with.
 
 use super::{Answered, Command, CommandType, Sent, Sleep, fields};
-use crate::{Envelope, Message, from_json, retry::Policy, topology::Contracts};
+use crate::{
+    event::{Contracts, Envelope, Message, from_json},
+    failure::retry::Policy,
+};
 use chrono::DateTime;
 use std::time::Duration;
 use uuid::Uuid;

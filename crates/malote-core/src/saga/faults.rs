@@ -58,7 +58,10 @@ mod tests {
         CommandType, Decision, Direction, Exchange, Input, Instance, OperationId, Reply, Saga, SagaAction, Status,
         StepDef, Undo, Verdict,
     };
-    use crate::{EventType, Message, inspect::AuditInfo};
+    use crate::{
+        event::{EventType, Message},
+        port::AuditInfo,
+    };
 
     /// The state names the one function of the definition that fails.
     type State = &'static str;

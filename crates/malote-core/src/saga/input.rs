@@ -1,7 +1,7 @@
 //! The inputs of the saga state machine.
 
 use super::OperationId;
-use crate::inspect::AuditInfo;
+use crate::port::AuditInfo;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;

@@ -324,7 +324,7 @@ impl Stored {
         match serde_json::from_str(&self.state) {
             Ok(state) => Ok(self.with_state(state)),
             Err(error) => {
-                let (saga, why) = (self.id, crate::json_error(&error));
+                let (saga, why) = (self.id, crate::event::json_error(&error));
                 Err(UnreadableState { saga, definition: self.definition, version: self.version, why })
             }
         }

@@ -23,28 +23,35 @@ mod advance;
 mod allowed_acts;
 mod check;
 mod command;
+pub(crate) mod deferred_reply;
 mod definition;
+#[allow(missing_docs, reason = "it is not public API")]
+pub(crate) mod document;
 mod draw;
 mod ending;
 mod erased;
 mod exchange;
 mod faults;
 mod fields;
-pub(crate) mod hold;
 mod input;
 mod instance;
 mod key;
+pub(crate) mod messages;
 mod next_steps;
 mod operation;
 mod outline;
 mod output;
+pub(crate) mod proofs;
+pub(crate) mod restore;
 mod routes;
+mod rows;
 mod signals;
 mod step;
-mod store;
+pub(crate) mod timers;
 mod wait;
 mod working_state;
 
+pub use crate::store::SagaStore;
 pub use address::{Address, BadAddress, DEFINITION, Disposition, INSTANCE, OPERATION, Presence, UNDOES, VERSION};
 pub use check::{BadDefinition, DefinitionError};
 pub use command::{Answer, Command, CommandType, Never};
@@ -56,16 +63,16 @@ pub use key::id_for_key;
 pub use operation::{Direction, LegId, NoOperation, OperationId};
 pub use outline::{Outline, StepKind, StepOutline, UndoOutline};
 pub use output::{Decision, Entry, EntryKind, IgnoredReason, Send, Timer, Verdict, timer_id};
-pub use step::{Compensation, PerPart, Step, Whole, compensation, compensation_each, each, step};
-pub use store::{
+pub use rows::{
     ActionOutcome, Loaded, LogRow, OpenAction, OperationState, RequestedAction, SagaChange, SagaCount, SagaFilter,
-    SagaRow, SagaStore, SagaVersion,
+    SagaRow, SagaVersion,
 };
+pub use step::{Compensation, PerPart, Step, Whole, compensation, compensation_each, each, step};
 pub use wait::{Sleep, Wait, sleep, wait_for};
 
 // for definitions that are built at run time
-pub(crate) use exchange::Exchange;
-pub(crate) use step::{StepDef, Undo};
+use exchange::Exchange;
+use step::{StepDef, Undo};
 
 // their former names; see `former_names.rs`
 #[deprecated]

@@ -1,6 +1,6 @@
 //! Operation ids, which make a saga's commands idempotent.
 
-use crate::IdempotencyKey;
+use crate::event::IdempotencyKey;
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr};
 use uuid::Uuid;

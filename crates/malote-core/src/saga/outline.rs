@@ -5,7 +5,10 @@ use super::{
     step::StepDef,
     wait::{OPTIONAL, duration_text},
 };
-use crate::{EventType, retry::Policy, topology::Contracts};
+use crate::{
+    event::{Contracts, EventType},
+    failure::retry::Policy,
+};
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 

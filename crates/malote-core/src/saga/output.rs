@@ -1,7 +1,7 @@
 //! The output of the state machine: commands, timers and history entries for the coordinator to write.
 
 use super::{Address, Direction, LegId, OperationId, Sent, Status};
-use crate::Message;
+use crate::event::Message;
 use serde::{Deserialize, Serialize};
 use std::{fmt, time::Duration};
 use uuid::Uuid;

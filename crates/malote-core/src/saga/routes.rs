@@ -1,10 +1,7 @@
 //! The replies that a saga consumes, and what each may cause, for `malote map`.
 
 use super::{Outline, Saga, Status, StepKind, StepOutline};
-use crate::{
-    EventType,
-    topology::{Reaction, Route},
-};
+use crate::event::{EventType, Reaction, Route};
 
 impl<S> Saga<S> {
     /// What the saga's service reacts to and emits, for [`Topology`](crate::topology::Topology). Unlike

@@ -4,7 +4,7 @@ use super::{
     Command, LegId,
     exchange::{Exchange, TypedExchange},
 };
-use crate::retry::Policy;
+use crate::failure::retry::Policy;
 use std::{collections::BTreeSet, marker::PhantomData, time::Duration};
 
 /// A function of the state. In a Rust definition, conditions and parts never fail.

@@ -3,7 +3,7 @@
 //! To the state machine, each is a command that is never sent, and a signal is its reply.
 
 use super::{Command, CommandType, Never, Step, StepOutline, exchange::TypedExchange, step};
-use crate::{Event, EventType};
+use crate::event::{Event, EventType};
 use serde::{Deserialize, Serialize};
 use std::{fmt::Display, marker::PhantomData, time::Duration};
 

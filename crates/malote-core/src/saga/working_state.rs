@@ -4,7 +4,7 @@ use super::{
     Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Saga, Send, StepRequest,
     StepState, Timer, Verdict, step::StepDef,
 };
-use crate::{inspect::AuditInfo, retry::Policy};
+use crate::{failure::retry::Policy, port::AuditInfo};
 use std::time::Duration;
 use uuid::Uuid;
 

@@ -1,7 +1,10 @@
 //! The port to an adopted outbox table, one that malote did not create. Its rows are claimed, sent and marked.
 
-use super::{DeadLetter, StoreError};
-use crate::{Envelope, inspect::LeaderProcess};
+use crate::{
+    delivery::DeadLetter,
+    event::Envelope,
+    port::{LeaderProcess, StoreError},
+};
 use std::future::Future;
 
 /// A row's id as text, and its envelope.
@@ -99,12 +102,23 @@ pub trait ClaimSource: Send + Sync + 'static {
     }
     /// The identity tables of the table's database, if it has them.
     #[doc(hidden)]
-    fn identities(&self) -> Option<std::sync::Arc<dyn crate::internal::identity::Identities>> {
+    fn identities(&self) -> Option<std::sync::Arc<dyn crate::identity::Identities>> {
         None
     }
     /// Where the log's receipts are stored, if they can be.
     #[doc(hidden)]
-    fn receipt_store(&self) -> Option<&dyn crate::internal::ReceiptStore> {
+    fn receipt_store(&self) -> Option<&dyn crate::transport::ReceiptStore> {
         None
     }
+}
+
+/// The source of the error of [`settle`](crate::ClaimSource::settle) if it has committed, but some published rows are
+/// still unmarked.
+#[derive(Debug, thiserror::Error)]
+#[error("{reason}")]
+pub struct UnmarkedRows {
+    /// The rows' ids.
+    pub ids: Vec<String>,
+    /// The cause and its fix.
+    pub reason: String,
 }

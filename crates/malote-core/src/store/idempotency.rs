@@ -1,7 +1,7 @@
 //! The store port of the HTTP edge.
 
-use super::{Store, StoreError};
-use crate::Sealer;
+use super::Store;
+use crate::{event::Sealer, port::StoreError};
 use bytes::Bytes;
 use std::{future::Future, time::Duration};
 use uuid::Uuid;

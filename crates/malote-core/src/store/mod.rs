@@ -1,33 +1,77 @@
 //! The port to a service's own database.
 
+mod admissions;
 mod adopted;
-mod dead_letters;
+mod anchored_outbox;
+mod calls;
+mod deliveries;
+mod encoding;
+mod evidence;
+pub(crate) mod executor;
 mod idempotency;
+pub mod inspect;
+mod internal;
+mod lanes;
+mod offsets;
+mod open_flows;
 mod parking;
-mod relay;
-mod release;
+mod pauses;
+mod polls;
+mod query;
+mod replayed;
+mod replies;
+mod requests;
 mod retention;
+pub mod rows;
+mod saga;
+mod saga_lookups;
+mod stored_messages;
 mod timer;
+pub mod url;
 
-pub use adopted::{ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, ReadRow, TableStatus};
-pub use dead_letters::{DeadLetter, FailureRecord, GivenUpBy, History, REASON_BYTES, cut_reason};
+pub use admissions::{AdmissionRequest, Admissions, AdmittedBatch, SHARED_LOCK_WAIT};
+pub use adopted::{ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, ReadRow, TableStatus, UnmarkedRows};
+pub use anchored_outbox::AnchoredOutbox;
+pub use calls::{CallCheck, Calls, PendingCall};
+pub use deliveries::{Deliveries, Extent, InboxEntry, OutboxEntry, Period, ReleaseRow};
+pub use encoding::TextEncoding;
+pub use evidence::{Evidence, ParkedWait, store_result};
 pub use idempotency::{IdempotencyStore, RequestClaim, RequestKey, StoredResponse};
-pub use parking::{
-    AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, Due, Lane, LaneState, Parked, ParkingStore, RetryState,
-    ToPark,
+pub use internal::InternalStore;
+pub use lanes::{Lanes, SuspendedType};
+pub use offsets::{OffsetClaim, OffsetSave, Offsets};
+pub use open_flows::OpenFlows;
+pub use parking::ParkingStore;
+pub use pauses::{Pause, Pauses, Restrictions, TypeChange};
+pub use polls::{HasPolls, NotifyRange, Overview, PendingWork, Polls};
+pub use query::{Param, Query};
+pub use replayed::Replayed;
+pub use replies::{
+    AnyTx, Deferral, DeferredOperation, DeferredReplies, PendingReplies, ReplyRoute, SENDING_REPLY, check_reference,
+    reply_attributes, reply_message,
 };
-pub use relay::{Lease, LeaseOutcome, ProcessId, Read, Row, SaveOutcome};
-pub use release::Release;
+pub use requests::{AnsweredRequest, Requests, own_transaction};
 pub use retention::{Prune, Pruned, RetentionStore};
-pub use timer::{Fired, Schedule, TimerStore, When};
+pub use saga::SagaStore;
+pub use saga_lookups::{AcceptedCancellation, SagaLookups, SagaNotes, SignalTarget};
+pub use stored_messages::{ScheduledPayload, StoredMessages, StoredRecord};
+pub use timer::TimerStore;
 
 use crate::{
-    Admission, Admitted, Class, Envelope, Expectation, FlowKey, Sealer, chain,
-    inspect::Inspect,
-    relay::{Cursor, Window},
-    saga::SagaStore,
+    delivery::{
+        DeadLetter, When,
+        inbox::{Admission, Admitted},
+    },
+    event::{Envelope, Expectation, FlowKey, Sealer},
+    failure::Class,
+    port::StoreError,
+    relay::{
+        Cursor, Window,
+        exchange::{Lease, LeaseOutcome, ProcessId, Read, SaveOutcome},
+    },
 };
-use std::{collections::BTreeSet, error::Error, fmt, future::Future, time::Duration};
+use inspect::Inspect;
+use std::{collections::BTreeSet, error::Error, future::Future, time::Duration};
 use uuid::Uuid;
 
 /// A service's database. It holds the service's state, outbox and inbox, so that one transaction covers all three.
@@ -223,32 +267,3 @@ pub trait Transaction: Send + 'static {
 /// All store traits that a service needs.
 pub trait ServiceStore: ParkingStore + TimerStore + RetentionStore + SagaStore + Inspect {}
 impl<S: ParkingStore + TimerStore + RetentionStore + SagaStore + Inspect> ServiceStore for S {}
-
-/// An error from the store.
-#[derive(thiserror::Error)]
-#[error("{doing}: {}", crate::failure::messages(&**source)[0])]
-pub struct StoreError {
-    /// What was being attempted, such as `admitting 100 events`.
-    pub doing: String,
-    /// Whether and how to retry.
-    pub class: Class,
-    /// The database's own error.
-    #[source]
-    pub source: Box<dyn Error + Send + Sync>,
-}
-
-impl StoreError {
-    /// Creates the error for a direct commit of a transaction that only `by` may commit; see
-    /// [`Transaction::commit_only_by`].
-    pub fn only_by(by: &str) -> Self {
-        let source = format!("rolled back: {by} commits this transaction, together with the response");
-        Self { doing: "committing a transaction".into(), class: Class::Final, source: source.into() }
-    }
-}
-
-/// Prints the message and its causes, because a `main` that returns the error shows this.
-impl fmt::Debug for StoreError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&chain(self))
-    }
-}

@@ -1,6 +1,7 @@
 //! The store port for deleting old rows.
 
-use super::{Store, StoreError};
+use super::Store;
+use crate::port::StoreError;
 use std::{future::Future, time::Duration};
 
 /// A kind of rows that the clean-up removes, and how long they are kept.

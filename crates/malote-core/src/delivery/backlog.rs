@@ -1,0 +1,44 @@
+//! How far a consumer is behind.
+
+use serde::Serialize;
+use std::time::Duration;
+
+/// The records of a partition that are not acknowledged; see [`Transport::unread`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PartitionLag {
+    /// The topic.
+    pub topic: String,
+    /// The partition.
+    pub partition: i32,
+    /// The offset of the first record that is not acknowledged.
+    pub offset: i64,
+    /// The number of records from that offset on, including any holes in the offsets.
+    pub records: u64,
+}
+
+/// A partition's lag and its age; see [`Transport::waiting`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PartitionBacklog {
+    /// The unacknowledged records.
+    pub unread: PartitionLag,
+    /// How long ago the first record was written.
+    pub age: Option<Duration>,
+}
+
+impl PartitionBacklog {
+    /// Drops the ages.
+    pub fn unread(all: Vec<Self>) -> Vec<PartitionLag> {
+        all.into_iter().map(|waiting| waiting.unread).collect()
+    }
+}
+
+/// A consumer's backlog on the transport, as last observed by one of its processes.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Backlog {
+    /// The consumer's name.
+    pub consumer: String,
+    /// How many messages wait.
+    pub messages: u64,
+    /// For how long the first of them has waited at least, in seconds.
+    pub oldest_seconds: f64,
+}

@@ -1,0 +1,99 @@
+//! Encodes envelopes as records, always in binary mode.
+
+use super::verbatim;
+use crate::event::{Envelope, RawRecord};
+use bytes::Bytes;
+use chrono::SecondsFormat;
+use std::fmt::Write as _;
+use uuid::{Uuid, fmt::Hyphenated};
+
+/// Writes an envelope as a record, in binary mode.
+pub fn encode(envelope: &Envelope) -> RawRecord {
+    let mut all = Vec::with_capacity(OWN + envelope.headers.len());
+    headers(envelope, |name, value| all.push((name.to_owned(), Bytes::copy_from_slice(value.as_bytes()))));
+    RawRecord {
+        key: verbatim::key(envelope).map(|key| key.into_owned().into()),
+        headers: all,
+        payload: verbatim::value(envelope).cloned(),
+    }
+}
+
+/// Returns the record key of an envelope. `None` for a blank key, which an adopted table may hold.
+pub fn record_key(envelope: &Envelope) -> Option<&str> {
+    Some(&*envelope.key).filter(|key| !key.trim().is_empty())
+}
+
+/// The most headers that an envelope has without further attributes.
+pub const OWN: usize = 13;
+
+/// Calls `put` with the name and value of each header of an envelope's record, in order.
+pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
+    let (mut names, mut count) = ([""; OWN], 0);
+    let mut own = |name, value: &str| {
+        names[count] = name;
+        count += 1;
+        put(name, value);
+    };
+    own("ce_specversion", "1.0");
+    own("ce_id", hyphenated(&envelope.id, &mut [0; Hyphenated::LENGTH]));
+    own("ce_source", &envelope.source);
+    own("ce_type", &envelope.kind);
+    own("ce_time", &envelope.time.to_rfc3339_opts(SecondsFormat::Micros, true));
+    if let Some(key) = record_key(envelope) {
+        own("ce_partitionkey", key);
+    }
+    if verbatim::value(envelope).is_some() {
+        own("content-type", &envelope.content_type);
+    }
+    if let Some(id) = &envelope.correlation_id {
+        own("ce_correlationid", id);
+    }
+    if let Some(cause) = &envelope.causation_id {
+        own("ce_causationid", hyphenated(cause, &mut [0; Hyphenated::LENGTH]));
+    }
+    if let Some(sequence) = envelope.sequence {
+        let mut text = String::with_capacity(20);
+        // writing to a String cannot fail
+        let _ = write!(text, "{sequence:020}");
+        own("ce_sequence", &text);
+    }
+    if let Some(trace) = &envelope.trace {
+        own("ce_traceparent", &trace.parent);
+    }
+    if let Some(hop) = envelope.hop.as_ref().or(envelope.trace.as_ref()) {
+        own("traceparent", &hop.parent);
+        if let Some(state) = &hop.state {
+            own("tracestate", state);
+        }
+    }
+    for (name, value) in envelope.headers.iter().filter(|(name, _)| !verbatim::is_reserved(name)) {
+        // a foreign row may repeat an attribute such as `id`, and the repeat would override it
+        if let Some(header) = header(name).filter(|header| !names.contains(&&**header)) {
+            put(&header, value);
+        }
+    }
+    for (name, value) in verbatim::headers(envelope) {
+        // readers ignore case, and accept `ce-` for `ce_`
+        let read_as = name.to_ascii_lowercase().replacen("ce-", "ce_", 1);
+        if read_as != "id" && !names.contains(&&*read_as) {
+            put(name, value);
+        }
+    }
+    // an adopted row's own id, under the name that Debezium's readers expect; the event's id is `ce_id`
+    if let Some((_, id)) = envelope.headers.iter().find(|(name, _)| name == "id") {
+        put("id", id);
+    }
+}
+
+fn hyphenated<'b>(id: &Uuid, buffer: &'b mut [u8]) -> &'b str {
+    id.hyphenated().encode_lower(buffer)
+}
+
+/// The header of a further attribute. CloudEvents has names of a-z and 0-9 only, and its libraries for Java, Go and .NET
+/// refuse the whole event over another one: `Tenant-Id` becomes `tenantid`.
+fn header(name: &str) -> Option<String> {
+    let fitting = name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase());
+    let header: String = "ce_".chars().chain(fitting).collect();
+    // the data and its media type are not attributes
+    (!matches!(&*header, "ce_" | "ce_data" | "ce_datacontenttype")).then_some(header)
+}

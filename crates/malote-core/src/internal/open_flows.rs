@@ -1,9 +1,0 @@
-//! Flows that have begun and not ended; see [`Expectation`](crate::Expectation).
-
-use crate::inspect::{FlowRow, InspectFuture};
-
-/// The open flows of a store.
-pub trait OpenFlows {
-    /// Returns the open flows with these keys, overdue or not, the earliest deadline first.
-    fn open_flows<'a>(&'a self, keys: &'a [String]) -> InspectFuture<'a, Vec<FlowRow>>;
-}

@@ -1,0 +1,266 @@
+//! Finds mistakes in a document's structure, names and types.
+
+use super::{
+    State, Type,
+    condition::{Comparison, Condition, Operand, Test},
+    json,
+    model::{Action, Model, Request, Retry, Step, end_place},
+    path::{Path, Root, Roots, Segment},
+    suggestion,
+    value::{Mapping, Value, split_target},
+};
+use crate::{
+    event::is_topic,
+    saga::{DefinitionError, Saga},
+};
+use std::collections::BTreeSet;
+
+/// The rules of all sagas, with advice in the document's terms.
+pub(super) fn definition(saga: &Saga<State>) -> Vec<String> {
+    let describe = |mistake: DefinitionError| match mistake {
+        DefinitionError::Empty => "`steps` is empty".to_owned(),
+        DefinitionError::EmptyStage(number) => format!("steps[{}]: `parallel` is empty", number - 1),
+        DefinitionError::NoCompensation(step) => format!(
+            "step {step:?}: no compensation; add `undo` or `nothing_to_undo`, or `pivot` if it is the point of no return"
+        ),
+        DefinitionError::CompensationAfterPivot(step) => {
+            format!("step {step:?}: from the pivot on, only an operator can compensate; add `on_request` to its `undo`")
+        }
+        DefinitionError::Contradiction(step) => format!("step {step:?}: has both `undo` and `nothing_to_undo`"),
+        DefinitionError::TwoSteps(step) => format!("two steps are named {step:?}; give each a unique `name`"),
+        other => other.to_string(),
+    };
+    saga.check().err().into_iter().flat_map(|bad| bad.mistakes).map(describe).collect()
+}
+
+pub(super) fn declarations(model: &Model) -> Vec<String> {
+    let mut checker = Checker { model, place: String::new(), used: BTreeSet::new(), problems: Vec::new() };
+    checker.state();
+    for (index, stage) in model.stages.iter().enumerate() {
+        for step in &stage.0 {
+            step.requests().for_each(|request| checker.request(step, request));
+            checker.step(index, step);
+        }
+    }
+    for (status, end) in &model.on_end {
+        checker.place = end_place(*status);
+        end.fields.paths().into_iter().for_each(|path| checker.path(path));
+        checker.message(&end.publish, &end.fields);
+    }
+    checker.unused_messages();
+    checker.problems
+}
+
+struct Checker<'a> {
+    model: &'a Model,
+    place: String,
+    /// The message types seen so far.
+    used: BTreeSet<&'a str>,
+    problems: Vec<String>,
+}
+
+impl<'a> Checker<'a> {
+    fn report(&mut self, why: impl AsRef<str>) {
+        self.problems.push(format!("{}: {}", self.place, why.as_ref()));
+    }
+
+    fn require_declared(&mut self, field: &str) {
+        if !self.model.state.contains_key(field) {
+            // suggestions take time, and are of no use among hundreds of problems
+            let known = self.model.state.keys().map(String::as_str);
+            let hint = if self.problems.len() < 100 { suggestion(field, known) } else { None };
+            self.report(format!("`{field}` is not declared under `state`{}", hint.unwrap_or_default()));
+        }
+    }
+
+    fn assignment(&mut self, field: &str, kind: Option<Type>) {
+        self.require_declared(field);
+        if field == self.model.key {
+            self.report(format!("`state.{field}` is the business key, which only the start can set"));
+        } else if let Some(Err(why)) = self.model.state.get(field).map(|declared| declared.check(field, kind)) {
+            self.report(why);
+        }
+    }
+
+    fn state(&mut self) {
+        let model = self.model;
+        self.place = "key".into();
+        self.require_declared(&model.key);
+        if model.state.get(&model.key).is_some_and(|key| key.is_optional || !can_be_key(key.kind)) {
+            self.report(format!("`state.{}` must be declared as string or integer, without `?`", model.key));
+        }
+        self.place = "defaults".into();
+        for (field, value) in &model.defaults {
+            self.assignment(field, Type::of(value));
+            if model.state.get(field).is_some_and(|declared| declared.is_optional) {
+                self.report(format!("`state.{field}` has a default, so its type must not have `?`"));
+            }
+        }
+    }
+
+    fn step(&mut self, stage: usize, step: &Step) {
+        self.place = step.place(&step.request);
+        let is_shadowed = |pair: &&[Request]| pair[0].when.is_none() && pair[0].on_request <= pair[1].on_request;
+        if let Some(command) = step.undo.windows(2).find(is_shadowed).and_then(|pair| pair[1].command()) {
+            self.report(format!("{command} is never sent, because the compensation before it always applies"));
+        }
+        let Some(each) = &step.each else { return };
+        let (source, kind) = (&each.source, self.model.type_of_path(&each.source));
+        self.path(source);
+        if !(Type::Array.accepts(kind) || (kind == Type::Object && each.by.is_none())) {
+            self.report(format!("`each` needs an array, or an object without `by`, but `{source}` is {kind}"));
+        }
+        let reads = Vec::from_iter(step.requests().flat_map(Request::paths).filter(|path| path.root == Root::Part));
+        if let Some(path) = reads.iter().find(|path| each.by.is_none() && !path.segments.is_empty()) {
+            self.report(format!("`{path}` needs elements that are objects; name their unique field with `by`"));
+        }
+        let field = source.field().unwrap_or_default();
+        if !reads.is_empty() && self.model.updates_from(stage).any(|update| update.0.contains_key(field)) {
+            self.report(format!(
+                "`state.{field}` holds its parts, but a reply replaces it; copy that reply to another field"
+            ));
+        }
+    }
+
+    fn request(&mut self, step: &Step, request: &'a Request) {
+        let model = self.model;
+        self.place = step.place(request);
+        request.when.iter().flat_map(Condition::comparisons).for_each(|comparison| self.comparison(comparison));
+        request.paths().into_iter().for_each(|path| self.path(path));
+        for (target, value) in request.updates().into_iter().flat_map(|update| &update.0) {
+            let (field, is_entry) = split_target(target);
+            self.assignment(field, if is_entry { Some(Type::Object) } else { model.type_of(value) });
+            if value.is_nullable() && !is_entry && model.state.get(field).is_some_and(|it| !it.is_optional) {
+                self.report(format!(
+                    "`state.{field}` cannot be cleared, because its type has no `?`; add one, or replace `nullable` with a path that ends in `?`"
+                ));
+            }
+        }
+        let replies = model.replies(request);
+        replies.iter().for_each(|(kind, _)| self.spelling(kind));
+        if let Action::Send { retry: Some(Retry(policy)), .. } = &request.action
+            && policy.backoff.first > policy.backoff.most
+        {
+            self.report("`backoff.first` exceeds `backoff.most`, which is 10m by default; increase `most`");
+        }
+        if let Some(command) = request.command() {
+            self.used.extend(replies.iter().map(|(kind, _)| *kind));
+            self.message(command, &request.fields);
+            replies.iter().for_each(|(kind, _)| self.topic(kind));
+        }
+        if replies.len() < 2 && !request.refused.is_empty() {
+            self.report(match request.command() {
+                Some(command) => format!("`refused` never applies: `messages` has no `refused` for {command}"),
+                None => "`refused` never applies without `refused_by`; a missed deadline changes no field".to_owned(),
+            });
+        }
+    }
+
+    fn spelling(&mut self, name: &str) {
+        if name.trim() != name {
+            self.report(format!("{name:?} begins or ends with a space; remove it"));
+        }
+    }
+
+    /// Comparing with the text of a path would silently give the same result for every saga.
+    fn constant(&mut self, text: &str) {
+        let is_declared = |path: Path| path.field().is_some_and(|field| self.model.state.contains_key(field));
+        if Path::parse(text, Roots::default()).is_ok_and(is_declared) {
+            self.report(format!("{text:?} is a constant here; to compare two fields, write {{\"path\": {text:?}}}"));
+        }
+    }
+
+    fn topic(&mut self, kind: &str) {
+        if !is_topic(kind) && self.model.messages.get(kind).is_none_or(|message| message.topic.is_none()) {
+            self.report(format!("{kind:?} is not a valid topic name; give this type a `topic` under `messages`"));
+        }
+    }
+
+    fn message(&mut self, kind: &'a str, fields: &Mapping) {
+        let model = self.model;
+        self.used.insert(kind);
+        self.spelling(kind);
+        self.topic(kind);
+        let is_valid = |value: &Value| model.type_of(value).is_some_and(can_be_key);
+        if let Some(key) = model.key_field(kind).filter(|key| !fields.0.get(*key).is_some_and(is_valid)) {
+            self.report(format!("`{key}` is the key of {kind}, so `fields` must set it to a string or an integer"));
+        }
+    }
+
+    fn path(&mut self, path: &Path) {
+        for segment in &path.segments {
+            if let Segment::Name(name) = segment {
+                self.spelling(name);
+            }
+        }
+        let Some(field) = path.field() else { return };
+        self.require_declared(field);
+        let kind = self.model.type_of_field(field);
+        let is_valid = match (path.segments.first(), kind) {
+            (None, _) | (_, Type::Any | Type::Object) | (Some(Segment::Part), Type::Array) => true,
+            (Some(Segment::Name(index)), Type::Array) => index.parse::<usize>().is_ok(),
+            _ => false,
+        };
+        if !is_valid {
+            self.report(format!("`{path}` cannot select a field of {kind}"));
+        }
+    }
+
+    fn comparison(&mut self, comparison: &Comparison) {
+        let Comparison { path, test } = comparison;
+        comparison.paths().into_iter().for_each(|path| self.path(path));
+        let left = self.model.type_of_path(path);
+        let rights = match (test, test.operand()) {
+            (_, None) => Vec::new(),
+            (Test::In(_), Some(Operand::Field { path: list })) => {
+                if !Type::Array.accepts(self.model.type_of_path(list)) {
+                    self.report(format!("`in` needs an array, which `{list}` is not"));
+                }
+                vec![Type::Any]
+            }
+            (_, Some(Operand::Field { path: other })) => vec![self.model.type_of_path(other)],
+            (_, Some(Operand::Constant(value))) => {
+                let values = json::items(value).unwrap_or_else(|| vec![&**value]);
+                values.iter().copied().filter_map(json::string).for_each(|text| self.constant(&text));
+                if left.is_numeric() && values.iter().any(|value| json::decimal(value).is_none()) {
+                    return self.report(format!("`{path}` is {left}, and can be compared only with numbers"));
+                }
+                values.into_iter().filter_map(Type::of).collect()
+            }
+        };
+        let is_equality = matches!(test, Test::Eq(_) | Test::Ne(_) | Test::In(_));
+        let is_comparable = |right: Type| match (left, right) {
+            _ if left.is_container() || right.is_container() => false,
+            (Type::Boolean, _) | (_, Type::Boolean) => is_equality && left.accepts(right),
+            _ => true,
+        };
+        if let Some(right) = rights.into_iter().find(|right| !is_comparable(*right)) {
+            self.report(format!("`{path}` is {left}, and cannot be compared with {right} in this way"));
+        }
+    }
+
+    /// A misspelt reply would otherwise be expected on its default topic.
+    fn unused_messages(&mut self) {
+        let model = self.model;
+        self.place = "messages".into();
+        let awaited =
+            BTreeSet::from_iter(model.steps().flat_map(|step| model.replies(&step.request)).map(|(kind, _)| kind));
+        for kind in model.messages.keys() {
+            if self.used.contains(kind.as_str()) {
+                continue;
+            }
+            if awaited.contains(kind.as_str()) {
+                self.report(format!(
+                    "{kind:?} is a signal, which is not read from a topic; remove it, and call signal_saga"
+                ));
+            } else {
+                self.report(format!("{kind:?} is not used by any step or end event; correct or remove it"));
+            }
+        }
+    }
+}
+
+/// TypeScript declares most integers as numbers.
+fn can_be_key(kind: Type) -> bool {
+    matches!(kind, Type::String | Type::Integer | Type::Number | Type::Any)
+}

@@ -1,0 +1,171 @@
+//! Turns a document into the definition that the coordinator runs.
+
+use super::{
+    Document, State, Type,
+    json::{self, Json},
+    model::{Action, Model, Request, Step},
+    parts::Each,
+    path::{Root, Scope},
+    value::Mapping,
+};
+use crate::{
+    event::{EventType, Message, from_json},
+    failure::retry::Policy,
+    saga::{Answered, Exchange, Saga, StepDef, Undo},
+};
+use std::sync::Arc;
+
+/// The longest reason that is taken from a refusal, in characters.
+const MAX_REASON: usize = 500;
+
+type StateFn<T> = Box<dyn Fn(&State) -> Result<T, String> + Send + Sync>;
+
+/// `policy` replaces the retry policy of every command, and `stuck_on_failure`: the laws then cover the compensation that
+/// follows the cancellation of a stuck saga.
+pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
+    let model = Arc::clone(&document.model);
+    let mut saga = Saga::named(document.name(), document.version()).validated_by(move |state: &mut State| {
+        state.prepare(&model).map_err(|why| format!("invalid initial state: {why}"))
+    });
+    for stage in &document.model.stages {
+        saga = saga.stage(stage.0.iter().map(|one| step(document, one, policy)).collect());
+    }
+    for (status, end) in &document.model.on_end {
+        let (model, event, fields) =
+            (Arc::clone(&document.model), document.event_type(&end.publish), end.fields.clone());
+        saga =
+            saga.on_end_with(*status, event.clone(), move |state| message(&model, &event, &fields, Scope::of(state)));
+    }
+    saga
+}
+
+fn step(document: &Document, step: &Step, policy: Option<Policy>) -> StepDef<State> {
+    let undo = |undo: &Request| Undo {
+        exchange: exchange(document, step, undo, policy),
+        when: condition(undo),
+        on_request: undo.on_request,
+    };
+    let mut forward = exchange(document, step, &step.request, policy);
+    if step.stuck_on_failure && policy.is_none() {
+        forward.stuck_on_failure = true;
+        // the participant retries, so a resend would only queue
+        forward.policy.get_or_insert(Policy::default().attempts(1));
+    }
+    StepDef {
+        name: step.name.clone(),
+        forward,
+        parts: step.each.clone().map(|each| Box::new(move |state: &State| each.names(state)) as StateFn<Vec<String>>),
+        when: condition(&step.request),
+        undos: step.undo.iter().map(undo).collect(),
+        nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),
+        pivot: step.pivot,
+        optional: step.optional,
+    }
+}
+
+fn condition(request: &Request) -> Option<StateFn<bool>> {
+    let when = request.when.clone()?;
+    Some(Box::new(move |state: &State| when.holds(state)))
+}
+
+fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<Policy>) -> Exchange<State> {
+    let evaluator =
+        Arc::new(Evaluator { model: Arc::clone(&document.model), request: request.clone(), each: step.each.clone() });
+    let shared = Arc::clone(&evaluator);
+    let fold = move |state: &mut State, part: &str, answer: Answered, payload: &[u8]| {
+        shared.apply(state, part, answer, payload)
+    };
+    match &request.action {
+        Action::Send { send, within, retry } => {
+            let event = document.event_type(send);
+            let write = move |state: &State, part: &str| evaluator.command(&event, state, part);
+            let mut exchange = Exchange::request(document.command_type(send), write, fold);
+            (exchange.deadline, exchange.policy) = (Some(within.0), policy.or(retry.map(|retry| retry.0)));
+            exchange
+        }
+        Action::Wait { wait, refused_by, within } => {
+            let validate = move |answer: Answered, payload: &[u8]| evaluator.validate(answer, payload);
+            Exchange::wait(wait, refused_by.as_deref(), within.0, validate, fold)
+        }
+        Action::Sleep { sleep } => Exchange::sleep(sleep.0),
+    }
+}
+
+/// Evaluates the mappings of one request.
+struct Evaluator {
+    model: Arc<Model>,
+    request: Request,
+    each: Option<Each>,
+}
+
+impl Evaluator {
+    fn part(&self, mapping: &Mapping, state: &State, name: &str) -> Result<Option<Json>, String> {
+        let each = self.each.as_ref().filter(|_| mapping.paths().iter().any(|path| path.root == Root::Part));
+        each.map_or(Ok(None), |each| each.element(state, name))
+    }
+
+    fn update(&self, answer: Answered) -> &Mapping {
+        match answer {
+            Answered::Done => &self.request.done,
+            Answered::Refused => &self.request.refused,
+        }
+    }
+
+    fn command(&self, event: &EventType, state: &State, part_name: &str) -> Result<Message, String> {
+        let fields = &self.request.fields;
+        let part = self.part(fields, state, part_name)?;
+        message(&self.model, event, fields, Scope { state, reply: None, part: part.as_deref(), part_name })
+    }
+
+    /// Returns the reason of a refusal.
+    fn apply(&self, state: &mut State, part_name: &str, answer: Answered, payload: &[u8]) -> Result<String, String> {
+        let (update, reply) = (self.update(answer), decode(payload)?);
+        let part = self.part(update, state, part_name)?;
+        let values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
+        state.update(&self.model, part_name, values)?;
+        if answer == Answered::Done {
+            return Ok(String::new());
+        }
+        let stated = json::members(&reply).and_then(|mut members| json::string(members.remove("reason")?));
+        Ok(match stated.filter(|reason| !reason.trim().is_empty()) {
+            Some(reason) => reason.chars().take(MAX_REASON).map(|c| if c.is_control() { ' ' } else { c }).collect(),
+            None => self.model.replies(&self.request).last().map_or("", |(kind, _)| *kind).to_owned(),
+        })
+    }
+
+    /// Checks what the update reads from a signal.
+    fn validate(&self, answer: Answered, payload: &[u8]) -> Result<(), String> {
+        let (reply, state) = (decode(payload)?, State::default());
+        let scope = Scope { reply: Some(&*reply), ..Scope::of(&state) };
+        for (target, value) in &self.update(answer).0 {
+            let expected = if value.is_copy() { self.model.type_of_field(target) } else { Type::Any };
+            for path in value.paths().into_iter().filter(|path| path.root == Root::Reply) {
+                if let Some(found) = path.read(scope)?.and_then(Type::of).filter(|found| !expected.accepts(*found)) {
+                    return Err(format!("`{path}` must be {expected}, not {found}"));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn decode(payload: &[u8]) -> Result<Json, String> {
+    from_json(payload).map_err(|why| format!("the payload is not valid JSON: {why}"))
+}
+
+fn message(model: &Model, event: &EventType, fields: &Mapping, scope: Scope<'_>) -> Result<Message, String> {
+    let values = fields.evaluate(scope)?;
+    let (field, key) = match model.key_field(&event.name) {
+        Some(field) => (field, values.get(field).map(|value| &**value)),
+        None => (model.key.as_str(), scope.state.get(&model.key)),
+    };
+    Ok(Message {
+        kind: event.name.clone(),
+        topic: event.topic.clone(),
+        key: key
+            .and_then(json::identifier)
+            .ok_or_else(|| format!("the key `{field}` must be a string or an integer"))?,
+        content_type: "application/json".into(),
+        payload: serde_json::to_vec(&values).map_err(|error| error.to_string())?.into(),
+    })
+}

@@ -1,0 +1,116 @@
+//! JSON values as text, parsed one level at a time.
+
+use super::decimal::Decimal;
+use crate::event::MAX_ENVELOPE_BYTES;
+use serde::Serialize;
+use serde_json::value::{RawValue, to_raw_value};
+use std::{collections::BTreeMap, fmt};
+
+pub(super) type Json = Box<RawValue>;
+
+/// The type of a state's field.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Type {
+    String,
+    Integer,
+    Number,
+    Boolean,
+    Array,
+    Object,
+    #[default]
+    Any,
+}
+
+impl Type {
+    const ALL: [Self; 7] =
+        [Self::String, Self::Integer, Self::Number, Self::Boolean, Self::Array, Self::Object, Self::Any];
+
+    pub fn name(self) -> &'static str {
+        ["string", "integer", "number", "boolean", "array", "object", "any"][self as usize]
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|kind| kind.name() == name)
+    }
+
+    /// Whether a value of type `other` may be stored as this type. For `any`, that is decided at run time.
+    pub fn accepts(self, other: Self) -> bool {
+        self == other || matches!((self, other), (Self::Any, _) | (_, Self::Any) | (Self::Number, Self::Integer))
+    }
+
+    pub(super) fn is_container(self) -> bool {
+        matches!(self, Self::Array | Self::Object)
+    }
+
+    pub(super) fn is_numeric(self) -> bool {
+        matches!(self, Self::Integer | Self::Number)
+    }
+
+    /// `None` for null.
+    pub(super) fn of(value: &RawValue) -> Option<Self> {
+        let text = value.get();
+        Some(match text.as_bytes().first()? {
+            b'n' => return None,
+            b'"' => Self::String,
+            b't' | b'f' => Self::Boolean,
+            b'[' => Self::Array,
+            b'{' => Self::Object,
+            _ if !text.contains(['.', 'e', 'E']) => Self::Integer,
+            _ if Decimal::parse(text).is_some_and(|number| number.is_integer()) => Self::Integer,
+            _ => Self::Number,
+        })
+    }
+}
+
+/// With its article.
+impl fmt::Display for Type {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Any => f.write_str("any value"),
+            Self::Integer | Self::Array | Self::Object => write!(f, "an {}", self.name()),
+            Self::String | Self::Number | Self::Boolean => write!(f, "a {}", self.name()),
+        }
+    }
+}
+
+/// Names a value's type. Errors never quote a value, which may be private.
+pub(super) fn describe(value: &RawValue) -> String {
+    Type::of(value).map_or_else(|| "null".to_owned(), |kind| kind.to_string())
+}
+
+pub(super) fn is_set(value: &RawValue) -> bool {
+    value.get() != "null"
+}
+
+pub(super) fn string(value: &RawValue) -> Option<String> {
+    value.get().starts_with('"').then(|| serde_json::from_str(value.get()).ok()).flatten()
+}
+
+/// A number, or a string that holds one, as most libraries serialize decimals.
+pub(super) fn decimal(value: &RawValue) -> Option<Decimal> {
+    Decimal::parse(string(value).as_deref().unwrap_or(value.get()))
+}
+
+/// A string or an integer as the text of a key or a part's name.
+pub(super) fn identifier(value: &RawValue) -> Option<String> {
+    string(value).or_else(|| (Type::of(value) == Some(Type::Integer)).then(|| value.get().to_owned()))
+}
+
+pub(super) fn members(value: &RawValue) -> Option<BTreeMap<String, &RawValue>> {
+    serde_json::from_str(value.get()).ok()
+}
+
+pub(super) fn items(value: &RawValue) -> Option<Vec<&RawValue>> {
+    serde_json::from_str(value.get()).ok()
+}
+
+pub(super) fn encode(value: &impl Serialize) -> Result<Json, String> {
+    to_raw_value(value).map_err(|error| error.to_string())
+}
+
+pub(super) fn check_size(bytes: usize) -> Result<(), String> {
+    match bytes {
+        ..=MAX_ENVELOPE_BYTES => Ok(()),
+        _ => Err(format!("the result is larger than {MAX_ENVELOPE_BYTES} bytes")),
+    }
+}

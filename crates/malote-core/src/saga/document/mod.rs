@@ -1,0 +1,157 @@
+//! Sagas that are defined in JSON. `docs/reference/saga-documents.md` describes the format.
+//!
+//! ```text
+//!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
+//!           positions                        ├─▶ check.rs, flow.rs: problems
+//!                                            └─▶ interface.rs, samples.rs: for `malote saga check`
+//! ```
+//!
+//! Values stay JSON text (`json.rs`), so numbers keep their digits, and only what a path enters is parsed.
+
+mod check;
+mod compile;
+mod condition;
+mod decimal;
+mod duration;
+mod flow;
+mod interface;
+mod json;
+mod model;
+mod node;
+mod parse;
+mod parts;
+mod path;
+mod samples;
+mod scenario;
+mod state;
+#[cfg(test)]
+mod tests;
+mod time;
+mod value;
+
+pub use interface::{Field, Payload};
+pub use json::Type;
+pub use samples::Samples;
+pub use scenario::{Scenario, ScenarioInput};
+pub use state::State;
+
+use super::Saga;
+use crate::failure::retry::Policy;
+use condition::Condition;
+use model::Model;
+use node::Node;
+use std::{
+    collections::{BTreeMap, HashSet},
+    sync::Arc,
+};
+
+/// The size limit of a document, as written and in its canonical form.
+pub const MAX_BYTES: usize = 256 << 10;
+
+/// A well-formed saga document. It may still have [`problems`](Self::problems).
+#[derive(Clone, Debug)]
+pub struct Document {
+    model: Arc<Model>,
+    canonical: Arc<str>,
+    default_topics: BTreeMap<String, String>,
+}
+
+impl Document {
+    /// Parses a document. An error names the line, the column and the key.
+    pub fn parse(text: &str) -> Result<Self, String> {
+        check_size(text, "")?;
+        Self::from_node(&Node::root(text)?)
+    }
+
+    /// Parses a document, or those under `sagas` in a declaration.
+    pub fn parse_all(text: &str) -> Result<Vec<Self>, String> {
+        let root = Node::root(text)?;
+        let members = root.members()?;
+        match members.get("sagas") {
+            Some(sagas) => sagas.items()?.iter().map(|saga| Self::from_node(&saga.with_depth_reset())).collect(),
+            None if members.contains_key("service") && !members.contains_key("saga") => Ok(Vec::new()),
+            None => Ok(vec![Self::from_node(&root)?]),
+        }
+    }
+
+    fn from_node(node: &Node<'_>) -> Result<Self, String> {
+        check_size(node.raw.get(), "")?;
+        let model = parse::model(node)?;
+        let canonical = serde_json::to_string(&model).map_err(|error| error.to_string())?;
+        check_size(&canonical, " with its lists of fields expanded")?;
+        Ok(Self { model: Arc::new(model), canonical: canonical.into(), default_topics: BTreeMap::new() })
+    }
+
+    pub fn name(&self) -> &str {
+        &self.model.saga
+    }
+
+    pub fn version(&self) -> u32 {
+        self.model.version
+    }
+
+    /// The state's field that holds the business key.
+    pub fn key(&self) -> &str {
+        &self.model.key
+    }
+
+    /// A form that is independent of whitespace, key order, escapes, units, shorthands and stated defaults.
+    pub fn canonical(&self) -> String {
+        self.canonical.to_string()
+    }
+
+    /// Is equal for documents that may share a version: the canonical form, with the constants of each `in` sorted, since
+    /// builders often take them from a set. The stored form keeps their order, which 0.4.0 compares.
+    ///
+    /// The SQL function `canonical_saga` follows this definition.
+    pub fn comparable(&self) -> String {
+        let sorted = Node::root(&self.canonical).and_then(|root| parse::model(&root)).ok().and_then(|mut model| {
+            let steps = model.stages.iter_mut().flat_map(|stage| &mut stage.0);
+            let requests = steps.flat_map(|step| [&mut step.request].into_iter().chain(&mut step.undo));
+            requests.filter_map(|request| request.when.as_mut()).for_each(Condition::sort_choices);
+            serde_json::to_string(&model).ok()
+        });
+        sorted.unwrap_or_else(|| self.canonical())
+    }
+
+    /// The mistakes that can be found without running it.
+    pub fn problems(&self) -> Vec<String> {
+        let mut problems = check::definition(&self.saga());
+        problems.extend(check::declarations(&self.model));
+        problems.extend(flow::unset_reads(&self.model));
+        let mut seen = HashSet::new();
+        problems.retain(|problem| seen.insert(problem.clone()));
+        problems
+    }
+
+    pub fn saga(&self) -> Saga<State> {
+        compile::saga(self, None)
+    }
+
+    /// The laws expect a compensation to be retried, and simulate every attempt, so here each command has two.
+    pub fn saga_for_laws(&self) -> Saga<State> {
+        compile::saga(self, Some(Policy::default().attempts(2)))
+    }
+}
+
+impl PartialEq for Document {
+    fn eq(&self, other: &Self) -> bool {
+        self.canonical == other.canonical || self.comparable() == other.comparable()
+    }
+}
+
+impl Eq for Document {}
+
+fn check_size(text: &str, form: &str) -> Result<(), String> {
+    match text.len() {
+        ..=MAX_BYTES => Ok(()),
+        size => Err(format!("the document has {size} bytes{form}; the limit is {} KiB", MAX_BYTES >> 10)),
+    }
+}
+
+/// `; did you mean "…"?`, if one of `known` is close to `name`.
+fn suggestion<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    let near = known.into_iter().filter(|other| other.len() <= 64 && other.len().abs_diff(name.len()) <= 2);
+    let (distance, closest) = near.take(200).map(|other| (strsim::osa_distance(name, other), other)).min()?;
+    (distance <= 2 && distance * 2 < name.len()).then(|| format!("; did you mean {closest:?}?"))
+}

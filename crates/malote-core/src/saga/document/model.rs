@@ -1,0 +1,240 @@
+//! A parsed document. Its serialization is the canonical form.
+
+use super::{
+    Type,
+    condition::Condition,
+    duration::Interval,
+    json::Json,
+    parts::Each,
+    path::Path,
+    value::{Mapping, Value},
+};
+use crate::{failure::retry::Policy, saga::Status};
+use serde::{Serialize, Serializer};
+use std::{collections::BTreeMap, ops::Not};
+
+#[derive(Debug, Serialize)]
+pub(super) struct Model {
+    pub saga: String,
+    pub version: u32,
+    pub key: String,
+    pub state: BTreeMap<String, Declared>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub defaults: BTreeMap<String, Json>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub messages: BTreeMap<String, MessageType>,
+    #[serde(rename = "steps")]
+    pub stages: Vec<Stage>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub on_end: BTreeMap<Status, EndEvent>,
+}
+
+/// The declaration of a state's field.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Declared {
+    pub kind: Type,
+    pub is_optional: bool,
+}
+
+#[derive(Debug, Default, PartialEq, Serialize)]
+pub(super) struct MessageType {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub topic: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub done: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refused: Option<String>,
+}
+
+/// Steps that run concurrently.
+#[derive(Debug)]
+pub(super) struct Stage(pub Vec<Step>);
+
+#[derive(Debug, Serialize)]
+pub(super) struct Step {
+    pub name: String,
+    #[serde(flatten)]
+    pub request: Request,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub each: Option<Each>,
+    #[serde(skip_serializing_if = "Not::not")]
+    pub pivot: bool,
+    #[serde(skip_serializing_if = "Not::not")]
+    pub optional: bool,
+    #[serde(skip_serializing_if = "Not::not")]
+    pub nothing_to_undo: bool,
+    #[serde(skip_serializing_if = "Not::not")]
+    pub stuck_on_failure: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub undo: Vec<Request>,
+}
+
+/// What a step or a compensation does, and how its replies change the state.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Request {
+    #[serde(flatten)]
+    pub action: Action,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub when: Option<Condition>,
+    #[serde(skip_serializing_if = "Mapping::is_empty")]
+    pub fields: Mapping,
+    #[serde(skip_serializing_if = "Mapping::is_empty")]
+    pub done: Mapping,
+    #[serde(skip_serializing_if = "Mapping::is_empty")]
+    pub refused: Mapping,
+    #[serde(skip_serializing_if = "Not::not")]
+    pub on_request: bool,
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(untagged)]
+pub(super) enum Action {
+    Send {
+        send: String,
+        within: Interval,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        retry: Option<Retry>,
+    },
+    Wait {
+        wait: String,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        refused_by: Option<String>,
+        within: Interval,
+    },
+    Sleep {
+        sleep: Interval,
+    },
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Retry(pub Policy);
+
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct EndEvent {
+    pub publish: String,
+    #[serde(skip_serializing_if = "Mapping::is_empty")]
+    pub fields: Mapping,
+}
+
+impl Model {
+    pub fn steps(&self) -> impl Iterator<Item = &Step> {
+        self.stages.iter().flat_map(|stage| &stage.0)
+    }
+
+    /// The updates of this stage and the later ones, including their compensations.
+    pub fn updates_from(&self, stage: usize) -> impl Iterator<Item = &Mapping> {
+        self.stages.iter().skip(stage).flat_map(|stage| &stage.0).flat_map(Step::requests).flat_map(Request::updates)
+    }
+
+    pub fn replies_to(&self, command: &str) -> [Option<&str>; 2] {
+        self.messages.get(command).map_or([None, None], |it| [it.done.as_deref(), it.refused.as_deref()])
+    }
+
+    /// The types of a request's replies or signals, each with its update.
+    pub fn replies<'a>(&'a self, request: &'a Request) -> Vec<(&'a str, &'a Mapping)> {
+        let kinds = match &request.action {
+            Action::Send { send, .. } => self.replies_to(send),
+            Action::Wait { wait, refused_by, .. } => [Some(wait.as_str()), refused_by.as_deref()],
+            Action::Sleep { .. } => [None, None],
+        };
+        kinds.into_iter().flatten().zip(request.updates()).collect()
+    }
+
+    /// The field that holds a message's key, unless that is the business key.
+    pub fn key_field(&self, kind: &str) -> Option<&str> {
+        self.messages.get(kind)?.key.as_deref()
+    }
+
+    pub fn type_of_field(&self, field: &str) -> Type {
+        self.state.get(field).map_or(Type::Any, |declared| declared.kind)
+    }
+
+    pub fn type_of_path(&self, path: &Path) -> Type {
+        path.whole_field().map_or(Type::Any, |field| self.type_of_field(field))
+    }
+
+    /// `None` for null.
+    pub fn type_of(&self, value: &Value) -> Option<Type> {
+        match value {
+            Value::Path(path) | Value::Nullable { nullable: path } => Some(self.type_of_path(path)),
+            Value::Constant { value } => Type::of(value),
+            Value::Object { .. } => Some(Type::Object),
+        }
+    }
+}
+
+impl Declared {
+    /// `found` is `None` for an unset value.
+    pub fn check(self, field: &str, found: Option<Type>) -> Result<(), String> {
+        match found {
+            None if !self.is_optional => Err(format!("`state.{field}` must be set")),
+            Some(found) if !self.kind.accepts(found) => {
+                Err(format!("`state.{field}` must be {}, not {found}", self.kind))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Step {
+    /// Its own request, then its compensations.
+    pub fn requests(&self) -> impl Iterator<Item = &Request> {
+        [&self.request].into_iter().chain(&self.undo)
+    }
+
+    /// Names one of its requests in a problem.
+    pub fn place(&self, request: &Request) -> String {
+        match request.command().filter(|_| !std::ptr::eq(request, &self.request)) {
+            Some(command) => format!("step {:?}, compensation {command}", self.name),
+            None => format!("step {:?}", self.name),
+        }
+    }
+}
+
+pub(super) fn end_place(status: Status) -> String {
+    format!("on_end.{}", status.as_str())
+}
+
+impl Request {
+    pub fn command(&self) -> Option<&str> {
+        match &self.action {
+            Action::Send { send, .. } => Some(send),
+            Action::Wait { .. } | Action::Sleep { .. } => None,
+        }
+    }
+
+    pub fn updates(&self) -> [&Mapping; 2] {
+        [&self.done, &self.refused]
+    }
+
+    /// The paths in its mappings.
+    pub fn paths(&self) -> Vec<&Path> {
+        [&self.fields, &self.done, &self.refused].into_iter().flat_map(Mapping::paths).collect()
+    }
+}
+
+impl Serialize for Declared {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&format_args!("{}{}", self.kind.name(), if self.is_optional { "?" } else { "" }))
+    }
+}
+
+impl Serialize for Stage {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0.as_slice() {
+            [only] => only.serialize(serializer),
+            steps => serializer.collect_map([("parallel", steps)]),
+        }
+    }
+}
+
+impl Serialize for Retry {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Policy { attempts, within, backoff, .. } = self.0;
+        let backoff = serde_json::json!({ "first": Interval(backoff.first), "most": Interval(backoff.most) });
+        serde_json::json!({ "attempts": attempts, "backoff": backoff, "within": Interval(within) })
+            .serialize(serializer)
+    }
+}

@@ -1,0 +1,87 @@
+//! The state of a document's saga.
+
+use super::{
+    Type,
+    json::{self, Json},
+    model::Model,
+    value::split_target,
+};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::value::RawValue;
+use std::{collections::BTreeMap, fmt};
+
+/// Deserializes from any JSON, so that a malformed state makes only its own saga stuck.
+#[derive(Clone, Default)]
+pub struct State {
+    fields: BTreeMap<String, Json>,
+    /// The original, if it is not an object.
+    malformed: Option<Json>,
+}
+
+impl State {
+    pub(super) fn new(value: &RawValue) -> Self {
+        match serde_json::from_str(value.get()) {
+            Ok(fields) => Self { fields, malformed: None },
+            Err(_) => Self { fields: BTreeMap::new(), malformed: Some(value.to_owned()) },
+        }
+    }
+
+    pub(super) fn get(&self, field: &str) -> Option<&RawValue> {
+        self.fields.get(field).map(|value| &**value).filter(|value| json::is_set(value))
+    }
+
+    /// Adds the defaults, and checks the declared fields. Other fields are kept.
+    pub(super) fn prepare(&mut self, model: &Model) -> Result<(), String> {
+        if self.malformed.is_some() {
+            return Err("the state is not a valid JSON object".into());
+        }
+        for (field, default) in &model.defaults {
+            if self.get(field).is_none() {
+                self.fields.insert(field.clone(), default.clone());
+            }
+        }
+        model.state.iter().try_for_each(|(field, declared)| declared.check(field, self.get(field).and_then(Type::of)))
+    }
+
+    pub(super) fn update(&mut self, model: &Model, part: &str, values: BTreeMap<&str, Json>) -> Result<(), String> {
+        for (target, value) in values {
+            let (field, is_entry) = split_target(target);
+            let value = if is_entry { self.with_entry(field, part, &value)? } else { value };
+            if let Some(declared) = model.state.get(field) {
+                declared.check(field, Type::of(&value))?;
+            }
+            self.fields.insert(field.to_owned(), value);
+        }
+        Ok(())
+    }
+
+    fn with_entry(&self, field: &str, part: &str, value: &RawValue) -> Result<Json, String> {
+        let entries = self.get(field).map_or(Some(BTreeMap::new()), json::members);
+        let mut entries = entries.ok_or_else(|| format!("`state.{field}` is not an object"))?;
+        entries.insert(part.to_owned(), value);
+        let object = json::encode(&entries)?;
+        json::check_size(object.get().len()).map(|()| object)
+    }
+}
+
+impl Serialize for State {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match &self.malformed {
+            Some(original) => original.serialize(serializer),
+            None => self.fields.serialize(serializer),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for State {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Json::deserialize(deserializer).map(|value| Self::new(&value))
+    }
+}
+
+/// Shows no values, which may be private.
+impl fmt::Debug for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_set().entries(self.fields.keys()).finish()
+    }
+}

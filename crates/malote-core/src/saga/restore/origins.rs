@@ -1,0 +1,299 @@
+//! Tells apart the instances that have had one saga ID (docs/decisions/0078-an-instance-has-an-origin.md).
+
+pub use super::hold::{Conflict, ORIGIN_STEP, has_other_version, has_twin, hold, is_held};
+
+use crate::{
+    event::Envelope,
+    port::{Column, Columns, FromRow, Unreadable, Value},
+    saga::{Direction, OperationId, Status, Stored},
+};
+use serde_json::value::RawValue;
+use sha2::{Digest, Sha256};
+use std::{collections::BTreeMap, fmt, iter};
+use uuid::Uuid;
+
+/// The attribute that holds the [`Origin`] of a message's instance.
+pub const ORIGIN: &str = "malotesagaorigin";
+/// Part of the error of a message that waits because its saga does not exist. `status_waits.sql` matches it too.
+pub const NOT_FOUND: &str = " not found: its start has not committed";
+
+/// The name of the timer message that records that a saga has turned back.
+pub const TURNED_BACK: &str = "decided:turn-back";
+/// The same for a saga that was abandoned.
+pub const ABANDONED: &str = "decided:abandon";
+/// Precedes the version of a lost saga among its inputs.
+pub const VERSION_PREFIX: &str = "version:";
+
+/// A start has at most two hashes, and each continuation may add two.
+const MAX_HASHES: usize = 6;
+/// The length of a hash, in hexadecimal digits.
+const HASH_DIGITS: usize = 16;
+/// Deeper values are hashed as they are written.
+const MAX_DEPTH: u8 = 16;
+
+/// How an instance began. Its text is `BORN.HORIZON.HASH[.HASH…]`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Origin {
+    /// When it started, in milliseconds. Always above `horizon`.
+    pub(super) born: u64,
+    /// The latest `born` among the tombstones that had expired by then, or 0.
+    horizon: u64,
+    /// The hash of its initial state, then those of its cause and of the sagas that it continues.
+    hashes: Vec<String>,
+}
+
+/// What an origin is to an instance with the same ID.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relation {
+    /// The instance itself, or a lost one that it continues.
+    Same,
+    /// An earlier instance, whose tombstone has expired.
+    Expired,
+    /// A lost instance with another cause and another initial state.
+    Rival,
+}
+
+impl Origin {
+    /// Returns the hashes of a new instance. The store prepends the times.
+    pub fn hashes(instance: &Stored, cause: Option<Uuid>) -> String {
+        let of_state = hash(instance.id, "state", instance.state.as_bytes());
+        // without the ID: a restored handler may assign another key
+        let of_cause = cause.map(|cause| hash(cause, "cause", instance.definition.as_bytes()));
+        Vec::from_iter(iter::once(of_state).chain(of_cause)).join(".")
+    }
+
+    /// `None` if the text is not an origin.
+    pub fn parse(text: &str) -> Option<Self> {
+        let mut parts = text.split('.');
+        // SQL reads them as signed integers
+        let mut time = || u64::try_from(parts.next()?.parse::<i64>().ok()?).ok();
+        let (born, horizon) = (time()?, time()?);
+        let hashes = Vec::from_iter(parts.take(MAX_HASHES).map(str::to_owned));
+        let is_hash = |hash: &String| hash.len() == HASH_DIGITS && hash.bytes().all(|byte| byte.is_ascii_hexdigit());
+        (born > horizon && !hashes.is_empty() && hashes.iter().all(is_hash)).then_some(Self { born, horizon, hashes })
+    }
+
+    /// `None` if the message comes from an earlier release, or from a participant that does not copy the attribute.
+    pub fn of(envelope: &Envelope) -> Option<Self> {
+        Self::parse(&envelope.headers.iter().find(|(name, _)| name == ORIGIN)?.1)
+    }
+
+    /// The attribute for an envelope.
+    pub fn attribute(&self) -> (String, String) {
+        (ORIGIN.to_owned(), self.to_string())
+    }
+
+    /// What `other` is to this one.
+    pub fn relation(&self, other: &Self) -> Relation {
+        match () {
+            () if other.born <= self.horizon => Relation::Expired,
+            () if other.hashes.iter().any(|hash| self.hashes.contains(hash)) => Relation::Same,
+            () => Relation::Rival,
+        }
+    }
+
+    /// The origin of this instance once it continues `other`. It keeps the older one's [name](Self::name).
+    pub fn continuing(&self, other: &Self) -> Self {
+        let mut continued = if other.born < self.born { other } else { self }.clone();
+        continued.hashes.truncate(2);
+        for hash in self.hashes.iter().chain(&other.hashes) {
+            if !continued.hashes.contains(hash) && continued.hashes.len() < MAX_HASHES {
+                // the second place is that of the cause
+                if let [state] = &continued.hashes[..] {
+                    continued.hashes.push(state.clone());
+                }
+                continued.hashes.push(hash.clone());
+            }
+        }
+        continued
+    }
+
+    /// Names the instance in its end event. Unlike the time, a cause is the same when a restored handler starts it again.
+    fn name(&self) -> String {
+        self.cause().map_or_else(|| self.born.to_string(), str::to_owned)
+    }
+
+    pub(super) fn cause(&self) -> Option<&str> {
+        self.hashes.get(1).filter(|cause| **cause != self.hashes[0]).map(String::as_str)
+    }
+
+    /// Whether it has started after `other`, and does not know that it continues it.
+    pub fn is_later_than(&self, other: &Self) -> bool {
+        self.born > other.born
+    }
+}
+
+impl fmt::Display for Origin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}.{}", self.born, self.horizon, self.hashes.join("."))
+    }
+}
+
+impl Value for Origin {
+    fn read(row: &dyn Columns, column: &str) -> Column<Self> {
+        Ok(row.text(column)?.and_then(|text| Self::parse(&text)))
+    }
+}
+
+/// Hashes content that belongs to a saga. The spacing of JSON and the order of its members do not count.
+pub(super) fn hash(saga: Uuid, kind: &str, content: &[u8]) -> String {
+    let mut hasher = Sha256::new().chain_update(saga).chain_update(kind).chain_update("\0");
+    match serde_json::from_slice(content) {
+        Ok(json) => hash_json(&mut hasher, json, MAX_DEPTH),
+        Err(_) => hasher.update(content),
+    }
+    format!("{:x}", hasher.finalize())[..HASH_DIGITS].to_owned()
+}
+
+/// Scalars stay text, because parsing would round large numbers.
+fn hash_json(hasher: &mut Sha256, json: &RawValue, depth: u8) {
+    let text = json.get();
+    let opens = |bracket| depth > 0 && text.starts_with(bracket);
+    if opens('{')
+        && let Ok(members) = serde_json::from_str::<BTreeMap<String, &RawValue>>(text)
+    {
+        hasher.update("{");
+        for (name, value) in members {
+            hasher.update(format!("{}:{name}", name.len()));
+            hash_json(hasher, value, depth - 1);
+        }
+    } else if opens('[')
+        && let Ok(items) = serde_json::from_str::<Vec<&RawValue>>(text)
+    {
+        hasher.update("[");
+        items.into_iter().for_each(|item| hash_json(hasher, item, depth - 1));
+    } else {
+        hasher.update(text);
+    }
+    hasher.update(";");
+}
+
+/// What a store reads with an instance.
+#[derive(Clone, Debug, Default)]
+pub struct Provenance {
+    /// `None` if an earlier release has started it.
+    pub origin: Option<Origin>,
+    /// The oldest among the lost instances with this ID.
+    pub lost: Option<Origin>,
+    /// The operations of that one which have replies, its timers that have fired, and its recorded decisions.
+    inputs: Vec<String>,
+    /// Until the first step: an older lost saga with the same cause and another ID.
+    pub twin: Option<Uuid>,
+    /// The reason of its accepted cancellation.
+    pub cancellation: Option<String>,
+    /// Whether a scan has found a cancellation without a proof.
+    pub has_unproven_cancellation: bool,
+}
+
+impl Provenance {
+    /// What a message's origin is to this instance. Without both origins, the ID alone decides.
+    pub fn relation(&self, other: Option<&Origin>) -> Relation {
+        self.origin.as_ref().zip(other).map_or(Relation::Same, |(own, other)| own.relation(other))
+    }
+
+    /// The lost saga with this ID, unless this instance continues it.
+    pub fn rival(&self) -> Option<&Origin> {
+        self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Rival)
+    }
+
+    /// The lost saga that this instance continues.
+    pub fn continued(&self) -> Option<&Origin> {
+        self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Same)
+    }
+
+    /// The answered operations and the fired timers of the lost saga that this instance continues.
+    pub fn lost_inputs(&self) -> &[String] {
+        if self.continued().is_some() { &self.inputs } else { &[] }
+    }
+
+    /// Only the operations.
+    pub fn lost_replies(&self) -> impl Iterator<Item = OperationId> {
+        self.lost_inputs().iter().filter_map(|input| input.parse().ok())
+    }
+
+    /// Whether the lost saga has recorded this decision.
+    pub fn had_decided(&self, name: &str) -> bool {
+        self.lost_inputs().iter().any(|input| input == name)
+    }
+
+    /// Whether the lost saga had turned back.
+    pub fn was_compensated(&self) -> bool {
+        self.had_decided(TURNED_BACK) || self.lost_replies().any(|operation| operation.direction == Direction::Undo)
+    }
+
+    /// Whether an operator has to choose before this instance goes forward.
+    pub fn is_contested(&self) -> bool {
+        self.rival().is_some() || self.twin.is_some()
+    }
+
+    /// The ID of the end event. It is not derived from its cause: after a restore, another message may end the saga.
+    ///
+    /// Consumers may remember the end of another instance with this ID, and would skip an event with the same ID.
+    pub fn end_event_id(&self, saga: Uuid, status: Status) -> Uuid {
+        let name = match self.origin.as_ref().filter(|origin| origin.horizon > 0 || self.rival().is_some()) {
+            Some(origin) => format!("end:{}:{}", status.as_str(), origin.name()),
+            None => format!("end:{}", status.as_str()),
+        };
+        Uuid::new_v5(&saga, name.as_bytes())
+    }
+}
+
+impl FromRow for Provenance {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            origin: row.get("origin")?,
+            lost: row.get("lost")?,
+            inputs: row.json("inputs")?,
+            twin: row.get("twin")?,
+            cancellation: row.get("cancellation")?,
+            has_unproven_cancellation: row.get::<Option<bool>>("unproven")?.unwrap_or(false),
+        })
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    /// Each letter of `hashes` stands for a hash.
+    pub fn origin(born: u64, horizon: u64, hashes: &str) -> Origin {
+        Origin { born, horizon, hashes: hashes.chars().map(|letter| letter.to_string().repeat(HASH_DIGITS)).collect() }
+    }
+
+    #[test]
+    fn a_start_continues_a_saga_with_its_state_or_its_cause() {
+        let own = origin(20, 5, "ac");
+        for (other, expected) in [
+            (origin(10, 0, "a"), Relation::Same),
+            (origin(10, 0, "bc"), Relation::Same),
+            (origin(10, 0, "bd"), Relation::Rival),
+            (origin(5, 0, "ac"), Relation::Expired),
+        ] {
+            assert_eq!(own.relation(&other), expected, "{other}");
+            assert_eq!(Origin::parse(&other.to_string()), Some(other));
+        }
+        assert_eq!(own.continuing(&origin(10, 0, "bc")), origin(10, 0, "bca"));
+        for older in [origin(10, 0, "a"), origin(10, 0, "ad")] {
+            assert_eq!([own.continuing(&older).name(), older.continuing(&own).name()], [older.name(), older.name()]);
+            assert_eq!(older.continuing(&older), older);
+        }
+        assert_eq!(own.continuing(&origin(30, 6, "a")), own);
+    }
+
+    #[test]
+    fn an_invalid_origin_is_none() {
+        let hash = "a".repeat(HASH_DIGITS);
+        for text in ["", "1", "1.0", "1.0.x", &format!("1.1.{hash}"), &format!("{}.0.{hash}", u64::MAX)] {
+            assert_eq!(Origin::parse(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn equal_json_has_one_hash() {
+        let of = |json: &str| hash(Uuid::nil(), "", json.as_bytes());
+        assert_eq!(of(r#"{"a": [1, {"x": 1, "y": 2}], "b": null}"#), of(r#"{"b":null,"a":[1,{"y":2,"x":1}]}"#));
+        let different =
+            ["[1,2]", "[2,1]", "[12]", "[[1],2]", "[[1,2]]", "100000000000000000001", "100000000000000000002", "{", ""];
+        assert_eq!(std::collections::HashSet::from(different.map(of)).len(), different.len());
+    }
+}

@@ -1,0 +1,40 @@
+//! What `malote consumer` and a starting consumer need from a transport.
+
+use crate::{
+    delivery::positions::PartitionBounds,
+    event::RawRecord,
+    port::{BoxFuture, TransportError},
+};
+use std::{ops::Range, time::SystemTime};
+
+/// Reads offsets and records, and administers consumer groups without joining them.
+pub trait GroupAdmin: Send + Sync {
+    /// Returns every partition of those topics that exist.
+    fn bounds<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+        time: SystemTime,
+    ) -> BoxFuture<'a, Result<Vec<PartitionBounds>, TransportError>>;
+
+    /// Reads a range of each partition of a topic, and returns the records that `keep` accepts. The index of a range is the
+    /// number of its partition.
+    fn scan<'a>(
+        &'a self,
+        topic: &'a str,
+        ranges: &'a [Range<i64>],
+        keep: fn(&RawRecord) -> bool,
+    ) -> BoxFuture<'a, Result<Vec<RawRecord>, TransportError>>;
+
+    /// Returns the topics that are compacted, or whose settings are unreadable.
+    fn compacted<'a>(&'a self, _topics: &'a [String]) -> BoxFuture<'a, Result<Vec<String>, TransportError>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
+    }
+
+    /// Whether the group has live members.
+    fn has_members<'a>(&'a self, group: &'a str) -> BoxFuture<'a, Result<bool, TransportError>>;
+
+    /// Deletes a group, if it exists. Records that the transport retains for it are retained for the `successor` instead.
+    /// Returns `false` if the group remains for lack of a permission, and will expire.
+    fn remove<'a>(&'a self, group: &'a str, successor: Option<&'a str>) -> BoxFuture<'a, Result<bool, TransportError>>;
+}
