@@ -3,12 +3,14 @@
 //! It decides nothing itself: flows are read, checked and drawn by malote; what is asked of a service and done
 //! to it goes through `malote::inspect` to the service's own database, so it works while the service is down.
 //!
-//! Each folder imports only those below it in this table, and no subcommand imports another (`tests/cli/layout.rs`).
+//! Each folder imports only those below it in this table, and no subcommand imports another (`tests/support/tests/layers.rs`).
 //!
 //! | folder | content |
 //! |---|---|
 //! | `commands/` | one module for each subcommand (`man` is in `completions.rs`, `resume` in `pause.rs`) |
-//! | `shared/` | what listings, checks, actions and long-running processes have in common |
+//! | `check/` | checks contracts, routing and sagas |
+//! | `sidecar/` | delivers events to an application over HTTP, and runs it |
+//! | `shared/` | what listings, actions and long-running processes have in common |
 //! | `connect/` | finds and opens stores and transports |
 //! | `topology/` | loads flow documents, declarations and schema files |
 //! | `settings/` | `malote.toml`, the environment and options |
@@ -21,6 +23,7 @@
 #![allow(rustdoc::broken_intra_doc_links, reason = "help texts say [OPTIONAL]")]
 #![cfg_attr(any(files_only, not(feature = "contracts")), allow(dead_code, reason = "their options are still read"))]
 
+mod check;
 mod commands;
 mod connect;
 mod input;
@@ -36,6 +39,8 @@ mod schema {
 }
 mod settings;
 mod shared;
+#[cfg(not(files_only))]
+mod sidecar;
 mod topology;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};

@@ -10,27 +10,11 @@
 //! [`story`] makes sense of the answers without any I/O. [`pages`] shows it in a browser, where people [act](acts) as far as
 //! they [may](access).
 
+// `pages` imports `operate`, which imports `access` (`tests/support/tests/layers.rs`).
 pub mod access;
-#[doc(hidden)]
-pub mod actions;
-pub mod acts;
-#[doc(hidden)]
-pub mod documents;
-mod exact_json;
-pub mod facts;
-#[doc(hidden)]
-pub mod failure_details;
-pub mod failures;
-pub mod index;
-#[doc(hidden)]
-pub mod keys;
-#[doc(hidden)]
-pub mod notifications;
+mod operate;
 pub mod pages;
+
 #[doc(hidden)]
-pub mod reconcile;
-pub mod secrets;
-pub mod story;
-pub mod text;
-#[doc(hidden)]
-pub mod verify;
+pub use operate::{actions, documents, failure_details, keys, notifications, reconcile, verify};
+pub use operate::{acts, facts, failures, index, secrets, story, text};

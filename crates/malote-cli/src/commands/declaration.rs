@@ -3,7 +3,7 @@
 use crate::{
     output::{CommandError, Exit, plain_lines, say, tell},
     settings::{self, FILE, Settings, sidecar},
-    shared::{
+    sidecar::{
         application::Application,
         declaration::{self, Comparison},
     },
@@ -75,7 +75,7 @@ impl Args {
         let options = sidecar::Settings { to: self.to.clone(), secrets: self.secrets.clone(), ..Default::default() };
         #[cfg(unix)]
         if !self.application.is_empty() {
-            let served = crate::shared::child::run_for_declaration(&self.application, Some(name), &options);
+            let served = crate::sidecar::child::run_for_declaration(&self.application, Some(name), &options);
             let (served, text) = Box::pin(served).await?;
             return Comparison::new(settings, &served, &text);
         }

@@ -23,7 +23,6 @@ mod input;
 #[cfg(feature = "kafka")]
 mod kafka;
 mod keys;
-mod layout;
 mod log;
 mod map;
 mod messages;

@@ -12,7 +12,7 @@ use super::{
     target::{self, Target},
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     actions::{Action, Id, Item, Preview, Report, Request, preview},
     acts::Verb,
     keys::key_of_lane,

@@ -1,7 +1,7 @@
 //! Who did what, and why.
 
 use super::{layout, limit::Limit, live, names, sanitize, visit::Visit};
-use crate::{
+use crate::operate::{
     keys::{SagaNames, audit_entries, saga_of_entry},
     text::plain,
 };

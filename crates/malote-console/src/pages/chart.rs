@@ -1,7 +1,7 @@
 //! Charts, drawn here as SVG. Each has its numbers in words beside it.
 
 use super::sanitize;
-use crate::{index::Rate, text::sagas};
+use crate::operate::{index::Rate, text::sagas};
 use malote::saga::Status;
 use maud::{Markup, html};
 use std::{collections::BTreeMap, ops::RangeInclusive};

@@ -5,7 +5,7 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     actions::{self, Id, Options, Selection},
     acts::control::{self, Switch},
 };

@@ -7,7 +7,7 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     actions::Id,
     exact_json,
     failure_details::{FailureDetail, of_letters},

@@ -9,7 +9,7 @@ use super::{
     summary::{self, Summary},
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     failures::{FailureKind, Group},
     story::event_label,
     text::plain,

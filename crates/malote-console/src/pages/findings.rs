@@ -9,7 +9,7 @@ use super::{
     target,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     actions::{self, Selection},
     failures::FailureKind,
     text::{arguments, count, plain},

@@ -8,7 +8,7 @@ use super::{
     timeline,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     acts::{ActRequest, Verb},
     facts::{
         Context, Facts, FlowLookup, MAX_ROWS, SagaFacts, look_up,

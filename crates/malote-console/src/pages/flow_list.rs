@@ -5,7 +5,7 @@ use super::{
     live::{self, Rows, Unreachable},
     progress::{self, State, States},
 };
-use crate::{
+use crate::operate::{
     facts::flow_of_lane,
     index::{FlowFilter, IndexError, Line, Position},
     keys::{SagaNames, saga_of_lane},

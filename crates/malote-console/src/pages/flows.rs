@@ -11,7 +11,7 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     facts::{Context, FlowLookup, find, index_age},
     index::Index,
     text::plain,
@@ -217,7 +217,7 @@ fn row(flow: &Flow) -> Markup {
     let event = plain(if let State::Failed(kind) = &flow.state {
         kind.as_str()
     } else {
-        crate::story::event_label(&flow.last_event)
+        crate::operate::story::event_label(&flow.last_event)
     });
     html! {
         tr {

@@ -1,7 +1,7 @@
 //! Services in a row, and an arc for the events between each two: forwards above, backwards below.
 
 use super::sanitize;
-use crate::text::plain;
+use crate::operate::text::plain;
 use maud::{Markup, html};
 
 /// From one service to the next, and the size of its box.

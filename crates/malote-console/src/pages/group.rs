@@ -5,7 +5,7 @@ use super::{
     live, names, sanitize,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     actions::{Action, Id, Selection},
     failures::{FailureKind, Group, cause, cause_id},
     keys::{SagaNames, saga_of_lane},

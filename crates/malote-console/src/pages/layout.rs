@@ -1,7 +1,7 @@
 //! What all pages have in common.
 
 use super::{sanitize, visit::Visit};
-use crate::{
+use crate::operate::{
     actions::Action,
     acts::{ActRequest, State},
     story::{Act, FlowState},

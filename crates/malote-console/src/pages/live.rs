@@ -1,7 +1,7 @@
 //! Queries the present state of all services.
 
 use super::{Console, sanitize};
-use crate::{
+use crate::operate::{
     facts::{Service, index_age, last_published},
     index::{Index, IndexError},
 };

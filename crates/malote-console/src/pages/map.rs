@@ -7,7 +7,7 @@ use super::{
     summary::{self, Figure, Summary},
     visit::Visit,
 };
-use crate::{failures::FailureKind, text::plain};
+use crate::operate::{failures::FailureKind, text::plain};
 use axum::response::Response;
 use chrono::TimeDelta;
 use futures::future::join;

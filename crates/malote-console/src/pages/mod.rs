@@ -48,14 +48,17 @@ mod trace;
 mod verify;
 mod visit;
 
+pub use crate::operate::masks::Masks;
 pub use base_path::BasePath;
-pub use payload::Masks;
 pub use serve::{HTTP, listen, serve};
 pub use trace::TraceUrl;
 
 use crate::{
-    access::Access, actions::Runs, facts::Service, index::Index, notifications::Notifier, secrets::redacted,
-    story::plain_command, text::plain,
+    access::Access,
+    operate::{
+        actions::Runs, facts::Service, index::Index, notifications::Notifier, secrets::redacted, story::plain_command,
+        text::plain,
+    },
 };
 use axum::{
     Router,
@@ -86,8 +89,8 @@ pub struct Console {
     masks: Masks,
     trace_url: Option<TraceUrl>,
     runs: Runs,
-    verification: Option<crate::verify::Latest>,
-    reconciliation: Option<crate::reconcile::Latest>,
+    verification: Option<crate::operate::verify::Latest>,
+    reconciliation: Option<crate::operate::reconcile::Latest>,
     /// Replaces the time for which a page waits for a service or an act.
     timeout: Option<Duration>,
 }
@@ -171,14 +174,14 @@ impl Console {
     /// Sets the background verification whose results are shown.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_verification(self, verification: Option<crate::verify::Latest>) -> Self {
+    pub fn with_verification(self, verification: Option<crate::operate::verify::Latest>) -> Self {
         Self { verification, ..self }
     }
 
     /// Sets the background reconciliation whose results are shown.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_reconciliation(self, reconciliation: Option<crate::reconcile::Latest>) -> Self {
+    pub fn with_reconciliation(self, reconciliation: Option<crate::operate::reconcile::Latest>) -> Self {
         Self { reconciliation, ..self }
     }
 

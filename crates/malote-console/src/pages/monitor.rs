@@ -1,7 +1,7 @@
 //! The console's equivalent of `malote status --check`, for the API and for notifications.
 
 use super::{Console, api, live, sanitize};
-use crate::{
+use crate::operate::{
     documents,
     text::{arguments, count},
 };

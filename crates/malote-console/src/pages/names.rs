@@ -1,7 +1,7 @@
 //! Names the rows of lists by business key and saga.
 
 use super::{Console, layout, live};
-use crate::{facts::flow_of_lane, keys::SagaNames, text::plain};
+use crate::operate::{facts::flow_of_lane, keys::SagaNames, text::plain};
 use futures::future::join_all;
 use maud::{Markup, html};
 use uuid::Uuid;

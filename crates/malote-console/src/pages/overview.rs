@@ -7,7 +7,7 @@ use super::{
     summary::{self, Figure, Summary},
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     failures::FailureKind,
     text::{age, count},
 };

@@ -7,7 +7,7 @@ use super::{
     live::{self, Rows, Unreachable},
     sagas, sanitize,
 };
-use crate::{
+use crate::operate::{
     facts::{Event, flow_of_lane},
     index::Line,
     story::{FlowState, INBOX_RETENTION, failure},

@@ -1,7 +1,7 @@
 //! The reconciliation rules on the Verify page, and the form that accepts a difference.
 
 use super::{Console, Masks, layout, live, sanitize, visit::Visit};
-use crate::{
+use crate::operate::{
     reconcile::{Difference, Outcome, Reconciled, Report, Rule},
     text::{millis, plain, quoted},
 };

@@ -7,7 +7,7 @@ use super::{
     sanitize,
     visit::Visit,
 };
-use crate::text::{age, owners};
+use crate::operate::text::{age, owners};
 use axum::response::Response;
 use futures::future::join;
 use malote::{

@@ -7,7 +7,7 @@ use super::{
     live, names, sanitize, target,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     actions::{Action, Request, RunState, RunStatus},
     acts::{Outcome, State},
     keys::{SagaNames, saga_of_lane},
@@ -234,7 +234,7 @@ fn outcomes(outcomes: &[Outcome], sagas: &SagaNames, done: u64) -> Markup {
                 @for one in outcomes.iter().take(MAX_LISTED) {
                     li {
                         (names::link(sagas, one.key.as_ref().unwrap_or(&one.what))) " "
-                        @if let Some(kind) = &one.kind { (crate::text::plain(crate::story::event_label(kind))) " " }
+                        @if let Some(kind) = &one.kind { (crate::operate::text::plain(crate::operate::story::event_label(kind))) " " }
                         (layout::outcome(one.state))
                         @if let Some(why) = &one.reason { p.why { (sanitize(why)) } }
                     }

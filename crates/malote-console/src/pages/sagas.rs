@@ -8,7 +8,7 @@ use super::{
     sanitize, target,
     visit::Visit,
 };
-use crate::{
+use crate::operate::{
     actions::{Action, Id, Request, Selection},
     documents::SagaEntry,
     story::{state_of, steps_to_come},
@@ -206,5 +206,5 @@ fn step(name: &str, state: Option<&StepState>, says: &str) -> Markup {
         Some(_) => ("…", "busy"),
     };
     // the sign says as much of what is as it should be
-    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (sanitize(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (crate::story::label(says)) } } }
+    html! { li class=(class) { span aria-hidden="true" { (sign) " " } (sanitize(name)) " " small.unseen[matches!(sign, "✓" | "○")] { (crate::operate::story::label(says)) } } }
 }

@@ -5,7 +5,7 @@ use super::{
     flow_list::{self, FlowPage, FlowQuery, ListError},
     live,
 };
-use crate::{facts::INDEX_DELAY, index::Matches};
+use crate::operate::{facts::INDEX_DELAY, index::Matches};
 use futures::future::join;
 use malote::{
     Clock as _, StoreError, SystemClock,

@@ -4,7 +4,7 @@ use super::{
     Console,
     live::{self, Rows, Unreachable},
 };
-use crate::{
+use crate::operate::{
     failures::{self, Failure, FailureCount, FailureKind, Group},
     keys::{SagaNames, saga_of_lane},
     text::count,

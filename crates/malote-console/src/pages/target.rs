@@ -1,7 +1,7 @@
 //! Reads the request in an action's address.
 
 use super::{group::GroupId, layout};
-use crate::{
+use crate::operate::{
     actions::{Action, Request, Selection},
     acts::ActRequest,
 };

@@ -7,7 +7,7 @@
 //! ```
 
 use super::{layout::time, payload::printed, sanitize, visit::Visit};
-use crate::{
+use crate::operate::{
     story::{
         Moment, MomentOutcome,
         timeline::{Counted, StepRow, Timeline, times},
@@ -153,7 +153,7 @@ fn when(moments: &[Counted<'_>], n: usize) -> Markup {
     let seconds = (at - moments[0].0.at).as_seconds_f64();
     let before = n.checked_sub(1).map(|n| moments[n].0.at.timestamp());
     html! {
-        @if seconds < 60.0 { (format!("+{seconds:.2}s")) } @else { "+" (crate::text::age(seconds)) }
+        @if seconds < 60.0 { (format!("+{seconds:.2}s")) } @else { "+" (crate::operate::text::age(seconds)) }
         @if before != Some(at.timestamp()) { small { (time(at)) } }
     }
 }

@@ -1,7 +1,7 @@
 //! The results of the latest background reconciliation and verification.
 
 use super::{layout, reconcile, sanitize, visit::Visit};
-use crate::{
+use crate::operate::{
     text::{count, millis, plain},
     verify::{Outcome, Report, Verified},
 };

@@ -1,7 +1,7 @@
 //! A request of somebody who may make it.
 
 use super::{Console, layout};
-use crate::{access::Visitor, index::Index};
+use crate::{access::Visitor, operate::index::Index};
 use axum::{
     extract::FromRequestParts,
     http::{StatusCode, request::Parts},

@@ -4,7 +4,7 @@ use super::{Args, declarations, report::Section};
 use crate::{
     output::CommandError,
     settings::{self, sidecar},
-    shared::{child, declaration::Comparison},
+    sidecar::{child, declaration::Comparison},
 };
 
 /// Returns the service's name; `None` without a command.

@@ -2,13 +2,13 @@
 
 use super::{Args, report::Report, sagas, stores};
 use crate::{
-    output::{CommandError, count},
-    settings,
-    shared::contracts::{
+    check::contracts::{
         Project,
         finding::{Finding, Severity},
         report::{details, heading},
     },
+    output::{CommandError, count},
+    settings,
     topology::Documents,
 };
 use malote::topology::Map;

@@ -61,7 +61,7 @@ async fn compare(args: &Args, settings: &Settings, name: &str, file: &str, secti
     use crate::{
         input::clock,
         settings::sidecar,
-        shared::{application::Application, declaration::Comparison},
+        sidecar::{application::Application, declaration::Comparison},
     };
     const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 

@@ -14,13 +14,13 @@ mod searchable;
 mod stores;
 
 use crate::{
+    check::routing::Review,
     input::{
         files::Current,
         when::{self, Moment},
     },
     output::{CommandError, Exit, count},
     settings::{self, FILE},
-    shared::routing::Review,
     topology::Documents,
 };
 use malote::topology::Map;

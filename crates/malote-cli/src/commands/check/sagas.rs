@@ -1,7 +1,7 @@
 //! The declared sagas, by themselves and against versions that exist already.
 
 use super::report::Section;
-use crate::{settings::sagas::label, shared::saga_check::Report};
+use crate::{check::sagas::Report, settings::sagas::label};
 use malote::{saga::Outline, topology::Map};
 use malote_core::internal::document::Document;
 

@@ -7,10 +7,10 @@ use super::{
     sagas,
 };
 use crate::{
+    check::contracts::{Checker, stored},
     connect::{database::DatabaseArgs, store::Url},
     output::{CommandError, count},
     settings,
-    shared::contracts::{Checker, stored},
 };
 use futures::future::join_all;
 use malote::{chain, saga::Outline};

@@ -2,13 +2,13 @@
 
 use super::args::Diff;
 use crate::{
-    input::files::Current,
-    output::{self, CommandError, Exit},
-    schema::{Schema, compare_versions},
-    shared::contracts::{
+    check::contracts::{
         finding::{Finding, Severity, Subject},
         report::paragraph,
     },
+    input::files::Current,
+    output::{self, CommandError, Exit},
+    schema::{Schema, compare_versions},
     topology::schema_file,
 };
 use serde_json::json;

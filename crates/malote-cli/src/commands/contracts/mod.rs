@@ -4,11 +4,11 @@ mod args;
 mod diff;
 
 use crate::{
+    check::contracts::{Project, stored},
     connect::database::DatabaseArgs,
     input::files::Current,
     output::{CommandError, Exit},
     settings,
-    shared::contracts::{Project, stored},
     topology::Documents,
 };
 pub use args::Args;

@@ -26,7 +26,7 @@ pub const OWN: &str = "malote";
 /// The module that logs the outcome of each attempt.
 const OUTCOMES: &str = "malote::consumer::execute::settlement";
 /// The module that asks for a declaration file to be updated, which happens automatically here.
-const DRIFT: &str = "malote::shared::declaration::monitor";
+const DRIFT: &str = "malote::sidecar::declaration::monitor";
 static WIDTH: OnceLock<usize> = OnceLock::new();
 static FOLLOWED_SAGAS: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 

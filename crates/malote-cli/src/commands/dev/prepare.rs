@@ -4,7 +4,7 @@ use super::log;
 use crate::{
     connect::{sql::qualify, store::Server},
     output::{CommandError, count},
-    shared::declaration::pending,
+    sidecar::declaration::pending,
     topology::delivery::Delivery,
 };
 use malote::{EventType, chain, postgres::Postgres, topology::ServiceTopology};

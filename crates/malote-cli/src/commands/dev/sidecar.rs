@@ -10,7 +10,7 @@ use crate::{
     input::{clock, files::Current},
     output::CommandError,
     settings::{Settings, declaration::Declared, sagas::label, sidecar, strict},
-    shared::{application::Application, declaration, sidecar::Sidecar},
+    sidecar::{Sidecar, application::Application, declaration},
     topology::delivery::Delivery,
 };
 use malote::Health;

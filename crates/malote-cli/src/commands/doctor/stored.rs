@@ -1,9 +1,9 @@
 //! Stores the faults for `malote status`.
 
 use crate::{
+    check::findings,
     connect::database::DatabaseArgs,
     output::{CommandError, ServiceRow},
-    shared::findings,
 };
 use malote::inspect::{Finding, Severity};
 use malote_console::secrets::redacted;

@@ -6,10 +6,10 @@
 mod asyncapi;
 
 use crate::{
+    check::routing::Review,
     input::files::Current,
     output::{CommandError, Exit, outline, plain, plain_lines, print, say},
     settings,
-    shared::routing::Review,
     topology::Documents,
 };
 use clap::ValueEnum;

@@ -10,7 +10,8 @@ use crate::{
     input::clock,
     output::{CommandError, Exit},
     settings::{self, FILE, strict},
-    shared::{process, sidecar::Sidecar},
+    shared::process,
+    sidecar::Sidecar,
 };
 use axum::{Json, Router, http::StatusCode, routing::get};
 use futures::future::join_all;

@@ -13,11 +13,11 @@ use crate::{
     },
     output::CommandError,
     settings::{self, FILE, Settings, declaration_file::changes, sidecar},
-    shared::{
+    shared::process,
+    sidecar::{
+        Sidecar,
         child::{self, Child, Endpoint, Signals},
         declaration::pending,
-        process,
-        sidecar::Sidecar,
     },
     topology::delivery::Delivery,
 };

@@ -14,7 +14,8 @@ use crate::{
     },
     output::{CommandError, Exit},
     settings::{self, process::Process, sidecar::Settings},
-    shared::{process, sidecar::Sidecar},
+    shared::process,
+    sidecar::Sidecar,
 };
 use malote::{Health, telemetry};
 use tokio_util::sync::CancellationToken;

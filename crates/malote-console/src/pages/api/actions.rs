@@ -2,7 +2,7 @@
 
 use super::{Call, Problem, Reply, body, parameters::Format, require};
 use crate::{
-    actions::{self, Action, Request, RunStatus},
+    operate::actions::{self, Action, Request, RunStatus},
     pages::names::definitions,
 };
 use axum::http::StatusCode;

@@ -4,7 +4,7 @@ use super::{
     Call, Problem, Reply,
     actions::{audit, without_reason},
 };
-use crate::acts::control::{self, Switch};
+use crate::operate::acts::control::{self, Switch};
 use malote::{
     Clock as _, SystemClock,
     inspect::{ConsumerProcess, Permission},

@@ -5,10 +5,12 @@ use super::{
     parameters::{self, Parameters},
 };
 use crate::{
-    actions::Selection,
-    documents::{OutboxEntry, ParkedEntry, SagaEntry},
-    facts::Service,
-    keys::{audit_entries, saga_rows},
+    operate::{
+        actions::Selection,
+        documents::{OutboxEntry, ParkedEntry, SagaEntry},
+        facts::Service,
+        keys::{audit_entries, saga_rows},
+    },
     pages::names::definitions,
 };
 use axum::http::StatusCode;

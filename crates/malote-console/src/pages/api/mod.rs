@@ -22,7 +22,10 @@ mod views;
 pub(super) use problem::Problem;
 
 use super::Console;
-use crate::{access::Visitor, facts::Service, secrets::redacted};
+use crate::{
+    access::Visitor,
+    operate::{facts::Service, secrets::redacted},
+};
 use axum::{
     Json,
     extract::{Path, Request, State, rejection::PathRejection},

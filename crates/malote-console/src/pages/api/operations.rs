@@ -10,7 +10,7 @@ use super::{
     },
     reconciliation, views,
 };
-use crate::acts::control::Switch;
+use crate::operate::acts::control::Switch;
 use axum::http::{StatusCode, header};
 use malote::inspect::Permission;
 use malote_core::BoxFuture;

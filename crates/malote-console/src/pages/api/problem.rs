@@ -1,6 +1,6 @@
 //! Errors as problem details (RFC 9457).
 
-use crate::secrets::redacted;
+use crate::operate::secrets::redacted;
 use axum::{
     http::{HeaderName, StatusCode, header},
     response::{IntoResponse, Response},

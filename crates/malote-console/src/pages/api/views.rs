@@ -2,15 +2,17 @@
 
 use super::{Call, Problem, Reply, require};
 use crate::{
-    documents,
-    facts::{FlowLookup, private::read_failures, read_payloads, read_reasons},
+    operate::{
+        documents,
+        facts::{FlowLookup, private::read_failures, read_payloads, read_reasons},
+        story,
+    },
     pages::{
         self,
         flow_list::{self, FlowQuery, ListError},
         monitor, payload,
         visit::Visit,
     },
-    story,
 };
 use axum::http::StatusCode;
 use malote::inspect::Permission;
@@ -102,7 +104,7 @@ pub(super) async fn flow(Call { console, caller, query, .. }: Call) -> Reply {
     for failure in &mut failures {
         failure.detail = pages::failure_detail::masked(&console.masks, failure.detail.clone());
     }
-    let mut document = json!(crate::documents::FlowDocument { story: &story, sagas: &context.sagas });
+    let mut document = json!(crate::operate::documents::FlowDocument { story: &story, sagas: &context.sagas });
     let silent = facts.services.iter().filter_map(|service| Some((service.name.clone(), service.silent.clone()?)));
     document["unreadable"] = unreadable(&Vec::from_iter(silent));
     if !failures.is_empty() {

@@ -11,7 +11,7 @@ use crate::{
     },
     input::clock,
     output::CommandError,
-    shared::declaration::pending,
+    sidecar::declaration::pending,
 };
 use malote::store_url::StoreUrl;
 use private::Private;

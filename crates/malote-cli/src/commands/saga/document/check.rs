@@ -2,9 +2,9 @@
 
 use super::load;
 use crate::{
+    check::sagas::Report,
     input::files::Current,
     output::{self, CommandError, Exit, tell},
-    shared::saga_check::Report,
     topology::Documents,
 };
 use std::path::PathBuf;
