@@ -90,7 +90,7 @@ enum Command {
     Retry(retry::Args),
     Relay(relay::Args),
     #[cfg(not(files_only))]
-    Sidecar(Box<sidecar::Args>),
+    Sidecar(Box<commands::sidecar::Args>),
     Scheduled(scheduled::Args),
     Audit(audit::Args),
     Verify(verify::Args),
@@ -123,7 +123,7 @@ enum Command {
     #[cfg(all(unix, not(files_only)))]
     Dev(dev::Args),
     Publish(publish::Args),
-    Check(check::Args),
+    Check(commands::check::Args),
     Map(map::Args),
     Contracts(contracts::Args),
     Demo(demo::Args),

@@ -11,7 +11,7 @@ pub use crate::{
     event::{id_seed, pattern, schemas},
     finding::{Incident, IncidentRow, Incidents, ROW_TIME, StoredFinding},
     operate::{failure_details, reconcile},
-    port::Failovers,
+    port::{Failovers, NamedStatements},
     relay::anchor::*,
     saga::restore::{losses as saga_losses, origins as saga_origins, repeats as saga_repeats, waits as saga_waits},
     store::*,

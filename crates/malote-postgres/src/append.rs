@@ -18,7 +18,7 @@ use malote_core::{
 use sqlx::{PgConnection, Row as _, postgres::PgRow};
 use uuid::Uuid;
 
-/// The inserts, each without and with `return_positions.sql`.
+/// The inserts, each without and with `return_positions`.
 pub(crate) struct AppendStatements {
     one: [Statement; 2],
     /// Indexed by whether it also begins flows, and whether it schedules events.

@@ -1,6 +1,6 @@
 //! Which characters the database can store, and how malote's own columns hold the others.
 
-use crate::{Postgres, error::sqlstate, record};
+use crate::{Postgres, error::sqlstate, record, sql};
 use malote_core::internal::TextEncoding;
 use sqlx::{Executor, PgConnection, Row};
 use std::{collections::HashSet, sync::OnceLock};
@@ -16,7 +16,7 @@ impl Encoding {
         if matches!(name.as_str(), "UTF8" | "SQL_ASCII") || self.0.get().is_some() {
             return Ok(());
         }
-        let rows = match connection.fetch_all(include_str!("../sql/list_characters.sql")).await {
+        let rows = match connection.fetch_all(sql::statement("list_characters")).await {
             // PL/pgSQL is revoked or dropped, and a relay of an adopted table does not need it
             Err(error) if matches!(sqlstate(&error).as_deref(), Some("42501" | "42704")) => {
                 tracing::warn!(%error, "cannot list the characters of {name}; text outside it would stop a consumer");

@@ -18,7 +18,7 @@ use uuid::Uuid;
 pub(crate) type NewFlows = BTreeMap<FlowKey, (Uuid, Duration)>;
 
 impl Inner {
-    /// The argument of `fire_scheduled.sql`: the flows that each event (id, type, key) ends and begins.
+    /// The argument of `fire_scheduled`: the flows that each event (id, type, key) ends and begins.
     pub(crate) fn flow_changes(&self, events: &[(Uuid, &str, &str)]) -> String {
         let encoding = &self.defaults.encoding;
         let changes = events.iter().flat_map(|&event| {
@@ -50,7 +50,7 @@ impl Inner {
     }
 }
 
-/// The argument of `begin_flows.sql`.
+/// The argument of `begin_flows`.
 pub(crate) fn begun_rows(encoding: &Encoding, begun: &NewFlows) -> String {
     Value::from_iter(begun.iter().map(|(flow, (event, within))| flow_row(encoding, flow, *event, Some(*within))))
         .to_string()

@@ -67,7 +67,7 @@ struct State {
     leader: Option<(Anchor, Instant)>,
     /// The commits since the last take; `None` if the rows of one are unknown.
     committed: Option<Inserted>,
-    /// The result of `check_handover.sql`.
+    /// The result of `check_handover`.
     is_allowed: bool,
     checked: Option<Instant>,
     /// Whether a transaction has published since that check.

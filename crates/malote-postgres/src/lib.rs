@@ -2,8 +2,8 @@
 //!
 //! One database holds a service's own tables and malote's, so a change and the message about it are
 //! one transaction. The outbox is a log that is appended to and read by position; its rows are never
-//! updated. `sql/current/store/tables.sql` explains the tables, the other files in `sql/` hold one
-//! statement each, with its reason.
+//! updated. `sql/current/store/tables.sql` explains the tables, the other files in `sql/` hold the named
+//! statements, by subject.
 //!
 //! [`Log`] is a transport: a log with consumer groups, which all services share.
 //!

@@ -7,7 +7,7 @@ use crate::{
     Postgres,
     error::{class_of, sqlstate},
     identifier::Identifier,
-    sql::Statement,
+    sql::{self, Statement},
     store::Inner,
 };
 use locks::{
@@ -152,11 +152,11 @@ impl Postgres {
 
 /// Wraps a migration, so that a backup role can still read everything after it.
 fn keeping_readers(schema: &Identifier, statements: &Statement) -> Statement {
-    Statement::new(include_str!("../sql/keep_readers.sql"), schema).nest("{changes}", statements)
+    Statement::new(sql::statement("keep_readers"), schema).nest("{changes}", statements)
 }
 
 fn create_migration_table(schema: &Identifier) -> Statement {
-    Statement::new(include_str!("../sql/create_migration_table.sql"), schema).with(&[("{schema}", schema.as_str())])
+    Statement::new(sql::statement("create_migration_table"), schema).with(&[("{schema}", schema.as_str())])
 }
 
 impl Inner {

@@ -93,7 +93,7 @@ pub(crate) fn bounds(ranges: &Ranges) -> (Vec<i64>, Vec<i64>) {
     ranges.iter().unzip()
 }
 
-/// A row of `read_outbox.sql`, column by column in its order; `None` for the one that only tells which transactions have ended.
+/// A row of `read_outbox`, column by column in its order; `None` for the one that only tells which transactions have ended.
 fn decode(row: &PgRow) -> Result<Option<Row>, sqlx::Error> {
     let Some(seq) = row.try_get_unchecked(2)? else { return Ok(None) };
     let written = || {

@@ -41,7 +41,7 @@ impl Inner {
     }
 }
 
-/// Parses a row of `list_table_relays.sql`.
+/// Parses a row of `list_table_relays`.
 pub(crate) fn table_relay(name: &str, leads: bool) -> Option<TableRelay> {
     let (table, process) = name.strip_prefix(PUBLISHES)?.split_once(':')?;
     Some(TableRelay { table: table.to_owned(), process: LeaderProcess::read(process)?, leads })

@@ -121,7 +121,7 @@ impl Inner {
     }
 }
 
-/// Binds the parameters of `insert_scheduled.sql`.
+/// Binds the parameters of `insert_scheduled`.
 pub(crate) fn bind_scheduled(query: Query, all: &[(When, &Envelope)]) -> Result<Query, sqlx::Error> {
     let headers: Result<Vec<_>, _> = all.iter().map(|(_, e)| serde_json::to_string(&Attributes::untimed(e))).collect();
     let due = all.iter().map(|(when, _)| match *when {
@@ -137,7 +137,7 @@ pub(crate) fn bind_scheduled(query: Query, all: &[(When, &Envelope)]) -> Result<
         .bind(column(all, |(_, e)| &*e.payload)))
 }
 
-/// Decodes the row of `count_scheduled_due.sql`.
+/// Decodes the row of `count_scheduled_due`.
 pub(crate) fn schedule(row: &PgRow) -> Result<Schedule, sqlx::Error> {
     let (due, next): (i64, Option<i64>) = (row.try_get("due")?, row.try_get("next")?);
     let next = next.map(|next| Duration::from_micros(next.cast_unsigned()));

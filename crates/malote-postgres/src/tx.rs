@@ -259,7 +259,7 @@ impl Tx {
         Ok(outcome)
     }
 
-    /// For malote's own statements on the tables that `check_handover.sql` lists. They leave published rows unchanged.
+    /// For malote's own statements on the tables that `check_handover` lists. They leave published rows unchanged.
     pub(crate) fn own_connection(&mut self) -> &mut PgConnection {
         self.before_statement();
         &mut self.session

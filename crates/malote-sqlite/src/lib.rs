@@ -12,6 +12,7 @@ pub mod embedded;
 mod fsync;
 mod network_fs;
 mod rule_source;
+mod sql;
 mod store;
 
 pub use embedded::Embedded;

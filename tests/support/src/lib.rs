@@ -3,3 +3,4 @@
 
 pub mod log_capture;
 pub mod pages;
+pub mod statements;

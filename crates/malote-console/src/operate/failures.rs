@@ -52,7 +52,7 @@ impl Failure<'_> {
     }
 }
 
-/// The failures with one error text: a row of `summarize_failures.sql`.
+/// The failures with one error text: a row of `summarize_failures`.
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct FailureCount {

@@ -1,8 +1,9 @@
-//! The decisions of the delivery engine. `malote`'s `consumer` module carries them out.
+//! How a consumer delivers messages: the inbox, transactions, retries, start positions and dead letters. `malote`'s
+//! `consumer` module carries the decisions out.
 //!
 //! All protections follow one rule: they slow what has failed, and healthy work keeps its share. `tests/scheduler` simulates them together.
 //!
-//! | file | decides |
+//! | file of the engine | decides |
 //! |---|---|
 //! | `state.rs` | the states of a message between its receipt and its commit |
 //! | `settle.rs` | what a transaction writes for a message |

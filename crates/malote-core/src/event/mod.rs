@@ -1,4 +1,6 @@
-//! The [`Event`] trait, and [`Events`]: the types that a handler may return.
+//! Events, their envelopes and contracts, and their form on a transport.
+//!
+//! This file has the [`Event`] trait, and [`Events`]: the types that a handler may return.
 
 #[cfg(feature = "schemars")]
 mod adjacent_tags;

@@ -1,4 +1,4 @@
-//! The output of the diagnosis.
+//! Findings and incidents: what needs an operator's attention.
 
 pub mod doctor;
 mod incidents;

@@ -5,12 +5,14 @@ mod columns;
 mod errors;
 mod failover;
 mod settings;
+mod statements;
 
 pub use audit::AuditInfo;
 pub use columns::{Column, Columns, Field, FromRow, Unreadable, Value, text};
 pub use errors::{StoreError, TransportError};
 pub use failover::Failovers;
 pub use settings::{ConsumerProcess, LeaderProcess, RetryLimits};
+pub use statements::NamedStatements;
 
 use std::{future::Future, pin::Pin};
 

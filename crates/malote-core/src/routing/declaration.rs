@@ -154,7 +154,7 @@ impl Routing {
     }
 }
 
-/// The consumer as which a sidecar coordinates its service's saga documents. `poll_work.sql` repeats this rule.
+/// The consumer as which a sidecar coordinates its service's saga documents. `poll_work` repeats this rule.
 pub fn coordinator_name(service: &str) -> String {
     format!("{service}.sagas")
 }

@@ -4,7 +4,7 @@ use chrono::{DateTime, Utc};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// The statement in each store's `sql/NAME.sql`. Both take the same parameters and return the same columns.
+/// The statement with this name in each store's `sql` folder. Both take the same parameters and return the same columns.
 #[derive(Clone)]
 pub struct Query {
     /// The file's name, without the extension.

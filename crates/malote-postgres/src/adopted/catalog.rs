@@ -2,7 +2,8 @@
 #![allow(missing_docs)]
 
 use super::error::{AdoptionError, refused};
-use crate::{Postgres, Problem, store::Inner};
+
+use crate::{Postgres, Problem, sql, store::Inner};
 use malote_core::StoreError;
 use sqlx::{
     AssertSqlSafe, PgConnection, Row,
@@ -105,7 +106,7 @@ impl Table {
         schemas: &[String],
         name: &str,
     ) -> Result<Self, AdoptionError> {
-        let find = sqlx::query(include_str!("../../sql/find_table.sql")).bind(name).bind(schemas);
+        let find = sqlx::query(sql::statement("find_table")).bind(name).bind(schemas);
         let found = find.bind(inner.schema.as_str()).fetch_all(&mut *connection).await?;
         let names = found.iter().map(|row| Ok(format!("{}.{}", text(row, "schema")?, text(row, "name")?)));
         let names: Vec<String> = names.collect::<Result<_, sqlx::Error>>()?;
@@ -118,7 +119,7 @@ impl Table {
             ));
         }
         let oid: Oid = row.try_get("oid")?;
-        let columns = sqlx::query(include_str!("../../sql/list_columns.sql")).bind(oid).fetch_all(connection).await?;
+        let columns = sqlx::query(sql::statement("list_columns")).bind(oid).fetch_all(connection).await?;
         Ok(Self {
             schema: row.try_get("schema")?,
             name: row.try_get("name")?,

@@ -32,7 +32,7 @@ mod status;
 
 pub use layout::{Adoption, Layout, Mark, Topic};
 
-use crate::{Postgres, store::Inner};
+use crate::{Postgres, sql, store::Inner};
 use catalog::{Column, Table};
 use error::{AdoptionError, refused, rejection};
 use malote_core::{
@@ -184,7 +184,7 @@ impl Adopted {
     /// A policy hides rows without an error, so a table could look empty for ever.
     async fn check_row_security(&self, connection: &mut PgConnection) -> Result<(), AdoptionError> {
         let commands: &[&str] = if self.deletes { &["r", "w", "d"] } else { &["r", "w"] };
-        let check = sqlx::query(include_str!("../../sql/check_row_security.sql")).bind(self.table.oid).bind(commands);
+        let check = sqlx::query(sql::statement("check_row_security")).bind(self.table.oid).bind(commands);
         if self.force_row_security || !check.fetch_one(connection).await?.try_get::<bool, _>(0)? {
             return Ok(());
         }

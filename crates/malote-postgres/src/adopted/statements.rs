@@ -6,7 +6,10 @@ use super::{
     mark::{self, Marking},
     roles::Roles,
 };
-use crate::{identifier::Identifier, sql::Statement};
+use crate::{
+    identifier::Identifier,
+    sql::{self, Statement},
+};
 use malote_core::Read;
 use std::cmp::Reverse;
 
@@ -32,21 +35,21 @@ impl Roles<'_> {
         let words = self.words(&schema.quoted(), by.map(literal));
         // the first replacement of a word counts
         let with = |text, first: &[(&'static str, String)]| Statement::of(text, &[first, &words].concat());
-        let claim = include_str!("../../sql/claim_rows.sql");
+        let claim = sql::statement("claim_rows");
         let without = |word| (word, String::new());
         let mark = match self.marking {
-            Marking::Delete => include_str!("../../sql/delete_rows.sql"),
-            _ => include_str!("../../sql/mark_rows.sql"),
+            Marking::Delete => sql::statement("delete_rows"),
+            _ => sql::statement("mark_rows"),
         };
         TableStatements {
             claim_rows: with(claim, &[("LOCK", "FOR UPDATE OF t SKIP LOCKED".into())]),
             read_pending: with(claim, &[without("LOCK")]),
             read_any: with(claim, &["LOCK", "WAITING", "ORDER"].map(without)),
             mark_rows: with(mark, &[]),
-            list_unmarked: with(include_str!("../../sql/list_unmarked.sql"), &[]),
-            check_ids: with(include_str!("../../sql/check_ids.sql"), &[]),
-            status_adopted: with(include_str!("../../sql/status_adopted.sql"), &[]),
-            prune_skipped: by.map(|_| with(include_str!("../../sql/prune_skipped.sql"), &[])),
+            list_unmarked: with(sql::statement("list_unmarked"), &[]),
+            check_ids: with(sql::statement("check_ids"), &[]),
+            status_adopted: with(sql::statement("status_adopted"), &[]),
+            prune_skipped: by.map(|_| with(sql::statement("prune_skipped"), &[])),
         }
     }
 

@@ -16,6 +16,7 @@
 use super::{Builder, ConnectionCutoff};
 use crate::{
     pool::{Activity, is_known_clean},
+    sql,
     store::SessionDefaults,
 };
 use futures::FutureExt;
@@ -94,7 +95,7 @@ impl Builder {
 /// The statements for a new connection, for the simple protocol: TCP keepalives, so that the server notices a dead
 /// client, and `more`.
 pub(super) fn session_setup(more: impl IntoIterator<Item = String>) -> Arc<str> {
-    let all: Vec<_> = [include_str!("../../sql/keep_alive.sql").to_owned()].into_iter().chain(more).collect();
+    let all: Vec<_> = [sql::statement("keep_alive").to_owned()].into_iter().chain(more).collect();
     all.join("; ").into()
 }
 

@@ -18,7 +18,7 @@ use malote_core::{
 use sqlx::{AssertSqlSafe, Executor, Row, ValueRef, postgres::PgRow};
 use std::{any::Any, sync::Once, time::Duration};
 
-/// The columns of `admit_batch.sql`, by which its rows differ from those of `list_offsets.sql`.
+/// The columns of `admit_batch`, by which its rows differ from those of `list_offsets`.
 const INBOX_COLUMNS: usize = 2;
 
 impl Admissions for Postgres {

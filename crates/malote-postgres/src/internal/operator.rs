@@ -91,7 +91,7 @@ impl Transaction for ActionTx {
 impl Inner {
     pub(super) fn bind_query(&self, query: Query) -> Result<sql::Query, sqlx::Error> {
         let unknown = || sqlx::Error::InvalidArgument(format!("unknown statement {}", query.name));
-        let statement = self.sql.named(query.name).ok_or_else(unknown)?;
+        let statement = self.sql.by_name.get(query.name).ok_or_else(unknown)?;
         let mut text = query.sql(&statement.text().0);
         if let [Param::Ints(Some(_)), ..] = query.params.as_slice() {
             // a generic plan uses no index for an optional filter

@@ -4,7 +4,7 @@ use crate::{
     Builder, Log, Problem,
     error::sqlstate,
     identifier::Identifier,
-    sql::{Query, Statement, statements},
+    sql::{LOG, Query, Statement, statements},
     store::{Inner, Session, TxTimeouts},
     url::invalid,
 };
@@ -21,7 +21,7 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 /// A frozen process keeps a transaction open for this long at most.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 
-statements!(LogStatements in "log/": append,
+statements!(LogStatements in LOG: append,
     append_and_notify,
     begin_session,
     check_receipts,

@@ -7,7 +7,10 @@
 //! the application's order.
 
 use super::create_migration_table;
-use crate::{identifier::Identifier, sql::Statement};
+use crate::{
+    identifier::Identifier,
+    sql::{self, Statement},
+};
 use sqlx::postgres::PgDatabaseError;
 
 /// What a migration locks. Names are separated by spaces, and a table includes its partitions.
@@ -24,7 +27,7 @@ pub(crate) enum Lock {
 }
 
 impl Lock {
-    /// A query for `lock_tables.sql`.
+    /// A query for `lock_tables`.
     fn query(self, schema: &str) -> String {
         let (mode, names) = match self {
             Self::Exclusive(names) => ("ACCESS EXCLUSIVE", names),
@@ -89,7 +92,7 @@ pub(crate) fn lock_tables(schemas: &[SchemaLocks<'_>], patience: Patience) -> St
         ("patience", patience.interval().to_owned()),
         ("queries", queries.join(",")),
     ];
-    Statement::of(include_str!("../../sql/lock_tables.sql"), &words)
+    Statement::of(sql::statement("lock_tables"), &words)
 }
 
 /// What a transaction that migrates begins with: it excludes other migrations, creates the tables that list them, and takes the locks.
@@ -97,7 +100,7 @@ pub(crate) fn lock_all(schemas: &[SchemaLocks<'_>], patience: Patience) -> State
     let mut statements = Vec::new();
     for SchemaLocks { schema, .. } in schemas {
         let words = [("schema", schema.as_str().to_owned()), ("patience", patience.interval().to_owned())];
-        statements.push(Statement::of(include_str!("../../sql/lock_migrations.sql"), &words));
+        statements.push(Statement::of(sql::statement("lock_migrations"), &words));
         statements.push(create_migration_table(schema));
     }
     statements.push(lock_tables(schemas, patience));
@@ -106,7 +109,7 @@ pub(crate) fn lock_all(schemas: &[SchemaLocks<'_>], patience: Patience) -> State
 
 /// [`lock_all`] for a caller that tries again after [a conflict](report_conflict).
 pub(crate) fn lock_for_one_round(locks: SchemaLocks<'_>) -> Statement {
-    Statement::of(include_str!("../../sql/lock_for_one_round.sql"), &[])
+    Statement::of(sql::statement("lock_for_one_round"), &[])
         .nest("{statements}", &lock_all(&[locks], Patience::OneRound))
 }
 

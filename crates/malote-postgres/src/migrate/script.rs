@@ -4,7 +4,13 @@ use super::{
     KNOWN, LOCKS, MIGRATIONS, keeping_readers,
     locks::{Lock, Patience, SchemaLocks, lock_all, lock_tables},
 };
-use crate::{Postgres, identifier::Identifier, log::migrate as log, sql::Statement, url::invalid};
+use crate::{
+    Postgres,
+    identifier::Identifier,
+    log::migrate as log,
+    sql::{self, Statement},
+    url::invalid,
+};
 use malote_core::StoreError;
 
 impl Postgres {
@@ -57,7 +63,7 @@ pub(crate) fn head(title: &str, locks: &[SchemaLocks<'_>]) -> String {
 /// One migration of a script.
 pub(crate) fn step(schema: &Identifier, version: i32, name: &str, sql: &str, locks: &[(i32, Lock)]) -> String {
     let locks = lock_tables(&[SchemaLocks::new(schema, locks, |other| other == version)], Patience::Script);
-    let step = Statement::new(include_str!("../../sql/script_migration.sql"), schema)
+    let step = Statement::new(sql::statement("script_migration"), schema)
         .with(&[("{schema}", schema.as_str()), ("{version}", &version.to_string()), ("{name}", name)])
         .nest("{locks}", &locks)
         .nest("{statements}", &keeping_readers(schema, &Statement::new(sql, schema)));

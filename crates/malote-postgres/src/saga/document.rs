@@ -4,7 +4,7 @@ use crate::{Postgres, error::unwritable};
 use malote_core::{Class, StoreError, internal::document::Document, saga::Status};
 use sqlx::{FromRow, PgConnection, postgres::PgRow};
 
-/// A row of `list_saga_documents.sql`.
+/// A row of `list_saga_documents`.
 struct StoredDocument {
     name: String,
     version: i64,

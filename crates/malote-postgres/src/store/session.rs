@@ -89,7 +89,7 @@ impl Inner {
 
     pub(crate) fn begin_statement(&self, limits: TxTimeouts) -> String {
         // Read committed, whatever the database's default is: `admit` and the lanes reason about it. Deferrable changes
-        // nothing then, and is the mark by which `append_outbox.sql` knows this transaction.
+        // nothing then, and is the mark by which `append_outbox` knows this transaction.
         let mut begin = "BEGIN ISOLATION LEVEL READ COMMITTED DEFERRABLE".to_owned();
         if self.behind_pooler {
             // The driver's statement names would collide with those of the server connection's previous user.

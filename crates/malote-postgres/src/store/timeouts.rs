@@ -1,6 +1,6 @@
 //! The timeouts of a transaction, and the session's defaults that they may only shorten.
 
-use crate::encoding::Encoding;
+use crate::{encoding::Encoding, sql};
 use sqlx::{Executor, PgConnection, Row};
 use std::{
     sync::atomic::{AtomicBool, AtomicI64, Ordering},
@@ -24,7 +24,7 @@ pub(crate) struct SessionDefaults {
 impl SessionDefaults {
     pub(crate) async fn ask(&self, connection: &mut PgConnection) -> Result<(), sqlx::Error> {
         // by the simple protocol, which prepares nothing
-        let row = connection.fetch_one(include_str!("../../sql/own_limits.sql")).await?;
+        let row = connection.fetch_one(sql::statement("own_limits")).await?;
         self.statement.store(row.try_get("statement")?, Ordering::Relaxed);
         self.idle.store(row.try_get("idle")?, Ordering::Relaxed);
         self.is_stricter.store(row.try_get("is_stricter")?, Ordering::Relaxed);

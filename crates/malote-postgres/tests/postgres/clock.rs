@@ -17,26 +17,25 @@ async fn every_comparison_is_by_the_databases_clock() {
 /// So that nobody adds a comparison by another clock: the statements name malote's only.
 #[test]
 fn no_statement_asks_another_clock() {
-    let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("sql");
-    for file in std::fs::read_dir(folder).unwrap().flatten().filter(|file| file.path().is_file()) {
-        let text = std::fs::read_to_string(file.path()).unwrap().to_lowercase();
+    for (name, text) in test_support::statements::all("malote-postgres/sql") {
+        let text = text.to_lowercase();
         let body: String = text.lines().filter(|line| !line.starts_with("--")).collect();
         // those that look at the server's own times, or at tables of others, compare them with the clock that wrote them
         let own = [
-            "create_migration_table.sql",
-            "lock_tables.sql",
-            "oldest_transaction.sql",
-            "doctor_server.sql",
-            "claim_rows.sql",
-            "status_adopted.sql",
+            "create_migration_table",
+            "lock_tables",
+            "oldest_transaction",
+            "doctor_server",
+            "claim_rows",
+            "status_adopted",
         ];
-        if own.contains(&file.file_name().to_str().unwrap()) {
+        if own.contains(&name.as_str()) {
             continue;
         }
         for other in
             ["now()", "clock_timestamp", "current_timestamp", "statement_timestamp", "localtime", "current_date"]
         {
-            assert!(!body.contains(other), "{} asks {other}", file.path().display());
+            assert!(!body.contains(other), "{name} asks {other}");
         }
     }
 }

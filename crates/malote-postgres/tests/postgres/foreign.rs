@@ -5,6 +5,7 @@ use malote_core::{Read, Store};
 use malote_postgres::Postgres;
 use malote_testkit::servers;
 use sqlx::{Executor, PgConnection, pool::PoolConnection};
+use test_support::statements;
 
 /// Anybody may write to the outbox; what cannot be read stops nothing behind it.
 #[tokio::test]
@@ -76,16 +77,15 @@ const READS: [&str; 2] = ["read", "read_bounded"];
 
 /// One of them as it is put together where there are gaps.
 fn statement(read: &str) -> String {
-    let text = |file: &str| file.lines().filter(|line| !line.starts_with("--")).collect::<Vec<_>>().join("\n");
-    let tail = text(include_str!("../../sql/read_tail.sql"));
-    let mut rows = text(include_str!("../../sql/read_gaps.sql")).replace("{tail}", &tail);
+    let tail = statements::postgres("read_tail");
+    let mut rows = statements::postgres("read_gaps").replace("{tail}", &tail);
     if read == "read_bounded" {
-        rows = text(include_str!("../../sql/read_bounded.sql")).replace("{rows}", &rows);
+        rows = statements::postgres("read_bounded").replace("{rows}", &rows);
     }
-    let anchor = text(include_str!("../../sql/check_anchor.sql"));
-    let anchor = anchor.replace("{kept}", &text(include_str!("../../sql/check_anchor_row.sql")));
+    let anchor = statements::postgres("check_anchor");
+    let anchor = anchor.replace("{kept}", &statements::postgres("check_anchor_row"));
     let anchor = anchor.replace("{server}", "NULL").replace("{seq}", "$1").replace("{id}", "NULL");
-    text(include_str!("../../sql/read_outbox.sql")).replace("{rows}", &rows).replace("{anchor}", &anchor)
+    statements::postgres("read_outbox").replace("{rows}", &rows).replace("{anchor}", &anchor)
 }
 
 /// A connection with 100,000 rows in the outbox, on which they are prepared.

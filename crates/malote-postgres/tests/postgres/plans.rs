@@ -4,6 +4,7 @@
 use crate::common::{execute, open_alone};
 use Planner::{Inspection, Pool, Relay};
 use sqlx::{AssertSqlSafe, Executor, PgConnection, Row};
+use test_support::statements;
 
 const ROWS: i64 = 5_000;
 /// Far more than a statement needs for the two rows that it is asked about.
@@ -194,7 +195,7 @@ impl Planner {
             Pool => "",
             // as in `for_relay`
             Relay => "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL jit = off",
-            Inspection => include_str!("../../sql/set_inspect_limits.sql"),
+            Inspection => &statements::postgres("set_inspect_limits"),
         }
     }
 }
@@ -282,10 +283,7 @@ async fn prepare(session: &mut PgConnection, name: &str, arguments: &[&str]) -> 
 
 /// The text of a statement. The relay's are put together as in `AnchoredStatements`.
 fn statement(name: &str) -> String {
-    let file = |name: &str| {
-        let text = std::fs::read_to_string(format!("{}/sql/{name}.sql", env!("CARGO_MANIFEST_DIR"))).unwrap();
-        text.lines().filter(|line| !line.starts_with("--")).collect::<Vec<_>>().join("\n")
-    };
+    let file = statements::postgres;
     let [server, seq, id] = match name {
         "read_outbox" => ["$6", "$7", "$8"],
         "save_cursor" => ["$8", "$9", "$10"],

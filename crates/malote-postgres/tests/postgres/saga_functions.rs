@@ -155,7 +155,7 @@ async fn no_function_waits_for_a_coordinator_and_a_tombstone_blocks_a_start() {
     db.run(&[START, SIGNAL, CANCEL, READ].join(";")).await;
     coordinator.run("COMMIT").await;
 
-    let prune = include_str!("../../sql/prune_sagas.sql");
+    let prune = test_support::statements::postgres("prune_sagas");
     db.run(&prune.replace("$1", "0").replace("$2", "1").replace("$3", "'epoch'")).await;
     for call in [START, SIGNAL, CANCEL] {
         assert_eq!(db.run(call).await, "f", "{call}");

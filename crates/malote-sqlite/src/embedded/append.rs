@@ -1,6 +1,7 @@
 //! Creates topics and appends records.
 
 use super::{log, queue::Job, writer::LogTx};
+use crate::sql;
 use bytes::Bytes;
 use malote_core::{
     RawRecord, Report,
@@ -104,14 +105,14 @@ fn place(log: &mut LogTx<'_>, new: &NewRecord, largest: usize) -> rusqlite::Resu
 
 /// Takes the next offsets of a partition, one for each record, and returns the first.
 fn take_offsets(log: &LogTx<'_>, partition: i64, records: i64) -> rusqlite::Result<i64> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/take_offsets.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("take_offsets"))?;
     statement.query_row([partition, records], |row| row.get(0))
 }
 
 fn insert(log: &mut LogTx<'_>, new: &NewRecord, partition: i64, offset: i64) -> rusqlite::Result<()> {
     let record = &new.record;
     log.run(
-        include_str!("../../sql/embedded/insert_record.sql"),
+        sql::embedded("insert_record"),
         (log::at(partition, offset), record.key.as_deref(), &new.headers, record.payload.as_deref()),
     )?;
     log.changed.appended.push(Appended { partition, offset, record: record.clone() });
@@ -123,7 +124,7 @@ pub(super) fn topic(log: &mut LogTx<'_>, name: &str) -> rusqlite::Result<Option<
     if let Some(topic) = log.topics.get(name) {
         return Ok(Some(topic.clone()));
     }
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_partitions.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("list_partitions"))?;
     let rows = statement.query_map([name], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let rows = rows.collect::<rusqlite::Result<Vec<(i64, i64)>>>()?;
     let Some(&(id, _)) = rows.first() else { return Ok(None) };
@@ -137,11 +138,11 @@ pub(super) fn ensure_topic(log: &mut LogTx<'_>, name: &str, partitions: u32) -> 
     if let Some(topic) = topic(log, name)? {
         return Ok(topic);
     }
-    log.run(include_str!("../../sql/embedded/create_topic.sql"), (name, partitions))?;
+    log.run(sql::embedded("create_topic"), (name, partitions))?;
     let id = log.connection.last_insert_rowid();
     let mut numbers = Vec::new();
     for number in 0..partitions {
-        log.run(include_str!("../../sql/embedded/create_partition.sql"), (id, number))?;
+        log.run(sql::embedded("create_partition"), (id, number))?;
         numbers.push(log.connection.last_insert_rowid());
     }
     let topic = Arc::new(TopicIds { id, partitions: numbers });

@@ -1,6 +1,7 @@
 //! The claims of running processes; see [`ClaimRegistry`].
 
 use super::{LogInner, writer::LogTx};
+use crate::sql;
 use futures::TryFutureExt;
 use malote_core::{
     BoxFuture, TransportError,
@@ -38,14 +39,14 @@ impl ClaimRegistry for LogInner {
         let claim = claim.clone();
         let saved = self.writer.ask(false, move |log| {
             save(log, &claim, lease, true)?;
-            log.run(include_str!("../../sql/embedded/remove_expired_claims.sql"), []).map(drop)
+            log.run(sql::embedded("remove_expired_claims"), []).map(drop)
         });
         Box::pin(saved.map_err(|error| TransportError::transient(CLAIMING, error)))
     }
 }
 
 fn identify(log: &LogTx<'_>) -> rusqlite::Result<TransportIdentity> {
-    log.connection.query_row(include_str!("../../sql/embedded/load_identity.sql"), [], |row| {
+    log.connection.query_row(sql::embedded("load_identity"), [], |row| {
         Ok(TransportIdentity { id: row.get(0)?, description: format!("the embedded log {}", row.get::<_, String>(1)?) })
     })
 }
@@ -54,11 +55,11 @@ fn save(log: &LogTx<'_>, claim: &Claim, lease: Duration, is_new: bool) -> rusqli
     let Claim { id, service, consumes, store, instance, term, is_active, database, .. } = claim;
     let values =
         params![id, service, consumes, store, instance, term, is_active, database, lease.as_secs_f64(), is_new];
-    log.run(include_str!("../../sql/embedded/save_claim.sql"), values).map(drop)
+    log.run(sql::embedded("save_claim"), values).map(drop)
 }
 
 fn list(log: &LogTx<'_>, own: &Claim, lease: Duration) -> rusqlite::Result<Vec<Claim>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_claims.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("list_claims"))?;
     let claims = statement.query_map(params![own.store, own.service], |row| {
         let (id, service, consumes, store, instance, term, is_active, database, seconds_left) = row.try_into()?;
         let age = lease.saturating_sub(Duration::try_from_secs_f64(seconds_left).unwrap_or_default());

@@ -1,6 +1,7 @@
 //! Lets a consumer decide where its partitions start.
 
 use super::{LogInner, log, member::Member, writer::LogTx};
+use crate::sql;
 use malote_core::{
     BoxFuture, TransportError,
     internal::{
@@ -66,7 +67,7 @@ impl PartitionControl for Control {
             let commit = move |log: &mut LogTx<'_>| {
                 offsets.iter().try_for_each(|(Assignment { partition, epoch }, offset)| {
                     let values = (who.group, partition, who.member, epoch, offset);
-                    log.run(include_str!("../../sql/embedded/start_partition.sql"), values).map(drop)
+                    log.run(sql::embedded("start_partition"), values).map(drop)
                 })
             };
             let started = self.inner.writer.ask_then(false, commit, move |()| member.state().start(&starts)).await;
@@ -95,7 +96,7 @@ fn inspect(
     hole: Option<i64>,
     recent: Duration,
 ) -> rusqlite::Result<Option<PartitionState>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/inspect_partition.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("inspect_partition"))?;
     let row = statement.query_row([who.group, partition], |row| {
         let origin = if row.get(2)? { GroupOffset::Tracked } else { GroupOffset::External };
         Ok((row.get(0)?, row.get::<_, Option<i64>>(1)?.map(origin), row.get(3)?, row.get::<_, i64>(4)?))
@@ -136,7 +137,7 @@ pub(super) fn search(
 
 /// The offset and the time of the first record in `from..until`.
 fn find_record(log: &LogTx<'_>, partition: i64, from: i64, until: i64) -> rusqlite::Result<Option<(i64, i64)>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/find_record.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("find_record"))?;
     let found = statement.query_row([log::at(partition, from), log::at(partition, until)], |row| {
         Ok((log::offset(row.get(0)?), row.get(1)?))
     });

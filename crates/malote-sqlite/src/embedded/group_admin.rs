@@ -1,6 +1,7 @@
 //! See [`GroupAdmin`].
 
 use super::{LogInner, control, groups, reader, writer::LogTx};
+use crate::sql;
 use chrono::{DateTime, Utc};
 use futures::TryFutureExt;
 use malote_core::{
@@ -44,7 +45,7 @@ impl GroupAdmin for LogInner {
     }
 
     fn has_members<'a>(&'a self, group: &'a str) -> BoxFuture<'a, Result<bool, TransportError>> {
-        let (group, sql) = (group.to_owned(), include_str!("../../sql/embedded/has_members.sql"));
+        let (group, sql) = (group.to_owned(), sql::embedded("has_members"));
         let read =
             self.writer.ask(false, move |log| log.connection.query_row(sql, [&group], |row| row.get::<_, bool>(0)));
         Box::pin(read.map_err(|error| TransportError::transient("listing the members of a group", error)))
@@ -54,7 +55,7 @@ impl GroupAdmin for LogInner {
         let (group, successor) = (group.to_owned(), successor.map(str::to_owned));
         let removed = self.writer.ask(true, move |log| {
             if let Some(successor) = &successor {
-                log.run(include_str!("../../sql/embedded/rename_group.sql"), [&group, successor])?;
+                log.run(sql::embedded("rename_group"), [&group, successor])?;
             }
             groups::forget(log, &group).map(|_| true)
         });
@@ -63,7 +64,7 @@ impl GroupAdmin for LogInner {
 }
 
 fn bounds(log: &LogTx<'_>, topics: &str, millis: i64) -> rusqlite::Result<Vec<PartitionBounds>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_bounds.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("list_bounds"))?;
     let partitions = statement.query_map([topics], |row| {
         let (id, topic, partition, topic_id, end) = row.try_into()?;
         let (first, at_time) = control::search(log, id, 0..end, millis)?;
@@ -73,7 +74,7 @@ fn bounds(log: &LogTx<'_>, topics: &str, millis: i64) -> rusqlite::Result<Vec<Pa
 }
 
 fn records(log: &LogTx<'_>, topic: &str, partition: i32, from: i64) -> rusqlite::Result<Vec<(i64, RawRecord)>> {
-    let sql = include_str!("../../sql/embedded/find_partition.sql");
+    let sql = sql::embedded("find_partition");
     let id = log.connection.query_row(sql, (topic, partition), |row| row.get(0))?;
     Ok(reader::records(log.connection, id, from)?.0)
 }

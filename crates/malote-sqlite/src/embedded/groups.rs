@@ -3,6 +3,7 @@
 //! [`Group`] decides. Everything here runs in the writer's transaction, so it sees and leaves whole states only.
 
 use super::{append, writer::LogTx};
+use crate::sql;
 use malote_core::{
     PartitionBacklog, PartitionLag,
     internal::{
@@ -32,17 +33,17 @@ pub(super) fn join(
     let group = match find(log, name)? {
         Some(group) => group,
         None => {
-            log.run(include_str!("../../sql/embedded/create_group.sql"), [name])?;
+            log.run(sql::embedded("create_group"), [name])?;
             log.connection.last_insert_rowid()
         }
     };
-    log.run(include_str!("../../sql/embedded/join_group.sql"), (group, millis(lease)))?;
+    log.run(sql::embedded("join_group"), (group, millis(lease)))?;
     let member = log.connection.last_insert_rowid();
     for name in topics {
         let topic = append::ensure_topic(log, name, partitions)?;
-        log.run(include_str!("../../sql/embedded/identify_topic.sql"), [topic.id])?;
-        log.run(include_str!("../../sql/embedded/join_topic.sql"), (member, topic.id))?;
-        log.run(include_str!("../../sql/embedded/assign_topic.sql"), (group, topic.id))?;
+        log.run(sql::embedded("identify_topic"), [topic.id])?;
+        log.run(sql::embedded("join_topic"), (member, topic.id))?;
+        log.run(sql::embedded("assign_topic"), (group, topic.id))?;
     }
     expire_members(log, &[group].into())?;
     rebalance(log, group)?;
@@ -50,7 +51,7 @@ pub(super) fn join(
 }
 
 fn find(log: &LogTx<'_>, name: &str) -> rusqlite::Result<Option<i64>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/find_group.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("find_group"))?;
     statement.query_row([name], |row| row.get(0)).optional()
 }
 
@@ -61,7 +62,7 @@ pub(super) fn renew(
     lease: Duration,
 ) -> rusqlite::Result<(HashSet<i64>, HashSet<i64>)> {
     let ids = Value::from_iter(members.iter().map(|who| who.member)).to_string();
-    let mut statement = log.prepare_cached(include_str!("../../sql/embedded/renew_leases.sql"))?;
+    let mut statement = log.prepare_cached(sql::embedded("renew_leases"))?;
     let mut rows = statement.query((ids, millis(lease)))?;
     let (mut alive, mut groups) = (HashSet::new(), HashSet::new());
     while let Some(row) = rows.next()? {
@@ -74,7 +75,7 @@ pub(super) fn renew(
 /// Removes the expired members of these groups.
 pub(super) fn expire_members(log: &mut LogTx<'_>, groups: &HashSet<i64>) -> rusqlite::Result<()> {
     let groups = Value::from_iter(groups.iter().copied()).to_string();
-    let groups = numbers(log, include_str!("../../sql/embedded/remove_expired_members.sql"), [groups])?;
+    let groups = numbers(log, sql::embedded("remove_expired_members"), [groups])?;
     groups.into_iter().try_for_each(|group| rebalance(log, group))
 }
 
@@ -85,7 +86,7 @@ fn numbers(log: &LogTx<'_>, sql: &str, values: impl rusqlite::Params) -> rusqlit
 
 /// Removes a member, and reassigns its partitions at once.
 pub(super) fn leave(log: &mut LogTx<'_>, who: MemberId) -> rusqlite::Result<()> {
-    log.run(include_str!("../../sql/embedded/leave_group.sql"), [who.member])?;
+    log.run(sql::embedded("leave_group"), [who.member])?;
     rebalance(log, who.group)
 }
 
@@ -100,10 +101,10 @@ pub(super) fn hand_over(log: &mut LogTx<'_>, who: MemberId, held: &[Assignment])
 
 /// Reads a group, stores the shares that `decide` changes, and tells the members.
 fn change(log: &mut LogTx<'_>, group: i64, decide: impl Fn(&Group) -> Vec<Share>) -> rusqlite::Result<()> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_members.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("list_members"))?;
     let readers = statement.query_map([group], |row| Ok((row.get(0)?, row.get(1)?)))?;
     let readers = readers.collect::<rusqlite::Result<_>>()?;
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_shares.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("list_shares"))?;
     let shares = statement.query_map([group], |row| {
         let (target, owner, epoch) = (row.get(2)?, row.get(3)?, row.get(4)?);
         Ok(Share { partition: row.get(0)?, topic: row.get(1)?, target, owner, epoch })
@@ -112,9 +113,9 @@ fn change(log: &mut LogTx<'_>, group: i64, decide: impl Fn(&Group) -> Vec<Share>
     // a group that is deleted and created again must not repeat its epochs
     let least_epoch = UNIX_EPOCH.elapsed().map_or(0, |now| now.as_micros() as i64);
     for Share { partition, target, owner, epoch, .. } in decide(&Group { readers, shares, least_epoch }) {
-        log.run(include_str!("../../sql/embedded/save_share.sql"), (group, partition, target, owner, epoch))?;
+        log.run(sql::embedded("save_share"), (group, partition, target, owner, epoch))?;
     }
-    log.run(include_str!("../../sql/embedded/bump_generation.sql"), [group])?;
+    log.run(sql::embedded("bump_generation"), [group])?;
     log.changed.groups.insert(group);
     Ok(())
 }
@@ -128,14 +129,14 @@ pub(super) fn acknowledge(
 ) -> rusqlite::Result<()> {
     for (Assignment { partition, epoch }, next) in handled {
         let values = (who.group, partition, who.member, epoch, next, tracked);
-        log.run(include_str!("../../sql/embedded/acknowledge.sql"), values)?;
+        log.run(sql::embedded("acknowledge"), values)?;
     }
     Ok(())
 }
 
 /// What a group has not acknowledged of these topics, a JSON array.
 pub(super) fn waiting(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Result<Vec<PartitionBacklog>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_unread.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("list_unread"))?;
     let found = statement.query_map([name, topics], |row| {
         let (partition, offset, records) = (row.get(0)?, row.get(1)?, row.get::<_, i64>(2)?.cast_unsigned());
         let age = row.get::<_, Option<i64>>(3)?.map(|age| Duration::from_millis(age.max(0).cast_unsigned()));
@@ -146,7 +147,7 @@ pub(super) fn waiting(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Re
 
 /// The partitions of these topics, a JSON array, with their owners in a group.
 pub(super) fn owners(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Result<Vec<internal::PartitionOwner>> {
-    let mut statement = log.connection.prepare_cached(include_str!("../../sql/embedded/list_owners.sql"))?;
+    let mut statement = log.connection.prepare_cached(sql::embedded("list_owners"))?;
     let found = statement.query_map([name, topics], |row| {
         let member = row.get::<_, Option<i64>>(2)?.map(|id| format!("member {id}"));
         Ok(internal::PartitionOwner { topic: row.get(0)?, partition: row.get(1)?, member })
@@ -156,7 +157,7 @@ pub(super) fn owners(log: &LogTx<'_>, name: &str, topics: &str) -> rusqlite::Res
 
 /// Removes a group with its positions.
 pub(super) fn forget(log: &LogTx<'_>, name: &str) -> rusqlite::Result<bool> {
-    Ok(log.run(include_str!("../../sql/embedded/forget_group.sql"), [name])? > 0)
+    Ok(log.run(sql::embedded("forget_group"), [name])? > 0)
 }
 
 #[cfg(test)]

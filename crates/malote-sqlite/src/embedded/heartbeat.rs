@@ -10,7 +10,7 @@ use super::{
     members::LocalMembers,
     writer::{LogTx, LogWriter},
 };
-use crate::fsync::LastWrite;
+use crate::{fsync::LastWrite, sql};
 use malote_core::internal::log::{Assigned, MemberId};
 use rusqlite::Connection;
 use std::{
@@ -165,12 +165,12 @@ impl Heartbeats {
         let mut has_news = false;
         if std::mem::replace(&mut self.version, version) != version {
             self.others = Some(Instant::now());
-            let generations = pairs(connection, include_str!("../../sql/embedded/list_generations.sql"))?;
+            let generations = pairs(connection, sql::embedded("list_generations"))?;
             let is_other = |(group, generation): &(&i64, &i64)| self.generations.get(*group) != Some(generation);
             let groups: HashSet<i64> = generations.iter().filter(is_other).map(|(group, _)| *group).collect();
             assign(members, &groups, connection)?;
             self.generations = generations;
-            let ends = pairs(connection, include_str!("../../sql/embedded/list_end_offsets.sql"))?;
+            let ends = pairs(connection, sql::embedded("list_end_offsets"))?;
             for member in members {
                 has_news |= member.state().update_end_offsets(&ends);
             }
@@ -200,7 +200,7 @@ impl Heartbeats {
 fn assign(members: &[Arc<Member>], groups: &HashSet<i64>, connection: &Connection) -> Result<()> {
     for member in members {
         let Some(who) = member.state().who.filter(|who| groups.contains(&who.group)) else { continue };
-        let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/list_owned_partitions.sql"))?;
+        let mut statement = connection.prepare_cached(sql::embedded("list_owned_partitions"))?;
         let rows = statement.query_map([who.group, who.member], |row| {
             Ok(Assigned {
                 partition: row.get(0)?,

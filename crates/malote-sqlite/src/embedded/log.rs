@@ -105,7 +105,7 @@ fn create(connection: &mut Connection, path: &Path) -> Result<(), TransportError
     match (application, version, tables) {
         (APPLICATION, VERSION, _) => add_tracking(tx).map_err(failed),
         (0, 0, 0) => {
-            tx.execute_batch(include_str!("../../sql/embedded/schema.sql")).map_err(failed)?;
+            tx.execute_batch(include_str!("../../sql/embedded/schema/tables.sql")).map_err(failed)?;
             tx.pragma_update(None, "application_id", APPLICATION).map_err(failed)?;
             add_tracking(tx).map_err(failed)
         }
@@ -123,9 +123,9 @@ fn create(connection: &mut Connection, path: &Path) -> Result<(), TransportError
 /// Adds the columns of `add_tracking.sql` and the tables of `add_claims.sql` if they are missing, and commits.
 fn add_tracking(tx: rusqlite::Transaction<'_>) -> rusqlite::Result<()> {
     if !tx.prepare("SELECT 1 FROM pragma_table_info('topic') WHERE name = 'uid'")?.exists([])? {
-        tx.execute_batch(include_str!("../../sql/embedded/add_tracking.sql"))?;
+        tx.execute_batch(include_str!("../../sql/embedded/schema/add_tracking.sql"))?;
     }
-    tx.execute_batch(include_str!("../../sql/embedded/add_claims.sql"))?;
+    tx.execute_batch(include_str!("../../sql/embedded/schema/add_claims.sql"))?;
     tx.commit()
 }
 

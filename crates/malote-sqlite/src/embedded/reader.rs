@@ -2,6 +2,7 @@
 //! process's records. It serves them round-robin.
 
 use super::{log, members::LocalMembers};
+use crate::sql;
 use bytes::Bytes;
 use malote_core::{
     RawRecord, TransportError,
@@ -100,7 +101,7 @@ fn read(connection: &Connection, members: &LocalMembers) -> bool {
 
 /// The offset of a range's first remaining record, or the end of its partition.
 fn next_offset(connection: &Connection, range: ReadRange) -> rusqlite::Result<i64> {
-    let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/find_next_offset.sql"))?;
+    let mut statement = connection.prepare_cached(sql::embedded("find_next_offset"))?;
     statement.query_row([range.partition, range.from], |row| row.get(0))
 }
 
@@ -110,7 +111,7 @@ pub(super) fn records(
     partition: i64,
     from: i64,
 ) -> rusqlite::Result<(Vec<(i64, RawRecord)>, bool)> {
-    let mut statement = connection.prepare_cached(include_str!("../../sql/embedded/fetch_records.sql"))?;
+    let mut statement = connection.prepare_cached(sql::embedded("fetch_records"))?;
     let range = (log::at(partition, from), log::at(partition, log::OFFSETS - 1), READ_BATCH as i64);
     let (mut rows, mut read, mut bytes) = (statement.query(range)?, Vec::new(), 0);
     while let Some(row) = rows.next()? {

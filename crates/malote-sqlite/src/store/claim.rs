@@ -9,6 +9,7 @@ use super::{
     relay::millis,
     timer::{remaining, still_ahead},
 };
+use crate::sql;
 use malote_core::{Budget, ClaimDue, Due, Lane, Parked, StoreError, internal::delivery::Takeover};
 use serde_json::{Value, json};
 use sqlx::{Row, SqliteConnection, SqliteExecutor, sqlite::SqliteRow};
@@ -92,7 +93,7 @@ async fn unhandled(
     types: &[String],
     most: u32,
 ) -> Result<Vec<Candidate>, StoreError> {
-    let rows = sqlx::query(include_str!("../../sql/claim_unhandled_lanes.sql"))
+    let rows = sqlx::query(sql::statement("claim_unhandled_lanes"))
         .bind(record::text(consumer))
         .bind(json!(types).to_string())
         .bind(most)
@@ -128,7 +129,7 @@ async fn claim_some(
         suspect_may &= !suspect;
     }
     let heads = claim(tx, consumer, &lanes, ask.holds).await?;
-    sqlx::query(include_str!("../../sql/spend_retry_budget.sql"))
+    sqlx::query(sql::statement("spend_retry_budget"))
         .bind(record::text(consumer))
         .bind(spent)
         .execute(tx)
@@ -139,7 +140,7 @@ async fn claim_some(
 
 async fn due(store: &Sqlite, consumer: &str) -> Result<Option<Duration>, StoreError> {
     let query = async {
-        let query = sqlx::query_scalar(include_str!("../../sql/next_due_lane.sql")).bind(record::text(consumer));
+        let query = sqlx::query_scalar(sql::statement("next_due_lane")).bind(record::text(consumer));
         let next: Result<Option<i64>, _> = query.fetch_one(&store.0.readers).await;
         Ok(next.map_err(failed(format!("listing due lanes of {consumer:?}")))?.map(remaining))
     };
@@ -148,7 +149,7 @@ async fn due(store: &Sqlite, consumer: &str) -> Result<Option<Duration>, StoreEr
 
 async fn candidates(tx: &mut SqliteConnection, consumer: &str, most: u32) -> Result<Vec<Candidate>, StoreError> {
     let doing = || format!("listing due lanes of {consumer:?}");
-    let rows = sqlx::query(include_str!("../../sql/claim_due_lanes.sql"))
+    let rows = sqlx::query(sql::statement("claim_due_lanes"))
         .bind(record::text(consumer))
         .bind(i64::from(most.saturating_add(EXTRA_CANDIDATES)))
         .fetch_all(tx)
@@ -163,7 +164,7 @@ fn candidate(row: &SqliteRow) -> Result<Candidate, sqlx::Error> {
 }
 
 async fn tokens(tx: &mut SqliteConnection, consumer: &str, budget: Budget) -> Result<f64, StoreError> {
-    sqlx::query_scalar(include_str!("../../sql/refill_retry_budget.sql"))
+    sqlx::query_scalar(sql::statement("refill_retry_budget"))
         .bind(record::text(consumer))
         .bind(budget.per_second)
         .bind(budget.burst)
@@ -181,7 +182,7 @@ async fn claim(
 ) -> Result<Vec<Parked>, StoreError> {
     let doing = || format!("claiming {} lanes of {consumer:?}", lanes.len());
     let named = lanes.iter().map(|lane| json!([lane.topic, lane.key]));
-    sqlx::query(include_str!("../../sql/claim_lanes.sql"))
+    sqlx::query(sql::statement("claim_lanes"))
         .bind(record::text(consumer))
         .bind(Value::from_iter(named).to_string())
         .bind(millis(holds))
@@ -219,7 +220,7 @@ pub(super) async fn messages(
         .iter()
         .filter(|follows| follows.most > 0)
         .map(|follows| json!([follows.lane.topic, follows.lane.key, follows.most, follows.tried, follows.begun]));
-    let rows = sqlx::query(include_str!("../../sql/claim_messages.sql"))
+    let rows = sqlx::query(sql::statement("claim_messages"))
         .bind(record::text(consumer))
         .bind(Value::from_iter(asked).to_string())
         .bind(most)

@@ -4,6 +4,7 @@
 //! extra attempt.
 
 use super::{Sqlite, WriterKind, failed, record};
+use crate::sql;
 use malote_core::{ProcessId, StoreError};
 use serde_json::json;
 use sqlx::{Row, SqliteConnection, sqlite::SqliteRow};
@@ -18,7 +19,7 @@ pub(super) async fn take_custody(
     let doing = || format!("acquiring {} partitions for {consumer:?}", partitions.len());
     let which = json!(partitions).to_string();
     let mut tx = store.lock_unsynced(WriterKind::Task).await?;
-    let left: Vec<(String, i32)> = sqlx::query_as(include_str!("../../sql/list_unreleased_custody.sql"))
+    let left: Vec<(String, i32)> = sqlx::query_as(sql::statement("list_unreleased_custody"))
         .bind(record::text(consumer))
         .bind(who.0.to_string())
         .bind(&which)
@@ -26,7 +27,7 @@ pub(super) async fn take_custody(
         .await
         .map_err(failed(doing()))?;
     let left = HashSet::<_>::from_iter(left);
-    sqlx::query(include_str!("../../sql/claim_custody.sql"))
+    sqlx::query(sql::statement("claim_custody"))
         .bind(record::text(consumer))
         .bind(who.0.to_string())
         .bind(&which)
@@ -40,7 +41,7 @@ pub(super) async fn take_custody(
 pub(super) async fn give_back(store: &Sqlite, consumer: &str, who: ProcessId) -> Result<(), StoreError> {
     let doing = format!("releasing the partitions of {consumer:?}");
     let give_back = || {
-        let give_back = sqlx::query(include_str!("../../sql/release_custody.sql")).bind(record::text(consumer));
+        let give_back = sqlx::query(sql::statement("release_custody")).bind(record::text(consumer));
         give_back.bind(who.0.to_string())
     };
     store.write(WriterKind::Task, &doing, give_back).await.map(drop)
@@ -48,7 +49,7 @@ pub(super) async fn give_back(store: &Sqlite, consumer: &str, who: ProcessId) ->
 
 pub(super) async fn runs(store: &Sqlite, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
     let doing = || format!("reading handler runs of {} messages", what.len());
-    let rows = sqlx::query(include_str!("../../sql/list_open_runs.sql"))
+    let rows = sqlx::query(sql::statement("list_open_runs"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())
         .fetch_all(&store.0.readers)
@@ -59,7 +60,7 @@ pub(super) async fn runs(store: &Sqlite, consumer: &str, what: &[String]) -> Res
 pub(super) async fn runs_begin(store: &Sqlite, consumer: &str, what: &[String]) -> Result<Vec<u32>, StoreError> {
     let doing = || format!("recording handler runs of {} messages", what.len());
     let mut tx = store.lock_unsynced(WriterKind::Task).await?;
-    let rows = sqlx::query(include_str!("../../sql/begin_runs.sql"))
+    let rows = sqlx::query(sql::statement("begin_runs"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())
         .fetch_all(&mut *tx)
@@ -76,7 +77,7 @@ fn counts(rows: &[SqliteRow], what: &[String]) -> Result<Vec<u32>, sqlx::Error> 
 }
 
 pub(super) async fn runs_ended(tx: &mut SqliteConnection, consumer: &str, what: &[String]) -> Result<(), StoreError> {
-    sqlx::query(include_str!("../../sql/end_runs.sql"))
+    sqlx::query(sql::statement("end_runs"))
         .bind(record::text(consumer))
         .bind(json!(what).to_string())
         .execute(tx)

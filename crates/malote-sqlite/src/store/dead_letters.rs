@@ -5,6 +5,7 @@ use super::{
     record::{self, text},
     settle,
 };
+use crate::sql;
 use malote_core::{DeadLetter, StoreError, inspect::Letter};
 use serde_json::json;
 use sqlx::{SqlSafeStr, SqliteConnection, query};
@@ -19,13 +20,13 @@ pub(super) async fn store_dead_letter(
     let by = dead.by.to_string();
     let (topic, key) = (text(&dead.topic), dead.key.as_deref().map(text));
     let consumer = dead.by.consumer().map(text);
-    let known: Option<i64> = sqlx::query_scalar(include_str!("../../sql/find_dead_letter.sql"))
+    let known: Option<i64> = sqlx::query_scalar(sql::statement("find_dead_letter"))
         .bind(&by)
         .bind(&dead.what)
         .fetch_optional(&mut *tx)
         .await
         .map_err(failed(doing()))?;
-    query(include_str!("../../sql/insert_dead_letter.sql"))
+    query(sql::statement("insert_dead_letter"))
         .bind(&by)
         .bind(&dead.what)
         .bind(dead.admission.map(|a| a.event_id.to_string()))
@@ -53,10 +54,10 @@ pub(super) async fn store_dead_letter(
     let Some(consumer) = consumer else { return refuse(tx, dead).await };
     if let Some(key) = key {
         if known.is_none() {
-            on_lane(tx, include_str!("../../sql/increment_lane_dead.sql"), &consumer, &topic, &key).await?;
+            on_lane(tx, sql::statement("increment_lane_dead"), &consumer, &topic, &key).await?;
         }
         if hold {
-            on_lane(tx, include_str!("../../sql/hold_lane.sql"), &consumer, &topic, &key).await?;
+            on_lane(tx, sql::statement("hold_lane"), &consumer, &topic, &key).await?;
         }
     }
     inbox::mark(tx, dead.by.consumer().unwrap_or_default(), dead.admission.as_slice(), inbox::DEAD).await
@@ -66,36 +67,35 @@ pub(super) async fn store_dead_letter(
 async fn refuse(tx: &mut SqliteConnection, dead: &DeadLetter) -> Result<(), StoreError> {
     let Some(seq) = dead.offset else { return Ok(()) };
     let doing = || format!("rejecting outbox row {seq}");
-    query(include_str!("../../sql/mark_refused.sql")).bind(seq).execute(&mut *tx).await.map_err(failed(doing()))?;
-    let letter = query(include_str!("../../sql/describe_refused.sql"));
+    query(sql::statement("mark_refused")).bind(seq).execute(&mut *tx).await.map_err(failed(doing()))?;
+    let letter = query(sql::statement("describe_refused"));
     let letter = letter.bind(seq).bind(dead.by.to_string()).bind(&dead.what).execute(tx).await;
     letter.map(drop).map_err(failed(doing()))
 }
 
 /// Keeps the place of a letter that had been redriven; see [`malote_core::Parked::redriven`].
 pub(super) async fn keep_place(tx: &mut SqliteConnection, dead: &DeadLetter, place: i64) -> Result<(), StoreError> {
-    let keep =
-        query(include_str!("../../sql/save_letter_place.sql")).bind(dead.by.to_string()).bind(&dead.what).bind(place);
+    let keep = query(sql::statement("save_letter_place")).bind(dead.by.to_string()).bind(&dead.what).bind(place);
     keep.execute(tx).await.map(drop).map_err(failed(format!("writing a dead letter for {:?}", dead.what)))
 }
 
 /// Reads a letter; none when there is none of that number.
 async fn letter(connection: &mut SqliteConnection, id: i64) -> Result<Option<Letter>, StoreError> {
     let doing = || format!("reading dead letter {id}");
-    let row = query(include_str!("../../sql/load_dead_letter.sql")).bind(id).fetch_optional(connection).await;
+    let row = query(sql::statement("load_dead_letter")).bind(id).fetch_optional(connection).await;
     row.map_err(failed(doing()))?.map(|row| record::read(&row)).transpose().map_err(failed(doing()))
 }
 
 /// Deletes a dead letter and updates its lane.
 async fn remove(tx: &mut SqliteConnection, letter: &Letter) -> Result<(), StoreError> {
-    query(include_str!("../../sql/remove_dead.sql"))
+    query(sql::statement("remove_dead"))
         .bind(letter.id)
         .execute(&mut *tx)
         .await
         .map_err(failed(format!("removing dead letter {}", letter.id)))?;
     let (Some(consumer), Some(key)) = (letter.dead.by.consumer().map(text), &letter.dead.key) else { return Ok(()) };
     let topic = &letter.dead.topic;
-    on_lane(tx, include_str!("../../sql/decrement_lane_dead.sql"), &consumer, topic, key).await?;
+    on_lane(tx, sql::statement("decrement_lane_dead"), &consumer, topic, key).await?;
     settle::end_lanes(tx, &consumer, &json!([[topic, key]])).await
 }
 
@@ -108,7 +108,7 @@ async fn discard(tx: &mut SqliteConnection, letter: &Letter) -> Result<(), Store
 
 /// Discards expired dead letters, and returns their number.
 pub(super) async fn prune(tx: &mut SqliteConnection, keep: i64, most: u32) -> Result<u64, StoreError> {
-    let ids: Vec<i64> = sqlx::query_scalar(include_str!("../../sql/prune_dead.sql"))
+    let ids: Vec<i64> = sqlx::query_scalar(sql::statement("prune_dead"))
         .bind(keep)
         .bind(i64::from(most))
         .fetch_all(&mut *tx)

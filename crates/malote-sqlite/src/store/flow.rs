@@ -1,13 +1,12 @@
 //! Tracks expected flows: events insert and delete their rows.
 
 use super::{Sqlite, failed, record, relay::millis};
+use crate::sql;
 use malote_core::{FlowChanges, FlowKey, StoreError};
 use serde_json::{Value, json};
-use sqlx::{SqliteConnection, query};
+use sqlx::{AssertSqlSafe, SqliteConnection, query};
 use std::collections::BTreeSet;
 use uuid::Uuid;
-
-pub(super) const BEGIN: &str = include_str!("../../sql/begin_flows.sql");
 
 /// Records the flows that scheduled events begin and end when they reach the outbox; takes their ids, types and keys.
 pub(super) async fn note_flows(
@@ -18,7 +17,7 @@ pub(super) async fn note_flows(
     let changes = store.0.expectations.changes(events.iter().map(|(id, kind, key)| (*id, &**kind, &**key)));
     end(tx, &changes.ended, &[]).await?;
     let Some(rows) = begun_rows(&changes) else { return Ok(()) };
-    let written = query(BEGIN).bind(rows).execute(tx).await;
+    let written = query(sql::statement("begin_flows")).bind(rows).execute(tx).await;
     written.map(drop).map_err(failed("recording started flows"))
 }
 
@@ -45,7 +44,7 @@ pub(super) async fn end(tx: &mut SqliteConnection, flows: &BTreeSet<FlowKey>, bu
         flows.iter().map(|flow| json!([&flow.consumer, &flow.begins, &flow.key].map(|name| record::text(name))));
     let (names, but) = (Value::from_iter(names).to_string(), json!(but).to_string());
     // one call: each awaited statement costs two thread switches
-    let both = concat!(include_str!("../../sql/end_flows_late.sql"), ";", include_str!("../../sql/end_flows.sql"));
+    let both = AssertSqlSafe([sql::statement("end_flows_late"), sql::statement("end_flows")].join(";"));
     let ended = query(both).bind(&names).bind(&but).execute(tx).await;
     ended.map(drop).map_err(failed("recording ended flows"))
 }

@@ -6,14 +6,14 @@ use super::{
     record::{self, Query},
     relay::millis,
 };
+use crate::sql;
 use malote_core::{Class, IdempotencyStore, RequestClaim, RequestKey, StoreError, StoredResponse};
 use sqlx::{AssertSqlSafe, Row as _, query};
 use std::{collections::HashSet, time::Duration};
 use uuid::Uuid;
 
 const CLAIMING: &str = "claiming a request";
-const CLAIM: &str = include_str!("../../sql/claim_request.sql");
-/// The part of [`CLAIM`] that is repeated for each request.
+/// The part of `claim_request` that is repeated for each request.
 const ROW: &str = "(?, ?, ?, ?, ?, (SELECT now FROM malote_clock) + ?)";
 /// Requests that one statement claims: SQLite takes 32,766 values.
 const CLAIMS_PER_STATEMENT: usize = 1_000;
@@ -25,7 +25,7 @@ pub(super) type PendingClaims = GroupCommit<ClaimRequest, bool>;
 type ClaimRequest = (RequestKey, [u8; 32], Uuid, Duration);
 
 fn claim(wanted: &[&ClaimRequest]) -> Query<'static> {
-    let statement = CLAIM.replace(ROW, &vec![ROW; wanted.len()].join(", "));
+    let statement = sql::statement("claim_request").replace(ROW, &vec![ROW; wanted.len()].join(", "));
     // what is seldom asked for again is not kept prepared
     let claim = query(AssertSqlSafe(statement)).persistent(wanted.len() == 1);
     wanted.iter().fold(claim, |claim, (request, fingerprint, owner, lease)| {
@@ -77,7 +77,7 @@ impl IdempotencyStore for Sqlite {
         if self.0.pending_claims.ask(doing, wanted, |requests| self.clone().claim_all(requests)).await? {
             return Ok(RequestClaim::Won);
         }
-        let row = sqlx::query(include_str!("../../sql/load_request.sql"))
+        let row = sqlx::query(sql::statement("load_request"))
             .bind(&request.caller)
             .bind(&request.scope)
             .bind(&request.key)
@@ -108,7 +108,7 @@ impl IdempotencyStore for Sqlite {
         let doing = "storing the response to a request";
         let headers = serde_json::to_string(&answer.headers).map_err(|error| sqlx::Error::Encode(error.into()));
         let headers = headers.map_err(failed(doing))?;
-        let done = sqlx::query(include_str!("../../sql/store_response.sql"))
+        let done = sqlx::query(sql::statement("store_response"))
             .bind(&request.caller)
             .bind(&request.scope)
             .bind(&request.key)

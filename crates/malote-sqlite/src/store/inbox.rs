@@ -1,6 +1,7 @@
 //! The inbox: which events a consumer has handled.
 
 use super::{failed, record};
+use crate::sql;
 use malote_core::{
     Admission, Admitted, Envelope, StoreError,
     inbox::{Arrival, Arrivals, InboxRow, Sources},
@@ -35,7 +36,7 @@ async fn admit_arrivals(
         let (new, _) = write(tx, consumer, &own).await?;
         others.iter().zip(new).for_each(|(other, new)| admitted[other.at].new = new);
         let first = to_json(others.iter().map(|other| (other.first, None)));
-        sqlx::query(include_str!("../../sql/renew_inbox.sql")).bind(consumer).bind(first).execute(tx).await?;
+        sqlx::query(sql::statement("renew_inbox")).bind(consumer).bind(first).execute(tx).await?;
     }
     Ok((admitted, free))
 }
@@ -74,12 +75,12 @@ async fn write(
         return Ok((Vec::new(), false));
     }
     let admit = match rows {
-        [(row, source)] => sqlx::query(include_str!("../../sql/admit_one_event.sql"))
+        [(row, source)] => sqlx::query(sql::statement("admit_one_event"))
             .bind(consumer)
             .bind(row.event_id.to_string())
             .bind(row.day.to_string())
             .bind(*source),
-        _ => sqlx::query(include_str!("../../sql/admit_events.sql")).bind(consumer).bind(to_json(rows.iter().copied())),
+        _ => sqlx::query(sql::statement("admit_events")).bind(consumer).bind(to_json(rows.iter().copied())),
     };
     let new = admit.fetch_all(tx).await?;
     let free = new.first().map_or(Ok(false), |row| row.try_get("free"))?;
@@ -97,7 +98,7 @@ pub(super) async fn sources(
     if rows.is_empty() {
         return Ok((Sources::new(), false));
     }
-    let there = sqlx::query(include_str!("../../sql/find_in_inbox.sql")).bind(consumer);
+    let there = sqlx::query(sql::statement("find_in_inbox")).bind(consumer);
     let there = there.bind(to_json(rows.iter().map(|row| (*row, None)))).fetch_all(connection).await?;
     let free = there.first().map_or(Ok(false), |row| row.try_get("free"))?;
     let known = there.iter().filter_map(|row| Some((record::read::<Option<_>>(row).transpose()?, row)));
@@ -115,7 +116,7 @@ pub(super) async fn mark(
     if events.is_empty() {
         return Ok(());
     }
-    sqlx::query(include_str!("../../sql/mark_inbox.sql"))
+    sqlx::query(sql::statement("mark_inbox"))
         .bind(consumer)
         .bind(to_json(events.iter().map(|row| (*row, None))))
         .bind(state)

@@ -35,7 +35,6 @@ mod retention;
 mod saga;
 mod settings;
 mod settle;
-mod statements;
 mod timer;
 mod tx;
 mod tx_guard;

@@ -1,6 +1,7 @@
 //! The outbox: appended to by transactions, read by position, emptied behind the relay.
 
 use super::{Sqlite, WriterKind, failed, flow, record, relay::millis};
+use crate::sql;
 use malote_core::{
     Class, Envelope, Read, StoreError,
     relay::{Cursor, Ranges, Window},
@@ -37,11 +38,11 @@ pub(super) async fn append(
 ) -> Result<i64, StoreError> {
     // one call: each awaited statement costs two thread switches
     let behind_flows = |append: &'static str| match flows {
-        Some(flows) => query(AssertSqlSafe([flow::BEGIN, append].join(";"))).bind(flows),
+        Some(flows) => query(AssertSqlSafe([sql::statement("begin_flows"), append].join(";"))).bind(flows),
         None => query(append),
     };
     let append = match envelopes {
-        [envelope] => behind_flows(include_str!("../../sql/append_outbox_one.sql"))
+        [envelope] => behind_flows(sql::statement("append_outbox_one"))
             .bind(envelope.id.to_string())
             .bind(&envelope.kind)
             .bind(&envelope.topic)
@@ -50,7 +51,7 @@ pub(super) async fn append(
             .bind(envelope.payload.as_ref()),
         _ => {
             let (payloads, rows) = to_rows(envelopes);
-            behind_flows(include_str!("../../sql/append_outbox.sql")).bind(payloads).bind(rows)
+            behind_flows(sql::statement("append_outbox")).bind(payloads).bind(rows)
         }
     };
     let appended = append.execute(tx).await;
@@ -82,7 +83,7 @@ fn to_rows(envelopes: &[Envelope]) -> (Vec<u8>, String) {
 pub(super) async fn read(store: &Sqlite, window: &Window) -> Result<Read, StoreError> {
     let doing = "reading the outbox";
     let fetch = async {
-        let query = query(include_str!("../../sql/read_outbox.sql")).bind(ranges_to_json(&window.gaps));
+        let query = query(sql::statement("read_outbox")).bind(ranges_to_json(&window.gaps));
         let query = query.bind(window.high).bind(i64::try_from(window.limit).unwrap_or(i64::MAX)).bind(Read::BYTES);
         query.fetch_all(&store.0.readers).await.map_err(failed(doing))
     };
@@ -104,7 +105,7 @@ pub(super) async fn upkeep(store: &Sqlite, cursor: &Cursor) -> Result<String, St
     for _ in 0..ROUNDS {
         let doing = "removing published rows from the outbox";
         let remove = || {
-            let remove = query(include_str!("../../sql/remove_published.sql")).bind(cursor.floor());
+            let remove = query(sql::statement("remove_published")).bind(cursor.floor());
             remove.bind(REMOVE_BATCH).bind(millis(store.0.keep_outbox))
         };
         let gone = store.write_uncounted(WriterKind::Task, doing, remove).await?;

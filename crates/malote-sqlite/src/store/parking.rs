@@ -3,6 +3,7 @@
 use super::{
     Sqlite, Tx, WriterKind, claim, crash_tracking, dead_letters, failed, inbox, record, relay::millis, settle,
 };
+use crate::sql;
 use malote_core::{
     Admission, Attempted, ClaimDue, DeadLetter, Due, Envelope, Lane, LaneState, Parked, ParkingStore, ProcessId,
     RecordOffset, Release, StoreError, ToPark,
@@ -29,13 +30,13 @@ impl ParkingStore for Sqlite {
         let doing = || format!("parking {} messages of {consumer:?}", letters.len());
         let (rows, bytes) = to_rows(letters);
         let rows = Value::Array(rows).to_string();
-        sqlx::query(include_str!("../../sql/create_parking_lanes.sql"))
+        sqlx::query(sql::statement("create_parking_lanes"))
             .bind(record::text(consumer))
             .bind(&rows)
             .execute(&mut **tx)
             .await
             .map_err(failed(doing()))?;
-        sqlx::query(include_str!("../../sql/park_messages.sql"))
+        sqlx::query(sql::statement("park_messages"))
             .bind(record::text(consumer))
             .bind(&rows)
             .bind(bytes)
@@ -55,7 +56,7 @@ impl ParkingStore for Sqlite {
         owner: i64,
         messages: &[(RecordOffset, String)],
     ) -> Result<(), StoreError> {
-        let mark = sqlx::query(include_str!("../../sql/mark_uncalled.sql")).bind(record::text(consumer));
+        let mark = sqlx::query(sql::statement("mark_uncalled")).bind(record::text(consumer));
         let messages = messages.iter().map(|(offset, what)| json!([offset.topic, offset.partition, what]));
         let marked = mark.bind(owner).bind(Value::from_iter(messages).to_string()).execute(&mut **tx).await;
         marked.map(drop).map_err(failed("marking uncalled commands"))
@@ -72,7 +73,7 @@ impl ParkingStore for Sqlite {
     async fn note_release(&self, consumer: &str, types: &[String]) -> Result<(), StoreError> {
         let doing = format!("registering the handlers of {consumer:?}");
         let note = || {
-            sqlx::query(include_str!("../../sql/record_release.sql"))
+            sqlx::query(sql::statement("record_release"))
                 .bind(record::text(consumer))
                 .bind(Release::id(types).to_string())
                 .bind(json!(types).to_string())
@@ -81,7 +82,7 @@ impl ParkingStore for Sqlite {
         self.write(WriterKind::Task, &doing, note).await.map(drop)
     }
     async fn releases(&self, consumer: &str) -> Result<Vec<Release>, StoreError> {
-        let releases = sqlx::query(include_str!("../../sql/list_releases.sql"));
+        let releases = sqlx::query(sql::statement("list_releases"));
         let releases = releases.bind(record::text(consumer)).bind(millis(Release::REMEMBERED));
         self.find(&format!("reading the handlers of other processes of {consumer:?}"), releases).await
     }
@@ -123,7 +124,7 @@ pub(super) async fn lanes(
     let doing = || format!("reading {} lanes of {consumer:?}", lanes.len());
     let asked: Vec<(String, String)> =
         lanes.iter().map(|lane| (record::text(&lane.topic), record::text(&lane.key))).collect();
-    let rows = sqlx::query(include_str!("../../sql/load_lanes.sql"))
+    let rows = sqlx::query(sql::statement("load_lanes"))
         .bind(record::text(consumer))
         .bind(json!(asked).to_string())
         .fetch_all(tx)
@@ -187,7 +188,7 @@ pub(super) async fn pass(
         return Ok(());
     }
     let rows = counts.iter().map(|(lane, n)| json!([record::text(&lane.topic), record::text(&lane.key), n]));
-    sqlx::query(include_str!("../../sql/record_overtaking.sql"))
+    sqlx::query(sql::statement("record_overtaking"))
         .bind(record::text(consumer))
         .bind(Value::from_iter(rows).to_string())
         .execute(tx)

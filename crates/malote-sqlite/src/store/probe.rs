@@ -4,6 +4,7 @@
 //! services must do neither to files that are not malote's.
 
 use super::{Sqlite, failed};
+use crate::sql;
 use malote_core::{Class, StoreError};
 use sqlx::{ConnectOptions, Connection};
 use std::{fs::File, io::ErrorKind, path::Path, time::Duration};
@@ -20,8 +21,7 @@ impl Sqlite {
         let file = options.get_filename().to_owned();
         let look = async {
             let mut connection = options.connect().await?;
-            let holds =
-                sqlx::query_scalar(include_str!("../../sql/check_tables.sql")).fetch_one(&mut connection).await?;
+            let holds = sqlx::query_scalar(sql::statement("check_tables")).fetch_one(&mut connection).await?;
             connection.close().await.map(|()| holds)
         };
         look.await.map_err(|error| match no_file(&file).or_else(|| permission_hint(&error)) {

@@ -1,6 +1,7 @@
 //! A relay's lease and cursor.
 
 use super::{Sqlite, WriterKind, failed, outbox, record::Query};
+use crate::sql;
 use malote_core::{Lease, LeaseOutcome, ProcessId, SaveOutcome, StoreError, internal::Anchor, relay::Cursor};
 use sqlx::Row;
 use std::time::Duration;
@@ -22,7 +23,7 @@ pub(super) async fn take_lease(
 ) -> Result<LeaseOutcome, StoreError> {
     let doing = || format!("acquiring the lease of relay {name:?}");
     let mut tx = store.lock(WriterKind::Task).await?;
-    let taken = sqlx::query(include_str!("../../sql/take_lease.sql"))
+    let taken = sqlx::query(sql::statement("take_lease"))
         .bind(name)
         .bind(who.0.to_string())
         .bind(millis(lasts))
@@ -30,7 +31,7 @@ pub(super) async fn take_lease(
         .await
         .map_err(failed(doing()))?;
     let Some(row) = taken else {
-        let left: Option<i64> = sqlx::query_scalar(include_str!("../../sql/lease_left.sql"))
+        let left: Option<i64> = sqlx::query_scalar(sql::statement("lease_left"))
             .bind(name)
             .fetch_optional(&mut *tx)
             .await
@@ -40,11 +41,7 @@ pub(super) async fn take_lease(
     };
     let columns = || Ok((row.try_get("epoch")?, row.try_get("high")?, row.try_get("gaps")?, row.try_get("last")?));
     let (epoch, high, gaps, last): (i64, i64, String, i64) = columns().map_err(failed(doing()))?;
-    sqlx::query(include_str!("../../sql/remove_other_leases.sql"))
-        .bind(name)
-        .execute(&mut *tx)
-        .await
-        .map_err(failed(doing()))?;
+    sqlx::query(sql::statement("remove_other_leases")).bind(name).execute(&mut *tx).await.map_err(failed(doing()))?;
     tx.commit(&doing(), || ()).await?;
     let lease = Lease { name: name.to_owned(), who, epoch };
     Ok(LeaseOutcome::Mine { lease, cursor: Cursor { high, gaps: outbox::ranges_from_json(&gaps)? }, last })
@@ -53,7 +50,7 @@ pub(super) async fn take_lease(
 pub(super) async fn release_lease(store: &Sqlite, lease: &Lease) -> Result<(), StoreError> {
     let doing = format!("releasing the lease of relay {:?}", lease.name);
     let release = || {
-        let release = sqlx::query(include_str!("../../sql/release_lease.sql")).bind(&lease.name);
+        let release = sqlx::query(sql::statement("release_lease")).bind(&lease.name);
         release.bind(lease.who.0.to_string()).bind(lease.epoch)
     };
     store.write(WriterKind::Task, &doing, release).await.map(drop)
@@ -69,7 +66,7 @@ pub(super) async fn save(
     let doing = format!("storing the cursor of relay {:?}", lease.name);
     // no sync: an older cursor only resends rows, which the inbox deduplicates
     let save = || {
-        let save = sqlx::query(include_str!("../../sql/save_cursor.sql"))
+        let save = sqlx::query(sql::statement("save_cursor"))
             .bind(&lease.name)
             .bind(lease.who.0.to_string())
             .bind(lease.epoch)

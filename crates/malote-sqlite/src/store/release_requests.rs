@@ -6,6 +6,7 @@ use super::{
     group_commit::{GroupCommit, PendingWrite, WriteGroup},
     lock::Locked,
 };
+use crate::sql;
 use malote_core::{RequestKey, StoreError};
 use uuid::Uuid;
 
@@ -36,7 +37,7 @@ impl Sqlite {
 async fn delete(mut tx: Locked, claims: &[PendingWrite<ReleaseRequest, bool>]) -> Result<Vec<bool>, StoreError> {
     let mut freed = Vec::with_capacity(claims.len());
     for PendingWrite { what: (request, owner), .. } in claims {
-        let deleted = sqlx::query(include_str!("../../sql/release_request.sql"))
+        let deleted = sqlx::query(sql::statement("release_request"))
             .bind(&request.caller)
             .bind(&request.scope)
             .bind(&request.key)

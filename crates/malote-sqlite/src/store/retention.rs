@@ -5,38 +5,33 @@ use super::{
     relay::{millis, seconds},
     saga,
 };
+use crate::sql;
 use malote_core::{Prune, Pruned, RetentionStore, StoreError};
+use sqlx::AssertSqlSafe;
 use std::time::Duration;
 
-/// The statements that delete and count the rows that one file selects.
+/// The statements that delete and count the rows that one query selects.
 struct PruneStatements {
-    go: &'static str,
-    count: &'static str,
-}
-
-macro_rules! statements {
-    ($file:literal, $table:literal, $row:literal) => {
-        PruneStatements {
-            go: concat!("DELETE FROM ", $table, " WHERE ", $row, " IN (", include_str!($file), ")"),
-            count: concat!("SELECT count(*) FROM (", include_str!($file), ")"),
-        }
-    };
+    go: AssertSqlSafe<String>,
+    count: AssertSqlSafe<String>,
 }
 
 fn statements(what: Prune) -> Result<PruneStatements, StoreError> {
-    Ok(match what {
-        Prune::Inbox(_) => statements!("../../sql/prune_inbox.sql", "malote_inbox", "(consumer, event_id, day)"),
-        Prune::Answers(_) => statements!("../../sql/prune_responses.sql", "malote_idempotency", "rowid"),
-        Prune::Dead(_) => statements!("../../sql/prune_dead.sql", "malote_dead", "id"),
-        Prune::Audit(_) => statements!("../../sql/prune_audit.sql", "malote_audit", "id"),
-        Prune::Sagas(_) => statements!("../../sql/prune_sagas.sql", "malote_saga", "id"),
-        Prune::Tombstones(_) => statements!("../../sql/prune_tombstones.sql", "malote_saga", "id"),
-        Prune::Operations(_) => statements!("../../sql/prune_operations.sql", "malote_operation", "(consumer, id)"),
-        Prune::Flows(_) => statements!("../../sql/prune_flows.sql", "malote_flow", "rowid"),
-        Prune::Recovered(_) => {
-            statements!("../../sql/prune_recovered.sql", "malote_recovered", "(what, consumer)")
-        }
+    let (rows, table, row) = match what {
+        Prune::Inbox(_) => (sql::statement("prune_inbox"), "malote_inbox", "(consumer, event_id, day)"),
+        Prune::Answers(_) => (sql::statement("prune_responses"), "malote_idempotency", "rowid"),
+        Prune::Dead(_) => (sql::statement("prune_dead"), "malote_dead", "id"),
+        Prune::Audit(_) => (sql::statement("prune_audit"), "malote_audit", "id"),
+        Prune::Sagas(_) => (sql::statement("prune_sagas"), "malote_saga", "id"),
+        Prune::Tombstones(_) => (sql::statement("prune_tombstones"), "malote_saga", "id"),
+        Prune::Operations(_) => (sql::statement("prune_operations"), "malote_operation", "(consumer, id)"),
+        Prune::Flows(_) => (sql::statement("prune_flows"), "malote_flow", "rowid"),
+        Prune::Recovered(_) => (sql::statement("prune_recovered"), "malote_recovered", "(what, consumer)"),
         other => return Err(unknown(other)),
+    };
+    Ok(PruneStatements {
+        go: AssertSqlSafe(format!("DELETE FROM {table} WHERE {row} IN ({rows})")),
+        count: AssertSqlSafe(format!("SELECT count(*) FROM ({rows})")),
     })
 }
 
@@ -73,7 +68,7 @@ impl RetentionStore for Sqlite {
             }
         };
         if rows > 0 && matches!(what, Prune::Inbox(_)) {
-            let save = sqlx::query(include_str!("../../sql/save_inbox_pruned.sql")).bind(keep);
+            let save = sqlx::query(sql::statement("save_inbox_pruned")).bind(keep);
             save.execute(&mut *tx).await.map_err(failed(doing()))?;
         }
         tx.commit(&doing(), || ()).await?;
@@ -83,7 +78,7 @@ impl RetentionStore for Sqlite {
     async fn keep_backlog(&self, consumer: &str, messages: u64, oldest: Duration) -> Result<(), StoreError> {
         let doing = "recording backlogs";
         let keep = || {
-            let keep = sqlx::query(include_str!("../../sql/save_backlog.sql")).bind(record::text(consumer));
+            let keep = sqlx::query(sql::statement("save_backlog")).bind(record::text(consumer));
             keep.bind(messages.cast_signed()).bind(millis(oldest))
         };
         self.write(WriterKind::Task, doing, keep).await.map(drop)
@@ -91,7 +86,7 @@ impl RetentionStore for Sqlite {
 
     async fn keep_replayable(&self, young: Duration) -> Result<(), StoreError> {
         let doing = "recording the deduplication window";
-        let keep = || sqlx::query(include_str!("../../sql/save_replay_limit.sql")).bind(seconds(young));
+        let keep = || sqlx::query(sql::statement("save_replay_limit")).bind(seconds(young));
         self.write(WriterKind::Task, doing, keep).await.map(drop)
     }
 }

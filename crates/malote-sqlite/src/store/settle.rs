@@ -5,6 +5,7 @@ use super::{
     dead_letters, failed, inbox, parking, record,
     relay::millis,
 };
+use crate::sql;
 use malote_core::{Admission, Attempted, Attempts, History, Lane, Parked, RetryState, StoreError};
 use serde_json::{Value, json};
 use sqlx::{SqliteConnection, query, query_scalar};
@@ -20,10 +21,10 @@ pub(super) async fn settle(
     }
     let Attempts { done, again, dead, not_begun, go_on } = Attempts::of(lanes);
     let over: Vec<&Parked> = done.iter().copied().chain(dead.iter().map(|(_, message, ..)| *message)).collect();
-    if !change(tx, &over, include_str!("../../sql/remove_parked.sql")).await? || !postpone(tx, &again).await? {
+    if !change(tx, &over, sql::statement("remove_parked")).await? || !postpone(tx, &again).await? {
         return Ok(None);
     }
-    change(tx, &not_begun, include_str!("../../sql/uncount_runs.sql")).await?;
+    change(tx, &not_begun, sql::statement("uncount_runs")).await?;
     let admissions: Vec<Admission> = done.iter().filter_map(|message| message.admission).collect();
     inbox::mark(tx, consumer, &admissions, inbox::DONE).await?;
     keep_failed_attempts(tx, consumer, done.iter().map(|message| message.failed_attempts())).await?;
@@ -58,7 +59,7 @@ pub(super) async fn keep_failed_attempts<'m>(
     if rows.is_empty() {
         return Ok(());
     }
-    query(include_str!("../../sql/save_failed_attempts.sql"))
+    query(sql::statement("save_failed_attempts"))
         .bind(record::text(consumer))
         .bind(Value::from(rows).to_string())
         .execute(tx)
@@ -71,7 +72,7 @@ pub(super) async fn keep_failed_attempts<'m>(
 async fn are_held(tx: &mut SqliteConnection, consumer: &str, lanes: &[Attempted<'_>]) -> Result<bool, StoreError> {
     let heads = lanes.iter().map(|lane| &lane.claimed[0]);
     let claims = heads.map(|head| json!([head.lane.topic, head.lane.key, head.epoch]));
-    let held: i64 = query_scalar(include_str!("../../sql/count_claimed_lanes.sql"))
+    let held: i64 = query_scalar(sql::statement("count_claimed_lanes"))
         .bind(record::text(consumer))
         .bind(Value::from_iter(claims).to_string())
         .fetch_one(tx)
@@ -102,7 +103,7 @@ async fn record_redriven(tx: &mut SqliteConnection, consumer: &str, done: &[&Par
     if rows.is_empty() {
         return Ok(());
     }
-    let update = query(include_str!("../../sql/record_redriven.sql")).bind(record::text(consumer));
+    let update = query(sql::statement("record_redriven")).bind(record::text(consumer));
     let updated = update.bind(Value::from(rows).to_string()).execute(tx).await;
     updated.map(drop).map_err(failed(format!("counting redriven messages of {consumer:?}")))
 }
@@ -115,7 +116,7 @@ async fn postpone(tx: &mut SqliteConnection, heads: &[(&Parked, &RetryState)]) -
     let rows = heads.iter().map(|(head, failed)| {
         json!([head.n, failed.attempts, failed.class.as_str(), failed.error, failed.history.to_json()])
     });
-    let kept = query(include_str!("../../sql/postpone_retries.sql"))
+    let kept = query(sql::statement("postpone_retries"))
         .bind(Value::from_iter(rows).to_string())
         .execute(tx)
         .await
@@ -141,7 +142,7 @@ async fn follow(
 /// if anything is parked.
 pub(super) async fn wait(tx: &mut SqliteConnection, consumer: &str, lanes: Vec<Value>) -> Result<(), StoreError> {
     let lanes = Value::from(lanes);
-    query(include_str!("../../sql/set_lanes_due.sql"))
+    query(sql::statement("set_lanes_due"))
         .bind(record::text(consumer))
         .bind(lanes.to_string())
         .execute(&mut *tx)
@@ -152,7 +153,7 @@ pub(super) async fn wait(tx: &mut SqliteConnection, consumer: &str, lanes: Vec<V
 
 /// Removes lanes that are empty. Each is `[topic, key, …]`.
 pub(super) async fn end_lanes(tx: &mut SqliteConnection, consumer: &str, lanes: &Value) -> Result<(), StoreError> {
-    query(include_str!("../../sql/end_lanes.sql"))
+    query(sql::statement("end_lanes"))
         .bind(record::text(consumer))
         .bind(lanes.to_string())
         .execute(tx)

@@ -1,6 +1,7 @@
 //! Scheduled envelopes, timed by the database's clock.
 
 use super::{Sqlite, WriterKind, failed, flow, relay::millis};
+use crate::sql;
 use chrono::{DateTime, Utc};
 use malote_core::{Class, Envelope, Fired, Schedule, StoreError, TimerStore, When, rows::Attributes};
 use serde_json::json;
@@ -16,7 +17,7 @@ pub(super) async fn schedule(tx: &mut SqliteConnection, when: When, envelope: &E
         When::After(after) => (Some(millis(after.saturating_add(Duration::from_nanos(999_999)))), None),
         When::At(at) => (None, Some(at.timestamp_millis().saturating_add(1))),
     };
-    sqlx::query(include_str!("../../sql/insert_scheduled.sql"))
+    sqlx::query(sql::statement("insert_scheduled"))
         .bind(envelope.id.to_string())
         .bind(&envelope.kind)
         .bind(&envelope.topic)
@@ -36,8 +37,7 @@ pub(super) async fn cancel(tx: &mut SqliteConnection, ids: &[Uuid]) -> Result<u6
     if ids.is_empty() {
         return Ok(0);
     }
-    let gone =
-        sqlx::query(include_str!("../../sql/cancel_scheduled.sql")).bind(json!(ids).to_string()).execute(tx).await;
+    let gone = sqlx::query(sql::statement("cancel_scheduled")).bind(json!(ids).to_string()).execute(tx).await;
     Ok(gone.map_err(failed("cancelling scheduled events"))?.rows_affected())
 }
 
@@ -52,7 +52,7 @@ impl TimerStore for Sqlite {
 
     async fn due(&self) -> Result<Schedule, StoreError> {
         let query = async {
-            let row = sqlx::query_as(include_str!("../../sql/count_scheduled_due.sql")).fetch_one(&self.0.readers);
+            let row = sqlx::query_as(sql::statement("count_scheduled_due")).fetch_one(&self.0.readers);
             let (now, due, next): (i64, i64, Option<i64>) = row.await.map_err(failed("listing due messages"))?;
             let now = DateTime::from_timestamp_millis(now).unwrap_or_default();
             Ok(Schedule { now, due: due.cast_unsigned(), next: next.map(remaining) })
@@ -83,14 +83,14 @@ async fn fire(store: &Sqlite, until: Option<i64>, most: u32) -> Result<Fired, St
     }
     let doing = "moving due messages to the outbox";
     let mut tx = store.lock(WriterKind::Task).await?;
-    let moved = sqlx::query(include_str!("../../sql/fire_scheduled.sql"))
+    let moved = sqlx::query(sql::statement("fire_scheduled"))
         .bind(i64::from(most))
         .bind(until)
         .execute(&mut *tx)
         .await
         .map_err(failed(doing))?;
     let moved = u32::try_from(moved.rows_affected()).unwrap_or(u32::MAX);
-    let gone = sqlx::query_as(include_str!("../../sql/remove_fired.sql")).bind(moved).fetch_all(&mut *tx).await;
+    let gone = sqlx::query_as(sql::statement("remove_fired")).bind(moved).fetch_all(&mut *tx).await;
     let published: Vec<(String, String, String)> = gone.map_err(failed(doing))?;
     let published = published.into_iter().map(|(id, kind, key)| (id.parse().unwrap_or_default(), kind, key));
     flow::note_flows(store, &mut tx, &published.collect::<Vec<_>>()).await?;
@@ -105,7 +105,7 @@ async fn fire(store: &Sqlite, until: Option<i64>, most: u32) -> Result<Fired, St
 }
 
 async fn next(store: &Sqlite) -> Result<Option<Duration>, StoreError> {
-    let due: Option<i64> = sqlx::query_scalar(include_str!("../../sql/next_scheduled.sql"))
+    let due: Option<i64> = sqlx::query_scalar(sql::statement("next_scheduled"))
         .fetch_one(&store.0.readers)
         .await
         .map_err(failed("listing due messages"))?;

@@ -13,30 +13,19 @@ use malote_sqlite::Embedded;
 use rusqlite::{Connection, StatementStatus};
 use std::path::Path;
 
-/// Files with several statements, which seldom run.
-const SCRIPTS: &[&str] = &[
-    "schema.sql",
-    "add_tracking.sql",
-    "add_claims.sql",
-    "migrations.sql",
-    "rename_consumer.sql",
-    "retire_consumer.sql",
-    "detach_store.sql",
-    "request_takeover.sql",
-];
+/// Scripts of several statements, which seldom run.
+const SCRIPTS: &[&str] =
+    &["create_migration_table", "rename_consumer", "retire_consumer", "detach_store", "request_takeover"];
 
 /// The statements of a folder that are compiled again when their values change.
 fn compiled_again(folder: &str, database: &Path) -> Vec<String> {
     let connection = Connection::open(database).unwrap();
     connection.execute_batch("BEGIN").unwrap();
     let (mut again, mut looked) = (Vec::new(), 0);
-    for file in Path::new(env!("CARGO_MANIFEST_DIR")).join(folder).read_dir().unwrap() {
-        let file = file.unwrap().path();
-        let name = file.file_name().unwrap().to_str().unwrap().to_owned();
-        if file.is_dir() || SCRIPTS.contains(&&*name) {
+    for (name, text) in test_support::statements::all(&format!("malote-sqlite/{folder}")) {
+        if SCRIPTS.contains(&&*name) {
             continue;
         }
-        let text = std::fs::read_to_string(&file).unwrap();
         let mut statement = connection.prepare(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         for value in 1..4 {
             for parameter in 1..=statement.parameter_count() {

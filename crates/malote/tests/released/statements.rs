@@ -1,21 +1,14 @@
 //! Collects this version's SQL statements, for `rolling_upgrade.rs` of later versions.
 
-use std::{
-    collections::BTreeMap,
-    fs,
-    path::{Path, PathBuf},
-};
+use std::{collections::BTreeMap, fs, path::Path};
 
 /// The statements in a folder of `crates` by name, each on one line.
 fn statements(folder: &str) -> BTreeMap<String, String> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(folder);
-    let files = folder.read_dir().unwrap().map(|file| file.unwrap().path()).filter(|path| path.is_file());
-    let statement = |path: PathBuf| {
-        let text = fs::read_to_string(&path).unwrap();
+    let statement = |(name, text): (String, String)| {
         let words = text.lines().flat_map(|line| line.split("--").next().unwrap().split_whitespace());
-        (path.file_stem().unwrap().to_str().unwrap().to_owned(), words.collect::<Vec<_>>().join(" "))
+        (name, words.collect::<Vec<_>>().join(" "))
     };
-    files.map(statement).collect()
+    test_support::statements::all(folder).into_iter().map(statement).collect()
 }
 
 /// With `$1`, `$2`, … for each `?`, numbered or not.
@@ -77,10 +70,9 @@ fn postgres_statements() -> BTreeMap<String, String> {
     all
 }
 
-/// Those of the PostgreSQL log, without its migrations.
+/// Those of the PostgreSQL log.
 fn log_statements() -> BTreeMap<String, String> {
     let mut all = statements("malote-postgres/sql/log");
-    all.retain(|name, _| !name.starts_with('0'));
     let identity = all["load_identity"].clone();
     for sql in all.values_mut() {
         *sql = sql.replace("{identity}", &identity).replace("malote.", "malote_log.");

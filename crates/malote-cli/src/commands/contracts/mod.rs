@@ -1,4 +1,4 @@
-//! `malote contracts`. The check itself is in `shared/contracts`.
+//! `malote contracts`. The check itself is in `check/contracts`.
 
 mod args;
 mod diff;

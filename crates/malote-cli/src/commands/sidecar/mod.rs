@@ -1,5 +1,5 @@
 //! `malote sidecar`: runs one sidecar, one with its application (`container.rs`), or several (`all.rs`).
-//! `settings::sidecar` has the options, and `shared::sidecar` does the work.
+//! `settings::sidecar` has the options, and `sidecar` does the work.
 
 mod all;
 #[cfg(unix)]

@@ -3,8 +3,11 @@
 pub mod advice;
 mod headers;
 
-use super::webhook::{self, Signer};
-use crate::{output::CommandError, settings::sidecar::Settings};
+use crate::{
+    output::CommandError,
+    settings::sidecar::Settings,
+    shared::webhook::{self, Signer},
+};
 use malote::chain;
 use reqwest::{
     Certificate, Client, Method, RequestBuilder, Response, StatusCode, Url,

@@ -4,10 +4,11 @@ mod process;
 
 pub use process::{Child, Signals};
 
-use super::{application::Application, declaration::parse, webhook::random_secret};
+use super::{application::Application, declaration::parse};
 use crate::{
     output::{CommandError, say},
     settings::{self, Settings, declaration::Declared, sidecar},
+    shared::webhook::random_secret,
 };
 use std::{
     env,

@@ -4,7 +4,7 @@
 
 use super::{
     fields::{Field, erasure_hash},
-    last_row,
+    last_row, sql,
 };
 use malote::inspect::{AuditRow, hidden_key};
 use rusqlite::{Connection, OptionalExtension as _};
@@ -26,13 +26,13 @@ pub(super) fn since(connection: &Connection, hash: &[u8], at: i64) -> rusqlite::
 
 /// Returns whether the erasure is new.
 fn save(tx: &Connection, hash: &[u8], at: i64) -> rusqlite::Result<bool> {
-    Ok(tx.prepare_cached(include_str!("../../../sql/search/save_erasure.sql"))?.execute((hash, at))? > 0)
+    Ok(tx.prepare_cached(sql::statement("save_erasure"))?.execute((hash, at))? > 0)
 }
 
 /// Stores the erasures of an audit log, and returns whether any is new. [`scan`] applies them.
 pub(super) fn record(tx: &Connection, fields: &[Field], entries: &[AuditRow]) -> rusqlite::Result<bool> {
-    let mut erase_term = tx.prepare_cached(include_str!("../../../sql/search/erase_term.sql"))?;
-    let mut erase_state_term = tx.prepare_cached(include_str!("../../../sql/search/erase_state_term.sql"))?;
+    let mut erase_term = tx.prepare_cached(sql::statement("erase_term"))?;
+    let mut erase_state_term = tx.prepare_cached(sql::statement("erase_state_term"))?;
     let mut has_new = false;
     for entry in entries {
         let at = entry.at.timestamp_millis();
@@ -72,9 +72,9 @@ pub(super) fn scan(tx: &Connection, fields: &[Field]) -> rusqlite::Result<bool> 
 pub(super) fn apply(tx: &Connection, fields: &[Field], after: i64, through: i64) -> rusqlite::Result<()> {
     type Row = (i64, i64, i64, String, Option<String>, Option<String>, Option<Vec<u8>>);
     let hash_of = |name: &str| erasure_hash(fields, &hidden_key(name));
-    let mut list = tx.prepare_cached(include_str!("../../../sql/search/list_erasable.sql"))?;
+    let mut list = tx.prepare_cached(sql::statement("list_erasable"))?;
     let rows = list.query_map([after, through], |row| Row::try_from(row))?.collect::<rusqlite::Result<Vec<_>>>()?;
-    let mut erase_name = tx.prepare_cached(include_str!("../../../sql/search/erase_name.sql"))?;
+    let mut erase_name = tx.prepare_cached(sql::statement("erase_name"))?;
     let mut sagas = BTreeSet::new();
     for (row, at, start, key, correlation, saga, business_key_hash) in rows {
         let mut erased_at = None;
@@ -101,8 +101,8 @@ pub(super) fn apply(tx: &Connection, fields: &[Field], after: i64, through: i64)
     for (saga, at) in sagas {
         // by its ID, which outlasts a change of the hash key: the name that led here is gone
         save(tx, saga.as_bytes(), at)?;
-        tx.prepare_cached(include_str!("../../../sql/search/erase_state.sql"))?.execute([&saga])?;
-        tx.prepare_cached(include_str!("../../../sql/search/erase_saga_terms.sql"))?.execute((&saga, at))?;
+        tx.prepare_cached(sql::statement("erase_state"))?.execute([&saga])?;
+        tx.prepare_cached(sql::statement("erase_saga_terms"))?.execute((&saga, at))?;
     }
     Ok(())
 }

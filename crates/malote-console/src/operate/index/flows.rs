@@ -1,6 +1,6 @@
 //! Lists the latest flows, one line each.
 
-use super::{Index, IndexError, event};
+use super::{Index, IndexError, event, sql};
 use crate::operate::facts::Event;
 use chrono::{DateTime, Utc};
 use rusqlite::{Connection, OptionalExtension as _, params};
@@ -58,7 +58,7 @@ impl FlowFilter {
 
     /// Whether a name has a matching event after a position.
     fn matches_after(&self, connection: &Connection, name: &str, (at, n): Position) -> rusqlite::Result<bool> {
-        let mut statement = connection.prepare_cached(include_str!("../../../sql/check_event_exists.sql"))?;
+        let mut statement = connection.prepare_cached(sql::statement("check_event_exists"))?;
         statement.exists(params![name, self.kind, self.source, at, n, self.until()])
     }
 
@@ -127,8 +127,8 @@ impl FlowList {
         let is_selective = !filter.kind.is_empty() || !filter.source.is_empty();
         let mut matching =
             connection.prepare_cached(match is_selective && connection.table_exists(None, "tally")? {
-                true => include_str!("../../../sql/matching.sql"),
-                false => include_str!("../../../sql/matching_untallied.sql"),
+                true => sql::statement("matching"),
+                false => sql::statement("matching_untallied"),
             })?;
         let (at, n) = filter.from.into_iter().fold((filter.until(), 0), Position::min);
         let rows = matching.query_map(params![filter.kind, filter.source, filter.since(), at, n], |row| {
@@ -164,8 +164,8 @@ impl FlowList {
         filter: &FlowFilter,
         unindexed: &mut Vec<String>,
     ) -> rusqlite::Result<Option<Position>> {
-        let mut by_id = connection.prepare_cached(include_str!("../../../sql/event.sql"))?;
-        let mut last_change = connection.prepare_cached(include_str!("../../../sql/last_change.sql"))?;
+        let mut by_id = connection.prepare_cached(sql::statement("event"))?;
+        let mut last_change = connection.prepare_cached(sql::statement("last_change"))?;
         let mut flows = Vec::new();
         for id in ids {
             match last_change.query_row([id], |row| <(String, i64, i64)>::try_from(row)).optional()? {
@@ -222,7 +222,7 @@ impl FlowList {
 }
 
 fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
-    let mut statement = connection.prepare_cached(include_str!("../../../sql/list_events_by_name.sql"))?;
+    let mut statement = connection.prepare_cached(sql::statement("list_events_by_name"))?;
     let (mut rows, mut events, mut last) = (statement.query([name])?, Vec::new(), None);
     while events.len() < MAX_EVENTS_PER_FLOW
         && let Some(row) = rows.next()?
@@ -236,7 +236,7 @@ fn newest(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
 }
 
 fn begin(connection: &Connection, line: &mut Line) -> rusqlite::Result<()> {
-    let mut statement = connection.prepare_cached(include_str!("../../../sql/beginning.sql"))?;
+    let mut statement = connection.prepare_cached(sql::statement("beginning"))?;
     let mut first = None;
     for name in line.names.iter().take(super::MAX_FOLLOWED) {
         for found in statement.query_map([name], |row| <(i64, String, String, String)>::try_from(row))? {

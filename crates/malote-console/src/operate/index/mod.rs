@@ -13,6 +13,7 @@ mod rates;
 mod read;
 mod sagas;
 mod search;
+mod sql;
 mod sync;
 
 pub use flows::Line;
@@ -117,7 +118,7 @@ impl Index {
                 if tables > 0 {
                     return Err(IndexError::Foreign(path.display().to_string()));
                 }
-                tx.execute_batch(include_str!("../../../sql/schema.sql"))?;
+                tx.execute_batch(include_str!("../../../sql/schema/events.sql"))?;
                 tx.execute("INSERT INTO reader VALUES (?1)", [console_group(Uuid::now_v7())])?;
                 tx.pragma_update(None, "application_id", APPLICATION_ID)?;
                 tx.pragma_update(None, "user_version", VERSION)?;
@@ -165,7 +166,7 @@ impl Index {
         self.run(true, move |connection| {
             let tx = connection.transaction_with_behavior(rusqlite::TransactionBehavior::Immediate)?;
             if !tx.prepare_cached("SELECT 1 FROM sqlite_schema WHERE name = 'term'")?.exists([])? {
-                tx.execute_batch(include_str!("../../../sql/search/tables.sql"))?;
+                tx.execute_batch(include_str!("../../../sql/schema/search.sql"))?;
             }
             let result = work(&tx, index.fields())?;
             tx.commit().map(|()| result)
@@ -187,7 +188,7 @@ impl Index {
     /// When they could not be removed.
     pub async fn prune(&self, before: DateTime<Utc>) -> Result<usize, IndexError> {
         let before = before.timestamp_millis();
-        self.run(true, move |connection| connection.execute(include_str!("../../../sql/prune.sql"), [before])).await
+        self.run(true, move |connection| connection.execute(sql::statement("prune"), [before])).await
     }
 
     /// Ids, keys, conversations and sagas that begin with a text; only the exact match if there is one.
@@ -197,7 +198,7 @@ impl Index {
     pub async fn names(&self, beginning: &str, most: usize) -> Result<Vec<String>, IndexError> {
         let from = beginning.to_owned();
         self.run(false, move |connection| {
-            let mut statement = connection.prepare_cached(include_str!("../../../sql/names.sql"))?;
+            let mut statement = connection.prepare_cached(sql::statement("names"))?;
             let to = format!("{from}\u{10ffff}");
             let names = statement.query_map(params![from, to, most as i64], |row| row.get::<_, String>(0))?;
             let names = names.collect::<rusqlite::Result<Vec<_>>>()?;
@@ -231,13 +232,13 @@ impl Index {
 
     /// Whether it has this event.
     pub(crate) async fn contains(&self, event: Uuid) -> Result<bool, IndexError> {
-        let sql = include_str!("../../../sql/event.sql");
+        let sql = sql::statement("event");
         self.run(false, move |connection| connection.prepare_cached(sql)?.exists([event.to_string()])).await
     }
 
     /// When its newest event was written; `None` if it is empty.
     pub(crate) async fn newest(&self) -> Result<Option<DateTime<Utc>>, IndexError> {
-        let sql = include_str!("../../../sql/newest.sql");
+        let sql = sql::statement("newest");
         let at =
             self.run(false, |connection| connection.query_row(sql, [], |row| row.get::<_, Option<i64>>(0))).await?;
         Ok(at.and_then(DateTime::from_timestamp_millis))
@@ -249,7 +250,7 @@ impl Index {
     /// When the index cannot be read.
     pub async fn latest(&self, most: usize) -> Result<Vec<Event>, IndexError> {
         self.run(false, move |connection| {
-            let mut statement = connection.prepare_cached(include_str!("../../../sql/list_latest_events.sql"))?;
+            let mut statement = connection.prepare_cached(sql::statement("list_latest_events"))?;
             statement.query_map([most as i64], event)?.collect()
         })
         .await
@@ -264,7 +265,7 @@ fn last_row(connection: &Connection) -> rusqlite::Result<i64> {
 fn insert(connection: &Connection, event: &Published) -> rusqlite::Result<bool> {
     let Published { envelope, partition, offset } = event;
     let header = |name: &str| envelope.headers.iter().find(|(known, _)| known == name).map(|(_, value)| value);
-    let inserted = connection.prepare_cached(include_str!("../../../sql/insert.sql"))?.execute(params![
+    let inserted = connection.prepare_cached(sql::statement("insert"))?.execute(params![
         envelope.id.to_string(),
         envelope.source,
         envelope.kind,
@@ -284,7 +285,7 @@ fn insert(connection: &Connection, event: &Published) -> rusqlite::Result<bool> 
 }
 
 fn named(connection: &Connection, name: &str) -> rusqlite::Result<Vec<Event>> {
-    let mut statement = connection.prepare_cached(include_str!("../../../sql/events.sql"))?;
+    let mut statement = connection.prepare_cached(sql::statement("events"))?;
     statement.query_map(params![name, MOST as i64], event)?.collect()
 }
 

@@ -1,6 +1,6 @@
 //! How far the index has read. Its group may expire, so only the index can tell what it has missed.
 
-use super::{Index, IndexError, Published, search::add_events};
+use super::{Index, IndexError, Published, search::add_events, sql};
 use chrono::{DateTime, Utc};
 use malote::{Clock as _, SystemClock};
 use malote_core::{RecordOffset, internal::positions::PartitionBounds};
@@ -36,12 +36,12 @@ pub(super) fn add_tables(connection: &mut Connection) -> rusqlite::Result<()> {
     if connection.is_readonly("main")? {
         return Ok(());
     }
-    connection.execute_batch(include_str!("../../../sql/gap.sql"))?;
+    connection.execute_batch(sql::statement("gap"))?;
     if connection.table_exists(None, "position")? {
         return Ok(());
     }
     let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-    tx.execute_batch(include_str!("../../../sql/position.sql"))?;
+    tx.execute_batch(sql::statement("position"))?;
     tx.commit()
 }
 
@@ -113,11 +113,11 @@ impl Index {
 }
 
 fn load(connection: &Connection, topic: &str, partition: i32) -> rusqlite::Result<Option<i64>> {
-    let mut statement = connection.prepare_cached(include_str!("../../../sql/load_position.sql"))?;
+    let mut statement = connection.prepare_cached(sql::statement("load_position"))?;
     statement.query_row((topic, partition), |row| row.get(0)).optional()
 }
 
 fn save(connection: &Connection, topic: &str, partition: i32, next: i64) -> rusqlite::Result<()> {
-    connection.prepare_cached(include_str!("../../../sql/save_position.sql"))?.execute((topic, partition, next))?;
+    connection.prepare_cached(sql::statement("save_position"))?.execute((topic, partition, next))?;
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! How many events there were.
 
-use super::{Index, IndexError};
+use super::{Index, IndexError, sql};
 use chrono::{DateTime, Utc};
 use rusqlite::{Connection, Row, TransactionBehavior};
 use std::collections::BTreeMap;
@@ -22,7 +22,7 @@ pub(super) fn add_tally(connection: &mut Connection) -> rusqlite::Result<()> {
     let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
     // another process may have added it meanwhile, which `table_exists` would not see: it reads the cached schema
     if !tx.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'tally'")?.exists([])? {
-        tx.execute_batch(include_str!("../../../sql/tally.sql"))?;
+        tx.execute_batch(include_str!("../../../sql/schema/tally.sql"))?;
     }
     tx.commit()
 }
@@ -32,8 +32,8 @@ impl Index {
     pub(crate) async fn rates(&self, since: DateTime<Utc>) -> Result<Vec<Rate>, IndexError> {
         self.run(false, move |connection| {
             let mut statement = connection.prepare_cached(match connection.table_exists(None, "tally")? {
-                true => include_str!("../../../sql/rate.sql"),
-                false => include_str!("../../../sql/rate_untallied.sql"),
+                true => sql::statement("rate"),
+                false => sql::statement("rate_untallied"),
             })?;
             let rate = |row: &Row<'_>| {
                 let (minute, source, kind, events): (_, _, _, i64) = row.try_into()?;

@@ -4,6 +4,7 @@ use super::{
     Index, erasures,
     fields::{Field, erasure_hash},
     search::{Owner, add_terms},
+    sql,
 };
 use malote::{Clock as _, SystemClock, chain, inspect::hidden_key};
 use malote_core::internal::operator::{Operator, SearchableSaga};
@@ -50,7 +51,7 @@ impl Index {
 }
 
 fn list_unread(connection: &Connection, source: &str, after: i64) -> rusqlite::Result<Vec<Unread>> {
-    let mut statement = connection.prepare_cached(include_str!("../../../sql/search/list_unread_sagas.sql"))?;
+    let mut statement = connection.prepare_cached(sql::statement("list_unread_sagas"))?;
     let rows = statement.query_map((source, after, BATCH), |row| {
         Ok(Unread { row: row.get(0)?, saga: row.get(1)?, events: row.get(2)?, last_at: row.get(3)? })
     })?;
@@ -69,11 +70,11 @@ fn save(
     let events_read = if is_recent && saga.is_some_and(|saga| saga.ended_at.is_none()) { 0 } else { unread.events };
     let started_at = saga.map(|saga| saga.started_at.timestamp_millis());
     let key_hash = saga.and_then(|saga| saga.key.as_deref()).map(|key| erasure_hash(fields, &hidden_key(key)));
-    let mut mark = tx.prepare_cached(include_str!("../../../sql/search/save_saga_state.sql"))?;
+    let mut mark = tx.prepare_cached(sql::statement("save_saga_state"))?;
     let row = mark.query_row((&unread.saga, source, events_read, started_at, key_hash), |row| row.get::<_, i64>(0));
     let Some((row, saga)) = row.optional()?.zip(saga) else { return Ok(()) };
     add_terms(tx, fields, source, Owner::State(row), saga.state.as_bytes())?;
-    let mut list = tx.prepare_cached(include_str!("../../../sql/search/list_erasable_of_state.sql"))?;
+    let mut list = tx.prepare_cached(sql::statement("list_erasable_of_state"))?;
     let events = list.query_map([row], |row| row.get::<_, i64>(0))?.collect::<rusqlite::Result<Vec<_>>>()?;
     events.into_iter().try_for_each(|event| erasures::apply(tx, fields, event - 1, event))
 }

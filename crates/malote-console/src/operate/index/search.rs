@@ -3,7 +3,7 @@
 use super::{
     Index, IndexError, Published, erasures,
     fields::{Field, erasure_hash},
-    insert, last_row, positions,
+    insert, last_row, positions, sql,
 };
 use crate::operate::exact_json;
 use chrono::DateTime;
@@ -37,12 +37,12 @@ pub(super) fn add_events(tx: &Connection, fields: &[Field], events: &[Published]
         let row = tx.last_insert_rowid();
         if fields.iter().any(|field| field.service == source) {
             add_terms(tx, fields, source, Owner::Event(row), &event.envelope.payload)?;
-            tx.prepare_cached(include_str!("../../../sql/search/insert_saga_state.sql"))?.execute([row])?;
+            tx.prepare_cached(sql::statement("insert_saga_state"))?.execute([row])?;
         }
-        tx.prepare_cached(include_str!("../../../sql/search/queue_saga_state.sql"))?.execute([row])?;
+        tx.prepare_cached(sql::statement("queue_saga_state"))?.execute([row])?;
     }
     for field in fields {
-        let mut save = tx.prepare_cached(include_str!("../../../sql/search/save_coverage.sql"))?;
+        let mut save = tx.prepare_cached(sql::statement("save_coverage"))?;
         save.execute((&field.id, &field.service, before))?;
     }
     erasures::apply(tx, fields, before, i64::MAX)
@@ -63,8 +63,8 @@ pub(super) fn add_terms(
 ) -> rusqlite::Result<()> {
     let Some(mut document) = exact_json::parse(json) else { return Ok(()) };
     let (sql, row) = match owner {
-        Owner::Event(row) => (include_str!("../../../sql/search/insert_term.sql"), row),
-        Owner::State(row) => (include_str!("../../../sql/search/insert_state_term.sql"), row),
+        Owner::Event(row) => (sql::statement("insert_term"), row),
+        Owner::State(row) => (sql::statement("insert_state_term"), row),
     };
     let mut add = tx.prepare_cached(sql)?;
     let mut mark = tx.prepare_cached("UPDATE coverage SET is_seen = 1 WHERE field = ?1 AND NOT is_seen")?;
@@ -94,11 +94,8 @@ fn find(connection: &Connection, fields: &[Field], hash: &str) -> rusqlite::Resu
     let erased = erasures::since(connection, &erasure_hash(fields, hash), i64::MIN)?.map(|erasure| erasure.at);
     notes.extend(erased.map(|at| format!("This value was erased at {}. Earlier events are not searched.", time(at))));
     notes.extend(positions::gap_note(connection)?);
-    let lists = [
-        ("events", include_str!("../../../sql/search/list_matches.sql")),
-        ("sagas", include_str!("../../../sql/search/list_state_matches.sql")),
-    ];
-    let mut coverage = connection.prepare_cached(include_str!("../../../sql/search/load_coverage.sql"))?;
+    let lists = [("events", sql::statement("list_matches")), ("sagas", sql::statement("list_state_matches"))];
+    let mut coverage = connection.prepare_cached(sql::statement("load_coverage"))?;
     for field in fields {
         let Field { service, path, .. } = field;
         for (noun, sql) in lists {

@@ -248,7 +248,7 @@ fn event_hold(kind: &str, consumer: &str, verdict: Verdict, since: Duration) -> 
     Hold { reason, age }
 }
 
-/// A row of `verify_key_work.sql`.
+/// A row of `verify_key_work`.
 struct Work {
     name: String,
     kind: String,

@@ -28,7 +28,7 @@ impl Losses {
         traces[index].inputs.extend(inputs);
     }
 
-    /// The rows for `save_lost_sagas.sql`. Of rivals, only the oldest counts: the others were held.
+    /// The rows for `save_lost_sagas`. Of rivals, only the oldest counts: the others were held.
     pub fn into_rows(self) -> impl Iterator<Item = Value> {
         self.0.into_iter().filter_map(|(saga, traces)| {
             let origins = || traces.iter().map(|trace| &trace.origin);

@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 /// The attribute that holds the [`Origin`] of a message's instance.
 pub const ORIGIN: &str = "malotesagaorigin";
-/// Part of the error of a message that waits because its saga does not exist. `status_waits.sql` matches it too.
+/// Part of the error of a message that waits because its saga does not exist. `status_waits` matches it too.
 pub const NOT_FOUND: &str = " not found: its start has not committed";
 
 /// The name of the timer message that records that a saga has turned back.

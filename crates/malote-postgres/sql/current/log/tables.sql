@@ -4,7 +4,7 @@
 -- vacuum_truncate is off: vacuum takes an exclusive lock to shorten a file, and a standby cancels its readers to replay that
 -- lock.
 
--- The migrations that were applied; create_migration_table.sql creates it.
+-- The migrations that were applied; `create_migration_table` creates it.
 CREATE TABLE malote.migration (
     version    integer     PRIMARY KEY,
     name       text        NOT NULL,

@@ -1,6 +1,7 @@
 //! Auditing for actions that run in the store's own transactions.
 
 use super::super::{failed, lock::Locked};
+use crate::sql;
 use malote_core::{StoreError, cut_reason, inspect::AuditInfo};
 use sqlx::{SqliteConnection, query};
 
@@ -12,7 +13,7 @@ pub(in super::super) async fn note(
     target: &str,
     outcome: &str,
 ) -> Result<(), StoreError> {
-    let audit = query(include_str!("../../../sql/insert_audit.sql")).bind(&act.actor).bind(name).bind(target);
+    let audit = query(sql::statement("insert_audit")).bind(&act.actor).bind(name).bind(target);
     let written = audit.bind(&act.reason).bind(cut_reason(outcome)).execute(tx).await;
     written.map(drop).map_err(failed(format!("writing the audit log: {name}")))
 }

@@ -4,7 +4,7 @@ use super::{
     super::{Sqlite, WriterKind, migrate},
     status,
 };
-use crate::network_fs;
+use crate::{network_fs, sql};
 use malote_core::{
     Class, StoreError,
     inspect::{Finding, Severity},
@@ -128,7 +128,7 @@ async fn tables(reader: &mut SqliteConnection) -> Finding {
 }
 
 async fn clock(reader: &mut SqliteConnection) -> Finding {
-    match sqlx::query_scalar::<_, i64>(include_str!("../../../sql/clock_offset.sql")).fetch_one(reader).await {
+    match sqlx::query_scalar::<_, i64>(sql::statement("clock_offset")).fetch_one(reader).await {
         Ok(off) if off.abs() <= MAX_CLOCK_OFFSET => finding(Severity::Fine, "clock", "system clock"),
         Ok(off) => {
             let says = format!("the view malote_clock differs from the system clock by {off} ms: it was replaced");

@@ -9,6 +9,7 @@ pub(super) use acts::{end, note};
 pub(super) use saga::sagas_under_way;
 
 use super::{Sqlite, failed, migrate, settings};
+use crate::sql;
 use malote_core::{
     StoreError,
     inspect::{Finding, Inspect, RelayStatus, UnhandledType},
@@ -37,7 +38,7 @@ impl Inspect for Sqlite {
         Box::pin(status::relays(self))
     }
     fn unhandled(&self) -> InspectFuture<'_, Vec<UnhandledType>> {
-        let rows = query(include_str!("../../../sql/list_unhandled.sql")).bind(COUNTED + 1);
+        let rows = query(sql::statement("list_unhandled")).bind(COUNTED + 1);
         let rows = self.find("listing unhandled messages", rows);
         Box::pin(self.cached_if_empty(&self.0.poll_cache.types, String::new(), rows))
     }

@@ -1,6 +1,7 @@
 //! Counts of sagas.
 
 use super::super::{Sqlite, failed, record};
+use crate::sql;
 use malote_core::{
     StoreError,
     saga::{SagaCount, SagaVersion, Status},
@@ -20,13 +21,13 @@ pub(super) async fn counts(reader: &mut SqliteConnection) -> Result<Vec<SagaCoun
 
 async fn counted(reader: &mut SqliteConnection, ended: bool, most: i64) -> Result<Vec<SagaCount>, sqlx::Error> {
     let statuses = json!(Status::names(ended)).to_string();
-    let counts = query(include_str!("../../../sql/status_sagas.sql")).bind(statuses).bind(most);
+    let counts = query(sql::statement("status_sagas")).bind(statuses).bind(most);
     counts.fetch_all(reader).await?.iter().map(record::read).collect()
 }
 
 /// When a process last said that it has code for a version.
 pub(super) async fn versions(reader: &mut SqliteConnection) -> Result<Vec<SagaVersion>, sqlx::Error> {
-    let rows = query(include_str!("../../../sql/list_saga_versions.sql")).fetch_all(reader).await?;
+    let rows = query(sql::statement("list_saga_versions")).fetch_all(reader).await?;
     rows.iter().map(record::read).collect()
 }
 

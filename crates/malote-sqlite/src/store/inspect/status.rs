@@ -4,6 +4,7 @@ use super::{
     super::{Sqlite, failed, migrate, record},
     saga,
 };
+use crate::sql;
 use malote_core::{
     StoreError,
     inspect::{ConsumerStatus, OutboxStatus, RelayStatus, Status},
@@ -35,7 +36,7 @@ fn aged_status(mut status: Status, since: Duration) -> Option<Status> {
 /// Without the relays and the size of the log.
 async fn query_status(store: &Sqlite) -> Result<Status, StoreError> {
     let mut reader = store.reader(DOING).await?;
-    let rest = query(include_str!("../../../sql/status_counts.sql")).bind(COUNTED + 1).fetch_one(&mut *reader).await;
+    let rest = query(sql::statement("status_counts")).bind(COUNTED + 1).fetch_one(&mut *reader).await;
     let rest = rest.map_err(failed(DOING))?;
     let count = |column| rest.try_get(column).map(i64::unsigned_abs).map_err(failed(DOING));
     Ok(Status {
@@ -57,11 +58,11 @@ async fn query_status(store: &Sqlite) -> Result<Status, StoreError> {
 
 /// The version of malote's tables; 0 where there are none.
 pub(super) async fn version(reader: &mut SqliteConnection) -> Result<i64, sqlx::Error> {
-    sqlx::query_scalar(include_str!("../../../sql/status_tables.sql")).fetch_one(reader).await
+    sqlx::query_scalar(sql::statement("status_tables")).fetch_one(reader).await
 }
 
 async fn outbox(reader: &mut SqliteConnection) -> Result<OutboxStatus, sqlx::Error> {
-    let row = query(include_str!("../../../sql/status_outbox.sql")).bind(COUNTED + 1).fetch_one(reader).await?;
+    let row = query(sql::statement("status_outbox")).bind(COUNTED + 1).fetch_one(reader).await?;
     let counted: i64 = row.try_get("pending")?;
     let (last, high, gaps): (i64, i64, i64) = (row.try_get("last")?, row.try_get("high")?, row.try_get("gaps")?);
     let pending = if counted > COUNTED { (last - high + gaps).max(counted) } else { counted };
@@ -76,7 +77,7 @@ async fn outbox(reader: &mut SqliteConnection) -> Result<OutboxStatus, sqlx::Err
 }
 
 pub(super) async fn relays(store: &Sqlite) -> Result<Vec<RelayStatus>, StoreError> {
-    let rows = query(include_str!("../../../sql/status_relays.sql")).fetch_all(&store.0.readers).await;
+    let rows = query(sql::statement("status_relays")).fetch_all(&store.0.readers).await;
     let rows = rows.map_err(failed(DOING))?;
     let each = rows.iter().map(|row| {
         let incarnation: Option<String> = row.try_get("incarnation")?;
@@ -94,7 +95,7 @@ pub(super) async fn relays(store: &Sqlite) -> Result<Vec<RelayStatus>, StoreErro
 }
 
 async fn consumers(reader: &mut SqliteConnection) -> Result<Vec<ConsumerStatus>, sqlx::Error> {
-    let rows = query(include_str!("../../../sql/status_consumers.sql")).bind(COUNTED + 1).fetch_all(reader).await?;
+    let rows = query(sql::statement("status_consumers")).bind(COUNTED + 1).fetch_all(reader).await?;
     rows.iter().map(record::read).collect()
 }
 

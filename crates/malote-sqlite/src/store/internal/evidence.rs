@@ -1,6 +1,9 @@
 //! The table `malote_finding`, and the diagnosis's costlier checks.
 
-use crate::store::{Sqlite, WriterKind, failed, record::Query};
+use crate::{
+    sql,
+    store::{Sqlite, WriterKind, failed, record::Query},
+};
 use chrono::{DateTime, Utc};
 use malote_core::{
     StoreError, cut_reason,
@@ -11,7 +14,7 @@ use sqlx::query;
 
 impl Evidence for Sqlite {
     fn stored_findings(&self) -> InspectFuture<'_, Vec<StoredFinding>> {
-        let list = self.find("listing stored findings", query(include_str!("../../../sql/list_findings.sql")));
+        let list = self.find("listing stored findings", query(sql::statement("list_findings")));
         Box::pin(self.cached_if_empty(&self.0.poll_cache.findings, String::new(), list))
     }
 
@@ -22,19 +25,19 @@ impl Evidence for Sqlite {
         summary: &'a str,
         since: Option<DateTime<Utc>>,
     ) -> InspectFuture<'a, ()> {
-        let save = query(include_str!("../../../sql/save_finding.sql")).bind(kind.as_str()).bind(subject);
+        let save = query(sql::statement("save_finding")).bind(kind.as_str()).bind(subject);
         let since = since.map(|at| at.timestamp_millis());
         let seconds = kind.lifetime().map(|time| time.as_secs().cast_signed());
         Box::pin(write(self, "storing a finding", save.bind(cut_reason(summary)).bind(seconds).bind(since)))
     }
 
     fn remove_finding<'a>(&'a self, kind: Kind, subject: &'a str) -> InspectFuture<'a, ()> {
-        let remove = query(include_str!("../../../sql/remove_finding.sql")).bind(kind.as_str()).bind(subject);
+        let remove = query(sql::statement("remove_finding")).bind(kind.as_str()).bind(subject);
         Box::pin(write(self, "deleting a finding", remove))
     }
 
     fn parked_waits(&self, limit: u32) -> InspectFuture<'_, Vec<ParkedWait>> {
-        let waits = query(include_str!("../../../sql/status_waits.sql")).bind(limit);
+        let waits = query(sql::statement("status_waits")).bind(limit);
         Box::pin(self.find("reading what parked keys wait for", waits))
     }
 

@@ -1,11 +1,14 @@
 //! The tables `malote_store_identity`, `malote_registration` and `malote_consumer_name`.
 
-use crate::store::{
-    Sqlite, WriterKind,
-    classify::is_generic_error,
-    failed,
-    inspect::{end, note},
-    record::{Query, read},
+use crate::{
+    sql,
+    store::{
+        Sqlite, WriterKind,
+        classify::is_generic_error,
+        failed,
+        inspect::{end, note},
+        record::{Query, read},
+    },
 };
 use malote_core::{
     StoreError,
@@ -26,7 +29,7 @@ impl Identities for Sqlite {
 
     fn identity<'a>(&'a self, service: &'a str) -> InspectFuture<'a, Option<StoreIdentity>> {
         let doing = "reading the store's identity";
-        let load = move || query(include_str!("../../../sql/load_identity.sql")).bind(service).bind(self.instance());
+        let load = move || query(sql::statement("load_identity")).bind(service).bind(self.instance());
         Box::pin(async move {
             let row = match load().fetch_optional(&self.0.readers).await {
                 // no such table
@@ -43,14 +46,14 @@ impl Identities for Sqlite {
     }
 
     fn register<'a>(&'a self, registration: &'a Registration) -> InspectFuture<'a, ()> {
-        let (doing, save) = ("registering the service", query(include_str!("../../../sql/save_registration.sql")));
+        let (doing, save) = ("registering the service", query(sql::statement("save_registration")));
         let save = save.bind(&registration.name).bind(registration.consumes);
         let save = registration.columns().into_iter().fold(save, |save, value| save.bind(value));
         Box::pin(write(self, doing, save))
     }
 
     fn deregister<'a>(&'a self, registration: &'a Registration) -> InspectFuture<'a, ()> {
-        let withdraw = query(include_str!("../../../sql/withdraw_registrations.sql"));
+        let withdraw = query(sql::statement("withdraw_registrations"));
         Box::pin(write(
             self,
             "deregistering the service",
@@ -59,8 +62,7 @@ impl Identities for Sqlite {
     }
 
     fn set_hold<'a>(&'a self, registration: &'a Registration, hold: Option<&'a Hold>) -> InspectFuture<'a, ()> {
-        let (save, remove) =
-            (include_str!("../../../sql/save_hold.sql"), include_str!("../../../sql/remove_holds.sql"));
+        let (save, remove) = (sql::statement("save_hold"), sql::statement("remove_holds"));
         let statement = query(if hold.is_some() { save } else { remove });
         let statement = statement.bind(&registration.name).bind(registration.transport_id());
         let statement = hold.iter().fold(statement, |statement, hold| statement.bind(&hold.rival).bind(hold.is_copy));
@@ -68,11 +70,11 @@ impl Identities for Sqlite {
     }
 
     fn registrations(&self) -> InspectFuture<'_, Vec<Registration>> {
-        Box::pin(self.find("listing registered services", query(include_str!("../../../sql/list_registrations.sql"))))
+        Box::pin(self.find("listing registered services", query(sql::statement("list_registrations"))))
     }
 
     fn consumer_histories<'a>(&'a self, name: &'a str) -> InspectFuture<'a, Vec<ConsumerHistory>> {
-        let list = query(include_str!("../../../sql/list_consumer_histories.sql")).bind(name);
+        let list = query(sql::statement("list_consumer_histories")).bind(name);
         Box::pin(self.find("listing consumers", list))
     }
 
@@ -83,12 +85,10 @@ impl Identities for Sqlite {
         action: &'a IdentityAction,
     ) -> InspectFuture<'a, ()> {
         let statement = match action {
-            IdentityAction::Takeover => query(include_str!("../../../sql/request_takeover.sql")).bind(self.instance()),
-            IdentityAction::Detach => query(include_str!("../../../sql/detach_store.sql")).bind(fastrand::i64(1..)),
-            IdentityAction::Continue(earlier) => {
-                query(include_str!("../../../sql/rename_consumer.sql")).bind(earlier).bind(service)
-            }
-            IdentityAction::New => query(include_str!("../../../sql/accept_consumer.sql")).bind(service),
+            IdentityAction::Takeover => query(sql::statement("request_takeover")).bind(self.instance()),
+            IdentityAction::Detach => query(sql::statement("detach_store")).bind(fastrand::i64(1..)),
+            IdentityAction::Continue(earlier) => query(sql::statement("rename_consumer")).bind(earlier).bind(service),
+            IdentityAction::New => query(sql::statement("accept_consumer")).bind(service),
         };
         Box::pin(async move {
             let doing = "changing an identity";
@@ -104,7 +104,7 @@ impl Identities for Sqlite {
 
 impl Sqlite {
     async fn holds(&self, service: &str) -> Result<Vec<Hold>, sqlx::Error> {
-        let list = sqlx::query_scalar::<_, String>(include_str!("../../../sql/list_holds.sql")).bind(service);
+        let list = sqlx::query_scalar::<_, String>(sql::statement("list_holds")).bind(service);
         match list.fetch_one(&self.0.readers).await {
             // no such column
             Err(error) if is_generic_error(&error) => Ok(Vec::new()),
@@ -135,5 +135,5 @@ async fn write(store: &Sqlite, doing: &'static str, statement: Query<'_>) -> Res
 }
 
 fn create() -> Query<'static> {
-    query(include_str!("../../../sql/create_identity.sql")).bind(fastrand::i64(1..))
+    query(sql::statement("create_identity")).bind(fastrand::i64(1..))
 }

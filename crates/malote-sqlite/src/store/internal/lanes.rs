@@ -1,9 +1,12 @@
 //! Suspended messages, refunds to the retry budget, and the commands and dead letters of sagas.
 
-use crate::store::{
-    Sqlite, WriterKind, claim, failed, inbox,
-    record::{self, Query},
-    relay::millis,
+use crate::{
+    sql,
+    store::{
+        Sqlite, WriterKind, claim, failed, inbox,
+        record::{self, Query},
+        relay::millis,
+    },
 };
 use malote_core::{
     Admission, ClaimDue, Due, Lane,
@@ -17,7 +20,7 @@ use std::time::Duration;
 
 impl Lanes for Sqlite {
     fn suspended(&self, limit: u32) -> InspectFuture<'_, Vec<SuspendedType>> {
-        let rows = query(include_str!("../../../sql/list_suspended.sql")).bind(limit);
+        let rows = query(sql::statement("list_suspended")).bind(limit);
         let rows = self.find("listing suspended messages", rows);
         Box::pin(self.cached_if_empty(&self.0.poll_cache.suspended, String::new(), rows))
     }
@@ -30,20 +33,20 @@ impl Lanes for Sqlite {
         request: &'a ClaimDue,
     ) -> InspectFuture<'a, Due> {
         let position = if let Pick::From(position) = pick { Some(position) } else { None };
-        let lanes = query(include_str!("../../../sql/claim_suspended_lanes.sql")).bind(record::text(consumer));
+        let lanes = query(sql::statement("claim_suspended_lanes")).bind(record::text(consumer));
         let lanes = lanes.bind(record::text(kind)).bind(request.most).bind(position);
         Box::pin(claim::claim_selected(self, "claiming suspended messages", consumer, lanes, request))
     }
 
     fn claim_limited<'a>(&'a self, consumer: &'a str, kind: &'a str, request: &'a ClaimDue) -> InspectFuture<'a, Due> {
-        let lanes = query(include_str!("../../../sql/claim_limited_lanes.sql")).bind(record::text(consumer));
+        let lanes = query(sql::statement("claim_limited_lanes")).bind(record::text(consumer));
         let lanes = lanes.bind(record::text(kind)).bind(request.most);
         Box::pin(claim::claim_selected(self, "claiming limited messages", consumer, lanes, request))
     }
 
     fn has_late_lanes<'a>(&'a self, consumer: &'a str, delay: Duration) -> InspectFuture<'a, bool> {
         Box::pin(async move {
-            let next = sqlx::query_scalar(include_str!("../../../sql/next_due_lane.sql")).bind(record::text(consumer));
+            let next = sqlx::query_scalar(sql::statement("next_due_lane")).bind(record::text(consumer));
             let next: Option<i64> =
                 next.fetch_one(&self.0.readers).await.map_err(failed("looking for late retries"))?;
             Ok(next.is_some_and(|next| next < -millis(delay)))
@@ -54,7 +57,7 @@ impl Lanes for Sqlite {
         const DOING: &str = "making retries due";
         Box::pin(async move {
             let mut tx = self.lock_unsynced(WriterKind::Task).await?;
-            let end = query(include_str!("../../../sql/end_backoffs.sql")).bind(record::text(consumer));
+            let end = query(sql::statement("end_backoffs")).bind(record::text(consumer));
             end.bind(record::text(kind)).bind(limit).execute(&mut *tx).await.map_err(failed(DOING))?;
             tx.commit(DOING, || ()).await
         })
@@ -64,7 +67,7 @@ impl Lanes for Sqlite {
         const DOING: &str = "ending a claim";
         Box::pin(async move {
             let mut tx = self.lock_unsynced(WriterKind::Task).await?;
-            let expire = query(include_str!("../../../sql/expire_claim.sql")).bind(record::text(consumer));
+            let expire = query(sql::statement("expire_claim")).bind(record::text(consumer));
             let expire = expire.bind(&lane.topic).bind(&lane.key).bind(epoch);
             expire.execute(&mut *tx).await.map_err(failed(DOING))?;
             tx.commit(DOING, || ()).await
@@ -81,7 +84,7 @@ impl Lanes for Sqlite {
         let claims = Value::from_iter(claims.iter().map(|(lane, epoch)| json!([lane.topic, lane.key, epoch])));
         Box::pin(async move {
             let mut tx = self.lock_unsynced(WriterKind::Task).await?;
-            let renew = query(include_str!("../../../sql/renew_claims.sql")).bind(record::text(consumer));
+            let renew = query(sql::statement("renew_claims")).bind(record::text(consumer));
             renew.bind(claims.to_string()).bind(millis(lease)).execute(&mut *tx).await.map_err(failed(DOING))?;
             tx.commit(DOING, || ()).await
         })
@@ -91,7 +94,7 @@ impl Lanes for Sqlite {
         const DOING: &str = "refunding the retry budget";
         Box::pin(async move {
             let mut tx = self.lock_unsynced(WriterKind::Task).await?;
-            let refund = query(include_str!("../../../sql/spend_retry_budget.sql")).bind(record::text(consumer));
+            let refund = query(sql::statement("spend_retry_budget")).bind(record::text(consumer));
             refund.bind(-f64::from(tokens)).execute(&mut *tx).await.map_err(failed(DOING))?;
             tx.commit(DOING, || ()).await
         })
@@ -101,7 +104,7 @@ impl Lanes for Sqlite {
         const DOING: &str = "merging repeated commands";
         Box::pin(async move {
             let mut tx = self.lock_unsynced(WriterKind::Task).await?;
-            let merge = for_lanes(include_str!("../../../sql/merge_repeats.sql"), consumer, lanes);
+            let merge = for_lanes(sql::statement("merge_repeats"), consumer, lanes);
             let merged = merge.fetch_all(&mut *tx).await.map_err(failed(DOING))?;
             inbox::mark(&mut tx, consumer, &Vec::from_iter(merged.iter().filter_map(admission)), inbox::DONE).await?;
             tx.commit(DOING, || ()).await
@@ -115,7 +118,7 @@ impl Lanes for Sqlite {
 
     fn may_skip(&self, n: i64, _: bool) -> InspectFuture<'_, bool> {
         Box::pin(async move {
-            let found = query(include_str!("../../../sql/check_skip.sql")).bind(n).fetch_optional(self.pool()).await;
+            let found = query(sql::statement("check_skip")).bind(n).fetch_optional(self.pool()).await;
             Ok(found.map_err(failed("looking for a command's compensation"))?.is_some())
         })
     }
@@ -126,7 +129,7 @@ impl Lanes for Sqlite {
     }
 
     fn dead_in_lanes<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, Vec<StoredRecord>> {
-        let letters = for_lanes(include_str!("../../../sql/list_lane_letters.sql"), consumer, lanes);
+        let letters = for_lanes(sql::statement("list_lane_letters"), consumer, lanes);
         Box::pin(self.find("listing the dead letters of lanes", letters))
     }
 }

@@ -1,6 +1,9 @@
 //! The table `malote_consumer_offset`.
 
-use crate::store::{Sqlite, WriterKind, failed};
+use crate::{
+    sql,
+    store::{Sqlite, WriterKind, failed},
+};
 use malote_core::{
     StoreError,
     inspect::InspectFuture,
@@ -11,7 +14,7 @@ use sqlx::{query, query_as};
 
 impl Offsets for Sqlite {
     fn offsets<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, Vec<StoredOffset>> {
-        let list = query(include_str!("../../../sql/list_offsets.sql")).bind(consumer);
+        let list = query(sql::statement("list_offsets")).bind(consumer);
         Box::pin(self.find("reading the stored offsets", list))
     }
 
@@ -22,7 +25,7 @@ impl Offsets for Sqlite {
         claims: &'a [OffsetClaim],
     ) -> InspectFuture<'a, Vec<(String, i32)>> {
         let row = |c: &OffsetClaim| json!([c.topic, c.partition, c.topic_id, c.offset, c.expected]);
-        let sql = include_str!("../../../sql/claim_offsets.sql");
+        let sql = sql::statement("claim_offsets");
         Box::pin(self.write_offsets("claiming offsets", sql, consumer, owner, claims.iter().map(row).collect()))
     }
 
@@ -33,7 +36,7 @@ impl Offsets for Sqlite {
         saves: &'a [OffsetSave],
     ) -> InspectFuture<'a, Vec<(String, i32)>> {
         let row = |save: &OffsetSave| json!([save.topic, save.partition, save.offset, save.saved]);
-        let sql = include_str!("../../../sql/save_offsets.sql");
+        let sql = sql::statement("save_offsets");
         Box::pin(self.write_offsets("saving offsets", sql, consumer, owner, saves.iter().map(row).collect()))
     }
 

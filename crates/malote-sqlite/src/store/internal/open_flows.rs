@@ -1,6 +1,6 @@
 //! The open rows of the table `malote_flow`.
 
-use crate::store::Sqlite;
+use crate::{sql, store::Sqlite};
 use malote_core::{
     inspect::{FlowRow, InspectFuture},
     internal::OpenFlows,
@@ -10,7 +10,7 @@ use sqlx::query;
 
 impl OpenFlows for Sqlite {
     fn open_flows<'a>(&'a self, keys: &'a [String]) -> InspectFuture<'a, Vec<FlowRow>> {
-        let rows = query(include_str!("../../../sql/list_open_flows.sql")).bind(json!(keys).to_string());
+        let rows = query(sql::statement("list_open_flows")).bind(json!(keys).to_string());
         Box::pin(self.find("listing open flows", rows))
     }
 }

@@ -1,6 +1,9 @@
 //! Runs the statements of [`malote_core::internal::operator`].
 
-use crate::store::{Sqlite, WriterKind, failed, lock::Locked, outbox, record, relay::millis, statements};
+use crate::{
+    sql,
+    store::{Sqlite, WriterKind, failed, lock::Locked, outbox, record, relay::millis},
+};
 use futures::{TryStreamExt as _, stream::BoxStream};
 use malote_core::{
     Envelope, Read,
@@ -74,11 +77,31 @@ impl Transaction for ActionTx {
     }
 }
 
+/// Statements that only PostgreSQL needs. Here they do nothing; any other name without a statement is an error.
+const UNNEEDED: &[&str] = &[
+    // a transaction holds the write lock of the whole file
+    "lock_action_requests",
+    "lock_briefly",
+    "lock_dead_letters",
+    "lock_key_inbox",
+    "lock_key_lanes",
+    "lock_key_letters",
+    "lock_letter_inbox",
+    // there is no `cancel_saga`
+    "check_unproven_cancellations",
+    // there are no sidecars
+    "list_failure_details",
+    "save_failure_detail",
+    // there are no adopted tables
+    "list_skipped_letters",
+    "remove_skipped_rows",
+];
+
 /// Returns `None` for a statement that SQLite does not need.
 pub(super) fn bind(query: Query) -> Result<Option<record::Query<'static>>, sqlx::Error> {
-    let text = match statements::named(query.name) {
+    let text = match sql::STORE.get(query.name) {
         Some(text) => text,
-        None if statements::is_unneeded(query.name) => return Ok(None),
+        None if UNNEEDED.contains(&query.name) => return Ok(None),
         None => return Err(sqlx::Error::InvalidArgument(format!("unknown statement {}", query.name))),
     };
     let statement: record::Query<'static> = sqlx::query(AssertSqlSafe(specialize(text, &query)));

@@ -1,10 +1,13 @@
 //! The relay's anchored reads and saves, and the reset of an outbox whose positions have gone back.
 
-use crate::store::{
-    Sqlite, WriterKind, failed,
-    inspect::{end, note},
-    record::{self, Query},
-    relay,
+use crate::{
+    sql,
+    store::{
+        Sqlite, WriterKind, failed,
+        inspect::{end, note},
+        record::{self, Query},
+        relay,
+    },
 };
 use chrono::{DateTime, Utc};
 use malote_core::{
@@ -73,7 +76,7 @@ impl Failovers for Sqlite {
 }
 
 fn state_query(earlier: Anchor) -> Query<'static> {
-    relay::bind_anchor(query(include_str!("../../../sql/load_outbox_state.sql")), earlier)
+    relay::bind_anchor(query(sql::statement("load_outbox_state")), earlier)
 }
 
 async fn reset(
@@ -100,15 +103,15 @@ async fn move_strays(
         Ok(since) => since.timestamp_millis(),
         Err(refusal) => return Ok(Err(refusal)),
     };
-    let strays = query_as(include_str!("../../../sql/count_strays.sql")).bind(since);
+    let strays = query_as(sql::statement("count_strays")).bind(since);
     let (first, moved): (Option<i64>, i64) = strays.fetch_one(&mut *tx).await?;
     let last = state.last.max(state.high).max(state.top);
     let steps = [
-        query(include_str!("../../../sql/move_strays.sql")).bind(first).bind(last),
-        query(include_str!("../../../sql/forget_sequence.sql")),
-        query(include_str!("../../../sql/advance_sequence.sql")).bind(last + moved),
-        query(include_str!("../../../sql/remove_stop.sql")),
-        query(include_str!("../../../sql/reset_relay.sql")),
+        query(sql::statement("move_strays")).bind(first).bind(last),
+        query(sql::statement("forget_sequence")),
+        query(sql::statement("advance_sequence")).bind(last + moved),
+        query(sql::statement("remove_stop")),
+        query(sql::statement("reset_relay")),
     ];
     for step in steps {
         step.execute(&mut *tx).await?;

@@ -1,6 +1,9 @@
 //! Requests without a separate claim.
 
-use crate::store::{Sqlite, Tx, failed, record};
+use crate::{
+    sql,
+    store::{Sqlite, Tx, failed, record},
+};
 use malote_core::{
     RequestClaim, RequestKey,
     inspect::InspectFuture,
@@ -14,7 +17,7 @@ impl Requests for Sqlite {
     fn look_up_requests<'a>(&'a self, requests: &'a [(RequestKey, [u8; 32])]) -> InspectFuture<'a, Vec<RequestClaim>> {
         const LOOKING_UP: &str = "looking up requests";
         let asked = requests.iter().map(|(key, fingerprint)| json!([key.caller, key.scope, key.key, hex(fingerprint)]));
-        let find = query(include_str!("../../../sql/find_requests.sql")).bind(Value::from_iter(asked).to_string());
+        let find = query(sql::statement("find_requests")).bind(Value::from_iter(asked).to_string());
         Box::pin(async move {
             let rows = find.fetch_all(&self.0.readers).await.map_err(failed(LOOKING_UP))?;
             let found = rows.iter().map(|row| Ok((row.try_get("index")?, record::read(row)?)));
@@ -37,7 +40,7 @@ impl Requests for Sqlite {
             let (fingerprint, body) = (hex(*fingerprint), hex(&response.body));
             json!([key.caller, key.scope, key.key, fingerprint, owner, response.status, response.headers, body])
         });
-        let insert = query(include_str!("../../../sql/insert_responses.sql")).bind(Value::from_iter(rows).to_string());
+        let insert = query(sql::statement("insert_responses")).bind(Value::from_iter(rows).to_string());
         Box::pin(async move {
             let inserted = insert.execute(&mut **own_transaction::<Tx>(tx)?).await;
             Ok(inserted.map_err(failed("storing responses"))?.rows_affected() == requests.len() as u64)

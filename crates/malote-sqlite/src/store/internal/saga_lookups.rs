@@ -4,6 +4,7 @@ use super::{
     super::{Sqlite, Tx, failed, saga::connection},
     operator::{bind, decode},
 };
+use crate::sql;
 use malote_core::{
     StoreError,
     inspect::InspectFuture,
@@ -51,7 +52,7 @@ impl Sqlite {
         tx: &mut SqliteConnection,
         saga: Uuid,
     ) -> Result<Option<SignalTarget>, StoreError> {
-        let query = sqlx::query_as(include_str!("../../../sql/find_signal_target.sql")).bind(saga.to_string());
+        let query = sqlx::query_as(sql::statement("find_signal_target")).bind(saga.to_string());
         let row: Option<TargetRow> = query.fetch_optional(tx).await.map_err(failed(format!("reading saga {saga}")))?;
         Ok(row.map(|(definition, version, has_ended, is_removed, outline, origin)| SignalTarget {
             definition,

@@ -4,6 +4,7 @@ use super::super::{
     Sqlite, Tx, failed,
     record::{self, text},
 };
+use crate::sql;
 use malote_core::{
     Envelope, Event, Message, ReplyOutcome, StoreError, Transaction,
     inspect::InspectFuture,
@@ -41,7 +42,7 @@ impl Sqlite {
         reference: &str,
         reply: &Message,
     ) -> Result<Option<DeferredOperation>, StoreError> {
-        let find = query(include_str!("../../../sql/find_deferred.sql")).bind(consumer).bind(reference);
+        let find = query(sql::statement("find_deferred")).bind(consumer).bind(reference);
         let row = find.bind(&reply.kind).fetch_optional(tx).await;
         row.and_then(|row| row.as_ref().map(record::read).transpose()).map_err(failed(SENDING_REPLY))
     }
@@ -52,7 +53,7 @@ impl Sqlite {
         operation: &DeferredOperation,
         reply: &Envelope,
     ) -> Result<(), StoreError> {
-        let store = query(include_str!("../../../sql/store_deferred_reply.sql")).bind(&reply.source);
+        let store = query(sql::statement("store_deferred_reply")).bind(&reply.source);
         let store = store.bind(&operation.id).bind(&reply.kind).bind(&reply.topic).bind(&reply.key);
         let stored = store.bind(&reply.content_type).bind(&*reply.payload).execute(tx).await;
         stored.map(drop).map_err(failed(SENDING_REPLY))
@@ -65,7 +66,7 @@ impl DeferredReplies for Sqlite {
         let Deferral { consumer, operation, reference, route, fingerprint } = deferral;
         Box::pin(async move {
             let tx = connection(tx).map_err(failed(DOING))?;
-            let defer = query(include_str!("../../../sql/defer_reply.sql")).bind(consumer).bind(text(operation));
+            let defer = query(sql::statement("defer_reply")).bind(consumer).bind(text(operation));
             match defer.bind(reference).bind(route).bind(fingerprint).execute(tx).await {
                 Err(sqlx::Error::Database(error)) if error.is_unique_violation() => Ok(false),
                 stored => stored.map(|_| true).map_err(failed(DOING)),
@@ -82,14 +83,14 @@ impl DeferredReplies for Sqlite {
         const DOING: &str = "checking for a deferred reply";
         Box::pin(async move {
             let tx = connection(tx).map_err(failed(DOING))?;
-            let check = query_scalar::<_, bool>(include_str!("../../../sql/check_deferred.sql")).bind(consumer);
+            let check = query_scalar::<_, bool>(sql::statement("check_deferred")).bind(consumer);
             let found = check.bind(text(&operation.to_string())).fetch_optional(tx).await;
             found.map(Option::unwrap_or_default).map_err(failed(DOING))
         })
     }
 
     fn pending_replies(&self, age: Duration, limit: u32) -> InspectFuture<'_, Vec<PendingReplies>> {
-        let count = query(include_str!("../../../sql/status_replies.sql")).bind(age.as_secs_f64()).bind(limit);
+        let count = query(sql::statement("status_replies")).bind(age.as_secs_f64()).bind(limit);
         Box::pin(self.find("counting pending replies", count))
     }
 }

@@ -5,6 +5,7 @@ use super::super::{
     record::{self, Query},
     relay::millis,
 };
+use crate::sql;
 use malote_core::{
     StoreError, Transaction, cut_reason,
     internal::{
@@ -31,8 +32,7 @@ pub(in super::super) async fn insert_row(
     cause: Option<Uuid>,
 ) -> Result<Option<Provenance>, StoreError> {
     let doing = || format!("writing the new saga {}", instance.id);
-    let made =
-        instance_query(query(include_str!("../../../sql/insert_saga.sql")), instance).map_err(failed(doing()))?;
+    let made = instance_query(query(sql::statement("insert_saga")), instance).map_err(failed(doing()))?;
     let made = made.bind(&instance.definition).bind(instance.version).bind(Origin::hashes(instance, cause));
     let rows = made.fetch_all(tx).await.map_err(failed(doing()))?;
     rows.first().map(record::read).transpose().map_err(failed(doing()))
@@ -40,7 +40,7 @@ pub(in super::super) async fn insert_row(
 
 pub(super) async fn load(tx: &mut Tx, id: Uuid) -> Result<Loaded, StoreError> {
     let doing = || format!("reading saga {id}");
-    let row = query(include_str!("../../../sql/load_saga.sql"))
+    let row = query(sql::statement("load_saga"))
         .bind(id.to_string())
         .fetch_optional(&mut **tx)
         .await
@@ -57,7 +57,7 @@ pub(super) async fn save(
     timers: SagaTimers,
 ) -> Result<bool, StoreError> {
     let doing = || format!("writing saga {}", instance.id);
-    let saved = instance_query(query(include_str!("../../../sql/save_saga.sql")), instance).map_err(failed(doing()))?;
+    let saved = instance_query(query(sql::statement("save_saga")), instance).map_err(failed(doing()))?;
     let saved = saved.bind(timers.wait.map(millis)).bind(json!(timers.stored).to_string());
     let saved = saved.execute(&mut **tx).await.map_err(failed(doing()))?;
     if saved.rows_affected() == 0 {
@@ -92,7 +92,7 @@ async fn append_log(tx: &mut Tx, id: Uuid, log: &[Entry]) -> Result<(), StoreErr
     let doing = || format!("writing the history of saga {id}");
     let entries: Vec<_> = log.iter().map(SagaLogColumns::from).collect();
     let trace = tx.sealer().cause.trace.as_ref().map(|trace| trace.parent.clone());
-    query(include_str!("../../../sql/append_saga_log.sql"))
+    query(sql::statement("append_saga_log"))
         .bind(id.to_string())
         .bind(trace)
         .bind(json!(entries).to_string())
@@ -107,7 +107,7 @@ pub(super) async fn define(store: &Sqlite, outlines: &[Outline]) -> Result<(), S
     let mut tx = store.lock(WriterKind::Request).await?;
     for outline in outlines {
         let text = serde_json::to_string(outline).map_err(unwritable).map_err(failed(doing))?;
-        query(include_str!("../../../sql/define_sagas.sql"))
+        query(sql::statement("define_sagas"))
             .bind(&outline.saga)
             .bind(outline.version)
             .bind(text)
@@ -125,18 +125,16 @@ pub(in super::super) async fn leave_tombstones(
     most: u32,
 ) -> Result<u64, StoreError> {
     let doing = "removing old sagas";
-    let ids: Vec<String> = sqlx::query_scalar(include_str!("../../../sql/prune_sagas.sql"))
+    let ids: Vec<String> = sqlx::query_scalar(sql::statement("prune_sagas"))
         .bind(keep)
         .bind(i64::from(most))
         .fetch_all(&mut *tx)
         .await
         .map_err(failed(doing))?;
     let these = json!(ids).to_string();
-    for statement in [
-        include_str!("../../../sql/remove_saga_log.sql"),
-        include_str!("../../../sql/remove_saga_acts.sql"),
-        include_str!("../../../sql/leave_tombstones.sql"),
-    ] {
+    for statement in
+        [sql::statement("remove_saga_log"), sql::statement("remove_saga_acts"), sql::statement("leave_tombstones")]
+    {
         query(statement).bind(&these).execute(&mut *tx).await.map_err(failed(doing))?;
     }
     Ok(ids.len() as u64)
@@ -149,9 +147,9 @@ pub(in super::super) async fn forget_origins(
     most: u32,
 ) -> Result<(), StoreError> {
     let doing = "removing old tombstones";
-    let horizon = query(include_str!("../../../sql/save_saga_horizon.sql")).bind(keep).bind(i64::from(most));
+    let horizon = query(sql::statement("save_saga_horizon")).bind(keep).bind(i64::from(most));
     horizon.execute(&mut *tx).await.map_err(failed(doing))?;
-    query(include_str!("../../../sql/prune_lost_sagas.sql")).bind(keep).execute(tx).await.map_err(failed(doing))?;
+    query(sql::statement("prune_lost_sagas")).bind(keep).execute(tx).await.map_err(failed(doing))?;
     Ok(())
 }
 

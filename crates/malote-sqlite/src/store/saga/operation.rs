@@ -4,6 +4,7 @@ use super::super::{
     Tx, failed,
     record::{self, text},
 };
+use crate::sql;
 use malote_core::{
     Message, StoreError,
     saga::{OperationId, OperationState},
@@ -16,7 +17,7 @@ fn doing(what: &str, operation: &OperationId) -> String {
 
 pub(super) async fn recall(tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<OperationState, StoreError> {
     let doing = || doing("recalling", operation);
-    let row = query(include_str!("../../../sql/load_operations.sql"))
+    let row = query(sql::statement("load_operations"))
         .bind(consumer)
         .bind(text(&operation.to_string()))
         .fetch_optional(&mut **tx)
@@ -33,7 +34,7 @@ pub(super) async fn remember(
     operation: &OperationId,
     answer: &Message,
 ) -> Result<(), StoreError> {
-    query(include_str!("../../../sql/store_operations.sql"))
+    query(sql::statement("store_operations"))
         .bind(consumer)
         .bind(text(&operation.to_string()))
         .bind(&answer.kind)
@@ -49,7 +50,7 @@ pub(super) async fn remember(
 }
 
 pub(super) async fn call_off(tx: &mut Tx, consumer: &str, operation: &OperationId) -> Result<(), StoreError> {
-    query(include_str!("../../../sql/cancel_operation.sql"))
+    query(sql::statement("cancel_operation"))
         .bind(consumer)
         .bind(text(&operation.to_string()))
         .bind(tx.saga_notes.to_store.get(operation).cloned())

@@ -1,2 +1,0 @@
--- When the newest event was written.
-SELECT max(at) FROM event

@@ -1,2 +1,0 @@
--- Lets $1 start as a new consumer.
-INSERT INTO malote.consumer_name (consumer) VALUES ($1) ON CONFLICT (consumer) DO UPDATE SET successor = NULL

@@ -1,2 +1,0 @@
--- Open incidents, oldest first, at most $1.
-SELECT id, at, kind, service, topic, detail FROM malote.incident ORDER BY id LIMIT $1

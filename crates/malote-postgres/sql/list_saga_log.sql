@@ -1,2 +1,0 @@
--- The history of an instance from its beginning.
-SELECT n, at, what, leg, direction, attempt, envelope, reason, actor, trace FROM malote.saga_log WHERE saga = $1 ORDER BY n

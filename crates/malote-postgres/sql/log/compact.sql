@@ -1,2 +1,0 @@
--- See the function.
-SELECT malote.compact()

@@ -1,2 +1,0 @@
--- See the function.
-SELECT malote.create_topics($1, $2)

@@ -1,2 +1,0 @@
--- See the function.
-SELECT malote.forget($1, $2)

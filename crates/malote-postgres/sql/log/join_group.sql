@@ -1,2 +1,0 @@
--- See the function.
-SELECT malote.join_group($1, $2, $3, $4, $5)

@@ -1,2 +1,0 @@
--- The names of the applied migrations, in order.
-SELECT name FROM malote.migration ORDER BY version

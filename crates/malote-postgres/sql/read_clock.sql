@@ -1,2 +1,0 @@
--- The time by the database's clock.
-SELECT malote.clock() AS now

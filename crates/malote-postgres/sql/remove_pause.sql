@@ -1,2 +1,0 @@
--- Resumes consumer $1.
-DELETE FROM malote.pause WHERE consumer = $1

@@ -1,0 +1,57 @@
+-- Saga definitions and documents.
+
+-- name: define_sagas
+-- Records that a process has code for definitions. $1 names, $2 versions, $3 outlines; in one order for all, so
+-- that processes that start together do not wait in a circle.
+INSERT INTO malote.saga_definition (definition, version, outline)
+SELECT DISTINCT ON (1, 2) * FROM unnest($1::text[], $2::int8[], $3::text[]) ORDER BY 1, 2
+ON CONFLICT (definition, version) DO UPDATE SET outline = excluded.outline, seen_at = malote.clock()
+
+-- name: insert_saga_document
+-- Stores version $2 of saga $1 with outline $3, service $4, key field $5 and document $6. Writes nothing if that version is
+-- defined, unless $7 allows replacing it and none of its sagas has one of the statuses $8.
+WITH defined AS (
+    INSERT INTO malote.saga_definition (definition, version, outline) VALUES ($1, $2, $3)
+    ON CONFLICT (definition, version) DO UPDATE SET outline = excluded.outline
+     WHERE $7 AND NOT EXISTS (SELECT FROM malote.saga s WHERE NOT s.removed AND s.definition = $1 AND s.version = $2 AND s.status = ANY ($8))
+    RETURNING definition, version
+)
+INSERT INTO malote.saga_document (definition, version, service, key, document) SELECT definition, version, $4, $5, $6 FROM defined
+ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key = excluded.key, document = excluded.document
+
+-- name: list_saga_definitions
+-- Definitions that processes said they have code for.
+SELECT outline FROM malote.saga_definition ORDER BY definition, version
+
+-- name: list_saga_documents
+-- The stored documents, except those of test_saga().
+SELECT definition, version, service, document, topics::text FROM malote.saga_document JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
+
+-- name: list_saga_timer_types
+-- The timer types of this database's coordinators. That of a document may not have run yet.
+SELECT each.value AS type FROM malote.release, unnest(types) AS each (value) WHERE each.value LIKE '%.saga-timer.v1'
+UNION
+SELECT service || '.saga-timer.v1' FROM malote.saga_document
+ ORDER BY 1
+
+-- name: list_saga_versions
+-- For how long no process has said that it has code for a version: one that has unfinished sagas and was not heard of for
+-- minutes stands still.
+SELECT definition, version, extract(epoch FROM malote.clock() - seen_at)::float8 AS age
+  FROM malote.saga_definition ORDER BY definition, version
+
+-- name: lock_saga_documents
+-- Admits one writer of documents at a time. Readers do not wait.
+SELECT pg_advisory_xact_lock(hashtextextended('malote saga documents malote.', 0))
+
+-- name: save_saga_topics
+-- Adds the default topics $3 to version $2 of saga $1. Others stay, since this writer may lack the files that name them.
+-- The other versions may be in no file, so they get these too. They keep their reply topics, which may have unread replies.
+UPDATE malote.saga_document d SET topics = d.topics || added.topics
+  FROM (SELECT s.version, $3::jsonb - ARRAY(
+                   SELECT message.value ->> member
+                     FROM json_each(malote.readable_json(s.document) -> 'messages') AS message, unnest('{done,refused}'::text[]) AS member
+                    WHERE s.version <> $2) AS topics
+          FROM malote.saga_document s JOIN malote.saga_definition USING (definition, version)
+         WHERE s.definition = $1 AND $3::jsonb <> '{}') AS added
+ WHERE d.definition = $1 AND d.version = added.version AND NOT d.topics @> added.topics

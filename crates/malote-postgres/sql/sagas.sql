@@ -1,0 +1,210 @@
+-- Saga instances and their history.
+
+-- name: append_saga_log
+-- Writes the first entries of a new instance's history.
+INSERT INTO malote.saga_log (saga, trace, n, what, leg, direction, attempt, envelope, reason, actor)
+SELECT * FROM unnest($1::uuid[], $2::text[], $3::int8[], $4::text[], $5::text[], $6::text[], $7::int8[], $8::uuid[],
+                     $9::text[], $10::text[])
+
+-- name: find_sagas
+-- Sagas whose ids lie between $1 and $2, at most $3: whoever types the beginning of an id means one of them.
+SELECT id FROM malote.saga WHERE NOT removed AND id BETWEEN $1 AND $2 ORDER BY id LIMIT $3
+
+-- name: find_signal_target
+-- The saga $1 and its stored outline. It takes no lock: the sender may hold rows that a local step of the saga waits for.
+SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, d.outline, s.origin
+  FROM malote.saga s LEFT JOIN malote.saga_definition d USING (definition, version) WHERE s.id = $1
+
+-- name: insert_saga
+-- Writes a new instance; no row where one of this id is there, or its tombstone is. Whoever writes the same id at the
+-- same time is waited for. $1 to $11 as in `save_saga`, $12 definition, $13 version, $14 the hashes of its origin.
+-- It returns a Provenance, as `load_saga` does.
+INSERT INTO malote.saga AS s (id, revision, status, heading, on_request, reason, state, legs, entries, steps, definition,
+                         version, started_at, changed_at, ended_at, origin)
+SELECT $1[1], $2[1], $3[1], $4[1], $5[1], $6[1], $7[1], $8[1], $9[1], $10[1], $12, $13, now, now, CASE WHEN $11[1] THEN now END,
+       malote.new_origin($14)
+  FROM malote.clock() AS now
+ON CONFLICT (id) DO NOTHING
+RETURNING s.origin, (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
+       coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
+       (SELECT l.saga FROM malote.saga_lost l
+         WHERE l.cause = split_part(s.origin, '.', 4)
+           AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
+                  FROM malote.saga_lost own WHERE own.saga = s.id) IS NOT FALSE
+           AND coalesce((SELECT strpos(o.origin, l.cause) FROM malote.saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
+       NULL::text AS cancellation, false AS unproven
+
+-- name: list_recent_sagas
+-- Of each definition, the latest $2 sagas that have completed or turned back, and changed within $1 microseconds; the
+-- latest first. failed_leg: the step whose unknown outcome turned the saga back. A refusal and an expired wait are logged
+-- as refused, and the steps that a cancellation interrupts become unknown only after the turn.
+WITH RECURSIVE kind AS (
+    (SELECT definition, version FROM malote.saga WHERE NOT removed ORDER BY definition, version LIMIT 1)
+    UNION ALL
+    SELECT n.definition, n.version
+      FROM kind k
+     CROSS JOIN LATERAL (SELECT s.definition, s.version FROM malote.saga s
+                          WHERE NOT s.removed AND (s.definition, s.version) > (k.definition, k.version)
+                          ORDER BY s.definition, s.version LIMIT 1) AS n
+), recent AS (
+    SELECT s.id, k.definition, w.status,
+           row_number() OVER (PARTITION BY k.definition ORDER BY s.changed_at DESC, s.id DESC) AS place
+      FROM kind k CROSS JOIN unnest(ARRAY['completed', 'compensating', 'compensated']) AS w (status)
+     CROSS JOIN LATERAL (
+           SELECT f.id, f.changed_at FROM malote.saga f
+            WHERE NOT f.removed AND f.definition = k.definition AND f.version = k.version AND f.status = w.status
+              AND f.changed_at > (SELECT malote.clock()) - $1::float8 * interval '1 microsecond'
+            ORDER BY f.changed_at DESC LIMIT $2) AS s
+)
+SELECT r.id, r.definition,
+       CASE WHEN r.status <> 'completed' THEN
+           (SELECT cause.leg FROM malote.saga_log AS cause
+             WHERE cause.saga = r.id AND cause.what = 'unknown'
+               AND cause.n = (SELECT turn.n - 1 FROM malote.saga_log AS turn
+                               WHERE turn.saga = r.id AND turn.what = 'turned_back' AND turn.actor IS NULL
+                               ORDER BY turn.n DESC LIMIT 1)) END AS failed_leg
+  FROM recent AS r
+ WHERE r.place <= $2
+ ORDER BY r.definition, r.place
+
+-- name: list_saga_log
+-- The history of an instance from its beginning.
+SELECT n, at, what, leg, direction, attempt, envelope, reason, actor, trace FROM malote.saga_log WHERE saga = $1 ORDER BY n
+
+-- name: list_saga_logs
+-- The histories of the instances $1.
+SELECT saga, n, at, what, leg, direction, attempt, envelope, reason, actor, trace
+  FROM malote.saga_log WHERE saga = ANY ($1) ORDER BY saga, n
+
+-- name: list_sagas
+-- Sagas, the longest idle first. $1 definition, $2 version (NULL matches all), $3 statuses, $4 idle
+-- for so many microseconds, $5 a step that waits or is open (NULL: any), $6 at most so many.
+-- Each definition, version and status is looked up separately, along the index and no further than $6 rows: a list
+-- costs the same however many have ended.
+WITH RECURSIVE kind AS (
+    (SELECT definition, version FROM malote.saga WHERE NOT removed ORDER BY definition, version LIMIT 1)
+    UNION ALL
+    SELECT n.definition, n.version
+      FROM kind k
+     CROSS JOIN LATERAL (SELECT s.definition, s.version FROM malote.saga s
+                          WHERE NOT s.removed AND (s.definition, s.version) > (k.definition, k.version)
+                          ORDER BY s.definition, s.version LIMIT 1) AS n
+)
+SELECT s.id, s.definition, s.version, s.status, s.steps, s.started_at, s.changed_at,
+       -- of one that cannot be undone, why not, and not why it has turned back; json cannot give out a \u0000
+       coalesce(CASE WHEN s.status = 'stuck' AND strpos(s.legs, '\u0000') = 0 THEN
+           (SELECT leg ->> 'id' || ': ' || (leg #>> '{state,reason}') FROM json_array_elements(s.legs::json) AS leg
+             WHERE leg #>> '{state,is}' = 'undo_failed' LIMIT 1) END, s.reason) AS reason
+  FROM kind k CROSS JOIN unnest($3::text[]) AS w (status)
+ CROSS JOIN LATERAL (
+       (SELECT f.id, f.definition, f.version, f.status, f.reason, f.legs, f.steps, f.started_at, f.changed_at,
+               greatest(f.changed_at, f.waits_until) AS idle_since
+          FROM malote.saga f
+         WHERE w.status NOT IN ('completed', 'compensated', 'abandoned')
+           AND f.ended_at IS NULL AND f.definition = k.definition AND f.version = k.version AND f.status = w.status
+           AND greatest(f.changed_at, f.waits_until)
+               <= (SELECT CASE WHEN $4::float8 = 0 THEN 'infinity' ELSE malote.clock() - $4 * interval '1 microsecond' END)
+           AND ($5::text IS NULL OR EXISTS (SELECT FROM json_array_elements_text(f.steps::json) AS step
+                 WHERE step = $5 OR starts_with(step, $5 || '#')))
+         ORDER BY idle_since ASC LIMIT $6)
+       UNION ALL
+       (SELECT f.id, f.definition, f.version, f.status, f.reason, f.legs, f.steps, f.started_at, f.changed_at, f.changed_at
+          FROM malote.saga f
+         WHERE w.status IN ('completed', 'compensated', 'abandoned')
+           AND NOT f.removed AND f.definition = k.definition AND f.version = k.version AND f.status = w.status
+           AND f.changed_at <= (SELECT malote.clock()) - $4 * interval '1 microsecond'
+         ORDER BY f.changed_at ASC LIMIT $6)) AS s
+ WHERE ($1::text IS NULL OR k.definition = $1) AND ($2::int8 IS NULL OR k.version = $2)
+ ORDER BY s.idle_since ASC, s.id LIMIT $6
+
+-- name: list_sagas_by_id
+-- The instances $1, without their states.
+SELECT id, definition, version, status, heading, on_request, reason, '' AS state, legs, entries, revision, removed, key,
+       started_at, greatest(changed_at, waits_until) AS idle_since
+  FROM malote.saga WHERE id = ANY ($1) AND removed IS NOT TRUE
+
+-- name: load_instance
+-- Differs in every copy of the store: on another server, in another database, or in another schema.
+SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), oid, 'malote.store_identity'::regclass::oid) AS instance
+  FROM pg_database WHERE datname = current_database()
+
+-- name: load_saga
+-- Locks and reads instances, or their tombstones, in the order of their ids so that two batches do not deadlock.
+-- LIMIT cuts nothing off: it makes the planner expect one row, so it looks each id up in the index and keeps that plan.
+-- Otherwise it would plan anew for each short array, and scan the table for long ones.
+-- A restored cancellation applies only if its origin shares a hash with that of the instance.
+-- One event may start several sagas, so one that has been started again is no twin.
+SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
+       (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
+       coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
+       (SELECT l.saga FROM malote.saga_lost l
+         WHERE s.legs = '[]' AND l.cause = split_part(s.origin, '.', 4)
+           AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
+                  FROM malote.saga_lost own WHERE own.saga = s.id) IS NOT FALSE
+           AND coalesce((SELECT strpos(o.origin, l.cause) FROM malote.saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
+       (SELECT c.reason FROM malote.saga_cancellation c
+         WHERE c.saga = s.id AND c.unproven_at IS NULL
+           AND ((string_to_array(c.origin, '.'))[3:] && (string_to_array(s.origin, '.'))[3:]) IS NOT FALSE
+         ORDER BY c.envelope LIMIT 1) AS cancellation,
+       (SELECT true FROM malote.saga_cancellation c WHERE c.saga = s.id AND c.unproven_at IS NOT NULL ORDER BY c.envelope LIMIT 1) AS unproven
+  FROM (SELECT * FROM unnest($1::uuid[]) AS id LIMIT (SELECT cardinality($1))) AS wanted
+  JOIN malote.saga s USING (id)
+ ORDER BY id FOR NO KEY UPDATE OF s
+
+-- name: page_sagas
+-- Sagas by id, beginning with $7, that have not changed after $8 (NULL: now). $1 to $6 and `undo_failure`: as in `list_sagas`.
+SELECT s.id, s.definition, s.version, s.status, s.heading, s.on_request, s.reason, s.state, s.legs, s.entries, s.revision,
+       s.removed, s.steps, s.started_at, s.changed_at,
+       CASE WHEN s.status = 'stuck' AND strpos(s.legs, '\u0000') = 0 THEN
+           (SELECT leg ->> 'id' || ': ' || (leg #>> '{state,reason}') FROM json_array_elements(s.legs::json) AS leg
+             WHERE leg #>> '{state,is}' = 'undo_failed' LIMIT 1) END AS undo_failure,
+       (SELECT count(*) > count(a.done_at) FROM malote.saga_act a WHERE a.saga = s.id) AS pending
+  FROM malote.saga s
+ -- coalesce and LIMIT: as in `page_dead`
+ WHERE s.id >= $7
+   AND coalesce(NOT s.removed AND s.status = ANY ($3::text[])
+       AND ($1::text IS NULL OR s.definition = $1) AND ($2::int8 IS NULL OR s.version = $2)
+       AND greatest(s.changed_at, CASE WHEN $4::float8 > 0 THEN s.waits_until END)
+           <= coalesce($8::timestamptz, (SELECT malote.clock())) - $4::float8 * interval '1 microsecond'
+       AND ($5::text IS NULL OR EXISTS (SELECT FROM json_array_elements_text(s.steps::json) AS step
+             WHERE step = $5 OR starts_with(step, $5 || '#'))), false)
+ ORDER BY s.id LIMIT (SELECT $6::int8)
+
+-- name: save_saga
+-- Writes changed instances over the revisions that were read, and adds to their histories. Returns a row for each one
+-- that still had its revision. What was only noted, such as a duplicate, leaves changed_at: it would make a saga that
+-- stands still look alive. LIMIT: as in `load_saga`. IS NOT TRUE keeps the planner off the partial indexes.
+-- The last condition: as in `append_outbox`. unnest is in the select list: in FROM, each array would get a tuple store.
+-- $22 and $23: the fields of SagaTimers. A stored timer that is missing has fired.
+WITH written AS (
+    UPDATE malote.saga s
+       SET status = c.status, heading = c.heading, on_request = c.on_request, reason = c.reason, state = c.state,
+           legs = c.legs, entries = c.entries, steps = c.steps, revision = s.revision + 1,
+           changed_at = CASE WHEN (s.status, s.legs, s.state) = (c.status, c.legs, c.state) THEN s.changed_at
+                             ELSE malote.clock() END,
+           waits_until = CASE WHEN (s.status, s.legs) = (c.status, c.legs) THEN s.waits_until
+                              WHEN c.stored_timers = '' THEN malote.clock() + c.wait
+                              ELSE least(malote.clock() + c.wait,
+                                   (SELECT min(coalesce((SELECT t.due_at FROM malote.scheduled t WHERE t.id = timer::uuid), '-infinity'))
+                                      FROM unnest(string_to_array(c.stored_timers, ',')) AS timer)) END,
+           ended_at = CASE WHEN c.ended THEN coalesce(s.ended_at, malote.clock()) END
+      FROM (SELECT unnest($1) AS id, unnest($2) AS revision, unnest($3) AS status, unnest($4) AS heading,
+                   unnest($5) AS on_request, unnest($6) AS reason, unnest($7) AS state, unnest($8) AS legs,
+                   unnest($9) AS entries, unnest($10) AS steps, unnest($11) AS ended,
+                   unnest($22) * interval '1 microsecond' AS wait, unnest($23) AS stored_timers
+             LIMIT (SELECT cardinality($1))) AS c
+     WHERE s.id = c.id AND s.removed IS NOT TRUE AND s.revision = c.revision
+       AND current_setting('transaction_deferrable')::bool
+    RETURNING s.id
+), history AS (
+    INSERT INTO malote.saga_log (saga, trace, n, what, leg, direction, attempt, envelope, reason, actor)
+    SELECT * FROM (SELECT unnest($12), unnest($13), unnest($14), unnest($15), unnest($16), unnest($17), unnest($18),
+                          unnest($19), unnest($20), unnest($21)) AS e (saga)
+     WHERE e.saga = ANY (ARRAY(SELECT id FROM written))
+)
+SELECT FROM written
+
+-- name: show_saga
+-- An instance, or its tombstone, to look at.
+SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed
+  FROM malote.saga WHERE id = $1

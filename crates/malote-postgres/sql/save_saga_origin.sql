@@ -1,2 +1,0 @@
--- Gives saga $1, which continues a lost one, the origin $2.
-UPDATE malote.saga SET origin = $2 WHERE id = $1

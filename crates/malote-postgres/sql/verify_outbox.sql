@@ -1,8 +1,0 @@
--- Up to $5 outbox rows after position $1 and up to $2, written from $3 and before $4. The columns are those of
--- read_outbox.sql, with an empty payload.
-SELECT seq, id, type, topic, coalesce(nullif(key, ''), nullif(aggregate_id, '')) AS key, headers, ''::bytea AS payload,
-       created_at, current_database() AS source, refused
-  FROM malote.outbox
- WHERE seq > $1 AND seq <= $2
-   AND ($3::timestamptz IS NULL OR created_at >= $3) AND ($4::timestamptz IS NULL OR created_at < $4)
- ORDER BY seq LIMIT $5

@@ -1,2 +1,0 @@
--- A partition of a new topic. ?1: topic; ?2: number.
-INSERT INTO partition (topic, number) VALUES (?1, ?2)

@@ -1,2 +1,0 @@
--- A member goes.
-DELETE FROM member WHERE id = ?1

@@ -1,2 +1,0 @@
--- Where each partition ends: the offset of its next record.
-SELECT id, next FROM partition

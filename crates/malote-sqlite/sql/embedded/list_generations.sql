@@ -1,2 +1,0 @@
--- Whether assignments have changed, by group.
-SELECT id, generation FROM consumer_group

@@ -1,2 +1,0 @@
--- All groups.
-SELECT id, name FROM consumer_group

@@ -1,2 +1,0 @@
--- Removes the claims of processes that have stopped.
-DELETE FROM claim WHERE expires_at <= unixepoch('subsec')

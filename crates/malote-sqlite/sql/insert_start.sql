@@ -1,2 +1,0 @@
--- Stores the start time $3 of subscription $2 of consumer $1. The first process decides.
-INSERT INTO malote_consumer_start (consumer, type, at) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING

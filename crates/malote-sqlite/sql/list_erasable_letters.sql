@@ -1,2 +1,0 @@
--- The dead letters of erase_dead.sql.
-SELECT id FROM malote_dead WHERE key = +$1 OR record_key = $2

@@ -1,2 +1,0 @@
--- The paused consumers.
-SELECT consumer, at, actor, reason FROM malote_pause ORDER BY consumer

@@ -1,2 +1,0 @@
--- Removes operation $2 of consumer $1.
-DELETE FROM malote_operation WHERE consumer = $1 AND id = $2

@@ -1,2 +1,0 @@
--- Stores the commands $3 of release $2 of consumer $1.
-UPDATE malote_release SET commands = $3 WHERE consumer = $1 AND id = $2

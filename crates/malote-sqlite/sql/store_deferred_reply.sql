@@ -1,3 +1,0 @@
--- Stores the reply to the deferred operation $2 of consumer $1. Its retention begins now.
-UPDATE malote_operation SET type = $3, topic = $4, key = $5, content_type = $6, payload = $7, at = (SELECT now FROM malote_clock)
- WHERE consumer = $1 AND id = $2

@@ -1,2 +1,0 @@
--- The releases of all consumers.
-SELECT consumer, types, since, seen_at FROM malote_release
