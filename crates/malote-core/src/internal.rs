@@ -13,10 +13,19 @@ pub use crate::{
     operate::{failure_details, reconcile},
     port::{Failovers, NamedStatements},
     relay::anchor::*,
-    saga::restore::{losses as saga_losses, origins as saga_origins, repeats as saga_repeats, waits as saga_waits},
+    saga::lane::LaneKey,
     store::*,
     transport::*,
 };
+
+pub mod coordinator {
+    pub use crate::saga::{
+        history::*,
+        incoming::*,
+        messages::{GIVEN_UP, GivenUp, seal, timer},
+        turn::*,
+    };
+}
 
 pub mod delivery {
     pub use crate::delivery::*;
@@ -59,6 +68,10 @@ pub mod positions {
         operate::actions::{PendingSeek, Unfinished},
         transport::GroupAdmin,
     };
+}
+
+pub mod restore {
+    pub use crate::saga::restore::*;
 }
 
 pub mod routing {

@@ -3,7 +3,7 @@
 //! The connection is not the store's, so an error on it invalidates none of the store's connections.
 
 use crate::{Postgres, Problem, record, sql::Query};
-use malote_core::{StoreError, internal::saga_origins::Provenance, saga::Stored};
+use malote_core::{StoreError, internal::restore::Provenance, saga::Stored};
 use sqlx::{AssertSqlSafe, PgConnection};
 use uuid::Uuid;
 

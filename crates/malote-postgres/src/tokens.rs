@@ -10,7 +10,10 @@ use chrono::{DateTime, NaiveDate, Utc};
 use malote_core::{
     Admission, Causation, Envelope, Identity, Lane, StoreError,
     inbox::Arrival,
-    internal::{Incident, id_seed, reply_attributes, saga_origins::Origin, saga_repeats::Fingerprint},
+    internal::{
+        Incident, id_seed, reply_attributes,
+        restore::{Fingerprint, Origin},
+    },
     saga::Address,
 };
 use serde::Serialize;

@@ -9,26 +9,23 @@ use malote::{
     saga::{SagaFilter, SagaRow},
     store_url::bare,
 };
-use malote_core::internal::operator::{Operator, SagaName, SagaSpan};
+use malote_core::internal::{
+    LaneKey,
+    operator::{Operator, SagaName, SagaSpan},
+};
 use std::{cmp::Reverse, collections::HashMap};
 use uuid::Uuid;
 
 const ID_LENGTH: usize = 36;
 
-/// The key and the saga ID of a saga's lane.
-pub(crate) fn split_lane(lane: &str) -> Option<(&str, &str)> {
-    let parts = lane.strip_suffix(')')?.rsplit_once(" (saga ");
-    parts.filter(|(_, id)| id.len() == ID_LENGTH && Uuid::try_parse(id).is_ok())
-}
-
 /// The ordering key of a lane's messages.
 pub fn key_of_lane(lane: &str) -> &str {
-    split_lane(lane).map_or(lane, |(key, _)| key)
+    LaneKey::parse(lane).key()
 }
 
 /// The ID that a lane's saga has, if the lane belongs to one. Any key that is a UUID may be such an ID.
 pub fn saga_of_lane(lane: &str) -> Option<Uuid> {
-    split_lane(lane).map_or(lane, |(_, id)| id).parse().ok()
+    LaneKey::parse(lane).saga()
 }
 
 /// The saga that an audit entry is about.

@@ -78,3 +78,43 @@ fn normalized(name: &str) -> String {
 fn with_fields(text: &str) -> Option<Value> {
     serde_json::from_str(text).ok().filter(|value: &Value| value.is_object() || value.is_array())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn fields_are_hidden_by_the_end_of_their_path() {
+        let payload = json!({
+            "amount": 12, "Card": {"number": "canary"}, "name": "shop",
+            "customer": {"name": "canary", "city": "Porto"}, "items": [{"token": ["canary"]}, {"sku": "book"}],
+        });
+        let shown = Masks::read("card, customer.name,token,").masked(&payload.to_string());
+        assert!(!shown.contains("canary"), "{shown}");
+        for stays in ["12", "\"shop\"", "Porto", "book", "\"Card\""] {
+            assert!(shown.contains(stays), "{stays}: {shown}");
+        }
+    }
+
+    #[test]
+    fn the_usual_secrets_are_hidden_however_they_are_written() {
+        for payload in [
+            json!({"payer": {"email": "canary"}}),
+            json!({"cardNumber": "canary", "Card-Number": "canary"}),
+            json!({"accessToken": "canary", "client_secret": "canary"}),
+            json!({"event": json!({"payer": {"iban": "canary"}}).to_string()}),
+            json!([json!([{"pin": "canary"}]).to_string()]),
+        ] {
+            let shown = Masks::default().masked(&payload.to_string());
+            assert!(!shown.contains("canary") && shown.contains(HIDDEN), "{shown}");
+        }
+    }
+
+    #[test]
+    fn what_has_no_paths_is_hidden() {
+        for payload in ["card=canary", "\"canary\"", ""] {
+            assert!(!Masks::default().masked(payload).contains("canary"), "{payload}");
+        }
+    }
+}

@@ -3,7 +3,7 @@
 use super::{
     Answered, Direction, EntryKind, Instance, SagaAction, Status, StepState,
     exchange::DecodedReply,
-    restore::hold::is_held,
+    restore::Hold,
     working_state::{LegIndex, Transition},
 };
 use crate::port::AuditInfo;
@@ -19,7 +19,9 @@ impl<S> Transition<'_, S> {
         }
         self.by = Some(act);
         match action {
-            SagaAction::Retry { .. } | SagaAction::Skip { .. } if is_held(self.instance) => self.resume_held(&action),
+            SagaAction::Retry { .. } | SagaAction::Skip { .. } if Hold::of(self.instance).is_some() => {
+                self.resume_held(&action)
+            }
             SagaAction::Retry { step } => self.retry(step.as_deref()),
             SagaAction::Skip { step, answer } => self.skip(&step, answer.as_deref().map(str::as_bytes)),
             SagaAction::Compensate => self.compensate(true),

@@ -8,7 +8,8 @@ use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
     StepState,
     exchange::{DecodedReply, Exchange},
-    restore::repeats::is_refused_repeat,
+    restore::Refusal,
+    timers::Purpose,
     working_state::{LegIndex, Transition},
 };
 use crate::failure::{
@@ -230,14 +231,14 @@ impl<'a, S> Transition<'a, S> {
             return false;
         };
         request.add_waited(wait);
-        self.set_timer(at, direction, "again", wait);
+        self.set_timer(at, direction, Purpose::Backoff, wait);
         true
     }
 
     fn on_given_up(&mut self, operation: &OperationId, reason: String) {
         match self.reply_target(operation) {
             // an earlier sending has taken effect, so compensating is an operator's decision
-            Ok((at, Direction::Do)) if self.awaits(at, Direction::Do) && is_refused_repeat(&reason) => {
+            Ok((at, Direction::Do)) if self.awaits(at, Direction::Do) && Refusal::find(&reason).is_some() => {
                 self.fail_reply(at, &reason);
                 self.proceed();
             }

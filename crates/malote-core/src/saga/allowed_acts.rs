@@ -3,7 +3,7 @@
 
 use super::{
     Direction, Instance, Leg, Outline, SagaAction, Status, StepKind, StepState,
-    restore::hold::{ORIGIN_STEP, is_held},
+    restore::{Hold, ORIGIN_STEP},
 };
 
 impl Outline {
@@ -12,7 +12,7 @@ impl Outline {
     pub fn possible<S>(&self, instance: &Instance<S>) -> Vec<SagaAction> {
         let mut actions = Vec::new();
         let steps: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
-        if is_held(instance) {
+        if Hold::of(instance).is_some() {
             actions.push(SagaAction::Skip { step: ORIGIN_STEP.into(), answer: None });
         } else if !instance.status.is_final() {
             let is_passive =

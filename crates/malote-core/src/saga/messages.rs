@@ -1,6 +1,6 @@
-//! Signals and cancellations on their way to a saga's coordinator. `send_to_saga` builds the same messages in SQL.
+//! A coordinator's own messages: starts, timers, signals and cancellations. `send_to_saga` builds the same in SQL.
 //!
-//! They have the type, topic and key of the saga's timers, so they arrive in order with its start and its deadlines.
+//! Signals and cancellations have the type, topic and key of the saga's timers, so they arrive in order with its start and its deadlines.
 //! An earlier release reads only the member `timer`:
 //!
 //! | payload | an earlier release |
@@ -8,10 +8,13 @@
 //! | `{"timer": "signal TYPE", "signal": {"type": …, "payload": …}}` | parks it, since it has no definition that waits |
 //! | `{"timer": false, "cancel": {"reason": …}}` | makes a dead letter |
 
-use super::{DEFINITION, INSTANCE, Outline, VERSION, restore::origins::Origin};
-use crate::event::{Envelope, EventType, Message, Sealer};
+use super::{DEFINITION, INSTANCE, Outline, Stored, VERSION, restore::Origin};
+use crate::{
+    event::{Envelope, EventType, Message, Sealer, from_json},
+    failure::{Failure, Outcome},
+};
 use serde::{Deserialize, Serialize};
-use serde_json::value::RawValue;
+use serde_json::{Value, json, value::RawValue};
 use uuid::Uuid;
 
 /// Marks the last delivery of a dead-lettered answer, timer or notice. Its value is the reason.
@@ -102,4 +105,53 @@ pub struct Cancellation {
 /// The service whose saga timers, starts and signals have this type.
 pub fn coordinator_of(kind: &str) -> Option<&str> {
     kind.strip_suffix(".saga-timer.v1")
+}
+
+/// The notice that a command is a dead letter. No answer will come unless an operator redrives it.
+pub const GIVEN_UP: &str = "malote.saga.given-up.v1";
+
+/// The payload of [`GIVEN_UP`].
+#[derive(Debug, Serialize, Deserialize)]
+pub struct GivenUp {
+    /// Why the command was given up.
+    pub reason: String,
+}
+
+/// The payload of a timer, or of another message of its type.
+#[derive(Deserialize)]
+pub(super) struct FiredTimer {
+    /// Its name. Null starts the saga. An earlier release cannot read that, so it makes a dead letter instead of ignoring it.
+    #[serde(default)]
+    pub timer: Value,
+    pub signal: Option<Signal>,
+    pub cancel: Option<Cancellation>,
+}
+
+impl Cancellation {
+    /// Decodes a message, if it is a cancellation.
+    pub fn of(envelope: &Envelope) -> Option<Self> {
+        coordinator_of(&envelope.kind).and_then(|_| from_json::<FiredTimer>(&envelope.payload).ok()?.cancel)
+    }
+}
+
+/// The message of an instance's timer, with its attributes. Without a name, it starts the instance.
+pub fn timer(
+    timers: &EventType,
+    instance: &Stored,
+    origin: Option<&Origin>,
+    name: Option<&str>,
+) -> (Message, Vec<(String, String)>) {
+    let (EventType { name: kind, topic }, payload) = (timers.clone(), json!({ "timer": name }).to_string().into());
+    let message =
+        Message { kind, topic, key: instance.id.to_string(), content_type: "application/json".into(), payload };
+    (message, attributes(&instance.definition, instance.version, instance.id, origin))
+}
+
+/// Seals a message with attributes.
+///
+/// # Errors
+/// A rejection, if it is invalid.
+pub fn seal(sealer: &Sealer, message: Message, attributes: Vec<(String, String)>) -> Outcome<Envelope> {
+    let sealed = sealer.seal(message).map(|sealed| Envelope { headers: attributes, ..sealed });
+    sealed.and_then(|sealed| sealed.check().map(|()| sealed)).map_err(|invalid| Failure::reject(invalid.to_string()))
 }

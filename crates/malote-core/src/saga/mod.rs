@@ -16,6 +16,7 @@
 
 // A saga decides in `advance.rs`, which applies an input (`input.rs`) and lets `next_steps.rs` choose what follows.
 // Both write to a `Transition` (`working_state.rs`), which collects the `Decision` (`output.rs`).
+// Around it, a coordinator decodes a message (`incoming.rs`), checks it (`restore`), and seals the result (`turn.rs`).
 
 mod acts;
 mod address;
@@ -33,9 +34,12 @@ mod erased;
 mod exchange;
 mod faults;
 mod fields;
+pub(crate) mod history;
+pub(crate) mod incoming;
 mod input;
 mod instance;
 mod key;
+pub(crate) mod lane;
 pub(crate) mod messages;
 mod next_steps;
 mod operation;
@@ -48,6 +52,7 @@ mod rows;
 mod signals;
 mod step;
 pub(crate) mod timers;
+pub(crate) mod turn;
 mod wait;
 mod working_state;
 

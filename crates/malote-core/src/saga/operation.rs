@@ -16,6 +16,10 @@ pub enum Direction {
 }
 
 impl Direction {
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        [Self::Do, Self::Undo].into_iter().find(|direction| direction.as_str() == text)
+    }
+
     /// Returns the name used in output for operators and scripts.
     pub fn as_str(self) -> &'static str {
         match self {

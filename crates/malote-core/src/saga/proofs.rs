@@ -4,7 +4,7 @@
 use super::{
     DEFINITION, INSTANCE, VERSION,
     messages::{LAST_DELIVERY, coordinator_of},
-    restore::origins::ORIGIN,
+    restore::ORIGIN,
 };
 use crate::{
     event::Envelope,
@@ -76,15 +76,28 @@ fn attribute<'e>(envelope: &'e Envelope, name: &str) -> Option<&'e str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{event::wire, saga::messages::attributes, store::rows::Written};
+    use crate::{event::wire, saga::messages::attributes};
     use uuid::Uuid;
 
     #[test]
     fn a_proof_survives_the_wire_and_fits_no_other_message() {
-        let (id, kind, payload) = (Uuid::from_u128(1), "shop.saga-timer.v1".into(), Some("{}".into()));
-        let row = Written { id, kind, topic: None, key: None, created_at: Default::default(), payload };
-        let mut genuine = row.envelope(1, None, || Ok("shop".into())).unwrap();
-        genuine.headers = attributes("purchase", 1, id, None);
+        let id = Uuid::from_u128(1);
+        let mut genuine = Envelope {
+            id,
+            kind: "shop.saga-timer.v1".into(),
+            topic: "shop.saga-timer.v1".into(),
+            key: id.to_string(),
+            source: "shop".into(),
+            time: Default::default(),
+            content_type: "application/json".into(),
+            correlation_id: None,
+            causation_id: None,
+            trace: None,
+            hop: None,
+            sequence: Some(1),
+            headers: attributes("purchase", 1, id, None),
+            payload: "{}".into(),
+        };
         let key = SagaKey("secret".into());
         assert!(!key.has_signed(&genuine));
         key.sign(&mut genuine);

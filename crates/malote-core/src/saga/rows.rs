@@ -51,6 +51,12 @@ pub enum Loaded {
 }
 
 impl Loaded {
+    /// The instance, if it is present.
+    #[doc(hidden)]
+    pub fn instance(&self) -> Option<&Stored> {
+        if let Self::Present(instance) = self { Some(instance) } else { None }
+    }
+
     /// For [`Address::receive`](super::Address::receive).
     pub fn row(&self) -> super::Presence {
         match self {

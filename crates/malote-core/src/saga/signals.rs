@@ -7,6 +7,7 @@ use super::{
     Answered, Direction, EntryKind, IgnoredReason, Input, Instance, Leg, LegId, OperationId, Reply, Sent, StepRequest,
     StepState,
     exchange::DecodedReply,
+    timers::Purpose,
     wait::duration_text,
     working_state::{LegIndex, Transition},
 };
@@ -51,7 +52,7 @@ impl<S> Transition<'_, S> {
         self.request_mut(at, Direction::Do).asks += 1;
         self.set_step_state(at, StepState::Asked);
         self.log_leg(EntryKind::Asked, at, Direction::Do, Some(exchange.types.describe_wait(time)));
-        self.set_timer(at, Direction::Do, "deadline", time);
+        self.set_timer(at, Direction::Do, Purpose::Deadline, time);
     }
 
     /// Nothing was sent, so the outcome is definite, unlike that of a command's timeout.

@@ -2,7 +2,9 @@
 
 use super::{
     Address, Answered, Decision, Direction, Entry, EntryKind, IgnoredReason, Instance, Saga, Send, StepRequest,
-    StepState, Timer, Verdict, step::StepDef,
+    StepState, Timer, Verdict,
+    step::StepDef,
+    timers::{Purpose, StepTimer},
 };
 use crate::{failure::retry::Policy, port::AuditInfo};
 use std::time::Duration;
@@ -84,7 +86,7 @@ impl<'a, S> Transition<'a, S> {
         self.set_step_state(at, state);
         self.log_leg(EntryKind::Asked, at, direction, None);
         if let Some(policy) = policy {
-            self.set_timer(at, direction, "deadline", policy.deadline);
+            self.set_timer(at, direction, Purpose::Deadline, policy.deadline);
         }
     }
 
@@ -123,10 +125,10 @@ impl<'a, S> Transition<'a, S> {
         }
     }
 
-    pub fn set_timer(&mut self, at: LegIndex, direction: Direction, purpose: &str, after: Duration) {
-        let leg = self.instance.legs[at].id.to_string();
+    pub fn set_timer(&mut self, at: LegIndex, direction: Direction, purpose: Purpose, after: Duration) {
+        let leg = self.instance.legs[at].id.clone();
         let request = self.request_mut(at, direction);
-        let name = format!("{}:{}:{purpose}:{leg}", direction.as_str(), request.asks);
+        let name = StepTimer { direction, asks: request.asks, purpose, leg }.to_string();
         request.timer = Some(name.clone());
         self.decision.timers.push(Timer::Set { name, after });
     }

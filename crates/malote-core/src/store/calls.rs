@@ -7,7 +7,7 @@ use crate::{
     },
     event::Envelope,
     port::InspectFuture,
-    saga::{OperationId, restore::origins::Origin},
+    saga::{OperationId, restore::Origin},
 };
 use uuid::Uuid;
 

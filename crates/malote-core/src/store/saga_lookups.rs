@@ -6,10 +6,7 @@ use crate::{
     saga::{
         OperationId,
         proofs::SagaKey,
-        restore::{
-            origins::{Origin, Provenance},
-            repeats::Fingerprint,
-        },
+        restore::{Fingerprint, Origin, Provenance},
     },
 };
 use std::{any::Any, collections::BTreeMap, future::ready};

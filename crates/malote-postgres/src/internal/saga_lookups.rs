@@ -8,7 +8,7 @@ use malote_core::{
     internal::{
         AcceptedCancellation, AnyTx, SagaLookups, SagaNotes, SignalTarget,
         operator::{Query, RowSink},
-        saga_origins::Origin,
+        restore::Origin,
     },
 };
 use sqlx::{PgConnection, Row, postgres::PgRow};

@@ -9,7 +9,7 @@ use crate::{
 };
 use malote_core::{
     TraceContext, cut_reason,
-    internal::{saga_origins::Origin, saga_timers::SagaTimers},
+    internal::{restore::Origin, saga_timers::SagaTimers},
     rows::{SagaLogColumns, saga_steps},
     saga::{Entry, Loaded, Outline, Stored},
 };

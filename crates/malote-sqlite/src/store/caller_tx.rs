@@ -3,7 +3,7 @@
 //! The relay finds such a commit by polling, and syncs the write-ahead log before it sends the rows.
 
 use super::{Sqlite, outbox, saga, timer};
-use malote_core::{Envelope, StoreError, When, internal::saga_origins::Provenance, saga::Stored};
+use malote_core::{Envelope, StoreError, When, internal::restore::Provenance, saga::Stored};
 use sqlx::SqliteConnection;
 use std::slice;
 use uuid::Uuid;

@@ -3,18 +3,17 @@
 //! The requester (the command line, an admin API) needs no definitions. It stores the action, and a process that has
 //! them applies it, in one transaction with the instance and the audit log.
 
-use super::{
-    cancellation::Overtaken,
-    coordinator::{Coordinator, TurnOutput},
-    local::LocalMode,
-};
+use super::{coordinator::Coordinator, local::LocalMode};
 use crate::{supervise::Heartbeat, telemetry, timeout::with_timeout, work_poll::WorkPoll};
 use malote_core::{
     Causation, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
     inspect::AuditInfo,
-    internal::saga_origins::{ORIGIN_STEP, is_held},
+    internal::{
+        coordinator::TurnOutput,
+        restore::{Next, Trigger},
+    },
     retry::Policy,
-    saga::{ActionOutcome, Input, Loaded, SagaAction, Stored, Verdict},
+    saga::{ActionOutcome, Input, Loaded, RequestedAction, SagaAction, Stored, Verdict},
 };
 use std::{
     sync::Arc,
@@ -90,73 +89,58 @@ impl<S: ServiceStore> Coordinator<S> {
             tx.rollback().await?;
             return Ok(None);
         };
-        let denied = |says: &str| ActionOutcome { denied: true, says: says.to_owned() };
-        let outcome = match store.load_saga(&mut tx, request.saga).await? {
-            Loaded::Absent => denied("no saga with this ID in this store"),
-            Loaded::Tombstone(status) => {
-                denied(&format!("the saga has ended and was removed: it was {}", status.as_str()))
+        let loaded = store.load_saga(&mut tx, request.saga).await?;
+        tx.set_savepoint().await?;
+        // a panic or a timeout denies the action like any failure, and blocks no later one
+        let outcome = match with_timeout(limit, self.execute(&mut tx, &request, loaded, begun)).await {
+            Ok(Execution::Done(turn)) => {
+                let says = summary(&turn.change.instance);
+                self.write(&mut tx, *turn).await?;
+                ActionOutcome { denied: false, says }
             }
-            Loaded::Present(instance) => 'present: {
-                let Some(machine) = self.code_for(&instance) else {
-                    tx.rollback().await?;
-                    return Ok(None);
-                };
-                if let Some(why) = self.contradicts_lost(&mut tx, machine, &instance, &request.deed) {
-                    break 'present denied(why);
-                }
-                let input = Input::Act(request.act.clone(), request.deed.clone());
-                tx.set_savepoint().await?;
-                let act = async {
-                    if is_held(&instance) && request.deed.step() == Some(ORIGIN_STEP) {
-                        let lost = self.provenance(&mut tx, request.saga).lost;
-                        self.continue_lost(&mut tx, request.saga, lost.iter().collect()).await?;
-                        // the lost saga's cancellation is now this one's
-                        store.load_saga(&mut tx, request.saga).await?;
-                    }
-                    match self.overtaken_cancellation((&mut tx, begun), machine, &instance, &input).await? {
-                        Some(Overtaken::Unknown | Overtaken::Unproven)
-                            if matches!(request.deed, SagaAction::Abandon) => {}
-                        Some(_) if is_held(&instance) && request.deed == SagaAction::Abandon => {}
-                        Some(overtaken) => return Ok(Err(overtaken)),
-                        None => {}
-                    }
-                    self.run_turn(&mut tx, machine, instance, input, LocalMode::Isolated).await.map(Ok)
-                };
-                // a panic or a timeout denies the action like any failure, and blocks no later one
-                let done = with_timeout(limit, act).await;
-                if done.as_ref().is_err_and(|failure| self.class(failure) == Class::Conflict) {
-                    return done.map(|_| None);
-                }
-                if !matches!(&done, Ok(Ok(turn)) if !matches!(turn.verdict, Verdict::Denied(_))) {
-                    tx.undo_to_savepoint().await?;
-                }
-                match done {
-                    // the requester gets the error, and later actions go on
-                    Err(failure) => denied(&format!("the action failed: {failure}")),
-                    Ok(Err(Overtaken::Unknown)) => {
-                        tx.rollback().await?;
-                        return Ok(None);
-                    }
-                    Ok(Err(Overtaken::Stored(_))) => {
-                        denied("the saga has a pending cancellation; wait for it, or compensate the saga")
-                    }
-                    Ok(Err(Overtaken::Unproven)) => {
-                        denied("the saga has an unproven cancellation; redrive or discard that dead letter first")
-                    }
-                    Ok(Ok(TurnOutput { verdict: Verdict::Denied(why), .. })) => denied(&why),
-                    Ok(Ok(turn)) => {
-                        let says = summary(&turn.change.instance);
-                        self.write(&mut tx, turn).await?;
-                        ActionOutcome { denied: false, says }
-                    }
-                }
-            }
+            Ok(Execution::Postponed) => return Ok(tx.rollback().await.map(|()| None)?),
+            Ok(Execution::Denied(says)) => ActionOutcome { denied: true, says },
+            Err(failure) if self.class(&failure) == Class::Conflict => return Err(failure),
+            // the requester gets the error, and later actions go on
+            Err(failure) => ActionOutcome { denied: true, says: format!("the action failed: {failure}") },
         };
+        if outcome.denied {
+            tx.undo_to_savepoint().await?;
+        }
         store.answer_act(&mut tx, &request, &outcome).await?;
         tx.commit().await?;
         tracing::info!(service = %self.service, saga = %request.saga, act = request.deed.as_str(), denied = outcome.denied, "{}", outcome.says);
         Ok(Some(outcome))
     }
+
+    /// Runs an action's turn. The saga was loaded after `begun`.
+    async fn execute(
+        &self,
+        tx: &mut S::Tx,
+        request: &RequestedAction,
+        loaded: Loaded,
+        begun: Instant,
+    ) -> Outcome<Execution> {
+        let (input, mut facts) = (Input::Act(request.act.clone(), request.deed.clone()), self.facts(&loaded, begun));
+        let next = self.recover(tx, (request.saga, &loaded), &mut facts, Trigger::Action(&input)).await?;
+        Ok(match (next, facts.code, loaded) {
+            (Next::Advance, Some(code), Loaded::Present(instance)) => {
+                match self.run_turn(tx, code, instance, input, LocalMode::Isolated).await? {
+                    TurnOutput { verdict: Verdict::Denied(why), .. } => Execution::Denied(why),
+                    turn => Execution::Done(Box::new(turn)),
+                }
+            }
+            (Next::Reject(why), ..) => Execution::Denied(why),
+            _ => Execution::Postponed,
+        })
+    }
+}
+
+enum Execution {
+    Done(Box<TurnOutput>),
+    Denied(String),
+    /// It waits for a process with the saga's code, or for the scan for cancellations.
+    Postponed,
 }
 
 /// An instance's status and waiting steps, in a line.

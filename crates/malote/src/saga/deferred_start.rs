@@ -2,10 +2,12 @@
 //!
 //! That transaction writes the instance, and a message that makes the coordinator take the first turn.
 
-use super::{Sagas, notice};
+use super::Sagas;
 use crate::{Outbox, any_handler::rejected};
 use malote_core::{
-    Envelope, Outcome, Sealer, ServiceStore, StoreError, internal::saga_origins::Provenance, saga::Stored,
+    Envelope, Outcome, Sealer, ServiceStore, StoreError,
+    internal::{coordinator::timer, restore::Provenance},
+    saga::Stored,
 };
 use serde::Serialize;
 use uuid::Uuid;
@@ -30,7 +32,7 @@ impl<S: ServiceStore> Sagas<S> {
         instance: &Stored,
         inserted: &Provenance,
     ) -> Result<Envelope, StoreError> {
-        let (message, headers) = notice::start(&self.0.timers, instance, inserted.origin.as_ref());
+        let (message, headers) = timer(&self.0.timers, instance, inserted.origin.as_ref(), None);
         let failed =
             |invalid| self.0.error(format!("starting saga {} {}", instance.definition, instance.id), rejected(invalid));
         Ok(Envelope { headers, ..sealer.seal(message).map_err(failed)? })

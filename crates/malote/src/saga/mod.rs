@@ -13,47 +13,35 @@
 //! ```
 
 mod acts;
-mod cancellation;
-mod cancellation_scan;
-mod catch_up;
 mod coordinator;
-mod decisions;
 #[cfg(any(feature = "postgres", feature = "sqlite"))]
 mod deferred_start;
-mod divergence;
-mod early_timer;
-mod history;
-mod incoming;
-mod late_success;
 mod local;
-mod loss_scan;
 mod notes;
 mod notice;
-mod origins;
-mod own_ends;
-mod parked;
 mod participant;
 mod proofs;
+mod receive;
 mod repeats;
+mod restore;
 mod signal;
 mod start;
 mod strays;
-mod timers;
 mod unit_of_work;
 mod versions;
 
 pub(crate) use acts::ActionWorker;
-pub(crate) use coordinator::CoordinatorHandler;
-pub(crate) use incoming::is_wait;
-pub(crate) use notice::{GIVEN_UP, ReplyTo, given_up, refused, timer_type};
+pub(crate) use malote_core::internal::{coordinator::GIVEN_UP, restore::FIRST};
+pub(crate) use notice::{ReplyTo, given_up, refused, timer_type};
 #[cfg(feature = "postgres")]
 pub(crate) use participant::begin_external;
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
+pub(crate) use receive::CoordinatorHandler;
 pub(crate) use repeats::{is_repeat, require_own_saga};
 pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
-use crate::any_handler::rejected;
 use coordinator::Coordinator;
+use malote_core::internal::{LaneKey, coordinator::saga_of, signals::Cancellation};
 pub use malote_core::saga::{
     ActionOutcome, Address, Answer, BadDefinition, Command, Compensation, DefinitionError, Direction, Entry, EntryKind,
     ErasedSaga, Group, Instance, Leg, LegId, LogRow, Never, OperationId, Outline, Saga, SagaAction, SagaFilter,
@@ -204,37 +192,25 @@ impl<S: Store> Sagas<S> {
 /// The attributes of an envelope, by name.
 type Attributes = Vec<(String, String)>;
 
-/// Marks the first sending of a step's command, which no call can have preceded.
-pub(crate) const FIRST: &str = "malotesagafirst";
-
-/// Longer keys get no lane per saga, because the stores shorten them.
-const MAX_LANE_KEY_BYTES: usize = 512;
-
 /// The key of the lane in which a saga's failed message waits; `None` if that is the message's own key.
 ///
 /// Sagas that share a key need no order among each other: each sends a service one command at a time, and a
 /// compensation that arrives first cancels its command. So a saga that keeps failing blocks only its own messages.
 pub(crate) fn lane_key(envelope: &Envelope) -> Option<String> {
     // a cancellation must not queue behind a signal or a deadline that waits for it
-    if let Some(saga) = notice::cancellation(envelope).and_then(|_| incoming::saga_of(envelope)) {
-        return Some(format!("{saga} (saga {saga})"));
+    if let Some(saga) = Cancellation::of(envelope).and_then(|_| saga_of(envelope)) {
+        return Some(LaneKey::Saga(&saga.to_string(), saga).to_string());
     }
     let saga = Address::of(envelope).ok()??.operation.saga;
-    lane_key_of(&envelope.key, saga)
+    let lane = LaneKey::of(&envelope.key, saga);
+    matches!(lane, LaneKey::Saga(..)).then(|| lane.to_string())
 }
 
 pub(crate) fn is_cancellation(envelope: &Envelope) -> bool {
-    notice::cancellation(envelope).is_some()
-}
-
-fn lane_key_of(key: &str, saga: Uuid) -> Option<String> {
-    (key.len() <= MAX_LANE_KEY_BYTES && key != saga.to_string()).then(|| format!("{key} (saga {saga})"))
+    Cancellation::of(envelope).is_some()
 }
 
 /// Seals a message with the attributes of its saga.
 pub(crate) fn seal(tx: &mut impl Transaction, message: Message, attributes: Attributes) -> Outcome<Envelope> {
-    let sealed = tx.sealer().seal(message).map_err(rejected)?;
-    let envelope = Envelope { headers: attributes, ..sealed };
-    envelope.check().map_err(rejected)?;
-    Ok(envelope)
+    malote_core::internal::coordinator::seal(tx.sealer(), message, attributes)
 }

@@ -1,19 +1,18 @@
-//! A coordinator's messages other than answers: timers, notices of dead-lettered commands, and the last delivery of its
-//! own dead letters.
+//! The notices of dead letters: to the saga that has sent a command, and the last delivery of a coordinator's own message.
 
 use super::Attributes;
 pub(crate) use malote_core::internal::signals::{LAST_DELIVERY, timer_type};
 use malote_core::{
-    Class, DeadLetter, Envelope, EventType, Message, from_json,
-    internal::{reply_attributes, saga_origins::Origin, saga_proofs::SagaKey, saga_repeats::rival_in, signals},
-    saga::{Address, DEFINITION, Stored},
+    Class, DeadLetter, Envelope, Message,
+    internal::{
+        coordinator::{GIVEN_UP, GivenUp},
+        reply_attributes,
+        restore::{Origin, Refusal},
+    },
+    saga::{Address, DEFINITION},
     wire,
 };
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
-
-/// The notice that a command is a dead letter. No answer will come unless an operator redrives it.
-pub(crate) const GIVEN_UP: &str = "malote.saga.given-up.v1";
+use serde_json::json;
 
 /// A message for a coordinator, with the attributes that name its saga.
 type Notice = (Message, Attributes);
@@ -28,40 +27,6 @@ pub(crate) enum ReplyTo {
     /// The coordinator itself, on the topic of its timers. The message is delivered once more, and nothing runs then
     /// that could fail again.
     Coordinator(String),
-}
-
-/// The payload of [`GIVEN_UP`].
-#[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct GivenUp {
-    pub reason: String,
-}
-
-/// The payload of a timer, or of another message of its type.
-#[derive(Deserialize)]
-pub(crate) struct FiredTimer {
-    /// Its name. Null starts the saga. An earlier release cannot read that, so it makes a dead letter instead of ignoring it.
-    #[serde(default)]
-    pub timer: Value,
-    pub signal: Option<signals::Signal>,
-    pub cancel: Option<signals::Cancellation>,
-}
-
-/// The message of an instance's timer.
-pub(crate) fn timer(timers: &EventType, instance: &Stored, origin: Option<&Origin>, name: &str) -> Notice {
-    let message = json_message(&timers.name, &timers.topic, instance.id.to_string(), json!({ "timer": name }));
-    (message, signals::attributes(&instance.definition, instance.version, instance.id, origin))
-}
-
-/// The message that starts a stored instance: a timer without a name.
-#[cfg(any(feature = "postgres", feature = "sqlite"))]
-pub(crate) fn start(timers: &EventType, instance: &Stored, origin: Option<&Origin>) -> Notice {
-    let (message, attributes) = timer(timers, instance, origin, "");
-    (Message { payload: json!({ "timer": null }).to_string().into(), ..message }, attributes)
-}
-
-/// Decodes a message, if it is a cancellation.
-pub(super) fn cancellation(envelope: &Envelope) -> Option<signals::Cancellation> {
-    SagaKey::applies_to(envelope).then(|| from_json::<FiredTimer>(&envelope.payload).ok()?.cancel)?
 }
 
 /// The notice for a dead letter; `None` if it belongs to no saga.
@@ -101,12 +66,12 @@ fn command_given_up(envelope: &Envelope, topic: &str, class: Class, why: &str) -
     let address = Address::of(envelope).ok().flatten()?;
     let reason = format!("the command became a dead letter ({}): {why}", class.as_str());
     // with the origin of the saga that has the operation, the notice makes the coordinator hold this one
-    let origin = rival_in(why).filter(|_| address.undoes.is_none()).or_else(|| Origin::of(envelope));
-    let notice = json_message(GIVEN_UP, topic, envelope.key.clone(), json!(GivenUp { reason }));
+    let origin = match Refusal::find(why) {
+        Some(Refusal::OtherSaga(Some(rival))) if address.undoes.is_none() => Some(rival),
+        _ => Origin::of(envelope),
+    };
+    let (content_type, payload) = ("application/json".into(), json!(GivenUp { reason }).to_string().into());
+    let notice =
+        Message { kind: GIVEN_UP.into(), topic: topic.into(), key: envelope.key.clone(), content_type, payload };
     Some((notice, reply_attributes(&address, origin.as_ref())))
-}
-
-fn json_message(kind: &str, topic: &str, key: String, payload: Value) -> Message {
-    let (content_type, payload) = ("application/json".into(), payload.to_string().into());
-    Message { kind: kind.into(), topic: topic.into(), key, content_type, payload }
 }

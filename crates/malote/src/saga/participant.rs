@@ -26,8 +26,10 @@ use malote_core::{
     Outcome, ServiceStore, Store, Transaction,
     inspect::ONLY_FOR,
     internal::{
-        Deferral, ReplyRoute, check_reference, operator::Query, reply_attributes, saga_origins::Origin,
-        saga_repeats::Fingerprint,
+        Deferral, ReplyRoute, check_reference,
+        operator::Query,
+        reply_attributes,
+        restore::{Fingerprint, Origin},
     },
     saga::{Address, Answer, Command, CommandType, OperationState},
 };

@@ -1,18 +1,16 @@
 //! A participant's checks of a command whose operation it has stored already.
 
 use super::{
-    FIRST, UnitOfWork,
+    UnitOfWork,
     notes::{execute, notes},
     seal,
 };
 use malote_core::{
     Envelope, Failure, Message, Outcome, ServiceStore,
-    inspect::ONLY_FOR,
     internal::{
         operator::Query,
         reply_attributes,
-        saga_origins::{Origin, Relation},
-        saga_repeats::{Fingerprint, LOST_SAGA, Repeat},
+        restore::{Fingerprint, Origin, Refusal, Relation, Repeat, Wait},
     },
     saga::{Address, Direction, OperationId, OperationState},
 };
@@ -82,11 +80,7 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         command: &Envelope,
         operation: &OperationId,
     ) -> Outcome {
-        let origins = Origin::of(command).zip(recalled(self.store, tx, operation).origin);
-        let has = |attribute| command.headers.iter().any(|(name, _)| name == attribute);
-        let is_unaware =
-            origins.is_some_and(|(own, first)| own.is_later_than(&first) || (has(FIRST) && !has(ONLY_FOR)));
-        if operation.direction == Direction::Undo || !is_unaware {
+        if operation.direction == Direction::Undo || !recalled(self.store, tx, operation).is_repeated_unaware(command) {
             return Ok(());
         }
         let compensation = OperationId { direction: Direction::Undo, attempt: 1, ..operation.clone() };
@@ -94,7 +88,8 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
             return Ok(());
         }
         Err(Failure::reject(format!(
-            "{LOST_SAGA} that has compensated it; compensate saga {}, and place the order again with a new key",
+            "{} that has compensated it; compensate saga {}, and place the order again with a new key",
+            Refusal::LostSaga,
             operation.saga
         )))
     }
@@ -110,10 +105,11 @@ pub(crate) async fn require_own_saga<S: ServiceStore>(
     let (saga, Some(sent_by)) = (address.operation.saga, Origin::of(command)) else { return Ok(()) };
     let Some(target) = store.internal().and_then(|store| store.signal_target(&mut *tx, saga)) else { return Ok(()) };
     match target.await?.map(|target| target.origin) {
-        None => Err(super::incoming::not_found(saga, &address.definition)),
-        Some(Some(own)) if own.relation(&sent_by) != Relation::Same => {
-            Err(Failure::reject(format!("{LOST_SAGA} with the ID {saga}; reconcile that saga, then discard this")))
-        }
+        None => Err(Wait::NotFound.failure(saga, &address.definition, address.version)),
+        Some(Some(own)) if own.relation(&sent_by) != Relation::Same => Err(Failure::reject(format!(
+            "{} with the ID {saga}; reconcile that saga, then discard this",
+            Refusal::LostSaga
+        ))),
         Some(_) => Ok(()),
     }
 }

@@ -1,9 +1,10 @@
 //! Starts a saga in one of malote's transactions, with its first turn.
 
-use super::{coordinator::Coordinator, local::LocalMode, origins::must_hold};
+use super::{coordinator::Coordinator, local::LocalMode, unit_of_work::save_sagas};
 use malote_core::{
     Failure, Outcome, ServiceStore, StoreError,
-    saga::{ErasedSaga, Input},
+    internal::restore::{Facts, Next, Trigger},
+    saga::{ErasedSaga, Input, Loaded},
 };
 use uuid::Uuid;
 
@@ -31,15 +32,17 @@ impl<S: ServiceStore> Coordinator<S> {
         if !self.store().insert_saga(tx, &instance, &[]).await? {
             return Ok(false);
         }
-        let known = self.provenance(tx, id);
-        if must_hold(&instance, &known) {
-            return Ok(Box::pin(self.hold(tx, instance)).await.map(|()| true)?);
+        let loaded = Loaded::Present(instance);
+        match (self.recover(tx, (id, &loaded), &mut Facts::default(), Trigger::Start).await?, loaded) {
+            (Next::Hold(hold), Loaded::Present(instance)) => {
+                Box::pin(save_sagas(self.store(), tx, &[self.hold(hold, instance)])).await?;
+            }
+            (_, Loaded::Present(instance)) => {
+                let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
+                self.write(tx, turn).await?;
+            }
+            _ => {}
         }
-        if let Some(lost) = known.continued() {
-            Box::pin(self.continue_lost(tx, id, vec![lost])).await?;
-        }
-        let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
-        self.write(tx, turn).await?;
         Ok(true)
     }
 }

@@ -9,7 +9,7 @@ use malote_core::{
     internal::{
         InternalStore, ReleaseRow, StoredOffset,
         operator::Operator,
-        positions::PendingSeek,
+        positions::{Movement, PendingSeek, StartPosition},
         routing::{
             Activity, Releases, Routing, SKIP_OUTCOME, StoredRelease, has_answered, has_listened, is_answering,
             last_answering, sent_commands,
@@ -96,7 +96,7 @@ impl Consumers {
     /// Whether a consumer has skipped to the end of a command's topic, or has answered the command, within this time.
     fn has_taken_over(&self, consumer: &str, command: &EventType, within: Duration) -> bool {
         let seek = self.last_action(&format!("consumer {consumer}"), |outcome| {
-            outcome.contains(" to the end") && outcome.split([' ', ',']).any(|word| word == command.name)
+            matches!(Movement::parse(outcome), Some(Movement::Seek(types, Some(StartPosition::Now))) if types.contains(&command.name))
         });
         let answers = last_answering(&self.releases, consumer, &command.name).is_some()
             && Releases::of(&self.releases, consumer).skipped().all(|kind| *kind != command.name);

@@ -6,6 +6,7 @@ use crate::{
     settings::Settings,
 };
 use malote_console::secrets::redacted;
+use malote_core::internal::LaneKey;
 use std::{
     collections::{BTreeMap, BTreeSet},
     env,
@@ -92,7 +93,7 @@ impl Fields {
             // the reply may be a refusal, or deferred
             "handled" if self.0.contains_key("command_of") => format!("received command {kind} (key {key})"),
             "handled" => format!("handled {kind} (key {key})"),
-            _ => format!("failed {kind} (key {}): {message}", without_saga(&key)),
+            _ => format!("failed {kind} (key {}): {message}", LaneKey::parse(&key).key()),
         }
     }
 
@@ -101,12 +102,6 @@ impl Fields {
         let message = format!("{level}: {}", self.0.remove("message").unwrap_or_default());
         self.0.iter().fold(message, |text, (name, value)| format!("{text} {name}={value}"))
     }
-}
-
-/// The ordering key in the name of a lane.
-fn without_saga(lane: &str) -> &str {
-    let parts = lane.strip_suffix(')').and_then(|rest| rest.rsplit_once(" (saga "));
-    parts.filter(|(_, id)| uuid::Uuid::try_parse(id).is_ok()).map_or(lane, |(key, _)| key)
 }
 
 impl Visit for Fields {

@@ -1,14 +1,12 @@
 //! The progress and the result of an action.
 
 use super::{Continuation, Id, Request};
-use crate::operate::{
-    keys::{key_of_lane, split_lane},
-    story::event_label,
-    text::count,
-};
-use malote_core::internal::operator::LaneId;
+use crate::operate::{keys::key_of_lane, story::event_label, text::count};
+use malote_core::internal::{operator::LaneId, LaneKey};
 use serde::Serialize;
 use std::fmt;
+
+
 
 /// What a run has done so far. The command and the API print it as JSON.
 #[derive(Clone, Debug, Serialize)]
@@ -143,7 +141,10 @@ impl Item {
     /// The consumer and the saga, which tell the lanes of one key apart.
     pub(crate) fn place(&self) -> Option<String> {
         let LaneId { consumer, key, .. } = self.lane.as_ref()?;
-        let saga = split_lane(key).map(|(_, id)| id).or(self.business_key.as_ref().map(|_| key.as_str()));
+        let saga = match LaneKey::parse(key) {
+LaneKey::Saga(_, saga) => Some(saga.to_string()),
+LaneKey::Plain(key) => self.business_key.as_ref().map(|_| key.to_owned()),
+};
         let saga = saga.map(|id| format!(", saga {id}")).unwrap_or_default();
         Some(format!("in {}{saga}", consumer.strip_prefix("consumer ").unwrap_or(consumer)))
     }

@@ -10,7 +10,7 @@ use malote_core::{
     Sealer,
     internal::{
         operator::{SignalOutcome, coordinator_of},
-        saga_origins::Origin,
+        restore::Origin,
         saga_timers::SagaTimers,
         signals::Signal,
     },

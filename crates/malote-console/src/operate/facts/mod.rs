@@ -28,18 +28,12 @@ pub use self::FlowLookup as Asked;
 
 use crate::operate::{documents::FlowSaga, text::age};
 use chrono::{DateTime, Utc};
-use malote::{
-    inspect::{
-        AuditRow, Backlog, DeadRow, FailedAttemptsRow, FlowRow, HandledRow, Inspect, ParkedRow, RequestRow,
-        ScheduledRow,
-    },
-    saga::{LogRow, Outline, Stored},
-    topology::Topology,
-};
-use malote_core::BoxFuture;
+use malote::{inspect::{AuditRow, Backlog, DeadRow, FailedAttemptsRow, FlowRow, HandledRow, Inspect, ParkedRow, RequestRow, ScheduledRow}, saga::{LogRow, Outline, Stored}, topology::Topology};
+use malote_core::{BoxFuture, internal::LaneKey};
 use std::{collections::HashMap, sync::Arc};
 use tokio::sync::OnceCell;
 use uuid::Uuid;
+
 
 /// An event.
 #[derive(Clone, Debug)]
@@ -180,8 +174,11 @@ pub fn index_age(newest: Option<DateTime<Utc>>, now: DateTime<Utc>) -> String {
 }
 
 /// The name of the flow whose messages wait in a lane: its key, or its saga's id where sagas share a key.
-pub(crate) fn flow_of_lane(key: &str) -> &str {
-    crate::operate::keys::split_lane(key).map_or(key, |(_, id)| id)
+pub(crate) fn flow_of_lane(key: &str) -> String {
+    match LaneKey::parse(key) {
+LaneKey::Saga(_, saga) => saga.to_string(),
+LaneKey::Plain(key) => key.to_owned(),
+}
 }
 
 /// Opens a service's database, or says why it cannot be opened.

@@ -7,6 +7,7 @@ use super::{
     last_row, sql,
 };
 use malote::inspect::{AuditRow, hidden_key};
+use malote_core::internal::LaneKey;
 use rusqlite::{Connection, OptionalExtension as _};
 use std::collections::BTreeSet;
 
@@ -79,7 +80,7 @@ pub(super) fn apply(tx: &Connection, fields: &[Field], after: i64, through: i64)
     for (row, at, start, key, correlation, saga, business_key_hash) in rows {
         let mut erased_at = None;
         for name in correlation.iter().chain([&key]) {
-            let lane = saga.as_ref().map(|saga| format!("{name} (saga {saga})"));
+            let lane = saga.as_ref().and_then(|saga| Some(LaneKey::Saga(name, saga.parse().ok()?).to_string()));
             for spelling in [name].into_iter().chain(&lane) {
                 let Some(erasure) = since(tx, &hash_of(spelling), start)? else { continue };
                 erased_at = erased_at.max(Some(erasure.at));

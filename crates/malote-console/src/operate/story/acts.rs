@@ -9,10 +9,7 @@ use crate::operate::{
     text::{quoted, unseen},
 };
 use malote::saga::{Outline, SagaAction, Stored};
-use malote_core::internal::{
-    operator::SagaDetails,
-    saga_origins::{has_other_version, has_twin, is_held},
-};
+use malote_core::internal::{operator::SagaDetails, restore::Hold};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -197,13 +194,13 @@ pub fn saga_acts_for(argument: &str, saga: &Stored, outline: &Outline) -> Vec<Sa
         }
         let passive = deed.step().and_then(|step| passive_step(saga, outline, step));
         let meaning = match deed {
-            SagaAction::Skip { .. } if has_twin(saga) => {
+            SagaAction::Skip { .. } if matches!(Hold::of(saga), Some(Hold::Twin(_))) => {
                 "run it in addition to the lost saga, only if it is another order"
             }
-            SagaAction::Skip { .. } if has_other_version(saga) => {
+            SagaAction::Skip { .. } if matches!(Hold::of(saga), Some(Hold::Version(_))) => {
                 "continue in this version; a new or renamed step is executed"
             }
-            SagaAction::Skip { .. } if is_held(saga) => "continue the lost saga, if this one is the same",
+            SagaAction::Skip { .. } if Hold::of(saga).is_some() => "continue the lost saga, if this one is the same",
             SagaAction::Retry { .. } if passive.is_some() => "restart the step's timer",
             SagaAction::Skip { .. } if passive.is_some_and(|step| step.is_sleep()) => "end the sleep now",
             SagaAction::Retry { .. } => "retry the step after fixing the cause",

@@ -1,6 +1,6 @@
 //! Decides which records a consumer delivers.
 
-use super::{GroupOffset, Jump, PartitionState, Start};
+use super::{GroupOffset, Jump, Movement, PartitionState, Start, StartPosition};
 use crate::{
     delivery::inbox::{Admission, Arrival},
     event::{Envelope, RecordOffset, pattern},
@@ -78,11 +78,11 @@ impl Seek {
 
     /// Names the operation.
     pub fn describe(&self) -> String {
-        match &self.projection {
-            Some(name) => format!("rebuild of {name}"),
-            None if self.types.is_empty() => "seek".into(),
-            None => format!("seek of {}", self.types.join(", ")),
-        }
+        self.movement(None).to_string()
+    }
+
+    pub(super) fn movement(&self, to: Option<StartPosition>) -> Movement {
+        self.projection.clone().map_or_else(|| Movement::Seek(self.types.clone(), to), Movement::Rebuild)
     }
 
     /// Whether it must be deleted at this start: it is finished, the group was reset, or its offsets may denote other records.

@@ -6,11 +6,13 @@
 //! ```
 
 mod filter;
+mod movement;
 mod partition;
 mod plan;
 mod start;
 
 pub use filter::{Decision, ONLY_FOR, Positions, Record, Seek, SkippedRange, TypeStart, skip_marker, skip_marker_id};
+pub use movement::Movement;
 pub use partition::{AssignedPartition, GroupOffset, PartitionBounds, PartitionState, StoredOffset};
 pub use plan::{Partition, Plan, Request};
 pub use start::{Jump, Start};

@@ -2,7 +2,6 @@
 
 use super::{PartitionBounds, Seek, StartPosition};
 use crate::text::count;
-use chrono::SecondsFormat;
 
 /// A seek or a rebuild, as an operator has requested it.
 #[derive(Clone, Debug, Default)]
@@ -128,13 +127,7 @@ impl Plan {
 
     /// One line, for the preview and the audit log.
     pub fn summary(&self) -> String {
-        let what = self.partitions.first().map(|(_, seek)| seek.describe()).unwrap_or_default();
-        let to = match self.request.to {
-            _ if self.request.projection.is_some() => String::new(),
-            StartPosition::Earliest => " to the earliest record".into(),
-            StartPosition::Now => " to the end".into(),
-            StartPosition::At(time) => format!(" to {}", time.to_rfc3339_opts(SecondsFormat::Secs, true)),
-        };
+        let movement = self.partitions.first().map(|(_, seek)| seek.movement(Some(self.request.to)).to_string());
         let distance = match (self.forward(), self.back()) {
             (0, 0) => "position unchanged".to_owned(),
             (0, back) => format!("{} back", count(back, "record")),
@@ -142,7 +135,7 @@ impl Plan {
             (forward, back) => format!("{} forward and {back} back", count(forward, "record")),
         };
         let forced = self.forced.as_ref().map(|risk| format!("; forced, although {risk}")).unwrap_or_default();
-        format!("{what}{to}, {distance}{forced}")
+        format!("{}, {distance}{forced}", movement.unwrap_or_default())
     }
 }
 

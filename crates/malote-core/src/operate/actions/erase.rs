@@ -3,6 +3,7 @@
 use super::{Action, Operator, batch::Conflicts};
 use crate::{
     port::{AuditInfo, StoreError},
+    saga::lane::LaneKey,
     store::{
         Query,
         inspect::{Acted, hidden_key},
@@ -22,8 +23,7 @@ impl Operator<'_> {
 
     /// Whether [`erase`](Self::erase) removes the parked messages of this lane.
     pub fn erases_lane(self, key: &str, lane: &str) -> bool {
-        lane.strip_prefix(self.0.stored_key(key).as_str())
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with(" (saga "))
+        LaneKey::belongs_to(lane, &self.0.stored_key(key))
     }
 
     /// Empties a key's dead letters and removes its parked messages, in one transaction.

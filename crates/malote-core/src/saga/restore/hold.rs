@@ -3,65 +3,59 @@
 //! The hold is only a status and a reason, so that earlier releases can read the instance.
 
 use crate::saga::{
-    Direction, Entry, EntryKind, Instance, SagaAction, Status,
+    Direction, EntryKind, Instance, SagaAction, SagaChange, Status, Stored, history,
     working_state::{LegIndex, Transition},
 };
+use std::fmt;
 use uuid::Uuid;
 
 /// The step that an operator skips to continue the lost saga. Not a valid step name.
 pub const ORIGIN_STEP: &str = "@origin";
 
-/// Stored, and recognised by [`is_held`], so it must not change.
-const REASON: &str = "@origin: a restore has lost another saga with this ID";
-/// The same for a saga with another ID, which follows.
-const TWIN_REASON: &str = "@origin: a restore has lost a saga that the same event started: ";
-/// The same for another version, whose number follows.
-const VERSION_REASON: &str = "@origin: before a restore, this saga ran in version ";
-
-/// What a lost saga has in common with a held instance.
-#[derive(Clone, Debug)]
-pub enum Conflict {
+/// Why an instance is held: what it has in common with a lost saga. Its text is the instance's stored reason.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hold {
     /// Only the ID.
     Rival,
-    /// The cause. It has this other ID.
+    /// The cause. The lost saga has this other ID.
     Twin(Uuid),
     /// Everything but the version, which was this one. The instance may repeat a step under another name, or fail to undo it.
     Version(u32),
 }
 
-/// Whether an instance is held.
-pub fn is_held<S>(instance: &Instance<S>) -> bool {
-    instance.status == Status::Stuck
-        && instance
-            .reason
-            .as_deref()
-            .is_some_and(|why| why == REASON || why.starts_with(TWIN_REASON) || why.starts_with(VERSION_REASON))
-}
+const RIVAL: &str = "@origin: a restore has lost another saga with this ID";
+const TWIN: &str = "@origin: a restore has lost a saga that the same event started: ";
+const VERSION: &str = "@origin: before a restore, this saga ran in version ";
 
-/// Whether it is held because its event has started a lost saga under another ID.
-pub fn has_twin<S>(instance: &Instance<S>) -> bool {
-    is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(TWIN_REASON))
-}
-
-/// Whether it is held because it ran in another version before a restore.
-pub fn has_other_version<S>(instance: &Instance<S>) -> bool {
-    is_held(instance) && instance.reason.as_deref().is_some_and(|why| why.starts_with(VERSION_REASON))
-}
-
-/// Holds an instance, and returns the entry for its history. `None` if it is held already, or no longer goes forward.
-pub fn hold<S>(instance: &mut Instance<S>, conflict: &Conflict) -> Option<Entry> {
-    if is_held(instance) || instance.status.is_final() || instance.heading == Direction::Undo {
-        return None;
+impl fmt::Display for Hold {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Rival => f.write_str(RIVAL),
+            Self::Twin(twin) => write!(f, "{TWIN}{twin}"),
+            Self::Version(version) => write!(f, "{VERSION}{version}"),
+        }
     }
-    let reason = match conflict {
-        Conflict::Rival => REASON.into(),
-        Conflict::Twin(twin) => format!("{TWIN_REASON}{twin}"),
-        Conflict::Version(version) => format!("{VERSION_REASON}{version}"),
-    };
-    (instance.status, instance.reason) = (Status::Stuck, Some(reason));
-    instance.entries += 1;
-    let (n, what, reason) = (instance.entries, EntryKind::Stuck, instance.reason.clone());
-    Some(Entry { n, what, leg: None, direction: None, attempt: None, envelope: None, reason, actor: None })
+}
+
+impl Hold {
+    /// `None` if the instance is not held.
+    pub fn of<S>(instance: &Instance<S>) -> Option<Self> {
+        Self::parse(instance.reason.as_deref().filter(|_| instance.status == Status::Stuck)?)
+    }
+
+    pub(super) fn parse(reason: &str) -> Option<Self> {
+        let twin = || reason.strip_prefix(TWIN)?.parse().ok().map(Self::Twin);
+        let version = || reason.strip_prefix(VERSION)?.parse().ok().map(Self::Version);
+        (reason == RIVAL).then_some(Self::Rival).or_else(twin).or_else(version)
+    }
+
+    /// Makes an instance stuck.
+    pub fn apply(self, mut instance: Box<Stored>) -> SagaChange {
+        (instance.status, instance.reason) = (Status::Stuck, Some(self.to_string()));
+        let mut change = SagaChange::of(instance, None);
+        history::append(&mut change, EntryKind::Stuck, self.to_string());
+        change
+    }
 }
 
 impl<S> Transition<'_, S> {
@@ -73,7 +67,8 @@ impl<S> Transition<'_, S> {
                  \"{ORIGIN_STEP}\" to let it go on"
             ));
         }
-        let how = if has_twin(self.instance) { "runs in addition to" } else { "continues" };
+        let how =
+            if matches!(Hold::of(self.instance), Some(Hold::Twin(_))) { "runs in addition to" } else { "continues" };
         (self.instance.status, self.instance.reason) = (Status::Running, None);
         let reason = self.by.as_ref().map(|act| format!("it {how} the lost saga: {}", act.reason));
         self.log_saga(EntryKind::Skipped, reason);

@@ -1,8 +1,12 @@
 //! What the messages that a restored coordinator has yet to read say about its sagas
 //! (docs/decisions/0078-an-instance-has-an-origin.md).
 
-use super::origins::{Origin, Relation};
-use crate::port::{Columns, FromRow, Unreadable};
+use super::{LostInput, Origin, Relation};
+use crate::{
+    event::Envelope,
+    port::{Columns, FromRow, Unreadable},
+    saga::{Input, incoming::saga_of},
+};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use uuid::Uuid;
@@ -18,14 +22,25 @@ struct Trace {
 }
 
 impl Losses {
-    /// Adds an instance, with operations that have replies or timers that have fired.
-    pub fn add(&mut self, saga: Uuid, origin: Origin, inputs: impl IntoIterator<Item = String>) {
+    /// Adds what a message shows. `input` is `None` unless it is a reply or a proven timer: a command names an operation too.
+    pub fn add_message(&mut self, envelope: &Envelope, input: Option<&Input>) {
+        let Some((saga, origin)) = saga_of(envelope).zip(Origin::of(envelope)) else { return };
+        let input = match input {
+            Some(Input::Deadline(timer)) => Some(LostInput::parse(timer)),
+            Some(Input::Reply(reply)) if !reply.is_signal() => Some(LostInput::Reply(reply.operation.clone())),
+            _ => None,
+        };
+        self.add(saga, origin, input.into_iter().chain(LostInput::version_of(envelope)));
+    }
+
+    /// Adds an instance with some of its inputs.
+    pub fn add(&mut self, saga: Uuid, origin: Origin, inputs: impl IntoIterator<Item = LostInput>) {
         let traces = self.0.entry(saga).or_default();
         let index = traces.iter().position(|trace| trace.origin == origin).unwrap_or_else(|| {
             traces.push(Trace { origin, inputs: BTreeSet::new() });
             traces.len() - 1
         });
-        traces[index].inputs.extend(inputs);
+        traces[index].inputs.extend(inputs.into_iter().map(|input| input.to_string()));
     }
 
     /// The rows for `save_lost_sagas`. Of rivals, only the oldest counts: the others were held.
@@ -108,7 +123,7 @@ mod tests {
             losses.add(
                 saga,
                 origin,
-                Some(OperationId { saga, leg: LegId::of(step), direction, attempt: 1 }.to_string()),
+                Some(LostInput::Reply(OperationId { saga, leg: LegId::of(step), direction, attempt: 1 })),
             );
         }
         let row = losses.into_rows().next().unwrap();

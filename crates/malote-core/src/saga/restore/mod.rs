@@ -1,7 +1,38 @@
-//! Sagas after a restore of the coordinator, the log or a participant.
+//! Sagas after a restore of the coordinator, the log or a participant (docs/decisions/0078-an-instance-has-an-origin.md).
+//!
+//! A restored coordinator reads its messages again, and each topic at its own pace. [`recover`] stands before the state
+//! machine, and decides whether an input may reach it. It has no I/O: the runtime loads the facts and applies the result.
+//!
+//! ```text
+//!   instance, Provenance ─┐            ┌─▶ advance, wait, hold, replace or reject; reports and records
+//!   Facts ────────────────┼─▶ recover ─┤
+//!   Trigger ──────────────┘            └─▶ a further Fact to load, never on the ordinary path
+//! ```
+//!
+//! `tests/restore` runs it against a model that restores at every point of a history.
 
-pub mod hold;
-pub mod losses;
-pub mod origins;
-pub mod repeats;
-pub mod waits;
+mod cancellation;
+mod deadlines;
+mod decisions;
+mod divergence;
+mod hold;
+mod losses;
+mod origins;
+mod progress;
+mod provenance;
+mod recover;
+mod recovery;
+mod repeats;
+#[cfg(test)]
+mod spellings;
+mod waits;
+
+pub use decisions::Decided;
+pub use hold::{Hold, ORIGIN_STEP};
+pub use losses::{EndedSaga, Losses, LostEnd};
+pub use origins::{ORIGIN, Origin, Relation};
+pub use provenance::{LostInput, Provenance};
+pub use recover::recover;
+pub use recovery::{EarlierSuccess, Effect, Fact, Facts, Ignored, Next, Recovery, Stage, Trigger};
+pub use repeats::{FIRST, Fingerprint, Refusal, Repeat};
+pub use waits::{Wait, back_off};

@@ -1,11 +1,9 @@
 //! Tells apart the instances that have had one saga ID (docs/decisions/0078-an-instance-has-an-origin.md).
 
-pub use super::hold::{Conflict, ORIGIN_STEP, has_other_version, has_twin, hold, is_held};
-
 use crate::{
     event::Envelope,
-    port::{Column, Columns, FromRow, Unreadable, Value},
-    saga::{Direction, OperationId, Status, Stored},
+    port::{Column, Columns, Value},
+    saga::Stored,
 };
 use serde_json::value::RawValue;
 use sha2::{Digest, Sha256};
@@ -14,15 +12,6 @@ use uuid::Uuid;
 
 /// The attribute that holds the [`Origin`] of a message's instance.
 pub const ORIGIN: &str = "malotesagaorigin";
-/// Part of the error of a message that waits because its saga does not exist. `status_waits` matches it too.
-pub const NOT_FOUND: &str = " not found: its start has not committed";
-
-/// The name of the timer message that records that a saga has turned back.
-pub const TURNED_BACK: &str = "decided:turn-back";
-/// The same for a saga that was abandoned.
-pub const ABANDONED: &str = "decided:abandon";
-/// Precedes the version of a lost saga among its inputs.
-pub const VERSION_PREFIX: &str = "version:";
 
 /// A start has at most two hashes, and each continuation may add two.
 const MAX_HASHES: usize = 6;
@@ -37,7 +26,7 @@ pub struct Origin {
     /// When it started, in milliseconds. Always above `horizon`.
     pub(super) born: u64,
     /// The latest `born` among the tombstones that had expired by then, or 0.
-    horizon: u64,
+    pub(super) horizon: u64,
     /// The hash of its initial state, then those of its cause and of the sagas that it continues.
     hashes: Vec<String>,
 }
@@ -109,7 +98,7 @@ impl Origin {
     }
 
     /// Names the instance in its end event. Unlike the time, a cause is the same when a restored handler starts it again.
-    fn name(&self) -> String {
+    pub(super) fn name(&self) -> String {
         self.cause().map_or_else(|| self.born.to_string(), str::to_owned)
     }
 
@@ -166,89 +155,6 @@ fn hash_json(hasher: &mut Sha256, json: &RawValue, depth: u8) {
         hasher.update(text);
     }
     hasher.update(";");
-}
-
-/// What a store reads with an instance.
-#[derive(Clone, Debug, Default)]
-pub struct Provenance {
-    /// `None` if an earlier release has started it.
-    pub origin: Option<Origin>,
-    /// The oldest among the lost instances with this ID.
-    pub lost: Option<Origin>,
-    /// The operations of that one which have replies, its timers that have fired, and its recorded decisions.
-    inputs: Vec<String>,
-    /// Until the first step: an older lost saga with the same cause and another ID.
-    pub twin: Option<Uuid>,
-    /// The reason of its accepted cancellation.
-    pub cancellation: Option<String>,
-    /// Whether a scan has found a cancellation without a proof.
-    pub has_unproven_cancellation: bool,
-}
-
-impl Provenance {
-    /// What a message's origin is to this instance. Without both origins, the ID alone decides.
-    pub fn relation(&self, other: Option<&Origin>) -> Relation {
-        self.origin.as_ref().zip(other).map_or(Relation::Same, |(own, other)| own.relation(other))
-    }
-
-    /// The lost saga with this ID, unless this instance continues it.
-    pub fn rival(&self) -> Option<&Origin> {
-        self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Rival)
-    }
-
-    /// The lost saga that this instance continues.
-    pub fn continued(&self) -> Option<&Origin> {
-        self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Same)
-    }
-
-    /// The answered operations and the fired timers of the lost saga that this instance continues.
-    pub fn lost_inputs(&self) -> &[String] {
-        if self.continued().is_some() { &self.inputs } else { &[] }
-    }
-
-    /// Only the operations.
-    pub fn lost_replies(&self) -> impl Iterator<Item = OperationId> {
-        self.lost_inputs().iter().filter_map(|input| input.parse().ok())
-    }
-
-    /// Whether the lost saga has recorded this decision.
-    pub fn had_decided(&self, name: &str) -> bool {
-        self.lost_inputs().iter().any(|input| input == name)
-    }
-
-    /// Whether the lost saga had turned back.
-    pub fn was_compensated(&self) -> bool {
-        self.had_decided(TURNED_BACK) || self.lost_replies().any(|operation| operation.direction == Direction::Undo)
-    }
-
-    /// Whether an operator has to choose before this instance goes forward.
-    pub fn is_contested(&self) -> bool {
-        self.rival().is_some() || self.twin.is_some()
-    }
-
-    /// The ID of the end event. It is not derived from its cause: after a restore, another message may end the saga.
-    ///
-    /// Consumers may remember the end of another instance with this ID, and would skip an event with the same ID.
-    pub fn end_event_id(&self, saga: Uuid, status: Status) -> Uuid {
-        let name = match self.origin.as_ref().filter(|origin| origin.horizon > 0 || self.rival().is_some()) {
-            Some(origin) => format!("end:{}:{}", status.as_str(), origin.name()),
-            None => format!("end:{}", status.as_str()),
-        };
-        Uuid::new_v5(&saga, name.as_bytes())
-    }
-}
-
-impl FromRow for Provenance {
-    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        Ok(Self {
-            origin: row.get("origin")?,
-            lost: row.get("lost")?,
-            inputs: row.json("inputs")?,
-            twin: row.get("twin")?,
-            cancellation: row.get("cancellation")?,
-            has_unproven_cancellation: row.get::<Option<bool>>("unproven")?.unwrap_or(false),
-        })
-    }
 }
 
 #[cfg(test)]

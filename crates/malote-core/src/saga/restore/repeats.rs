@@ -1,14 +1,51 @@
 //! Decides whether a command repeats the one for which a participant has stored its operation.
 
 use super::origins::{Origin, Relation, hash};
-use crate::{event::Envelope, saga::OperationId};
+use crate::{delivery::positions::ONLY_FOR, event::Envelope, saga::OperationId};
 use std::fmt;
 
-/// Parts of a participant's refusals. The coordinator finds them in the notice of the dead letter, so they must not change.
+/// Marks the first sending of a command by a saga that knows of no lost one.
+pub const FIRST: &str = "malotesagafirst";
+
+/// Why a participant neither executes nor answers a command. Its text is part of the dead letter's reason, in which the
+/// coordinator, of any release, finds it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Refusal {
+    /// The operation belongs to the saga with this origin. `None` if the reason was truncated.
+    OtherSaga(Option<Origin>),
+    /// The operation was first sent with other content.
+    OtherContent,
+    /// The command is that of a lost saga, or a lost saga has compensated it.
+    LostSaga,
+}
+
 const OTHER_SAGA: &str = "the operation belongs to another saga with this ID (origin ";
 const OTHER_CONTENT: &str = "the operation was first sent with other content";
-/// Part of the refusal of a service's command to itself, and of a command that is undone.
-pub const LOST_SAGA: &str = "this command belongs to a lost saga";
+const LOST_SAGA: &str = "this command belongs to a lost saga";
+
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::OtherSaga(Some(origin)) => write!(f, "{OTHER_SAGA}{origin})"),
+            Self::OtherSaga(None) => f.write_str(OTHER_SAGA),
+            Self::OtherContent => f.write_str(OTHER_CONTENT),
+            Self::LostSaga => f.write_str(LOST_SAGA),
+        }
+    }
+}
+
+impl Refusal {
+    /// The refusal in a dead letter's reason. `None` if the step itself has failed.
+    pub fn find(reason: &str) -> Option<Self> {
+        match reason.split_once(OTHER_SAGA) {
+            Some((_, rest)) => {
+                Some(Self::OtherSaga(rest.split_once(')').and_then(|(origin, _)| Origin::parse(origin))))
+            }
+            None if reason.contains(OTHER_CONTENT) => Some(Self::OtherContent),
+            None => reason.contains(LOST_SAGA).then_some(Self::LostSaga),
+        }
+    }
+}
 
 /// What a participant stores of a command. Its text is `CONTENT/ORIGIN`, and either may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,8 +63,8 @@ pub enum Repeat {
     Same,
     /// The operation is that of a saga whose tombstone has expired, so the command is new.
     Expired,
-    /// It is neither executed nor answered, for this reason.
-    Refused(String),
+    /// It is neither executed nor answered.
+    Refused(Refusal),
 }
 
 impl Fingerprint {
@@ -47,17 +84,25 @@ impl Fingerprint {
         Self { content: (!content.is_empty()).then(|| content.to_owned()), origin: Origin::parse(origin) }
     }
 
+    /// Whether a command that repeats this stored one comes from a saga that has found no message of the lost one. That saga does
+    /// not know of the lost one's compensations either.
+    pub fn is_repeated_unaware(&self, command: &Envelope) -> bool {
+        let has = |attribute| command.headers.iter().any(|(name, _)| name == attribute);
+        let origins = Origin::of(command).zip(self.origin.as_ref());
+        origins.is_some_and(|(own, first)| own.is_later_than(first) || (has(FIRST) && !has(ONLY_FOR)))
+    }
+
     /// Compares the parts that both have.
     pub fn repeats(&self, stored: &Self) -> Repeat {
         if let Some((own, first)) = self.origin.as_ref().zip(stored.origin.as_ref()) {
             match own.relation(first) {
                 Relation::Expired => return Repeat::Expired,
-                Relation::Rival => return Repeat::Refused(format!("{OTHER_SAGA}{first})")),
+                Relation::Rival => return Repeat::Refused(Refusal::OtherSaga(Some(first.clone()))),
                 Relation::Same => {}
             }
         }
         match (&self.content, &stored.content) {
-            (Some(own), Some(first)) if own != first => Repeat::Refused(OTHER_CONTENT.into()),
+            (Some(own), Some(first)) if own != first => Repeat::Refused(Refusal::OtherContent),
             _ => Repeat::Same,
         }
     }
@@ -70,16 +115,6 @@ impl fmt::Display for Fingerprint {
     }
 }
 
-/// Whether a dead letter's reason is a [`Repeat::Refused`] or [`LOST_SAGA`], and so no failure of the step.
-pub fn is_refused_repeat(reason: &str) -> bool {
-    [OTHER_SAGA, OTHER_CONTENT, LOST_SAGA].iter().any(|part| reason.contains(part))
-}
-
-/// The other saga that such a reason names.
-pub fn rival_in(reason: &str) -> Option<Origin> {
-    Origin::parse(reason.split_once(OTHER_SAGA)?.1.split_once(')')?.0)
-}
-
 #[cfg(test)]
 mod tests {
     use super::{super::origins::tests::origin, *};
@@ -88,7 +123,7 @@ mod tests {
     fn only_equal_content_of_the_same_saga_is_a_repeat() {
         let print = |content: &str, origin| Fingerprint { content: Some(content.into()), origin };
         let first = origin(10, 0, "ac");
-        let (stored, other_content) = (print("x", Some(first.clone())), || Repeat::Refused(OTHER_CONTENT.into()));
+        let (stored, other_content) = (print("x", Some(first.clone())), || Repeat::Refused(Refusal::OtherContent));
         for (command, expected) in [
             (print("x", Some(origin(20, 0, "a"))), Repeat::Same),
             (print("x", Some(origin(20, 0, "bc"))), Repeat::Same),
@@ -102,7 +137,7 @@ mod tests {
             assert_eq!(command.repeats(&Fingerprint::default()), Repeat::Same, "an earlier release has stored it");
             assert_eq!(Fingerprint::parse(&command.to_string()), command);
         }
-        let Repeat::Refused(why) = print("x", Some(origin(20, 0, "bd"))).repeats(&stored) else { panic!() };
-        assert_eq!((is_refused_repeat(&why), rival_in(&why)), (true, Some(first)));
+        let rival = print("x", Some(origin(20, 0, "bd")));
+        assert_eq!(rival.repeats(&stored), Repeat::Refused(Refusal::OtherSaga(Some(first))));
     }
 }

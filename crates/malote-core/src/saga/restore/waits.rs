@@ -1,18 +1,101 @@
-//! How long a coordinator defers a message that it cannot apply yet.
+//! Why a coordinator defers a message that it cannot apply yet, and for how long.
 
-use crate::delivery::History;
+use crate::{delivery::History, failure::Failure};
 use std::time::Duration;
+use uuid::Uuid;
 
 const LONGEST_DELAY: Duration = Duration::from_secs(60);
 /// Most waits are short, and should end soon after their cause.
-const DEFERRALS_PER_DOUBLING: usize = 4;
+const QUICK_DEFERRALS: usize = 4;
 
-/// Returns the delay of a message that is deferred for the reason `why`. It grows from `first` while the reason stays.
-pub fn back_off(first: Duration, why: &str, history: &History) -> Duration {
+/// What a message waits for. A parked message stores only the text of its failure, which [`find`](Self::find) reads back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Wait {
+    /// Its saga does not exist.
+    NotFound,
+    /// An operator has to choose between its saga and a lost one.
+    Held,
+    /// It would send the pivot of a saga with an unproven cancellation.
+    UnprovenCancellation,
+    /// It would send a pivot before the scan for lost cancellations.
+    ScanPending,
+    /// It is a deadline whose reply may be parked.
+    ReplyParked,
+    /// It would turn back a saga that has not come as far as the lost one.
+    CatchingUp,
+    /// It is a timer that the saga has yet to set.
+    TimerNotSet,
+    /// This process cannot run the saga's version.
+    NoCode,
+}
+
+impl Wait {
+    pub(super) const ALL: [Self; 8] = [
+        Self::NotFound,
+        Self::Held,
+        Self::UnprovenCancellation,
+        Self::ScanPending,
+        Self::ReplyParked,
+        Self::CatchingUp,
+        Self::TimerNotSet,
+        Self::NoCode,
+    ];
+
+    /// The part of the text that identifies it. The stores' `status_waits` matches that of `NotFound`, so it must not change.
+    fn marker(self) -> &'static str {
+        match self {
+            Self::NotFound => "not found: its start has not committed",
+            Self::Held => "a restore has lost a saga with this ID or cause",
+            Self::UnprovenCancellation => "its pivot waits for an unproven cancellation",
+            Self::ScanPending => "the timer topic has not been scanned for cancellations yet",
+            Self::ReplyParked => "a reply arrived before this deadline and is parked",
+            Self::CatchingUp => "it may not compensate before it has caught up with the saga that a restore has lost",
+            Self::TimerNotSet => "this timer fired before a restore, and waits for the reply that sets it",
+            Self::NoCode => "this process does not run",
+        }
+    }
+
+    /// Defers a message of a saga. Only `NoCode` names the version.
+    pub fn failure(self, saga: Uuid, definition: &str, version: u32) -> Failure {
+        let (marker, second) = (self.marker(), Duration::from_secs(1));
+        // These have no time limit: the last delivery of a dead letter would decide for the operator.
+        let unlimited = |after, more: &str| Failure::unsupported(after, format!("saga {saga}: {marker}{more}"));
+        match self {
+            Self::NotFound => Failure::defer(
+                second / 2,
+                format!("saga {saga} of {definition} {marker} yet, or it is in another database, or lost"),
+            ),
+            Self::ScanPending | Self::ReplyParked | Self::TimerNotSet => {
+                Failure::defer(second, format!("saga {saga}: {marker}"))
+            }
+            Self::Held => unlimited(second, "; see `malote saga show`"),
+            Self::UnprovenCancellation => unlimited(second, "; redrive or discard that dead letter"),
+            Self::CatchingUp => unlimited(second, ""),
+            Self::NoCode => unlimited(second * 5, &format!(" version {version} of {definition}; start one that does")),
+        }
+    }
+
+    /// The wait that the text of a [`failure`](Self::failure) of this saga names.
+    pub fn find(saga: Uuid, why: &str) -> Option<Self> {
+        let rest = why.strip_prefix(&format!("saga {saga}"))?;
+        Self::ALL.into_iter().find(|wait| rest.contains(wait.marker()))
+    }
+
+    /// Whether the message may belong to a saga that a restore has lost.
+    pub fn may_show_loss(self) -> bool {
+        matches!(self, Self::NotFound | Self::Held)
+    }
+}
+
+/// Returns the delay of a saga's message that is deferred for the reason `why`. It doubles from `first` while the reason stays.
+pub fn back_off(first: Duration, saga: Uuid, why: &str, history: &History) -> Duration {
     // the history has truncated texts
     let repeats = history.entries().iter().rev().take_while(|entry| why.starts_with(&entry.why)).count();
-    let factor = 1_u32 << (repeats.min(History::ENTRIES) / DEFERRALS_PER_DOUBLING);
-    first.saturating_mul(factor).min(LONGEST_DELAY).max(first)
+    let Some(doublings) = repeats.checked_sub(QUICK_DEFERRALS) else { return first };
+    // a restore loses many sagas at once, and they should not retry in step
+    let spread = f64::from(saga.as_bytes()[15]) / 256.0;
+    let seconds = first.as_secs_f64() * (doublings as f64 + 1.0 + spread).exp2();
+    Duration::from_secs_f64(seconds.min(LONGEST_DELAY.as_secs_f64())).max(first)
 }
 
 #[cfg(test)]
@@ -20,16 +103,39 @@ mod tests {
     use super::*;
     use crate::{delivery::FailureRecord, failure::Class};
 
-    #[test]
-    fn a_wait_backs_off_until_its_reason_changes() {
-        let (first, why, mut history) = (Duration::from_millis(500), "x".repeat(300), History::default());
-        let delays = Vec::from_iter((0..100).map(|_| {
-            let delay = back_off(first, &why, &history);
+    const FIRST: Duration = Duration::from_millis(500);
+
+    /// The delays of a message that waits for one reason, and its history afterwards.
+    fn delays(saga: Uuid) -> (Vec<Duration>, History) {
+        let (why, mut history) = ("x".repeat(300), History::default());
+        let delays = Vec::from_iter((0..40).map(|_| {
+            let delay = back_off(FIRST, saga, &why, &history);
             history.push(FailureRecord::failed(Default::default(), 1, Class::Transient, &why));
             delay
         }));
+        (delays, history)
+    }
+
+    #[test]
+    fn a_wait_backs_off_until_its_reason_changes() {
+        let (delays, history) = delays(Uuid::nil());
         assert!(delays.is_sorted());
-        assert_eq!([delays[3], delays[4], delays[99]], [first, first * 2, LONGEST_DELAY]);
-        assert_eq!(back_off(first, "another", &history), first);
+        assert_eq!([delays[3], delays[4], delays[5], delays[39]], [FIRST, FIRST * 2, FIRST * 4, LONGEST_DELAY]);
+        assert_eq!(back_off(FIRST, Uuid::nil(), "another", &history), FIRST);
+    }
+
+    #[test]
+    fn after_a_minute_fewer_than_half_of_the_lost_sagas_retry_in_any_fifteen_seconds() {
+        let times = (0..256).flat_map(|saga| {
+            delays(Uuid::from_u128(saga)).0.into_iter().scan(0.0, |time, delay| {
+                *time += delay.as_secs_f64();
+                Some(*time)
+            })
+        });
+        let times = Vec::from_iter(times);
+        for from in (55..600).map(f64::from) {
+            let retries = times.iter().filter(|time| (from..from + 15.0).contains(time)).count();
+            assert!(retries < 128, "{retries} retries from second {from}");
+        }
     }
 }

@@ -11,7 +11,7 @@ use malote_core::{
     internal::{
         AnyTx, SagaLookups, SagaNotes, SignalTarget,
         operator::{Query, RowSink},
-        saga_origins::Origin,
+        restore::Origin,
     },
 };
 use sqlx::SqliteConnection;

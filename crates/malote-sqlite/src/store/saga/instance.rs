@@ -9,7 +9,7 @@ use crate::sql;
 use malote_core::{
     StoreError, Transaction, cut_reason,
     internal::{
-        saga_origins::{Origin, Provenance},
+        restore::{Origin, Provenance},
         saga_timers::SagaTimers,
     },
     rows::{SagaLogColumns, saga_steps},

@@ -12,7 +12,7 @@ use crate::{
 use malote_core::{
     Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
     inspect::{AuditInfo, Filter, ONLY_FOR},
-    internal::{InternalStore, PendingCall, StoredRecord, saga_origins::Origin},
+    internal::{InternalStore, PendingCall, StoredRecord, restore::Origin},
     saga::{Address, Answered, OperationId, OperationState, Status},
     wire,
 };

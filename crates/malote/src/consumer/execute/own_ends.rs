@@ -1,7 +1,7 @@
 //! Keeps the end event of a lost saga from its own service's handlers; `saga/own_ends.rs` decides.
 
 use super::{Consumer, ExecutionError, HandlerError, RoutedMessage};
-use malote_core::{ServiceStore, Transaction, internal::saga_origins::Origin};
+use malote_core::{ServiceStore, Transaction, internal::restore::Origin};
 use uuid::Uuid;
 
 impl<S: ServiceStore> Consumer<S> {

@@ -3,7 +3,11 @@
 use super::{Consumer, ExecutionError, settlement::Outcome, transaction::Member};
 use malote_core::{
     ServiceStore,
-    internal::{delivery::Verdict, saga_waits::back_off},
+    internal::{
+        coordinator::saga_of,
+        delivery::Verdict,
+        restore::{Wait, back_off},
+    },
 };
 use std::time::Duration;
 
@@ -20,24 +24,20 @@ impl<S: ServiceStore> Consumer<S> {
         let coordinator = self.service.sagas.as_ref().map(|sagas| sagas.coordinator());
         for (Member { message, .. }, outcome) in members.iter().zip(outcomes) {
             let Some((event, error)) = message.envelope().zip(outcome.error.as_ref()) else { continue };
-            match (&mut outcome.verdict, &coordinator) {
+            let waits = saga_of(event).and_then(|saga| Some((saga, Wait::find(saga, &error.why)?)));
+            match (&mut outcome.verdict, &coordinator, waits) {
                 // a sidecar's participant has no coordinator, but also waits for its service's sagas
-                (Verdict::Retry { wait, .. }, _)
-                    if error.fault.defer.is_some() && crate::saga::is_wait(event, &error.why) =>
-                {
-                    *wait = message.history().map_or(*wait, |history| back_off(*wait, &error.why, history));
+                (Verdict::Retry { wait, .. }, _, Some((saga, reason))) if error.fault.defer.is_some() => {
+                    *wait = message.history().map_or(*wait, |history| back_off(*wait, saga, &error.why, history));
                     if message.route.is_some_and(|route| route.is_command) {
                         *wait = MAX_COMMAND_DELAY.min(*wait);
                     }
-                    if let Some(coordinator) = &coordinator {
-                        coordinator
-                            .after_deferral(tx, event, &error.why)
-                            .await
-                            .map_err(ExecutionError::after_handler)?;
+                    if let Some(coordinator) = coordinator.filter(|_| reason.may_show_loss()) {
+                        coordinator.after_deferral(tx, event).await.map_err(ExecutionError::after_handler)?;
                     }
                 }
                 // whatever the failure was: it may have preceded the coordinator's own check
-                (Verdict::DeadLetter { .. }, Some(coordinator)) if !message.is_redriven() => {
+                (Verdict::DeadLetter { .. }, Some(coordinator), _) if !message.is_redriven() => {
                     outcome.is_unproven =
                         !coordinator.is_proven(tx, event).await.map_err(ExecutionError::after_handler)?;
                 }

@@ -1,11 +1,16 @@
 //! Stores the cancellations in a coordinator's backlog again, because a restore or a failover may have lost their rows.
 //! docs/decisions/0076-a-coordinator-scans-for-cancellations.md has the reasons.
 
-use super::{coordinator::Coordinator, incoming::saga_of, notice, timer_type};
-use crate::Service;
+use crate::{
+    Service,
+    saga::{coordinator::Coordinator, timer_type},
+};
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction, chain,
-    internal::{AcceptedCancellation, InternalStore, positions::GroupAdmin, saga_origins::Origin},
+    internal::{
+        AcceptedCancellation, InternalStore, coordinator::saga_of, positions::GroupAdmin, restore::Origin,
+        signals::Cancellation,
+    },
     wire,
 };
 use std::{
@@ -21,7 +26,7 @@ const BATCH: usize = 1_000;
 
 /// Whether a coordinator's process has yet to scan.
 #[derive(Default)]
-pub(super) struct ScanState(watch::Sender<Requests>);
+pub(in crate::saga) struct ScanState(watch::Sender<Requests>);
 
 #[derive(Default)]
 struct Requests {
@@ -125,7 +130,7 @@ impl<S: ServiceStore> Coordinator<S> {
 /// Decodes a record of the timer topic, if it claims to be a cancellation that `cancel_saga` has accepted.
 fn accepted_cancellation(record: &RawRecord) -> Option<(Envelope, AcceptedCancellation)> {
     let envelope = wire::decode("", record).ok()?;
-    let reason = notice::cancellation(&envelope).filter(|cancel| cancel.denied.is_none())?.reason.unwrap_or_default();
+    let reason = Cancellation::of(&envelope).filter(|cancel| cancel.denied.is_none())?.reason.unwrap_or_default();
     let (saga, origin) = (saga_of(&envelope)?, Origin::of(&envelope));
     let row = AcceptedCancellation { saga, envelope: envelope.id, reason, origin, is_proven: false };
     Some((envelope, row))

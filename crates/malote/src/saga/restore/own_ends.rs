@@ -1,18 +1,13 @@
 //! A restored service reads the end events of sagas that it has lost, together with their business rows. Its handler would find
 //! no row and use up the event's ID, or would change the row of another order.
 
-use super::{
-    coordinator::Coordinator,
-    incoming::{held, not_found, saga_of},
-    notes::{execute, fetch},
-};
-use crate::Service;
+use crate::{Service, saga::notes::fetch};
 use malote_core::{
     Envelope, Failure, Outcome, ServiceStore, StoreError,
     internal::{
+        coordinator::saga_of,
         operator::Query,
-        saga_losses::{EndedSaga, LostEnd},
-        saga_origins::Origin,
+        restore::{EndedSaga, LostEnd, Origin, Wait},
     },
     saga::DEFINITION,
 };
@@ -33,19 +28,11 @@ impl<S: ServiceStore> Service<S> {
         let rows = HashMap::<_, _>::from_iter(rows.iter().map(|row| (row.id, row)));
         Ok(ends.iter().try_for_each(|(saga, origin)| match rows.get(saga).and_then(|row| row.check(origin)) {
             None => Ok(()),
-            Some(LostEnd::Absent) => Err(not_found(*saga, self.source())),
-            Some(LostEnd::Contested) => Err(held(*saga)),
+            Some(LostEnd::Absent) => Err(Wait::NotFound.failure(*saga, self.source(), 0)),
+            Some(LostEnd::Contested) => Err(Wait::Held.failure(*saga, self.source(), 0)),
             Some(LostEnd::Replaced) => Err(Failure::reject(format!(
                 "this event ends a lost saga, and another has the ID {saga} now; reconcile the lost one, then discard this"
             ))),
         }))
-    }
-}
-
-impl<S: ServiceStore> Coordinator<S> {
-    /// Lets a continuation's end event pass the inbox, although an operator has removed the lost one, which had its ID.
-    pub(super) async fn reopen_end(&self, tx: &mut S::Tx, event: Uuid) -> Result<(), StoreError> {
-        let query = Query::new("reopen_discarded").bind(&*self.service).bind(event);
-        execute(self.store(), tx, "reopening a discarded end event", query).await.map(drop)
     }
 }

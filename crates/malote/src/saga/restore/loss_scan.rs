@@ -1,22 +1,20 @@
 //! After a restore, reads a coordinator's backlog once before handling it. Its topics and lanes run in any order, so a saga
 //! would otherwise act before it has seen what was lost.
 
-use super::{
-    coordinator::Coordinator,
-    incoming::{read, saga_of},
-    notes::execute,
+use crate::{
+    Service,
+    saga::{coordinator::Coordinator, notes::execute},
 };
-use crate::Service;
 use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction,
     internal::{
         Incident,
+        coordinator::Incoming,
         operator::Query,
-        saga_losses::Losses,
-        saga_origins::{Origin, VERSION_PREFIX},
+        restore::{Losses, Origin},
     },
-    saga::{DEFINITION, Input, VERSION},
+    saga::{DEFINITION, Input},
     wire,
 };
 use serde_json::Value;
@@ -54,7 +52,7 @@ impl<S: ServiceStore> Service<S> {
                 let events = records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours);
                 let events = Vec::from_iter(events);
                 for event in &events {
-                    if let Ok(Some((to, _))) = read(&coordinator.timers, event) {
+                    if let Ok(Some(to)) = Incoming::read(&coordinator.timers, event) {
                         let first = versions.entry((to.definition, to.version)).or_insert(event.time);
                         *first = event.time.min(*first);
                     }
@@ -100,24 +98,15 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Result<(), StoreError> {
         let mut tx = self.outbox.begin().await?;
         for event in events {
-            let Some((saga, origin)) = saga_of(&event).zip(Origin::of(&event)) else { continue };
-            let input = match read(&self.timers, &event).ok().flatten() {
-                Some((_, Input::Deadline(timer))) => self.is_proven(&mut tx, &event).await?.then_some(timer),
-                Some((to, Input::Reply(reply))) if to.sender.is_none() && types.contains(&event.kind) => {
-                    Some(reply.operation.to_string())
-                }
-                _ => None,
+            let input = Incoming::read(&self.timers, &event).ok().flatten().map(|message| message.input);
+            let counts = match input {
+                Some(Input::Deadline(_)) => self.is_proven(&mut tx, &event).await?,
+                _ => types.contains(&event.kind),
             };
-            losses.add(saga, origin, input.into_iter().chain(version_of(&event)));
+            losses.add_message(&event, input.as_ref().filter(|_| counts));
         }
         tx.rollback().await
     }
-}
-
-/// The version of a message's saga, as an input.
-pub(super) fn version_of(event: &Envelope) -> Option<String> {
-    let version: u32 = event.headers.iter().find(|(name, _)| name == VERSION)?.1.parse().ok()?;
-    Some(format!("{VERSION_PREFIX}{version}"))
 }
 
 fn has_origin(record: &RawRecord) -> bool {

@@ -1,0 +1,107 @@
+//! Decisions that a saga's inputs do not show: an operator's action is no message, and a deadline races with its reply. Each is
+//! recorded on the timer topic, so that a restored coordinator finds it.
+
+use super::{
+    Effect, Fact, LostInput, Origin, Relation, Stage,
+    recover::{Case, Check, Stop, settled},
+};
+use crate::{
+    finding::Incident,
+    saga::{Answered, Direction, EntryKind, Input, LegId, Loaded, SagaChange, Status, Stored, incoming::Incoming},
+};
+use std::fmt;
+
+/// A recorded decision. Its text is the name of a timer that is never set, which earlier releases ignore.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Decided {
+    /// The saga has begun to compensate.
+    TurnBack,
+    /// An operator has abandoned it.
+    Abandon,
+    /// An operator has skipped this leg's command or compensation.
+    Skip(Direction, LegId),
+}
+
+impl fmt::Display for Decided {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::TurnBack => f.write_str("decided:turn-back"),
+            Self::Abandon => f.write_str("decided:abandon"),
+            Self::Skip(direction, leg) => write!(f, "decided:skip:{}:{leg}", direction.as_str()),
+        }
+    }
+}
+
+impl Decided {
+    /// `None` for the name of another timer.
+    pub fn parse(name: &str) -> Option<Self> {
+        match name.strip_prefix("decided:")? {
+            "turn-back" => Some(Self::TurnBack),
+            "abandon" => Some(Self::Abandon),
+            other => {
+                let (direction, leg) = other.strip_prefix("skip:")?.split_once(':')?;
+                Some(Self::Skip(Direction::parse(direction)?, leg.to_owned().into()))
+            }
+        }
+    }
+
+    pub(super) fn recorded_by(input: &Input) -> Option<Self> {
+        let Input::Deadline(name) = input else { return None };
+        Self::parse(name)
+    }
+
+    /// The last decision about a whole saga.
+    pub(in crate::saga) fn last(instance: &Stored) -> Option<Self> {
+        match instance.status {
+            Status::Abandoned => Some(Self::Abandon),
+            _ => (instance.heading == Direction::Undo).then_some(Self::TurnBack),
+        }
+    }
+
+    /// The decisions of a turn. `before` is the instance's last one before it.
+    pub(in crate::saga) fn of_turn(SagaChange { instance, log, .. }: &SagaChange, before: Option<&Self>) -> Vec<Self> {
+        let skipped = log.iter().filter(|entry| entry.what == EntryKind::Skipped);
+        let skipped = skipped.filter_map(|entry| entry.operation(instance.id));
+        let steps = skipped.filter(|it| instance.legs.iter().any(|leg| leg.id == it.leg && leg.is_step()));
+        let last = Self::last(instance).filter(|last| before != Some(last));
+        steps.map(|it| Self::Skip(it.direction, it.leg)).chain(last).collect()
+    }
+
+    /// Describes it, unless the instance shows it.
+    fn missing_from(&self, instance: &Stored) -> Option<String> {
+        match (self, Self::last(instance)) {
+            (Self::Skip(direction, leg), _) => {
+                (instance.answer(leg, *direction) != Some(Answered::Done)).then(|| format!("skipped \"{leg}\""))
+            }
+            (_, Some(Self::Abandon)) | (Self::TurnBack, Some(_)) => None,
+            (Self::TurnBack, _) => Some("begun to compensate".into()),
+            (Self::Abandon, _) => Some("been abandoned".into()),
+        }
+    }
+}
+
+impl Case<'_> {
+    /// Reports and stores a lost decision. A coordinator that had consumed nothing since its backup sees no rewind, and has not scanned.
+    pub(super) fn check_record(&mut self, loaded: &Loaded, message: &Incoming<'_>, decided: Decided) -> Check {
+        let is_due = self.facts.stage == Stage::New && !self.facts.versions.is_empty();
+        let Some(origin) = Origin::of(message.envelope).filter(|_| is_due) else { return settled() };
+        // only an operator can repeat a skip
+        let is_news = self.known.relation(Some(&origin)) == Relation::Same
+            && (!self.known.had_decided(&decided) || matches!(decided, Decided::Skip(..)));
+        match loaded {
+            Loaded::Absent => {}
+            Loaded::Present(instance) if is_news => {
+                let Some(what) = decided.missing_from(instance) else { return settled() };
+                let detail = format!(
+                    "saga {} had {what} before a restore, which has lost that. Check it, and repeat the action",
+                    instance.id
+                );
+                self.report(Incident::SAGA_REWOUND, detail);
+            }
+            _ => return settled(),
+        }
+        self.effects.push(Effect::SaveLoss(origin, vec![LostInput::Decided(decided)]));
+        // the later messages of this transaction need it
+        Err(Stop::Needs(Fact::Provenance))
+    }
+}

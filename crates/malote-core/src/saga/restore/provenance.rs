@@ -1,0 +1,138 @@
+//! What a store knows of the sagas that have had an instance's ID or cause.
+
+use super::{Decided, Hold, Origin, Relation};
+use crate::{
+    event::Envelope,
+    port::{Columns, FromRow, Unreadable},
+    saga::{Direction, OperationId, Status, Stored, VERSION},
+};
+use std::fmt;
+use uuid::Uuid;
+
+/// What a message shows of a lost saga. Its text is stored in `saga_lost.inputs`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LostInput {
+    /// This operation has a reply.
+    Reply(OperationId),
+    /// The timer with this name has fired.
+    Timer(String),
+    /// The saga has recorded a decision.
+    Decided(Decided),
+    /// The saga had this version. `save_lost_sagas` relies on its text sorting last.
+    Version(u32),
+}
+
+impl fmt::Display for LostInput {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Reply(operation) => operation.fmt(f),
+            Self::Timer(name) => name.fmt(f),
+            Self::Decided(decided) => decided.fmt(f),
+            Self::Version(version) => write!(f, "version:{version}"),
+        }
+    }
+}
+
+impl LostInput {
+    /// Reads a stored one, or the name of a timer message.
+    pub fn parse(text: &str) -> Self {
+        let version = || text.strip_prefix("version:")?.parse().ok().map(Self::Version);
+        let known = text.parse().ok().map(Self::Reply).or_else(|| Decided::parse(text).map(Self::Decided));
+        known.or_else(version).unwrap_or_else(|| Self::Timer(text.to_owned()))
+    }
+
+    /// The version of a message's saga.
+    pub(super) fn version_of(envelope: &Envelope) -> Option<Self> {
+        envelope.headers.iter().find(|(name, _)| name == VERSION)?.1.parse().ok().map(Self::Version)
+    }
+}
+
+/// What a store reads with an instance.
+#[derive(Clone, Debug, Default)]
+pub struct Provenance {
+    /// `None` if an earlier release has started it.
+    pub origin: Option<Origin>,
+    /// The oldest among the lost instances with this ID.
+    pub lost: Option<Origin>,
+    /// The inputs of that one.
+    pub inputs: Vec<LostInput>,
+    /// Until the first step: an older lost saga with the same cause and another ID.
+    pub twin: Option<Uuid>,
+    /// The reason of its accepted cancellation.
+    pub cancellation: Option<String>,
+    /// Whether a scan has found a cancellation without a proof.
+    pub has_unproven_cancellation: bool,
+}
+
+impl Provenance {
+    /// What a message's origin is to this instance. Without both origins, the ID alone decides.
+    pub fn relation(&self, other: Option<&Origin>) -> Relation {
+        self.origin.as_ref().zip(other).map_or(Relation::Same, |(own, other)| own.relation(other))
+    }
+
+    /// The lost saga with this ID, unless this instance continues it.
+    fn rival(&self) -> Option<&Origin> {
+        self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Rival)
+    }
+
+    /// The lost saga that this instance continues.
+    pub fn continued(&self) -> Option<&Origin> {
+        self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Same)
+    }
+
+    /// The inputs of the lost saga that this instance continues.
+    pub(super) fn lost_inputs(&self) -> &[LostInput] {
+        if self.continued().is_some() { &self.inputs } else { &[] }
+    }
+
+    /// Its operations that have replies.
+    pub(super) fn lost_replies(&self) -> impl Iterator<Item = &OperationId> {
+        self.lost_inputs()
+            .iter()
+            .filter_map(|input| if let LostInput::Reply(operation) = input { Some(operation) } else { None })
+    }
+
+    /// Whether it has recorded this decision.
+    pub(in crate::saga) fn had_decided(&self, decided: &Decided) -> bool {
+        self.lost_inputs().iter().any(|input| matches!(input, LostInput::Decided(it) if it == decided))
+    }
+
+    /// Whether it had turned back.
+    pub(super) fn was_compensated(&self) -> bool {
+        self.had_decided(&Decided::TurnBack) || self.lost_replies().any(|it| it.direction == Direction::Undo)
+    }
+
+    /// Why an operator has to choose before this instance goes forward.
+    pub(super) fn conflict(&self, instance: &Stored) -> Option<Hold> {
+        // Even a changed condition can add an effect. After the first step, an operator has chosen.
+        let other_version = self.lost_inputs().iter().find_map(|input| match *input {
+            LostInput::Version(it) if it != instance.version && instance.legs.is_empty() => Some(Hold::Version(it)),
+            _ => None,
+        });
+        other_version.or(self.twin.map(Hold::Twin)).or(self.rival().map(|_| Hold::Rival))
+    }
+
+    /// The ID of the end event. It is not derived from its cause: after a restore, another message may end the saga.
+    ///
+    /// Consumers may remember the end of another instance with this ID, and would skip an event with the same ID.
+    pub(in crate::saga) fn end_event_id(&self, saga: Uuid, status: Status) -> Uuid {
+        let name = match self.origin.as_ref().filter(|origin| origin.horizon > 0 || self.rival().is_some()) {
+            Some(origin) => format!("end:{}:{}", status.as_str(), origin.name()),
+            None => format!("end:{}", status.as_str()),
+        };
+        Uuid::new_v5(&saga, name.as_bytes())
+    }
+}
+
+impl FromRow for Provenance {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self {
+            origin: row.get("origin")?,
+            lost: row.get("lost")?,
+            inputs: row.json::<Vec<String>>("inputs")?.iter().map(|input| LostInput::parse(input)).collect(),
+            twin: row.get("twin")?,
+            cancellation: row.get("cancellation")?,
+            has_unproven_cancellation: row.get::<Option<bool>>("unproven")?.unwrap_or(false),
+        })
+    }
+}
