@@ -49,7 +49,7 @@ mod tests {
             let read = NamedStatements::parse(&[file.leak()]);
             prop_assert_eq!(read.iter().count(), written.len());
             for (name, lines) in &written {
-                prop_assert_eq!(read.get(name).unwrap().replace('\r', "").trim_end().to_owned(), lines.join("\n").trim_end());
+                prop_assert_eq!(read.get(name).unwrap().replace('\r', "").trim_end().to_owned(), lines.join("\n").trim_end().to_owned());
             }
         }
     }
