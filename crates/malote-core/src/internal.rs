@@ -9,7 +9,7 @@ pub use crate::{
         processes_ignoring_limits,
     },
     event::{id_seed, pattern, schemas},
-    finding::{Incident, IncidentRow, Incidents, ROW_TIME, StoredFinding},
+    finding::{Incident, IncidentKind, IncidentRow, Incidents, ROW_TIME, StoredFinding},
     operate::{failure_details, reconcile},
     port::{Failovers, NamedStatements},
     relay::anchor::*,
@@ -34,7 +34,7 @@ pub mod delivery {
 pub mod diagnosis {
     pub use crate::operate::diagnosis::*;
     pub use crate::{
-        finding::{Command, Finding, Kind, Severity, Subject},
+        finding::{Command, Entry, Finding, Kind, Severity, Subject},
         transport::LogState,
     };
 }

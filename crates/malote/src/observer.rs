@@ -246,7 +246,7 @@ fn record_findings(mut service: ServiceSnapshot, (broker, group, log): BrokerSta
 }
 
 pub(crate) fn record_finding(service: &str, kind: Kind, count: usize) {
-    let (service, kind, severity) = (service.to_owned(), kind.as_str(), kind.severity().as_str());
+    let (service, kind, severity) = (service.to_owned(), kind.as_str(), kind.entry().severity.as_str());
     metrics::gauge!("malote_findings", "service" => service, "kind" => kind, "severity" => severity).set(count as f64);
 }
 

@@ -1,7 +1,7 @@
 //! The findings of `malote status`, and the commands that clear them.
 
 use crate::common::*;
-use malote_core::internal::Incident;
+use malote_core::internal::{Incident, IncidentKind};
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ fn kinds(status: &Value) -> Vec<String> {
 
 async fn an_incident_fails_the_check_until_it_is_resolved<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
     cli.prints(0, "status --check", &["the broker was not checked", "Nothing needs attention in what was checked."]);
-    record(&ledger.store, Incident::RECORDS_LOST).await;
+    record(&ledger.store, IncidentKind::RecordsLost.as_str()).await;
     let (out, err) = cli.ends(1, "status --check --max-dead 9 --max-stuck 9");
     assert!(out.contains("\n  malote verify\n") && out.contains("\n  malote resolve 1 --reason TEXT\n"), "{out}");
     assert!(err.contains("incident 1 (records-lost on moved.v1)") && !out.contains("Nothing needs"), "{out}{err}");
@@ -42,7 +42,7 @@ async fn an_incident_fails_the_check_until_it_is_resolved<S: TestStore>(cli: Cli
 }
 
 async fn a_stopped_relay_fails_the_check_and_cannot_be_resolved<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
-    record(&ledger.store, Incident::OUTBOX_STOPPED).await;
+    record(&ledger.store, IncidentKind::OutboxStopped.as_str()).await;
     cli.prints(3, &format!("resolve 1 {WHY}"), &["no incidents resolved", "`malote relay reset`"]);
     let finding = &cli.json_of(1, "status --check")[0]["findings"][0];
     assert_eq!(
@@ -162,7 +162,7 @@ async fn more_incidents_than_are_listed_are_marked<S: TestStore>(cli: Cli, ledge
         record(&ledger.store, &format!("kind-{n}")).await;
     }
     assert!(!is_marked());
-    record(&ledger.store, Incident::RECORDS_LOST).await;
+    record(&ledger.store, IncidentKind::RecordsLost.as_str()).await;
     assert!(is_marked());
     cli.prints(0, "status", &["more than 100 incidents are open", "malote resolve --all --dry-run\n"]);
 }

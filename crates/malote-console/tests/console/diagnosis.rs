@@ -11,7 +11,7 @@ use malote::{
 use malote_console::{access::Access, facts::Service, pages::router};
 use malote_core::{
     BoxFuture, Envelope, Publisher, Store as _, Subscription, Transaction as _,
-    internal::{Incident, Incidents as _, PartitionOwner, Pauses as _},
+    internal::{Incident, IncidentKind, Incidents as _, PartitionOwner, Pauses as _},
 };
 use std::sync::Arc;
 
@@ -82,8 +82,8 @@ async fn the_overview_knows_the_broker_and_the_owners_of_partitions() {
 #[tokio::test]
 async fn incidents_are_resolved_and_consumers_paused_with_a_dry_run_and_a_reason() {
     let shop = Shop::new().await;
-    for kind in [Incident::RECORDS_LOST, Incident::OUTBOX_STOPPED] {
-        let incident = Incident { kind: kind.into(), service: "shop".into(), topic: None, detail: "<b>40</b>".into() };
+    for kind in [IncidentKind::RecordsLost, IncidentKind::OutboxStopped] {
+        let incident = Incident::new(kind, "shop", "<b>40</b>".into());
         shop.store.record_incident(&incident).await.unwrap();
     }
     let (access, token) = Access::inviting("ana");

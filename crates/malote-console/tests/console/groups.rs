@@ -13,7 +13,7 @@ use malote::{
 use malote_console::{access::Access, pages::router};
 use malote_core::{
     Envelope,
-    internal::{Incident, Incidents as _},
+    internal::{Incident, IncidentKind, Incidents as _},
 };
 use malote_testkit::wait::wait_until;
 use std::collections::BTreeSet;
@@ -193,10 +193,11 @@ async fn each_button_and_confirmation_names_its_event() {
 #[tokio::test]
 async fn incidents_need_an_operator_and_are_resolved_together() {
     let shop = Shop::new().await;
-    for (kind, topic) in [(Incident::RECORDS_LOST, "a"), (Incident::RECORDS_LOST, "b"), (Incident::OUTBOX_STOPPED, "c")]
+    for (kind, topic) in
+        [(IncidentKind::RecordsLost, "a"), (IncidentKind::RecordsLost, "b"), (IncidentKind::OutboxStopped, "c")]
     {
         let detail = format!("run `malote verify` for {topic}");
-        let incident = Incident { kind: kind.into(), service: "shop".into(), topic: Some(topic.into()), detail };
+        let incident = Incident::new(kind, "shop", detail).on(topic);
         shop.store.record_incident(&incident).await.unwrap();
     }
     let (ana, _) = browsers(&shop).await;

@@ -1,11 +1,12 @@
 //! Incidents: losses and jumps that a process has noticed once, and that the store keeps until an operator resolves them.
 
+use super::IncidentKind;
 use crate::port::{AuditInfo, Columns, FromRow, InspectFuture, Unreadable};
 use chrono::{DateTime, Utc};
 use serde::Serialize;
 
 /// The attribute of an event from an adopted table whose id is not a UUID, and whose time is that of its row. It lets
-/// consumers notice [`Incident::IDS_REUSED`].
+/// consumers notice [`IncidentKind::IdsReused`].
 pub const ROW_TIME: &str = "maloterowtime";
 
 /// The incidents of a store.
@@ -21,7 +22,7 @@ pub trait Incidents {
 /// A loss or a jump of positions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Incident {
-    /// One of the constants of this type. A later release may store others.
+    /// The name of an [`IncidentKind`]. A later release may store others.
     pub kind: String,
     /// The service that noticed it.
     pub service: String,
@@ -32,36 +33,32 @@ pub struct Incident {
 }
 
 impl Incident {
-    /// Records were removed from a topic before the consumer read them.
-    pub const RECORDS_LOST: &str = "records-lost";
-    /// A topic was deleted and created again, or truncated. Unread records may be lost.
-    pub const TOPIC_RECREATED: &str = "topic-recreated";
-    /// The consumer's database was behind its group, and the consumer reads the difference again.
-    pub const CONSUMER_REWOUND: &str = "consumer-rewound";
-    /// The database has lost commits, and the relay continues from an earlier position.
-    pub const OUTBOX_REWOUND: &str = "outbox-rewound";
-    /// The log has lost acknowledged records. The relay publishes them again, except from an adopted table.
-    pub const LOG_REWOUND: &str = "log-rewound";
-    /// The outbox's positions went back, and the relay publishes nothing until `malote relay reset`.
-    pub const OUTBOX_STOPPED: &str = "outbox-stopped";
-    /// New events of an adopted table had the ids of earlier ones, and were skipped as duplicates.
-    pub const IDS_REUSED: &str = "ids-reused";
-    /// A sidecar's application committed an admission, and answered with a failure. The event's effect may be missing.
-    pub const FAILURE_COMMITTED: &str = "failure-committed";
-    /// Events that a verification found missing have expired before another one confirmed their repair.
-    pub const MISSING_EXPIRED: &str = "missing-expired";
-    /// An earlier release has claimed a partition with an unfinished seek or rebuild. A trigger records it.
-    pub const SEEK_IGNORED: &str = "seek-ignored";
     /// A saga has started with the ID of another one, which a restore has lost.
-    pub const SAGA_ID_REUSED: &str = "saga-id-reused";
+    pub const SAGA_ID_REUSED: &str = IncidentKind::SagaIdReused.as_str();
     /// A saga needs an operator to catch up with what it had done before a restore.
-    pub const SAGA_REWOUND: &str = "saga-rewound";
+    pub const SAGA_REWOUND: &str = IncidentKind::SagaRewound.as_str();
     /// A participant has executed a command that an operator or another service had settled.
-    pub const LATE_SUCCESS: &str = "late-success";
+    pub const LATE_SUCCESS: &str = IncidentKind::LateSuccess.as_str();
+
+    /// An incident that concerns no single topic.
+    pub fn new(kind: IncidentKind, service: &str, detail: String) -> Self {
+        Self { kind: kind.as_str().to_owned(), service: service.to_owned(), topic: None, detail }
+    }
+
+    /// Names the topic that it concerns.
+    #[must_use]
+    pub fn on(self, topic: &str) -> Self {
+        Self { topic: Some(topic.to_owned()), ..self }
+    }
+
+    /// Whether it has this kind.
+    pub fn is(&self, kind: IncidentKind) -> bool {
+        self.kind == kind.as_str()
+    }
 
     /// Whether only `malote relay reset` may resolve it.
     pub fn needs_reset(&self) -> bool {
-        self.kind == Self::OUTBOX_STOPPED
+        self.is(IncidentKind::OutboxStopped)
     }
 }
 

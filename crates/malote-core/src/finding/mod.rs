@@ -1,9 +1,11 @@
 //! Findings and incidents: what needs an operator's attention.
 
+mod catalogue;
 pub mod doctor;
 mod incidents;
 mod stored;
 
+pub use catalogue::{Entry, IncidentKind, Kind};
 pub use incidents::{Incident, IncidentRow, Incidents, ROW_TIME};
 pub use stored::StoredFinding;
 
@@ -71,144 +73,6 @@ impl Severity {
     }
 }
 
-macro_rules! kinds {
-    ($($(#[$doc:meta])* $kind:ident = $name:literal, $severity:ident;)+) => {
-        /// The kind of a finding. Causes sort before their effects.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum Kind {
-            $($(#[$doc])* $kind,)+
-        }
-
-        impl Kind {
-            /// All kinds.
-            pub const ALL: &[Self] = &[$(Self::$kind),+];
-
-            /// Its name in JSON and metrics.
-            pub fn as_str(self) -> &'static str {
-                match self {
-                    $(Self::$kind => $name,)+
-                }
-            }
-
-            /// Its severity under the default limits.
-            pub fn severity(self) -> Severity {
-                match self {
-                    $(Self::$kind => Severity::$severity,)+
-                }
-            }
-        }
-    };
-}
-
-kinds! {
-    /// The broker does not answer.
-    BrokerUnreachable = "broker_unreachable", Critical;
-    /// The service is held back, because another database uses its identity.
-    IdentityConflict = "identity_conflict", Critical;
-    /// A new consumer name waits for an operator's choice.
-    ConsumerChoice = "consumer_choice", Critical;
-    /// The outbox's positions went back, and the relay waits for a reset.
-    OutboxStopped = "outbox_stopped", Critical;
-    /// An open incident.
-    Incident = "incident", Critical;
-    /// The last verification found that events are missing.
-    MissingEvents = "missing_events", Warning;
-    /// The PostgreSQL log takes no records.
-    LogClosed = "log_closed", Warning;
-    /// A check of `malote doctor` has failed.
-    DoctorFault = "doctor_fault", Warning;
-    /// A type is published on a topic that its consumer does not read.
-    MisroutedEvent = "misrouted_event", Critical;
-    /// A sidecar does not deliver a type that its service declares.
-    UndeliveredType = "undelivered_type", Critical;
-    /// A saga can send a command that no service answers.
-    UnansweredCommand = "unanswered_command", Critical;
-    /// Two services answer the same command of a saga.
-    DuplicateParticipant = "duplicate_participant", Critical;
-    /// Events are not published in time.
-    OutboxLag = "outbox_lag", Critical;
-    /// Scheduled messages are not sent in time.
-    ScheduledLate = "scheduled_late", Critical;
-    /// A circuit breaker has suspended messages.
-    CircuitBreaker = "circuit_breaker", Critical;
-    /// There are dead letters.
-    DeadLetters = "dead_letters", Critical;
-    /// There are stuck sagas.
-    StuckSagas = "stuck_sagas", Critical;
-    /// Messages wait for sagas that do not exist.
-    UnknownSagas = "unknown_sagas", Critical;
-    /// There are overdue flows.
-    StuckFlows = "stuck_flows", Critical;
-    /// A reconciliation rule has differences that are not accepted.
-    DataDiffers = "data_differs", Critical;
-    /// A reconciliation rule has had no complete run within its `max_age`.
-    RuleOverdue = "rule_overdue", Critical;
-    /// A service's database could not be read.
-    DatabaseUnreadable = "database_unreadable", Unknown;
-    /// A part of a service's state could not be read.
-    Unreadable = "unreadable", Unknown;
-    /// No process of the service runs.
-    ServiceDown = "service_down", Warning;
-    /// The service is held back, and may still start by itself.
-    IdentityPending = "identity_pending", Warning;
-    /// Another database waits for this one's identity.
-    IdentityContested = "identity_contested", Warning;
-    /// Services use different transports.
-    DifferentTransports = "different_transports", Warning;
-    /// No process publishes the service's events.
-    NoRelay = "no_relay", Warning;
-    /// A background task of a running process keeps failing.
-    TaskFailing = "task_failing", Warning;
-    /// A sidecar's application answers 429 or 503 with `Retry-After`.
-    Overloaded = "overloaded", Warning;
-    /// The relay of an existing table cannot see some rows.
-    RelayWarning = "relay_warning", Warning;
-    /// The last contract check rejected stored messages.
-    ContractViolation = "contract_violation", Warning;
-    /// A subscription matches none of the events that it was probably meant for.
-    UnmatchedSubscription = "unmatched_subscription", Warning;
-    /// A published type or its topic is not declared.
-    UndeclaredEvent = "undeclared_event", Warning;
-    /// A process has started with questionable settings.
-    SettingsWarning = "settings_warning", Warning;
-    /// A consumer is paused.
-    Paused = "paused", Warning;
-    /// An operator has paused a type.
-    TypePaused = "type_paused", Warning;
-    /// An operator has throttled a type.
-    TypeThrottled = "type_throttled", Warning;
-    /// No member of the consumer group owns a partition.
-    UnownedPartitions = "unowned_partitions", Warning;
-    /// A consumer is behind.
-    Backlog = "backlog", Warning;
-    /// Messages wait for a retry.
-    Parked = "parked", Warning;
-    /// Messages wait for a process with a handler for their type.
-    NoHandler = "no_handler", Warning;
-    /// Most recent sagas of a definition turn back because a command fails or gets no reply.
-    FailingSagas = "failing_sagas", Warning;
-    /// No process has the code of a saga version that is in use.
-    NoSagaCode = "no_saga_code", Warning;
-    /// Operators' actions on sagas are not executed yet.
-    PendingActions = "pending_actions", Warning;
-    /// Deferred replies have been pending for long.
-    PendingReplies = "pending_replies", Warning;
-    /// The last run of a reconciliation rule could not decide every key.
-    RuleUndecided = "rule_undecided", Warning;
-    /// The PostgreSQL log keeps expired records.
-    RetentionBlocked = "retention_blocked", Warning;
-    /// A transaction has been open for long.
-    OldTransaction = "old_transaction", Warning;
-    /// SQLite's write-ahead log is large.
-    LargeWal = "large_wal", Warning;
-    /// The tables are newer than this program.
-    NewerTables = "newer_tables", Warning;
-    /// A consumer gets two types of one publisher in any order.
-    UnorderedTypes = "unordered_types", Info;
-    /// Something cannot be checked in this setup.
-    NotChecked = "not_checked", Info;
-}
-
 impl Kind {
     /// How long a stored finding of this kind lasts; `None` if it lasts until its check passes.
     pub fn lifetime(self) -> Option<Duration> {
@@ -227,10 +91,15 @@ impl Kind {
 
 impl Finding {
     pub(crate) fn new(kind: Kind, summary: impl Into<String>) -> Self {
-        let (severity, summary) = (kind.severity(), summary.into());
-        Self { service: None, kind, severity, summary, advice: None, commands: Vec::new(), subject: None }
+        Self::from_entry(kind, kind.entry(), summary.into())
     }
 
+    pub(crate) fn from_entry(kind: Kind, &Entry { severity, advice, .. }: &Entry, summary: String) -> Self {
+        let advice = (!advice.is_empty()).then(|| advice.to_owned());
+        Self { service: None, kind, severity, summary, advice, commands: Vec::new(), subject: None }
+    }
+
+    /// Replaces the advice of its kind.
     pub(crate) fn advice(self, advice: impl Into<String>) -> Self {
         Self { advice: Some(advice.into()), ..self }
     }

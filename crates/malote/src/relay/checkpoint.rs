@@ -5,7 +5,7 @@ use super::{Relay, RelayError};
 use malote_core::{
     Store,
     inspect::Replay,
-    internal::{Incident, Producer, is_behind_checkpoint, rewind},
+    internal::{IncidentKind, Producer, is_behind_checkpoint, rewind},
     relay::{Cursor, Ranges, Window},
 };
 use std::{sync::Arc, time::Duration};
@@ -66,8 +66,8 @@ impl<S: Store> Relay<S> {
             cursor.high, checkpoint.high
         );
         let service = &self.service.name;
-        tracing::error!(%service, kind = Incident::OUTBOX_REWOUND, "{detail}");
-        self.position.record(Incident::OUTBOX_REWOUND, service, detail).await?;
+        tracing::error!(%service, kind = IncidentKind::OutboxRewound.as_str(), "{detail}");
+        self.position.record(IncidentKind::OutboxRewound, service, detail).await?;
         Ok(true)
     }
 
@@ -91,8 +91,8 @@ impl<S: Store> Relay<S> {
                 lost + 1
             );
         }
-        tracing::error!(%service, kind = Incident::LOG_REWOUND, "{detail}");
-        self.position.record(Incident::LOG_REWOUND, service, detail).await?;
+        tracing::error!(%service, kind = IncidentKind::LogRewound.as_str(), "{detail}");
+        self.position.record(IncidentKind::LogRewound, service, detail).await?;
         Ok(cursor)
     }
 

@@ -4,7 +4,7 @@ use super::{RelayError, signer::Signer};
 use malote_core::{
     Lease, Read, Row, SaveOutcome, Store, StoreError, chain,
     inspect::Inspect,
-    internal::{Anchor, Incident, InternalStore, NotifyRange, OutboxState, Polls},
+    internal::{Anchor, Incident, IncidentKind, InternalStore, NotifyRange, OutboxState, Polls},
     relay::{Cursor, Window},
 };
 use std::{
@@ -58,9 +58,9 @@ impl<S: Store> Position<S> {
     }
 
     /// Records an incident, if the store keeps them.
-    pub(super) async fn record(&self, kind: &str, service: &str, detail: String) -> Result<(), StoreError> {
+    pub(super) async fn record(&self, kind: IncidentKind, service: &str, detail: String) -> Result<(), StoreError> {
         let Some(store) = self.internal() else { return Ok(()) };
-        store.record_incident(&incident(kind, service, detail)).await
+        store.record_incident(&Incident::new(kind, service, detail)).await
     }
 
     /// Anchors a new lease at its cursor, with the sequence at `last`. False if the cursor is out of date already.
@@ -75,7 +75,7 @@ impl<S: Store> Position<S> {
         if let Some(fault) = state.fault() {
             // stored, because the sequence passes the cursor again as rows are written
             if !state.is_stopped {
-                store.record_incident(&incident(Incident::OUTBOX_STOPPED, service, fault.clone())).await?;
+                store.record_incident(&Incident::new(IncidentKind::OutboxStopped, service, fault.clone())).await?;
             }
             return Err(RelayError::PositionsWentBack(fault));
         }
@@ -103,7 +103,7 @@ impl<S: Store> Position<S> {
                 anchor.seq, state.high
             );
             tracing::error!(%service, "{detail}");
-            store.record_incident(&incident(Incident::OUTBOX_REWOUND, service, detail)).await?;
+            store.record_incident(&Incident::new(IncidentKind::OutboxRewound, service, detail)).await?;
             *self.reported() = Some(state.high);
         }
         *self.anchor() = Anchor::default();
@@ -152,8 +152,4 @@ impl<S: Store> Position<S> {
     pub(super) fn anchor(&self) -> MutexGuard<'_, Anchor> {
         self.anchor.lock().unwrap_or_else(PoisonError::into_inner)
     }
-}
-
-fn incident(kind: &str, service: &str, detail: String) -> Incident {
-    Incident { kind: kind.into(), service: service.into(), topic: None, detail }
 }

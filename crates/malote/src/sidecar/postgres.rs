@@ -8,7 +8,7 @@ use crate::{
 };
 use malote_core::{
     Admission, BoxFuture, Causation, Envelope, Failure, Lane, Outcome, StoreError, chain,
-    internal::{Incident, delivery::Load},
+    internal::{Incident, IncidentKind, delivery::Load},
     saga::Address,
 };
 use malote_postgres::{
@@ -299,7 +299,7 @@ impl Application<Postgres> for PostgresApplication {
 /// The incident for a failed request that has committed. Frameworks commit when a handler returns an error response.
 fn failure_committed(service: &str, event: &Envelope) -> Incident {
     Incident {
-        kind: Incident::FAILURE_COMMITTED.into(),
+        kind: IncidentKind::FailureCommitted.as_str().into(),
         service: service.into(),
         topic: Some(event.topic.clone()),
         detail: format!(

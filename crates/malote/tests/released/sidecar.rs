@@ -10,7 +10,7 @@ use malote::{
 };
 use malote_core::{
     BoxFuture,
-    internal::{Incident, document::Document},
+    internal::{Incident, IncidentKind, document::Document},
 };
 use sqlx::{AssertSqlSafe, Connection, PgConnection};
 use std::{future::pending, sync::Arc};
@@ -186,7 +186,7 @@ fn audit() -> AuditInfo {
 }
 
 fn incident() -> Incident {
-    Incident { kind: Incident::RECORDS_LOST.into(), service: "depot".into(), topic: None, detail: "3 records".into() }
+    Incident::new(IncidentKind::RecordsLost, "depot", "3 records".into())
 }
 
 /// Leaves the events 1 to 10 at each stage between the outbox and the application, and unfinished sagas.

@@ -3,7 +3,7 @@
 use crate::common::*;
 use crate::spy::Spy;
 use malote::{Message, Outcome, Runtime, Service, Transaction, with};
-use malote_core::internal::{Incident, InternalStore, ResetRefusal};
+use malote_core::internal::{IncidentKind, InternalStore, ResetRefusal};
 use malote_testkit::{conformance::messages::act, faults::Fate};
 use std::time::Duration;
 
@@ -54,7 +54,7 @@ async fn a_running_relay_notices_that_its_rows_were_replaced<S: TestStore>(a: S,
     tx.commit().await.unwrap();
 
     assert_eq!(until_heard(&heard, 14).await, [1, 2, 3, 11, 12, 13, 14]);
-    assert_eq!(incidents(&a).await, [Incident::OUTBOX_REWOUND]);
+    assert_eq!(incidents(&a).await, [IncidentKind::OutboxRewound.as_str()]);
     running.stop().await;
 }
 
@@ -76,7 +76,7 @@ async fn until_stopped<S: TestStore>(a: &S, spy: &Spy) {
     let running = Running::spawn(Runtime::new().with(spy.asker(a)));
     running.until_failing("asker relay", "malote relay reset").await;
     running.stop().await;
-    assert_eq!(incidents(a).await, [Incident::OUTBOX_STOPPED]);
+    assert_eq!(incidents(a).await, [IncidentKind::OutboxStopped.as_str()]);
     a.advance_clock(HOUR).await;
 }
 

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{Runtime, Service, Transport, postgres::Postgres, retry::Backoff, telemetry::metrics::install};
-use malote_core::internal::Incident;
+use malote_core::internal::{Incident, IncidentKind};
 use malote_testkit::{
     faults::{Fate, Faulty},
     proxy::Proxy,
@@ -112,7 +112,7 @@ async fn an_incident_is_a_metric_until_it_is_resolved<S: TestStore>(store: S) {
     let name = service.topology().name.clone();
     let labels = format!("service=\"{name}\",kind=\"incident\",severity=\"critical\"");
     let running = start(Runtime::new().with(service)).await;
-    let incident = Incident { kind: Incident::RECORDS_LOST.into(), service: name, topic: None, detail: "lost".into() };
+    let incident = Incident::new(IncidentKind::RecordsLost, &name, "lost".into());
     let incidents = malote::inspect::Inspect::internal(&store).unwrap();
     incidents.record_incident(&incident).await.unwrap();
     until_metric("malote_findings", &labels, 1.0).await;

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use malote::{Message, Runtime, Service, Transaction, inspect::Inspect, postgres::Postgres, sqlite::Sqlite, with};
-use malote_core::internal::Incident;
+use malote_core::internal::IncidentKind;
 use malote_testkit::{proxy::Proxy, servers};
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -85,7 +85,7 @@ async fn events_after_an_asynchronous_failover_are_published() {
     drop(tx);
 
     assert_eq!(asker.until_heard(200).await, Vec::from_iter((0..=80).chain(101..=200)));
-    assert!(asker.incidents().await.iter().any(|kind| kind == Incident::OUTBOX_REWOUND));
+    assert!(asker.incidents().await.iter().any(|kind| kind == IncidentKind::OutboxRewound.as_str()));
     asker.running.stop().await;
 }
 
@@ -110,7 +110,7 @@ async fn a_hung_primary_is_left(url: impl Fn(u16, u16, u16) -> String) {
     let findings = async || malote::inspect::Inspect::doctor(&asker.store).await.unwrap();
     wait_until("it listens again", findings, |all| all.iter().any(|finding| finding.says.starts_with("listening")))
         .await;
-    assert!(!asker.incidents().await.iter().any(|kind| kind == Incident::OUTBOX_REWOUND));
+    assert!(!asker.incidents().await.iter().any(|kind| kind == IncidentKind::OutboxRewound.as_str()));
     asker.running.until_ready().await;
     asker.running.stop().await;
 }

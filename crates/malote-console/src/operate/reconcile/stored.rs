@@ -88,7 +88,7 @@ async fn count_open(store: &dyn InternalStore, rule: &Rule) -> Result<(), StoreE
 /// The kinds and subjects of a rule's findings.
 async fn findings_of(store: &dyn InternalStore, rule: &str) -> Result<Vec<(Kind, String)>, StoreError> {
     let own = store.stored_findings().await?.into_iter().filter(|of| of.rule().is_some_and(|(name, _)| name == rule));
-    Ok(own.filter_map(|of| Some((*Kind::ALL.iter().find(|kind| kind.as_str() == of.kind)?, of.subject))).collect())
+    Ok(own.filter_map(|of| Some((Kind::parse(&of.kind)?, of.subject))).collect())
 }
 
 /// Restarts the time until the rule is overdue. A failed or partial run starts it only if it is not running.

@@ -5,7 +5,7 @@ use crate::operate::{facts::Service, text::count};
 use chrono::{SecondsFormat, TimeDelta};
 use malote_core::{
     StoreError,
-    internal::{Incident, InternalStore, diagnosis::Kind},
+    internal::{Incident, IncidentKind, InternalStore, diagnosis::Kind},
     verify::{OutboxSummary, Route},
 };
 
@@ -62,8 +62,7 @@ async fn update(
             let detail = format!(
                 "events written from {since} on did not reach {consumer}, and expired before a repair was verified"
             );
-            let (kind, service) = (Incident::MISSING_EXPIRED.into(), outbox.service.clone());
-            store.record_incident(&Incident { kind, service, topic: None, detail }).await?;
+            store.record_incident(&Incident::new(IncidentKind::MissingExpired, &outbox.service, detail)).await?;
         }
         store.remove_finding(Kind::MissingEvents, &finding.subject).await?;
     }

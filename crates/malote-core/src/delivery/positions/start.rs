@@ -5,7 +5,7 @@
 //! again and the inbox removes the duplicates, but only as far back as it remembers.
 
 use super::{GroupOffset, PartitionState, StoredOffset};
-use crate::finding::Incident;
+use crate::finding::{Incident, IncidentKind};
 use std::collections::BTreeMap;
 
 /// Where a partition starts, and what an operator needs to know about it.
@@ -93,7 +93,7 @@ impl Start {
         let incidents = found.into_iter().map(|((topic, (kind, summary)), partitions)| {
             let partitions = partitions.iter().map(|(number, figures)| format!("Partition {number}: {figures}."));
             let detail = format!("{summary} {}", partitions.collect::<Vec<_>>().join(" "));
-            Incident { kind: kind.into(), service: service.into(), topic: Some(topic.clone()), detail }
+            Incident::new(kind, service, detail).on(topic)
         });
         incidents.collect()
     }
@@ -101,37 +101,37 @@ impl Start {
 
 impl Jump {
     /// The kind of its incident, and the summary.
-    fn describe(self) -> (&'static str, &'static str) {
+    fn describe(self) -> (IncidentKind, &'static str) {
         match self {
             Self::Recreated => (
-                Incident::TOPIC_RECREATED,
+                IncidentKind::TopicRecreated,
                 "The topic was recreated, or the cluster was replaced. Unread records of the old topic are lost.",
             ),
             Self::Truncated(_) => (
-                Incident::TOPIC_RECREATED,
+                IncidentKind::TopicRecreated,
                 "The log was truncated. Unread records at its end are lost; the remaining ones are read again.",
             ),
             Self::WentBack(_) => (
-                Incident::LOG_REWOUND,
+                IncidentKind::LogRewound,
                 "The log has lost records, as after a restore or a failover. Relays publish them again from malote's \
                  outboxes, but not from existing outbox tables.",
             ),
             Self::Unverified(_) => (
-                Incident::TOPIC_RECREATED,
+                IncidentKind::TopicRecreated,
                 "The group's offsets are gone, so the topic may have been recreated or restored. \
                  Its records are read again.",
             ),
             Self::Rewound(_) => (
-                Incident::CONSUMER_REWOUND,
+                IncidentKind::ConsumerRewound,
                 "The database is behind the consumer group, as after a restore or a failover. \
                  The difference is handled again.",
             ),
             Self::NotStored(_) => (
-                Incident::CONSUMER_REWOUND,
+                IncidentKind::ConsumerRewound,
                 "The consumer group has offsets that the database lacks, so the database was restored or replaced. \
                  Records are read again as far back as the inbox and the topic keep them; older ones are not.",
             ),
-            Self::Lost(_) => (Incident::RECORDS_LOST, "Records were removed before the consumer read them."),
+            Self::Lost(_) => (IncidentKind::RecordsLost, "Records were removed before the consumer read them."),
         }
     }
 
@@ -256,7 +256,6 @@ mod tests {
         let incidents = Start::incidents("ledger", starts.iter().map(|(start, state)| (state, start)));
         let detail = "Records were removed before the consumer read them. \
                       Partition 0: offsets 4 to 9 (6 records). Partition 1: offset 9 (1 record).";
-        let (kind, topic) = (Incident::RECORDS_LOST.into(), Some("t".into()));
-        assert_eq!(incidents, [Incident { kind, service: "ledger".into(), topic, detail: detail.into() }]);
+        assert_eq!(incidents, [Incident::new(IncidentKind::RecordsLost, "ledger", detail.into()).on("t")]);
     }
 }

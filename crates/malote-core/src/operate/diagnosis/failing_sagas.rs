@@ -62,6 +62,5 @@ fn of_definition(recent: &[RecentSaga]) -> Option<Finding> {
         "sagas of {definition} are failing: {failed} of the last {all} had to compensate because a command failed or \
          got no reply, at {steps}"
     );
-    let advice = "The failed step of the latest one shows the cause. Fix the participant, or roll its release back.";
-    Some(Finding::new(Kind::FailingSagas, summary).advice(advice).global_command(&["show", &id.to_string()]))
+    Some(Finding::new(Kind::FailingSagas, summary).global_command(&["show", &id.to_string()]))
 }

@@ -50,7 +50,7 @@ impl Problem {
     }
 
     fn finding(&self, service: &str) -> Finding {
-        let kind = Kind::ALL.iter().copied().find(|kind| self.is(*kind)).unwrap_or(Kind::Unreadable);
+        let kind = Kind::parse(&self.kind).unwrap_or(Kind::Unreadable);
         let finding = Finding::new(kind, &self.summary);
         match (kind, &self.earlier) {
             (Kind::ConsumerChoice, Some(earlier)) => finding
@@ -63,14 +63,6 @@ impl Problem {
             }
             (Kind::IdentityPending, None) => finding.advice(
                 "It starts when the other database's claim ends, as after a restore. For a copy, see `malote identity --help`.",
-            ),
-            (Kind::IdentityConflict, _) => finding.advice(
-                "After an overlap of 15 s, it does not start even if the other database's processes stop. To replace that \
-                 database, run `malote identity takeover` on this one. To keep both, use another transport, or another service \
-                 name and, for a copy, `malote identity detach`.",
-            ),
-            (Kind::IdentityContested, _) => finding.advice(
-                "Stop its processes, or give them another transport. To move to that database, run `malote identity takeover` on it.",
             ),
             _ => finding,
         }
@@ -92,11 +84,7 @@ fn different_transports(service: &ServiceSnapshot, snapshot: &Snapshot) -> Optio
         None => format!("the configured transport is {}", expected.description),
     };
     let finding = Finding::new(Kind::DifferentTransports, format!("{name:?} uses {}, but {other}", own.description));
-    Some(
-        finding
-            .advice("Events do not cross transports. Give all services the same one, then verify.")
-            .global_command(&["verify"]),
-    )
+    Some(finding.global_command(&["verify"]))
 }
 
 fn unregistered(service: &ServiceSnapshot, snapshot: &Snapshot) -> Option<Finding> {

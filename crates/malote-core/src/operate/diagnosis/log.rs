@@ -17,9 +17,7 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
         }
     };
     let closed = log.is_closed.then(|| {
-        Finding::new(Kind::LogClosed, "the log is closed, and takes no records")
-            .advice("Events wait in the outboxes. Finish the move to another transport, or reopen the log.")
-            .global_command(&["log", "open"])
+        Finding::new(Kind::LogClosed, "the log is closed, and takes no records").global_command(&["log", "open"])
     });
     let blocked = log.blocking.chunk_by(|one, other| one.0 == other.0).map(blocked_by);
     let overdue = log.expired_seconds.filter(|_| log.blocking.is_empty()).map(|seconds| {

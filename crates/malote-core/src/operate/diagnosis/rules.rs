@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     delivery::TypeLimit,
-    finding::{Finding, Incident, IncidentRow, Kind, Subject},
+    finding::{Finding, Incident, IncidentKind, IncidentRow, Kind, Subject},
     operate::actions::UnhandledLetters,
     routing::Releases,
     store::Pause,
@@ -30,10 +30,9 @@ pub(super) fn broker(snapshot: &Snapshot) -> Option<Finding> {
         Broker::NotChecked => {
             Some(Finding::new(Kind::NotChecked, "the broker was not checked: no transport is configured (--transport)"))
         }
-        Broker::Unreachable(why) => Some(
-            Finding::new(Kind::BrokerUnreachable, format!("the broker is unreachable: {why}"))
-                .advice("Events stay in the outboxes until it is back. Consumer backlogs are unknown."),
-        ),
+        Broker::Unreachable(why) => {
+            Some(Finding::new(Kind::BrokerUnreachable, format!("the broker is unreachable: {why}")))
+        }
     }
 }
 
@@ -88,40 +87,23 @@ fn outbox_stopped(service: &ServiceSnapshot) -> Option<Finding> {
             format!("the outbox's positions went back to {last}, and the relay's cursor is at {high}")
         }
     };
-    let finding = Finding::new(Kind::OutboxStopped, format!("the relay is stopped: {detail}"))
-        .advice("This follows a restore or a move of the database. Reset the relay to publish again.");
+    let finding = Finding::new(Kind::OutboxStopped, format!("the relay is stopped: {detail}"));
     Some(finding.command(&["relay", "reset", "--reason", "TEXT"]))
 }
 
 fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
+    use IncidentKind::{FailureCommitted, LateSuccess, MissingExpired, SagaIdReused, SagaRewound, SeekIgnored};
     let Incident { kind, topic, detail, .. } = incident;
     let topic = topic.as_ref().filter(|topic| !detail.contains(*topic)).map(|topic| format!(" on {topic}"));
     let summary = format!("incident {id} ({kind}{}) at {}: {detail}", topic.unwrap_or_default(), time(*at));
-    let finding = Finding::new(Kind::Incident, summary);
-    let finding = match kind.as_str() {
-        Incident::FAILURE_COMMITTED | Incident::MISSING_EXPIRED => finding
-            .advice("Check the effects of these events, publish the missing ones anew, then resolve the incident."),
-        Incident::SAGA_ID_REUSED => sagas::id_reused(finding),
-        Incident::LATE_SUCCESS => finding
-            .advice("The coordinator's log names these sagas. Check whether the step has taken effect twice, then resolve the incident.")
-            .warning_if(true),
-        Incident::SAGA_REWOUND => {
-            finding.advice("Compare `malote saga show ID` with the participants' data, then resolve the incident.")
-        }
-        Incident::SEEK_IGNORED => finding.advice(
-            "A projection may be incomplete, or events were handled that should not be. Upgrade all processes, repeat the \
-             operation, then resolve the incident.",
-        ),
-        Incident::OUTBOX_REWOUND => finding
-            .advice(
-                "Consumers may have handled events whose transactions this database has lost. Reconcile its data with \
-                 theirs, verify, then resolve the incident.",
-            )
-            .global_command(&["verify"]),
+    // the kind of a later release is treated as a loss
+    let kind = IncidentKind::parse(kind).unwrap_or(IncidentKind::RecordsLost);
+    let finding = Finding::from_entry(Kind::Incident, kind.entry(), summary);
+    let finding = match kind {
+        SagaIdReused => finding.command(&["saga", "list", "--stuck"]),
+        FailureCommitted | MissingExpired | SeekIgnored | SagaRewound | LateSuccess => finding,
         // without a period: a loss precedes its incident by an unknown time
-        _ => finding
-            .advice("Events may be missing. Verify, replay what is missing, then resolve the incident.")
-            .global_command(&["verify"]),
+        _ => finding.global_command(&["verify"]),
     };
     let finding = finding.command(&["resolve", &id.to_string(), "--reason", "TEXT"]);
     Finding { subject: Some(Subject::Incident(*id)), ..finding }
@@ -150,14 +132,14 @@ fn down(service: &ServiceSnapshot) -> Option<Finding> {
         Some(last) if !last.only_relay => format!("the service is not running; its last process was {last}"),
         _ => "the service is not running".to_owned(),
     };
-    let advice = "Its processes have stopped, are frozen, or cannot write to this database.";
-    Some(Finding::new(Kind::ServiceDown, summary).advice(advice))
+    Some(Finding::new(Kind::ServiceDown, summary))
 }
 
 fn no_relay(service: &ServiceSnapshot) -> Option<Finding> {
     if service.processes.publish() || !service.needs_relay() {
         return None;
     }
+    let finding = Finding::new(Kind::NoRelay, "no process publishes its events").command(&["relay"]);
     let advice = match service.processes.runs {
         _ if has_standalone_relay(service) => {
             "Its standalone relay has stopped or is failing. Check `malote relay run`."
@@ -168,9 +150,9 @@ fn no_relay(service: &ServiceSnapshot) -> Option<Finding> {
             "The service runs, but no relay holds the lease. Its /ready and its log say why a relay fails. If it is \
              built without a relay, start `malote relay run`."
         }
-        None => "Start the service, or `malote relay run`.",
+        None => return Some(finding),
     };
-    Some(Finding::new(Kind::NoRelay, "no process publishes its events").advice(advice).command(&["relay"]))
+    Some(finding.advice(advice))
 }
 
 /// Reports a delay that is late or over the limit.
@@ -202,9 +184,7 @@ fn scheduled_late(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding>
     // deadlines wait for a paused consumer
     let seconds = service.status.scheduled_late_seconds.filter(|_| !service.has_effective_pause());
     delay(seconds, limits, |age| {
-        Finding::new(Kind::ScheduledLate, format!("a scheduled message is {age} late"))
-            .advice("Check that the service runs and is ready.")
-            .command(&["scheduled"])
+        Finding::new(Kind::ScheduledLate, format!("a scheduled message is {age} late")).command(&["scheduled"])
     })
 }
 
@@ -318,14 +298,13 @@ fn unowned_partitions(service: &ServiceSnapshot) -> Option<Finding> {
     let topics: BTreeSet<_> = unowned.iter().map(|partition| partition.topic.as_str()).collect();
     let topics = Vec::from_iter(topics).join(", ");
     let summary = format!("no consumer owns {} of {} ({topics})", unowned.len(), count(all.len() as u64, "partition"));
-    let advice = "This is normal during a rebalance. If it lasts, check the service's /ready and its log.";
-    (!unowned.is_empty()).then(|| Finding::new(Kind::UnownedPartitions, summary).advice(advice))
+    (!unowned.is_empty()).then(|| Finding::new(Kind::UnownedPartitions, summary))
 }
 
 fn pending_actions(service: &ServiceSnapshot) -> Option<Finding> {
     let actions = service.status.open_acts;
     let finding = Finding::new(Kind::PendingActions, format!("{} not executed yet", at_least(actions, "saga action")));
-    (actions > 0).then(|| finding.advice("Check that a process with the saga's code runs."))
+    (actions > 0).then_some(finding)
 }
 
 fn no_saga_code(service: &ServiceSnapshot) -> impl Iterator<Item = Finding> {
@@ -343,7 +322,7 @@ fn no_saga_code(service: &ServiceSnapshot) -> impl Iterator<Item = Finding> {
         let sagas = at_least(sagas, "saga");
         let summary =
             format!("{sagas} of {name} version {version} cannot continue: no process has run this version {since}");
-        Some(Finding::new(Kind::NoSagaCode, summary).advice("Start a release that has this version."))
+        Some(Finding::new(Kind::NoSagaCode, summary))
     })
 }
 
@@ -351,16 +330,15 @@ fn upkeep(ServiceSnapshot { status, .. }: &ServiceSnapshot) -> impl Iterator<Ite
     let transaction = status.oldest_transaction.as_ref().filter(|open| open.seconds > OLD_TRANSACTION_SECONDS);
     let transaction = transaction.map(|open| {
         let summary = format!("a transaction has been open for {} ({})", age(open.seconds), open.who);
-        Finding::new(Kind::OldTransaction, summary).advice("Old rows cannot be removed until it ends.")
+        Finding::new(Kind::OldTransaction, summary)
     });
-    let wal = status.wal_bytes.filter(|bytes| *bytes > LARGE_WAL_BYTES).map(|bytes| {
-        Finding::new(Kind::LargeWal, format!("the write-ahead log has {} MiB", bytes >> 20))
-            .advice("Look for a reader that keeps a transaction open.")
-    });
+    let wal = status
+        .wal_bytes
+        .filter(|bytes| *bytes > LARGE_WAL_BYTES)
+        .map(|bytes| Finding::new(Kind::LargeWal, format!("the write-ahead log has {} MiB", bytes >> 20)));
     let (has, knows) = status.tables;
     let tables = (has > knows).then(|| {
         Finding::new(Kind::NewerTables, format!("its schema version is {has}, but this malote supports up to {knows}"))
-            .advice("Upgrade the malote command.")
     });
     [transaction, wal, tables].into_iter().flatten()
 }

@@ -20,32 +20,19 @@ pub(super) fn findings(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fi
 }
 
 fn finding(stored: &StoredFinding, limits_all_waits: bool) -> Finding {
-    let kind = Kind::ALL.iter().copied().find(|kind| kind.as_str() == stored.kind).unwrap_or(Kind::NewerTables);
-    let finding = Finding::new(kind, format!("{} (found {} ago)", stored.summary, age(stored.age.as_secs_f64())));
+    let age = age(stored.age.as_secs_f64());
+    let summary = format!("{} (found {age} ago)", stored.summary);
+    let Some(kind) = Kind::parse(&stored.kind) else {
+        return Finding { advice: None, ..Finding::new(Kind::NewerTables, summary) };
+    };
+    let finding = Finding::new(kind, summary);
     match kind {
-        Kind::MissingEvents => finding
-            .advice("Verify, run the printed replay, and verify again to clear this finding.")
-            .global_command(&["verify"])
-            // a lost event waits for ever
-            .critical_if(limits_all_waits),
-        Kind::DataDiffers => finding
-            .advice("Repair the data and run the rule again, or accept each difference.")
-            .global_command(&["reconcile", stored.subject.as_str()]),
-        Kind::RuleOverdue => Finding::new(kind, format!("{} for {}", stored.summary, age(stored.age.as_secs_f64())))
-            .advice("Differences may go unnoticed. Check the console or job that runs it.")
+        // a lost event waits for ever
+        Kind::MissingEvents => finding.global_command(&["verify"]).critical_if(limits_all_waits),
+        Kind::DataDiffers | Kind::RuleUndecided => finding.global_command(&["reconcile", &stored.subject]),
+        Kind::RuleOverdue => Finding::new(kind, format!("{} for {age}", stored.summary))
             .global_command(&["reconcile", stored.rule().map_or("", |(rule, _)| rule)]),
-        Kind::RuleUndecided => finding
-            .advice("Differences may go unnoticed. Run the rule to see what is in flight or unreadable.")
-            .global_command(&["reconcile", stored.subject.as_str()]),
-        Kind::DoctorFault => finding.advice("Fix it, and repeat the check to clear this finding.").command(&["doctor"]),
-        Kind::ContractViolation => {
-            finding.advice("Do not deploy the checked release until `malote check --store` passes.")
-        }
-        Kind::PendingReplies => finding.advice("Check for a lost webhook, and send each reply with `send_reply`."),
-        Kind::TaskFailing => finding.advice("Fix the cause. The task recovers without a restart."),
-        Kind::Overloaded => finding.advice(
-            "Deliveries resume when it accepts requests. Add capacity, or throttle with `malote consumer limit`.",
-        ),
+        Kind::DoctorFault => finding.command(&["doctor"]),
         _ => finding,
     }
 }

@@ -4,7 +4,7 @@ use super::*;
 use crate::{
     delivery::{Backlog, TypeLimit},
     finding::{
-        Incident, IncidentRow,
+        Incident, IncidentKind, IncidentRow,
         Kind::{self, *},
         Severity, StoredFinding,
     },
@@ -47,8 +47,8 @@ fn incident(snapshot: &mut Snapshot, kind: &str) {
     snapshot.services[0].incidents.push(IncidentRow { id: 3, at: DateTime::UNIX_EPOCH, incident });
 }
 
-const LOST: Change = |s| incident(s, Incident::RECORDS_LOST);
-const STOPPED: Change = |s| incident(s, Incident::OUTBOX_STOPPED);
+const LOST: Change = |s| incident(s, IncidentKind::RecordsLost.as_str());
+const STOPPED: Change = |s| incident(s, IncidentKind::OutboxStopped.as_str());
 const WENT_BACK: Change = |s| s.services[0].status.outbox.last = 8;
 const NO_BROKER: Change = |s| s.broker = Broker::Unreachable("refused".into());
 const NO_LEASE: Change = |s| s.services[0].processes.publishers[0].leads = false;

@@ -86,11 +86,7 @@ impl Waits<'_> {
             () if service.is_down() => "The service is not running.",
             () if super::identity::awaits_choice(service) => "The consumer is held back.",
             () if service.has_stored(Kind::Overloaded) => "Its application is overloaded.",
-            () => {
-                "The consumer is slow or cannot commit, for example because its database is full, locked or read-only, or a \
-                 sidecar's application is down. The service's /ready and its log name the error. If there is none, \
-                 look for slow handlers or add processes."
-            }
+            () => Kind::Backlog.entry().advice,
         };
         let findings = service.backlogs.iter().filter(|of| !service.is_paused(&of.consumer)).filter_map(|of| {
             // a report keeps ageing until the next one, even if its backlog is gone
@@ -166,7 +162,6 @@ impl Waits<'_> {
             );
             let is_exempt = self.max_age.is_some() && self.is_exempt(&of.consumer, Some(&of.kind));
             Finding::new(Kind::CircuitBreaker, summary)
-                .advice("Fix the cause. The messages use no attempts, and resume in order once a probe succeeds.")
                 .command(&["parked", "--class", "suspended"])
                 .warning_if(is_exempt || seconds <= limits.age.as_secs_f64())
         })

@@ -4,7 +4,7 @@
 use super::{Consumer, transaction::Member};
 use malote_core::{
     Envelope, Failure, Identity, ServiceStore, Store, StoreError,
-    internal::{Incident, ROW_TIME, delivery::Inbox},
+    internal::{Incident, IncidentKind, ROW_TIME, delivery::Inbox},
 };
 use std::collections::{BTreeMap, HashMap};
 use uuid::Uuid;
@@ -55,8 +55,7 @@ impl<S: ServiceStore> Consumer<S> {
             );
             tracing::error!(service, topic, ?rows, "{detail}");
             if let Some(store) = store.internal() {
-                let (kind, service, topic) = (Incident::IDS_REUSED.into(), service.into(), Some(topic.into()));
-                store.record_incident(&Incident { kind, service, topic, detail }).await?;
+                store.record_incident(&Incident::new(IncidentKind::IdsReused, service, detail).on(topic)).await?;
             }
         }
         Ok(())

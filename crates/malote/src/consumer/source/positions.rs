@@ -5,7 +5,7 @@ use crate::consumer::{Consumer, lock, message::RoutedMessage};
 use malote_core::{
     Identity, RecordOffset, ServiceStore, StoreError, chain,
     internal::{
-        Incident, InternalStore,
+        Incident, IncidentKind, InternalStore,
         operator::Operator,
         pattern,
         positions::{Decision, Positions, Record, skip_marker},
@@ -87,8 +87,8 @@ impl<S: ServiceStore> Consumer<S> {
             if stored < seek.until {
                 let detail =
                     format!("The log or the group has changed, so the {} is cancelled. Run it again.", seek.describe());
-                let (kind, topic) = (Incident::TOPIC_RECREATED.to_owned(), Some(at.topic.clone()));
-                store.record_incident(&Incident { kind, service: service.to_owned(), topic, detail }).await?;
+                let incident = Incident::new(IncidentKind::TopicRecreated, service, detail).on(&at.topic);
+                store.record_incident(&incident).await?;
             }
             Operator::new(store).remove_seek(service, &seek).await?;
             lock(&self.positions).seeks.retain(|other| *other != seek);

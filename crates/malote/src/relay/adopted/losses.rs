@@ -4,7 +4,7 @@
 
 use malote_core::{
     chain,
-    internal::{Incident, LostAppend, Receipt, ReceiptIssuer, ReceiptStore},
+    internal::{Incident, IncidentKind, LostAppend, Receipt, ReceiptIssuer, ReceiptStore},
 };
 use std::{collections::BTreeSet, time::Duration};
 use tokio::time::{Instant, timeout};
@@ -116,8 +116,8 @@ impl<'r> Losses<'r> {
             self.table,
             since.as_deref().unwrap_or("the log's last backup"),
         );
-        tracing::error!(service = self.service, topic = receipt.topic, kind = Incident::LOG_REWOUND, "{detail}");
-        let (kind, service) = (Incident::LOG_REWOUND.into(), self.service.clone());
-        Incident { kind, service, topic: Some(receipt.topic.clone()), detail }
+        let kind = IncidentKind::LogRewound;
+        tracing::error!(service = self.service, topic = receipt.topic, kind = kind.as_str(), "{detail}");
+        Incident::new(kind, &self.service, detail).on(&receipt.topic)
     }
 }

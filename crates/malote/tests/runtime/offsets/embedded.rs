@@ -3,7 +3,7 @@
 use super::recovery::{Broker, Worker};
 use crate::common::*;
 use malote::{Transport, sqlite::Embedded};
-use malote_core::internal::Incident;
+use malote_core::internal::IncidentKind;
 use sqlx::{AssertSqlSafe, Executor};
 use std::sync::Arc;
 
@@ -70,7 +70,7 @@ async fn holes_are_noticed_while_reading<S: TestStore>(store: S) {
     worker.expect([0..2, 4..9]).await;
     // as if another process had written a record, which is gone before it is read
     worker.broker.execute("UPDATE partition SET next = 10".into()).await;
-    let lost = |end| (Incident::RECORDS_LOST, end);
+    let lost = |end| (IncidentKind::RecordsLost, end);
     worker.expect_incidents(&["offsets 2 to 3 (2 records).", "offset 9 (1 record)."].map(lost)).await;
     worker.until_committed(10).await;
     running.stop().await;

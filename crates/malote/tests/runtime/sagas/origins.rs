@@ -12,7 +12,7 @@ use malote::{
     saga::{Direction, Saga, SagaAction, Sagas, Status, id_for_key, step, wait_for},
     with,
 };
-use malote_core::{Prune, internal::Incident};
+use malote_core::{Prune, internal::IncidentKind};
 use malote_testkit::conformance::messages::act;
 use std::time::Duration;
 use uuid::Uuid;
@@ -90,7 +90,8 @@ pub async fn lose<S: TestStore>(shop: &Shop<S>, sagas: &Sagas<S>, causes: &[Opti
 async fn until_held<S: TestStore>(store: &S, sagas: &Sagas<S>, id: Uuid) {
     let saga = until(sagas, id, |saga| saga.status != Status::Running).await;
     assert_eq!(saga.reason.as_deref(), Some("@origin: a restore has lost another saga with this ID"), "{saga:?}");
-    let incidents = format!("SELECT count(*) FROM malote.incident WHERE kind = '{}'", Incident::SAGA_ID_REUSED);
+    let incidents =
+        format!("SELECT count(*) FROM malote.incident WHERE kind = '{}'", IncidentKind::SagaIdReused.as_str());
     assert_eq!(store.count(&incidents).await, 1);
 }
 

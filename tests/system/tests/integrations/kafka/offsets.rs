@@ -6,7 +6,7 @@ use crate::common::{
     *,
 };
 use malote::{Timing, Transport, postgres::Postgres, sqlite::Sqlite};
-use malote_core::internal::Incident;
+use malote_core::internal::IncidentKind;
 use malote_testkit::{proxy::Proxy, servers};
 use rdkafka::{
     ClientConfig, Offset, TopicPartitionList,
@@ -118,7 +118,7 @@ async fn a_topic_that_is_recreated_under_its_consumer_is_read_and_committed() {
     }
     running.stop().await;
     worker.expect([0..9, 9..20]).await;
-    worker.expect_incidents(&[(Incident::TOPIC_RECREATED, "starts at offset 0.")]).await;
+    worker.expect_incidents(&[(IncidentKind::TopicRecreated, "starts at offset 0.")]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -164,7 +164,7 @@ async fn a_consumer_is_ready_only_while_it_is_in_its_group() {
 }
 
 /// The pings 3 to 5 are handled after replication has ended. With `ack_interval`, their offsets are saved or not.
-async fn fail_over(ack_interval: Duration, incidents: &[(&str, &str)]) {
+async fn fail_over(ack_interval: Duration, incidents: &[(IncidentKind, &str)]) {
     let (Some(broker), Some(old)) = (KafkaBroker::shared(), servers::Postgres::start_or_skip()) else { return };
     old.create_database("store").unwrap();
     let new = servers::Postgres::builder().standby_of(&old).unwrap();
@@ -197,7 +197,7 @@ async fn fail_over(ack_interval: Duration, incidents: &[(&str, &str)]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_an_asynchronous_failover_lost_commits_are_repeated_in_order() {
-    Box::pin(fail_over(Duration::ZERO, &[(Incident::CONSUMER_REWOUND, "offset 6, starts at 3.")])).await;
+    Box::pin(fail_over(Duration::ZERO, &[(IncidentKind::ConsumerRewound, "offset 6, starts at 3.")])).await;
 }
 
 /// The stored offset does not go back here.

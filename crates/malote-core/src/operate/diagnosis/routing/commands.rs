@@ -2,7 +2,7 @@
 
 use crate::{
     event::EventType,
-    finding::{Finding, Incident, Kind, Severity},
+    finding::{Finding, Incident, IncidentKind, Kind, Severity},
     operate::diagnosis::{Part, ServiceSnapshot, Snapshot},
     routing::{Participant, SagaFacts, is_answering, last_answering, moved_to, sent_commands, unanswered_commands},
     saga::CommandType,
@@ -72,7 +72,7 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
 /// A restored service may have lost the release that answered a command, also for finished sagas. It may no longer read that topic.
 fn lost_handler(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {
     let EventType { name, topic } = &asks.command;
-    let is_rewind = |of: &&Incident| [Incident::CONSUMER_REWOUND, Incident::OUTBOX_REWOUND].contains(&&*of.kind);
+    let is_rewind = |of: &&Incident| of.is(IncidentKind::ConsumerRewound) || of.is(IncidentKind::OutboxRewound);
     let restored = snapshot.services.iter().find(|service| {
         let is_sender = sent_commands(&service.outlines).any(|sent| sent.command == asks.command);
         let mut rewinds = service.incidents.iter().map(|row| &row.incident).filter(is_rewind);
@@ -104,11 +104,7 @@ fn duplicate(snapshot: &Snapshot, asks: &CommandType) -> Option<Finding> {
         |other: &str| service.releases.iter().any(|of| of.consumer == other) && !(is_listed(one) && is_listed(other));
     let other = participants.into_keys().find(|&other| !is_renamed(other))?;
     let summary = format!("{one} and {other} both answer {}, so each command is executed twice", asks.command.name);
-    let finding = Finding::new(Kind::DuplicateParticipant, summary)
-        .advice(
-            "Pause the new participant, and follow \"Move a command to another service\" in the manual. Then verify.",
-        )
-        .global_command(&["verify"]);
+    let finding = Finding::new(Kind::DuplicateParticipant, summary).global_command(&["verify"]);
     Some(Finding { service: Some(service.name.clone()), ..finding })
 }
 

@@ -2,7 +2,7 @@
 
 use crate::{
     event::{EventType, Reaction, Route},
-    finding::{Finding, Incident, IncidentRow, Kind, Severity},
+    finding::{Finding, Incident, IncidentKind, IncidentRow, Kind, Severity},
     operate::{
         actions::UnhandledLetters,
         diagnosis::{Broker, ServiceSnapshot, Snapshot, diagnose},
@@ -266,16 +266,16 @@ fn a_command_is_critical_if_its_participant_has_stopped_answering_and_no_other_d
 fn a_command_without_a_listed_participant_is_a_warning_after_the_restore_of_a_possible_one() {
     let (coordinator, participant, warning) = (0, 1, &[Severity::Warning][..]);
     for (store, kind, topic, expected) in [
-        (participant, Incident::CONSUMER_REWOUND, Some("t"), warning),
-        (participant, Incident::CONSUMER_REWOUND, Some("other"), warning),
-        (participant, Incident::OUTBOX_REWOUND, None, warning),
-        (participant, Incident::RECORDS_LOST, Some("t"), &[]),
-        (coordinator, Incident::CONSUMER_REWOUND, Some("t"), warning),
-        (coordinator, Incident::OUTBOX_REWOUND, None, &[]),
+        (participant, IncidentKind::ConsumerRewound, Some("t"), warning),
+        (participant, IncidentKind::ConsumerRewound, Some("other"), warning),
+        (participant, IncidentKind::OutboxRewound, None, warning),
+        (participant, IncidentKind::RecordsLost, Some("t"), &[]),
+        (coordinator, IncidentKind::ConsumerRewound, Some("t"), warning),
+        (coordinator, IncidentKind::OutboxRewound, None, &[]),
     ] {
         let mut snapshot = saga_system("p on:x=t", &[("p:x", 0)]);
         snapshot.services[0].routing.declarations[0].declaration.sagas.clear();
-        let (kind, topic) = (kind.into(), topic.map(Into::into));
+        let (kind, topic) = (kind.as_str().into(), topic.map(Into::into));
         let incident = Incident { kind, service: "p".into(), topic, detail: String::new() };
         snapshot.services[store].incidents.push(IncidentRow { id: 1, at: chrono::DateTime::UNIX_EPOCH, incident });
         assert_eq!(severities(&snapshot), expected);

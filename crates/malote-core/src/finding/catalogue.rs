@@ -1,0 +1,287 @@
+//! Every kind of finding and incident. `tests/findings.rs` generates `docs/reference/findings.md` from these entries.
+
+use super::Severity::{self, Critical, Info, Unknown, Warning};
+
+/// What holds for all findings of a kind.
+#[derive(Clone, Copy, Debug)]
+pub struct Entry {
+    /// Its name in the store, JSON and metrics.
+    pub name: &'static str,
+    /// Its severity under the default limits.
+    pub severity: Severity,
+    /// When it is reported: the doc comment of its kind.
+    pub cause: &'static str,
+    /// What is printed with it, unless its rule knows more. May be empty.
+    pub advice: &'static str,
+    /// What the reference adds to the advice, in Markdown. May be empty.
+    pub remedy: &'static str,
+}
+
+macro_rules! catalogue {
+    ($(#[$doc:meta])* $type:ident: $(
+        $(#[doc = $cause:literal])+
+        $kind:ident = $name:literal, $severity:ident $(, advice: $advice:literal)? $(, remedy: $remedy:literal)?;
+    )+) => {
+        $(#[$doc])*
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum $type {
+            $($(#[doc = $cause])+ $kind,)+
+        }
+
+        impl $type {
+            /// All kinds.
+            pub const ALL: &[Self] = &[$(Self::$kind),+];
+            const ENTRIES: &[Entry] = &[$(Entry {
+                name: $name,
+                severity: $severity,
+                cause: concat!($($cause),+),
+                advice: concat!($($advice)?),
+                remedy: concat!($($remedy)?),
+            }),+];
+
+            /// Returns the kind with this name. A later release may store others.
+            pub fn parse(name: &str) -> Option<Self> {
+                Self::ALL.iter().copied().find(|kind| kind.as_str() == name)
+            }
+
+            /// Its entry in the catalogue.
+            pub const fn entry(self) -> &'static Entry {
+                &Self::ENTRIES[self as usize]
+            }
+
+            /// Its name in the store, JSON and metrics.
+            pub const fn as_str(self) -> &'static str {
+                self.entry().name
+            }
+        }
+    };
+}
+
+catalogue! {
+    /// The kind of a finding. Causes sort before their effects.
+    Kind:
+
+    /// The broker has not responded within 5 seconds.
+    BrokerUnreachable = "broker_unreachable", Critical,
+        advice: "Events stay in the outboxes until it is back. Consumer backlogs are unknown.",
+        remedy: "Repair the broker or the network.";
+    /// The service is held back, because another database uses its identity.
+    IdentityConflict = "identity_conflict", Critical,
+        advice: "After an overlap of 15 s, it does not start even if the other database's processes stop. To replace \
+                 that database, run `malote identity takeover` on this one. To keep both, use another transport, or \
+                 another service name and, for a copy, `malote identity detach`.";
+    /// A new consumer name handles the types of a stopped consumer of its database, and is held back.
+    ConsumerChoice = "consumer_choice", Critical,
+        remedy: "[Continue that consumer, or start a new one](../operating/consumers.md#rename-a-consumer).";
+    /// The outbox's positions are behind the relay's cursor, so the relay publishes nothing.
+    OutboxStopped = "outbox_stopped", Critical,
+        advice: "This follows a restore or a move of the database. Reset the relay to publish again.";
+    /// An incident is open.
+    Incident = "incident", Critical, remedy: "Follow the remedy of [its kind](#incidents).";
+    /// The last verification found that events did not reach a consumer.
+    MissingEvents = "missing_events", Warning,
+        advice: "Verify, run the printed replay, and verify again to clear this finding.";
+    /// The PostgreSQL log is closed, and takes no records.
+    LogClosed = "log_closed", Warning,
+        advice: "Events wait in the outboxes. Finish the move to another transport, or reopen the log.";
+    /// A check of `malote doctor` has failed, or the database's disk is full.
+    DoctorFault = "doctor_fault", Warning, advice: "Fix it, and repeat the check to clear this finding.";
+    /// A type is published on a topic that its consumer does not read. Only a warning for a pattern, or if both topics
+    /// may be intended.
+    MisroutedEvent = "misrouted_event", Critical,
+        remedy: "Subscribe on that topic, or [correct the publisher and replay the \
+                 events](../operating/releases.md#routing-mistakes).";
+    /// `consumes` or `answers` has a type that the sidecar's `types` or `commands` omit, or the application has a handler
+    /// that its declaration lacks. Only a warning until such an event occurs.
+    UndeliveredType = "undelivered_type", Critical,
+        remedy: "Correct the sidecar's settings or [the declaration](../checking.md#when-the-application-differs), then \
+                 replay what was skipped.";
+    /// A saga can send a command that no service answers, or whose reply it does not await. Its severity is `unknown` if no
+    /// participant is known.
+    UnansweredCommand = "unanswered_command", Critical,
+        remedy: "[Restore the command's handler](../operating/releases.md#restore-a-commands-handler).";
+    /// Two services answer the same command of a saga, so each command is executed twice.
+    DuplicateParticipant = "duplicate_participant", Critical,
+        advice: "Pause the new participant, and follow \"Move a command to another service\" in the manual. Then verify.";
+    /// An event has been unpublished for over a minute.
+    OutboxLag = "outbox_lag", Critical,
+        remedy: "Check that a relay runs and reaches the broker. Its log names any error.";
+    /// A scheduled message is over a minute late.
+    ScheduledLate = "scheduled_late", Critical, advice: "Check that the service runs and is ready.";
+    /// A handler fails for nearly all keys, so its circuit breaker has suspended its messages. Only a warning in the first
+    /// minute.
+    CircuitBreaker = "circuit_breaker", Critical,
+        advice: "Fix the cause. The messages use no attempts, and resume in order once a probe succeeds.";
+    /// Messages have failed permanently, and need a decision.
+    DeadLetters = "dead_letters", Critical,
+        remedy: "[Redrive or discard them](../operating/repairs.md#redrive-dead-letters).";
+    /// Sagas cannot continue without a decision.
+    StuckSagas = "stuck_sagas", Critical, remedy: "[Choose an action](../operating/sagas.md#stuck-sagas) for each.";
+    /// Messages wait for sagas that do not exist.
+    UnknownSagas = "unknown_sagas", Critical,
+        advice: "A restore has probably lost these sagas, but not their effects in other services. Start them again \
+                 with the same state, or reconcile them and erase the messages.",
+        remedy: "See [a reply without a saga](../operating/sagas.md#a-reply-without-a-saga).";
+    /// Flows have had no outcome within the time of their `must_lead_to`.
+    StuckFlows = "stuck_flows", Critical, remedy: "Run `malote show KEY` to see where each has stopped.";
+    /// A reconciliation rule has found keys on which two services disagree.
+    DataDiffers = "data_differs", Critical,
+        advice: "Repair the data and run the rule again, or accept each difference.";
+    /// A reconciliation rule has had no complete run within its `max_age`.
+    RuleOverdue = "rule_overdue", Critical,
+        advice: "Differences may go unnoticed. Check the console or job that runs it.";
+    /// A service's database could not be read.
+    DatabaseUnreadable = "database_unreadable", Unknown,
+        remedy: "Run `malote doctor`, and repair the database or the network.";
+    /// A part of a service's state, such as one table, could not be read.
+    Unreadable = "unreadable", Unknown, remedy: "Fix the error that the finding names, such as a missing privilege.";
+    /// The service is not running: its relay's lease has expired or, if it has no relay, its heartbeat (sent every minute)
+    /// has been missing for two minutes.
+    ServiceDown = "service_down", Warning,
+        advice: "Its processes have stopped, are frozen, or cannot write to this database.",
+        remedy: "Start the service, or [retire its consumer](../operating/consumers.md#retire-a-consumer).";
+    /// The service is held back by its identity check, and may still start by itself.
+    IdentityPending = "identity_pending", Warning,
+        remedy: "Wait about 15 seconds for [the check](../operating/identities.md).";
+    /// Another database waits for this one's identity.
+    IdentityContested = "identity_contested", Warning,
+        advice: "Stop its processes, or give them another transport. To move to that database, run `malote identity \
+                 takeover` on it.";
+    /// Services use different transports, or another one than the command does.
+    DifferentTransports = "different_transports", Warning,
+        advice: "Events do not cross transports. Give all services the same one, then verify.";
+    /// No process publishes the service's events.
+    NoRelay = "no_relay", Warning, advice: "Start the service, or `malote relay run`.";
+    /// A background task of a running process keeps failing.
+    TaskFailing = "task_failing", Warning, advice: "Fix the cause. The task recovers without a restart.";
+    /// A sidecar's application answers 429 or 503 with `Retry-After`.
+    Overloaded = "overloaded", Warning,
+        advice: "Deliveries resume when it accepts requests. Add capacity, or throttle with `malote consumer limit`.";
+    /// The relay of an existing table cannot see some rows.
+    RelayWarning = "relay_warning", Warning,
+        remedy: "Fix what the finding names, such as rows without an ID, or rows that are deleted as they are written.";
+    /// The last contract check rejected stored messages.
+    ContractViolation = "contract_violation", Warning,
+        advice: "Do not deploy the checked release until `malote check --store` passes.";
+    /// A subscription matches none of the events that it was probably meant for.
+    UnmatchedSubscription = "unmatched_subscription", Warning,
+        remedy: "[Correct the subscription or its publisher](../operating/releases.md#routing-mistakes), then replay what \
+                 was skipped.";
+    /// A published type, or its topic, is missing from `emits`.
+    UndeclaredEvent = "undeclared_event", Warning,
+        remedy: "Declare it or stop publishing it, then restart the service.";
+    /// A sidecar has logged a warning about its settings, or its application differs from its declaration file.
+    SettingsWarning = "settings_warning", Warning,
+        remedy: "Correct the settings or the declaration, then restart the sidecar.";
+    /// An operator has paused a consumer. Its backlog and late deadlines are not reported separately.
+    Paused = "paused", Warning, remedy: "Run `malote resume NAME` after the repair.";
+    /// An operator has paused a type.
+    TypePaused = "type_paused", Warning,
+        remedy: "[Resume it](../operating/consumers.md#pause-or-throttle-a-type) after the repair.";
+    /// An operator has throttled a type.
+    TypeThrottled = "type_throttled", Warning,
+        remedy: "[Remove the limit](../operating/consumers.md#pause-or-throttle-a-type), or move it into the service's settings.";
+    /// No member of the consumer group reads a partition.
+    UnownedPartitions = "unowned_partitions", Warning,
+        advice: "This is normal during a rebalance. If it lasts, check the service's /ready and its log.";
+    /// A message has waited on the transport for over 20 seconds.
+    Backlog = "backlog", Warning,
+        advice: "The consumer is slow or cannot commit, for example because its database is full, locked or read-only, \
+                 or a sidecar's application is down. The service's /ready and its log name the error. If there is \
+                 none, look for slow handlers or add processes.";
+    /// Messages wait for a retry.
+    Parked = "parked", Warning,
+        remedy: "Fix the cause, then wait or [retry them](../operating/repairs.md#retry-parked-messages).";
+    /// Messages wait for a process with a handler for their type. Critical for a saga's command after 15 seconds, or if
+    /// another service answers it now.
+    NoHandler = "no_handler", Warning,
+        remedy: "Start a release that has the handler, or [give the type up](../operating/releases.md#missing-handlers).";
+    /// Most recent sagas of a definition are compensated, because a command fails or gets no reply.
+    FailingSagas = "failing_sagas", Warning,
+        advice: "The failed step of the latest one shows the cause. Fix the participant, or roll its release back.";
+    /// No process has the code of a saga version that has unfinished instances.
+    NoSagaCode = "no_saga_code", Warning, advice: "Start a release that has this version.";
+    /// Operators' actions on sagas are not executed yet.
+    PendingActions = "pending_actions", Warning, advice: "Check that a process with the saga's code runs.";
+    /// Deferred replies have been pending for a week.
+    PendingReplies = "pending_replies", Warning,
+        advice: "Check for a lost webhook, and send each reply with `send_reply`.";
+    /// The last run of a reconciliation rule could not decide every key.
+    RuleUndecided = "rule_undecided", Warning,
+        advice: "Differences may go unnoticed. Run the rule to see what is in flight or unreadable.";
+    /// The PostgreSQL log keeps expired records.
+    RetentionBlocked = "retention_blocked", Warning,
+        remedy: "Start or retire the consumer that the finding names. If it names none, check that a service runs, and \
+                 that its role may `DELETE` in the log.";
+    /// A transaction has been open for over a minute.
+    OldTransaction = "old_transaction", Warning, advice: "Old rows cannot be removed until it ends.",
+        remedy: "End it if it is abandoned.";
+    /// SQLite's write-ahead log exceeds 256 MiB.
+    LargeWal = "large_wal", Warning, advice: "Look for a reader that keeps a transaction open.";
+    /// The tables are newer than this program, or a later release has stored an unknown kind of finding.
+    NewerTables = "newer_tables", Warning, advice: "Upgrade the malote command.";
+    /// A consumer gets two types of one publisher in any order, because they have different topics.
+    UnorderedTypes = "unordered_types", Info,
+        remedy: "If their order matters, [give them one topic](../event-order.md).";
+    /// A check is impossible in this setup, such as that of the broker without a transport.
+    NotChecked = "not_checked", Info, remedy: "Supply what the finding names, if you need that check.";
+}
+
+catalogue! {
+    /// The kind of an incident: a finding that lasts until an operator resolves it. Sorted by name.
+    IncidentKind:
+
+    /// The consumer's database is behind its group, after an asynchronous failover or a restore. The consumer handles the
+    /// difference again.
+    ConsumerRewound = "consumer-rewound", Critical,
+        advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.";
+    /// A sidecar's application committed its transaction, but reported a failure. The event counts as handled, and its effect
+    /// may be missing.
+    FailureCommitted = "failure-committed", Critical,
+        advice: "Check the effects of these events, publish the missing ones anew, then resolve the incident.",
+        remedy: "See [the protocol's responses](protocol.md#responses).";
+    /// New events of an existing table had the IDs of earlier ones, and were skipped as duplicates.
+    IdsReused = "ids-reused", Critical,
+        advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.",
+        remedy: "Also [advance the table's sequence](../operating/recovery.md#an-outbox-table-with-sequential-ids).";
+    /// A command has succeeded after an operator's `skip` or `abandon`, or in two services.
+    LateSuccess = "late-success", Warning,
+        advice: "The coordinator's log names these sagas. Check whether the step has taken effect twice, then resolve \
+                 the incident.";
+    /// The PostgreSQL log has lost acknowledged records. The relay publishes them again, except from an existing table.
+    LogRewound = "log-rewound", Critical,
+        advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.",
+        remedy: "See [the log's failover](../transports.md#failover-and-restore).";
+    /// Events that a verification found missing have expired before another verification confirmed their repair.
+    MissingExpired = "missing-expired", Critical,
+        advice: "Check the effects of these events, publish the missing ones anew, then resolve the incident.";
+    /// A publisher's database has lost commits. Its relay continues from the stored cursor.
+    OutboxRewound = "outbox-rewound", Critical,
+        advice: "Consumers may have handled events whose transactions this database has lost. Reconcile its data with \
+                 theirs, verify, then resolve the incident.",
+        remedy: "See [lost commits](../operating/recovery.md#lost-commits).";
+    /// The outbox's positions went back, as after a move without sequences. The relay stops, and the finding is `outbox_stopped`.
+    OutboxStopped = "outbox-stopped", Critical,
+        remedy: "Only [`malote relay reset`](../operating/recovery.md#moving-a-database) resolves it.";
+    /// Records were removed from a topic before the consumer read them. It continues with the oldest remaining one.
+    RecordsLost = "records-lost", Critical,
+        advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.",
+        remedy: "See [lost records](../operating/recovery.md#lost-records).";
+    /// A new saga has the ID of one that a restore has lost. It is made stuck.
+    SagaIdReused = "saga-id-reused", Critical,
+        advice: "Advance the sequence that assigns their keys. Compensate each stuck saga, or skip its step @origin if \
+                 it is the lost one with the same ID. Reconcile the lost sagas, then resolve the incident.",
+        remedy: "See [a key that is used again](../operating/recovery.md#a-key-that-is-used-again).";
+    /// A restored saga cannot catch up with what it had done before the restore. It is kept from contradicting those effects.
+    SagaRewound = "saga-rewound", Critical,
+        advice: "Compare `malote saga show ID` with the participants' data, then resolve the incident.",
+        remedy: "See [sagas after a restore](../operating/recovery.md#sagas-after-a-restore).";
+    /// A process of an earlier release has claimed a partition with an unfinished seek or rebuild. A trigger records this.
+    SeekIgnored = "seek-ignored", Critical,
+        advice: "A projection may be incomplete, or events were handled that should not be. Upgrade all processes, \
+                 repeat the operation, then resolve the incident.";
+    /// A topic was recreated or truncated, a cluster was replaced, or the PostgreSQL log has lost a group's offsets (other
+    /// transports resume at the stored ones). The consumer reads the topic from its start.
+    TopicRecreated = "topic-recreated", Critical,
+        advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.";
+}
