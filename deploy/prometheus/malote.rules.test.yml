@@ -217,6 +217,26 @@ tests:
               summary: 'Messages of ledger have waited for 12m 0s for a process that handles payment.refunded.v1.'
               runbook: docs/operating/alarms.md#maloteunhandled
 
+  - name: a topic that loses its consumer, one that is read, one that never was, and one that is idle after a restart
+    interval: 1m
+    input_series:
+      - { series: 'messaging_client_sent_messages_total{messaging_destination_name="reserve"}', values: '0+5x30' }
+      - { series: 'messaging_client_consumed_messages_total{messaging_destination_name="reserve"}', values: '0+5x9 stale' }
+      - { series: 'messaging_client_sent_messages_total{messaging_destination_name="charge"}', values: '0+5x30' }
+      - { series: 'messaging_client_consumed_messages_total{messaging_destination_name="charge"}', values: '0+5x30' }
+      - { series: 'messaging_client_sent_messages_total{messaging_destination_name="audit"}', values: '0+5x30' }
+      - { series: 'messaging_client_sent_messages_total{messaging_destination_name="refund"}', values: '0+5x9 45x20' }
+      - { series: 'messaging_client_consumed_messages_total{messaging_destination_name="refund"}', values: '0+5x9 stale' }
+    alert_rule_test:
+      - { eval_time: 19m, alertname: MaloteTopicUnread, exp_alerts: [] }
+      - eval_time: 21m
+        alertname: MaloteTopicUnread
+        exp_alerts:
+          - exp_labels: { severity: warning, messaging_destination_name: reserve }
+            exp_annotations:
+              summary: 'Messages are published on reserve, which no process reads any more.'
+              runbook: docs/operating/alarms.md#malotetopicunread
+
   - name: a circuit breaker that stays open, and one that closes within a minute
     interval: 1m
     input_series:

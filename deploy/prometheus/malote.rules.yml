@@ -165,6 +165,19 @@ groups:
           summary: 'Messages of {{ $labels.consumer }} have waited for {{ $value | humanizeDuration }} for a process that handles {{ $labels.type }}.'
           runbook: docs/operating/alarms.md#maloteunhandled
 
+      - alert: MaloteTopicUnread
+        # A process has the series of a topic from its first message on. `for` exceeds the window, so a restart does not count.
+        expr: |
+          sum by (messaging_destination_name) (increase(messaging_client_sent_messages_total[5m])) > 0
+            and on (messaging_destination_name) last_over_time(messaging_client_consumed_messages_total[1d])
+            unless on (messaging_destination_name) messaging_client_consumed_messages_total
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Messages are published on {{ $labels.messaging_destination_name }}, which no process reads any more.'
+          runbook: docs/operating/alarms.md#malotetopicunread
+
       - alert: MaloteKeysHeld
         expr: max by (consumer) (malote_held_keys) > 0
         for: 1m
