@@ -5,6 +5,7 @@ from datetime import datetime, timezone
 from typing import Any
 from uuid import uuid4
 
+from httpx import ASGITransport, AsyncClient
 from psycopg import Connection
 from sqlalchemy.orm import DeclarativeBase, Mapped, mapped_column
 from standardwebhooks import Webhook
@@ -43,6 +44,11 @@ def orders(db: Tx) -> list[str]:
 
 def new_key() -> dict[str, str]:
     return {"Idempotency-Key": str(uuid4())}
+
+
+async def post(app: Any, path: str = "/", key: dict[str, str] | None = None, *, raises: bool = False) -> Any:
+    async with AsyncClient(transport=ASGITransport(app, raises), base_url="http://shop.test") as client:
+        return await client.post(path, headers=key or new_key())
 
 
 def sign(body: str, secret: str = SECRET) -> dict[str, str]:

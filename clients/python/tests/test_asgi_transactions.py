@@ -11,9 +11,8 @@ import sqlmodel
 from anyio import to_thread
 from fastapi import APIRouter, BackgroundTasks, Depends, FastAPI, HTTPException, Request, Response
 from fastapi.responses import RedirectResponse, StreamingResponse
-from httpx import ASGITransport, AsyncClient
 from psycopg_pool import ConnectionPool
-from shop import Order, Placed, Tx, new_key, orders, store
+from shop import Order, Placed, Tx, new_key, orders, post, store
 from sqlalchemy import create_engine, make_url, select, text
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.ext.asyncio import AsyncSession, async_sessionmaker, create_async_engine
@@ -65,11 +64,6 @@ def shop(request: pytest.FixtureRequest, url: str, db: Tx) -> Iterator[Shop]:
 
     yield Shop(Service("shop", sqlalchemy.Database(sessions)), sessions, text)
     engine.dispose()
-
-
-async def post(app: Any, path: str = "/", key: dict[str, str] | None = None, *, raises: bool = False) -> Any:
-    async with AsyncClient(transport=ASGITransport(app, raises), base_url="http://shop.test") as client:
-        return await client.post(path, headers=key or new_key())
 
 
 async def pass_on(request: Request, call_next: Any) -> Any:

@@ -9,12 +9,11 @@ from typing import Annotated, Any
 import flask
 import pytest
 from fastapi import BackgroundTasks, Depends, FastAPI, HTTPException, Response
-from shop import Order, Placed, Tx, new_key, orders
+from shop import Order, Placed, Tx, new_key, orders, post
 from sqlalchemy import Integer, NullPool, event, make_url
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.ext.asyncio import async_scoped_session, async_sessionmaker, create_async_engine
 from sqlalchemy.orm import DeclarativeBase, mapped_column, scoped_session, sessionmaker
-from test_asgi_transactions import post
 from test_sqlalchemy import engine_for
 
 import malote.flask
@@ -184,7 +183,7 @@ def test_a_shared_sessions_rows_reload_while_it_is_open_and_stay_readable_afterw
     db.execute("CREATE TABLE counters AS SELECT 1 AS id, 0 AS count")
     app, factory = flask.Flask(__name__), sessionmaker(engine_for(url))
     with factory() as session:
-        counter = session.get_one(Counter, 1)
+        counter = session.query(Counter).one()
         app.register_error_handler(403, lambda _: (str(counter.count), 403))
 
         once = malote.flask.idempotent(Service("shop", Database(factory)), session=lambda: session)
