@@ -6,17 +6,20 @@ The protocol is written as coroutines. Over a blocking driver they never suspend
 import logging
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine
 from contextlib import AbstractAsyncContextManager, AbstractContextManager, asynccontextmanager, nullcontext
-from copy import copy
+from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar, cast
 
 from ._errors import UsageError
 
 T = TypeVar("T")
+T_co = TypeVar("T_co", covariant=True)
 Tx = TypeVar("Tx")
 ThreadGuard = Callable[[], AbstractContextManager[None]]
 
 
 class Adapter(Protocol[Tx]):
+    """What every adapter must have. `Hooks` is the optional rest."""
+
     def transaction(self, outer: Tx | None) -> AbstractContextManager[Tx]:
         """Begins a transaction, or a savepoint in `outer`. An exception rolls it back."""
 
@@ -33,6 +36,67 @@ class AsyncAdapter(Protocol[Tx]):
     async def query(self, tx: Tx, sql: str, *args: str | None) -> str | None: ...
 
     async def connection(self, tx: object) -> object | None: ...
+
+
+@dataclass(frozen=True)
+class Capacity:
+    pool: object
+    size: int
+    timeout: float | None
+    timeout_error: type[Exception]
+
+
+@dataclass(frozen=True)
+class RequestScope(Generic[T_co]):
+    """The adapters of an ASGI request."""
+
+    separate: T_co
+    """Uses a session of its own."""
+    shared: T_co | None
+    """Uses the request's session, if it has one."""
+    guard: ThreadGuard = nullcontext
+    """Encloses each of the request's calls in a thread."""
+
+
+class Hooks:
+    """What else the core asks of an adapter. One that does not inherit from this class gets these defaults."""
+
+    _notes_lock_timeouts = False
+    """Whether it reports errors to `lock_watch`, so that a batch may limit its waits for locks."""
+
+    @property
+    def _has_route_savepoint(self) -> bool:
+        """Whether a savepoint undoes a refused route. Otherwise, a second transaction stores the refusal."""
+        return True
+
+    @property
+    def _malote_hooks(self) -> "Hooks":
+        """Unlike `isinstance`, this passes through an application's wrapper that forwards attributes."""
+        return self
+
+    def _capacity(self) -> Capacity | None:
+        """Returns None if the pool is unbounded, or the adapter already has its connection."""
+        return None
+
+    def _for_request(self, may_commit: bool) -> "Hooks | None":
+        """Returns a copy for a route's transactions, if they differ from a handler's."""
+        return None
+
+    def _on_session(self, session: object) -> "Hooks":
+        """Returns a copy that continues and commits the transaction of the application's session."""
+        raise UsageError("session= needs an adapter of malote.sqlalchemy or malote.psycopg")
+
+    async def _resolve(self, given: Any) -> "RequestScope[Hooks] | None":
+        """Resolves a scoped session in an ASGI request's task, because malote's task or thread would get another."""
+        return None
+
+    def _remember(self) -> Callable[[], None]:
+        """Returns a function that makes a shared session's objects readable again after a rollback."""
+        return lambda: None
+
+    def _reopen(self, tx: object) -> AbstractAsyncContextManager[None]:
+        """Lets a route's background tasks use `tx` after the commit."""
+        return nullcontext()
 
 
 class BareConnection(Protocol):
@@ -60,21 +124,8 @@ class Blocking(Generic[Tx]):
         return self.adapter.connection(tx)
 
 
-def adapter_of(database: object) -> Any:
-    return database.adapter if isinstance(database, Blocking) else database
-
-
-def on_session(database: AsyncAdapter[Tx], session: Tx) -> AsyncAdapter[Tx]:
-    """Returns a copy of the adapter that continues and commits the transaction of the application's session."""
-    if not hasattr(adapter_of(database), "_shared_session"):
-        raise UsageError("session= needs an adapter of malote.sqlalchemy or malote.psycopg")
-    adapter = copy(adapter_of(database))
-    if not adapter._can_share(session):
-        raise UsageError(
-            f"session= must give the kind of session or connection that handlers get, not {type(session).__name__}"
-        )
-    adapter._shared_session = session
-    return _like(database, adapter)
+def hooks_of(database: object) -> Hooks:
+    return getattr(database.adapter if isinstance(database, Blocking) else database, "_malote_hooks", Hooks())
 
 
 def _like(database: AsyncAdapter[Tx], adapter: Any) -> AsyncAdapter[Tx]:
@@ -82,39 +133,25 @@ def _like(database: AsyncAdapter[Tx], adapter: Any) -> AsyncAdapter[Tx]:
 
 
 def for_request(database: AsyncAdapter[Tx], *, may_commit: bool) -> AsyncAdapter[Tx]:
-    """Returns an adapter that leaves a scoped session open for the rest of the request."""
-    adapter = adapter_of(database)
-    return _like(database, adapter._for_request(may_commit)) if hasattr(adapter, "_for_request") else database
+    adapter = hooks_of(database)._for_request(may_commit)
+    return database if adapter is None else _like(database, adapter)
 
 
-async def resolve_scope(
-    database: AsyncAdapter[Tx], session: Tx | None
-) -> tuple[AsyncAdapter[Tx], Tx | None, ThreadGuard]:
-    """Resolves a scoped session in an ASGI request's task, because malote's task or thread would get another one.
-
-    Returns the adapter, the session to share, and a guard against writes that are left on a thread's session.
-    """
-    if not hasattr(adapter_of(database), "_resolve"):
-        return database, session, nullcontext
-    adapter, session, guard = await adapter_of(database)._resolve(session)
-    return _like(database, adapter), session, guard
+def on_session(database: AsyncAdapter[Tx], session: Tx) -> AsyncAdapter[Tx]:
+    return _like(database, hooks_of(database)._on_session(session))
 
 
-def has_route_savepoint(database: object) -> bool:
-    """Whether a savepoint undoes a refused route. Otherwise, a second transaction stores the refusal."""
-    return getattr(adapter_of(database), "_has_route_savepoint", True)
+async def resolve_scope(database: AsyncAdapter[Tx], session: Tx | None) -> RequestScope[AsyncAdapter[Tx]]:
+    if (scope := await hooks_of(database)._resolve(session)) is None:
+        return RequestScope(database, None if session is None else on_session(database, session))
+    shared = None if scope.shared is None else _like(database, scope.shared)
+    return RequestScope(_like(database, scope.separate), shared, scope.guard)
 
 
-def remember_objects(database: object) -> Callable[[], None]:
-    """Returns a function that makes a shared session's objects readable again after a rollback."""
-    adapter = adapter_of(database)
-    return adapter._remember() if hasattr(adapter, "_remember") else lambda: None
-
-
-def reopen(database: AsyncAdapter[Tx], tx: Tx) -> AbstractAsyncContextManager[None]:
-    """Lets the application use a session after its transaction, if the adapter can."""
-    adapter = adapter_of(database)
-    return adapter._reopen(tx) if hasattr(adapter, "_reopen") else nullcontext()
+def wrong_session(session: object) -> UsageError:
+    return UsageError(
+        f"session= must give the kind of session or connection that handlers get, not {type(session).__name__}"
+    )
 
 
 def run(coroutine: Coroutine[Any, Any, T]) -> T:

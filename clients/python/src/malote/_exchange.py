@@ -20,7 +20,7 @@ from functools import partial
 from typing import Any
 
 from ._asgi import App, Event, Reader, Scope, Send, headers_of, send_response, start
-from ._database import AsyncAdapter, T, Tx, on_session, reopen, resolve_scope
+from ._database import AsyncAdapter, T, Tx, hooks_of, resolve_scope
 from ._errors import UsageError
 from ._handler import is_unstarted, route_calls
 from ._http import Request, Response, buffer
@@ -92,13 +92,14 @@ class Exchange:
     async def begin(self, service: BaseService[Tx], scope: Scope, caller: Caller, session: Tx | None = None) -> Tx:
         if self._transaction:
             raise UsageError("idempotent() was used twice in one request; share one dependency")
-        request, database = await self._request(), service._database
+        request = await self._request()
         if session is None:
             await self.reserve(service)
-        database, session, self._workers.guard = await resolve_scope(database, session)
-        if session is not None:
-            self._store_separately = partial(self._store, service, database, request, caller)
-            database = on_session(database, session)
+        adapters = await resolve_scope(service._database, session)
+        database, self._workers.guard = adapters.separate, adapters.guard
+        if adapters.shared is not None:
+            self._store_separately = partial(self._store, service, adapters.separate, request, caller)
+            database = adapters.shared
         self._workers.reserve()
         _ask_for_whole_body(scope)
         lent: Future[Tx] = Future()
@@ -124,7 +125,7 @@ class Exchange:
         outcomes: list[asyncio.Future[Any]] = [transaction, asyncio.wrap_future(lent)]
         await asyncio.wait(outcomes, return_when=asyncio.FIRST_COMPLETED)
         if lent.done():
-            self._reopen = partial(reopen, database, lent.result())
+            self._reopen = partial(hooks_of(database)._reopen, lent.result())
             return lent.result()
         self._transaction = None
         self._replacement = transaction.result()

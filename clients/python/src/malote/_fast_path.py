@@ -10,7 +10,7 @@ from threading import Lock
 from typing import Any
 from uuid import UUID
 
-from ._database import AsyncAdapter, Tx, adapter_of, finish
+from ._database import AsyncAdapter, Tx, finish, hooks_of
 from ._errors import UsageError
 
 Admission = dict[str, Any]
@@ -63,7 +63,7 @@ class Opening:
         call, args = _opening_call(tokens, admissions, is_batch)
         if not self._has_fast_path:
             call += _PROBE
-        if len(tokens) > 1 and getattr(adapter_of(database), "_notes_lock_timeouts", False):
+        if len(tokens) > 1 and hooks_of(database)._notes_lock_timeouts:
             call = f"CASE WHEN {_LIMIT_LOCKS} IS NOT NULL THEN {call} END"
         try:
             result = await database.query(tx, f"SELECT {call}", *args)

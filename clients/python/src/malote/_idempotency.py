@@ -7,16 +7,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from uuid import UUID
 
-from ._database import (
-    AsyncAdapter,
-    Tx,
-    finish,
-    for_request,
-    has_route_savepoint,
-    on_session,
-    remember_objects,
-    transact,
-)
+from ._database import AsyncAdapter, Tx, finish, for_request, hooks_of, on_session, transact
 from ._errors import UsageError
 from ._http import MAX_BODY_BYTES, Request, Response
 from ._service import Service, route_connections
@@ -86,7 +77,7 @@ async def run_in_slot(
         problem = b'{"type":"about:blank","title":"Content Too Large","status":413}'
         return Response(413, [("Content-Type", "application/problem+json")], problem)
 
-    is_safe, has_savepoint = request.method in ("GET", "HEAD", "OPTIONS"), has_route_savepoint(database)
+    is_safe, has_savepoint = request.method in ("GET", "HEAD", "OPTIONS"), hooks_of(database)._has_route_savepoint
     database = for_request(database, may_commit=is_safe)
 
     async def run_route(tx: Tx) -> Response:
@@ -112,7 +103,7 @@ async def run_in_slot(
     async def attempt(own: Response | None = None) -> Response | None:
         return await transact(database, None, lambda tx: work(tx, own), commit_if=lambda answer: answer is None)
 
-    restore, has_succeeded = remember_objects(database), False
+    restore, has_succeeded = hooks_of(database)._remember(), False
     try:
         if is_safe:
             has_succeeded = is_success(await transact(database, None, run_route, is_success))

@@ -5,19 +5,8 @@ import threading
 from collections import OrderedDict
 from concurrent.futures import Future, wait
 from contextlib import ExitStack
-from dataclasses import dataclass
 
-from ._database import adapter_of
-
-
-@dataclass(frozen=True)
-class Capacity:
-    """What an adapter's `_capacity()` returns, unless its pool is unbounded or it already has its connection."""
-
-    pool: object
-    size: int
-    timeout: float | None
-    timeout_error: type[Exception]
+from ._database import Capacity, hooks_of
 
 
 class _Semaphore:
@@ -50,7 +39,7 @@ class _Semaphore:
 
 
 def capacity_of(database: object) -> Capacity | None:
-    return getattr(adapter_of(database), "_capacity", lambda: None)()
+    return hooks_of(database)._capacity()
 
 
 async def take_slot(capacity: Capacity | None, *, may_block: bool, is_handler: bool = False) -> ExitStack:

@@ -13,8 +13,9 @@ from django.db.utils import DatabaseErrorWrapper
 from django.http import HttpRequest, HttpResponse, RawPostDataException
 from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
+from typing_extensions import override
 
-from ._database import as_text, run
+from ._database import Capacity, Hooks, as_text, run
 from ._django_views import call, read, render, replace
 from ._endpoint import respond
 from ._errors import UsageError
@@ -23,7 +24,6 @@ from ._idempotency import Caller, run_once
 from ._locks import LockWatch, lock_watch
 from ._redaction import own_statement
 from ._service import Service
-from ._slots import Capacity
 from ._statements import ENDED, EndDetector, is_write
 
 _IS_RUNNING = "malote.is_running"
@@ -31,7 +31,7 @@ _IS_RUNNING = "malote.is_running"
 View = TypeVar("View", bound=Callable[..., Any])
 
 
-class Database:
+class Database(Hooks):
     """For a Service. `using` is an alias in the setting DATABASES."""
 
     _notes_lock_timeouts = True
@@ -55,6 +55,7 @@ class Database:
         # `tx` may be the proxy django.db.connection
         return tx.connection if getattr(tx, "alias", None) == self._using and not tx.get_autocommit() else None
 
+    @override
     def _capacity(self) -> Capacity | None:
         wrapper = connections[self._using]
         # a thread keeps its connection until its request ends

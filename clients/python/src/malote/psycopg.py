@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, nullcontext
+from copy import copy
 from typing import Any
 
 from psycopg import AsyncConnection, AsyncCursor, AsyncRawCursor, Connection, Cursor, RawCursor
@@ -10,25 +11,35 @@ from psycopg.rows import scalar_row
 from psycopg.transaction import OutOfOrderTransactionNesting
 from psycopg.types.string import TextBinaryLoader, TextLoader
 from psycopg_pool import AsyncConnectionPool, ConnectionPool, PoolTimeout
+from typing_extensions import Self, override
 
-from ._database import as_text
+from ._database import Capacity, Hooks, as_text, wrong_session
 from ._lease import lease, original
 from ._redaction import own_statement
-from ._slots import Capacity
 
 
-class _Pooled:
+class _Pooled(Hooks):
     _pool: Any
     _notes_lock_timeouts = True
     _shared_session: Any = None
 
     @property
+    @override
     def _has_route_savepoint(self) -> bool:
         return self._shared_session is None
 
+    @override
     def _capacity(self) -> Capacity | None:
         size = getattr(self._pool, "max_size", 0)
         return Capacity(self._pool, size, self._pool.timeout, PoolTimeout) if size else None
+
+    @override
+    def _on_session(self, session: object) -> Self:
+        if not isinstance(session, AsyncConnection if isinstance(self, AsyncDatabase) else Connection):
+            raise wrong_session(session)
+        adapter = copy(self)
+        adapter._shared_session = session
+        return adapter
 
 
 class Database(_Pooled):
@@ -36,9 +47,6 @@ class Database(_Pooled):
 
     def __init__(self, pool: ConnectionPool[Any]) -> None:
         self._pool = pool
-
-    def _can_share(self, session: object) -> bool:
-        return isinstance(session, Connection)
 
     @contextmanager
     def transaction(self, outer: Connection[Any] | None) -> Iterator[Connection[Any]]:
@@ -67,9 +75,6 @@ class AsyncDatabase(_Pooled):
 
     def __init__(self, pool: AsyncConnectionPool[Any]) -> None:
         self._pool = pool
-
-    def _can_share(self, session: object) -> bool:
-        return isinstance(session, AsyncConnection)
 
     @asynccontextmanager
     async def transaction(self, outer: AsyncConnection[Any] | None) -> AsyncIterator[AsyncConnection[Any]]:

@@ -8,19 +8,22 @@ import warnings
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import ExitStack, asynccontextmanager, contextmanager, nullcontext
 from copy import copy
+from dataclasses import replace
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import Connection, Engine, QueuePool, TextClause, exc, table, text
 from sqlalchemy.orm import Session
 from sqlalchemy.util import greenlet_spawn
+from typing_extensions import Self, override
 
-from ._database import ThreadGuard, as_text
+from ._database import Capacity, Hooks, RequestScope, as_text, wrong_session
 from ._errors import UsageError
 from ._redaction import own_statement
-from ._session_guard import BY_THREAD, guard, refuse_stray_writes, seal, unseal
-from ._session_state import remember
-from ._slots import Capacity
+from ._sqlalchemy import internals
+from ._sqlalchemy.expiry import remember
+from ._sqlalchemy.guard import BY_THREAD, guard, refuse_stray_writes, seal, unseal
+from ._sqlalchemy.ownership import Nested, Ownership, Private, Purpose, Scoped, Shared
 from ._statements import ENDED
 
 if TYPE_CHECKING:
@@ -28,39 +31,60 @@ if TYPE_CHECKING:
     from sqlalchemy.ext.asyncio import AsyncEngine, AsyncSession
 
 _A_WRITE = table("outbox", schema="malote").update()
-_JOINED = (
-    "the session's connection is already in a transaction, which malote cannot commit; bind the session to the engine, "
-    'commit the connection first, or in a test pass join_transaction_mode="create_savepoint"'
-)
 
 
-class _Sessions:
-    """Both adapters, in terms of the blocking objects that SQLAlchemy's asyncio classes wrap."""
+class _Sessions(Hooks):
+    """What the blocking and the asyncio adapter share."""
+
+    _notes_lock_timeouts = True
+    # releasing one would fire the application's after_commit listeners
+    _has_route_savepoint = False
 
     _sessions: Callable[[], Any]
     _engine: Engine | None = None
-    _shared_session: Any = None
-    _makes_new_sessions = False
+    # the cautious assumption, until the factory has been sampled
+    _ownership: Ownership = Scoped()
     _connects_eagerly = False
-    _is_for_request = False
-    _may_commit = False
-    _notes_lock_timeouts = True
-    _shares_by_scope = False
-    # releasing one would fire the application's after_commit listeners
-    _has_route_savepoint = False
+
+    def _with_ownership(self, ownership: Ownership) -> Self:
+        # a copy keeps a subclass's methods
+        adapter = copy(self)
+        adapter._ownership = ownership
+        return adapter
+
+    def _ownership_of(self, outer: object) -> Ownership:
+        return Nested(outer, self._ownership.purpose) if outer else self._ownership
+
+    @contextmanager
+    def _begin(self, session: Session, ownership: Ownership) -> Iterator[None]:
+        bind, is_outermost = self._bind(session), ownership.is_outermost
+        has_begun, may_commit = not is_outermost or session.in_transaction(), ownership.purpose is Purpose.SAFE_ROUTE
+        transaction = ownership.begin(session, bind)
+        try:
+            with transaction, guard(session, bind.engine, is_outermost=is_outermost, may_commit=may_commit):
+                try:
+                    yield
+                except BaseException:
+                    ownership.before_rollback(session)
+                    raise
+                if has_begun:
+                    self._check_active(session)
+        finally:
+            ownership.after_transaction(session)
 
     def _idle_session(self) -> Session | None:
         """Samples the factory, which may return one session repeatedly, or one that has already run a statement."""
         if self._connects_eagerly:
             return None
         first, second = _unwrap(self._sessions()), _unwrap(self._sessions())
-        self._makes_new_sessions = first is not second
+        self._ownership = Scoped() if first is second else Private()
         if first is not second and first.in_transaction():
             self._connects_eagerly = True
             first.close()
             second.close()
         return None if self._connects_eagerly or first.in_transaction() else first
 
+    @override
     def _capacity(self) -> Capacity | None:
         try:
             session = self._idle_session()
@@ -68,66 +92,46 @@ class _Sessions:
         except Exception:
             # The engine may depend on a tenant that is not known yet. Any other error recurs in the transaction.
             return None
-        if not isinstance(pool, QueuePool) or pool._max_overflow < 0:
+        if not isinstance(pool, QueuePool) or (overflow := internals.max_overflow(pool)) < 0:
             return None
-        return Capacity(pool, pool.size() + pool._max_overflow, pool.timeout(), exc.TimeoutError)
+        return Capacity(pool, pool.size() + overflow, pool.timeout(), exc.TimeoutError)
 
-    @contextmanager
-    def _begin(self, session: Session, is_nested: bool) -> Iterator[None]:
-        bind = self._bind(session)
-        # the application's session may have begun already, for example to load the user
-        has_begun = is_nested or session.in_transaction()
-        if self._is_for_request and not has_begun:
-            # after a rollback, the application's `with session.begin()` would forbid storing the refusal
-            session._trans_context_manager = None
-        needs_savepoint = is_nested or (self._is_for_request and _joins_outer_transaction(session, bind))
-        if needs_savepoint and not is_nested and self._shared_session and not self._shares_by_scope:
-            raise UsageError(_JOINED)
-        transaction = session.begin_nested() if needs_savepoint else session.get_transaction() or session.begin()
-        is_private = self._makes_new_sessions and not is_nested and not self._shared_session
-        try:
-            with transaction, guard(session, bind.engine, is_outermost=not is_nested, may_commit=self._may_commit):
-                try:
-                    yield
-                except BaseException:
-                    if is_private and self._is_for_request:
-                        # the rollback would expire objects that can never be reloaded
-                        session.expunge_all()
-                    raise
-                if has_begun:
-                    self._check_active(session)
-        finally:
-            if is_private:
-                seal(session)
+    @override
+    def _for_request(self, may_commit: bool) -> Self:
+        purpose = Purpose.SAFE_ROUTE if may_commit else Purpose.ROUTE
+        return self._with_ownership(replace(self._ownership, purpose=purpose))
 
-    def _for_request(self, may_commit: bool) -> _Sessions:
-        adapter = copy(self)
-        adapter._is_for_request, adapter._may_commit = True, may_commit
-        return adapter
+    @override
+    def _on_session(self, session: object) -> Self:
+        return self._borrow(Shared(session))
 
-    def _remember(self) -> Callable[[], None]:
-        return remember(_unwrap(self._shared_session)) if self._shared_session else lambda: None
+    def _borrow(self, ownership: Ownership) -> Self:
+        is_async = inspect.iscoroutinefunction(getattr(ownership.session, "commit", None))
+        if not isinstance(_unwrap(ownership.session), Session) or is_async != isinstance(self, AsyncDatabase):
+            raise wrong_session(ownership.session)
+        return self._with_ownership(ownership)
 
-    async def _resolve(self, given: Any) -> tuple[Any, Any, ThreadGuard]:
-        adapter = copy(self)
+    @override
+    async def _resolve(self, given: Any) -> RequestScope[Self]:
+        separate = copy(self)
         if factory := getattr(self._sessions, "session_factory", None):
             # malote's own tasks and threads must not take a scoped session
-            adapter._sessions, adapter._makes_new_sessions = factory, True
+            separate._sessions, separate._ownership = factory, Private()
         proxy: Any = self._sessions if given is None else given
         if not hasattr(proxy, "session_factory"):
-            return adapter, given, nullcontext
+            return RequestScope(separate, None if given is None else separate._on_session(given))
         scope = getattr(proxy.registry, "scopefunc", None)
         if isinstance(self, AsyncDatabase) or (scope and scope() == await asyncio.to_thread(scope)):
-            adapter._shares_by_scope = given is None
-            return adapter, proxy(), nullcontext
+            return RequestScope(separate, separate._borrow(Scoped(proxy()) if given is None else Shared(proxy())))
         if given is not None:
             raise UsageError(BY_THREAD)
-        return adapter, None, partial(refuse_stray_writes, proxy)
+        return RequestScope(separate, None, partial(refuse_stray_writes, proxy))
 
-    def _can_share(self, session: object) -> bool:
-        is_async = inspect.iscoroutinefunction(getattr(session, "commit", None))
-        return isinstance(_unwrap(session), Session) and is_async == isinstance(self, AsyncDatabase)
+    @override
+    def _remember(self) -> Callable[[], None]:
+        return remember(_unwrap(self._ownership.session)) if self._ownership.session else super()._remember()
 
+    @override
     @asynccontextmanager
     async def _reopen(self, tx: object) -> AsyncIterator[None]:
         session = _unwrap(tx)
@@ -146,31 +150,26 @@ class _Sessions:
         if self._engine:
             # a test may have bound the session to a connection
             return session.bind if session.bind and session.bind.engine is self._engine else self._engine
-        # SQLAlchemy's recipe for replicas routes by this flag
-        was_flushing, session._flushing = session._flushing, True
         try:
-            return session.get_bind(mapper=None, clause=_A_WRITE)
+            # SQLAlchemy's recipe for replicas routes by this flag
+            with internals.flushing(session, True):
+                return session.get_bind(mapper=None, clause=_A_WRITE)
         except exc.UnboundExecutionError:
-            # private before SQLAlchemy 2.1
-            mapping = getattr(session, "binds", None) or getattr(session, "_Session__binds", {})
-            binds: set[Engine | Connection] = set(mapping.values())
-            if len(binds) != 1:
+            if len(binds := internals.binds(session)) != 1:
                 raise UsageError("the session has no default engine; pass malote's to the adapter as engine=") from None
             return binds.pop()
         except Exception:
             # a router may expect a mapper in every flush
-            session._flushing = False
-            return session.get_bind()
-        finally:
-            session._flushing = was_flushing
+            with internals.flushing(session, False):
+                return session.get_bind()
 
     def _connect(self, tx: Session | Connection) -> Connection:
         return tx if isinstance(tx, Connection) else tx.connection({"bind": self._bind(tx)})
 
     def _query(self, tx: Session | Connection, sql: str, *args: str | None) -> Any:
-        if isinstance(tx, Session) and tx._trans_context_manager and not tx.in_transaction():
+        if isinstance(tx, Session) and internals.is_in_begin_block(tx) and not tx.in_transaction():
             raise UsageError(ENDED)
-        if isinstance(tx, Session) and not tx._flushing and (tx.new or tx.dirty or tx.deleted):
+        if isinstance(tx, Session) and not internals.is_flushing(tx) and (tx.new or tx.dirty or tx.deleted):
             self._check_active(tx)
             tx.flush()
         connection = self._connect(tx)
@@ -207,10 +206,9 @@ class Database(_Sessions):
 
     @contextmanager
     def transaction(self, outer: Session | None) -> Iterator[Session]:
-        given = outer or self._shared_session
-        session = _unwrap(given or self._sessions())
-        stays_open = given or session.in_transaction() or (self._is_for_request and not self._makes_new_sessions)
-        with nullcontext() if stays_open else session, self._begin(session, outer is not None):
+        ownership = self._ownership_of(outer)
+        session = _unwrap(ownership.session or self._sessions())
+        with session if ownership.should_close(session) else nullcontext(), self._begin(session, ownership):
             yield session
 
     def query(self, tx: Session, sql: str, *args: str | None) -> Any:
@@ -230,10 +228,11 @@ class AsyncDatabase(_Sessions):
 
     @asynccontextmanager
     async def transaction(self, outer: AsyncSession | None) -> AsyncIterator[AsyncSession]:
-        given = outer or self._shared_session
-        async with nullcontext(given) if given else self._sessions() as session:
+        ownership = self._ownership_of(outer)
+        # unlike `Database`, it closes whatever the factory returns
+        async with nullcontext(ownership.session) if ownership.session else self._sessions() as session:
             stack = ExitStack()
-            await greenlet_spawn(stack.enter_context, self._begin(_unwrap(session), outer is not None))
+            await greenlet_spawn(stack.enter_context, self._begin(_unwrap(session), ownership))
             try:
                 yield session
             except BaseException as error:
@@ -246,16 +245,6 @@ class AsyncDatabase(_Sessions):
 
     async def connection(self, tx: Any) -> object | None:
         return await greenlet_spawn(self._identify, _unwrap(tx))
-
-
-def _joins_outer_transaction(session: Session, bind: Engine | Connection) -> bool:
-    """Whether the session's rollback, but not its commit, would end a transaction around it, such as a test's."""
-    if not isinstance(bind, Connection) or not bind.in_transaction():
-        return False
-    session.connection({"bind": bind})
-    transaction: Any = session.get_transaction()
-    _, _, commits, _ = transaction._connections[bind]
-    return not commits
 
 
 @cache

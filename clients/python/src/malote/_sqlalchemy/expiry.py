@@ -8,15 +8,17 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import instance_state, set_committed_value
 
+from .internals import was_flushed
+
 _LOADED = "malote.loaded"
 
 
 def remember(session: Session) -> Callable[[], None]:
     """Call the result after the rollback. An open session could write stale values, so they await its close."""
-    transaction, loaded = session.get_transaction(), {}
+    loaded = {}
     for state in map(instance_state, session.identity_map.values()):
         # a flush forgets which attributes it has written
-        if not (transaction and state in transaction._dirty):
+        if not was_flushed(session, state):
             names = state.unmodified.intersection(state.dict, state.mapper.column_attrs.keys())
             # a column's type may not support copies
             with suppress(Exception):

@@ -8,9 +8,10 @@ from sqlalchemy import Connection, Engine, ExceptionContext, event
 from sqlalchemy.exc import DBAPIError, InvalidRequestError
 from sqlalchemy.orm import Session, SessionTransaction, SessionTransactionOrigin, scoped_session
 
-from ._errors import UsageError
-from ._locks import LockWatch, lock_watch
-from ._statements import ENDED, EndDetector, is_write
+from .._errors import UsageError
+from .._locks import LockWatch, lock_watch
+from .._statements import ENDED, EndDetector, is_write
+from .internals import connections
 
 BY_THREAD = (
     "this session is scoped by thread, but an ASGI request uses several threads; "
@@ -32,7 +33,7 @@ class _AlreadyBegun(UsageError, InvalidRequestError):
 @contextmanager
 def guard(session: Session, engine: Engine, *, is_outermost: bool, may_commit: bool) -> Iterator[None]:
     detector, seen = EndDetector(), set[Connection]()
-    earlier, original_begin = _connections(session), session.begin
+    earlier, original_begin = set(connections(session)), session.begin
     savepoint, has_tried_commit = session.get_nested_transaction(), False
     locks = lock_watch.get()
 
@@ -120,12 +121,7 @@ def refuse_stray_writes(proxy: scoped_session[Session]) -> Iterator[None]:
 
 def _has_writes(session: Session) -> bool:
     is_pending = session.new or session.deleted or any(map(session.is_modified, session.dirty))
-    return bool(is_pending) or any(map(_has_written, _connections(session)))
-
-
-def _connections(session: Session) -> set[Connection]:
-    transaction = session.get_transaction()
-    return {entry[0] for entry in transaction._connections.values()} if transaction else set()
+    return bool(is_pending) or any(map(_has_written, connections(session)))
 
 
 def _has_written(connection: Connection) -> bool:
