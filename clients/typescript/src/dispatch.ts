@@ -44,7 +44,7 @@ export class Pending {
 
 brand({ Pending });
 
-/** The routes in whose batches SQL has published ahead of held events. They hold no more. */
+/** Routes whose SQL has published ahead of held events. To keep the order, their later batches hold no events. */
 const overtaken = new WeakSet<object>();
 
 class NotAdmitted extends Error {}

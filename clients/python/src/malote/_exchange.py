@@ -183,13 +183,13 @@ class Exchange:
         elif not self._outcome.done():
             self._outcome.set_result(response)
             try:
-                other = await asyncio.shield(transaction)
+                replacement = await asyncio.shield(transaction)
             except Exception as error:
                 self._replacement = await self._answer_failed_commit(error)
                 # skips the background tasks
                 raise _Answered from None
             await self._background.enter_async_context(self._reopen())
-            return other or response
+            return replacement or response
         elif self._store_separately and response.status < 500:
             return await asyncio.shield(self._store_separately(response)) or response
         return response

@@ -81,27 +81,28 @@ async def run_in_slot(
     database = for_request(database, may_commit=is_safe)
 
     async def run_route(tx: Tx) -> Response:
-        own = await route(tx)
-        if own.is_failure:
-            warn_if_hidden(request, own.status)
-        return own
+        response = await route(tx)
+        if response.is_failure:
+            warn_if_hidden(request, response.status)
+        return response
 
-    async def work(tx: Tx, own: Response | None) -> Response | None:
+    async def work(tx: Tx, response: Response | None) -> Response | None:
         key = request.headers.get("idempotency-key", request.headers.get("x-idempotency-key"))
         body, scope = b64encode(request.body).decode(), None if caller is None else str(caller)
         if answer := await database.query(tx, _BEGIN, service, key, request.method, request.target, body, scope):
             stored = json.loads(answer)
             return Response(stored["status"], [tuple(pair) for pair in stored["headers"]], b64decode(stored["body"]))
-        if own is None:
+        if response is None:
             with _in_route(service, await database.connection(tx)):
-                own = await (transact(database, tx, run_route, is_success) if has_savepoint else run_route(tx))
-            if own.is_failure or (own.status >= 400 and not has_savepoint):
-                raise _Discard(own)
-        await finish(database, tx, _FINISH, f"{own.status:d}", json.dumps(own.headers), b64encode(own.body).decode())
+                response = await (transact(database, tx, run_route, is_success) if has_savepoint else run_route(tx))
+            if response.is_failure or (response.status >= 400 and not has_savepoint):
+                raise _Discard(response)
+        headers, content = json.dumps(response.headers), b64encode(response.body).decode()
+        await finish(database, tx, _FINISH, f"{response.status:d}", headers, content)
         return None
 
-    async def attempt(own: Response | None = None) -> Response | None:
-        return await transact(database, None, lambda tx: work(tx, own), commit_if=lambda answer: answer is None)
+    async def attempt(refusal: Response | None = None) -> Response | None:
+        return await transact(database, None, lambda tx: work(tx, refusal), commit_if=lambda answer: answer is None)
 
     restore, has_succeeded = hooks_of(database)._remember(), False
     try:

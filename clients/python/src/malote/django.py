@@ -85,11 +85,11 @@ def _guard(using: str) -> Iterator[None]:
             wrapper.execute_wrappers.append(check)
             stack.callback(wrapper.execute_wrappers.remove, check)
         if watch := lock_watch.get():
-            own = connections[using]
-            stack.enter_context(_replacing(own, "wrap_database_errors", _NotingWrapper(own, watch)))
+            watched = connections[using]
+            stack.enter_context(_replacing(watched, "wrap_database_errors", _NotingWrapper(watched, watch)))
             # Django does not wrap COPY, but every statement of Psycopg 3 passes here
-            if wait := getattr(own.connection, "wait", None):
-                stack.enter_context(_replacing(own.connection, "wait", watch.noting()(wait)))
+            if wait := getattr(watched.connection, "wait", None):
+                stack.enter_context(_replacing(watched.connection, "wait", watch.noting()(wait)))
         yield
 
 
@@ -176,23 +176,23 @@ def idempotent(
             if request.META.get(_IS_RUNNING):
                 return call(view, *args, **kwargs)
             content, identity = _request(request, _body(request)), caller(request)
-            own: Any = None
+            view_response: Any = None
 
             async def route(_: object) -> Response:
-                nonlocal own
-                own = call(view, *args, **kwargs)
+                nonlocal view_response
+                view_response = call(view, *args, **kwargs)
                 if caller is _user:
                     _check_default_caller(request, identity)
-                own = render(request, own, kwargs)
-                is_failure = own.status_code < 400 and getattr(own, "exception", False) is True
-                return Response(own.status_code, list(own.items()), read(own), is_failure)
+                view_response = render(request, view_response, kwargs)
+                is_failure = view_response.status_code < 400 and getattr(view_response, "exception", False) is True
+                return Response(view_response.status_code, list(view_response.items()), read(view_response), is_failure)
 
             request.META[_IS_RUNNING] = "1"
             try:
-                other = run(run_once(service, content, identity, route))
+                replacement = run(run_once(service, content, identity, route))
             finally:
                 del request.META[_IS_RUNNING]
-            return _response(other) if other else own
+            return _response(replacement) if replacement else view_response
 
         return cast("View", replace(view, wrapper))
 

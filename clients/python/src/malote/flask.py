@@ -63,40 +63,42 @@ def idempotent(
 
         @wraps(view)
         def wrapper(*args: Any, **kwargs: Any) -> flask.Response:
-            own, request = flask.Response(), _request(flask.request)
+            view_response, request = flask.Response(), _request(flask.request)
 
             def after_exception(response: flask.Response) -> flask.Response:
                 warn_if_hidden(request, response.status_code)
                 return response
 
             async def route(tx: Tx) -> Response:
-                nonlocal own
+                nonlocal view_response
                 try:
-                    own = call(tx, *args, **kwargs)
+                    view_response = call(tx, *args, **kwargs)
                 except HTTPException as aborted:
                     if not _is_response(aborted):
                         raise
-                    own = _handle(aborted)
+                    view_response = _handle(aborted)
                 except Exception:
                     flask.after_this_request(after_exception)
                     raise
-                return _read(own)
+                return _read(view_response)
 
             async def refuse(_: Tx) -> Response:
                 return refusal
 
             identity, shared = caller(), session() if session else None
             try:
-                other = run(run_once(service, request, identity, route, shared))
+                replacement = run(run_once(service, request, identity, route, shared))
             except HTTPException as aborted:
                 # after the rollback, so that an error handler can use the session, and commit it
-                own = _handle(aborted)
-                warn_if_hidden(request, own.status_code)
-                if not 400 <= own.status_code < 500:
-                    return own
-                refusal = _read(own)
-                other = run(run_once(service, request, identity, refuse, shared))
-            return flask.Response(other.body, other.status, other.headers) if other else own
+                view_response = _handle(aborted)
+                warn_if_hidden(request, view_response.status_code)
+                if not 400 <= view_response.status_code < 500:
+                    return view_response
+                refusal = _read(view_response)
+                replacement = run(run_once(service, request, identity, refuse, shared))
+            if replacement:
+                return flask.Response(replacement.body, replacement.status, replacement.headers)
+            return view_response
 
         return wrapper
 
