@@ -33,13 +33,6 @@ pub struct Incident {
 }
 
 impl Incident {
-    /// A saga has started with the ID of another one, which a restore has lost.
-    pub const SAGA_ID_REUSED: &str = IncidentKind::SagaIdReused.as_str();
-    /// A saga needs an operator to catch up with what it had done before a restore.
-    pub const SAGA_REWOUND: &str = IncidentKind::SagaRewound.as_str();
-    /// A participant has executed a command that an operator or another service had settled.
-    pub const LATE_SUCCESS: &str = IncidentKind::LateSuccess.as_str();
-
     /// An incident that concerns no single topic.
     pub fn new(kind: IncidentKind, service: &str, detail: String) -> Self {
         Self { kind: kind.as_str().to_owned(), service: service.to_owned(), topic: None, detail }

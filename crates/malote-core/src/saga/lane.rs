@@ -54,6 +54,14 @@ impl<'k> LaneKey<'k> {
         }
     }
 
+    /// The part of a stored key that names its saga, or else the whole key.
+    pub fn subject(text: &'k str) -> &'k str {
+        match Self::parse(text) {
+            Self::Plain(key) => key,
+            Self::Saga(key, _) => &text[key.len() + OPEN.len()..][..ID_LENGTH],
+        }
+    }
+
     /// Whether a stored key is `key`, or begins like the lane of one of its sagas. An erasure selects lanes in this way.
     pub fn belongs_to(text: &str, key: &str) -> bool {
         text.strip_prefix(key).is_some_and(|rest| rest.is_empty() || rest.starts_with(OPEN))

@@ -6,13 +6,13 @@ use super::{
     Stored, Timer, Verdict,
     incoming::Incoming,
     messages::{seal, timer},
-    restore::{Decided, Effect, FIRST, Origin, Provenance},
+    restore::{Decided, Effect, FIRST, Hold, Origin, Provenance},
     timer_id,
 };
 use crate::{
     event::{Envelope, EventType, Sealer},
     failure::{Failure, Outcome},
-    finding::Incident,
+    finding::IncidentKind,
 };
 use std::time::Duration;
 use uuid::Uuid;
@@ -62,8 +62,11 @@ impl<'a> Turn<'a> {
             Input::Act(_, SagaAction::TurnBack) => known.cancellation.is_some(),
             _ => false,
         };
-        let has_begun = known.origin.is_some() && !change.instance.legs.is_empty();
-        let record = (has_begun && !is_repeatable).then(|| Decided::last(&change.instance));
+        // one that is held before its first step has no effect, and its end says nothing about the lost saga
+        let instance = &change.instance;
+        let is_void =
+            || instance.legs.is_empty() && (Hold::of(instance).is_some() || known.conflict(instance).is_some());
+        let record = (!is_repeatable && known.origin.is_some() && !is_void()).then(|| Decided::last(instance));
         let withholds_skipped =
             known.lost.is_some() && !matches!(input, Input::Act(_, SagaAction::Retry { step: Some(_) }));
         Self {
@@ -162,7 +165,7 @@ impl<'a> Turn<'a> {
                 "saga {} withholds a command of \"{}\", which was skipped before a restore. Skip that step again, or retry it by name",
                 operation.saga, operation.leg
             );
-            self.effects.push(Effect::Report(Incident::SAGA_REWOUND, detail));
+            self.effects.push(Effect::Report(IncidentKind::SagaRewound, detail));
             return Ok(());
         }
         let leg = self.change.instance.legs.iter().rfind(|leg| leg.id == operation.leg);

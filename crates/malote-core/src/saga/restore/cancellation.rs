@@ -8,7 +8,7 @@ use super::{
     recover::{Case, Check, Stop, stop},
 };
 use crate::{
-    finding::Incident,
+    finding::IncidentKind,
     saga::{Direction, ErasedSaga, Input, Status, Stored, Verdict, incoming::cancellation},
 };
 
@@ -73,7 +73,7 @@ impl Case<'_> {
                 "saga {} may go on although its cancellation was accepted, because it had come further before a restore",
                 instance.id
             );
-            self.report(Incident::SAGA_REWOUND, detail);
+            self.report(IncidentKind::SagaRewound, detail);
         }
         if self.known.has_unproven_cancellation
             && self.facts.has_open_cancellation.ok_or(Stop::Needs(Fact::OpenCancellation))?

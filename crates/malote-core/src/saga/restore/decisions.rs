@@ -6,8 +6,12 @@ use super::{
     recover::{Case, Check, Stop, settled},
 };
 use crate::{
-    finding::Incident,
-    saga::{Answered, Direction, EntryKind, Input, LegId, Loaded, SagaChange, Status, Stored, incoming::Incoming},
+    delivery::inbox::Identity,
+    finding::IncidentKind,
+    saga::{
+        Answered, Direction, EntryKind, Input, LegId, Loaded, OperationId, SagaChange, Status, Stored,
+        incoming::Incoming,
+    },
 };
 use std::fmt;
 
@@ -66,18 +70,6 @@ impl Decided {
         let last = Self::last(instance).filter(|last| before != Some(last));
         steps.map(|it| Self::Skip(it.direction, it.leg)).chain(last).collect()
     }
-
-    /// Describes it, unless the instance shows it.
-    fn missing_from(&self, instance: &Stored) -> Option<String> {
-        match (self, Self::last(instance)) {
-            (Self::Skip(direction, leg), _) => {
-                (instance.answer(leg, *direction) != Some(Answered::Done)).then(|| format!("skipped \"{leg}\""))
-            }
-            (_, Some(Self::Abandon)) | (Self::TurnBack, Some(_)) => None,
-            (Self::TurnBack, _) => Some("begun to compensate".into()),
-            (Self::Abandon, _) => Some("been abandoned".into()),
-        }
-    }
 }
 
 impl Case<'_> {
@@ -91,17 +83,36 @@ impl Case<'_> {
         match loaded {
             Loaded::Absent => {}
             Loaded::Present(instance) if is_news => {
-                let Some(what) = decided.missing_from(instance) else { return settled() };
+                let Some(what) = self.missing(instance, message, &decided)? else { return settled() };
                 let detail = format!(
                     "saga {} had {what} before a restore, which has lost that. Check it, and repeat the action",
                     instance.id
                 );
-                self.report(Incident::SAGA_REWOUND, detail);
+                self.report(IncidentKind::SagaRewound, detail);
             }
             _ => return settled(),
         }
         self.effects.push(Effect::SaveLoss(origin, vec![LostInput::Decided(decided)]));
         // the later messages of this transaction need it
         Err(Stop::Needs(Fact::Provenance))
+    }
+
+    /// Describes a decision, unless the instance shows it.
+    fn missing(&self, instance: &Stored, record: &Incoming<'_>, decided: &Decided) -> Check<Option<String>> {
+        Ok(match (decided, Decided::last(instance)) {
+            (Decided::Skip(direction, leg), _) if instance.answer(leg, *direction) != Some(Answered::Done) => {
+                Some(format!("skipped \"{leg}\""))
+            }
+            // only the history tells a skip from a success whose reply has overtaken this record
+            (Decided::Skip(direction, leg), _) => {
+                let operation = OperationId { saga: instance.id, leg: leg.clone(), direction: *direction, attempt: 1 };
+                let fact = Fact::EarlierSuccess { operation, reply: Identity::of(record.envelope), unique_type: None };
+                let earlier = self.facts.earlier_success.as_ref().ok_or(Stop::Needs(fact))?;
+                (!earlier.is_skipped).then(|| format!("skipped \"{leg}\", which has succeeded too,"))
+            }
+            (_, Some(Decided::Abandon)) | (Decided::TurnBack, Some(_)) => None,
+            (Decided::TurnBack, _) => Some("begun to compensate".into()),
+            (Decided::Abandon, _) => Some("been abandoned".into()),
+        })
     }
 }

@@ -12,7 +12,7 @@ use super::{
 use crate::{
     delivery::inbox::Identity,
     event::Envelope,
-    finding::Incident,
+    finding::IncidentKind,
     saga::{Answered, Direction, ErasedSaga, LegId, OperationId, Reply, Status, StepState, Stored, incoming::Incoming},
 };
 use std::{cmp::Ordering, fmt, time::Duration};
@@ -122,7 +122,7 @@ impl Case<'_> {
         };
         let (step, saga, kind) = (&operation.leg.step, &instance.definition, &reply.kind);
         self.report(
-            Incident::LATE_SUCCESS,
+            IncidentKind::LateSuccess,
             format!("{source} has answered the step {step:?} of {saga} with {kind}, after {after}"),
         );
         Ok(())

@@ -8,7 +8,7 @@ use super::{
     recover::{Case, Check, settled, stop},
 };
 use crate::{
-    finding::Incident,
+    finding::IncidentKind,
     port::AuditInfo,
     saga::{Direction, ErasedSaga, Input, Leg, OperationId, SagaAction, Status, StepState, Stored, incoming::Incoming},
 };
@@ -66,7 +66,7 @@ impl Case<'_> {
              again, or skip that step; then repeat any cancellation",
             instance.id
         );
-        self.report(Incident::SAGA_REWOUND, detail);
+        self.report(IncidentKind::SagaRewound, detail);
     }
 
     /// Denies an operator's action that contradicts what the saga had done before a restore.
@@ -93,7 +93,7 @@ impl Case<'_> {
         if had_been_abandoned(code, instance, &self.known) {
             let lost = "Its last local steps and manual repairs may be lost";
             self.report(
-                Incident::SAGA_REWOUND,
+                IncidentKind::SagaRewound,
                 format!("saga {} is abandoned, as before a restore. {lost}", instance.id),
             );
             let by = AuditInfo { actor: self.facts.service.into(), reason: "it was abandoned before a restore".into() };

@@ -71,7 +71,7 @@ impl Provenance {
     }
 
     /// The lost saga with this ID, unless this instance continues it.
-    fn rival(&self) -> Option<&Origin> {
+    pub(super) fn rival(&self) -> Option<&Origin> {
         self.lost.as_ref().filter(|lost| self.relation(Some(lost)) == Relation::Rival)
     }
 
@@ -103,7 +103,7 @@ impl Provenance {
     }
 
     /// Why an operator has to choose before this instance goes forward.
-    pub(super) fn conflict(&self, instance: &Stored) -> Option<Hold> {
+    pub(in crate::saga) fn conflict(&self, instance: &Stored) -> Option<Hold> {
         // Even a changed condition can add an effect. After the first step, an operator has chosen.
         let other_version = self.lost_inputs().iter().find_map(|input| match *input {
             LostInput::Version(it) if it != instance.version && instance.legs.is_empty() => Some(Hold::Version(it)),

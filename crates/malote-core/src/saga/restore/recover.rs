@@ -7,10 +7,10 @@ use super::{
 use crate::{
     event::Envelope,
     failure::{Failure, Outcome},
-    finding::Incident,
+    finding::IncidentKind,
     saga::{
         Address, Direction, Disposition, Input, Loaded, SagaAction, Stored, UnreadableState, history::Note,
-        incoming::Incoming,
+        incoming::Incoming, messages::GIVEN_UP,
     },
 };
 
@@ -22,7 +22,7 @@ pub fn recover(loaded: &Loaded, known: Provenance, facts: &Facts<'_>, trigger: T
     let mut case = Case { known, facts, effects: Vec::new() };
     let checked = match (trigger, loaded) {
         (Trigger::Message(message), _) => case.message(loaded, message),
-        (Trigger::Deferral(envelope), _) => case.deferral(loaded, envelope),
+        (Trigger::Deferral { envelope, is_command }, _) => case.deferral(loaded, envelope, is_command),
         (Trigger::Start, Loaded::Present(instance)) => case.start(instance),
         (Trigger::Action(input), Loaded::Present(instance)) => case.action(instance, input),
         (_, Loaded::Absent) => stop(Next::Reject("no saga with this ID in this store".into())),
@@ -149,15 +149,23 @@ impl Case<'_> {
     }
 
     fn report_late_rival(&mut self, instance: &Stored, rival: Origin) {
-        // without a step, it was held and reported
-        if !instance.legs.is_empty() {
-            let (saga, status) = (instance.id, instance.status.as_str());
+        // a known rival was reported when it held the instance, or when that gave up before its first step
+        if !instance.legs.is_empty() || self.known.rival().is_none() {
             self.effects.push(Effect::SaveLoss(rival, Vec::new()));
-            self.report(
-                Incident::SAGA_ID_REUSED,
-                format!("saga {saga} has the ID of another saga, which a restore has lost, and was already {status}"),
-            );
+            self.report_rival(instance, &format!("was already {}", instance.status.as_str()));
         }
+    }
+
+    /// A cancellation or an action can end an instance before any message has held it. The lost saga's messages are then ignored.
+    fn report_unheld_rival(&mut self, instance: &Stored) {
+        if self.known.rival().is_some() && instance.goes_forward() && Hold::of(instance).is_none() {
+            self.report_rival(instance, "was ended before it could be held");
+        }
+    }
+
+    fn report_rival(&mut self, instance: &Stored, how: &str) {
+        let detail = format!("saga {} has the ID of another saga, which a restore has lost, and {how}", instance.id);
+        self.report(IncidentKind::SagaIdReused, detail);
     }
 
     fn check_own_message(&mut self, instance: &Stored, message: &Incoming<'_>, sent_by: Option<Origin>) -> Check {
@@ -168,13 +176,14 @@ impl Case<'_> {
         if is_contested && !is_choice {
             return stop(Next::Wait(Wait::Held));
         }
+        self.report_unheld_rival(instance);
         self.continue_lost(sent_by.iter().chain(self.known.continued()).cloned().collect());
         // the scan misses a reply that is published after it
         let unrequested = match &message.input {
             Input::Reply(reply) if message.sender.is_none() && instance.is_unrequested(&reply.operation) => {
                 Some(LostInput::Reply(reply.operation.clone()))
             }
-            _ => compensation(message.envelope),
+            _ => answered(message.envelope, false),
         };
         if let Some((origin, input)) = sent_by.zip(unrequested).filter(|_| instance.goes_forward()) {
             self.effects.push(Effect::SaveLoss(origin, vec![input]));
@@ -190,11 +199,13 @@ impl Case<'_> {
         Ok(())
     }
 
-    fn deferral(&mut self, loaded: &Loaded, envelope: &Envelope) -> Check {
+    fn deferral(&mut self, loaded: &Loaded, envelope: &Envelope, is_command: bool) -> Check {
         let is_lost = |it: &Origin| *loaded == Loaded::Absent || self.known.relation(Some(it)) == Relation::Rival;
         let lost = Origin::of(envelope).filter(is_lost);
         if let Some(lost) = &lost {
-            let inputs = compensation(envelope).into_iter().chain(LostInput::version_of(envelope));
+            // the scan misses a reply that is published after it, and the parked message may be erased
+            let is_reply = !is_command && envelope.kind != GIVEN_UP;
+            let inputs = answered(envelope, is_reply).into_iter().chain(LostInput::version_of(envelope));
             self.effects.push(Effect::SaveLoss(lost.clone(), inputs.collect()));
         }
         match loaded {
@@ -211,8 +222,8 @@ impl Case<'_> {
             return settled();
         }
         let (kind, how) = match hold {
-            Hold::Version(_) => (Incident::SAGA_REWOUND, "again in another version than before a restore"),
-            _ => (Incident::SAGA_ID_REUSED, "with the IDs or causes of other sagas, which a restore has lost"),
+            Hold::Version(_) => (IncidentKind::SagaRewound, "again in another version than before a restore"),
+            _ => (IncidentKind::SagaIdReused, "with the IDs or causes of other sagas, which a restore has lost"),
         };
         self.report(kind, format!("sagas of {} have started {how}. They are stuck", instance.definition));
         stop(Next::Hold(hold))
@@ -225,6 +236,9 @@ impl Case<'_> {
         let is_held = Hold::of(instance).is_some();
         if self.facts.stage == Stage::New {
             self.check_against_lost(code, instance, action)?;
+            if !matches!(action, SagaAction::Retry { .. } | SagaAction::Skip { .. }) {
+                self.report_unheld_rival(instance);
+            }
             if is_held && action.step() == Some(ORIGIN_STEP) {
                 self.continue_lost(Vec::from_iter(self.known.lost.clone()));
                 // the lost saga's cancellation is now this one's
@@ -255,15 +269,15 @@ impl Case<'_> {
         }
     }
 
-    pub(super) fn report(&mut self, kind: &'static str, detail: String) {
+    pub(super) fn report(&mut self, kind: IncidentKind, detail: String) {
         self.effects.push(Effect::Report(kind, detail));
     }
 }
 
-/// The compensation that a message belongs to.
-fn compensation(envelope: &Envelope) -> Option<LostInput> {
+/// The operation of a reply. Any message of a compensation counts too, because it shows that the saga had turned back.
+fn answered(envelope: &Envelope, is_reply: bool) -> Option<LostInput> {
     let operation = Address::of(envelope).ok()??.operation;
-    (operation.direction == Direction::Undo).then_some(LostInput::Reply(operation))
+    (is_reply || operation.direction == Direction::Undo).then_some(LostInput::Reply(operation))
 }
 
 impl<S> crate::saga::Instance<S> {

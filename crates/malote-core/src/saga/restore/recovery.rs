@@ -4,6 +4,7 @@ use super::{Hold, LostInput, Origin, Wait};
 use crate::{
     delivery::{Lane, inbox::Identity},
     event::Envelope,
+    finding::IncidentKind,
     port::{Columns, FromRow, Unreadable},
     saga::{ErasedSaga, Input, OperationId, history::Note, incoming::Incoming},
 };
@@ -17,7 +18,12 @@ pub enum Trigger<'a> {
     /// It has received a message.
     Message(&'a Incoming<'a>),
     /// It has parked a message that [may show a loss](Wait::may_show_loss). Parking has rolled back the message's writes.
-    Deferral(&'a Envelope),
+    Deferral {
+        /// The message.
+        envelope: &'a Envelope,
+        /// Whether it is one of the service's commands to itself, which name an operation as its replies do.
+        is_command: bool,
+    },
     /// An operator has requested an action.
     Action(&'a Input),
 }
@@ -139,7 +145,7 @@ pub enum Ignored {
 #[derive(Debug)]
 pub enum Effect {
     /// Records an incident of this kind, with its detail.
-    Report(&'static str, String),
+    Report(IncidentKind, String),
     /// Stores that a restore has lost a saga with this ID, and some of its inputs.
     SaveLoss(Origin, Vec<LostInput>),
     /// Stores the origin of an instance that continues a lost one.

@@ -116,6 +116,7 @@ fn any_name_is_read_back_as_its_own_kind() {
             (Some(timer), Some(recheck))
         );
         let lane = LaneKey::of(&name, SAGA);
+        assert_eq!(LaneKey::subject(&lane.to_string()), ID);
         assert!(LaneKey::parse(&lane.to_string()) == lane && LaneKey::belongs_to(&lane.to_string(), &name));
     }
 }

@@ -1,4 +1,4 @@
-//! Keeps the end event of a lost saga from its own service's handlers; `saga/own_ends.rs` decides.
+//! Keeps the end event of a lost saga from its own service's handlers; `saga/restore/own_ends.rs` decides.
 
 use super::{Consumer, ExecutionError, HandlerError, RoutedMessage};
 use malote_core::{ServiceStore, Transaction, internal::restore::Origin};

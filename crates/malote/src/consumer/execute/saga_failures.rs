@@ -29,11 +29,15 @@ impl<S: ServiceStore> Consumer<S> {
                 // a sidecar's participant has no coordinator, but also waits for its service's sagas
                 (Verdict::Retry { wait, .. }, _, Some((saga, reason))) if error.fault.defer.is_some() => {
                     *wait = message.history().map_or(*wait, |history| back_off(*wait, saga, &error.why, history));
-                    if message.route.is_some_and(|route| route.is_command) {
+                    let is_command = message.route.is_some_and(|route| route.is_command);
+                    if is_command {
                         *wait = MAX_COMMAND_DELAY.min(*wait);
                     }
                     if let Some(coordinator) = coordinator.filter(|_| reason.may_show_loss()) {
-                        coordinator.after_deferral(tx, event).await.map_err(ExecutionError::after_handler)?;
+                        coordinator
+                            .after_deferral(tx, event, is_command)
+                            .await
+                            .map_err(ExecutionError::after_handler)?;
                     }
                 }
                 // whatever the failure was: it may have preceded the coordinator's own check

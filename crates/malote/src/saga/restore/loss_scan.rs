@@ -9,7 +9,7 @@ use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction,
     internal::{
-        Incident,
+        IncidentKind,
         coordinator::Incoming,
         operator::Query,
         restore::{Losses, Origin},
@@ -84,7 +84,7 @@ impl<S: ServiceStore> Coordinator<S> {
                 "a restore has lost the definition and all sagas of {saga} version {version}. Use that number only for \
                  the same definition; with another, they would repeat steps or miss compensations"
             );
-            self.report(&mut tx, Incident::SAGA_REWOUND, detail).await?;
+            self.report(&mut tx, IncidentKind::SagaRewound, detail).await?;
         }
         tx.commit().await
     }

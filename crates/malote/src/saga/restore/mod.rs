@@ -15,7 +15,7 @@ use malote_core::{
     Envelope, LaneState, Outcome, ServiceStore, StoreError, Transaction, When,
     inbox::Identity,
     internal::{
-        Incident,
+        IncidentKind,
         coordinator::{saga_of, seal, timer},
         operator::Query,
         restore::{
@@ -107,7 +107,7 @@ impl<S: ServiceStore> Coordinator<S> {
         for effect in effects {
             match effect {
                 Effect::Report(kind, detail) => {
-                    if kind == Incident::LATE_SUCCESS {
+                    if kind == IncidentKind::LateSuccess {
                         tracing::warn!(service = %self.service, %saga, "{detail}");
                     }
                     self.report(tx, kind, detail).await?;
@@ -142,10 +142,16 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     /// Stores what a parked message shows of a lost saga, and holds an instance that has taken its ID.
-    pub(crate) async fn after_deferral(&self, tx: &mut S::Tx, envelope: &Envelope) -> Result<(), StoreError> {
+    pub(crate) async fn after_deferral(
+        &self,
+        tx: &mut S::Tx,
+        envelope: &Envelope,
+        is_command: bool,
+    ) -> Result<(), StoreError> {
         let Some(saga) = saga_of(envelope) else { return Ok(()) };
         let loaded = self.store().load_saga(tx, saga).await?;
-        let next = self.recover(tx, (saga, &loaded), &mut Facts::default(), Trigger::Deferral(envelope)).await;
+        let next =
+            self.recover(tx, (saga, &loaded), &mut Facts::default(), Trigger::Deferral { envelope, is_command }).await;
         match (next.map_err(|failure| self.error(format!("recording the loss of saga {saga}"), failure))?, loaded) {
             (Next::Hold(hold), Loaded::Present(instance)) => {
                 save_sagas(self.store(), tx, &[self.hold(hold, instance)]).await
@@ -159,8 +165,8 @@ impl<S: ServiceStore> Coordinator<S> {
         hold.apply(instance)
     }
 
-    async fn report(&self, tx: &mut S::Tx, kind: &str, detail: String) -> Result<(), StoreError> {
-        let query = Query::new("insert_incident").bind(kind).bind(&*self.service);
+    async fn report(&self, tx: &mut S::Tx, kind: IncidentKind, detail: String) -> Result<(), StoreError> {
+        let query = Query::new("insert_incident").bind(kind.as_str()).bind(&*self.service);
         execute(self.store(), tx, "recording an incident", query.bind(None::<&str>).bind(detail)).await.map(drop)
     }
 }
