@@ -31,7 +31,7 @@ trait Versions: TestStore {
 
 impl Versions for Sqlite {
     const SECOND: &[&str] = &[
-        include_str!("../../../malote-sqlite/sql/migrations.sql"),
+        include_str!("../../../malote-sqlite/sql/schema/migrations.sql"),
         include_str!("../../../malote-sqlite/sql/migrations/0001_first.sql"),
         include_str!("../../../malote-sqlite/sql/migrations/0002_waiting.sql"),
         "INSERT INTO malote_migration (number, name) VALUES (1, 'first'), (2, 'waiting')",

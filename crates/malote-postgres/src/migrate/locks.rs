@@ -2,7 +2,7 @@
 //!
 //! Applications have no single lock order, so a migration that holds one table and waits for the next can close a cycle.
 //! PostgreSQL checks for a deadlock once in each wait, after `deadlock_timeout`, and aborts the session that checks. So
-//! `lock_tables.sql` ends an attempt before the check of any waiting session: the limit is for the whole attempt, not
+//! `lock_tables` ends an attempt before the check of any waiting session: the limit is for the whole attempt, not
 //! for each lock. It then releases everything, and begins the next attempt with the lock that was busy, which teaches it
 //! the application's order.
 

@@ -190,12 +190,12 @@ enum Planner {
 }
 
 impl Planner {
-    fn settings(self) -> &'static str {
+    fn settings(self) -> String {
         match self {
-            Pool => "",
+            Pool => String::new(),
             // as in `for_relay`
-            Relay => "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL jit = off",
-            Inspection => &statements::postgres("set_inspect_limits"),
+            Relay => "SET LOCAL enable_seqscan = off; SET LOCAL enable_bitmapscan = off; SET LOCAL jit = off".into(),
+            Inspection => statements::postgres("set_inspect_limits"),
         }
     }
 }

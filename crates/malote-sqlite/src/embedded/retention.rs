@@ -47,7 +47,7 @@ mod tests {
             let fill = "WITH n (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM n LIMIT ?1)
                         INSERT INTO record (at, written_at, headers) SELECT n, now, '' FROM n, log_clock";
             log.execute(fill, [records]).unwrap();
-            let mut remove = log.prepare(sql::embedded("remove_records")).unwrap();
+            let mut remove = log.prepare(crate::sql::embedded("remove_records")).unwrap();
             assert_eq!(remove.execute((0, i64::MAX, 3_600_000, 100)).unwrap(), 0, "all are young");
             remove.get_status(StatementStatus::VmStep)
         };

@@ -5,7 +5,6 @@
 //! the previous version.
 
 use super::{Sqlite, WriterKind, failed};
-use crate::sql;
 use malote_core::StoreError;
 use sqlx::Executor;
 
@@ -63,7 +62,7 @@ async fn step(store: &Sqlite) -> Result<bool, StoreError> {
     let doing = "migrating malote's tables";
     let mut tx = store.lock(WriterKind::Request).await?;
     let connection = &mut *tx;
-    connection.execute(sql::statement("create_migration_table")).await.map_err(failed(doing))?;
+    connection.execute(include_str!("../../sql/schema/migrations.sql")).await.map_err(failed(doing))?;
     let done: i64 = sqlx::query_scalar(VERSION).fetch_one(&mut *connection).await.map_err(failed(doing))?;
     let Some((number, name, sql)) = MIGRATIONS.iter().find(|(number, ..)| *number > done) else {
         tx.rollback(doing).await?;

@@ -15,8 +15,8 @@ use std::slice;
 use tempfile::TempDir;
 use uuid::Uuid;
 
+const MIGRATIONS: &str = include_str!("../../sql/schema/migrations.sql");
 const FIRST: &str = include_str!("../../sql/migrations/0001_first.sql");
-const MIGRATIONS: &str = include_str!("../../sql/migrations.sql");
 /// As the version before has them; what is not here is as it was.
 const SET_ASIDE: &str = r#"
 INSERT INTO malote_dead (by, what, event_id, type, topic, "partition", "offset", reason, attempts,

@@ -14,8 +14,7 @@ use rusqlite::{Connection, StatementStatus};
 use std::path::Path;
 
 /// Scripts of several statements, which seldom run.
-const SCRIPTS: &[&str] =
-    &["create_migration_table", "rename_consumer", "retire_consumer", "detach_store", "request_takeover"];
+const SCRIPTS: &[&str] = &["rename_consumer", "retire_consumer", "detach_store", "request_takeover"];
 
 /// The statements of a folder that are compiled again when their values change.
 fn compiled_again(folder: &str, database: &Path) -> Vec<String> {

@@ -2,11 +2,9 @@
 
 use super::{Continuation, Id, Request};
 use crate::operate::{keys::key_of_lane, story::event_label, text::count};
-use malote_core::internal::{operator::LaneId, LaneKey};
+use malote_core::internal::{LaneKey, operator::LaneId};
 use serde::Serialize;
 use std::fmt;
-
-
 
 /// What a run has done so far. The command and the API print it as JSON.
 #[derive(Clone, Debug, Serialize)]
@@ -142,9 +140,9 @@ impl Item {
     pub(crate) fn place(&self) -> Option<String> {
         let LaneId { consumer, key, .. } = self.lane.as_ref()?;
         let saga = match LaneKey::parse(key) {
-LaneKey::Saga(_, saga) => Some(saga.to_string()),
-LaneKey::Plain(key) => self.business_key.as_ref().map(|_| key.to_owned()),
-};
+            LaneKey::Saga(_, saga) => Some(saga.to_string()),
+            LaneKey::Plain(key) => self.business_key.as_ref().map(|_| key.to_owned()),
+        };
         let saga = saga.map(|id| format!(", saga {id}")).unwrap_or_default();
         Some(format!("in {}{saga}", consumer.strip_prefix("consumer ").unwrap_or(consumer)))
     }

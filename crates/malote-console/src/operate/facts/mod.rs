@@ -28,12 +28,18 @@ pub use self::FlowLookup as Asked;
 
 use crate::operate::{documents::FlowSaga, text::age};
 use chrono::{DateTime, Utc};
-use malote::{inspect::{AuditRow, Backlog, DeadRow, FailedAttemptsRow, FlowRow, HandledRow, Inspect, ParkedRow, RequestRow, ScheduledRow}, saga::{LogRow, Outline, Stored}, topology::Topology};
+use malote::{
+    inspect::{
+        AuditRow, Backlog, DeadRow, FailedAttemptsRow, FlowRow, HandledRow, Inspect, ParkedRow, RequestRow,
+        ScheduledRow,
+    },
+    saga::{LogRow, Outline, Stored},
+    topology::Topology,
+};
 use malote_core::{BoxFuture, internal::LaneKey};
 use std::{collections::HashMap, sync::Arc};
 use tokio::sync::OnceCell;
 use uuid::Uuid;
-
 
 /// An event.
 #[derive(Clone, Debug)]
@@ -174,11 +180,8 @@ pub fn index_age(newest: Option<DateTime<Utc>>, now: DateTime<Utc>) -> String {
 }
 
 /// The name of the flow whose messages wait in a lane: its key, or its saga's id where sagas share a key.
-pub(crate) fn flow_of_lane(key: &str) -> String {
-    match LaneKey::parse(key) {
-LaneKey::Saga(_, saga) => saga.to_string(),
-LaneKey::Plain(key) => key.to_owned(),
-}
+pub(crate) fn flow_of_lane(key: &str) -> &str {
+    LaneKey::subject(key)
 }
 
 /// Opens a service's database, or says why it cannot be opened.
