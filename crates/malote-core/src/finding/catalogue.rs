@@ -267,7 +267,7 @@ catalogue! {
     RecordsLost = "records-lost", Critical,
         advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.",
         remedy: "See [lost records](../operating/recovery.md#lost-records).";
-    /// A new saga has the ID of one that a restore has lost. It is made stuck.
+    /// A new saga has the ID of one that a restore has lost. It is made stuck, unless it has ended or turned back.
     SagaIdReused = "saga-id-reused", Critical,
         advice: "Advance the sequence that assigns their keys. Compensate each stuck saga, or skip its step @origin if \
                  it is the lost one with the same ID. Reconcile the lost sagas, then resolve the incident.",

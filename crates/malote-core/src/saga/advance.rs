@@ -8,6 +8,7 @@ use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
     StepState,
     exchange::{DecodedReply, Exchange},
+    history::ignored_prefix,
     restore::Refusal,
     timers::Purpose,
     working_state::{LegIndex, Transition},
@@ -286,7 +287,7 @@ impl<'a, S> Transition<'a, S> {
     /// Records an input that changes nothing.
     pub fn log_ignored(&mut self, leg: Option<(LegIndex, Direction)>, why: IgnoredReason, what: &str) {
         self.ignore(why);
-        self.log(EntryKind::Ignored, leg, Some(format!("{what}: {why}")));
+        self.log(EntryKind::Ignored, leg, Some(format!("{}{why}", ignored_prefix(what))));
     }
 }
 

@@ -9,7 +9,7 @@ use super::{
 };
 
 /// Stored, and recognised by [`Leg::has_fault`], so it must not change.
-const REPLY_FAULT: &str = "cannot apply the reply: ";
+pub(super) const REPLY_FAULT: &str = "cannot apply the reply: ";
 
 impl Leg {
     /// Whether its condition, parts, command or reply could not be evaluated.

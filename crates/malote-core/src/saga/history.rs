@@ -61,3 +61,8 @@ fn name_sender(change: &mut SagaChange, envelope: Uuid, actor: Option<String>) {
         (entry.envelope, entry.actor) = (Some(envelope), actor);
     }
 }
+
+/// Begins the reason of an ignored input, such as a reply of this type. `find_earlier_success` searches stored entries for it.
+pub(super) fn ignored_prefix(what: &str) -> String {
+    format!("{what}: ")
+}

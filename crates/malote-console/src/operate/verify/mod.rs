@@ -19,6 +19,9 @@ use malote::{StoreError, Transport, chain, topology::Topology};
 use malote_core::verify::{RECORDING_INTERVAL, Repair};
 use std::{sync::Arc, time::Duration};
 
+/// Writes a command for a shell; see [`story::Command`](crate::story::Command).
+pub type CommandWriter = Box<dyn Fn(&str, Option<&str>) -> String + Send + Sync>;
+
 /// What to verify, and how.
 pub struct Verifier {
     /// All services whose stores are known.
@@ -28,7 +31,7 @@ pub struct Verifier {
     /// Gives the consumers' offsets. Without it, the backlogs that they record are used.
     pub transport: Option<Arc<dyn Transport>>,
     /// Writes the repair commands.
-    pub command: Box<dyn Fn(&str, Option<&str>) -> String + Send + Sync>,
+    pub command: CommandWriter,
     /// Verifies only this service's outbox.
     pub publisher: Option<String>,
     /// When the events were written.

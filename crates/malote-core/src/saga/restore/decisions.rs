@@ -105,8 +105,9 @@ impl Case<'_> {
             }
             // only the history tells a skip from a success whose reply has overtaken this record
             (Decided::Skip(direction, leg), _) => {
-                let operation = OperationId { saga: instance.id, leg: leg.clone(), direction: *direction, attempt: 1 };
-                let fact = Fact::EarlierSuccess { operation, reply: Identity::of(record.envelope), unique_type: None };
+                let operation =
+                    Box::new(OperationId { saga: instance.id, leg: leg.clone(), direction: *direction, attempt: 1 });
+                let fact = Fact::EarlierSuccess { operation, reply: Identity::of(record.envelope), early_prefix: None };
                 let earlier = self.facts.earlier_success.as_ref().ok_or(Stop::Needs(fact))?;
                 (!earlier.is_skipped).then(|| format!("skipped \"{leg}\", which has succeeded too,"))
             }

@@ -13,7 +13,10 @@ use crate::{
     delivery::inbox::Identity,
     event::Envelope,
     finding::IncidentKind,
-    saga::{Answered, Direction, ErasedSaga, LegId, OperationId, Reply, Status, StepState, Stored, incoming::Incoming},
+    saga::{
+        Answered, Direction, ErasedSaga, LegId, OperationId, Reply, Status, StepState, Stored, history::ignored_prefix,
+        incoming::Incoming,
+    },
 };
 use std::{cmp::Ordering, fmt, time::Duration};
 
@@ -104,11 +107,11 @@ impl Case<'_> {
             return Ok(());
         }
         let Some(EarlierSuccess { source, is_skipped, other_source }) = &self.facts.earlier_success else {
-            let unique_type = answers_one_command(code, &reply.kind).then(|| reply.kind.clone());
+            let early_prefix = answers_one_command(code, &reply.kind).then(|| ignored_prefix(&reply.kind));
             return Err(Stop::Needs(Fact::EarlierSuccess {
-                operation: operation.clone(),
+                operation: Box::new(operation.clone()),
                 reply: Identity::of(envelope),
-                unique_type,
+                early_prefix,
             }));
         };
         let after = match other_source {

@@ -2,7 +2,9 @@
 
 use super::{
     Decided, Effect, Fact, Facts, Hold, Ignored, LostInput, Next, ORIGIN_STEP, Origin, Provenance, Recovery, Relation,
-    Stage, Trigger, Wait, cancellation::Overtaken, divergence::Recheck,
+    Stage, Trigger, Wait,
+    cancellation::{Overtaken, applies},
+    divergence::Recheck,
 };
 use crate::{
     event::Envelope,
@@ -117,6 +119,7 @@ impl Case<'_> {
             };
         };
         self.await_catch_up(code, instance, message)?;
+        self.report_unheld_rival(instance, &message.input)?;
         match &message.input {
             Input::Deadline(timer) => match Recheck::parse(timer) {
                 Some(recheck) => self.recheck(code, instance, message, recheck),
@@ -157,10 +160,17 @@ impl Case<'_> {
     }
 
     /// A cancellation or an action can end an instance before any message has held it. The lost saga's messages are then ignored.
-    fn report_unheld_rival(&mut self, instance: &Stored) {
-        if self.known.rival().is_some() && instance.goes_forward() && Hold::of(instance).is_none() {
+    fn report_unheld_rival(&mut self, instance: &Stored, input: &Input) -> Check {
+        let ends_it =
+            matches!(input, Input::Act(_, SagaAction::TurnBack | SagaAction::Compensate | SagaAction::Abandon));
+        // after its first step, the lost saga's next message reports it
+        let is_unreported = self.known.rival().is_some() && instance.legs.is_empty() && Hold::of(instance).is_none();
+        if let Some(code) = self.facts.code.filter(|_| ends_it && is_unreported)
+            && applies(code, instance, input)?
+        {
             self.report_rival(instance, "was ended before it could be held");
         }
+        Ok(())
     }
 
     fn report_rival(&mut self, instance: &Stored, how: &str) {
@@ -176,7 +186,6 @@ impl Case<'_> {
         if is_contested && !is_choice {
             return stop(Next::Wait(Wait::Held));
         }
-        self.report_unheld_rival(instance);
         self.continue_lost(sent_by.iter().chain(self.known.continued()).cloned().collect());
         // the scan misses a reply that is published after it
         let unrequested = match &message.input {
@@ -236,9 +245,7 @@ impl Case<'_> {
         let is_held = Hold::of(instance).is_some();
         if self.facts.stage == Stage::New {
             self.check_against_lost(code, instance, action)?;
-            if !matches!(action, SagaAction::Retry { .. } | SagaAction::Skip { .. }) {
-                self.report_unheld_rival(instance);
-            }
+            self.report_unheld_rival(instance, input)?;
             if is_held && action.step() == Some(ORIGIN_STEP) {
                 self.continue_lost(Vec::from_iter(self.known.lost.clone()));
                 // the lost saga's cancellation is now this one's

@@ -69,11 +69,11 @@ pub enum Fact {
     /// What the history has of an operation that has now succeeded.
     EarlierSuccess {
         /// The operation.
-        operation: OperationId,
+        operation: Box<OperationId>,
         /// The identity of the reply.
         reply: Identity,
-        /// The reply's type, if it answers only this command and so identifies a reply that came too early for its leg.
-        unique_type: Option<String>,
+        /// How the history's entry of such a reply begins if it came too early for its leg. `None` if its type answers other commands too.
+        early_prefix: Option<String>,
     },
     /// Whether any of these lanes has a parked message.
     BusyLanes(Vec<Lane>),

@@ -3,6 +3,8 @@
 use super::{divergence::Recheck, origins::tests::origin, *};
 use crate::saga::{
     Direction, LegId, OperationId,
+    faults::REPLY_FAULT,
+    history::ignored_prefix,
     lane::LaneKey,
     timers::{Purpose, StepTimer},
 };
@@ -81,6 +83,11 @@ fn each_wait_is_found_in_its_failure_and_a_missing_saga_keeps_its_spelling() {
         assert_eq!([SAGA, Uuid::nil()].map(|saga| Wait::find(saga, &text(wait))), [Some(wait), None]);
     }
     assert!(text(Wait::NotFound).starts_with(&format!("saga {ID} of order not found: its start has not committed")));
+}
+
+#[test]
+fn the_prefixes_of_stored_reasons_keep_their_spelling() {
+    assert_eq!([&ignored_prefix("paid.v1"), REPLY_FAULT], ["paid.v1: ", "cannot apply the reply: "]);
 }
 
 #[test]

@@ -87,14 +87,16 @@ impl Wait {
     }
 }
 
-/// Returns the delay of a saga's message that is deferred for the reason `why`. It doubles from `first` while the reason stays.
-pub fn back_off(first: Duration, saga: Uuid, why: &str, history: &History) -> Duration {
+/// Returns the delay of a saga's message that is deferred with the text `why`. It grows from `first` while that text stays.
+pub fn back_off(first: Duration, (saga, wait): (Uuid, Wait), why: &str, history: &History) -> Duration {
     // the history has truncated texts
     let repeats = history.entries().iter().rev().take_while(|entry| why.starts_with(&entry.why)).count();
-    let Some(doublings) = repeats.checked_sub(QUICK_DEFERRALS) else { return first };
-    // a restore loses many sagas at once, and they should not retry in step
-    let spread = f64::from(saga.as_bytes()[15]) / 256.0;
-    let seconds = first.as_secs_f64() * (doublings as f64 + 1.0 + spread).exp2();
+    let doublings = match repeats.checked_sub(QUICK_DEFERRALS) {
+        // a restore loses many sagas at once and for long, so their retries are rare, and not in step
+        Some(slow) if wait.may_show_loss() => slow as f64 + 1.0 + f64::from(saga.as_bytes()[15]) / 256.0,
+        _ => (repeats / QUICK_DEFERRALS) as f64,
+    };
+    let seconds = first.as_secs_f64() * doublings.exp2();
     Duration::from_secs_f64(seconds.min(LONGEST_DELAY.as_secs_f64())).max(first)
 }
 
@@ -106,10 +108,10 @@ mod tests {
     const FIRST: Duration = Duration::from_millis(500);
 
     /// The delays of a message that waits for one reason, and its history afterwards.
-    fn delays(saga: Uuid) -> (Vec<Duration>, History) {
+    fn delays(saga: Uuid, wait: Wait) -> (Vec<Duration>, History) {
         let (why, mut history) = ("x".repeat(300), History::default());
         let delays = Vec::from_iter((0..40).map(|_| {
-            let delay = back_off(FIRST, saga, &why, &history);
+            let delay = back_off(FIRST, (saga, wait), &why, &history);
             history.push(FailureRecord::failed(Default::default(), 1, Class::Transient, &why));
             delay
         }));
@@ -118,16 +120,16 @@ mod tests {
 
     #[test]
     fn a_wait_backs_off_until_its_reason_changes() {
-        let (delays, history) = delays(Uuid::nil());
+        let (delays, history) = delays(Uuid::nil(), Wait::NoCode);
         assert!(delays.is_sorted());
-        assert_eq!([delays[3], delays[4], delays[5], delays[39]], [FIRST, FIRST * 2, FIRST * 4, LONGEST_DELAY]);
-        assert_eq!(back_off(FIRST, Uuid::nil(), "another", &history), FIRST);
+        assert_eq!([delays[3], delays[4], delays[8], delays[39]], [FIRST, FIRST * 2, FIRST * 4, LONGEST_DELAY]);
+        assert_eq!(back_off(FIRST, (Uuid::nil(), Wait::NoCode), "another", &history), FIRST);
     }
 
     #[test]
     fn after_a_minute_fewer_than_half_of_the_lost_sagas_retry_in_any_fifteen_seconds() {
         let times = (0..256).flat_map(|saga| {
-            delays(Uuid::from_u128(saga)).0.into_iter().scan(0.0, |time, delay| {
+            delays(Uuid::from_u128(saga), Wait::NotFound).0.into_iter().scan(0.0, |time, delay| {
                 *time += delay.as_secs_f64();
                 Some(*time)
             })

@@ -3,7 +3,7 @@
 -- Payloads are bytes, so nothing rewrites a number or the order of keys. Times come from malote.clock(). Every table has
 -- vacuum_truncate off: vacuum takes an ACCESS EXCLUSIVE lock to shorten a file, and standbys replay that lock.
 
--- The migrations that were applied; create_migration_table.sql creates it.
+-- The migrations that were applied; `create_migration_table` creates it.
 CREATE TABLE malote.migration (
     version    integer     PRIMARY KEY,
     name       text        NOT NULL,

@@ -28,7 +28,8 @@ impl<S: ServiceStore> Consumer<S> {
             match (&mut outcome.verdict, &coordinator, waits) {
                 // a sidecar's participant has no coordinator, but also waits for its service's sagas
                 (Verdict::Retry { wait, .. }, _, Some((saga, reason))) if error.fault.defer.is_some() => {
-                    *wait = message.history().map_or(*wait, |history| back_off(*wait, saga, &error.why, history));
+                    *wait =
+                        message.history().map_or(*wait, |history| back_off(*wait, (saga, reason), &error.why, history));
                     let is_command = message.route.is_some_and(|route| route.is_command);
                     if is_command {
                         *wait = MAX_COMMAND_DELAY.min(*wait);

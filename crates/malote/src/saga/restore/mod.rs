@@ -22,6 +22,7 @@ use malote_core::{
             EarlierSuccess, Effect, Fact, Facts, Hold, Losses, Next, Provenance, Recovery, Stage, Trigger, recover,
         },
     },
+    rows,
     saga::{Loaded, OperationId, SagaChange, Stored},
 };
 use std::time::Instant;
@@ -61,8 +62,8 @@ impl<S: ServiceStore> Coordinator<S> {
 
     async fn load_fact(&self, tx: &mut S::Tx, saga: Uuid, fact: Fact, facts: &mut Facts<'_>) -> Result<(), StoreError> {
         match fact {
-            Fact::EarlierSuccess { operation, reply, unique_type } => {
-                facts.earlier_success = Some(self.earlier_success(tx, &operation, &reply, unique_type).await?);
+            Fact::EarlierSuccess { operation, reply, early_prefix } => {
+                facts.earlier_success = Some(self.earlier_success(tx, &operation, &reply, early_prefix).await?);
             }
             Fact::BusyLanes(lanes) => {
                 facts.has_busy_lane =
@@ -86,13 +87,15 @@ impl<S: ServiceStore> Coordinator<S> {
         tx: &mut S::Tx,
         operation: &OperationId,
         reply: &Identity,
-        unique_type: Option<String>,
+        early_prefix: Option<String>,
     ) -> Result<EarlierSuccess, StoreError> {
         let Some(store) = self.store().internal() else { return Ok(EarlierSuccess::default()) };
         let source = store.stored_key(&reply.source);
         let query = Query::new("find_earlier_success").bind(&*self.consumer).bind(operation.saga);
-        let query = query.bind(store.stored_key(&operation.leg.to_string())).bind(operation.direction.as_str());
-        let query = query.bind(&source).bind(unique_type.map(|kind| format!("{kind}: ")));
+        // as the history has it: unlike a key, it is not shortened
+        let leg = rows::text(&operation.leg.to_string());
+        let query = query.bind(store.escaped_text(&leg).unwrap_or(leg)).bind(operation.direction.as_str());
+        let query = query.bind(&source).bind(early_prefix);
         let found: Option<EarlierSuccess> = fetch(self.store(), tx, "reading a step's history", query).await?.pop();
         Ok(EarlierSuccess { source, ..found.unwrap_or_default() })
     }
