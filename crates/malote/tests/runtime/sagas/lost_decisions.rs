@@ -8,7 +8,7 @@ use super::{
 use crate::common::*;
 use malote::{
     Event,
-    saga::{SagaAction, Status},
+    saga::{Saga, SagaAction, Status, each},
 };
 use malote_testkit::conformance::messages::act;
 use uuid::Uuid;
@@ -16,6 +16,7 @@ use uuid::Uuid;
 on_each_store!(
     a_skipped_command_is_not_sent_again,
     a_skipped_wait_does_not_expire,
+    a_skip_that_no_restore_has_lost_is_no_incident_however_long_its_name,
     a_compensation_that_succeeds_after_its_skip_is_reported,
     an_abandonment_survives_a_second_restore_that_rewinds_no_offset,
     a_lost_skip_of_a_wait_is_reported_before_its_deadline,
@@ -40,6 +41,20 @@ async fn a_skipped_command_is_not_sent_again<S: TestStore>(shop: Shop<S>) {
         restore(&shop.order, true).await;
     }
     stock.stop().await;
+}
+
+async fn a_skip_that_no_restore_has_lost_is_no_incident_however_long_its_name<S: TestStore>(shop: Shop<S>) {
+    let parts = |_: &Order| vec!["short".to_owned(), "long".repeat(300)];
+    let weigh = each("weigh", parts, |order: &Order, _| Weigh::from(order.id)).within(HOUR).nothing_to_undo();
+    let sagas = shop.sagas([Saga::named("purchase", 1).step(weigh)]);
+    let (running, id) = (serve(shop.coordinator(&sagas)).await, shop.buy(&sagas).await);
+    for part in parts(&Order::default()) {
+        let skip = SagaAction::Skip { step: format!("weigh#{part}"), answer: Some(format!(r#"{{"order": "{id}"}}"#)) };
+        assert!(!sagas.act(&act(), id, &skip).await.unwrap().denied);
+    }
+    shop.order.until_count(CONSUMED, 2).await;
+    running.stop().await;
+    assert_eq!(shop.order.count(&format!("{INCIDENTS} '%'")).await, 0);
 }
 
 /// No later reply shows that the lost saga had gone on.
