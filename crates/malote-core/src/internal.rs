@@ -1,6 +1,7 @@
 //! What malote's own crates use beyond the public API. It may change in any release.
 //!
-//! This module only re-exports: each item stands in the folder of its subject.
+//! This module only re-exports: each item stands in the folder of its subject. Leave public items out of it: cargo-semver-checks
+//! takes a trait for sealed if one of its types has a hidden path too.
 
 pub use crate::{
     delivery::{
@@ -14,8 +15,19 @@ pub use crate::{
     port::{Failovers, NamedStatements},
     relay::anchor::*,
     saga::lane::LaneKey,
-    store::*,
-    transport::*,
+    store::{
+        AcceptedCancellation, AdmissionRequest, Admissions, AdmittedBatch, AnchoredOutbox, AnsweredRequest, AnyTx,
+        CallCheck, Calls, Deferral, DeferredOperation, DeferredReplies, Deliveries, Evidence, Extent, HasPolls,
+        InboxEntry, InternalStore, Lanes, NotifyRange, OffsetClaim, OffsetSave, Offsets, OpenFlows, OutboxEntry,
+        Overview, ParkedWait, Pause, Pauses, PendingCall, PendingReplies, PendingWork, Period, Polls, ReleaseRow,
+        ReplyRoute, Requests, Restrictions, SENDING_REPLY, SHARED_LOCK_WAIT, SagaLookups, SagaNotes, ScheduledPayload,
+        SignalTarget, StoredMessages, StoredRecord, SuspendedType, TextEncoding, TypeChange, UnmarkedRows,
+        check_reference, own_transaction, reply_attributes, reply_message, store_result,
+    },
+    transport::{
+        LostAppend, MemberStatus, Membership, PartitionControl, PartitionOwner, Producer, Receipt, ReceiptIssuer,
+        ReceiptStore, Tracked, is_behind_checkpoint, rewind,
+    },
 };
 
 pub mod coordinator {
@@ -28,7 +40,11 @@ pub mod coordinator {
 }
 
 pub mod delivery {
-    pub use crate::delivery::*;
+    pub use crate::delivery::{
+        Attempt, Batch, BatchLimits, BatchSize, Breaker, BreakerTiming, Call, Concurrency, Demand, Facts,
+        FailedAttempt, Fault, Inbox, KeyQueues, Load, Origin, Pick, Queued, RENEWALS, Rate, Resume, Retries, Slots,
+        State, Symptom, Takeover, Verdict, Withheld, settle,
+    };
 }
 
 pub mod diagnosis {

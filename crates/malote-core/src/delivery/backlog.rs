@@ -3,7 +3,7 @@
 use serde::Serialize;
 use std::time::Duration;
 
-/// The records of a partition that are not acknowledged; see [`Transport::unread`].
+/// The records of a partition that are not acknowledged; see [`Transport::unread`](crate::Transport::unread).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartitionLag {
     /// The topic.
@@ -16,7 +16,7 @@ pub struct PartitionLag {
     pub records: u64,
 }
 
-/// A partition's lag and its age; see [`Transport::waiting`].
+/// A partition's lag and its age; see [`Transport::waiting`](crate::Transport::waiting).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartitionBacklog {
     /// The unacknowledged records.

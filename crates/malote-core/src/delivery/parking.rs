@@ -19,7 +19,7 @@ pub struct Lane {
 pub enum LaneState {
     /// Messages may be handled.
     Free,
-    /// Messages may be handled, and are counted because they overtake a dead letter. See [`ParkingStore::pass`].
+    /// Messages may be handled, and are counted because they overtake a dead letter. See [`ParkingStore::pass`](crate::ParkingStore::pass).
     Passing,
     /// A parked message or a dead letter blocks the lane; new messages are parked behind it.
     Busy,
@@ -47,7 +47,7 @@ pub struct ToPark {
 pub struct RetryState {
     /// The class of the failure.
     pub class: Class,
-    /// The error, cut by [`super::cut_reason`].
+    /// The error, cut by [`crate::cut_reason`].
     pub error: String,
     /// The number of attempts so far.
     pub attempts: u32,

@@ -18,7 +18,7 @@ pub struct Finding {
     pub service: Option<String>,
     /// What it is about.
     pub kind: Kind,
-    /// That of its kind, or a warning if it is within the [limits](super::Limits). Strict mode or an explicit age may raise it.
+    /// That of its kind, or a warning if it is within the [limits](crate::internal::diagnosis::Limits). Strict mode or an explicit age may raise it.
     pub severity: Severity,
     /// What was found, with its figures.
     pub summary: String,

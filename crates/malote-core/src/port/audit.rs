@@ -3,7 +3,7 @@
 use super::StoreError;
 use crate::failure::Class;
 
-/// The operator behind an action and their reason, for the audit log. This is not authorization; see [`Permission`].
+/// The operator behind an action and their reason, for the audit log. This is not authorization; see [`Permission`](crate::inspect::Permission).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuditInfo {
     /// Such as a login name.

@@ -48,7 +48,7 @@ pub struct StoreError {
 
 impl StoreError {
     /// Creates the error for a direct commit of a transaction that only `by` may commit; see
-    /// [`Transaction::commit_only_by`].
+    /// [`Transaction::commit_only_by`](crate::Transaction::commit_only_by).
     pub fn only_by(by: &str) -> Self {
         let source = format!("rolled back: {by} commits this transaction, together with the response");
         Self { doing: "committing a transaction".into(), class: Class::Final, source: source.into() }

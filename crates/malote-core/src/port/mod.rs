@@ -19,5 +19,5 @@ use std::{future::Future, pin::Pin};
 /// A boxed future, which keeps the ports dyn compatible.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// The future returned by the methods of [`Inspect`].
+/// The future returned by the methods of [`Inspect`](crate::inspect::Inspect).
 pub type InspectFuture<'a, T> = BoxFuture<'a, Result<T, StoreError>>;

@@ -82,7 +82,7 @@ pub trait ParkingStore: Store {
     /// [`Self::settle`] ends the run. Lanes in use are skipped, not waited for.
     fn claim_due(&self, consumer: &str, ask: &ClaimDue) -> impl Future<Output = Result<Due, StoreError>> + Send;
 
-    /// Claims lanes whose head waits for a process that handles its type ([`Class::Unhandled`]), if that is one of
+    /// Claims lanes whose head waits for a process that handles its type ([`Class::Unhandled`](crate::Class::Unhandled)), if that is one of
     /// `types`, whether they are due or not; otherwise like [`Self::claim_due`].
     fn claim_unhandled(
         &self,

@@ -59,7 +59,7 @@ pub struct PendingWork {
     pub pause: bool,
     /// The position of the outbox's highest row.
     pub outbox_top: Option<i64>,
-    /// The service's [coordinator](super::routing::coordinator_name) has parked messages or restrictions.
+    /// The service's [coordinator](crate::internal::routing::coordinator_name) has parked messages or restrictions.
     pub coordinator: bool,
     /// A hash of the service's stored saga documents.
     pub documents: i64,
