@@ -121,7 +121,7 @@ catalogue! {
     UnknownSagas = "unknown_sagas", Critical,
         advice: "A restore has probably lost these sagas, but not their effects in other services. Start them again \
                  with the same state, or reconcile them and erase the messages.",
-        remedy: "See [a reply without a saga](../operating/sagas.md#a-reply-without-a-saga).";
+        remedy: "After the start, `malote retry --all` ends their delay of up to a minute. See [a reply without a saga](../operating/sagas.md#a-reply-without-a-saga).";
     /// Flows have had no outcome within the time of their `must_lead_to`.
     StuckFlows = "stuck_flows", Critical, remedy: "Run `malote show KEY` to see where each has stopped.";
     /// A reconciliation rule has found keys on which two services disagree.
@@ -275,7 +275,7 @@ catalogue! {
     /// A restored saga cannot catch up with what it had done before the restore. It is kept from contradicting those effects.
     SagaRewound = "saga-rewound", Critical,
         advice: "Compare `malote saga show ID` with the participants' data, then resolve the incident.",
-        remedy: "See [sagas after a restore](../operating/recovery.md#sagas-after-a-restore).";
+        remedy: "First repeat the lost signal or action that it names. See [sagas after a restore](../operating/recovery.md#sagas-after-a-restore).";
     /// A process of an earlier release has claimed a partition with an unfinished seek or rebuild. A trigger records this.
     SeekIgnored = "seek-ignored", Critical,
         advice: "A projection may be incomplete, or events were handled that should not be. Upgrade all processes, \

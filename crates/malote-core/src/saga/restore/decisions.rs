@@ -83,12 +83,8 @@ impl Case<'_> {
         match loaded {
             Loaded::Absent => {}
             Loaded::Present(instance) if is_news => {
-                let Some(what) = self.missing(instance, message, &decided)? else { return settled() };
-                let detail = format!(
-                    "saga {} had {what} before a restore, which has lost that. Check it, and repeat the action",
-                    instance.id
-                );
-                self.report(IncidentKind::SagaRewound, detail);
+                let Some(loss) = self.missing(instance, message, &decided)? else { return settled() };
+                self.report(IncidentKind::SagaRewound, format!("saga {} had {loss}", instance.id));
             }
             _ => return settled(),
         }
@@ -97,11 +93,13 @@ impl Case<'_> {
         Err(Stop::Needs(Fact::Provenance))
     }
 
-    /// Describes a decision, unless the instance shows it.
+    /// Describes a lost decision and its remedy, unless the instance shows it.
     fn missing(&self, instance: &Stored, record: &Incoming<'_>, decided: &Decided) -> Check<Option<String>> {
+        let lost =
+            |what: &str| Some(format!("{what} before a restore, which has lost that. Check it, and repeat the action"));
         Ok(match (decided, Decided::last(instance)) {
             (Decided::Skip(direction, leg), _) if instance.answer(leg, *direction) != Some(Answered::Done) => {
-                Some(format!("skipped \"{leg}\""))
+                lost(&format!("skipped \"{leg}\""))
             }
             // only the history tells a skip from a success whose reply has overtaken this record
             (Decided::Skip(direction, leg), _) => {
@@ -109,11 +107,11 @@ impl Case<'_> {
                     Box::new(OperationId { saga: instance.id, leg: leg.clone(), direction: *direction, attempt: 1 });
                 let fact = Fact::EarlierSuccess { operation, reply: Identity::of(record.envelope), early_prefix: None };
                 let earlier = self.facts.earlier_success.as_ref().ok_or(Stop::Needs(fact))?;
-                (!earlier.is_skipped).then(|| format!("skipped \"{leg}\", which has succeeded too,"))
+                (!earlier.is_skipped).then(|| format!("skipped \"{leg}\" before a restore, but the step has succeeded. Check whether it has taken effect twice"))
             }
             (_, Some(Decided::Abandon)) | (Decided::TurnBack, Some(_)) => None,
-            (Decided::TurnBack, _) => Some("begun to compensate".into()),
-            (Decided::Abandon, _) => Some("been abandoned".into()),
+            (Decided::TurnBack, _) => lost("begun to compensate"),
+            (Decided::Abandon, _) => lost("been abandoned"),
         })
     }
 }
