@@ -207,6 +207,22 @@ SELECT a.consumer, a.topic, a.key, malote.clock()
                         FOR NO KEY UPDATE SKIP LOCKED) AS locked
 ON CONFLICT (consumer, topic, key) DO UPDATE SET due_at = excluded.due_at
 
+-- name: end_deferrals
+-- Makes these lanes of consumer $1 due if their head is unclaimed, and its error contains one of the texts $4.
+-- `asked`: as in `pin_lanes`. The epoch and the upsert: as in `retry_now`.
+INSERT INTO malote.lane (consumer, topic, key, due_at)
+SELECT a.consumer, a.topic, a.key, locked.due_at
+  FROM (SELECT $1 AS consumer, unnest($2::text[]) AS topic, unnest($3::text[]) AS key LIMIT (SELECT cardinality($2))) AS asked
+  JOIN malote.lane a USING (consumer, topic, key)
+ CROSS JOIN LATERAL (SELECT p.begun = 0 AND EXISTS (SELECT FROM unnest($4::text[]) AS marker WHERE strpos(p.error, marker) > 0) AS is_deferred
+                       FROM malote.parked p WHERE p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key
+                      ORDER BY p.n LIMIT 1) AS head
+ CROSS JOIN LATERAL (SELECT least(l.due_at, (SELECT malote.clock())) AS due_at FROM malote.lane l
+                      WHERE l.consumer = a.consumer AND l.topic = a.topic AND l.key = a.key
+                        AND coalesce(head.is_deferred AND l.epoch = a.epoch AND l.due_at = a.due_at AND NOT l.held, false)
+                        FOR NO KEY UPDATE SKIP LOCKED) AS locked
+ON CONFLICT (consumer, topic, key) DO UPDATE SET due_at = excluded.due_at
+
 -- name: end_empty_lanes
 -- Ends these locked lanes. An empty one is removed, unless it has a dead letter; one that has messages after all
 -- becomes due. A separate statement, so that it sees what was parked before the locks were taken.

@@ -233,6 +233,7 @@ statements!(Statements in STORE:
     doctor_tables,
     doctor_version,
     end_backoffs,
+    end_deferrals,
     end_empty_lanes,
     end_flows,
     end_runs,

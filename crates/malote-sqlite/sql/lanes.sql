@@ -109,6 +109,13 @@ UPDATE malote_lane AS l SET due_at = (SELECT now FROM malote_clock)
                AND (instr(p.history, '"symptom":"error"') OR instr(p.history, '"symptom":"slow"'))
           FROM malote_parked AS p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key ORDER BY p.n LIMIT 1)
 
+-- name: end_deferrals
+-- Makes lanes due if their head is unclaimed, and its error contains one of the texts $3. $1 consumer, $2 [[topic, key], …].
+UPDATE malote_lane AS l SET due_at = min(due_at, (SELECT now FROM malote_clock))
+ WHERE consumer = $1 AND (topic, key) IN (SELECT value ->> 0, value ->> 1 FROM json_each($2)) AND due_at IS NOT NULL AND NOT held
+   AND (SELECT p.begun = 0 AND EXISTS (SELECT 1 FROM json_each($3) WHERE instr(p.error, value))
+          FROM malote_parked AS p WHERE p.consumer = l.consumer AND p.topic = l.topic AND p.key = l.key ORDER BY p.n LIMIT 1)
+
 -- name: end_lanes
 -- Lanes of which nothing is parked, held or dead are free again. $1 consumer, $2 [[topic, key, …], …].
 DELETE FROM malote_lane

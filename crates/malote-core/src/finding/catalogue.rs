@@ -121,7 +121,7 @@ catalogue! {
     UnknownSagas = "unknown_sagas", Critical,
         advice: "A restore has probably lost these sagas, but not their effects in other services. Start them again \
                  with the same state, or reconcile them and erase the messages.",
-        remedy: "After the start, `malote retry --all` ends their delay of up to a minute. See [a reply without a saga](../operating/sagas.md#a-reply-without-a-saga).";
+        remedy: "See [a reply without a saga](../operating/sagas.md#a-reply-without-a-saga).";
     /// Flows have had no outcome within the time of their `must_lead_to`.
     StuckFlows = "stuck_flows", Critical, remedy: "Run `malote show KEY` to see where each has stopped.";
     /// A reconciliation rule has found keys on which two services disagree.

@@ -35,6 +35,9 @@ pub trait Lanes {
     fn has_late_lanes<'a>(&'a self, consumer: &'a str, delay: Duration) -> InspectFuture<'a, bool>;
     /// Among the next `limit` lanes, makes those due whose head is a failed message of this type. Deferrals keep their time.
     fn end_backoffs<'a>(&'a self, consumer: &'a str, kind: &'a str, limit: u32) -> InspectFuture<'a, ()>;
+    /// Makes those of these lanes due whose head was deferred with an error that contains one of `texts`.
+    fn end_deferrals<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane], texts: &'a [&'a str])
+    -> InspectFuture<'a, ()>;
     /// Returns tokens to the retry budget.
     fn refund_retries<'a>(&'a self, consumer: &'a str, tokens: u32) -> InspectFuture<'a, ()>;
     /// Removes the commands of these lanes that repeat the operation of an earlier one, and marks them as handled. Replayed,

@@ -48,6 +48,17 @@ impl Lanes for Postgres {
         self.with_context("making retries due", async { self.inner.execute(end).await.map(drop) })
     }
 
+    fn end_deferrals<'a>(
+        &'a self,
+        consumer: &'a str,
+        lanes: &'a [Lane],
+        texts: &'a [&'a str],
+    ) -> InspectFuture<'a, ()> {
+        let (topics, keys) = names(lanes);
+        let end = self.inner.sql.end_deferrals.query().bind(consumer).bind(topics).bind(keys).bind(texts);
+        self.with_context("making deferred messages due", async { self.inner.execute(end).await.map(drop) })
+    }
+
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         let expire = self.inner.sql.expire_claim.query().bind(consumer).bind(&lane.topic).bind(&lane.key).bind(epoch);
         self.with_context("ending a claim", async { self.inner.execute(expire).await.map(drop) })

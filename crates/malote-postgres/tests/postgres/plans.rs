@@ -63,6 +63,7 @@ const STATEMENTS: &[(&str, Planner, &[&str])] = &[
     ("schedule_lane_heads", Pool, &[CONSUMER, TOPICS, KEYS, WAITS]),
     ("check_late_lanes", Pool, &[CONSUMER, WAIT]),
     ("end_backoffs", Pool, &[CONSUMER, TEXT, LIMIT]),
+    ("end_deferrals", Pool, &[CONSUMER, TOPICS, KEYS, TEXTS]),
     ("next_due_lane", Pool, &[CONSUMER]),
     ("claim_due_lanes", Pool, &[CONSUMER, LIMIT, "true", LIMIT, "true"]),
     ("claim_unhandled_lanes", Pool, &[CONSUMER, "'{t}'::text[]", LIMIT]),

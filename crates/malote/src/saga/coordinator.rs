@@ -6,7 +6,7 @@ use super::{
 };
 use crate::Outbox;
 use malote_core::{
-    Class, EventType, Failure, ServiceStore, Store, StoreError, Transaction,
+    Class, EventType, Failure, Lane, ServiceStore, Store, StoreError, Transaction,
     internal::coordinator::TurnOutput,
     saga::{ErasedSaga, Outline},
     topology::{Contracts, Reaction, Route},
@@ -15,6 +15,7 @@ use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
     sync::Arc,
 };
+use uuid::Uuid;
 
 /// The sagas of one service.
 pub(crate) struct Coordinator<S: Store> {
@@ -70,6 +71,11 @@ impl<S: ServiceStore> Coordinator<S> {
         if self.locals.insert(kind.to_owned(), handler).is_some() {
             self.faults.push(format!("two handlers for the local command {kind}; remove one"));
         }
+    }
+
+    /// The lane of a saga's start, signals, cancellations and deadlines.
+    pub(crate) fn timer_lane(&self, saga: Uuid) -> Lane {
+        Lane { topic: self.timers.topic.clone(), key: saga.to_string() }
     }
 
     pub(crate) fn outlines(&self) -> Vec<Outline> {

@@ -41,6 +41,8 @@ impl Wait {
         Self::NoCode,
     ];
 
+    const OF_LOSS: [Self; 2] = [Self::NotFound, Self::Held];
+
     /// The part of the text that identifies it. The stores' `status_waits` matches that of `NotFound`, so it must not change.
     fn marker(self) -> &'static str {
         match self {
@@ -83,7 +85,12 @@ impl Wait {
 
     /// Whether the message may belong to a saga that a restore has lost.
     pub fn may_show_loss(self) -> bool {
-        matches!(self, Self::NotFound | Self::Held)
+        Self::OF_LOSS.contains(&self)
+    }
+
+    /// The texts that identify such waits in a store.
+    pub fn loss_markers() -> [&'static str; 2] {
+        Self::OF_LOSS.map(Self::marker)
     }
 }
 

@@ -63,6 +63,21 @@ impl Lanes for Sqlite {
         })
     }
 
+    fn end_deferrals<'a>(
+        &'a self,
+        consumer: &'a str,
+        lanes: &'a [Lane],
+        texts: &'a [&'a str],
+    ) -> InspectFuture<'a, ()> {
+        const DOING: &str = "making deferred messages due";
+        Box::pin(async move {
+            let mut tx = self.lock_unsynced(WriterKind::Task).await?;
+            let end = for_lanes(sql::statement("end_deferrals"), consumer, lanes).bind(json!(texts).to_string());
+            end.execute(&mut *tx).await.map_err(failed(DOING))?;
+            tx.commit(DOING, || ()).await
+        })
+    }
+
     fn expire_claim<'a>(&'a self, consumer: &'a str, lane: &'a Lane, epoch: i64) -> InspectFuture<'a, ()> {
         const DOING: &str = "ending a claim";
         Box::pin(async move {

@@ -21,7 +21,7 @@
 //! | `report.rs` | what follows a commit: metrics and circuit breakers |
 //! | `operations.rs` | merges, skips and closes the commands of sagas |
 //! | `own_ends.rs` | holds back the end events of lost sagas |
-//! | `saga_failures.rs` | what a coordinator stores and checks when its message is deferred or given up |
+//! | `saga_failures.rs` | what a coordinator does when its message is deferred, queued or given up |
 
 mod admission;
 mod call;

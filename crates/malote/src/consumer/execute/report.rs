@@ -6,6 +6,7 @@ use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, Lane, LaneState, ServiceStore, Store, chain,
     internal::{
+        coordinator::saga_of,
         delivery::{FailedAttempt, Origin, State, Verdict},
         failure_details::Exception,
         operator::Operator,
@@ -17,6 +18,7 @@ use std::{
     sync::{Arc, atomic::Ordering::Relaxed},
     time::Duration,
 };
+use uuid::Uuid;
 
 const EXCEPTION_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -39,6 +41,8 @@ pub(super) struct Report {
     repeated: BTreeSet<Lane>,
     /// Lanes in which a saga's command was handled, and which may have dead letters.
     answered: BTreeSet<Lane>,
+    /// Lanes in which any message of a saga has queued, with that saga.
+    queued: BTreeSet<(Lane, Uuid)>,
     /// Each with the stored name of its message.
     exceptions: Vec<(String, Arc<Exception>)>,
 }
@@ -67,6 +71,9 @@ impl Report {
             self.exceptions.push((message.stored_name(member.admitted), exception));
         }
         let Some(route) = message.route else { return };
+        if verdict == Verdict::Queue {
+            self.queued.extend(message.envelope().and_then(saga_of).map(|saga| (message.lane.clone(), saga)));
+        }
         if route.is_command && is_handled && (is_parked || member.lane != LaneState::Free) {
             self.answered.insert(message.lane.clone());
         } else if route.is_command && verdict == Verdict::Queue {
@@ -146,6 +153,7 @@ impl<S: ServiceStore> Consumer<S> {
             Box::pin(save_exception(Operator::new(store), &self.service.name, what, exception, self.now())).await;
         }
         self.report_reused_ids(&report.reused_ids).await;
+        Box::pin(self.wake_lost_sagas(report.queued)).await;
         self.tidy_commands(report.repeated, report.answered).await;
     }
 

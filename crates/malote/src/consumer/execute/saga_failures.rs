@@ -1,20 +1,22 @@
-//! What a coordinator does after one of its messages has failed, in the transaction that records the failure.
+//! What a coordinator does after one of its messages has failed, or has queued behind one that has.
 
 use super::{Consumer, ExecutionError, settlement::Outcome, transaction::Member};
 use malote_core::{
-    ServiceStore,
+    Lane, ServiceStore, chain,
     internal::{
         coordinator::saga_of,
         delivery::Verdict,
         restore::{Wait, back_off},
     },
 };
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
+use uuid::Uuid;
 
 /// The command of a continuation queues behind that of the lost saga, while its deadline runs.
 const MAX_COMMAND_DELAY: Duration = Duration::from_secs(10);
 
 impl<S: ServiceStore> Consumer<S> {
+    /// Runs in the transaction that records the failures.
     pub(super) async fn follow_saga_failures(
         &self,
         tx: &mut S::Tx,
@@ -50,5 +52,23 @@ impl<S: ServiceStore> Consumer<S> {
             }
         }
         Ok(())
+    }
+
+    /// A new message of a lost saga may follow its start, so the messages that wait for that start are retried at once. This
+    /// includes the lost signals, which share no lane with a reply.
+    pub(super) async fn wake_lost_sagas(&self, queued: BTreeSet<(Lane, Uuid)>) {
+        let (Some(store), Some(sagas)) = (self.service.store.internal(), &self.service.sagas) else { return };
+        let coordinator = sagas.coordinator();
+        let lanes =
+            BTreeSet::from_iter(queued.into_iter().flat_map(|(lane, saga)| [lane, coordinator.timer_lane(saga)]));
+        if lanes.is_empty() {
+            return;
+        }
+        match store.end_deferrals(&self.service.name, &Vec::from_iter(lanes), &Wait::loss_markers()).await {
+            Ok(()) => self.engine.parked.notify_one(),
+            Err(error) => {
+                tracing::debug!(service = %self.service.name, "could not retry a saga's messages early: {}", chain(&error))
+            }
+        }
     }
 }

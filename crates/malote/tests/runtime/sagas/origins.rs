@@ -21,6 +21,7 @@ on_each_store!(
     another_start_takes_nothing_of_a_lost_saga_and_sends_nothing,
     participants_refuse_another_start_that_precedes_the_lost_messages,
     a_start_with_the_state_or_the_cause_of_a_lost_saga_continues_it,
+    a_continuation_does_not_wait_for_the_next_retry_of_the_lost_messages,
     an_operation_with_other_content_is_not_answered_from_storage,
     a_compensation_never_undoes_the_step_of_another_saga,
     a_key_starts_a_new_saga_after_its_tombstone_has_expired,
@@ -166,6 +167,20 @@ async fn a_start_with_the_state_or_the_cause_of_a_lost_saga_continues_it<S: Test
     }
     running.stop().await;
     assert_eq!([shop.stock.count(DEAD).await, shop.card.count(DEAD).await], [0, 0]);
+}
+
+async fn a_continuation_does_not_wait_for_the_next_retry_of_the_lost_messages<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([order(true)]);
+    let id = lose(&shop, &sagas, &[None], true).await[0];
+    let running = shop.start_all(&sagas).await;
+    shop.order.until_count(PARKED, 3).await;
+    running.stop().await;
+    shop.order.execute(&format!("UPDATE malote.lane SET due_at = {}", S::IN_AN_HOUR)).await;
+
+    let running = shop.start_all(&sagas).await;
+    begin(&shop, &sagas, id, false, None).await;
+    ended(&sagas, id, Status::Completed).await;
+    running.stop().await;
 }
 
 /// The pivot's participant has the operation with another note, and no origin.
