@@ -227,8 +227,10 @@ impl Gate {
         self.postgres.until_above(&fraud, PUBLISHED, published + LOGGED_AHEAD).await;
         self.wait_up_to(3_000).await;
         self.postgres.primary.kill9().expect("it dies");
-        self.postgres.fail_over();
+        let mut former = self.postgres.fail_over();
         self.burst().await;
+        former.start_again().expect("it starts");
+        self.remember_lost_events(&former).await;
     }
 
     /// The old primary stays frozen until the round has ended.

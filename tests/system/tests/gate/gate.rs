@@ -65,7 +65,7 @@ pub struct Gate {
     pub transport: Transport,
     pub dice: fastrand::Rng,
     stock: Lines,
-    /// The events that were in the outboxes before a fault emptied one.
+    /// The events that were in the outboxes before a fault emptied one or lost their commits.
     events: Topics,
     pub operator: Operator,
     pub report: Report,
@@ -280,6 +280,13 @@ impl Gate {
 
     pub async fn remember_events(&mut self) {
         self.events.add_outboxes(&self.system.backend.databases(), &services()).await.expect("databases");
+    }
+
+    /// A coordinator may apply a reply that it has read just before a failover, which then loses it. The command is sent again
+    /// under a new ID, and so is its reply: only the former primary has the one that the history names.
+    pub async fn remember_lost_events(&mut self, former: &Postgres) {
+        let databases = former.url(&self.system.backend.database("{service}"));
+        self.events.add_outboxes(&databases, &orders::SERVICES).await.expect("databases");
     }
 
     /// Checks what the services have left behind, prints the report, and fails on a violation.
