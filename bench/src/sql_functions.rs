@@ -73,6 +73,7 @@ impl Application {
                     cause: Causation::of(&event),
                     is_command: false,
                     address: None,
+                    withheld: None,
                     timeout: Duration::from_secs(30),
                 })?),
                 None => sqlx::query("INSERT INTO inbox VALUES ('shop', $1) ON CONFLICT DO NOTHING").bind(event.id),

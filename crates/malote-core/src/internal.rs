@@ -59,6 +59,10 @@ pub mod document {
     pub use crate::saga::document::*;
 }
 
+pub mod functions {
+    pub use crate::saga::functions::*;
+}
+
 pub mod identity {
     pub use crate::identity::*;
 }

@@ -40,6 +40,12 @@ SELECT service || '.saga-timer.v1' FROM malote.saga_document
 SELECT definition, version, extract(epoch FROM malote.clock() - seen_at)::float8 AS age
   FROM malote.saga_definition ORDER BY definition, version
 
+-- name: check_earlier_sidecars
+-- Returns a row if a process of service $1 that ignores the seeds of idempotency keys has run within two of its heartbeats. Its declaration
+-- is deleted once it has missed two renewals beside another.
+SELECT FROM malote.declaration d JOIN malote.release r ON r.consumer = d.service AND r.id = d.release
+ WHERE d.service = $1 AND d.content ->> 'applies_seeds' IS NULL AND r.seen_at > malote.clock() - interval '2 minutes' LIMIT 1
+
 -- name: lock_saga_documents
 -- Admits one writer of documents at a time. Readers do not wait.
 SELECT pg_advisory_xact_lock(hashtextextended('malote saga documents malote.', 0))

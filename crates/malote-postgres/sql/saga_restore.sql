@@ -74,3 +74,7 @@ ON CONFLICT (saga) DO UPDATE
 -- name: save_saga_origin
 -- Gives saga $1, which continues a lost one, the origin $2.
 UPDATE malote.saga SET origin = $2 WHERE id = $1
+
+-- name: save_saga_seed
+-- Gives saga $1 the seed $2 of the lost saga that it continues.
+UPDATE malote.saga SET seed = $2 WHERE id = $1

@@ -32,7 +32,7 @@ RETURNING s.origin, (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id
            AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
                   FROM malote.saga_lost own WHERE own.saga = s.id) IS NOT FALSE
            AND coalesce((SELECT strpos(o.origin, l.cause) FROM malote.saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
-       NULL::text AS cancellation, false AS unproven
+       NULL::text AS cancellation, false AS unproven, s.seed, s.is_validated
 
 -- name: list_recent_sagas
 -- Of each definition, the latest $2 sagas that have completed or turned back, and changed within $1 microseconds; the
@@ -134,6 +134,7 @@ SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), oid, 'malo
 -- Otherwise it would plan anew for each short array, and scan the table for long ones.
 -- A restored cancellation applies only if its origin shares a hash with that of the instance.
 -- One event may start several sagas, so one that has been started again is no twin.
+-- Release 0.5.0 did not record who has validated a state, so a step that has accepted it stands in for that.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
        (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
        coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
@@ -146,7 +147,8 @@ SELECT id, definition, version, status, heading, on_request, reason, state, legs
          WHERE c.saga = s.id AND c.unproven_at IS NULL
            AND ((string_to_array(c.origin, '.'))[3:] && (string_to_array(s.origin, '.'))[3:]) IS NOT FALSE
          ORDER BY c.envelope LIMIT 1) AS cancellation,
-       (SELECT true FROM malote.saga_cancellation c WHERE c.saga = s.id AND c.unproven_at IS NOT NULL ORDER BY c.envelope LIMIT 1) AS unproven
+       (SELECT true FROM malote.saga_cancellation c WHERE c.saga = s.id AND c.unproven_at IS NOT NULL ORDER BY c.envelope LIMIT 1) AS unproven,
+       seed, coalesce(is_validated, key IS NOT NULL AND strpos(legs, '"is":"done"') > 0) AS is_validated
   FROM (SELECT * FROM unnest($1::uuid[]) AS id LIMIT (SELECT cardinality($1))) AS wanted
   JOIN malote.saga s USING (id)
  ORDER BY id FOR NO KEY UPDATE OF s

@@ -67,6 +67,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (37, "saga_functions", include_str!("../sql/migrations/0037_saga_functions.sql")),
     (38, "idle_sagas", include_str!("../sql/migrations/0038_idle_sagas.sql")),
     (39, "v0_5_0", include_str!("../sql/migrations/0039_v0_5_0.sql")),
+    (40, "v0_6_0", include_str!("../sql/migrations/0040_v0_6_0.sql")),
 ];
 
 /// What each migration locks of the objects that exist before it, in the order of the first attempt. No release has tables
@@ -94,6 +95,7 @@ const LOCKS: &[(i32, Lock)] = &[
     (38, Exclusive("saga")),
     (39, Exclusive("idempotency parked operation saga_definition saga saga_cancellation dead")),
     (39, Exclusive("release registration store_identity")),
+    (40, Exclusive("saga")),
 ];
 
 /// The version of the tables that this library knows.

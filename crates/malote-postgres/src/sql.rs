@@ -199,6 +199,7 @@ statements!(Statements in STORE:
     check_anchor_row,
     check_calls,
     check_deferred,
+    check_earlier_sidecars,
     check_handover,
     check_late_lanes,
     check_request_committed,

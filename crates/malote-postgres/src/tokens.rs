@@ -40,6 +40,8 @@ pub struct Attempt<'a> {
     pub is_command: bool,
     /// The saga of a command.
     pub address: Option<&'a Address>,
+    /// The type of a refusal that `reply` must not send yet.
+    pub withheld: Option<&'a str>,
     /// How long the application's transaction may be idle.
     pub timeout: Duration,
 }
@@ -116,6 +118,8 @@ struct Command {
     address: BTreeMap<String, String>,
     operation: Option<String>,
     fingerprint: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    withheld: Option<String>,
 }
 
 impl Attempt<'_> {
@@ -143,6 +147,7 @@ impl Attempt<'_> {
                 .collect(),
             operation: address.map(|address| crate::saga::operation_id(&address.operation)),
             fingerprint: address.map(|address| Fingerprint::of(event, &address.operation).to_string()),
+            withheld: self.withheld.map(text),
         };
         let (id_seed, id_millis) = id_seed(event, consumer);
         Fields {

@@ -36,7 +36,7 @@ RETURNING origin, (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS
            AND (SELECT CAST(l.origin AS INTEGER) < CAST(own.origin AS INTEGER)
                   FROM malote_saga_lost own WHERE own.saga = $1) IS NOT FALSE
            AND coalesce((SELECT instr(o.origin, l.cause) FROM malote_saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
-       NULL AS cancellation, NULL AS unproven
+       NULL AS cancellation, NULL AS unproven, NULL AS seed, NULL AS is_validated
 
 -- name: list_recent_sagas
 -- Of each definition, the latest $2 sagas that have completed or turned back, and changed within $1 milliseconds; the
@@ -140,7 +140,7 @@ SELECT id, definition, version, status, heading, on_request, reason, state, legs
            AND (SELECT CAST(l.origin AS INTEGER) < CAST(own.origin AS INTEGER)
                   FROM malote_saga_lost own WHERE own.saga = $1) IS NOT FALSE
            AND coalesce((SELECT instr(o.origin, l.cause) FROM malote_saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
-       NULL AS cancellation, NULL AS unproven
+       NULL AS cancellation, NULL AS unproven, NULL AS seed, NULL AS is_validated
   FROM malote_saga AS s WHERE id = $1
 
 -- name: page_sagas

@@ -16,7 +16,10 @@ use malote_core::{
 };
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicBool, Ordering::Relaxed},
+    },
     time::Duration,
 };
 use tokio::{
@@ -50,6 +53,7 @@ pub struct Health {
     parts: Arc<Mutex<BTreeMap<String, PartHealth>>>,
     changed: Arc<watch::Sender<()>>,
     is_private: bool,
+    needs_restart: Arc<AtomicBool>,
 }
 
 /// The state a part has reported, and its latest failure.
@@ -97,6 +101,18 @@ impl Health {
 
     pub(crate) fn set_held_back(&self, part: &str, why: Option<String>) {
         self.lock().entry(part.to_owned()).or_insert_with(PartHealth::new).held_back = why;
+    }
+
+    /// Makes `/health` fail, or succeed again.
+    #[doc(hidden)]
+    pub fn set_needs_restart(&self, needs_restart: bool) {
+        self.needs_restart.store(needs_restart, Relaxed);
+    }
+
+    /// Whether only a restart of the process is known to help.
+    #[doc(hidden)]
+    pub fn needs_restart(&self) -> bool {
+        self.needs_restart.load(Relaxed)
     }
 
     /// Marks a handle whose `/ready` has a port of its own, and so may name databases and hosts.

@@ -111,6 +111,7 @@ impl<'s> RoutingWriter<'s> {
             drift: service.drift.as_ref().map(|drift| drift.borrow().clone()).unwrap_or_default(),
             sagas: declared_sagas(service),
             has_saga_files: service.has_saga_files,
+            applies_seeds: service.load_documents.is_some(),
             keys: service.contracts.iter().filter_map(|(kind, of)| Some((kind.to_owned(), of.key.clone()?))).collect(),
         });
         let mut writer =

@@ -455,6 +455,11 @@ impl<S: Store> Service<S> {
         each.max().unwrap_or(self.settings.retry.deadline).min(Duration::from_secs(24 * 3600))
     }
 
+    /// The same without the requests of a sidecar, which run in no transaction of its own.
+    pub(crate) fn longest_transaction(&self) -> Duration {
+        if self.application.is_some() { self.settings.retry.deadline } else { self.longest() }
+    }
+
     /// Returns an [`Outbox`] for publishing outside of a handler, such as in an HTTP request.
     ///
     /// ```no_run

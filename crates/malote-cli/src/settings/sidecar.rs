@@ -39,7 +39,7 @@ pub struct Settings {
     /// PEM file with the CA certificates of an https endpoint. In malote.toml, relative to that file [default: the system's]
     #[arg(long, value_name = "FILE")]
     pub ca_file: Option<PathBuf>,
-    /// Time limit of a request, at most 1h [default: 30s]
+    /// Time limit of a request, at most 1h [default: 30s; for a saga's function, its `within`, from 30s to 10m]
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "age")]
     pub timeout: Option<Duration>,

@@ -6,7 +6,7 @@ use crate::sidecar::{
     declaration::Monitor,
 };
 use malote::{
-    Failure,
+    Failure, Health,
     sidecar::{Endpoint, Exchange, FailedProbe, Request, Response},
 };
 use malote_core::{
@@ -24,7 +24,7 @@ use std::{
     },
     time::{Duration, Instant, SystemTime},
 };
-use tokio::net::TcpStream;
+use tokio::{net::TcpStream, sync::watch};
 use uuid::Uuid;
 
 /// A body is read for a failure's details, and so that its connection can be reused.
@@ -35,6 +35,16 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 const SHORTEST_DEFERRAL: Duration = Duration::from_secs(1);
 const LONGEST_DEFERRAL: Duration = Duration::from_secs(3600);
 const FAILURE_MEDIA_TYPE: &str = "application/vnd.malote.failure+json";
+const TIMEOUT: &str = "malote-timeout";
+/// The `Malote-Error` of an application that can take no request until an overdue attempt ends.
+const EXHAUSTED: &str = "CapacityExhausted";
+/// The libraries' own deferrals, by their `Malote-Error`.
+const DEFERRALS: [(&str, &str); 2] = [
+    ("AttemptRunning", "an earlier attempt has exceeded its timeout, and still runs in the application"),
+    ("RefusalWithheld", "the effect was refused, but an earlier attempt got no response, and may still succeed"),
+];
+/// A wrapper such as npm exits a moment after its server.
+const EXIT_DELAY: Duration = Duration::from_secs(1);
 const ELAPSED: &str = "malote-elapsed";
 /// Well above the latency of a network and a proxy.
 const LONGEST_QUEUEING: Duration = Duration::from_millis(200);
@@ -46,11 +56,22 @@ pub struct HttpEndpoint {
     avoids_queueing: bool,
     /// Whether the last probe's response had [`ELAPSED`].
     reports_time: AtomicBool,
+    parent: Option<Parent>,
+}
+
+/// What a sidecar has if its application is its child.
+#[derive(Clone)]
+pub struct Parent {
+    /// The child's exit code, if it has exited without being asked to.
+    pub crash: watch::Receiver<Option<i32>>,
+    /// A restart of this process restarts the child.
+    pub health: Health,
 }
 
 impl HttpEndpoint {
-    pub fn new(monitor: Arc<Monitor>, avoids_queueing: bool) -> Self {
-        Self { application: monitor.application.clone(), monitor, avoids_queueing, reports_time: AtomicBool::default() }
+    pub fn new(monitor: Arc<Monitor>, avoids_queueing: bool, parent: Option<Parent>) -> Self {
+        let (application, reports_time) = (monitor.application.clone(), AtomicBool::default());
+        Self { application, monitor, avoids_queueing, reports_time, parent }
     }
 
     /// The scheme, host and port.
@@ -59,12 +80,13 @@ impl HttpEndpoint {
     }
 
     fn build(&self, request: Request<'_>) -> Result<RequestBuilder, String> {
-        let Request { event, idempotency_key: id, token, trace, .. } = request;
+        let Request { event, idempotency_key: id, token, trace, timeout } = request;
         let body = cloud_event::write(event).map_err(|error| format!("it cannot be written as JSON: {error}"))?;
         let media_type = self.application.content_type().unwrap_or(HeaderValue::from_static(cloud_event::MEDIA_TYPE));
         let post = self.application.signed(Method::POST, &id, body).header(CONTENT_TYPE, media_type);
         let headers = [
             ("malote-attempt", token),
+            (TIMEOUT, Some(timeout.as_millis().to_string())),
             ("malote-failure-details", self.application.has_failure_details.then(|| "1".to_owned())),
             ("idempotency-key", Some(id)),
             ("tracestate", trace.as_ref().and_then(|trace| trace.state.clone())),
@@ -79,13 +101,15 @@ impl HttpEndpoint {
     fn build_batch(&self, requests: Vec<Request<'_>>) -> Result<RequestBuilder, String> {
         let keys = String::from_iter(requests.iter().map(|request| request.idempotency_key.as_str()));
         let id = Uuid::new_v5(&Uuid::nil(), keys.as_bytes()).to_string();
+        let timeout = requests.first().map_or(0, |request| request.timeout.as_millis()).to_string();
         let body =
             cloud_event::write_batch(requests).map_err(|error| format!("it cannot be written as JSON: {error}"))?;
         // escapes and long traces can multiply the size of the records
         if body.len() > MAX_BATCH_MIB << 20 {
             return Err(format!("it exceeds {MAX_BATCH_MIB} MiB"));
         }
-        Ok(self.application.signed(Method::POST, &id, body).header(CONTENT_TYPE, cloud_event::BATCH_MEDIA_TYPE))
+        let post = self.application.signed(Method::POST, &id, body);
+        Ok(post.header(CONTENT_TYPE, cloud_event::BATCH_MEDIA_TYPE).header(TIMEOUT, timeout))
     }
 
     async fn post(&self, post: Result<RequestBuilder, String>, timeout: Duration) -> Exchange {
@@ -117,8 +141,19 @@ impl HttpEndpoint {
             }
             Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)).into(),
             Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)).into(),
-            Err(error) => Response::Lost(self.application.describe(error, timeout)).into(),
+            Err(error) => match self.crash().await {
+                Some(code) => {
+                    Response::Crashed(format!("the application exited with code {code} during the request")).into()
+                }
+                None => Response::Lost(self.application.describe(error, timeout)).into(),
+            },
         }
+    }
+
+    /// The exit code of a child whose connection has just broken.
+    async fn crash(&self) -> Option<i32> {
+        let mut crash = self.parent.as_ref()?.crash.clone();
+        *tokio::time::timeout(EXIT_DELAY, crash.wait_for(Option::is_some)).await.ok()?.ok()?
     }
 
     /// Returns why the endpoint cannot take events, if the probe shows that.
@@ -127,6 +162,14 @@ impl HttpEndpoint {
         let response = self.application.send(request(Method::HEAD)).await?;
         self.reports_time.store(response.headers().contains_key(ELAPSED), Relaxed);
         let status = response.status();
+        let is_exhausted = header_text(response.headers(), "malote-error").is_some_and(|error| error == EXHAUSTED);
+        self.parent.iter().for_each(|parent| parent.health.set_needs_restart(is_exhausted));
+        if is_exhausted {
+            return Ok(Some(format!(
+                "{}: attempts that have exceeded their timeout hold all of its capacity",
+                self.origin()
+            )));
+        }
         if !is_moved(self.application.url(), status, response.headers()) {
             return Ok(is_gateway_error(status).then(|| format!("{} answers {status}", self.origin())));
         }
@@ -197,7 +240,11 @@ fn interpret(status: StatusCode, headers: &HeaderMap, now: SystemTime) -> Respon
         (_, Some(delay)) if matches!(status.as_u16(), 429 | 503) => {
             Response::Overloaded(delay, format!("{why} with Retry-After"))
         }
-        (_, Some(delay)) => Response::Failure(Failure::defer(delay, format!("{why} with Retry-After"))),
+        (_, Some(delay)) => {
+            let known = DEFERRALS.iter().find(|(name, _)| error.as_deref() == Some(name));
+            let why = known.map_or_else(|| format!("{why} with Retry-After"), |(_, why)| (*why).to_owned());
+            Response::Failure(Failure::defer(delay, why))
+        }
         // a 503 is the application's own, since it has passed the probe
         _ if matches!(status.as_u16(), 502 | 504) && error.is_none() => Response::Lost(why),
         _ if status.is_redirection() => Response::Refused(why + &advice::redirect(headers)),

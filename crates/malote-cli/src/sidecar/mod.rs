@@ -13,4 +13,5 @@ mod endpoint;
 mod rename;
 mod service;
 
+pub use endpoint::Parent;
 pub use service::Sidecar;

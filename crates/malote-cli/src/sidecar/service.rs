@@ -1,6 +1,9 @@
 //! Starts a sidecar: checks the settings, waits for transport and database, and runs the service.
 
-use super::{endpoint::HttpEndpoint, rename};
+use super::{
+    endpoint::{HttpEndpoint, Parent},
+    rename,
+};
 use crate::{
     connect::{
         retry,
@@ -19,7 +22,7 @@ use malote::{
     retry::{OnDeadLetter, Policy},
     sidecar::{self, Declaration, Subscriptions, TypeSettings},
 };
-use malote_core::internal::{document::Document, pattern};
+use malote_core::internal::{document::Document, functions::LONGEST_ATTEMPT, pattern};
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
@@ -38,6 +41,8 @@ pub struct Sidecar<'a> {
     declaration: Declaration,
     subscriptions: Subscriptions,
     application: Option<Application>,
+    /// Set if the application is this process's child.
+    pub parent: Option<Parent>,
 }
 
 impl<'a> Sidecar<'a> {
@@ -47,7 +52,7 @@ impl<'a> Sidecar<'a> {
         let declaration = declaration(name, &settings, &mut delivery)?;
         let subscriptions = subscriptions(&settings, delivery.clone())?;
         let application = application(&settings, &subscriptions, &delivery.source)?;
-        Ok(Self { file, name, settings, delivery, declaration, subscriptions, application })
+        Ok(Self { file, name, settings, delivery, declaration, subscriptions, application, parent: None })
     }
 
     /// Runs until `stop`. `url` is that of the transport.
@@ -80,14 +85,14 @@ impl<'a> Sidecar<'a> {
         health: &Health,
         stop: &CancellationToken,
     ) -> Result<(), CommandError> {
-        let Self { file, name, settings, delivery, mut declaration, subscriptions, application } = self;
+        let Self { file, name, settings, delivery, mut declaration, subscriptions, application, parent } = self;
         let (declared, consumes) = (delivery.source.clone(), delivery.subscriptions().next().is_some());
         let sagas = delivery.sagas.clone();
         let monitor = application.map(|application| Monitor::new(application, delivery));
         let endpoint = monitor
             .clone()
             .filter(|_| consumes)
-            .map(|monitor| HttpEndpoint::new(monitor, settings.concurrency.is_none()));
+            .map(|monitor| HttpEndpoint::new(monitor, settings.concurrency.is_none(), parent));
         let opening = async {
             let store = open_store(name, server, &settings, transport, &sagas, health).await?;
             // not ready until the runtime has registered its tasks
@@ -161,7 +166,7 @@ fn declaration(name: &str, settings: &Settings, delivery: &mut Delivery) -> Resu
 }
 
 fn subscriptions(settings: &Settings, delivery: Delivery) -> Result<Subscriptions, CommandError> {
-    let Delivery { mut events, mut commands, .. } = delivery;
+    let Delivery { mut events, mut commands, sagas, .. } = delivery;
     if settings.at_least_once && !commands.is_empty() {
         return Err(CommandError::new(
             "--command",
@@ -172,12 +177,19 @@ fn subscriptions(settings: &Settings, delivery: Delivery) -> Result<Subscription
     if settings.concurrency == Some(0) || settings.attempts == Some(0) {
         return Err(CommandError::new("--concurrency and --attempts", "expected at least 1"));
     }
+    let mut of_functions = if settings.timeout.is_none() { function_timeouts(&sagas) } else { HashMap::new() };
+    of_functions.retain(|kind, _| commands.iter().any(|command| command.name == *kind));
     let mut by_type = HashMap::new();
+    for (kind, timeout) in &of_functions {
+        by_type.insert((*kind).to_owned(), type_settings(kind, &TypeLimits::default(), settings, *timeout, true));
+    }
     for (kind, limits) in &settings.limits {
         let section = format!("sidecar.limits.{kind:?}");
         subscribe_exactly(kind, [&mut events, &mut commands]).map_err(|why| CommandError::new(&section, why))?;
-        let timeout = checked_timeout(&format!("{section}.timeout"), limits.timeout.unwrap_or(timeout))?;
-        let own = type_settings(limits, policy(settings, timeout), timeout);
+        let of_function = of_functions.get(kind.as_str()).copied().filter(|_| limits.timeout.is_none());
+        let timeout =
+            checked_timeout(&format!("{section}.timeout"), limits.timeout.or(of_function).unwrap_or(timeout))?;
+        let own = type_settings(kind, limits, settings, timeout, of_function.is_some());
         if own.policy.backoff.first.is_zero() || own.policy.backoff.first > own.policy.backoff.most {
             return Err(CommandError::new(section, "expected a `first_backoff` above 0, and at most `max_backoff`"));
         }
@@ -219,7 +231,30 @@ fn checked_timeout(setting: &str, timeout: Duration) -> Result<Duration, Command
     }
 }
 
-fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> TypeSettings {
+/// Without a setting, a function may take as long as its saga waits for it.
+fn function_timeouts(sagas: &[Document]) -> HashMap<&str, Duration> {
+    let mut timeouts = HashMap::new();
+    for function in sagas.iter().flat_map(Document::functions) {
+        let timeout = timeouts.entry(function.command()).or_insert(TIMEOUT);
+        *timeout = function.within().clamp(*timeout, LONGEST_ATTEMPT);
+    }
+    timeouts
+}
+
+fn type_settings(
+    kind: &str,
+    own: &TypeLimits,
+    settings: &Settings,
+    timeout: Duration,
+    is_within: bool,
+) -> TypeSettings {
+    let setting = format!("`sidecar.limits.{kind:?}.timeout`");
+    let timeout_advice = match (is_within, own.timeout) {
+        (true, _) => format!("the limit is the step's `within`, from 30s to 10m, unless you set {setting}"),
+        (false, Some(_)) => format!("the limit is {setting}"),
+        (false, None) => sidecar::TIMEOUT_ADVICE.into(),
+    };
+    let mut policy = policy(settings, timeout);
     policy.attempts = own.attempts.map_or(policy.attempts, Into::into);
     policy.within = own.within.unwrap_or(policy.within);
     policy.backoff.first = own.first_backoff.unwrap_or(policy.backoff.first);
@@ -228,7 +263,7 @@ fn type_settings(own: &TypeLimits, mut policy: Policy, timeout: Duration) -> Typ
     let limits =
         own.rate.into_iter().fold(HandlerLimits::default(), |limits, (count, period)| limits.rate(count, period));
     let limits = own.concurrency.into_iter().fold(limits, |limits, max| limits.concurrency(max.get().into()));
-    TypeSettings { timeout, policy, limits }
+    TypeSettings { timeout, timeout_advice, policy, limits }
 }
 
 /// Gives each subscription the `start`, `projection` and `batch` of the closest entry in `consumes`.
@@ -306,4 +341,25 @@ async fn open_store(
         Ok(store)
     })
     .await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_function_gets_its_steps_deadline_within_limits() {
+        for (within, seconds) in [("", 300), ("1s", 30), ("40s", 40), ("4m", 240), ("2d", 600)] {
+            let document = serde_json::json!({
+                "saga": "s", "version": 1, "key": "id", "state": {"id": "string"},
+                "messages": {"do": {"done": "did"}, "undo": {"done": "undone"}, "other": {"done": "answered"}},
+                "steps": [
+                    {"send": "do", "stuck_on_failure": true, "within": (!within.is_empty()).then_some(within), "undo": [{"send": "undo"}]},
+                    {"send": "other", "within": "1h", "pivot": true},
+                ],
+            });
+            let (sagas, timeout) = ([Document::parse(&document.to_string()).unwrap()], Duration::from_secs(seconds));
+            assert_eq!(function_timeouts(&sagas), HashMap::from([("do", timeout), ("undo", timeout)]), "{within}");
+        }
+    }
 }

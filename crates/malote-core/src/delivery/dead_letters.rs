@@ -101,15 +101,27 @@ pub struct FailureRecord {
 /// The failures of a message, preserved across dead-lettering and redrives.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct History(Vec<FailureRecord>, #[serde(skip)] Option<Symptom>);
+pub struct History(Vec<FailureRecord>, #[serde(skip)] Latest);
 
-/// An entry as it is stored. Only the last one has a symptom.
+/// What the next attempt needs to know of the earlier ones.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+struct Latest {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    symptom: Option<Symptom>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    crashes: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    running_until: Option<DateTime<Utc>>,
+}
+
+/// An entry as it is stored. Only the last one has `latest`.
 #[derive(Serialize, Deserialize)]
 struct StoredEntry<R> {
     #[serde(flatten)]
     record: R,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    symptom: Option<Symptom>,
+    #[serde(flatten)]
+    latest: Latest,
 }
 
 impl History {
@@ -126,20 +138,39 @@ impl History {
             self.0.remove(Self::ENTRIES / 2);
         }
         self.0.push(entry);
-        self.1 = None;
+        self.1 = Latest { running_until: self.1.running_until, ..Latest::default() };
     }
 
     /// Adds a failed attempt with its symptom.
     #[doc(hidden)]
     pub fn push_with(&mut self, entry: FailureRecord, symptom: Option<Symptom>) {
         self.push(entry);
-        self.1 = symptom;
+        self.1.symptom = symptom;
     }
 
     /// The symptom of the last entry.
     #[doc(hidden)]
     pub fn symptom(&self) -> Option<Symptom> {
-        self.1
+        self.1.symptom
+    }
+
+    /// How many of the last attempts in a row have ended with the death of a sidecar's child.
+    #[doc(hidden)]
+    pub fn crashes(&self) -> u32 {
+        self.1.crashes.unwrap_or(0)
+    }
+
+    /// Until when an attempt that got no response may still run.
+    #[doc(hidden)]
+    pub fn running_until(&self) -> Option<DateTime<Utc>> {
+        self.1.running_until
+    }
+
+    /// Adds both to the last entry.
+    #[doc(hidden)]
+    pub fn note(&mut self, crashes: u32, running_until: Option<DateTime<Utc>>) {
+        self.1.crashes = Some(crashes).filter(|crashes| *crashes > 0);
+        self.1.running_until = self.1.running_until.max(running_until);
     }
 
     /// The entries, the oldest first.
@@ -154,16 +185,16 @@ impl History {
 
     /// Serializes the history for storage.
     pub fn to_json(&self) -> String {
-        let symptom = |number| self.1.filter(|_| number == self.0.len());
-        let entries = self.0.iter().zip(1..).map(|(record, number)| StoredEntry { record, symptom: symptom(number) });
+        let latest = |number| if number == self.0.len() { self.1 } else { Latest::default() };
+        let entries = self.0.iter().zip(1..).map(|(record, number)| StoredEntry { record, latest: latest(number) });
         serde_json::to_string(&Vec::from_iter(entries)).unwrap_or_else(|_| "[]".into())
     }
 
     /// Parses a stored history. Invalid JSON yields an empty history, so that it cannot block the message.
     pub fn from_json(text: &str) -> Self {
         let entries: Vec<StoredEntry<FailureRecord>> = serde_json::from_str(text).unwrap_or_default();
-        let symptom = entries.last().and_then(|last| last.symptom);
-        Self(entries.into_iter().map(|entry| entry.record).collect(), symptom)
+        let latest = entries.last().map(|last| last.latest).unwrap_or_default();
+        Self(entries.into_iter().map(|entry| entry.record).collect(), latest)
     }
 }
 

@@ -248,6 +248,10 @@ catalogue! {
     LateSuccess = "late-success", Warning,
         advice: "The coordinator's log names these sagas. Check whether the step has taken effect twice, then resolve \
                  the incident.";
+    /// An effect has succeeded after its saga had recorded its refusal, or had compensated it.
+    OrphanedEffect = "orphaned-effect", Critical,
+        advice: "The effect is in place, although its saga has continued without it. Reverse it or finish the order manually, \
+                 then resolve the incident.";
     /// The PostgreSQL log has lost acknowledged records. The relay publishes them again, except from an existing table.
     LogRewound = "log-rewound", Critical,
         advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.",

@@ -44,6 +44,9 @@ pub struct Declaration {
     /// What the key of a type stands for, where that is declared.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub keys: BTreeMap<String, String>,
+    /// Whether it is a sidecar that derives idempotency keys from a saga's seed. The statement `check_earlier_sidecars` reads this.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub applies_seeds: bool,
 }
 
 /// How the declaration that an application serves differs from that of its sidecar.

@@ -2,7 +2,7 @@
 
 use super::{
     Answered, Direction, EntryKind, Instance, SagaAction, Status, StepState,
-    exchange::DecodedReply,
+    exchange::{Asked, DecodedReply},
     restore::Hold,
     working_state::{LegIndex, Transition},
 };
@@ -115,8 +115,8 @@ impl<S> Transition<'_, S> {
                 }
             };
         };
-        let part = self.instance.legs[at].id.part().to_owned();
-        match exchange.apply_reply(&mut self.instance.state, &part, &exchange.types.done.name, answer) {
+        let asked = Asked { part: self.instance.legs[at].id.part(), payload: None };
+        match exchange.apply_reply(&mut self.instance.state, asked, &exchange.types.done.name, answer) {
             DecodedReply::Done => Ok(()),
             DecodedReply::Unreadable(why) => Err(format!("invalid reply: {why}{}", exchange.fields())),
             DecodedReply::Refused(_) | DecodedReply::Other => Err("the reply is not the step's success type".into()),

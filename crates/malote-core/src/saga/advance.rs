@@ -7,7 +7,7 @@
 use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
     StepState,
-    exchange::{DecodedReply, Exchange},
+    exchange::{Asked, DecodedReply, Exchange},
     history::ignored_prefix,
     restore::Refusal,
     timers::Purpose,
@@ -91,8 +91,10 @@ impl<'a, S> Transition<'a, S> {
         let Some(exchange) = self.exchange(at, direction) else {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
-        let part = self.instance.legs[at].id.part().to_owned();
-        match exchange.apply_reply(&mut self.instance.state, &part, &reply.kind, &reply.payload) {
+        let leg = &self.instance.legs[at];
+        let sent = leg.asking(direction).and_then(|request| request.sent.as_ref());
+        let asked = Asked { part: leg.id.part(), payload: sent.map(|sent| sent.payload.as_str()) };
+        match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if exchange.fallible && self.instance.heading == Direction::Do => {
                 self.fail_reply(at, &why);

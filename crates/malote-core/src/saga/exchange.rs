@@ -13,7 +13,15 @@ pub(super) type MakeFn<S, C> = Box<dyn Fn(&S, &str) -> C + Send + Sync>;
 pub(super) type FoldFn<S, R> = Box<dyn Fn(&mut S, &str, R) + Send + Sync>;
 type EncodeFn<S> = Box<dyn Fn(&S, &str) -> Result<Message, String> + Send + Sync>;
 type ValidateFn = Box<dyn Fn(Answered, &[u8]) -> Result<(), String> + Send + Sync>;
-type DecodeFn<S> = Box<dyn Fn(&mut S, &str, &str, &[u8]) -> DecodedReply + Send + Sync>;
+type DecodeFn<S> = Box<dyn Fn(&mut S, Asked<'_>, &str, &[u8]) -> DecodedReply + Send + Sync>;
+
+/// The request that a reply answers.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Asked<'a> {
+    pub part: &'a str,
+    /// The payload of the command, unless the reply is a signal or an operator's.
+    pub payload: Option<&'a str>,
+}
 
 /// A decoded answer.
 pub(super) enum DecodedReply {
@@ -73,7 +81,7 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
         let types = CommandType::of::<C>();
         let (done_type, refused_type) =
             (types.done.name.clone(), types.refused.as_ref().map(|refused| refused.name.clone()));
-        let read = move |state: &mut S, part: &str, kind: &str, payload: &[u8]| {
+        let read = move |state: &mut S, Asked { part, .. }: Asked<'_>, kind: &str, payload: &[u8]| {
             if kind == done_type {
                 decode::<C::Done>(kind, payload).map_or_else(DecodedReply::Unreadable, |answer| {
                     done(state, part, answer);
@@ -114,18 +122,18 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
 
 /// Constructors for types that are known only at run time. Errors name fields, never values.
 impl<S: Clone + 'static> Exchange<S> {
-    /// `write` and `fold` receive the state and the part. `fold` returns the reason of a refusal; if it fails, its
+    /// `write` receives the state and the part. `fold` returns the reason of a refusal; if it fails, its
     /// changes are discarded.
     pub fn request(
         types: CommandType,
         write: impl Fn(&S, &str) -> Result<Message, String> + Send + Sync + 'static,
-        fold: impl Fn(&mut S, &str, Answered, &[u8]) -> Result<String, String> + Send + Sync + 'static,
+        fold: impl Fn(&mut S, Asked<'_>, Answered, &[u8]) -> Result<String, String> + Send + Sync + 'static,
     ) -> Self {
         let answers = types.clone();
-        let read = move |state: &mut S, part: &str, kind: &str, payload: &[u8]| {
+        let read = move |state: &mut S, asked: Asked<'_>, kind: &str, payload: &[u8]| {
             let Some(answer) = answer_of(&answers, kind) else { return DecodedReply::Other };
             let mut changed = state.clone();
-            let decoded = match (fold(&mut changed, part, answer, payload), answer) {
+            let decoded = match (fold(&mut changed, asked, answer, payload), answer) {
                 (Err(why), _) => return DecodedReply::Unreadable(why),
                 (Ok(_), Answered::Done) => DecodedReply::Done,
                 (Ok(reason), Answered::Refused) => DecodedReply::Refused(reason),
@@ -154,7 +162,7 @@ impl<S: Clone + 'static> Exchange<S> {
         refused: Option<&str>,
         deadline: Duration,
         validate: impl Fn(Answered, &[u8]) -> Result<(), String> + Send + Sync + 'static,
-        fold: impl Fn(&mut S, &str, Answered, &[u8]) -> Result<String, String> + Send + Sync + 'static,
+        fold: impl Fn(&mut S, Asked<'_>, Answered, &[u8]) -> Result<String, String> + Send + Sync + 'static,
     ) -> Self {
         let exchange =
             Self::request(CommandType::wait(done, refused), |_, _| Err("a wait has no command".into()), fold);
@@ -194,8 +202,8 @@ impl<S> Exchange<S> {
     }
 
     /// Decodes an answer and, if it is readable, applies it to the state.
-    pub(super) fn apply_reply(&self, state: &mut S, part: &str, kind: &str, payload: &[u8]) -> DecodedReply {
-        (self.read)(state, part, kind, payload)
+    pub(super) fn apply_reply(&self, state: &mut S, asked: Asked<'_>, kind: &str, payload: &[u8]) -> DecodedReply {
+        (self.read)(state, asked, kind, payload)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::{
     Address, DEFINITION, Disposition, INSTANCE, Input, Loaded, Reply, SagaAction, VERSION,
+    functions::attribute,
     history::Sender,
     messages::{FiredTimer, GIVEN_UP, GivenUp, LAST_DELIVERY},
     restore::Wait,
@@ -57,7 +58,7 @@ impl<'e> Incoming<'e> {
             }),
         };
         let (definition, version, saga) = (address.definition.clone(), address.version, address.operation.saga);
-        let given_up = find(envelope, LAST_DELIVERY);
+        let given_up = attribute(envelope, LAST_DELIVERY);
         // the state machine would take it for a signal, which needs a proof
         if matches!(&input, Input::Reply(reply) if reply.is_signal()) {
             let why = format!("saga {saga}: this reply poses as a signal; discard it, and find its sender");
@@ -69,7 +70,7 @@ impl<'e> Incoming<'e> {
     fn read_own(envelope: &'e Envelope) -> Outcome<Self> {
         let fired = decode::<FiredTimer>(envelope)?;
         let need = |name: &str| {
-            find(envelope, name).ok_or_else(|| Failure::reject(format!("the timer lacks the attribute {name}")))
+            attribute(envelope, name).ok_or_else(|| Failure::reject(format!("the timer lacks the attribute {name}")))
         };
         let invalid = |name: &str| Failure::reject(format!("the timer's attribute {name} is invalid"));
         let (definition, version) =
@@ -89,7 +90,7 @@ impl<'e> Incoming<'e> {
             FiredTimer { timer: Value::String(name), .. } => (Input::Deadline(name), None),
             FiredTimer { .. } => return Err(Failure::reject(format!("the payload is not a valid {}", envelope.kind))),
         };
-        let given_up = find(envelope, LAST_DELIVERY);
+        let given_up = attribute(envelope, LAST_DELIVERY);
         Ok(Self { envelope, definition, version, saga, input, given_up, sender, address: None })
     }
 
@@ -118,11 +119,7 @@ pub(super) fn cancellation(actor: &str, reason: Option<String>) -> Input {
 
 /// The instance that a message names.
 pub fn saga_of(envelope: &Envelope) -> Option<Uuid> {
-    find(envelope, INSTANCE)?.parse().ok()
-}
-
-fn find<'e>(envelope: &'e Envelope, attribute: &str) -> Option<&'e str> {
-    envelope.headers.iter().find(|(name, _)| name == attribute).map(|(_, value)| value.as_str())
+    attribute(envelope, INSTANCE)?.parse().ok()
 }
 
 fn decode<T: serde::de::DeserializeOwned>(envelope: &Envelope) -> Outcome<T> {

@@ -34,6 +34,7 @@ mod erased;
 mod exchange;
 mod faults;
 mod fields;
+pub(crate) mod functions;
 pub(crate) mod history;
 pub(crate) mod incoming;
 mod input;

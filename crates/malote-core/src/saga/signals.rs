@@ -6,7 +6,7 @@
 use super::{
     Answered, Direction, EntryKind, IgnoredReason, Input, Instance, Leg, LegId, OperationId, Reply, Sent, StepRequest,
     StepState,
-    exchange::DecodedReply,
+    exchange::{Asked, DecodedReply},
     timers::Purpose,
     wait::duration_text,
     working_state::{LegIndex, Transition},
@@ -16,6 +16,16 @@ use uuid::Uuid;
 
 /// Not a valid step name.
 pub(super) const SIGNAL: &str = "@signal";
+
+/// Begins the stored reason of a wait that has missed its deadline, so it must not change. The SQL function `accepts_signal` reads it too.
+const MISSED: &str = "no signal within ";
+
+impl Leg {
+    /// Whether a signal would still decide this wait. One that has missed its deadline blocks a saga that cannot turn back.
+    fn takes_signal(&self) -> bool {
+        self.state.is_pending() || matches!(&self.state, StepState::Refused { reason } if reason.starts_with(MISSED))
+    }
+}
 
 impl Input {
     /// A signal for the step that waits for the type `kind`. `envelope` is its message's ID, for the history.
@@ -58,7 +68,7 @@ impl<S> Transition<'_, S> {
     /// Nothing was sent, so the outcome is definite, unlike that of a command's timeout.
     pub fn on_wait_elapsed(&mut self, at: LegIndex) {
         let Some(exchange) = self.exchange(at, Direction::Do) else { return };
-        let missed = || format!("no signal within {}", duration_text(exchange.deadline.unwrap_or_default()));
+        let missed = || format!("{MISSED}{}", duration_text(exchange.deadline.unwrap_or_default()));
         self.end_wait(at, exchange.types.is_wait().then(missed));
     }
 
@@ -84,7 +94,7 @@ impl<S> Transition<'_, S> {
             self.ignore(IgnoredReason::InvalidSignal);
             return self.log(EntryKind::Ignored, about, Some(format!("{kind}: {why}")));
         }
-        match at.filter(|at| self.instance.legs[*at].state.is_pending()) {
+        match at.filter(|at| self.instance.legs[*at].takes_signal()) {
             Some(at) => {
                 self.apply_signal(at, kind, &signal.payload);
                 self.proceed();
@@ -99,15 +109,18 @@ impl<S> Transition<'_, S> {
             _ if self.instance.kept_signals().any(|(kept, _)| kept == step) => Some(IgnoredReason::AnsweredAlready),
             _ if self.instance.heading == Direction::Undo => Some(IgnoredReason::NotAwaited),
             Some(leg) if leg.state == StepState::Done => Some(IgnoredReason::AnsweredAlready),
-            Some(leg) if !leg.state.is_pending() && !leg.failed_on_entry() => Some(IgnoredReason::NotAwaited),
+            Some(leg) if !leg.takes_signal() && !leg.failed_on_entry() => Some(IgnoredReason::NotAwaited),
             _ => None,
         }
     }
 
     fn apply_signal(&mut self, at: LegIndex, kind: &str, payload: &[u8]) {
         let Some(exchange) = self.exchange(at, Direction::Do) else { return };
-        match exchange.apply_reply(&mut self.instance.state, "", kind, payload) {
+        match exchange.apply_reply(&mut self.instance.state, Asked::default(), kind, payload) {
             DecodedReply::Done => self.end_wait(at, None),
+            DecodedReply::Refused(reason) if reason.starts_with(MISSED) => {
+                self.end_wait(at, Some(format!("{kind}: {reason}")))
+            }
             DecodedReply::Refused(reason) => self.end_wait(at, Some(reason)),
             DecodedReply::Unreadable(why) if exchange.fallible => self.fail_reply(at, &why),
             // the type has changed since the signal was kept; the step continues to wait

@@ -171,7 +171,7 @@ impl<'a> Turn<'a> {
         let leg = self.change.instance.legs.iter().rfind(|leg| leg.id == operation.leg);
         let is_first =
             address.undoes.is_none() && self.known.lost.is_none() && leg.is_some_and(|leg| leg.doing.asks == 1);
-        let attributes = address.headers().into_iter().chain(self.known.origin.iter().map(Origin::attribute));
+        let attributes = address.headers().into_iter().chain(self.known.attributes());
         let attributes = attributes.chain(is_first.then(|| (FIRST.into(), "true".into())));
         // The ID is random. A restored coordinator may have read the reply before it sends the command again, and only a
         // command that passes the participant's inbox gets the stored reply once more.

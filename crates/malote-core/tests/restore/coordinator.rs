@@ -220,6 +220,7 @@ impl Coordinator {
                 .find(|(message, is_proven)| *is_proven && is_own(message))
                 .map(|_| String::new()),
             has_unproven_cancellation: cancellations().any(|(_, is_proven)| !is_proven),
+            ..Provenance::default()
         }
     }
 

@@ -95,6 +95,14 @@ impl Postgres {
         if stored.is_some_and(|stored| Document::parse(&stored.text).is_ok_and(|stored| stored == *document)) {
             return Ok(Ok(()));
         }
+        if document.has_unique_keys()
+            && self.inner.sql.check_earlier_sidecars.query().bind(service).fetch_optional(&mut *tx).await?.is_some()
+        {
+            return Ok(Err(format!(
+                "it has `unique_keys`, but a sidecar of {service} from before release 0.6.0 has run within the last two minutes, \
+                 and would call its effects with other keys; first deploy this release without the option"
+            )));
+        }
         let outline = serde_json::to_string(&document.saga().outline()).map_err(unwritable)?;
         let insert = self.inner.sql.insert_saga_document.query().bind(name).bind(version).bind(outline);
         let insert = insert.bind(service).bind(document.key()).bind(text);

@@ -34,6 +34,7 @@ async fn an_application_admits_publishes_and_replies_with_the_documented_grants(
             cause,
             is_command,
             address,
+            withheld: None,
             timeout: LEASE,
         };
         let mut tx = store.pool().begin().await.unwrap();

@@ -25,6 +25,7 @@ fn signed(key: &TokenKey, event: &Envelope, parked: Option<(Admission, DateTime<
         cause: Causation::of(event),
         is_command: false,
         address: None,
+        withheld: None,
         timeout: LEASE,
     };
     format!("'{}'", key.token(&attempt).unwrap())

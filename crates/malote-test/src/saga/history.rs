@@ -34,6 +34,10 @@ impl History {
                 }
                 EntryKind::Asked => drop(self.asked.insert(operation)),
                 EntryKind::Done | EntryKind::Refused | EntryKind::Silent | EntryKind::Unreadable => {
+                    // a late signal replaces a missed deadline
+                    if !has_command && self.answered.get(&operation) == Some(&Answered::Refused) {
+                        self.answered.remove(&operation);
+                    }
                     self.outcome(entry, operation)?
                 }
                 EntryKind::Skipped => drop(self.refused.remove(&operation.leg)),

@@ -20,7 +20,7 @@ use malote_core::saga::{
 /// - Each compensation is refused once, times out once, and is always refused: the others still run, and the saga
 ///   reports the one that it is stuck on.
 /// - Each pair of answers is swapped: an answer to a command that was not sent is ignored.
-/// - Each signal is early, invalid, repeated, missing and late: the first valid one before the deadline decides.
+/// - Each signal is early, invalid, repeated, missing and late: the first valid one decides, after the deadline only if the saga is stuck there.
 /// - Each optional step is refused: the saga completes.
 /// - An instance of another version is left alone.
 /// - Five hundred random scenarios, with operator actions: each ends in a final status, or visibly stuck.

@@ -37,11 +37,16 @@ impl<S: SagaState + Clone> Laws<'_, '_, S> {
         let snapshot = |run: &Run<'_, '_, S>| (run.sim.state(), run.sim.instance.legs.clone());
         let before = snapshot(&run);
         run.signal(&self.answers.signal_of(&step.asks.done.name));
-        run.require("a late signal changes nothing", snapshot(&run) == before);
-        if status == Status::Stuck {
-            run.act(SagaAction::Retry { step: None });
-            let status = run.finish(&|_| Behaviour::Done);
-            run.require("a retried step waits for its signal again", status == Status::Completed);
+        if status != Status::Stuck {
+            return run.require("a late signal changes nothing", snapshot(&run) == before);
         }
+        let status = run.finish(&|_| Behaviour::Done);
+        run.require("a late signal resumes a stuck wait", status == Status::Completed);
+
+        let mut run = self.start();
+        run.finish(&|operation| only(operation, &leg, Behaviour::Silent));
+        run.act(SagaAction::Retry { step: None });
+        let status = run.finish(&|_| Behaviour::Done);
+        run.require("a retried step waits for its signal again", status == Status::Completed);
     }
 }

@@ -102,7 +102,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         let key = engine.hasher.hash_one(claim.id());
         let messages = claim.messages.iter().enumerate().map(|(index, parked)| {
             let (content, record) = (Content::decode(&parked.lane.topic, &parked.record), parked.record.clone());
-            let suspicion = match (parked.is_suspect(), claim.follows_suspect) {
+            let suspicion = match (parked.is_suspect() || parked.history.crashes() > 1, claim.follows_suspect) {
                 (true, _) => Suspicion::Isolated,
                 (false, true) => Suspicion::Counted,
                 (false, false) => Suspicion::None,
@@ -162,6 +162,11 @@ impl<S: Store> RoutedMessage<'_, S> {
     /// Whether this process is done with it. The end of a claim also returns its unattempted messages to the store.
     pub(super) fn is_finished(&self) -> bool {
         self.claim().map_or_else(|| matches!(*self.state(), State::Settled { .. }), |claim| claim.has_ended())
+    }
+
+    /// Whether its attempt has failed without a response from a sidecar's application.
+    pub(super) fn may_still_run(&self) -> bool {
+        matches!(&*self.state(), State::Failed(error) if error.running_until.is_some())
     }
 
     pub(super) fn origin(&self) -> Origin {

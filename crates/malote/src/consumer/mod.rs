@@ -103,6 +103,13 @@ impl<S: ServiceStore> Consumer<S> {
         .await;
     }
 
+    /// Resolves a little before [`shutdown_deadline`](Self::shutdown_deadline).
+    async fn shutdown_nears(&self) {
+        self.stop.cancelled().await;
+        self.heartbeat.drained().await;
+        tokio::time::sleep(self.heartbeat.time_to_finish() / 2).await;
+    }
+
     fn timing(&self) -> &Timing {
         &self.service.settings.timing
     }
@@ -117,12 +124,11 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     async fn begin(&self) -> Result<S::Tx, StoreError> {
-        self.begin_within(Duration::MAX).await
+        self.begin_within(self.statement_timeout(&[])).await
     }
 
-    /// Begins a transaction whose statements time out after `limit`, or after the longest handler deadline.
+    /// Begins a transaction whose statements time out after `limit`.
     async fn begin_within(&self, limit: Duration) -> Result<S::Tx, StoreError> {
-        let limit = self.statement_timeout(limit);
         let mut is_first = true;
         loop {
             self.check_offsets_if_due().await?;
@@ -138,8 +144,12 @@ impl<S: ServiceStore> Consumer<S> {
         }
     }
 
-    fn statement_timeout(&self, limit: Duration) -> Duration {
-        self.service.longest().max(self.timing().min_statement_timeout).min(limit)
+    /// The longest handler deadline. After a request without a response, a statement may have to wait for the application's
+    /// transaction, which has the deadline of its own type.
+    fn statement_timeout(&self, messages: &[message::RoutedMessage<'_, S>]) -> Duration {
+        let unanswered = messages.iter().filter(|message| message.may_still_run());
+        let own = unanswered.map(|message| self.service.policy(message.kind()).deadline);
+        own.fold(self.service.longest_transaction().max(self.timing().min_statement_timeout), Duration::max)
     }
 
     fn now(&self) -> DateTime<Utc> {

@@ -8,7 +8,7 @@ use axum::{
     routing::get,
 };
 use http::StatusCode;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, json};
 
 pub(super) const PATHS: [&str; 3] = ["/health", "/ready", "/metrics"];
 
@@ -26,8 +26,12 @@ pub fn health_routes(health: Health) -> Router {
     routes
 }
 
-async fn alive() -> Body<Value> {
-    Body(json!({"status": "alive"}))
+async fn alive(extract::State(health): extract::State<Health>) -> Response {
+    if health.needs_restart() {
+        let detail = "Overdue attempts hold all of the application's capacity; restart it.";
+        return Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).into_response();
+    }
+    Body(json!({"status": "alive"})).into_response()
 }
 
 async fn ready(extract::State(health): extract::State<Health>) -> Response {

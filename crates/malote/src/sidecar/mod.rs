@@ -8,13 +8,15 @@
 //! ```
 //!
 //! A push is a target of the delivery engine (`consumer/targets/push.rs`). `postgres.rs` makes the request, and `availability.rs` stops
-//! the consumer while the application is down. docs/decisions/0051-the-sidecar.md has the reasons. `coordinator.rs` runs its sagas.
+//! the consumer while the application is down. docs/decisions/0051-the-sidecar.md has the reasons. `coordinator.rs` runs its sagas, and `functions.rs` completes their requests.
 
 #![cfg_attr(not(feature = "postgres"), allow(dead_code))]
 
 mod availability;
 pub(crate) mod coordinator;
 mod declared;
+#[cfg(feature = "postgres")]
+mod functions;
 #[cfg(feature = "postgres")]
 mod mount;
 #[cfg(feature = "postgres")]
@@ -34,6 +36,9 @@ use malote_core::{
     internal::{delivery::Load, failure_details::Exception},
 };
 use std::{sync::Arc, time::Duration};
+
+/// Ends the error of a request that has exceeded the timeout of all types.
+pub const TIMEOUT_ADVICE: &str = "the limit is `sidecar.timeout` (--timeout)";
 
 /// The connection to an application.
 pub trait Endpoint: Send + Sync + 'static {
@@ -105,6 +110,8 @@ pub enum Response {
     TimedOut(String),
     /// It may have got the request, and may be down now.
     Lost(String),
+    /// It was the sidecar's child, and has exited during the request.
+    Crashed(String),
     /// It has not got the request.
     Unreachable(String),
 }
@@ -119,6 +126,20 @@ pub(crate) enum PushKind {
     NewCommand,
 }
 
+/// An attempt at an event.
+#[derive(Clone, Copy)]
+pub(crate) struct Push<'a> {
+    pub(crate) event: &'a Envelope,
+    pub(crate) kind: PushKind,
+    pub(crate) lane: &'a Lane,
+    /// Its inbox row, on a retry.
+    pub(crate) parked: Option<Admission>,
+    /// Whether its handler has no effect outside its transaction.
+    pub(crate) is_transactional: bool,
+    /// Whether an earlier attempt may still run.
+    pub(crate) may_overlap: bool,
+}
+
 /// What a push has learned besides its outcome.
 #[derive(Default)]
 pub(crate) struct PushReport {
@@ -128,19 +149,20 @@ pub(crate) struct PushReport {
     pub(crate) is_refusal: bool,
     /// Whether the application is overloaded, and has asked for a delay.
     pub(crate) is_throttled: bool,
+    /// Whether the application may have got the request, and has not responded.
+    pub(crate) is_unanswered: bool,
+    /// Whether the application has exited during the request.
+    pub(crate) has_crashed: bool,
     pub(crate) load: Option<Load>,
     pub(crate) exception: Option<Arc<Exception>>,
 }
 
 /// An application, as the consumer sees it.
 pub(crate) trait Application<S: Store>: Send + Sync {
-    /// Pushes an event. `parked` is its inbox row on a retry. The inner error says why no attempt could be made.
+    /// Pushes an event. The inner error says why no attempt could be made.
     fn push<'a>(
         &'a self,
-        event: &'a Envelope,
-        kind: PushKind,
-        lane: &'a Lane,
-        parked: Option<Admission>,
+        push: Push<'a>,
         report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<S>, String>>>;
 

@@ -30,6 +30,8 @@ pub struct Subscriptions {
 pub struct TypeSettings {
     /// The time limit of a request.
     pub timeout: Duration,
+    /// How to change that limit, for the error of a request that exceeds it.
+    pub timeout_advice: String,
     /// The retry policy.
     pub policy: Policy,
     /// The concurrency and rate limits.

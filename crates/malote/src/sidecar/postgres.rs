@@ -1,6 +1,10 @@
 //! Pushes events to an application that shares the service's PostgreSQL database.
 
-use super::{Application, Availability, Endpoint, Exchange, PushKind, PushReport, Request, Response, Subscriptions};
+use super::{
+    Application, Availability, Endpoint, Exchange, Push, PushKind, PushReport, Request, Response, Subscriptions,
+    TIMEOUT_ADVICE,
+    functions::{FunctionCall, Functions},
+};
 use crate::{
     Outbox, Service,
     any_handler::{CallResult, cause_of, rejected},
@@ -8,7 +12,7 @@ use crate::{
 };
 use malote_core::{
     Admission, BoxFuture, Causation, Envelope, Failure, Lane, Outcome, StoreError, chain,
-    internal::{Incident, IncidentKind, delivery::Load},
+    internal::{Incident, IncidentKind, delivery::Load, functions::own_key},
     saga::Address,
 };
 use malote_postgres::{
@@ -42,8 +46,9 @@ pub(super) struct PostgresApplication {
     availability: Availability,
     at_least_once: bool,
     timeout: Duration,
-    /// Those of single types.
-    timeouts: HashMap<String, Duration>,
+    /// Those of single types, each with the advice on changing it.
+    timeouts: HashMap<String, (Duration, String)>,
+    functions: Functions,
     key: Mutex<Option<TokenKey>>,
 }
 
@@ -58,7 +63,11 @@ impl PostgresApplication {
             endpoint,
             at_least_once,
             timeout,
-            timeouts: by_type.iter().map(|(kind, settings)| (kind.clone(), settings.timeout)).collect(),
+            timeouts: by_type
+                .iter()
+                .map(|(kind, own)| (kind.clone(), (own.timeout, own.timeout_advice.clone())))
+                .collect(),
+            functions: Functions::new(service),
             key: Mutex::default(),
         }
     }
@@ -92,14 +101,8 @@ impl PostgresApplication {
         token.map(Some).map_err(|error| chain(&*error))
     }
 
-    async fn request(
-        &self,
-        event: &Envelope,
-        kind: PushKind,
-        lane: &Lane,
-        parked: Option<Admission>,
-        report: &mut PushReport,
-    ) -> Outcome<Result<CallResult<Postgres>, String>> {
+    async fn request(&self, push: Push<'_>, report: &mut PushReport) -> Outcome<Result<CallResult<Postgres>, String>> {
+        let Push { event, kind, lane, parked, .. } = push;
         let is_command = kind != PushKind::Event;
         let address = if is_command { Address::of(event).map_err(rejected)? } else { None };
         let (address, consumer, cause) = (address.as_ref(), &*self.service, cause_of(event));
@@ -112,8 +115,19 @@ impl PostgresApplication {
                 return Ok(Ok(CallResult::Settled(instead)));
             }
         }
-        let (trace, request) = (cause.trace.clone(), fastrand::i64(..));
-        let attempt = Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, timeout };
+        let own_address = address.filter(|_| event.source == consumer);
+        let call = match own_address {
+            Some(address) => timeout_at(deadline, Box::pin(self.functions.prepare(push, address))).await,
+            None => Ok(Ok(FunctionCall::default())),
+        };
+        let FunctionCall { event: completed, withheld } = match call {
+            Ok(Ok(call)) => call,
+            Ok(Err(error)) => return Ok(Err(chain(&error))),
+            Err(_) => return Ok(Err(STORE_TIMED_OUT.into())),
+        };
+        let (trace, request, withheld) = (cause.trace.clone(), fastrand::i64(..), withheld.as_deref());
+        let attempt =
+            Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, withheld, timeout };
         let token = match self.token_by(deadline, attempt, parked).await {
             Ok(Some(token)) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
             Ok(token) => token,
@@ -124,9 +138,11 @@ impl PostgresApplication {
             return Ok(Err(STORE_TIMED_OUT.into()));
         }
         let idempotency_key = match address {
+            Some(address) if own_address.is_some() => own_key(&address.operation, event).0,
             Some(address) => address.operation.idempotency_key().0,
             None => self.idempotency_key(event),
         };
+        let event = completed.as_ref().unwrap_or(event);
         let response = self.endpoint.send(Request { event, idempotency_key, token, trace, timeout });
         let sent = self.outcome(&event.kind, response, request, timeout, report).await?;
         Ok(sent.map(|()| CallResult::Accepted { needs_row: !self.at_least_once, request }))
@@ -154,6 +170,7 @@ impl PostgresApplication {
                 cause,
                 is_command: false,
                 address: None,
+                withheld: None,
                 timeout,
             };
             match self.token_by(deadline, attempt, None).await {
@@ -172,12 +189,24 @@ impl PostgresApplication {
     }
 
     fn timeout_of(&self, event: &Envelope) -> Duration {
-        self.timeouts.get(&event.kind).copied().unwrap_or(self.timeout)
+        self.timeouts.get(&event.kind).map_or(self.timeout, |(timeout, _)| *timeout)
     }
 
     fn idempotency_key(&self, event: &Envelope) -> String {
         let name = self.original_name.get().map_or(&*self.service, String::as_str);
         Uuid::new_v5(&event.id, format!("{name}\n{}", event.source).as_bytes()).to_string()
+    }
+
+    /// Asks for probes during a long request, so that a frozen application is noticed within the sidecar's own timeout. One with
+    /// few workers may only be too busy to answer them.
+    async fn watching(&self, mut exchange: BoxFuture<'_, Exchange>) -> Exchange {
+        loop {
+            match tokio::time::timeout(self.timeout, &mut exchange).await {
+                Ok(finished) => return finished,
+                Err(_) if self.endpoint.shares_workers() => {}
+                Err(_) => self.availability.doubt(),
+            }
+        }
     }
 
     /// Awaits a response. The inner error says why the application has not got the request.
@@ -190,7 +219,7 @@ impl PostgresApplication {
         report: &mut PushReport,
     ) -> Outcome<Result<(), String>> {
         let sent = Instant::now();
-        let Exchange { response, is_queued, exception } = exchange.await;
+        let Exchange { response, is_queued, exception } = self.watching(exchange).await;
         report.exception = exception.map(Arc::new);
         report.load = is_queued.then_some(Load::Queued);
         let failure = match response {
@@ -214,12 +243,18 @@ impl PostgresApplication {
                 Failure::defer(delay, why)
             }
             Response::TimedOut(why) => {
-                report.load = Some(Load::TimedOut);
+                (report.load, report.is_unanswered) = (Some(Load::TimedOut), true);
+                self.availability.doubt();
+                let advice = self.timeouts.get(kind).map_or(TIMEOUT_ADVICE, |(_, advice)| advice);
+                return Err(Failure::retry(format!("{why}; {advice}")));
+            }
+            Response::Lost(why) => {
+                report.is_unanswered = true;
                 self.availability.doubt();
                 return Err(Failure::retry(why));
             }
-            Response::Lost(why) => {
-                self.availability.doubt();
+            Response::Crashed(why) => {
+                (report.is_unanswered, report.has_crashed) = (true, true);
                 return Err(Failure::retry(why));
             }
             Response::Unreachable(why) => {
@@ -237,13 +272,10 @@ impl PostgresApplication {
 impl Application<Postgres> for PostgresApplication {
     fn push<'a>(
         &'a self,
-        event: &'a Envelope,
-        kind: PushKind,
-        lane: &'a Lane,
-        parked: Option<Admission>,
+        push: Push<'a>,
         report: &'a mut PushReport,
     ) -> BoxFuture<'a, Outcome<Result<CallResult<Postgres>, String>>> {
-        Box::pin(self.request(event, kind, lane, parked, report))
+        Box::pin(self.request(push, report))
     }
 
     fn push_batch<'a>(

@@ -4,7 +4,7 @@ use crate::scene::{Scene, run};
 use malote_testkit::wait::wait_until;
 use serde_json::{Value, json};
 
-const SAGAS: &str = "sagas = ['job.json']";
+pub const SAGAS: &str = "sagas = ['job.json']";
 
 /// Sends `command`, awaits `reply` on `topic`, and publishes a ping.
 fn job(version: u32, command: &str, reply: &str, topic: &str) -> Value {
@@ -23,7 +23,7 @@ impl Scene {
         self.fleet.restart(0);
     }
 
-    fn declare(&self, settings: &str, document: &Value) {
+    pub fn declare(&self, settings: &str, document: &Value) {
         let url = &self.url;
         let settings = format!("relay.transport = '{url}'\n[services.app]\nstore = '{url}'\n{settings}");
         std::fs::write(self.folder.path().join("malote.toml"), settings).unwrap();
@@ -31,12 +31,12 @@ impl Scene {
     }
 
     /// Stores a document behind the sidecar's back.
-    fn migrate(&self, document: &Value) {
+    pub fn migrate(&self, document: &Value) {
         self.declare(SAGAS, document);
         self.succeeds(&["migrate", "--actor", "test"]);
     }
 
-    fn run_in_folder(&self, arguments: &[&str]) -> std::process::Output {
+    pub fn run_in_folder(&self, arguments: &[&str]) -> std::process::Output {
         let mut command = std::process::Command::new(system_tests::program("malote"));
         command.args(arguments).current_dir(self.folder.path()).output().unwrap()
     }
@@ -47,13 +47,13 @@ impl Scene {
         String::from_utf8(output.stdout).unwrap()
     }
 
-    async fn terminate(&self) {
+    pub async fn terminate(&self) {
         self.fleet.signal(0, "TERM");
         let status = wait_until("the sidecar has stopped", async || self.fleet.exit_status(0), Option::is_some).await;
         assert!(status.unwrap().success());
     }
 
-    async fn start_job(&self, n: i64) {
+    pub async fn start_job(&self, n: i64) {
         self.execute(&format!(r#"SELECT malote.start_saga('app', 'job', '{{"n": {n}}}')"#)).await;
     }
 

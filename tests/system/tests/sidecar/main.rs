@@ -9,6 +9,7 @@ mod deliveries;
 mod documents;
 mod endpoint;
 mod failure_details;
+mod functions;
 mod headers;
 mod isolation;
 mod outcomes;

@@ -44,7 +44,7 @@ impl Report {
     pub fn of(document: &Document, map: Option<&Map>) -> Self {
         let errors = document.problems().into_iter().map(|text| Mistake { text, ..Mistake::default() }).collect();
         let (saga, version) = (document.name().to_owned(), document.version());
-        let mut report = Self { saga, version, errors, ..Self::default() };
+        let mut report = Self { saga, version, errors, warnings: document.warnings(), ..Self::default() };
         report.checked("steps, fields and types".into());
         match map {
             Some(map) => {

@@ -1,7 +1,10 @@
 //! The declared sagas, by themselves and against versions that exist already.
 
 use super::report::Section;
-use crate::{check::sagas::Report, settings::sagas::label};
+use crate::{
+    check::sagas::Report,
+    settings::{self, sagas::label},
+};
 use malote::{saga::Outline, topology::Map};
 use malote_core::internal::document::Document;
 
@@ -15,6 +18,7 @@ pub fn check(map: &Map, declared: &[Document], section: &mut Section) {
         section.checked.push(of_saga(&checked.join("; ")));
         section.not_checked.extend(not_checked.iter().map(|text| of_saga(text)));
     }
+    section.warnings.extend(shared_keys(declared));
     for Outline { saga, version, .. } in in_rust(map, declared) {
         section.checked.push(format!("{saga} version {version}: steps and participants, as part of the routing"));
         section
@@ -33,4 +37,24 @@ pub fn changed<'d>(declared: &[Document], existing: impl Iterator<Item = &'d Doc
     let differs = |old: &&Document| declared.iter().any(|new| label(new) == label(old) && new != *old);
     let error = |old| format!("{}: it differs from the document {place}; give it a new version", label(old));
     existing.filter(differs).map(error).collect()
+}
+
+/// Advises `unique_keys` for the newest version of each saga with effects.
+fn shared_keys(declared: &[Document]) -> Vec<String> {
+    let Ok(file) = settings::get() else { return Vec::new() };
+    let answers = file.services.keys().flat_map(|service| file.declared(service).answers);
+    let effects = Vec::from_iter(
+        answers.filter(|it| !it.transactional).flat_map(|it| it.r#type.iter().cloned().collect::<Vec<_>>()),
+    );
+    let is_newest =
+        |own: &&Document| declared.iter().all(|it| it.name() != own.name() || it.version() <= own.version());
+    let has_effect = |own: &&Document| own.functions().any(|it| effects.iter().any(|effect| effect == it.command()));
+    let advise = |document: &Document| {
+        format!(
+            "{}: its idempotency keys depend only on the business key, so another installation, or another order after a \
+             restore, can get the same ones; set `unique_keys` in its next version",
+            label(document)
+        )
+    };
+    declared.iter().filter(is_newest).filter(has_effect).filter(|it| !it.has_unique_keys()).map(advise).collect()
 }

@@ -15,7 +15,7 @@ use crate::{
     settings::{self, FILE, Settings, declaration_file::changes, sidecar},
     shared::process,
     sidecar::{
-        Sidecar,
+        Parent, Sidecar,
         child::{self, Child, Endpoint, Signals},
         declaration::pending,
     },
@@ -76,7 +76,8 @@ pub async fn run(args: &Args) -> Result<i32, CommandError> {
         () = signals.stop() => return Ok(0),
     }
     let child = Child::spawn(endpoint.command(&args.application)?)?;
-    child.supervise(&mut signals, &container.stop, Box::pin(container.deliver(declared))).await
+    let parent = Parent { crash: child.crash(), health: container.health.clone() };
+    child.supervise(&mut signals, &container.stop, Box::pin(container.deliver(declared, parent))).await
 }
 
 fn name<'a>(args: &'a Args, file: &'a Settings) -> Result<Option<&'a str>, CommandError> {
@@ -135,7 +136,7 @@ impl Container<'_> {
     }
 
     /// Runs until `stop`. `declared` is the service, if its settings have its declaration.
-    async fn deliver(&self, declared: Option<&str>) -> Result<(), CommandError> {
+    async fn deliver(&self, declared: Option<&str>, parent: Parent) -> Result<(), CommandError> {
         let starting = async {
             match declared {
                 Some(name) => Box::pin(self.sidecar_of_file(name)).await,
@@ -147,6 +148,7 @@ impl Container<'_> {
             never = pending::renew(&self.server), if declared.is_none() => match never {},
             () = self.stop.cancelled() => return Ok(()),
         };
+        sidecar.parent = Some(parent);
         if self.transport.is_none() {
             tracing::info!("no transport is set, so the log is in this service's database, in the schema malote_log");
             if let Some(warning) = own_log::warning(&sidecar.delivery) {

@@ -4,10 +4,11 @@ use malote::store_url::filled;
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
 
 /// These belong to the protocol, or to the framing of a request.
-const RESERVED: [&str; 9] = [
+const RESERVED: [&str; 10] = [
     "content-length",
     "idempotency-key",
     "malote-attempt",
+    "malote-timeout",
     "traceparent",
     "tracestate",
     "transfer-encoding",

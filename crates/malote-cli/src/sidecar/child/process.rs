@@ -13,6 +13,7 @@ use std::{
 };
 use tokio::{
     signal::unix::{self, SignalKind},
+    sync::watch,
     time::{Instant, sleep},
 };
 use tokio_util::sync::CancellationToken;
@@ -51,6 +52,7 @@ pub struct Child {
     pid: Pid,
     code: Option<i32>,
     watchdog: Option<process::Child>,
+    crash: watch::Sender<Option<i32>>,
 }
 
 impl Child {
@@ -77,7 +79,12 @@ impl Child {
             .stderr(Stdio::null())
             .process_group(0)
             .spawn();
-        Ok(Self { pid: Pid::from_child(&child), code: None, watchdog: watchdog.ok() })
+        Ok(Self { pid: Pid::from_child(&child), code: None, watchdog: watchdog.ok(), crash: watch::Sender::default() })
+    }
+
+    /// Gets the exit code if the child exits before a stop has begun.
+    pub fn crash(&self) -> watch::Receiver<Option<i32>> {
+        self.crash.subscribe()
     }
 
     /// Runs `work`, which must end after `stop`, and then ends the child. A signal or the child's exit cancels `stop`.
@@ -102,6 +109,7 @@ impl Child {
                     Some(code) => tracing::warn!("stopping, because the application has exited with code {code}"),
                     None => tracing::info!("stopping delivery, and then the application"),
                 }
+                self.crash.send_replace(self.code.filter(|_| requested.is_none()));
                 stop.cancel();
             }
         };

@@ -3,6 +3,7 @@
 use super::{
     Document, State, Type,
     json::{self, Json},
+    lost_updates::keep_concurrent_updates,
     model::{Action, Model, Request, Step},
     parts::Each,
     path::{Root, Scope},
@@ -11,7 +12,7 @@ use super::{
 use crate::{
     event::{EventType, Message, from_json},
     failure::retry::Policy,
-    saga::{Answered, Exchange, Saga, StepDef, Undo},
+    saga::{Answered, Exchange, Saga, StepDef, Undo, exchange::Asked},
 };
 use std::sync::Arc;
 
@@ -69,11 +70,12 @@ fn condition(request: &Request) -> Option<StateFn<bool>> {
 }
 
 fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<Policy>) -> Exchange<State> {
-    let evaluator =
-        Arc::new(Evaluator { model: Arc::clone(&document.model), request: request.clone(), each: step.each.clone() });
+    let (model, each) = (Arc::clone(&document.model), step.each.clone());
+    let guards_updates = step.stuck_on_failure && model.is_concurrent(step);
+    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, guards_updates });
     let shared = Arc::clone(&evaluator);
-    let fold = move |state: &mut State, part: &str, answer: Answered, payload: &[u8]| {
-        shared.apply(state, part, answer, payload)
+    let fold = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
+        shared.apply(state, asked, answer, payload)
     };
     match &request.action {
         Action::Send { send, within, retry } => {
@@ -96,6 +98,8 @@ struct Evaluator {
     model: Arc<Model>,
     request: Request,
     each: Option<Each>,
+    /// Whether it is a function that runs beside others, whose updates it could overwrite.
+    guards_updates: bool,
 }
 
 impl Evaluator {
@@ -118,10 +122,15 @@ impl Evaluator {
     }
 
     /// Returns the reason of a refusal.
-    fn apply(&self, state: &mut State, part_name: &str, answer: Answered, payload: &[u8]) -> Result<String, String> {
-        let (update, reply) = (self.update(answer), decode(payload)?);
+    fn apply(&self, state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]) -> Result<String, String> {
+        let (update, reply, part_name) = (self.update(answer), decode(payload)?, asked.part);
         let part = self.part(update, state, part_name)?;
-        let values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
+        let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
+        if let Some(sent) = asked.payload.filter(|_| self.guards_updates && !values.is_empty()) {
+            let part = self.part(&self.request.fields, state, part_name)?;
+            let scope = Scope { state, reply: None, part: part.as_deref(), part_name };
+            keep_concurrent_updates(&self.request.fields, sent, scope, &mut values)?;
+        }
         state.update(&self.model, part_name, values)?;
         if answer == Answered::Done {
             return Ok(String::new());

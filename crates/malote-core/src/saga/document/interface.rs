@@ -79,8 +79,7 @@ impl Document {
 
     /// The commands of function steps and of their compensations.
     pub fn function_commands(&self) -> Vec<CommandType> {
-        let requests = self.model.steps().filter(|step| step.stuck_on_failure).flat_map(Step::requests);
-        requests.filter_map(|request| request.command()).map(|kind| self.command_type(kind)).collect()
+        self.functions().map(|function| self.command_type(function.command())).collect()
     }
 
     pub fn state_fields(&self) -> impl Iterator<Item = (&str, Type)> {

@@ -2,7 +2,8 @@
 //!
 //! ```text
 //!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
-//!           positions                        ├─▶ check.rs, flow.rs: problems
+//!           positions                        ├─▶ check.rs, flow.rs: problems; warnings.rs
+//!                                            ├─▶ functions.rs: for the sidecar that runs them
 //!                                            └─▶ interface.rs, samples.rs: for `malote saga check`
 //! ```
 //!
@@ -14,8 +15,10 @@ mod condition;
 mod decimal;
 mod duration;
 mod flow;
+mod functions;
 mod interface;
 mod json;
+mod lost_updates;
 mod model;
 mod node;
 mod parse;
@@ -28,7 +31,9 @@ mod state;
 mod tests;
 mod time;
 mod value;
+mod warnings;
 
+pub use functions::Function;
 pub use interface::{Field, Payload};
 pub use json::Type;
 pub use samples::Samples;

@@ -18,6 +18,8 @@ pub(super) struct Model {
     pub saga: String,
     pub version: u32,
     pub key: String,
+    #[serde(skip_serializing_if = "Not::not")]
+    pub unique_keys: bool,
     pub state: BTreeMap<String, Declared>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub defaults: BTreeMap<String, Json>,
@@ -121,6 +123,12 @@ pub(super) struct EndEvent {
 impl Model {
     pub fn steps(&self) -> impl Iterator<Item = &Step> {
         self.stages.iter().flat_map(|stage| &stage.0)
+    }
+
+    /// Whether the step has parts, or shares its stage.
+    pub fn is_concurrent(&self, step: &Step) -> bool {
+        let mut groups = self.stages.iter().filter(|stage| stage.0.len() > 1);
+        step.each.is_some() || groups.any(|stage| stage.0.iter().any(|other| other.name == step.name))
     }
 
     /// The updates of this stage and the later ones, including their compensations.

@@ -28,12 +28,14 @@ const SLEEP: &[&str] = &["name", "sleep", "when"];
 type Messages = BTreeMap<String, MessageType>;
 
 pub(super) fn model(node: &Node<'_>) -> Result<Model, String> {
-    let object = node.object(&["saga", "version", "key", "state", "defaults", "messages", "steps", "on_end"])?;
+    let object =
+        node.object(&["saga", "version", "key", "unique_keys", "state", "defaults", "messages", "steps", "on_end"])?;
     let messages = object.or_default("messages", messages)?;
     Ok(Model {
         saga: object.required("saga")?.text()?,
         version: object.required("version")?.positive()?,
         key: object.required("key")?.parse(path::name)?,
+        unique_keys: object.or_default("unique_keys", Node::boolean)?,
         state: state(object.required("state")?)?,
         defaults: object.or_default("defaults", |defaults| defaults.map(Node::constant))?,
         stages: stages(object.required("steps")?, &messages)?,

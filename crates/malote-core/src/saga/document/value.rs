@@ -74,6 +74,11 @@ impl Value {
         matches!(self, Self::Path(path) if path.is_optional)
     }
 
+    /// Whether it depends on this field of the state.
+    pub fn reads(&self, field: &str) -> bool {
+        self.paths().iter().any(|path| path.field() == Some(field))
+    }
+
     pub fn paths(&self) -> Vec<&Path> {
         match self {
             Self::Path(path) | Self::Nullable { nullable: path } => vec![path],
@@ -121,6 +126,17 @@ impl Mapping {
 
     pub fn paths(&self) -> Vec<&Path> {
         self.0.values().flat_map(Value::paths).collect()
+    }
+
+    /// The targets that satisfy a condition.
+    pub fn select(&self, is_wanted: impl Fn(&str, &Value) -> bool) -> Self {
+        let wanted = self.0.iter().filter(|(target, value)| is_wanted(target, value));
+        Self(wanted.map(|(target, value)| (target.clone(), value.clone())).collect())
+    }
+
+    /// Whether a value depends on a field of the state that this update writes.
+    pub fn affects(&self, value: &Value) -> bool {
+        value.paths().into_iter().filter_map(Path::field).any(|field| self.writes(field))
     }
 
     pub fn writes(&self, field: &str) -> bool {

@@ -14,7 +14,9 @@ use crate::{
     event::Envelope,
     finding::IncidentKind,
     saga::{
-        Answered, Direction, ErasedSaga, LegId, OperationId, Reply, Status, StepState, Stored, history::ignored_prefix,
+        Answered, Direction, ErasedSaga, LegId, OperationId, Reply, Status, StepState, Stored,
+        functions::{LATE, attribute},
+        history::ignored_prefix,
         incoming::Incoming,
     },
 };
@@ -88,6 +90,21 @@ impl Case<'_> {
         reply: &Reply,
         envelope: &Envelope,
     ) -> Check {
+        // `check_success` reports what an operator has settled
+        let is_settled = || {
+            instance.status == Status::Abandoned
+                || instance.leg(&reply.operation.leg).is_some_and(|leg| leg.state == StepState::Skipped)
+        };
+        if attribute(envelope, LATE).is_some() && !is_settled() {
+            let OperationId { saga, leg, direction, .. } = &reply.operation;
+            let what = if *direction == Direction::Undo { "compensation" } else { "effect" };
+            let detail = format!(
+                "the {what} of \"{leg}\" in saga {saga} of {} has succeeded after it was refused or compensated",
+                instance.definition
+            );
+            self.report(IncidentKind::OrphanedEffect, detail);
+            return Ok(());
+        }
         self.check_success(code, instance, reply, envelope)?;
         match instance.knowledge(&reply.operation) {
             Knowledge::Unrequested => self.await_request(instance, reply.operation.clone(), FIRST_DELAY_SECONDS),

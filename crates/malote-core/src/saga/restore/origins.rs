@@ -102,6 +102,11 @@ impl Origin {
         self.cause().map_or_else(|| self.born.to_string(), str::to_owned)
     }
 
+    /// Tells its order from others with its ID: the hash of its cause, or else of its initial state. A continuation keeps it.
+    pub(super) fn seed(&self) -> &str {
+        self.cause().unwrap_or(&self.hashes[0])
+    }
+
     pub(super) fn cause(&self) -> Option<&str> {
         self.hashes.get(1).filter(|cause| **cause != self.hashes[0]).map(String::as_str)
     }

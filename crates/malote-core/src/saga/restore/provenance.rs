@@ -4,7 +4,10 @@ use super::{Decided, Hold, Origin, Relation};
 use crate::{
     event::Envelope,
     port::{Columns, FromRow, Unreadable},
-    saga::{Direction, OperationId, Status, Stored, VERSION},
+    saga::{
+        Direction, OperationId, Status, Stored, VERSION,
+        functions::{SEED, VALIDATED},
+    },
 };
 use std::fmt;
 use uuid::Uuid;
@@ -62,12 +65,29 @@ pub struct Provenance {
     pub cancellation: Option<String>,
     /// Whether a scan has found a cancellation without a proof.
     pub has_unproven_cancellation: bool,
+    /// Set if its idempotency keys are unique: `STORE.ORDER`, the hashes of the store's ID and of its cause or initial state.
+    pub seed: Option<String>,
+    /// Whether a library has validated its initial state.
+    pub is_validated: bool,
 }
 
 impl Provenance {
     /// What a message's origin is to this instance. Without both origins, the ID alone decides.
     pub fn relation(&self, other: Option<&Origin>) -> Relation {
         self.origin.as_ref().zip(other).map_or(Relation::Same, |(own, other)| own.relation(other))
+    }
+
+    /// The attributes that its commands have besides their address.
+    pub(in crate::saga) fn attributes(&self) -> impl Iterator<Item = (String, String)> {
+        let others = [(SEED, self.seed.clone()), (VALIDATED, self.is_validated.then(|| "true".into()))];
+        let others = others.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
+        self.origin.iter().map(Origin::attribute).chain(others)
+    }
+
+    /// The seed of an instance that continues a lost saga under `origin`. `None` if it keeps its own: it has none, or may have used it.
+    pub fn continued_seed(&self, instance: &Stored, origin: &Origin) -> Option<String> {
+        let (store, _) = self.seed.as_ref().filter(|_| instance.legs.is_empty())?.split_once('.')?;
+        Some(format!("{store}.{}", origin.seed()))
     }
 
     /// The lost saga with this ID, unless this instance continues it.
@@ -133,6 +153,8 @@ impl FromRow for Provenance {
             twin: row.get("twin")?,
             cancellation: row.get("cancellation")?,
             has_unproven_cancellation: row.get::<Option<bool>>("unproven")?.unwrap_or(false),
+            seed: row.get("seed")?,
+            is_validated: row.get::<Option<bool>>("is_validated")?.unwrap_or(false),
         })
     }
 }

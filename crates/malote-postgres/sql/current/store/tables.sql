@@ -445,7 +445,11 @@ CREATE TABLE malote.saga (
     -- its earliest timer (see SagaTimers): a saga that waits within its deadline is not idle
     waits_until timestamptz,
     -- tells it from other instances with this id (see Origin); a tombstone keeps only its time
-    origin      text
+    origin      text,
+    -- if its version has `unique_keys`: what its idempotency keys depend on (see Provenance)
+    seed        text,
+    -- whether a library has validated its initial state; NULL unless it was started in SQL, by release 0.6.0 or later
+    is_validated boolean
 ) WITH (fillfactor = 80, vacuum_truncate = off, toast.vacuum_truncate = off);
 -- Lists, counts and alarms: the prefixes are few, and each is scanned separately.
 CREATE INDEX saga_standing ON malote.saga (definition, version, status, changed_at) WHERE NOT removed;

@@ -92,6 +92,7 @@ const UNNEEDED: &[&str] = &[
     // there are no sidecars
     "list_failure_details",
     "save_failure_detail",
+    "save_saga_seed",
     // there are no adopted tables
     "list_skipped_letters",
     "remove_skipped_rows",

@@ -27,6 +27,7 @@ impl<S: ServiceStore> Consumer<S> {
         limit: Duration,
         lock_wait: Option<Duration>,
     ) -> Result<(S::Tx, Option<Admission>), StoreError> {
+        let limit = self.statement_timeout(messages).min(limit);
         if self.origin == Origin::Transport
             && let Some(store) = self.service.store.internal()
         {
@@ -35,7 +36,7 @@ impl<S: ServiceStore> Consumer<S> {
                 consumer: &self.service.name,
                 events: &events(messages),
                 sealer: self.outbox.sealer(Causation::default()),
-                timeout: self.statement_timeout(limit),
+                timeout: limit,
                 lock_wait,
                 reads_offsets: check.is_due(),
             };

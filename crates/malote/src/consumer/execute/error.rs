@@ -1,6 +1,7 @@
 //! Why a transaction did not commit, and how an attempt failed.
 
 use crate::no_connection;
+use chrono::{DateTime, Utc};
 use malote_core::{
     Class, Failure, Store, StoreError, cut_reason,
     internal::{
@@ -51,6 +52,10 @@ pub(in crate::consumer) struct HandlerError {
     pub symptom: Symptom,
     /// How long its handler or call has run.
     pub duration: Duration,
+    /// How many attempts in a row, with this one, have ended with the death of a sidecar's child.
+    pub crashes: u32,
+    /// Until when this attempt or an earlier one may still run in a sidecar's application.
+    pub running_until: Option<DateTime<Utc>>,
 }
 
 impl From<StoreError> for ExecutionError {
@@ -115,6 +120,8 @@ impl HandlerError {
             is_refusal: false,
             symptom: Symptom::Error,
             duration: Duration::ZERO,
+            crashes: 0,
+            running_until: None,
         }
     }
 
@@ -173,6 +180,21 @@ impl HandlerError {
     pub fn after_crashes(runs: u32) -> Option<Self> {
         let why = || format!("the process crashed or hung {} times while handling this message", runs - 1);
         (runs > MAX_CRASHES).then(|| Self::new(Class::Final, &why()))
+    }
+
+    /// For an attempt during which a sidecar's child has died, after so many others. A crash uses no attempt.
+    pub fn crashed(self, earlier: u32) -> Self {
+        let crashes = earlier + 1;
+        match crashes < MAX_CRASHES {
+            true => Self { crashes, ..self.deferred() },
+            false => Self {
+                crashes,
+                ..Self::new(
+                    Class::Final,
+                    &format!("{}; it has crashed {crashes} times while handling this message", self.why),
+                )
+            },
+        }
     }
 
     pub fn is_conflict(&self) -> bool {

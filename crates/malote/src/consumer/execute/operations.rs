@@ -21,7 +21,7 @@ use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
 impl<S: ServiceStore> Consumer<S> {
     /// Whether no process can have seen a message's operation before: it is sent for the first time, and its record was written
     /// while this process owned the partition.
-    pub(super) fn is_first_delivery_of_command(&self, message: &RoutedMessage<'_, S>) -> bool {
+    pub(in crate::consumer) fn is_first_delivery_of_command(&self, message: &RoutedMessage<'_, S>) -> bool {
         let Some((event, offset)) = message.envelope().zip(message.offset()) else { return false };
         let has = |attribute| event.headers.iter().any(|(name, _)| name == attribute);
         message.route.is_some_and(|route| route.is_command && route.traits.has_call)

@@ -155,6 +155,7 @@ impl<S: ServiceStore> Consumer<S> {
         if let Some(error) = error.filter(|_| class != Class::Unhandled) {
             history
                 .push_with(FailureRecord::failed(self.now(), message.attempt().0, class, why), error.retry_symptom());
+            history.note(error.crashes, error.running_until);
         } else if message.was_called.load(Relaxed) && message.route.is_some_and(|route| route.is_command) {
             // an empty history would allow a skip
             history.push(FailureRecord::failed(self.now(), message.attempt().0, Class::Unknown, UNRECORDED));

@@ -34,7 +34,8 @@ impl<S: ServiceStore> Scheduler<'_, S> {
     pub(in crate::consumer) fn is_stuck(&self, now: Instant) -> bool {
         let oldest = self.steps.values().find(|step| step.is_transaction);
         let age = oldest.map(|step| now.saturating_duration_since(step.since));
-        age.and_then(|age| age.checked_sub(STUCK_MARGIN)).is_some_and(|age| age > self.consumer.service.longest())
+        age.and_then(|age| age.checked_sub(STUCK_MARGIN))
+            .is_some_and(|age| age > self.consumer.service.longest_transaction())
     }
 
     /// `None` if the ready messages should wait: for more of them, or for a running transaction to end.

@@ -3,22 +3,29 @@
 use super::{Applied, Consumer, ExecutionError, HandlerError, Messages, RoutedMessage, Target, Traits};
 use crate::{
     any_handler::{CallResult, set_cause},
+    consumer::message::Suspicion,
     saga::UnitOfWork,
-    sidecar::{Application, PushKind, PushReport},
+    sidecar::{Application, Push, PushKind, PushReport},
 };
+use chrono::{DateTime, Utc};
 use malote_core::{
-    BoxFuture, Class, Envelope, ServiceStore, Store, StoreError,
-    internal::delivery::{State, Symptom},
+    BoxFuture, Class, Envelope, History, ServiceStore, Store, StoreError,
+    internal::{
+        delivery::{State, Symptom},
+        functions::{LONGEST_ATTEMPT, may_outlast_request},
+    },
 };
 use std::{
     future::ready,
     sync::{Arc, atomic::Ordering::Relaxed},
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 const NOT_ADMITTED: &str = "the application answered with success, but has committed no inbox row: it has not called \
     malote.admit(token), has rolled back, or has answered first. Work that it commits without admit is repeated at each \
     retry. For a receiver without a database, use --at-least-once";
+
+const CUT_OFF: &str = "the sidecar has stopped during the request";
 
 pub(super) struct PushTarget<S: Store>(pub(super) Arc<dyn Application<S>>);
 
@@ -40,9 +47,26 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 true => PushKind::Command,
                 false => PushKind::Event,
             };
-            let pushed =
-                consumer.invoke(event, &[], self.0.push(event, kind, &message.lane, message.admission(), &mut report));
-            let pushed = pushed.await;
+            let running_until = consumer.earlier_attempt_runs_until(message);
+            let push = Push {
+                event,
+                kind,
+                lane: &message.lane,
+                parked: message.admission(),
+                is_transactional: consumer.service.transactional.contains(&event.kind),
+                may_overlap: running_until.is_some(),
+            };
+            let is_own_effect =
+                kind != PushKind::Event && !push.is_transactional && event.source == *consumer.service.name;
+            let pushed = tokio::select! {
+                pushed = consumer.invoke(event, &[], self.0.push(push, &mut report)) => pushed,
+                // it is parked while there is time, so that the next process knows that it may still run
+                () = consumer.shutdown_nears(), if is_own_effect => {
+                    let running_until = running_until.max(Some(consumer.may_run_until(event, begun.elapsed())));
+                    let error = HandlerError::new(Class::Transient, CUT_OFF).deferred();
+                    return Err(ExecutionError::Handler(HandlerError { running_until, ..error }));
+                }
+            };
             if let Some(load) = report.load {
                 consumer.engine.calls.report(&consumer.service.name, begun, load);
             }
@@ -51,15 +75,27 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 // like an unavailable store, an application that is down is not the message's fault
                 Ok(Err(why)) => Err(ExecutionError::Unavailable(why)),
                 Err(error) => {
-                    let PushReport { failed_request, is_refusal, is_throttled, exception, .. } = report;
-                    let symptom = if is_throttled { Symptom::Throttled } else { error.symptom };
-                    Err(ExecutionError::Handler(HandlerError {
+                    let PushReport {
                         failed_request,
                         is_refusal,
-                        symptom,
+                        is_throttled,
                         exception,
-                        ..error
-                    }))
+                        is_unanswered,
+                        has_crashed,
+                        ..
+                    } = report;
+                    let symptom = if is_throttled { Symptom::Throttled } else { error.symptom };
+                    // a slow error is often the effect's own timeout, and its provider may still work
+                    let has_given_up = is_own_effect && symptom == Symptom::Slow && error.fault.is_retryable();
+                    let own = match (is_unanswered, has_given_up) {
+                        (true, _) => Some(consumer.may_run_until(event, error.duration)),
+                        (_, true) => Some(consumer.now() + may_outlast_request(error.duration)),
+                        _ => None,
+                    };
+                    let running_until = running_until.max(own);
+                    let error = HandlerError { failed_request, is_refusal, symptom, exception, running_until, ..error };
+                    let crashes = message.history().map_or(0, History::crashes);
+                    Err(ExecutionError::Handler(if has_crashed { error.crashed(crashes) } else { error }))
                 }
             }
         })
@@ -124,6 +160,24 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
 }
 
 impl<S: ServiceStore> Consumer<S> {
+    /// Until when another attempt at a message may still run: one that got no response, or one of a process that has crashed.
+    fn earlier_attempt_runs_until(&self, message: &RoutedMessage<'_, S>) -> Option<DateTime<Utc>> {
+        let now = self.now();
+        let follows_crash = match message.parked() {
+            Some(parked) => parked.is_suspect(),
+            None => message.suspicion != Suspicion::None && !self.is_first_delivery_of_command(message),
+        };
+        let known = message.history().and_then(History::running_until).filter(|until| *until > now);
+        known.max(message.envelope().filter(|_| follows_crash).map(|event| self.may_run_until(event, Duration::ZERO)))
+    }
+
+    /// The same for an attempt that was last seen `observed` after it began. It may use most of its time limit; with all of it, a
+    /// genuine refusal would miss its saga's deadline.
+    fn may_run_until(&self, event: &Envelope, observed: Duration) -> DateTime<Utc> {
+        let (now, limit) = (self.now(), self.service.policy(Some(&event.kind)).deadline.min(LONGEST_ATTEMPT));
+        (now + may_outlast_request(observed)).max(event.time.min(now) + limit * 4 / 5)
+    }
+
     /// A success without an inbox row is the application's mistake, unless `admit` has refused a command because of its operation.
     async fn settle_unadmitted(&self, tx: &mut S::Tx, (message, event): (&RoutedMessage<'_, S>, &Envelope)) -> Applied {
         if message.route.is_some_and(|route| route.is_command) {

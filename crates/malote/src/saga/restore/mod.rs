@@ -124,8 +124,14 @@ impl<S: ServiceStore> Coordinator<S> {
                     tracing::info!(service = %self.service, %saga, "continues a saga that a restore has lost");
                     let query = Query::new("save_saga_origin").bind(saga).bind(origin.to_string());
                     execute(self.store(), tx, "continuing a lost saga", query).await?;
+                    let seed =
+                        instance.and_then(|instance| self.provenance(tx, saga).continued_seed(instance, &origin));
+                    if let Some(seed) = &seed {
+                        let query = Query::new("save_saga_seed").bind(saga).bind(seed);
+                        execute(self.store(), tx, "continuing a lost saga", query).await?;
+                    }
                     if let Some(known) = notes(self.store(), tx).and_then(|notes| notes.sagas.get_mut(&saga)) {
-                        known.origin = Some(origin);
+                        (known.origin, known.seed) = (Some(origin), seed.or(known.seed.take()));
                     }
                 }
                 Effect::Schedule(name, delay) => {

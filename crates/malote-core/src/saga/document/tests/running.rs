@@ -359,3 +359,32 @@ fn a_cancellation_or_a_parallel_refusal_compensates_a_failing_function() {
         }
     }
 }
+
+#[test]
+fn a_parallel_function_is_stuck_only_if_it_would_lose_an_update() {
+    for (field, reads, [first, second], expected) in [
+        ("n", "['n']", ["5", "7"], None),
+        ("n", "['n']", ["5", "5"], None),
+        ("x", "['x?']", ["'9.99'", "'9.99'"], None),
+        ("x", "['x?']", ["'2027-02-01'", "'2027-02-01'"], None),
+        ("x", "['x?']", ["'held'", "'held'"], Some("'held'")),
+        ("list", "{'all':{'fields':['list']}}", ["[1]", "[2]"], None),
+        ("n", "['n']", ["5", "0"], Some("5")),
+        ("n", "['n']", ["0", "7"], Some("7")),
+        ("list", "['list']", ["[1]", "[ ]"], Some("[1]")),
+        ("n", "['flag']", ["5", "7"], Some("7")),
+        ("flag", "['flag']", ["true", "true"], Some("true")),
+    ] {
+        let step =
+            |name| format!("{{SEND,'name':'{name}','stuck_on_failure':true,'fields':{reads},'done':['{field}']}}");
+        let mut run = Run::start(&document(&format!("{{'parallel':[{},{}]}}", step("a"), step("b"))), "{'id':'k'}");
+        [first, second].iter().for_each(|value| run.reply("did", &format!("{{'{field}':{value}}}")));
+        match expected {
+            None => run.assert_stuck("one update would be lost"),
+            Some(value) => {
+                assert_eq!(run.instance.status, Status::Completed, "{field}: {first}, {second}");
+                assert!(run.instance.state.contains(&json(&format!("'{field}':{value}"))), "{}", run.instance.state);
+            }
+        }
+    }
+}

@@ -15,6 +15,9 @@ BEGIN
     ELSIF NOT admission ? 'address' THEN
         RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply(): the admitted event is not a command',
             HINT = 'Name its type with the sidecar''s --command instead of --type.';
+    ELSIF type = admission ->> 'withheld' THEN
+        RAISE object_in_use USING MESSAGE = 'reply(): the refusal is withheld, because an earlier attempt of this effect may still succeed',
+            HINT = 'Roll back. The sidecar calls the effect again, with the same key.';
     END IF;
     IF key <> reply_key THEN
         PERFORM malote.report_mistake(type, 'the key is blank, or has outer spaces that reply() removes',

@@ -1,4 +1,4 @@
--- start_saga() for a caller that has the saga's document, and relies on its steps.
+-- start_saga() for a caller that has the saga's document, and relies on its steps. That caller has validated the state.
 --
 -- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any
 -- order, and a default that follows the clock. For these fields, the stored constant may be in another order, or absent here.
@@ -14,7 +14,7 @@ BEGIN
         RAISE invalid_parameter_value USING MESSAGE = 'start_checked_saga() needs a document with "saga" and "version"';
     END IF;
     is_checked := malote.require_same_saga(service, given, names);
-    is_started := malote.start_saga(service, given ->> 'saga', state, (given ->> 'version')::integer);
+    is_started := malote.start_instance(service, given ->> 'saga', state, (given ->> 'version')::integer, true);
     -- the document was stored meanwhile
     IF NOT is_checked THEN
         PERFORM malote.require_same_saga(service, given, names);

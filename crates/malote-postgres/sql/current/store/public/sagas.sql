@@ -1,5 +1,5 @@
 -- No function locks or updates an existing saga, so none waits for a coordinator. Each writes a message to the outbox instead:
--- see malote_core::internal::signals.
+-- see saga/messages.rs in malote-core.
 
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -12,55 +12,8 @@ $$;
 
 CREATE OR REPLACE FUNCTION malote.start_saga(service text, saga text, state text, version integer DEFAULT NULL) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    instance malote.saga;
-    key_field text;
-    key json;
 BEGIN
-    LOOP
-        SELECT d.definition, d.version, d.key INTO instance.definition, instance.version, key_field FROM malote.saga_document d
-         WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
-        EXIT WHEN FOUND;
-        -- `malote dev`, and a sidecar without a declaration file, read the document from the application that is already running
-        EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
-        EXIT WHEN NOT EXISTS (
-            SELECT FROM malote.setting s WHERE clock_timestamp() < CASE s.name
-                WHEN 'saga-document-wait' THEN statement_timestamp() + s.value * interval '1 second'
-                WHEN 'declaration-pending' THEN least(statement_timestamp() + interval '15 seconds', to_timestamp(s.value)) END);
-        PERFORM pg_sleep(0.1);
-    END LOOP;
-    IF key_field IS NULL THEN
-        RAISE undefined_object USING
-            MESSAGE = format('service "%s" has no document for %ssaga "%s"', service, 'version ' || version || ' of ', saga),
-            DETAIL = (SELECT 'Stored: ' || coalesce(string_agg(format('%s version %s of service %s', d.definition, d.version, d.service), ', '
-                                                               ORDER BY d.definition, d.version), 'none') || '.' FROM malote.saga_document d),
-            HINT = 'Declare the saga, then restart the sidecar or run "malote migrate". A saga that is defined in Rust is started in Rust.';
-    ELSIF octet_length(state) > 1000000 THEN
-        RAISE program_limit_exceeded USING MESSAGE = format('the state takes %s bytes; the limit is 1000000', octet_length(state)),
-            HINT = 'Store the data elsewhere and pass a reference.';
-    ELSIF json_typeof(malote.require_json('the state', state)) <> 'object' THEN
-        RAISE invalid_parameter_value USING MESSAGE = 'the state is not a JSON object', HINT = 'Serialize it once, and pass it as text.';
-    END IF;
-
-    key := malote.readable_json(state) -> key_field;
-    instance.key := CASE json_typeof(key) WHEN 'string' THEN key #>> '{}' WHEN 'number' THEN malote.key_as_integer(key::text) END;
-    IF instance.key IS NULL OR malote.is_blank(instance.key) OR length(instance.key) > 255 OR instance.key ~ '[[:cntrl:]]' THEN
-        RAISE invalid_parameter_value USING MESSAGE = format('the state has no valid key in its field "%s"', key_field),
-            HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
-    END IF;
-    instance.id := malote.saga_id(saga, instance.key);
-    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
-
-    -- ON CONFLICT alone would wait for a coordinator that has updated the row
-    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin)
-    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]', instance.origin
-     WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
-    ON CONFLICT DO NOTHING;
-    IF NOT FOUND THEN
-        RETURN false;
-    END IF;
-    PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
-    RETURN true;
+    RETURN malote.start_instance(service, saga, state, version, false);
 END
 $$;
 
@@ -91,7 +44,7 @@ BEGIN
         PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
         PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
     END IF;
-    RETURN instance.ended_at IS NULL;
+    RETURN instance.ended_at IS NULL AND malote.accepts_signal(instance, type);
 END
 $$;
 

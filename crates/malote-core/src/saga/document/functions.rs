@@ -1,0 +1,116 @@
+//! The function steps of a document, as the sidecar that runs them sees them.
+
+use super::{
+    Document, State,
+    json::{self, Json},
+    model::{Action, Request, Step},
+    path::{Root, Scope},
+};
+use crate::{
+    event::{Message, from_json},
+    saga::{Answered, LegId, Stored},
+};
+use serde_json::value::RawValue;
+use std::{collections::BTreeMap, time::Duration};
+
+/// A function step, or its compensation.
+#[derive(Clone, Copy)]
+pub struct Function<'d> {
+    document: &'d Document,
+    stage: usize,
+    step: &'d Step,
+    request: &'d Request,
+}
+
+impl Document {
+    /// Whether its idempotency keys depend on the store and on the order.
+    pub fn has_unique_keys(&self) -> bool {
+        self.model.unique_keys
+    }
+
+    pub fn functions(&self) -> impl Iterator<Item = Function<'_>> {
+        let stages = self.model.stages.iter().enumerate();
+        let steps = stages.flat_map(|(stage, steps)| steps.0.iter().map(move |step| (stage, step)));
+        steps.filter(|(_, step)| step.stuck_on_failure).flat_map(move |(stage, step)| {
+            step.requests().map(move |request| Function { document: self, stage, step, request })
+        })
+    }
+
+    /// The function that a command of this type runs for a leg.
+    pub fn function(&self, leg: &LegId, command: &str) -> Option<Function<'_>> {
+        self.functions().find(|function| function.step.name == leg.step && function.command() == command)
+    }
+}
+
+impl<'d> Function<'d> {
+    /// The type of its command.
+    pub fn command(self) -> &'d str {
+        self.request.command().unwrap_or_default()
+    }
+
+    /// The type of its refusal.
+    pub fn refusal(self) -> Option<&'d str> {
+        self.document.model.replies_to(self.command())[1]
+    }
+
+    /// How long its saga waits for it. A compensation, whose own deadline only resends it, gets at least its step's time.
+    pub fn within(self) -> Duration {
+        let within = |request: &Request| match request.action {
+            Action::Send { within, .. } => within.0,
+            _ => Duration::ZERO,
+        };
+        within(self.request).max(within(&self.step.request))
+    }
+
+    /// The fields of its input that only the start and the service's own functions can have set.
+    pub fn own_fields(self) -> Vec<&'d str> {
+        let others = self.document.model.steps().filter(|step| !step.stuck_on_failure);
+        let updates = Vec::from_iter(others.flat_map(Step::requests).flat_map(Request::updates));
+        let is_foreign = |field: &str| updates.iter().any(|update| update.writes(field));
+        let has_foreign_parts = self.step.each.as_ref().and_then(|each| each.source.field()).is_some_and(is_foreign);
+        let own = self.request.fields.0.iter().filter(|(_, value)| {
+            value.paths().iter().all(|path| match &path.root {
+                Root::State(field) => !is_foreign(field),
+                Root::Part | Root::Reply => !has_foreign_parts,
+            })
+        });
+        own.map(|(name, _)| name.as_str()).collect()
+    }
+
+    /// Whether it is a compensation whose input depends on its step's result.
+    pub fn reads_result(self) -> bool {
+        let result = &self.step.request.done;
+        !std::ptr::eq(self.request, &self.step.request)
+            && self.request.fields.0.values().any(|value| result.affects(value))
+    }
+
+    /// Returns a compensation's `payload` with the result in `reply`, its step's stored reply. `None` if it cannot lack that.
+    ///
+    /// A saga that turns back sends the compensation at once, so that a failing step can be skipped. The step may commit after that.
+    pub fn with_result(self, saga: &Stored, leg: &LegId, reply: &Message, payload: &[u8]) -> Option<Vec<u8>> {
+        let (model, step) = (&self.document.model, self.step);
+        let mut later = model.stages[self.stage + 1..].iter().flat_map(|stage| &stage.0);
+        let has_moved_on = later.any(|step| saga.legs.iter().any(|leg| leg.id.step == step.name));
+        if has_moved_on || model.replies_to(step.request.command()?)[0] != Some(&reply.kind) {
+            return None;
+        }
+        let (mut state, part_name): (State, _) = (serde_json::from_str(&saga.state).ok()?, leg.part());
+        let part = step.each.as_ref().and_then(|each| each.element(&state, part_name).ok().flatten());
+        let (result, part) = (&step.request.done, part.as_deref());
+        if saga.leg(leg)?.doing.answer != Some(Answered::Done) {
+            let (reply, before): (Json, _) = (from_json(&reply.payload).ok()?, state.clone());
+            let scope = Scope { state: &before, reply: Some(&reply), part, part_name };
+            // singly, so that a field which has made the saga stuck withholds no other
+            for target in result.0.keys() {
+                let one = result.select(|other, _| other == target);
+                let _ = one.evaluate(scope).and_then(|values| state.update(model, part_name, values));
+            }
+        }
+        let inputs = self.request.fields.select(|_, value| result.affects(value));
+        let values = inputs.evaluate(Scope { state: &state, reply: None, part, part_name }).ok()?;
+        let mut members: BTreeMap<String, &RawValue> = serde_json::from_slice(payload).ok()?;
+        members.retain(|name, _| !inputs.0.contains_key(name));
+        members.extend(values.iter().map(|(name, value)| ((*name).to_owned(), &**value)));
+        Some(json::encode(&members).ok()?.get().into())
+    }
+}

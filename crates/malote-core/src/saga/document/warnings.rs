@@ -1,0 +1,68 @@
+//! Finds what may go wrong in a valid document.
+
+use super::{
+    Document,
+    model::{Action, Model, Step},
+    value::split_target,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl Document {
+    /// The risks that earlier releases accepted, and that therefore are no [problems](Self::problems).
+    pub fn warnings(&self) -> Vec<String> {
+        let model = &*self.model;
+        let shared = model.stages.iter().flat_map(|stage| shared_fields(&stage.0));
+        shared.chain(model.steps().flat_map(unreliable_reads)).chain(late_refusals(model)).collect()
+    }
+}
+
+/// The fields that several functions of a stage change.
+fn shared_fields(steps: &[Step]) -> Vec<String> {
+    let mut writers = BTreeMap::<&str, Vec<(&Step, bool)>>::new();
+    for step in steps.iter().filter(|step| step.stuck_on_failure) {
+        for (field, is_entry) in step.request.done.0.keys().map(|target| split_target(target)) {
+            writers.entry(field).or_default().push((step, is_entry));
+        }
+    }
+    let describe = |(field, writers): (&str, Vec<(&Step, bool)>)| match writers[..] {
+        [(step, false)] if step.each.is_some() => Some(format!(
+            "step {:?}: each part changes `state.{field}`, so one can overwrite another or make the saga stuck; \
+             store each result under `{field}[part]`, and combine them in a later step",
+            step.name
+        )),
+        [_] => None,
+        _ => Some(format!(
+            "the parallel steps {} all change `state.{field}`, so one can overwrite another or make the saga stuck; \
+             give each its own field, or run them in order",
+            Vec::from_iter(writers.iter().map(|(step, _)| format!("{:?}", step.name))).join(", ")
+        )),
+    };
+    writers.into_iter().filter_map(describe).collect()
+}
+
+/// What the compensations of a command read from its reply. The compensation of a function always gets its result.
+fn unreliable_reads(step: &Step) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for undo in step.undo.iter().filter(|undo| !step.stuck_on_failure && undo.when.is_none()) {
+        let read = undo.fields.paths().into_iter().filter_map(|path| path.field());
+        for field in BTreeSet::from_iter(read.filter(|field| step.request.done.writes(field))) {
+            warnings.push(format!(
+                "{}: `state.{field}` comes from the step's reply, which is missing after a timeout or a cancellation; \
+                 let the participant find its work by the business key",
+                step.place(undo)
+            ));
+        }
+    }
+    warnings
+}
+
+fn late_refusals(model: &Model) -> impl Iterator<Item = String> {
+    model.steps().skip_while(|step| !step.pivot).filter(|step| !step.optional).filter_map(|step| {
+        let Action::Wait { refused_by: Some(signal), .. } = &step.request.action else { return None };
+        Some(format!(
+            "step {:?}: it follows the pivot, so {signal} makes the saga stuck instead of compensating it; \
+             move the pivot after this step, or make the step optional",
+            step.name
+        ))
+    })
+}

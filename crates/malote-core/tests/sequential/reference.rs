@@ -1,0 +1,113 @@
+//! Calls a program's functions one after the other, in every order that its stages allow.
+
+use crate::program::{Kind, Program, Step};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum End {
+    Completed,
+    Compensated,
+    /// Also a saga with an incident.
+    Stuck,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Outcome {
+    pub end: End,
+    /// The rows and the provider's bookings that remain, each with the total that its function has seen.
+    pub bookings: BTreeMap<String, i64>,
+    /// The stages of the released bookings, in the order of their release.
+    pub released: Vec<usize>,
+    /// That of a completed saga.
+    pub total: Option<i64>,
+}
+
+impl Outcome {
+    pub const STUCK: Self = Self { end: End::Stuck, bookings: BTreeMap::new(), released: Vec::new(), total: None };
+}
+
+/// What has happened to a saga from outside.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Faults {
+    pub is_cancelled: bool,
+    pub has_missed_signal: bool,
+    pub has_dead_letter: bool,
+}
+
+/// A leg's stage, its step, its name, and whether it is refused.
+type Call<'p> = (usize, &'p Step, String, bool);
+
+#[derive(Clone, Default)]
+struct Process<'p> {
+    total: i64,
+    /// Each with the total that it has seen.
+    done: Vec<(Call<'p>, i64)>,
+}
+
+struct Interpreter<'p> {
+    program: &'p Program,
+    faults: Faults,
+    outcomes: BTreeSet<Outcome>,
+}
+
+pub fn outcomes(program: &Program, faults: Faults) -> BTreeSet<Outcome> {
+    let outcomes = BTreeSet::from_iter(faults.has_dead_letter.then_some(Outcome::STUCK));
+    let mut interpreter = Interpreter { program, faults, outcomes };
+    interpreter.enter(0, &Process::default());
+    interpreter.outcomes
+}
+
+impl<'p> Interpreter<'p> {
+    fn enter(&mut self, stage: usize, process: &Process<'p>) {
+        let Some(steps) = self.program.stages.get(stage) else { return self.finish(End::Completed, process) };
+        let steps = steps.iter().filter(|step| step.when.is_none_or(|least| process.total >= least));
+        let calls =
+            steps.flat_map(|step| step.legs().into_iter().map(move |(leg, refuses)| (stage, step, leg, refuses)));
+        let calls = Vec::from_iter(calls);
+        // functions that run side by side cannot see one another's prices
+        if calls.iter().filter(|(_, step, _, refuses)| !refuses && step.price.is_some_and(|price| price > 0)).count()
+            > 1
+        {
+            self.outcomes.insert(Outcome::STUCK);
+        }
+        self.call_next(stage, &calls, process);
+    }
+
+    fn call_next(&mut self, stage: usize, calls: &[Call<'p>], process: &Process<'p>) {
+        if self.faults.is_cancelled && stage < self.program.pivot + usize::from(!calls.is_empty()) {
+            self.finish(End::Compensated, process);
+        }
+        if calls.is_empty() {
+            return self.enter(stage + 1, process);
+        }
+        for index in 0..calls.len() {
+            let (mut others, mut next) = (calls.to_vec(), process.clone());
+            let call = others.remove(index);
+            let (step, refuses) = (call.1, call.3);
+            // after the pivot, a wait takes its signal however late that is
+            let may_miss = step.kind == Kind::Wait && self.faults.has_missed_signal && stage < self.program.pivot;
+            if (refuses || may_miss) && !step.is_optional {
+                self.finish(if stage > self.program.pivot { End::Stuck } else { End::Compensated }, process);
+            }
+            if !refuses && step.kind != Kind::Wait {
+                next.done.push((call, next.total));
+                next.total += step.price.unwrap_or(0);
+            }
+            if !refuses || step.is_optional {
+                self.call_next(stage, &others, &next);
+            }
+        }
+    }
+
+    fn finish(&mut self, end: End, process: &Process<'p>) {
+        let mut outcome = Outcome { end, total: (end == End::Completed).then_some(process.total), ..Outcome::STUCK };
+        for ((stage, step, leg, _), seen) in process.done.iter().rev().filter(|_| end != End::Stuck) {
+            if end == End::Compensated && step.has_undo {
+                outcome.released.push(*stage);
+            } else {
+                outcome.bookings.insert(leg.clone(), *seen);
+            }
+        }
+        self.outcomes.insert(outcome);
+    }
+}

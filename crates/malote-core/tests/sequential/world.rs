@@ -1,0 +1,255 @@
+//! One saga in a random history: the product's state machine, and a model of the sidecar and the functions around it.
+
+use crate::{
+    program::{Kind, Program, Step},
+    reference::{End, Faults, Outcome},
+};
+use fastrand::Rng;
+use malote_core::{
+    Message,
+    inspect::AuditInfo,
+    internal::document::{Document, State},
+    saga::{Direction, ErasedSaga, Input, OperationId, Reply, Saga, SagaAction, Send, Status, Stored, Timer},
+};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use uuid::Uuid;
+
+/// The moves that may be faults. After them, everything works.
+const FAULTY_MOVES: usize = 30;
+/// More could use up a compensation's attempts.
+const MAX_TIMEOUTS: usize = 4;
+
+struct World<'w> {
+    program: &'w Program,
+    document: &'w Document,
+    saga: &'w Saga<State>,
+    instance: Stored,
+    timers: BTreeSet<String>,
+    timeouts: usize,
+    /// The commands of each step, with those of its compensation, in order.
+    lanes: BTreeMap<String, VecDeque<Send>>,
+    /// Effects whose request has timed out, and which still run.
+    overdue: Vec<Send>,
+    /// The stored replies. `None` for an operation that its compensation has overtaken.
+    operations: BTreeMap<OperationId, Option<Message>>,
+    /// Replies and notices, in order.
+    replies: VecDeque<Input>,
+    signals: Vec<&'w Step>,
+    /// By ID, which is the leg's name.
+    bookings: BTreeMap<String, i64>,
+    released: Vec<usize>,
+    has_incident: bool,
+    has_dead_compensation: bool,
+    faults: Faults,
+    trace: Vec<String>,
+}
+
+pub fn run(
+    program: &Program,
+    document: &Document,
+    saga: &Saga<State>,
+    random: &mut Rng,
+) -> (Outcome, Faults, Vec<String>) {
+    let mut world = World {
+        program,
+        document,
+        saga,
+        instance: saga.begin_stored(Uuid::nil(), r#"{"id": "1"}"#.into()).unwrap(),
+        timers: BTreeSet::new(),
+        timeouts: 0,
+        lanes: BTreeMap::new(),
+        overdue: Vec::new(),
+        operations: BTreeMap::new(),
+        replies: VecDeque::new(),
+        signals: program.steps().map(|(_, step)| step).filter(|step| step.kind == Kind::Wait).collect(),
+        bookings: BTreeMap::new(),
+        released: Vec::new(),
+        has_incident: false,
+        has_dead_compensation: false,
+        faults: Faults::default(),
+        trace: Vec::new(),
+    };
+    world.advance(Input::Started);
+    for _ in 0..random.usize(..FAULTY_MOVES) {
+        if random.u8(..4) == 0 { world.inject_fault(random) } else { _ = world.work(random) }
+    }
+    while world.work(random) {}
+    (world.outcome(), world.faults, world.trace)
+}
+
+impl<'w> World<'w> {
+    /// Does one piece of pending work. False if there is none.
+    fn work(&mut self, random: &mut Rng) -> bool {
+        let backoff = self.timers.iter().find(|name| self.is_backoff(name)).cloned();
+        let pending = [
+            !self.replies.is_empty(),
+            !self.lanes.is_empty(),
+            !self.signals.is_empty(),
+            !self.overdue.is_empty(),
+            backoff.is_some(),
+        ];
+        match random.choice(Vec::from_iter((0..pending.len()).filter(|kind| pending[*kind]))) {
+            Some(0) => self.replies.pop_front().into_iter().for_each(|reply| self.advance(reply)),
+            Some(1) => self.take_command(random).iter().for_each(|command| self.deliver(command)),
+            Some(2) => {
+                let step = self.signals.swap_remove(random.usize(..self.signals.len()));
+                let kind = format!("{}.{}", step.name, if step.refuses { "refused" } else { "done" });
+                self.advance(Input::signal(Uuid::nil(), &kind, "{}".into(), None));
+            }
+            Some(3) => self.overdue.pop().iter().for_each(|effect| self.finish_late(effect)),
+            Some(_) => backoff.into_iter().for_each(|name| self.fire(name)),
+            None => return false,
+        }
+        true
+    }
+
+    fn is_backoff(&self, timer: &str) -> bool {
+        let resting = self.instance.legs.iter().filter(|leg| leg.state.as_str().ends_with("resting"));
+        resting.filter_map(|leg| leg.asking(leg.direction())?.timer.as_deref()).any(|name| name == timer)
+    }
+
+    fn inject_fault(&mut self, random: &mut Rng) {
+        match random.u8(..10) {
+            0..2 => {
+                self.faults.is_cancelled = true;
+                let customer = AuditInfo { actor: "customer".into(), reason: "cancelled".into() };
+                self.advance(Input::Act(customer, SagaAction::TurnBack));
+            }
+            2..5 if self.timeouts < MAX_TIMEOUTS => {
+                self.timeouts += 1;
+                random.choice(&self.timers).cloned().into_iter().for_each(|name| self.fire(name));
+            }
+            // a restart repeats an input that has no commit of its own yet
+            5 => self.replies.front().cloned().into_iter().for_each(|reply| self.advance(reply)),
+            kind => self.take_command(random).into_iter().for_each(|command| self.fail(command, kind == 6)),
+        }
+    }
+
+    fn fire(&mut self, timer: String) {
+        let mut waits = self.instance.pending().filter(|leg| self.step(&leg.id.step).1.kind == Kind::Wait);
+        let is_of_wait = waits.any(|leg| leg.doing.timer.as_ref() == Some(&timer));
+        drop(waits);
+        self.faults.has_missed_signal |= is_of_wait;
+        self.timers.remove(&timer);
+        self.advance(Input::Deadline(timer));
+    }
+
+    fn advance(&mut self, input: Input) {
+        self.trace.push(format!("{input:?}"));
+        let decision = self.saga.advance_stored(&mut self.instance, input).unwrap();
+        for timer in decision.timers {
+            match timer {
+                Timer::Set { name, .. } => self.timers.insert(name),
+                Timer::Cancel { name } => self.timers.remove(&name),
+            };
+        }
+        for command in decision.sends {
+            self.lanes.entry(command.address.operation.leg.step.clone()).or_default().push_back(command);
+        }
+    }
+
+    fn take_command(&mut self, random: &mut Rng) -> Option<Send> {
+        let step = random.choice(self.lanes.keys())?.clone();
+        let command = self.lanes.get_mut(&step)?.pop_front();
+        self.lanes.retain(|_, lane| !lane.is_empty());
+        command
+    }
+
+    /// An attempt times out. The command is then retried, skipped for its compensation, or given up.
+    fn fail(&mut self, command: Send, is_last: bool) {
+        let operation = command.address.operation.clone();
+        self.trace.push(format!("{operation} times out; the last attempt: {is_last}"));
+        let is_effect = self.step(&operation.leg.step).1.kind == Kind::Effect;
+        if is_effect && operation.direction == Direction::Do && !self.operations.contains_key(&operation) {
+            self.overdue.push(command.clone());
+        }
+        let lane = self.lanes.entry(operation.leg.step.clone()).or_default();
+        if !is_effect && lane.iter().any(|next| next.address.undoes.as_ref() == Some(&operation)) {
+            self.operations.entry(operation).or_default();
+        } else if is_last {
+            self.faults.has_dead_letter = true;
+            self.has_dead_compensation |= operation.direction == Direction::Undo;
+            self.replies.push_back(Input::GivenUp { operation, reason: "it has timed out".into() });
+        } else {
+            lane.push_front(command);
+        }
+        self.lanes.retain(|_, lane| !lane.is_empty());
+    }
+
+    fn deliver(&mut self, command: &Send) {
+        let operation = &command.address.operation;
+        if !self.operations.contains_key(operation) {
+            let reply = match &command.address.undoes {
+                Some(undone) => self.compensate(command, undone),
+                None => self.book(command),
+            };
+            self.operations.insert(operation.clone(), Some(reply));
+        }
+        if let Some(Message { kind, payload, .. }) = self.operations[operation].clone() {
+            self.replies.push_back(Input::Reply(Reply { operation: operation.clone(), kind, payload, envelope: None }));
+        }
+    }
+
+    /// As the SQL function `reply_late`. The provider answers a key that it knows from storage.
+    fn finish_late(&mut self, effect: &Send) {
+        match self.operations.get(&effect.address.operation) {
+            _ if self.refuses(&effect.address.operation) => {}
+            None => self.deliver(effect),
+            Some(reply) => self.has_incident |= reply.is_none(),
+        }
+    }
+
+    fn book(&mut self, Send { address, message, .. }: &Send) -> Message {
+        let (leg, step) = (address.operation.leg.to_string(), self.step(&address.operation.leg.step).1);
+        self.trace.push(format!("{leg} runs with {:?}", message.payload));
+        if self.refuses(&address.operation) {
+            return reply(message, "refused", &json!({"reason": "no"}));
+        }
+        let total = serde_json::from_slice::<Value>(&message.payload).unwrap()["total"].as_i64().unwrap();
+        assert_eq!(self.bookings.insert(leg.clone(), total), None, "{leg} is booked twice");
+        reply(message, "done", &json!({"booking": leg, "total": total + step.price.unwrap_or(0)}))
+    }
+
+    fn compensate(&mut self, Send { message, .. }: &Send, undone: &OperationId) -> Message {
+        let function = self.document.function(&undone.leg, &message.kind).unwrap();
+        let result = self.operations.entry(undone.clone()).or_default().as_ref().filter(|_| function.reads_result());
+        let payload =
+            result.and_then(|reply| function.with_result(&self.instance, &undone.leg, reply, &message.payload));
+        let input: Value = serde_json::from_slice(payload.as_deref().unwrap_or(&message.payload)).unwrap();
+        self.trace.push(format!("the compensation of {} runs with {input}", undone.leg));
+        if input["booking"].as_str().and_then(|id| self.bookings.remove(id)).is_some() {
+            self.released.push(self.step(&undone.leg.step).0);
+        }
+        reply(message, "done", &json!({}))
+    }
+
+    fn step(&self, name: &str) -> (usize, &'w Step) {
+        self.program.steps().find(|(_, step)| step.name == name).unwrap()
+    }
+
+    fn refuses(&self, operation: &OperationId) -> bool {
+        self.step(&operation.leg.step).1.legs().contains(&(operation.leg.to_string(), true))
+    }
+
+    fn outcome(&self) -> Outcome {
+        let end = match self.instance.status {
+            _ if self.has_incident => return Outcome::STUCK,
+            Status::Stuck => return Outcome::STUCK,
+            Status::Completed => End::Completed,
+            Status::Compensated => End::Compensated,
+            other => panic!("the saga is {other:?} without pending work: {:#?}", self.trace),
+        };
+        let total = serde_json::from_str::<Value>(&self.instance.state).unwrap()["total"].as_i64();
+        let (bookings, mut released) = (self.bookings.clone(), self.released.clone());
+        // its dead letter is visible, and the earlier stages do not wait for it
+        if self.has_dead_compensation {
+            released.sort_by(|one, other| other.cmp(one));
+        }
+        Outcome { end, bookings, released, total: total.filter(|_| end == End::Completed) }
+    }
+}
+
+fn reply(command: &Message, outcome: &str, payload: &Value) -> Message {
+    Message { kind: format!("{}.{outcome}", command.kind), payload: payload.to_string().into(), ..command.clone() }
+}

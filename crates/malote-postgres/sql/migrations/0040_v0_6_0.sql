@@ -1,0 +1,526 @@
+-- The migration of release 0.6.0. scripts/migration rewrites the generated blocks.
+
+-- BEGIN GENERATED existing
+-- Notes the objects that exist before a migration, so that privileges.sql changes only new ones: an operator may have changed the
+-- owners and privileges of the others.
+SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class WHERE relnamespace = n.oid)::text, true),
+       set_config('malote_migration.routines', ARRAY(SELECT oid FROM pg_proc WHERE pronamespace = n.oid)::text, true)
+  FROM pg_namespace n WHERE n.oid = to_regnamespace(rtrim('malote.', '.'));
+-- END GENERATED
+
+-- Changes to tables and indexes, and dropped functions.
+ALTER TABLE malote.saga ADD COLUMN seed text, ADD COLUMN is_validated boolean;
+
+-- BEGIN GENERATED functions
+-- A function may call one that is created after it.
+SET LOCAL check_function_bodies = off;
+
+-- From current/store/internal/replies.sql.
+-- Publishes the reply to the admitted command, and stores it for the command's repeats.
+CREATE OR REPLACE FUNCTION malote.reply_bytes(type text, payload bytea, key text, topic text) RETURNS uuid
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    reply_key constant text := CASE WHEN NOT malote.is_blank(key) THEN btrim(key) ELSE admission ->> 'key' END;
+    reply_id uuid;
+    ignored text;
+BEGIN
+    IF admission IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() needs an admitted command',
+            HINT = 'Call admit() first, in the same transaction, and stop if it returns false.';
+    ELSIF admission ? 'has_reply' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply() was called twice for one command';
+    ELSIF NOT admission ? 'address' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply(): the admitted event is not a command',
+            HINT = 'Name its type with the sidecar''s --command instead of --type.';
+    ELSIF type = admission ->> 'withheld' THEN
+        RAISE object_in_use USING MESSAGE = 'reply(): the refusal is withheld, because an earlier attempt of this effect may still succeed',
+            HINT = 'Roll back. The sidecar calls the effect again, with the same key.';
+    END IF;
+    IF key <> reply_key THEN
+        PERFORM malote.report_mistake(type, 'the key is blank, or has outer spaces that reply() removes',
+            'Omit it to use the command''s key.');
+    END IF;
+    -- the address comes from the sidecar, and inherited headers are not checked again
+    ignored := set_config('malote_admission.current',
+                          jsonb_set(admission, '{headers}', coalesce(admission -> 'headers', '{}') || (admission -> 'address'))::text, true);
+    reply_id := malote.publish_event(type, payload, reply_key, topic, NULL, NULL, NULL);
+    UPDATE malote.operation o
+       SET type = $1, topic = coalesce($4, malote.declared_topic($1, NULL)), key = reply_key,
+           content_type = 'application/json', payload = $2
+     WHERE o.consumer = admission ->> 'consumer' AND o.id = admission ->> 'operation';
+    ignored := set_config('malote_admission.answered', concat(admission ->> 'consumer', ' ', admission ->> 'operation'), true);
+    ignored := set_config('malote_admission.current', (admission || '{"has_reply": true}')::text, true);
+    RETURN reply_id;
+END
+$$;
+
+-- Without its reply, a command would have taken effect while its saga takes it for lost.
+CREATE OR REPLACE FUNCTION malote.require_reply() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- finish_handler checks the reply, and the transaction cannot commit without it
+    IF current_setting('malote_admission.awaits', true) = 'finish_handler' THEN
+        RETURN NULL;
+    -- saves the query for the transaction's last reply
+    ELSIF current_setting('malote_admission.answered', true) = NEW.consumer || ' ' || NEW.id THEN
+        RETURN NULL;
+    END IF;
+    IF EXISTS (SELECT FROM malote.operation o WHERE o.consumer = NEW.consumer AND o.id = NEW.id AND o.topic = '') THEN
+        RAISE integrity_constraint_violation USING MESSAGE = 'a command was admitted, but reply() was not called before COMMIT';
+    END IF;
+    RETURN NULL;
+END
+$$;
+
+-- From current/store/internal/saga_start.sql.
+-- The start of a document's saga, for start_saga() and start_checked_saga().
+
+-- Tells this store's idempotency keys from those of others. A saga may start before the first process has given the store its ID,
+-- so this does the same as the statement `create_identity`. An application's role can read neither table.
+CREATE OR REPLACE FUNCTION malote.key_space() RETURNS text
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NOT EXISTS (SELECT FROM malote.store_identity) THEN
+        INSERT INTO malote.store_identity (id)
+        VALUES (coalesce((SELECT s.value FROM malote.setting s WHERE s.name = 'log:outbox'),
+                         uuid_hash_extended(gen_random_uuid(), 0) & 9223372036854775807 | 1))
+        ON CONFLICT DO NOTHING;
+    END IF;
+    RETURN (SELECT left(encode(sha256(convert_to('keys ' || i.id, 'UTF8')), 'hex'), 16) FROM malote.store_identity i);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.start_instance(service text, saga text, state text, version integer, is_validated boolean) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance malote.saga;
+    key_field text;
+    key json;
+    has_unique_keys boolean;
+BEGIN
+    LOOP
+        -- most documents need no parsing
+        SELECT d.definition, d.version, d.key,
+               CASE WHEN strpos(d.document, '"unique_keys"') > 0 THEN malote.readable_json(d.document) ->> 'unique_keys' = 'true' END
+          INTO instance.definition, instance.version, key_field, has_unique_keys FROM malote.saga_document d
+         WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
+        EXIT WHEN FOUND;
+        -- `malote dev`, and a sidecar without a declaration file, read the document from the application that is already running
+        EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
+        EXIT WHEN NOT EXISTS (
+            SELECT FROM malote.setting s WHERE clock_timestamp() < CASE s.name
+                WHEN 'saga-document-wait' THEN statement_timestamp() + s.value * interval '1 second'
+                WHEN 'declaration-pending' THEN least(statement_timestamp() + interval '15 seconds', to_timestamp(s.value)) END);
+        PERFORM pg_sleep(0.1);
+    END LOOP;
+    IF key_field IS NULL THEN
+        RAISE undefined_object USING
+            MESSAGE = format('service "%s" has no document for %ssaga "%s"', service, 'version ' || version || ' of ', saga),
+            DETAIL = (SELECT 'Stored: ' || coalesce(string_agg(format('%s version %s of service %s', d.definition, d.version, d.service), ', '
+                                                               ORDER BY d.definition, d.version), 'none') || '.' FROM malote.saga_document d),
+            HINT = 'Declare the saga, then restart the sidecar or run "malote migrate". A saga that is defined in Rust is started in Rust.';
+    ELSIF octet_length(state) > 1000000 THEN
+        RAISE program_limit_exceeded USING MESSAGE = format('the state takes %s bytes; the limit is 1000000', octet_length(state)),
+            HINT = 'Store the data elsewhere and pass a reference.';
+    ELSIF json_typeof(malote.require_json('the state', state)) <> 'object' THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the state is not a JSON object', HINT = 'Serialize it once, and pass it as text.';
+    END IF;
+
+    key := malote.readable_json(state) -> key_field;
+    instance.key := CASE json_typeof(key) WHEN 'string' THEN key #>> '{}' WHEN 'number' THEN malote.key_as_integer(key::text) END;
+    IF instance.key IS NULL OR malote.is_blank(instance.key) OR length(instance.key) > 255 OR instance.key ~ '[[:cntrl:]]' THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('the state has no valid key in its field "%s"', key_field),
+            HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
+    END IF;
+    instance.id := malote.saga_id(saga, instance.key);
+    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
+    IF has_unique_keys THEN
+        -- the origin ends with the hash of the cause, or else of the state
+        instance.seed := malote.key_space() || '.' || substring(instance.origin FROM '[^.]+$');
+    END IF;
+
+    -- ON CONFLICT alone would wait for a coordinator that has updated the row
+    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin,
+                             seed, is_validated)
+    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]', instance.origin,
+           instance.seed, $5
+     WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RETURN false;
+    END IF;
+    PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
+    RETURN true;
+END
+$$;
+
+-- From current/store/internal/sagas.sql.
+-- Parts of public/sagas.sql.
+
+-- json's operators fail on a text with \u0000 or half a surrogate pair anywhere in it. This replaces those by \u0001.
+CREATE OR REPLACE FUNCTION malote.readable_json(value text) RETURNS json
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF value ~* $e$\\u(0000|d)$e$ THEN
+        -- whole pairs are marked meanwhile; a lookbehind would take quadratic time
+        value := regexp_replace(replace(value, $e$\\$e$, $e$\u005c$e$), $e$\\u(d[89ab]..)\\u(d[c-f]..)$e$, $e$\\P\1\\P\2$e$, 'gi');
+        value := replace(regexp_replace(value, $e$\\u(?:0000|d[89a-f]..)$e$, $e$\\u0001$e$, 'gi'), $e$\P$e$, $e$\u$e$);
+    END IF;
+    RETURN value::json;
+END
+$$;
+
+-- Unlike a cast, it quotes none of the text in its error.
+CREATE OR REPLACE FUNCTION malote.require_json(what text, value text) RETURNS json
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN coalesce(value, '')::json;
+EXCEPTION WHEN data_exception THEN
+    RAISE invalid_parameter_value USING MESSAGE = format('%s is not valid JSON', what), HINT = 'Serialize it once, and pass it as text.';
+END
+$$;
+
+-- NULL unless it is a UUID in a spelling that Uuid::try_parse accepts.
+CREATE OR REPLACE FUNCTION malote.key_as_uuid(key text) RETURNS uuid
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN key ~ replace('^([0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U)$', 'U', '[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}')
+                THEN replace(key, 'urn:uuid:', '')::uuid END
+$$;
+
+-- The plain digits of an integer such as 042, 42.0 or 4.2e1; otherwise NULL.
+CREATE OR REPLACE FUNCTION malote.key_as_integer(key text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    IF key ~ '^[-+]?[0-9]{1,200}([.][0-9]{1,200})?([eE][-+]?[0-9]{1,2})?$' THEN
+        RETURN CASE WHEN key::numeric = trunc(key::numeric) THEN trunc(key::numeric)::text END;
+    END IF;
+    RETURN NULL;
+END
+$$;
+
+-- All columns are NULL if there is no such instance. It refuses a wrong service, whose topic no coordinator would read.
+CREATE OR REPLACE FUNCTION malote.saga_by_key(service text, saga text, key text) RETURNS malote.saga
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    coordinator constant text := (SELECT d.service FROM malote.saga_document d WHERE d.definition = $2 LIMIT 1);
+    candidate uuid;
+    instance malote.saga;
+BEGIN
+    IF num_nulls(service, saga, key) > 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the service, the saga and the key must not be NULL';
+    ELSIF coordinator <> service THEN
+        RAISE undefined_object USING MESSAGE = format('saga "%s" belongs to service "%s", not "%s"', saga, coordinator, service);
+    ELSIF coordinator IS NULL THEN
+        IF NOT EXISTS (SELECT FROM malote.saga_definition d WHERE d.definition = $2)
+           OR NOT EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND $1 || '.saga-timer.v1' = ANY (r.types))
+        THEN
+            RAISE undefined_object USING MESSAGE = format('service "%s" has no saga "%s"', service, saga),
+                HINT = 'Check both names. A saga is known once its sidecar or Rust service has started with this database.';
+        END IF;
+    END IF;
+    FOREACH candidate IN ARRAY ARRAY[malote.saga_id(saga, key), malote.key_as_uuid(key)] LOOP
+        SELECT * INTO instance FROM malote.saga s WHERE s.id = candidate;
+        IF instance.definition = saga THEN
+            RETURN instance;
+        END IF;
+    END LOOP;
+    -- as strings, 042 and 42 are different keys
+    SELECT s.* INTO instance FROM malote.saga s JOIN malote.saga_document d USING (definition, version)
+     WHERE s.id = malote.saga_id($2, malote.key_as_integer($3)) AND malote.readable_json(d.document) -> 'state' ->> d.key = 'integer';
+    RETURN instance;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.require_saga(service text, saga text, key text) RETURNS malote.saga
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    instance constant malote.saga := malote.saga_by_key(service, saga, key);
+BEGIN
+    IF instance.id IS NULL THEN
+        RAISE no_data_found USING MESSAGE = format('saga "%s" has no instance with the key "%s"', saga, left(key, 255)),
+            HINT = 'If its start has not committed yet, try again later.';
+    END IF;
+    RETURN instance;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.saga_steps(instance malote.saga) RETURNS SETOF jsonb
+LANGUAGE sql STABLE ROWS 10 AS $$
+    SELECT jsonb_array_elements(malote.readable_json(d.outline)::jsonb -> 'steps') FROM malote.saga_definition d
+     WHERE d.definition = instance.definition AND d.version = instance.version
+$$;
+
+-- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/signals.rs in malote-core, which
+-- also writes the reason of a missed deadline.
+CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce((
+        SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
+                    WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
+                    WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
+                    ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END
+          FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
+           -- an early signal is kept in a leg of its own
+           AND leg ->> 'id' IN (step ->> 'name', '@signal#' || (step ->> 'name'))
+         ORDER BY leg ->> 'id' = step ->> 'name' LIMIT 1), instance.heading = 'do')
+$$;
+
+-- In a handler, the message continues the event's flow. Otherwise its correlation ID is the business key.
+CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    inherited constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb -> 'headers';
+    bytes constant bytea := convert_to(payload::text, 'UTF8');
+    headers constant jsonb :=
+        jsonb_build_object('source', service,
+                           'correlationid', CASE WHEN instance.key ~ '^[!-~]+$' THEN instance.key ELSE instance.id::text END)
+        || coalesce(jsonb_strip_nulls(inherited), '{}')
+        || jsonb_build_object('malotesaga', instance.definition, 'malotesagaversion', instance.version::text, 'malotesagaid', instance.id)
+        || jsonb_strip_nulls(jsonb_build_object('malotesagaorigin', instance.origin));
+BEGIN
+    IF octet_length(bytes) > 900000 THEN
+        RAISE program_limit_exceeded USING MESSAGE = format('the message takes %s bytes; the limit is 900000', octet_length(bytes)),
+            HINT = 'Store the data elsewhere and send a reference.';
+    END IF;
+    RETURN malote.append_event(gen_random_uuid(), service || '.saga-timer.v1', NULL, instance.id::text, headers::json, bytes);
+END
+$$;
+
+-- From current/store/public/reply_late.sql.
+-- Sends the success of an effect whose request is no longer admitted. Returns false if the operation has this reply already.
+--
+-- An unanswered operation stores the reply, so that no retry calls the effect again. A refused or compensated one stays as it is, and
+-- the attribute malotesagalate makes the coordinator report the contradiction.
+CREATE OR REPLACE FUNCTION malote.reply_late(token text, type text, payload text, topic text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    own_admission constant text := coalesce(current_setting('malote_admission.current', true), '');
+    attempt jsonb;
+    service text;
+    operation_id text;
+    destination text;
+    is_stored boolean;
+BEGIN
+    IF num_nulls(token, type, payload) > 0 THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'reply_late() needs a token, a type and a payload';
+    END IF;
+    -- as in admit
+    PERFORM FROM malote.token_key k
+     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'reply_late(): the token is not from a sidecar of this database',
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    attempt := convert_from(decode(body, 'base64'), 'UTF8');
+    service := attempt ->> 'consumer';
+    operation_id := attempt ->> 'operation';
+    IF operation_id IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply_late(): the token is not that of a saga''s command';
+    END IF;
+
+    destination := malote.declared_topic(type, topic);
+    PERFORM pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || service || ' ' || operation_id, 0));
+    INSERT INTO malote.operation (consumer, id, type, topic, key, content_type, payload, fingerprint)
+    VALUES (service, operation_id, $2, destination, attempt ->> 'key', 'application/json', convert_to($3, 'UTF8'), attempt ->> 'fingerprint')
+    ON CONFLICT DO NOTHING;
+    is_stored := FOUND;
+    IF NOT is_stored AND EXISTS (
+        SELECT FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id
+           AND (o.type = $2 OR o.type IS NULL AND o.reference IS NOT NULL))
+    THEN
+        RETURN false;
+    END IF;
+
+    -- the ID must differ from that of the reply which another attempt has sent
+    PERFORM set_config('malote_admission.current', jsonb_build_object(
+        'key', attempt -> 'key', 'headers', attempt -> 'headers',
+        'id_seed', gen_random_uuid(), 'id_millis', floor(extract(epoch FROM malote.clock()) * 1000))::text, true);
+    PERFORM malote.publish_bytes(type, convert_to(payload, 'UTF8'), attempt ->> 'key', destination,
+        ((attempt -> 'address') || CASE WHEN is_stored THEN '{}' ELSE '{"malotesagalate": "true"}' END::jsonb)::json);
+    PERFORM set_config('malote_admission.current', own_admission, true);
+    RETURN true;
+END
+$$;
+
+-- From current/store/public/saga_documents.sql.
+-- start_saga() for a caller that has the saga's document, and relies on its steps. That caller has validated the state.
+--
+-- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any
+-- order, and a default that follows the clock. For these fields, the stored constant may be in another order, or absent here.
+CREATE OR REPLACE FUNCTION malote.start_checked_saga(service text, document text, state text, unstable text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    given constant jsonb := malote.readable_json(malote.require_json('the document', document)::text);
+    names constant jsonb := malote.require_json('the list of unstable fields', coalesce(unstable, '[]'));
+    is_checked boolean;
+    is_started boolean;
+BEGIN
+    IF num_nulls(given ->> 'saga', given ->> 'version') > 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'start_checked_saga() needs a document with "saga" and "version"';
+    END IF;
+    is_checked := malote.require_same_saga(service, given, names);
+    is_started := malote.start_instance(service, given ->> 'saga', state, (given ->> 'version')::integer, true);
+    -- the document was stored meanwhile
+    IF NOT is_checked THEN
+        PERFORM malote.require_same_saga(service, given, names);
+    END IF;
+    RETURN is_started;
+END
+$$;
+
+-- From current/store/public/sagas.sql.
+-- No function locks or updates an existing saga, so none waits for a coordinator. Each writes a message to the outbox instead:
+-- see saga/messages.rs in malote-core.
+
+CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    hash constant bytea := substr(sha256(convert_to(saga || chr(10) || coalesce(malote.key_as_uuid(key)::text, key), 'UTF8')), 1, 16);
+BEGIN
+    RETURN encode(set_byte(set_byte(hash, 6, get_byte(hash, 6) & 15 | 128), 8, get_byte(hash, 8) & 63 | 128), 'hex')::uuid;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.start_saga(service text, saga text, state text, version integer DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN malote.start_instance(service, saga, state, version, false);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
+    awaited text[];
+BEGIN
+    -- the type is split because a migration replaces this prefix by the schema's name
+    SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
+      FROM malote.saga_steps(instance) AS step, unnest('{done,refused}'::text[]) AS member
+     WHERE step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
+    -- test_saga() stores no outline
+    IF awaited IS NULL THEN
+        SELECT array_remove(array_agg(step ->> member), NULL) INTO awaited
+          FROM malote.saga_document d, json_array_elements(malote.readable_json(d.document) -> 'steps') AS stage,
+               json_array_elements(coalesce(stage -> 'parallel', json_build_array(stage))) AS step, unnest('{wait,refused_by}'::text[]) AS member
+         WHERE d.definition = instance.definition AND d.version = instance.version;
+    END IF;
+    IF (type = ANY (awaited)) IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('version %s of saga "%s" never waits for %s; %s', instance.version, saga,
+            coalesce(type, 'NULL'),
+            coalesce('its signals are ' || nullif(array_to_string(awaited, ', '), ''), 'it has no step that waits for a signal'));
+    END IF;
+    IF NOT instance.removed THEN
+        PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
+        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
+    END IF;
+    RETURN instance.ended_at IS NULL AND malote.accepts_signal(instance, type);
+END
+$$;
+
+-- The coordinator decides, and records a request that it denies.
+CREATE OR REPLACE FUNCTION malote.cancel_saga(service text, saga text, key text, reason text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    message uuid;
+    is_accepted boolean;
+BEGIN
+    is_accepted := instance.ended_at IS NULL AND (instance.heading = 'undo' OR NOT EXISTS (
+        SELECT FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE step ->> 'kind' = 'pivot' AND step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' <> 'refused'));
+    IF NOT instance.removed THEN
+        message := malote.send_to_saga(service, instance, json_build_object('timer', false, 'cancel', json_build_object(
+            'reason', left(reason, 1000),
+            'denied', CASE WHEN instance.ended_at IS NOT NULL THEN 'the saga has ended'
+                           WHEN NOT is_accepted THEN 'the saga is past the pivot and can only go forward' END)));
+    END IF;
+    INSERT INTO malote.saga_cancellation SELECT instance.id, message, coalesce(left($4, 1000), '') WHERE is_accepted;
+    RETURN is_accepted;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
+LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
+    SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
+               SELECT coalesce(json_agg(json_build_object('step', leg ->> 'id', 'since', asked.at, 'until', (
+                          -- at most 1,000 years, which every client can parse
+                          SELECT asked.at + least((step ->> 'deadline_ms')::float8, 3e13) * interval '1 millisecond' FROM malote.saga_steps(s) AS step
+                           WHERE step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' = 'asked')) ORDER BY n), '[]')
+                 FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n),
+                      LATERAL (SELECT coalesce(max(l.at), s.changed_at) AS at FROM malote.saga_log l
+                                WHERE l.saga = s.id AND l.leg = legs.leg ->> 'id' AND l.what = 'asked') AS asked
+                WHERE malote.readable_json(s.steps)::jsonb ? (leg ->> 'id')))
+      FROM malote.saga_by_key($1, $2, $3) AS s WHERE s.id IS NOT NULL
+$$;
+
+SET LOCAL check_function_bodies = DEFAULT;
+-- END GENERATED
+
+-- Changes that need the new functions, such as views and triggers.
+
+-- BEGIN GENERATED privileges
+-- The owners and grants of the store's new objects (see existing.sql). They belong to the owner of the outbox, even if a superuser
+-- migrates, and an upgrade needs no new grant. keep_readers.sql adds the roles that can read every table.
+DO $$
+DECLARE
+    outbox constant pg_class := (SELECT c FROM pg_class c WHERE oid = 'malote.outbox'::regclass);
+    object record;
+BEGIN
+    -- an identity's sequence follows its table
+    FOR object IN
+        SELECT c.oid::regclass AS id, c.relname AS name, c.relkind AS kind FROM pg_class c
+         WHERE c.relnamespace = outbox.relnamespace AND c.relkind IN ('r', 'p', 'v', 'S')
+           AND c.oid <> ALL (current_setting('malote_migration.relations')::oid[])
+           AND (c.relkind <> 'S' OR NOT EXISTS (
+               SELECT FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid AND d.deptype IN ('a', 'i')))
+    LOOP
+        EXECUTE format('ALTER TABLE %s OWNER TO %s', object.id, outbox.relowner::regrole);
+
+        -- A table gets the privileges of one that the same roles use.
+        IF object.kind IN ('r', 'p') THEN
+            PERFORM malote.grant_like(object.id, CASE
+                WHEN object.name = 'given_id' THEN 'malote.outbox'
+                WHEN object.name IN ('consumer_name', 'consumer_offset', 'consumer_seek', 'consumer_start', 'registration', 'store_identity')
+                    THEN 'malote.custody'
+                WHEN object.name IN ('declaration', 'traffic') THEN 'malote.release'
+                WHEN object.name IN ('difference', 'type_limit') THEN 'malote.pause'
+                WHEN object.name = 'saga_document' THEN 'malote.saga_definition'
+                WHEN object.name = 'saga_cancellation' THEN 'malote.saga_log'
+                ELSE 'malote.dead'
+            END::regclass);
+        END IF;
+
+        -- Read-only roles are granted their tables by name, and would lack these. They hold no payloads, and a reader still needs
+        -- USAGE on the schema. pg_dump reads the sequence, and the views check their caller.
+        IF object.name IN ('consumer_offset', 'consumer_seek', 'consumer_start', 'declaration', 'notify_until', 'registration', 'traffic',
+                           'pending_operation', 'type_limit', 'visible_finding') THEN
+            EXECUTE format('GRANT SELECT ON %s TO PUBLIC', object.id);
+        ELSIF object.name = 'publisher_given_id' THEN
+            EXECUTE format('GRANT SELECT, INSERT ON %s TO PUBLIC', object.id);
+        END IF;
+    END LOOP;
+
+    FOR object IN
+        SELECT oid::regprocedure AS id, proname AS name, oidvectortypes(proargtypes) AS arguments FROM pg_proc
+         WHERE pronamespace = outbox.relnamespace AND oid <> ALL (current_setting('malote_migration.routines')::oid[])
+    LOOP
+        EXECUTE format('ALTER ROUTINE %s OWNER TO %s', object.id, outbox.relowner::regrole);
+
+        -- These keep the database's default privileges.
+        CONTINUE WHEN object.name IN (
+            'clock', 'grant_like', 'clear_uncalled', 'report_ignored_seek', 'require_reply', 'authorize_maintenance', 'lock_partition',
+            'add_partition', 'create_outbox_partition', 'create_inbox_partition', 'empty_outbox_partition', 'empty_inbox_partition',
+            'drop_partition');
+        CONTINUE WHEN object.name = 'publish' AND object.arguments ~ '^text, (text|json|jsonb), text, text, json$';
+
+        -- For databases whose default privileges revoke EXECUTE. A caller still needs its privileges on the tables, so a SECURITY
+        -- DEFINER function must be safe for any caller.
+        EXECUTE format('GRANT EXECUTE ON ROUTINE %s TO PUBLIC', object.id);
+    END LOOP;
+END $$;
+-- END GENERATED

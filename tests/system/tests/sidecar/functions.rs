@@ -1,0 +1,164 @@
+//! What a sidecar adds to the requests for function steps. The tests play the library.
+
+use crate::scene::{Call, Scene, run};
+use serde_json::{Value, json};
+
+/// The effect `book` and its compensation, then a wait.
+fn booking(version: u32) -> Value {
+    let replies = |command: &str| json!({"topic": "book", "done": format!("{command}.done"), "refused": format!("{command}.refused")});
+    json!({
+        "saga": "job", "version": version, "key": "n", "state": {"n": "integer", "note": "string?", "hold": "integer?"},
+        "messages": {"book": replies("book"), "book.undo": replies("book.undo")},
+        "steps": [
+            {"send": "book", "stuck_on_failure": true, "fields": ["n", "note?"], "done": {"hold": "reply.hold"},
+             "undo": [{"send": "book.undo", "fields": ["n", "note?", "hold?"]}]},
+            {"wait": "yes", "refused_by": "no", "within": "1h", "done": {"note": "reply.note?"}},
+        ],
+    })
+}
+
+impl Scene {
+    async fn with_saga(document: &Value) -> Option<Self> {
+        let scene = Self::start(&["--command", "book", "--command", "book.undo=book", "--grace", "4s"]).await?;
+        scene.migrate(document);
+        Some(scene)
+    }
+
+    async fn reply_with(&self, call: Call, kind: &str, payload: &str) {
+        let mut tx = self.admit(&call).await.expect("it is admitted");
+        run(&mut tx, &format!("SELECT malote.reply('{kind}', '{payload}')")).await.unwrap();
+        tx.commit().await.unwrap();
+        call.answer(204, &[]);
+    }
+
+    async fn ask(&self, call: &str) -> bool {
+        self.until_rows(&format!("SELECT malote.{call}::text"), 1).await == ["true"]
+    }
+
+    async fn succeed_late(&self, token: &str) -> bool {
+        self.ask(&format!(r#"reply_late('{token}', 'book.done', '{{"hold": 7}}')"#)).await
+    }
+
+    async fn signal(&self, n: i64, kind: &str) -> bool {
+        self.ask(&format!("signal_saga('app', 'job', '{n}', '{kind}', '{{}}')")).await
+    }
+
+    async fn until_saga(&self, condition: &str) {
+        self.until_rows(&format!("SELECT status FROM malote.saga WHERE {condition}"), 1).await;
+    }
+
+    /// Starts a saga as if all others were lost without a trace, and returns the key of its effect.
+    async fn key_of_start(&mut self, state: &str) -> String {
+        self.execute("TRUNCATE malote.saga, malote.saga_log, malote.scheduled, malote.operation CASCADE").await;
+        assert!(self.ask(&format!("start_saga('app', 'job', '{state}')")).await);
+        let call = self.next().await;
+        let key = call.header("idempotency-key").to_owned();
+        self.reply_with(call, "book.done", r#"{"hold": 7}"#).await;
+        self.until_saga("state LIKE '%hold%'").await;
+        key
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_compensation_gets_the_result_and_the_key_of_a_step_that_it_was_sent_before() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    scene.execute(&format!(r#"SELECT malote.start_checked_saga('app', '{}', '{{"n": 1}}')"#, booking(1))).await;
+    let step = scene.next().await;
+    let key = step.header("idempotency-key").to_owned();
+    // a signal can set `note`
+    assert_eq!(step.event()["malotevalidated"], r#"["n"]"#);
+    assert!(scene.ask("cancel_saga('app', 'job', '1')").await);
+    scene.until_saga("status = 'compensating'").await;
+    assert!(!scene.signal(1, "yes").await);
+
+    scene.reply_with(step, "book.done", r#"{"hold": 7}"#).await;
+    let undo = scene.next().await;
+    assert_eq!((&undo.event()["data"], &undo.event()["maloteeffectkey"]), (&json!({"n": 1, "hold": 7}), &json!(key)));
+    scene.reply_with(undo, "book.undo.done", "{}").await;
+    scene.until_saga("status = 'compensated'").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refusal_waits_for_an_unanswered_attempt_whose_success_is_recorded() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    scene.start_job(1).await;
+    let first = scene.next().await;
+    let token = first.header("malote-attempt").to_owned();
+    assert_eq!((first.header("malote-timeout"), &first.event()["malotevalidated"]), ("3600000", &Value::Null));
+    first.answer(504, &[]);
+
+    let second = scene.next().await;
+    let mut tx = scene.admit(&second).await.unwrap();
+    assert!(run(&mut tx, "SELECT malote.reply('book.refused', '{}')").await.unwrap_err().contains("withheld"));
+    tx.rollback().await.unwrap();
+    second.answer(409, &[("malote-error", "RefusalWithheld"), ("retry-after", "3600")]);
+    scene.until_rows("SELECT what FROM malote.parked WHERE error LIKE '%may still succeed%'", 1).await;
+
+    assert_eq!([scene.succeed_late(&token).await, scene.succeed_late(&token).await], [true, false]);
+    scene.until_saga("state LIKE '%\"hold\":7%'").await;
+    scene.until_rows("SELECT kind FROM malote.incident", 0).await;
+
+    // its repeat is no failure, but the opposite signal comes too late
+    assert!(scene.signal(1, "no").await);
+    scene.until_saga("status = 'compensating'").await;
+    assert_eq!([scene.signal(1, "no").await, scene.signal(1, "yes").await], [true, false]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_refusal_waits_for_an_attempt_that_a_shutdown_has_cut_off() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    scene.start_job(1).await;
+    let _running = scene.next().await;
+    assert!(scene.signal(1, "no").await);
+    scene.until_saga("legs LIKE '%@signal%'").await;
+    assert_eq!([scene.signal(1, "no").await, scene.signal(1, "yes").await], [true, false]);
+    scene.terminate().await;
+    scene.fleet.restart(0);
+    let second = scene.next().await;
+    let mut tx = scene.admit(&second).await.unwrap();
+    assert!(run(&mut tx, "SELECT malote.reply('book.refused', '{}')").await.unwrap_err().contains("withheld"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_success_that_contradicts_a_refusal_fails_the_status() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    scene.start_job(1).await;
+    let first = scene.next().await;
+    let token = first.header("malote-attempt").to_owned();
+    first.answer(409, &[("retry-after", "1")]);
+    let second = scene.next().await;
+    scene.reply_with(second, "book.refused", "{}").await;
+    scene.until_saga("status = 'compensated'").await;
+
+    assert!(scene.succeed_late(&token).await);
+    assert_eq!(scene.until_rows("SELECT kind FROM malote.incident", 1).await, ["orphaned-effect"]);
+    assert_eq!(scene.malote(&["status", "--check"]).status.code(), Some(1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn unique_keys_depend_on_the_store_and_the_order_once_no_earlier_sidecar_runs() {
+    const ANA: &str = r#"{"n": 1, "note": "ana"}"#;
+    const BOB: &str = r#"{"n": 1, "note": "bob"}"#;
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    let shared = scene.key_of_start(ANA).await;
+    assert_eq!(scene.key_of_start(BOB).await, shared);
+
+    let mut unique = booking(2);
+    unique["unique_keys"] = true.into();
+    let earlier = "SELECT service, gen_random_uuid(), release, false, (content::jsonb - 'applies_seeds')::json, emits";
+    scene
+        .execute(&format!("INSERT INTO malote.declaration {earlier} FROM malote.declaration WHERE service = 'app'"))
+        .await;
+    scene.declare(crate::documents::SAGAS, &unique);
+    let refused = scene.run_in_folder(&["migrate", "--actor", "test"]);
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("without the option"), "{refused:?}");
+    scene.execute("DELETE FROM malote.declaration WHERE service = 'app' AND content ->> 'applies_seeds' IS NULL").await;
+    scene.migrate(&unique);
+
+    let own = scene.key_of_start(ANA).await;
+    assert_eq!(scene.key_of_start(ANA).await, own);
+    let of_other_order = scene.key_of_start(BOB).await;
+    let Some(mut other) = Scene::with_saga(&unique).await else { return };
+    let keys = std::collections::BTreeSet::from([shared, own, of_other_order, other.key_of_start(ANA).await]);
+    assert_eq!(keys.len(), 4);
+}
