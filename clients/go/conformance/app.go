@@ -27,11 +27,14 @@ func (Boom) Error() string { return "private detail" }
 
 var kept atomic.Value
 
+type row interface{ Scan(into ...any) error }
+
 type app[Tx any] struct {
 	*malote.Service[Tx]
 	begin            func(context.Context) (Tx, error)
 	commit, rollback func(Tx, context.Context) error
 	exec             func(context.Context, Tx, string, ...any) error
+	query            func(context.Context, Tx, string, ...any) row
 	sagas            *malote.Sagas[Tx, result]
 }
 
@@ -149,6 +152,12 @@ func (a app[Tx]) step(ctx context.Context, tx Tx, j job, step string) error {
 	switch name, argument, _ := strings.Cut(step, ":"); name {
 	case "write":
 		return write(j.Key, nil)
+	case "count":
+		var number int64
+		if err := a.query(ctx, tx, "SELECT number FROM tally WHERE id = $1", argument).Scan(&number); err != nil {
+			return err
+		}
+		return write(number, a.exec(ctx, tx, "UPDATE tally SET number = number + 1 WHERE id = $1", argument))
 	case "publish":
 		return a.Publish(ctx, tx, done{j.result})
 	case "schedule":

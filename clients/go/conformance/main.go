@@ -40,6 +40,9 @@ func onPgx(url string, hasPooler bool) http.Handler {
 		begin:    pool.Begin,
 		commit:   pgx.Tx.Commit,
 		rollback: pgx.Tx.Rollback,
+		query: func(ctx context.Context, tx pgx.Tx, statement string, args ...any) row {
+			return tx.QueryRow(ctx, statement, args...)
+		},
 		exec: func(ctx context.Context, tx pgx.Tx, statement string, args ...any) error {
 			_, err := tx.Exec(ctx, statement, args...)
 			return err
@@ -56,6 +59,9 @@ func onSQL(url string) http.Handler {
 		begin:    func(ctx context.Context) (*sql.Tx, error) { return db.BeginTx(ctx, nil) },
 		commit:   func(tx *sql.Tx, _ context.Context) error { return tx.Commit() },
 		rollback: func(tx *sql.Tx, _ context.Context) error { return tx.Rollback() },
+		query: func(ctx context.Context, tx *sql.Tx, statement string, args ...any) row {
+			return tx.QueryRowContext(ctx, statement, args...)
+		},
 		exec: func(ctx context.Context, tx *sql.Tx, statement string, args ...any) error {
 			_, err := tx.ExecContext(ctx, statement, args...)
 			return err
