@@ -19,6 +19,9 @@ type Saga[S any] struct {
 	Steps    []Step
 	// OnEnd holds the events that are published in the transaction that ends the saga.
 	OnEnd map[SagaStatus]EndEvent
+	// UniqueKeys makes the idempotency keys of effects differ between installations, and between different orders with
+	// one business key. Set it in every new saga that has an [EffectFunc].
+	UniqueKeys bool
 }
 
 // A SagaCommand is a message that names its replies or embeds [Returns], or a [Func] or [EffectFunc].

@@ -62,7 +62,7 @@ func (s Saga[S]) build() *sagaBuilder {
 		messages.with(object{name: entry})
 	}
 	document := object{"saga": s.Name, "version": s.Version, "key": s.Key, "state": state}
-	document.with(object{"defaults": b.defaults, "messages": messages, "steps": steps, "on_end": endEvents})
+	document.with(object{"defaults": b.defaults, "messages": messages, "steps": steps, "on_end": endEvents, "unique_keys": s.UniqueKeys})
 	text, _ := json.MarshalIndent(document, "", "  ") // its constants are encoded already
 	b.document = append(text, '\n')
 	return b
