@@ -11,6 +11,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"malote.invalid/malote/internal/pipeline"
+	"malote.invalid/malote/internal/share"
 )
 
 // Metadata holds the CloudEvents attributes of a delivered message.
@@ -62,11 +63,17 @@ func (e *cloudEvent) payload() []byte {
 	return []byte("{}")
 }
 
+// within adds the event's trace and metadata to ctx.
+func (e *cloudEvent) within(ctx context.Context) context.Context {
+	return context.WithValue(continueTrace(ctx, e.TraceParent, e.TraceState), metadataKey{}, e.Metadata)
+}
+
 // A delivery is one request of the sidecar: an event, or a batch of one type.
 type delivery struct {
 	events  []cloudEvent
 	isBatch bool
 	key     string
+	due     time.Time // when the sidecar stops waiting, if that is known
 }
 
 func (d delivery) begin() Query {
@@ -90,7 +97,16 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 	if h == nil {
 		return fail("NoHandler", "%s has no handler for %s", s.name, d.events[0].Type)
 	}
-	err = s.attempt(ctx, d, h, h.prepare)
+	for _, event := range d.events {
+		if d.isBatch && (h.Batch == 0 || event.Type != h.Type) {
+			return fail("InvalidBatch", "the handler of %s does not take this batch", h.Type)
+		}
+	}
+	if h.effect != nil {
+		err = s.attemptEffect(ctx, d, h)
+	} else {
+		err = s.attempt(ctx, d, h.prepare)
+	}
 	var refused *RefuseError
 	if !errors.As(err, &refused) {
 		return err
@@ -100,18 +116,22 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 		return errCannotRefuse
 	}
 	// The admission has rolled back with the handler's writes, so the token is still valid.
-	return s.attempt(ctx, d, h, func(context.Context, []byte, string) (step[Tx], error) {
-		return s.replying(h, withBody(reply.zero, refusal{refused.Reason})), nil
-	})
+	err = s.attemptReply(ctx, d, h, withBody(reply.zero, refusal{refused.Reason}))
+	if h.effect != nil && pipeline.SQLState(err) == pipeline.Withheld {
+		return s.withhold(ctx, &d.events[0])
+	}
+	return err
 }
 
-func (s *Service[Tx]) attempt(ctx context.Context, d delivery, h *handler[Tx], prepare preparation[Tx]) (err error) {
+// attemptReply runs a transaction that only replies.
+func (s *Service[Tx]) attemptReply(ctx context.Context, d delivery, h *handler[Tx], reply Message) error {
+	return s.attempt(ctx, d, func(context.Context, []byte, string) (step[Tx], error) { return s.replying(h, reply), nil })
+}
+
+func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparation[Tx]) (err error) {
 	contexts, steps := make([]context.Context, len(d.events)), make([]step[Tx], len(d.events))
 	for i, event := range d.events {
-		if d.isBatch && (h.Batch == 0 || event.Type != h.Type) {
-			return fail("InvalidBatch", "the handler of %s does not take this batch", h.Type)
-		}
-		contexts[i] = context.WithValue(continueTrace(ctx, event.TraceParent, event.TraceState), metadataKey{}, event.Metadata)
+		contexts[i] = event.within(ctx)
 		if steps[i], err = prepare(contexts[i], event.payload(), d.key); err != nil {
 			return err
 		}
@@ -120,7 +140,7 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, h *handler[Tx], p
 		ctx = pipeline.ForBatch(ctx)
 	}
 	begin, admissions := s.opening(d)
-	err = s.db.Transact(ctx, begin, func(tx Tx, result string) error {
+	err = s.db.Transact(share.WithDueTime(ctx, d.due), begin, func(tx Tx, result string) error {
 		admitted, hasFastPath := strings.CutSuffix(result, fastPathMark)
 		if hasFastPath {
 			s.hasFastPath.Store(true)

@@ -21,6 +21,7 @@ func (s *Service[Tx]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	declaration, hash := s.declaration()
 	w.Header().Set("Malote-Declaration", hash)
 	if r.Method == http.MethodHead {
+		s.refuseIfExhausted(w, r)
 		return
 	}
 	if r.Method != http.MethodGet && r.Method != http.MethodPost {
@@ -44,13 +45,16 @@ func (s *Service[Tx]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Write(declaration)
 		return
 	}
+	if s.refuseIfExhausted(w, r) {
+		return
+	}
 	d, ok := readDelivery(r.Header, body)
 	if !ok {
 		s.logger().WarnContext(r.Context(), "malote: request refused", "error", "expected a CloudEvent with a token; do not use --at-least-once")
 		w.WriteHeader(http.StatusBadRequest)
 		return
 	}
-	err := s.deliver(r.Context(), d)
+	err := s.deliverAlone(r.Context(), d)
 	if len(d.events) > 1 && gaveWay(err) {
 		w.Header().Set("Malote-Error", "BatchLockTimeout")
 		w.WriteHeader(http.StatusConflict)
@@ -87,7 +91,7 @@ func writeProblem(w http.ResponseWriter, status int) {
 
 func readDelivery(header http.Header, body []byte) (delivery, bool) {
 	// The sidecar's --header may replace the media type. Unlike Idempotency-Key, Webhook-Id is signed.
-	d := delivery{isBatch: len(body) > 0 && body[0] == '[', key: header.Get("Webhook-Id")}
+	d := delivery{isBatch: len(body) > 0 && body[0] == '[', key: header.Get("Webhook-Id"), due: dueTime(header)}
 	if unmarshalEvents(body, d.isBatch, &d.events) != nil || len(d.events) == 0 {
 		return d, false
 	}
@@ -119,6 +123,7 @@ func unmarshalEvents[T any](body []byte, isBatch bool, events *[]T) error {
 func statusOf(err error, isBatch bool, header http.Header) int {
 	var rejected *RejectError
 	var deferred *DeferError
+	var postponed *postponement
 	switch {
 	case errors.Is(err, errNotAdmitted) && isBatch:
 		return http.StatusConflict
@@ -129,9 +134,16 @@ func statusOf(err error, isBatch bool, header http.Header) int {
 		header.Set("Malote-Reject", fmt.Sprintf("%.500s", cmp.Or(reason, "rejected")))
 		return http.StatusUnprocessableEntity
 	case errors.As(err, &deferred):
-		header.Set("Retry-After", fmt.Sprintf("%.0f", max(1, math.Ceil(deferred.Delay.Seconds()))))
-		return http.StatusConflict
+		return retryAfter(deferred.Delay, header)
+	case errors.As(err, &postponed):
+		header.Set("Malote-Error", postponed.name)
+		return retryAfter(postponed.delay, header)
 	}
 	header.Set("Malote-Error", cmp.Or(errorName(err), "Error"))
 	return http.StatusInternalServerError
+}
+
+func retryAfter(delay time.Duration, header http.Header) (status int) {
+	header.Set("Retry-After", fmt.Sprintf("%.0f", max(1, math.Ceil(delay.Seconds()))))
+	return http.StatusConflict
 }

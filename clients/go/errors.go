@@ -42,6 +42,14 @@ func (e *DeferError) Error() string { return "deferred by " + e.Delay.String() }
 // Defer returns an error that has the event delivered again after a delay of a second to an hour. It uses no attempt.
 func Defer(delay time.Duration) error { return &DeferError{delay} }
 
+// A postponement is this package's own [Defer], with its name for the sidecar.
+type postponement struct {
+	name  string
+	delay time.Duration
+}
+
+func (p *postponement) Error() string { return "malote: deferred: " + p.name }
+
 // ErrNotFound means that no saga has the key, or that no command is pending under the reference. The transaction is aborted.
 var ErrNotFound = fail("NotFound", "not found")
 

@@ -11,6 +11,8 @@ type handler[Tx any] struct {
 	subscription
 	prepare  preparation[Tx]
 	function *function // of a saga's step
+	// It replaces prepare for an EffectFunc, and returns the reply.
+	effect func(ctx context.Context, data []byte, key string) (Message, error)
 }
 
 // A preparation runs before the transaction, and returns what runs in it.

@@ -21,7 +21,9 @@ func Func[Tx, In, Out any](run func(ctx context.Context, tx Tx, input In) (Out, 
 }
 
 // EffectFunc is [Func] for an external call. It runs outside any transaction and may be repeated, always with the
-// same idempotency key. Before the pivot, its step needs Undo or NothingToUndo.
+// same idempotency key. Before the pivot, its step needs Undo or NothingToUndo; see also [EffectKey].
+//
+// Its context is cancelled when the sidecar stops waiting. A success is recorded even after that.
 func EffectFunc[In, Out any](call func(ctx context.Context, input In, key string) (Out, error)) SagaCommand {
 	require(call != nil, "a step's function is nil")
 	return newFunction(nil, func(ctx context.Context, key string, input In) (Out, error) { return call(ctx, input, key) })

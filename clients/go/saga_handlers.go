@@ -27,27 +27,39 @@ func (s *Service[Tx]) serveFunction(f function) bool {
 	h := s.subscribe(f.command, nil)
 	h.function, h.Transactional = &f, f.tx != nil
 	s.declareReplies(h, replies)
-	h.prepare = func(ctx context.Context, data []byte, key string) (step[Tx], error) {
+	if !h.Transactional {
+		h.effect = func(ctx context.Context, data []byte, key string) (Message, error) {
+			input, err := f.decode(data)
+			if err != nil {
+				return nil, err
+			}
+			output, err := f.call(ctx, key, input)
+			return withBody(replies.Done, output), err
+		}
+		return true
+	}
+	h.prepare = func(_ context.Context, data []byte, _ string) (step[Tx], error) {
 		if f.isEmpty {
 			return s.replying(h, replies.Done), nil
 		}
-		command, err := decodeLike(f.command, string(f.withDefaults(data)))
-		if err != nil {
-			return nil, Reject("invalid payload: " + err.Error())
-		}
-		if !h.Transactional {
-			output, err := f.call(ctx, key, bodyOf(command))
-			return s.replying(h, withBody(replies.Done, output)), err
-		}
+		input, err := f.decode(data)
 		return func(ctx context.Context, tx Tx) error {
-			output, err := f.call(ctx, tx, bodyOf(command))
+			output, err := f.call(ctx, tx, input)
 			if err != nil {
 				return err
 			}
 			return s.reply(ctx, tx, &h.subscription, withBody(replies.Done, output))
-		}, nil
+		}, err
 	}
 	return true
+}
+
+func (f function) decode(data []byte) (input any, err error) {
+	command, err := decodeLike(f.command, string(f.withDefaults(data)))
+	if err != nil {
+		return nil, Reject("invalid payload: " + err.Error())
+	}
+	return bodyOf(command), nil
 }
 
 // withDefaults adds the fields that an earlier version of the saga does not send.

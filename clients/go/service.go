@@ -66,6 +66,11 @@ type Service[Tx any] struct {
 	accepted sync.Map
 	// The types in whose batches SQL has published ahead of held events.
 	overtaken sync.Map
+	// When each running attempt began, by idempotency key.
+	running      sync.Map
+	wasExhausted atomic.Bool
+	// The last idempotency key that TestDeliver has given to each EffectFunc, by its topic and the saga's key.
+	testKeys sync.Map
 }
 
 type settings struct {

@@ -28,6 +28,9 @@ type Published struct {
 
 // TestDeliver delivers an event or a command without a sidecar, and returns what its handler published, or the
 // handler's error. It commits, so use a test database. A repeated [ID] makes a duplicate, which publishes nothing.
+//
+// In an Undo, [EffectKey] returns the key of the effect's last delivery with that message key, or else a new one.
+// Header("maloteeffectkey", key) replaces it.
 func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options ...PublishOption) ([]Published, error) {
 	event, err := s.testEvent(ctx, message, options)
 	if err == nil {
@@ -78,6 +81,14 @@ func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []
 		SELECT json_build_object('id', id, 'maloteattempt', malote.test_token($1::text, id, $3::text, $4::text, $5::boolean))::text
 		  FROM CAST(left(encode(sha256(convert_to($2::text, 'UTF8')), 'hex'), 32) AS uuid) AS id`,
 		s.name, p.id, event.Type, event.Key, h != nil && h.isCommand())
+	if h != nil && h.effect != nil {
+		topic := h.function.command.Topic // an effect has it as its type, and shares it with its undo
+		if step := [2]string{topic, event.Key}; event.Type == topic {
+			s.testKeys.Store(step, event.ID)
+		} else if attributes[effectKeyAttribute] == nil {
+			attributes[effectKeyAttribute], _ = s.testKeys.LoadOrStore(step, rand.Text())
+		}
+	}
 	return event, err
 }
 

@@ -24,8 +24,13 @@ type database struct {
 
 func (d database) Transact(ctx context.Context, first malote.Query, work func(pgx.Tx, string) error, last string) error {
 	isHandler := last != ""
-	return d.share.Run(ctx, int(d.pool.Stat().MaxConns()), isHandler, func() error { return d.transact(ctx, first, work, last) })
+	return d.share.Run(ctx, d.size(), isHandler, func() error { return d.transact(ctx, first, work, last) })
 }
+
+// IsExhausted reports whether overdue attempts hold all of the handlers' connections.
+func (d database) IsExhausted() bool { return d.share.IsExhausted(d.size()) }
+
+func (d database) size() int { return int(d.pool.Stat().MaxConns()) }
 
 // transact sends BEGIN with the first statement, and COMMIT with the last. If that one fails, the server skips the COMMIT.
 func (d database) transact(ctx context.Context, first malote.Query, work func(pgx.Tx, string) error, last string) error {

@@ -21,8 +21,13 @@ type database struct {
 
 func (d database) Transact(ctx context.Context, first malote.Query, work func(*sql.Tx, string) error, last string) error {
 	isHandler := last != ""
-	return d.share.Run(ctx, d.db.Stats().MaxOpenConnections, isHandler, func() error { return d.transact(ctx, first, work, last) })
+	return d.share.Run(ctx, d.size(), isHandler, func() error { return d.transact(ctx, first, work, last) })
 }
+
+// IsExhausted reports whether overdue attempts hold all of the handlers' connections.
+func (d database) IsExhausted() bool { return d.share.IsExhausted(d.size()) }
+
+func (d database) size() int { return d.db.Stats().MaxOpenConnections }
 
 func (d database) transact(ctx context.Context, first malote.Query, work func(*sql.Tx, string) error, last string) error {
 	var givesWay bool

@@ -103,6 +103,12 @@ const Overtaken = "27000"
 // Aborted is the SQLSTATE of a statement that follows an error.
 const Aborted = "25P02"
 
+// Withheld is the SQLSTATE with which malote.reply withholds an effect's refusal.
+const Withheld = "55006"
+
+// UndefinedFunction is the SQLSTATE of a call that needs a newer schema.
+const UndefinedFunction = "42883"
+
 // SQLState returns the code of a server's error, or "".
 func SQLState(err error) string {
 	var failed interface{ SQLState() string }
