@@ -5,6 +5,8 @@ import (
 	"context"
 	"database/sql"
 	"log/slog"
+	"math"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -54,4 +56,36 @@ func TestARiskyTypeGetsOneWarning(t *testing.T) {
 	s.Emits(noted[error]{})
 	expect(t, strings.Count(log.String(), "WARN"), 1)
 	expectError(t, log.String(), "note is an interface")
+}
+
+// doubled converts its value whenever it is decoded.
+type doubled int
+
+func (d *doubled) UnmarshalJSON(data []byte) error {
+	number, err := strconv.Atoi(string(data))
+	*d = doubled(2 * number)
+	return err
+}
+
+func TestStartRefusesWhatPublishRefuses(t *testing.T) {
+	db := must(sql.Open("postgres", createDatabase(t)))
+	defer db.Close()
+	expectRefusal(t, db, "\xff")
+	expectRefusal(t, db, math.NaN())
+	expectRefusal(t, db, doubled(1))
+	expectRefusal(t, db, struct{ hidden int }{1})
+	expectRefusal[any](t, db, []string{"\xff"})
+}
+
+func expectRefusal[T any](t *testing.T, db *sql.DB, note T) {
+	s, _ := loggedService(malotesql.Database(db))
+	value := noted[T]{Note: note}
+	value.Order = "o1"
+	s.Emits(value)
+	sagas := malote.AddSaga(s, sagaOf[noted[T]](malote.Sleep{For: time.Hour}))
+	tx := must(db.Begin())
+	defer tx.Rollback()
+	expectError(t, s.Publish(t.Context(), tx, value), "cannot send")
+	_, err := sagas.Start(t.Context(), tx, value)
+	expectError(t, err, "cannot send")
 }
