@@ -134,3 +134,21 @@ func TestUniqueKeysAddOneMember(t *testing.T) {
 	expect(t, exactly(unique.Document()), want)
 	expect(t, unique.Check(t.Context()), nil)
 }
+
+func TestARepeatedEffectRepliesOnce(t *testing.T) {
+	onEachAdapter(t, testRepeatedEffect, testRepeatedEffect)
+}
+
+// Unlike testLateSuccess, it calls the schema's own reply_late.
+func testRepeatedEffect[Tx any](t *testing.T, db malote.Database[Tx], admin *sql.DB) {
+	s, log := loggedService(db)
+	addCharge(s, func(context.Context, string) error { return nil })
+	must(admin.Exec("DELETE FROM malote.outbox"))
+	for _, want := range []int{1, 0} {
+		published := must(s.TestDeliver(t.Context(), malote.Derived{Type: "trip.charge", Key: "t1", Payload: tripID{"t1"}}, malote.ID(t.Name())))
+		expect(t, len(published), want)
+	}
+	var replies int
+	must(0, admin.QueryRow("SELECT count(*) FROM malote.outbox").Scan(&replies))
+	expect(t, []any{replies, log.String()}, []any{1, ""})
+}
