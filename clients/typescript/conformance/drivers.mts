@@ -20,6 +20,8 @@ export interface Driver<Tx extends object = object> {
   transaction(work: (tx: NoInfer<Tx>) => Promise<unknown>): Promise<unknown>;
   savepoint(tx: NoInfer<Tx>, work: (tx: NoInfer<Tx>) => Promise<unknown>): Promise<unknown>;
   insert(tx: NoInfer<Tx>, entry: Entry): PromiseLike<unknown>;
+  /** Increases a row of `tally`, and returns the number that it had. */
+  count(tx: NoInfer<Tx>, id: string): Promise<unknown>;
   execute(tx: NoInfer<Tx>, statement: string): PromiseLike<unknown>;
   close(): Promise<void>;
 }
@@ -46,6 +48,11 @@ export const drivers: Record<string, (connectionString: string) => Promise<Drive
       savepoint: (tx, work) => tx.query("SAVEPOINT nested").then(() => work(tx)),
       insert: (tx, { id, key, number, trace }) =>
         tx.query("INSERT INTO entry (id, key, number, trace) VALUES ($1, $2, $3, $4)", [id, key, number, trace]),
+      async count(tx, id) {
+        const { rows } = await tx.query<{ number: string }>("SELECT number FROM tally WHERE id = $1", [id]);
+        await tx.query("UPDATE tally SET number = number + 1 WHERE id = $1", [id]);
+        return rows[0]?.number;
+      },
       execute: (tx, statement) => tx.query(statement),
       close: () => pool.end(),
     });
@@ -53,15 +60,25 @@ export const drivers: Record<string, (connectionString: string) => Promise<Drive
 
   async drizzle(connectionString) {
     const { drizzle } = await import("drizzle-orm/node-postgres");
+    const { eq, sql } = await import("drizzle-orm");
     const { bigint, pgTable, text } = await import("drizzle-orm/pg-core");
     const entry = pgTable("entry", { id: text(), key: text(), number: bigint({ mode: "bigint" }), trace: text() });
-    const db = drizzle(connectionString, { schema: { entry } });
+    const tally = pgTable("tally", { id: text().primaryKey(), number: bigint({ mode: "bigint" }).notNull() });
+    const db = drizzle(connectionString, { schema: { entry, tally } });
     return erase({
       database: drizzleDatabase(db),
       pool: db,
       transaction: (work) => db.transaction(work),
       savepoint: (tx, work) => tx.query.entry.findFirst().then(() => tx.transaction(work)),
       insert: (tx, values) => tx.insert(entry).values(values),
+      async count(tx, id) {
+        const row = await tx.query.tally.findFirst({ where: eq(tally.id, id) });
+        await tx
+          .update(tally)
+          .set({ number: sql`${tally.number} + 1` })
+          .where(eq(tally.id, id));
+        return row?.number;
+      },
       execute: (tx, statement) => tx.execute(statement),
       close: () => db.$client.end(),
     });
@@ -80,6 +97,11 @@ export const drivers: Record<string, (connectionString: string) => Promise<Drive
       transaction: (work) => prisma.$transaction(work, { timeout: 60_000, maxWait: 60_000 }),
       savepoint: (tx, work) => tx.$transaction(work),
       insert: (tx, data) => tx.entry.create({ data }),
+      async count(tx, id) {
+        const { number } = await tx.tally.findUniqueOrThrow({ where: { id } });
+        await tx.tally.update({ where: { id }, data: { number: { increment: 1 } } });
+        return number;
+      },
       execute: (tx, statement) => tx.$executeRawUnsafe(statement),
       close: () => prisma.$disconnect(),
     });

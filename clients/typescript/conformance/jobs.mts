@@ -46,6 +46,8 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
     switch (name) {
       case "write":
         return write(job.key);
+      case "count":
+        return write(String(await driver.count(tx, argument)));
       case "publish":
         return service.publish(tx, Done(job));
       case "schedule":
