@@ -58,7 +58,7 @@ export interface Subscription {
   options?: HandlerOptions;
   replies?: CommandOptions;
   /** Set for a function step or its compensation. */
-  step?: { saga: string; version: number; isTransactional: boolean; isEmpty: boolean };
+  step?: { saga: string; version: number; isTransactional: boolean; isEmpty: boolean; isUndo: boolean };
 }
 
 /** The types that a service handles and emits. */

@@ -25,10 +25,12 @@ function serverError(error: unknown): DriverError | undefined {
   return [...layers].findLast((layer) => layer?.originalCode ?? layer?.code);
 }
 
-export function isLockTimeout(error: unknown): boolean {
+export function sqlState(error: unknown): string | undefined {
   const server = serverError(error);
-  return (server?.originalCode ?? server?.code) === "55P03";
+  return server?.originalCode ?? server?.code;
 }
+
+export const isLockTimeout = (error: unknown): boolean => sqlState(error) === "55P03";
 
 /** Rethrows the error of one of the library's statements without its parameters, since the application may log it. */
 export function rethrowOwn(error: unknown): never {

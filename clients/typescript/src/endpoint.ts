@@ -6,6 +6,7 @@ import { className, Defer, Reject } from "./errors.js";
 import { FAILURE_MEDIA_TYPE, failureDetails } from "./failure-details.js";
 import { type HttpRequest, type HttpResponse, respond } from "./http.js";
 import { parse } from "./json.js";
+import { RefusalWithheld } from "./replies.js";
 import type { Service } from "./service.js";
 import { signatureProblem } from "./signature.js";
 import { traceOf } from "./tracing.js";
@@ -23,7 +24,7 @@ export async function serve<Tx extends object>(service: Service<Tx>, request: Ht
 
 async function answer<Tx extends object>(service: Service<Tx>, request: HttpRequest): Promise<HttpResponse> {
   const { method, body } = request;
-  if (method === "HEAD") return respond(200);
+  if (method === "HEAD") return exhaustion(service) ?? respond(200);
   if (method !== "GET" && method !== "POST") return respond(405, { allow: "GET, HEAD, POST" });
   if (!body) return respond(413);
   const problem = service.secrets !== undefined && signatureProblem(service.secrets, request, body);
@@ -33,19 +34,43 @@ async function answer<Tx extends object>(service: Service<Tx>, request: HttpRequ
   }
   if (method === "GET") return respond(200, { "content-type": "application/json" }, service.registry.json());
 
+  return exhaustion(service) ?? handle(service, request, body);
+}
+
+function exhaustion<Tx extends object>({ transactions, log }: Service<Tx>): HttpResponse | undefined {
+  const report = (connections: number) =>
+    log(`overdue attempts hold all ${connections} connections for handlers; no event is accepted until one ends`);
+  return transactions.capacity.isExhausted(report) ? respond(503, { "malote-error": "CapacityExhausted" }) : undefined;
+}
+
+async function handle<Tx extends object>(
+  service: Service<Tx>,
+  request: HttpRequest,
+  body: Buffer,
+): Promise<HttpResponse> {
   const { attempts, isBatch } = read(request, body);
   if (!attempts[0]) {
     service.log("refused a request: expected CloudEvents with tokens, from a sidecar without --at-least-once");
     return respond(400);
   }
+  const { event, idempotencyKey } = attempts[0];
+  const { type, id } = event;
+  const wait = isBatch ? undefined : service.running.retryAfter(idempotencyKey);
+  if (wait) return respond(409, { "malote-error": "AttemptRunning", "retry-after": String(wait) });
+  const overdueAt = performance.now() + (Number(request.header("malote-timeout")) || Infinity);
   try {
-    return respond((await dispatch(service, attempts, isBatch)) || !isBatch ? 204 : 409);
+    if (isBatch) return respond((await dispatch(service, { attempts, isBatch, overdueAt })) ? 204 : 409);
+    await service.running.run(idempotencyKey, (onCall) => dispatch(service, { attempts, isBatch, overdueAt, onCall }));
+    return respond(204);
   } catch (error) {
     if (error instanceof BatchLockTimeout) return respond(409, { "malote-error": "BatchLockTimeout" });
     if (error instanceof Reject) return respond(422, { "malote-reject": headerValue(error.message) || "rejected" });
     if (error instanceof Defer)
       return respond(409, { "retry-after": String(Math.min(Math.max(Math.ceil(error.seconds), 1), 3600)) });
-    const { type, id } = attempts[0].event;
+    if (error instanceof RefusalWithheld) {
+      service.log(`the refusal of ${type} for event ${id} is withheld, since an earlier attempt may still succeed`);
+      return respond(409, { "malote-error": "RefusalWithheld", "retry-after": "10" });
+    }
     service.log(`the handler of ${type} failed for ${isBatch ? "a batch" : `event ${id}`}`, error);
     const headers = { "malote-error": headerValue(className(error)) };
     if (service.secrets === undefined || request.header("malote-failure-details") !== "1") return respond(500, headers);

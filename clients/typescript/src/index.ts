@@ -1,7 +1,7 @@
 export { command, type DerivedCommand } from "./command.js";
 export type { Database } from "./database.js";
 export type { CommandOptions, Declaration, EmitOptions, HandlerOptions } from "./declaration.js";
-export { type Delivery, Pending } from "./dispatch.js";
+export type { Delivery } from "./dispatch.js";
 export {
   Defer,
   InvalidMessage,
@@ -22,6 +22,7 @@ export {
   type MessageType,
   type Payload,
 } from "./message.js";
+export { Pending } from "./replies.js";
 export { type Group, Saga, type SagaOptions } from "./saga/builder.js";
 export type { SagaInstance, Sagas, SagaStatus } from "./saga/instances.js";
 export type { Condition, Duration, Path, Retry, StepOptions, Undo, WaitOptions } from "./saga/options.js";

@@ -165,3 +165,7 @@ async function normalize(type: MessageType, data: unknown, given: string): Promi
 export function isKey(key: unknown): key is Key {
   return typeof key === "string" ? key.trim() !== "" : typeof key === "bigint" || Number.isSafeInteger(key);
 }
+
+export function isMessage(value: unknown): value is Message {
+  return typeof value === "object" && value !== null && Object.keys(value).sort().join() === "data,type";
+}

@@ -7,11 +7,13 @@ import {
   type HandlerOptions,
   Registry,
 } from "./declaration.js";
-import type { Delivery, Pending, Route } from "./dispatch.js";
+import type { Delivery, Route } from "./dispatch.js";
 import { redact } from "./driver-errors.js";
 import { type Log, UsageError } from "./errors.js";
 import { holders } from "./fast-path.js";
 import { type CommandType, encode, type Message, type MessageType } from "./message.js";
+import type { Pending } from "./replies.js";
+import { RunningAttempts } from "./running.js";
 import type { Saga } from "./saga/builder.js";
 import { Sagas } from "./saga/instances.js";
 import { activeTrace } from "./tracing.js";
@@ -69,6 +71,7 @@ export class Service<Tx extends object> {
   /** @internal */ readonly registry: Registry<Route<Tx>>;
   /** @internal */ readonly transactions: Transactions<Tx>;
   /** @internal */ readonly log: Log;
+  /** @internal */ readonly running = new RunningAttempts();
   readonly #options: ServiceOptions;
 
   constructor(

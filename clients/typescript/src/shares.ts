@@ -36,13 +36,15 @@ class Semaphore {
   }
 }
 
+export const handlersShare = (size: number): number => Math.max(1, Math.min(Math.floor((size * 3) / 4), size - 2));
+
 /** Keeps a quarter of a pool from handlers, and one connection for transactions that also query the pool. */
 export class Shares {
   readonly #handlers: Semaphore;
   readonly #all: Semaphore;
 
   constructor(size: number) {
-    this.#handlers = new Semaphore(Math.max(1, Math.min(Math.floor((size * 3) / 4), size - 2)));
+    this.#handlers = new Semaphore(handlersShare(size));
     // In a pool of two, a spare would let only one transaction run.
     this.#all = new Semaphore(size > 2 ? size - 1 : Math.max(1, size));
   }

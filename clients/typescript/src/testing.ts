@@ -2,7 +2,9 @@ import { randomUUID } from "node:crypto";
 import { dispatch, routeOf } from "./dispatch.js";
 import { parse } from "./json.js";
 import { decode, encode, type Message } from "./message.js";
+import { isFunctionEffect } from "./replies.js";
 import type { Service } from "./service.js";
+import { trustedIn, trusting } from "./validated.js";
 
 export { checkSaga, Scenario, type ScenarioResult } from "./saga/scenario.js";
 
@@ -18,7 +20,7 @@ export interface Published extends Message {
 export interface DeliverOptions {
   /** The event's ID, a UUID. A second delivery with the same ID is a duplicate, and returns nothing. */
   id?: string;
-  /** CloudEvents attributes for the handler's third argument. */
+  /** CloudEvents attributes for the handler's third argument. `maloteeffectkey` is the key that an effect's undo gets. */
   attributes?: Record<string, string>;
 }
 
@@ -35,12 +37,14 @@ export async function deliver<Tx extends object>(
     String(await transactions.run(({ tx }) => transactions.select(tx, sql, ...parameters)));
 
   const route = routeOf(service, type);
-  const { payload, key } = await encode(route.type, data);
+  const trusted = route.step ? trustedIn(data, attributes?.malotevalidated) : [];
+  const { payload, key } = await encode(trusting(route.type, trusted), data);
   const sql = `malote.test_token($1::text, $2::text::uuid, $3::text, $4::text, ${route.replies !== undefined})`;
   const token = await select(sql, name, id, type, key);
   const defaults = { id, type, source: "test", time: new Date().toISOString(), partitionkey: key, correlationid: id };
+  if (isFunctionEffect(route) && route.step?.isUndo) Object.assign(defaults, { maloteeffectkey: randomUUID() });
   const event = { id, type, key, data: parse(payload), attributes: { ...defaults, ...attributes }, trace: {} };
-  if (!(await dispatch(service, [{ event, token, idempotencyKey: id }], false))) return [];
+  if (!(await dispatch(service, { attempts: [{ event, token, idempotencyKey: id }], isBatch: false }))) return [];
 
   const all = JSON.parse(await select("malote.test_published($1::text::uuid)", id)) as Row[];
   // These carry a saga's start, signals and cancellation.
@@ -48,7 +52,9 @@ export async function deliver<Tx extends object>(
   return Promise.all(
     rows.map(async ({ payload: text, due_at, is_reply, ...row }) => {
       const known = registry.emitted.get(row.type)?.type;
-      const decoded = known ? await decode(known, parse(text)) : parse(text);
+      const decoded = known
+        ? await decode(trusting(known, is_reply && route.step ? "all" : []), parse(text))
+        : parse(text);
       return { ...row, data: decoded, dueAt: due_at ? new Date(due_at) : undefined, isReply: is_reply };
     }),
   );

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { Capacity } from "./capacity.js";
 import { shared } from "./copies.js";
 import type { Database } from "./database.js";
 import { rethrowOwn } from "./driver-errors.js";
@@ -31,6 +32,7 @@ class PoolState<Tx extends object> {
 }
 
 const pools = shared("pools.v1", new WeakMap<object, unknown>());
+const capacities = shared("capacities.v1", new WeakMap<object, Capacity>());
 
 /** Runs a service's transactions, and the SQL functions in them. */
 export class Transactions<Tx extends object> {
@@ -50,13 +52,23 @@ export class Transactions<Tx extends object> {
     return pools.get(identity) as PoolState<Tx>;
   }
 
+  get capacity(): Capacity {
+    const { identity = this.database, size = Infinity } = this.database.connectionLimit ?? {};
+    if (!capacities.has(identity)) capacities.set(identity, new Capacity(size));
+    return capacities.get(identity)!;
+  }
+
   /** The open transactions around the caller, from the innermost. */
   #enclosing(): Scope<Tx>[] {
     return this.#pool.enclosing.getStore()?.filter(({ guard }) => !guard.ended) ?? [];
   }
 
   /** `work` must end with a statement: after a swallowed SQL error, COMMIT would roll back and report success. */
-  run<Result>(work: (scope: Scope<Tx>) => Promise<Result>, role?: Scope<Tx>["role"]): Promise<Result> {
+  run<Result>(
+    work: (scope: Scope<Tx>) => Promise<Result>,
+    role?: Scope<Tx>["role"],
+    overdueAt = Infinity,
+  ): Promise<Result> {
     const guard = new Guard(this.log);
     const [{ scopes, enclosing, shares }, outer] = [this.#pool, this.#enclosing()];
     if (outer.some((scope) => scope.role)) this.#warnOfNesting();
@@ -89,7 +101,10 @@ export class Transactions<Tx extends object> {
       }
     };
     // A nested transaction takes the spare connection: in the queue, it could wait for the one around it.
-    return outer.length > 0 ? begin() : shares.run(begin, role === "handler", this.database.connectionLimit?.maxWait);
+    if (outer.length > 0) return begin();
+    const isHandler = role === "handler";
+    const admitted = isHandler ? () => this.capacity.hold(overdueAt, begin) : begin;
+    return shares.run(admitted, isHandler, this.database.connectionLimit?.maxWait);
   }
 
   #warnOfNesting(): void {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { message } from "malote";
+import { message, type Service } from "malote";
+import { events } from "malote/fetch";
 import { Client } from "pg";
 import { z } from "zod";
 
@@ -13,6 +14,10 @@ export function latch(): { open: () => void; opened: Promise<void> } {
   let open = () => {};
   const opened = new Promise<void>((resolve) => (open = resolve));
   return { open, opened };
+}
+
+export function post<Tx extends object>(service: Service<Tx>, attempt: RequestInit): Promise<Response> {
+  return events(service)(new Request("http://127.0.0.1", attempt));
 }
 
 /** Creates a database with malote's schema and the table `entry`. */
@@ -37,6 +42,20 @@ export async function createDatabase() {
       return (
         await client.query("SELECT FROM entry WHERE id = $1 UNION ALL SELECT FROM malote.outbox WHERE key = $1", [id])
       ).rowCount;
+    },
+    /** The sidecar's request for a new event or command, unsigned. */
+    async attempt(
+      service: Pick<Service<object>, "name" | "declaration">,
+      type: string,
+      data: object,
+      attributes = {},
+      headers = {},
+    ): Promise<RequestInit> {
+      const [id, isCommand] = [randomUUID(), service.declaration().answers?.some((one) => one.type === type)];
+      const sql = "SELECT malote.test_token($1, $2, $3, NULL, $4) AS token";
+      const { token } = (await client.query(sql, [service.name, id, type, isCommand ?? false])).rows[0];
+      const body = JSON.stringify({ id, type, data, ...attributes });
+      return { method: "POST", headers: { "malote-attempt": token, "webhook-id": id, ...headers }, body };
     },
     async drop(): Promise<void> {
       await client.end();

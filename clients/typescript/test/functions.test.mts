@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { command, Saga, Service } from "malote";
+import { command, InvalidMessage, message, Saga, Service } from "malote";
 import { pgDatabase } from "malote/pg";
-import { checkSaga, deliver, Scenario } from "malote/testing";
+import { checkSaga, deliver, Scenario, storeSagas } from "malote/testing";
 import { type ClientBase, Pool } from "pg";
 import { z } from "zod";
 import { createDatabase, Paid } from "./fixture.mjs";
@@ -238,6 +238,55 @@ for (const [name, work, options, message] of mistakes) {
   test(`a function's mistake is reported: ${name}`, () =>
     assert.rejects(async () => run(saga().step("a", work as () => void, options), { ...trip, ticket: "x" }), message));
 }
+
+test("the whole state cannot pass through a transform twice", async () => {
+  const State = Trip.extend({ nights: z.int().transform((count) => count + 1), note: text.trim().default("") });
+  const passOn = (change: object) =>
+    run(new Saga("trip", 1, State, { key }).step("a", (state) => ({ ...state, ...change }), { changes: State }));
+  await assert.rejects(passOn({}), /"nights", which the state would transform again/);
+  assert.deepEqual(await passOn({ nights: 2 }), { id: "t1", nights: 3, cents: 0, note: "" });
+});
+
+test("start refuses what publish refuses, and its state reads back equal", async () => {
+  const State = z.object({ id: text, cents: z.number().transform((price) => price * 100), extra: z.unknown() });
+  const Event = message("trip.priced.v1", State, { key });
+  const own = new Service("pricing", pgDatabase(pool)).emits(Event);
+  const trips = own.saga(new Saga("priced", 1, State, { key }).sleep("1s"));
+  await storeSagas(own);
+  for (const extra of [new Map(), NaN, [undefined], /a/]) {
+    const state = { id: "t1", cents: 2, extra };
+    await assert.rejects(
+      own.transaction((tx) => own.publish(tx, Event(state))),
+      InvalidMessage,
+    );
+    await assert.rejects(
+      own.transaction((tx) => trips.start(tx, state)),
+      InvalidMessage,
+    );
+  }
+  await own.transaction((tx) => trips.start(tx, { id: "t1", cents: 2, extra: 1 }));
+  assert.deepEqual((await own.transaction((tx) => trips.read(tx, "t1")))?.state, { id: "t1", cents: 200, extra: 1 });
+});
+
+test("an effect's undo can take the effect's key", async () => {
+  const [own, seen] = [newService(), [] as string[]];
+  const built = saga()
+    .effect("a", nothing, { undo: (_trip, _key, { type }, effectKey) => void seen.push(type, effectKey) })
+    .effect("b", nothing, { undo: { run: (_trip, _key, _command, effectKey) => void seen.push(effectKey) } });
+  own.saga(built);
+  await deliver(own, built.commandOf("a.undo")(trip), { attributes: { maloteeffectkey: "k1" } });
+  await deliver(own, built.commandOf("b.undo")(trip));
+  assert.match(seen.join(), /^trip.a.undo,k1,[\w-]{36}$/);
+  const plain = saga().effect("a", nothing, { undo: nothing }).effect("b", nothing, { undo: nothing });
+  assert.equal(built.document(), plain.document());
+});
+
+test("uniqueKeys adds one member to the document", () => {
+  const documentOf = (uniqueKeys?: boolean) =>
+    JSON.parse(new Saga("trip", 1, Trip, { key, uniqueKeys }).effect("a", nothing).document());
+  assert.deepEqual(documentOf(true), { ...documentOf(), unique_keys: true });
+  assert(!("unique_keys" in documentOf(false)));
+});
 
 test("a parallel function cannot return the whole state", () => {
   assert.throws(() => saga().parallel((group) => group.step("a", () => trip, { changes: Trip })), /would overwrite/);

@@ -12,6 +12,7 @@ import {
   type Message,
   type MessageType,
 } from "../message.js";
+import { trusting } from "../validated.js";
 import { mayStartUnset } from "./fields.js";
 import type { FunctionOptions, InTransaction, Selection, StepFunction, WithKey } from "./function-options.js";
 import { Functions } from "./functions.js";
@@ -24,6 +25,8 @@ export interface SagaOptions<State, Tx = never> {
   key: KeyField<State>;
   /** For a schema library that does not implement Standard JSON Schema. */
   jsonSchema?: JsonSchema;
+  /** Makes the idempotency keys of effects differ between installations, and between orders with one business key. */
+  uniqueKeys?: boolean;
   /** The service, from which function steps take the type of `tx`. Without it, annotate that parameter. */
   service?: { transaction(work: (tx: Tx) => Promise<void>): unknown };
 }
@@ -142,17 +145,20 @@ export class Group<State, Tx = never> {
 export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
   readonly state: MessageType<string, Input, State>;
   readonly #endEvents: AnyData = {};
+  readonly #hasUniqueKeys: boolean;
 
   constructor(
     readonly name: string,
     readonly version: number,
     schema: StandardSchemaV1<Input, State>,
-    { service: _service, ...options }: SagaOptions<NoInfer<State>, Tx>,
+    { service: _service, uniqueKeys = false, ...options }: SagaOptions<NoInfer<State>, Tx>,
   ) {
     const state = message(`the state of ${name}`, schema, options);
     const messages = new Messages(state);
     super(messages, new Functions(name, version, messages));
+    if (typeof uniqueKeys !== "boolean") throw new UsageError('"uniqueKeys" must be true or false');
     this.state = state;
+    this.#hasUniqueKeys = uniqueKeys;
   }
 
   /** Runs steps at the same time: `parallel((group) => group.step(A).step(B))`. */
@@ -190,6 +196,7 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
       saga: this.name,
       version: this.version,
       key: this.state.keyField,
+      unique_keys: this.#hasUniqueKeys,
       state: Object.fromEntries(fields.map(([name, field]) => [name, field.kind + (mayStartUnset(field) ? "?" : "")])),
       defaults: Object.fromEntries(defaults.map(([name, field]) => [name, field.default])),
       messages: this.messages.entries(),
@@ -205,7 +212,7 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
     for (const [name, field] of this.messages.stateFields) {
       if (state?.[name] === null && !field.isNullable) Reflect.deleteProperty(state, name);
     }
-    return decode(this.state, state);
+    return decode(trusting(this.state, "all"), state);
   }
 
   /** @internal A signal that only an older version awaits has no schema here; the database checks its type. */

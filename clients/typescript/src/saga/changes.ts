@@ -1,27 +1,32 @@
 // Fails a function step's attempt if a change would not reach the state.
 
 import { inspect } from "node:util";
-import { type Delivery, Pending, unlessRefusal } from "../dispatch.js";
+import type { Delivery } from "../dispatch.js";
 import { UsageError } from "../errors.js";
+import { throwErrorIn } from "../failed-results.js";
 import { stringify } from "../json.js";
-import type { Key } from "../message.js";
+import type { Key, MessageType } from "../message.js";
+import { Pending } from "../replies.js";
+import { validate } from "../validated.js";
 import type { AnyData } from "./options.js";
 
-export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery) => unknown;
+export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery, effectKey?: string) => unknown;
 
-/** `keyField` is set if the function returns the whole state. Without `changes`, `dispatch` checks the result. */
+/** `whole` is set if the function returns the whole state. Without `changes`, `dispatch` checks the result. */
 export function checked(
   type: string,
   run: AnyFunction,
   stateFields: string[],
   changes?: string[],
-  keyField?: string,
+  whole?: MessageType,
 ): AnyFunction {
+  const keyField = whole?.keyField;
   return async (state, txOrKey, command) => {
     const before = snapshot(state);
     const wasSet = stateFields.filter((name) => ((state as AnyData)[name] ?? null) !== null);
     const key = keyField && ((state as Record<string, Key>)[keyField] ?? command.key);
-    const result = unlessRefusal(await run(state, txOrKey, command));
+    const result = await run(state, txOrKey, command);
+    throwErrorIn(result, changes);
     const hasChanges = changes && !(result instanceof Pending);
     const returned = (hasChanges ? (result ?? {}) : {}) as AnyData;
     // The defaults of a missing result would overwrite the state.
@@ -47,8 +52,20 @@ export function checked(
     if (omitted) {
       throw new UsageError(`${type} omitted "${omitted}" from the state; return it, or null to clear a nullable field`);
     }
+    if (hasChanges && whole) await refuseSecondTransform(type, whole, before, returned);
     return result;
   };
+}
+
+/** The function returns the state's output, which the next step reads as its input. */
+async function refuseSecondTransform(type: string, state: MessageType, before: Map<string, string>, result: AnyData) {
+  const again = await validate(state.schema, result, "all");
+  if (again.issues) return;
+  for (const [name, text] of snapshot(again.value)) {
+    const old = before.get(name);
+    if (old !== textOf(result[name]) || old === text) continue;
+    throw new UsageError(`${type} returned "${name}", which the state would transform again; return only its changes`);
+  }
 }
 
 function snapshot(state: unknown): Map<string, string> {

@@ -1,8 +1,9 @@
 // The types of function steps. `Reads` and `Changes` are the types of those options, or undefined without them.
 
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import type { Delivery, Pending } from "../dispatch.js";
+import type { Delivery } from "../dispatch.js";
 import type { MessageType } from "../message.js";
+import type { Pending } from "../replies.js";
 import type { Fields, ReplyOptions, StepOptions } from "./options.js";
 
 /** Fields of the state: their names, or an object schema. */
@@ -24,20 +25,29 @@ type Returned<State, Changes, Otherwise> = Changes extends StandardSchemaV1
 interface Kind {
   context: unknown;
   ignored: unknown;
+  /** What its compensation receives last. */
+  undone: unknown[];
 }
 // `unknown` would absorb `KeepLiterals`.
-export type InTransaction<Tx> = { context: Tx; ignored: {} | null | undefined | void };
-export type WithKey = { context: string; ignored: void };
+export type InTransaction<Tx> = { context: Tx; ignored: {} | null | undefined | void; undone: [] };
+export type WithKey = { context: string; ignored: void | { status: number; ok: boolean }; undone: [effectKey: string] };
 
 type Outcome<Result> = Result | Pending | PromiseLike<Result | Pending>;
 
 /** Accepts nothing more, but keeps a result such as `{ size: "L" }` from being widened before `changes` is inferred. */
 type KeepLiterals<State> = State & Pending;
 
-export type StepFunction<State, Of extends Kind, Reads = undefined, Changes = undefined> = (
+export type StepFunction<
+  State,
+  Of extends Kind,
+  Reads = undefined,
+  Changes = undefined,
+  Rest extends unknown[] = [],
+> = (
   state: Readonly<Selected<State, Reads, State>>,
   txOrKey: Of["context"],
   command: Delivery,
+  ...rest: Rest
 ) => Outcome<Returned<State, Changes, Of["ignored"]> | KeepLiterals<State>>;
 
 type Reply<Data> = MessageType<string, never, Data>;
@@ -55,7 +65,7 @@ interface CallOptions<State, Reads, Changes>
 
 /** A compensating function with options. It inherits none from its step. */
 interface FunctionUndo<State, Of extends Kind, Reads, Changes> extends CallOptions<State, Reads, Changes> {
-  run: NoInfer<StepFunction<State, Of, Reads, Changes>>;
+  run: NoInfer<StepFunction<State, Of, Reads, Changes, Of["undone"]>>;
   /** It runs only when an operator compensates a saga that is past its pivot. */
   onRequest?: boolean;
 }
@@ -64,6 +74,6 @@ export interface FunctionOptions<State, Of extends Kind, Reads, Changes, UndoRea
   extends
     CallOptions<State, Reads, Changes>,
     Pick<StepOptions<State>, "nothingToUndo" | "pivot" | "optional" | "each" | "by"> {
-  /** A function of the same kind as the step's. */
-  undo?: StepFunction<State, Of> | FunctionUndo<State, Of, UndoReads, UndoChanges>;
+  /** A function of the same kind as the step's. That of an effect may take the effect's key as its fourth parameter. */
+  undo?: StepFunction<State, Of, undefined, undefined, Of["undone"]> | FunctionUndo<State, Of, UndoReads, UndoChanges>;
 }

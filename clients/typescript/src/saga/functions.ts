@@ -40,6 +40,16 @@ const doNothing = () => {};
 const isNames = (selection: Selection): selection is readonly string[] => Array.isArray(selection);
 const isFunction = (value: unknown): value is AnyFunction => typeof value === "function" && !("schema" in value);
 
+function withEffectKey(type: string, undo: AnyFunction): AnyFunction {
+  return (state, key, command) => {
+    const effectKey = command.attributes.maloteeffectkey;
+    if (effectKey === undefined && undo.length > 3) {
+      throw new UsageError(`${type} takes its effect's key, which this sidecar does not send; upgrade the sidecar`);
+    }
+    return undo(state, key, command, effectKey);
+  };
+}
+
 /** The function steps of one version of a saga. */
 export class Functions {
   /** By the command's type. */
@@ -135,12 +145,14 @@ export class Functions {
       if (!isWhole || field !== keyField) this.#checkChange(step, type, field, options);
 
     const stateFields = [...this.messages.stateFields.keys()];
-    const call = checked(type, run, stateFields, changed, isWhole ? keyField : undefined);
+    const isUndo = name !== step.name;
+    const own = isUndo && step.isEffect ? withEffectKey(type, run) : run;
+    const call = checked(type, own, stateFields, changed, isWhole ? this.messages.state : undefined);
     const route = {
       type: command,
       replies: command.replies,
       stateFields,
-      step: { saga: this.saga, version: this.version, isTransactional: !step.isEffect, isEmpty },
+      step: { saga: this.saga, version: this.version, isTransactional: !step.isEffect, isEmpty, isUndo },
       ...(step.isEffect ? { call, handle: (result: unknown) => result } : { handle: call }),
     };
     this.entries.set(type, { run, command, route });

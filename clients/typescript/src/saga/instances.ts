@@ -68,7 +68,10 @@ export class Sagas<Tx extends object, Input, State> {
     });
   }
 
-  /** Returns false if the saga has ended. Throws `NotFound` for an unknown key, or `UnknownSignal`. */
+  /**
+   * Returns false if the saga can no longer use the signal, as after its end or during compensation; a repeat stays true.
+   * Throws `NotFound` for an unknown key, or `UnknownSignal`.
+   */
   signal(tx: Tx, key: Key, signal: Message): Promise<boolean> {
     const sql = "malote.signal_saga($1::text, $2::text, $3::text, $4::text, $5::text)";
     return this.#call(tx, sql, isTrue, async () => {

@@ -6,6 +6,7 @@ import { UsageError } from "../errors.js";
 import { parse, stringify } from "../json.js";
 import type { JsonSchema, MessageType } from "../message.js";
 import { invalid, objectSchema, type Validate } from "../schemas.js";
+import { validate } from "../validated.js";
 import { type Field, resolveIn, type Schema } from "./fields.js";
 
 const byName = <Value>(names: readonly string[], valueOf: (name: string) => Value) =>
@@ -68,17 +69,17 @@ export class StateSchemas {
     if (!this.fields.has(name)) throw new UsageError(`${type} has no field "${name}"; add it, or correct "${option}"`);
     const field = (schema as { shape?: Record<string, StandardSchemaV1> }).shape?.[name];
     if (!field) throw new UsageError(`${type} is not a z.object(), so pass a schema as "${option}" instead of names`);
-    return (value) => field["~standard"].validate(value);
+    return (value, isTrusted) => validate(field, value, isTrusted ? "all" : []);
   }
 }
 
-function asChange(name: string, validate: Validate): Validate {
-  return async (value) => {
+function asChange(name: string, validateField: Validate): Validate {
+  return async (value, isTrusted) => {
     if (value === undefined || value === null) return invalid("expected a value");
-    const result = await validate(value);
+    const result = await validateField(value, isTrusted);
     if (result.issues) return result;
     // The function returns the field's output, which the next step reads as its input.
-    const again = await validate(parse(stringify(result.value)));
+    const again = await validateField(parse(stringify(result.value)), isTrusted);
     if (!again.issues && isDeepStrictEqual(again.value, result.value)) return result;
     throw new UsageError(`the state transforms "${name}", so pass the schema of its stored form as "changes"`);
   };
