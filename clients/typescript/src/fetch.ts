@@ -4,9 +4,6 @@ import { type HttpRequest, type HttpResponse, readBody, readResponse } from "./h
 import { type IdempotentOptions, runOnce } from "./idempotency.js";
 import type { Service } from "./service.js";
 
-// The route runs in a savepoint, which gets a transaction ID of its own with its first write.
-const HAS_WRITTEN = "SELECT count(*) > 1 FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'transactionid'";
-
 /** Keeps each clone alive as long as its original, whose body shares its source. */
 const clones = new WeakMap<Request, Request>();
 
@@ -25,28 +22,12 @@ export function idempotent<Tx extends object, Rest extends unknown[] = [], Incom
   return async (request, ...rest) => {
     const read = fromRequest(request, await peekBody(request));
     const response = await runOnce(service, read, await caller?.(request), async (tx) => {
-      try {
-        const own = await route(request, tx, ...rest);
-        if (!own?.headers) throw new UsageError("an idempotent route must return a Response");
-        return { status: own.status, headers: [...own.headers], body: await readResponse(own.body) };
-      } catch (error) {
-        await refuseThrownRedirect(service, tx, error);
-        throw error;
-      }
+      const own = await route(request, tx, ...rest);
+      if (!own?.headers) throw new UsageError("an idempotent route must return a Response");
+      return { status: own.status, headers: [...own.headers], body: await readResponse(own.body) };
     });
     return toResponse(response);
   };
-}
-
-/** After a write, Next.js's redirect() may mean success or failure, so neither a commit nor the redirect is safe. */
-async function refuseThrownRedirect<Tx extends object>(service: Service<Tx>, tx: Tx, error: unknown): Promise<void> {
-  if (!String(Reflect.get(Object(error), "digest")).startsWith("NEXT_REDIRECT")) return;
-  // In an aborted transaction, the route has failed.
-  if ((await service.transactions.select(tx, HAS_WRITTEN).catch(() => "false")) === "true") {
-    throw new UsageError(
-      "redirect() throws, which rolls back the route's work; return NextResponse.redirect(url, 303)",
-    );
-  }
 }
 
 function unread(request: Request): Request {

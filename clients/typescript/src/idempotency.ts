@@ -1,6 +1,7 @@
 import { UsageError } from "./errors.js";
 import { type HttpRequest, type HttpResponse, respond } from "./http.js";
 import { isKey, type Key } from "./message.js";
+import { refuseThrownRedirect } from "./routes/thrown-redirect.js";
 import type { Service } from "./service.js";
 
 export interface IdempotentOptions<Request> {
@@ -24,7 +25,8 @@ export async function runOnce<Tx extends object>(
     throw new UsageError('the option "caller" must return a string or an exact integer');
   }
   const key = request.header("idempotency-key") ?? request.header("x-idempotency-key");
-  return transactions.run(async ({ tx, guard }) => {
+  return transactions.run(async (scope) => {
+    const { tx, guard } = scope;
     const known = await transactions.select(
       tx,
       BEGIN,
@@ -40,7 +42,12 @@ export async function runOnce<Tx extends object>(
       return { ...stored, body: Buffer.from(stored.body, "base64") };
     }
     await transactions.database.query(tx, "SAVEPOINT malote_request", []);
-    const response = await guard.supervise(() => route(tx));
+    const response = await guard
+      .supervise(() => route(tx))
+      .catch(async (thrown: unknown) => {
+        await refuseThrownRedirect(transactions, scope, thrown);
+        throw thrown;
+      });
     const { status, headers } = response;
     if (status >= 400) {
       guard.unexecuted.clear();

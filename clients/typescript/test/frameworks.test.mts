@@ -13,6 +13,7 @@ import { after, test, type TestContext } from "node:test";
 import multipart from "@fastify/multipart";
 import express from "express";
 import { fastify, type FastifyReply, type FastifyRequest, type FastifyTypeProvider } from "fastify";
+import { HTTPException } from "hono/http-exception";
 import { Service } from "malote";
 import * as forExpress from "malote/express";
 import * as forFastify from "malote/fastify";
@@ -592,21 +593,56 @@ test("Fetch: a route gets the framework's request, and a caller may be an intege
   assert.equal((await post("a".repeat(9 << 20))).status, 413);
 });
 
-test("Fetch: Next.js's redirect() passes only if no work is lost", async () => {
-  const [id, redirect] = [randomUUID(), Object.assign(new Error(), { digest: "NEXT_REDIRECT;replace;/;307;" })];
-  const post = (work: (tx: ClientBase) => Promise<unknown>) =>
-    forFetch.idempotent(service, (_, tx) => work(tx).then(() => Promise.reject(redirect)))(
-      new Request("http://127.0.0.1", keyed(id)),
+class Redirect {
+  status = 303;
+  location = "/";
+}
+const redirects: Record<string, unknown> = {
+  "Next.js": Object.assign(new Error(), { digest: "NEXT_REDIRECT;replace;/;307;" }),
+  Remix: Response.redirect("http://127.0.0.1", 303),
+  "a successful Response": new Response(),
+  "React Router's data()": { type: "DataWithResponseInit", data: null, init: { status: 302 } },
+  SvelteKit: new Redirect(),
+  Hono: new HTTPException(302),
+};
+const throwAfter = (thrown: unknown, work: (tx: ClientBase) => Promise<unknown>) =>
+  forFetch.idempotent(service, (_, tx) => work(tx).then(() => Promise.reject(thrown)))(
+    new Request("http://127.0.0.1", keyed(randomUUID())),
+  );
+for (const [name, redirect] of Object.entries(redirects)) {
+  test(`Fetch: a thrown redirect passes only if no work is lost: ${name}`, async () => {
+    const id = randomUUID();
+    const publish = (tx: ClientBase) => service.publish(tx, Paid({ id }));
+    await assert.rejects(
+      throwAfter(redirect, (tx) => tx.query("SELECT")),
+      (thrown) => thrown === redirect,
     );
-  await assert.rejects(
-    post((tx) => tx.query("SELECT")),
-    redirect,
-  );
-  await assert.rejects(
-    post((tx) => service.publish(tx, Paid({ id }))),
-    /return NextResponse.redirect/,
-  );
-  assert.equal(await database.count(id), 0);
+    await assert.rejects(throwAfter(redirect, publish), /return Response.redirect/);
+    await assert.rejects(
+      throwAfter(redirect, async (tx) => void publish(tx)),
+      /return Response.redirect/,
+    );
+    const swallow = (tx: ClientBase) => publish(tx).then(() => tx.query("SELECT 1/0").catch(() => {}));
+    await assert.rejects(throwAfter(redirect, swallow), /earlier SQL error was caught/);
+    assert.equal(await database.count(id), 0);
+  });
+}
+
+test("Fetch: a thrown refusal reaches the framework after a write", async () => {
+  for (const refusal of [new HTTPException(409), new Response(null, { status: 400 }), null]) {
+    const route = throwAfter(refusal, (tx) => service.publish(tx, Paid({ id: randomUUID() })));
+    await assert.rejects(route, (thrown) => thrown === refusal);
+  }
+});
+
+test("Express: an error handler cannot send a thrown redirect after a write", async (t) => {
+  const route = forExpress.idempotent(service, async (_request, _response, tx) => {
+    await service.publish(tx, Paid({ id: randomUUID() }));
+    throw new Redirect();
+  });
+  const onError: express.ErrorRequestHandler = (error, _request, response, _next) =>
+    void response.sendStatus(error.status ?? 500);
+  assert.equal((await fetch(await listen(t, express().use(route, onError)), keyed(randomUUID()))).status, 500);
 });
 
 for (const [name, begin] of Object.entries<(response: ServerResponse) => unknown>({
