@@ -19,7 +19,7 @@ async function holdHotel({ id, nights }: z.infer<typeof Trip>, tx: ClientBase): 
 }
 
 // Raise the version when you change the state or the list of steps.
-export const booking = new Saga("booking", 1, Trip, { key: "id", service })
+export const booking = new Saga("booking", 1, Trip, { key: "id", service, uniqueKeys: true })
   .step("flight", (t, tx) => tx.query(HOLD, [t.id, "flight"]), { undo: (t, tx) => tx.query(FREE, [t.id, "flight"]) })
   .step("hotel", holdHotel, { undo: (t, tx) => tx.query(FREE, [t.id, "hotel"]) })
   .step("price", ({ nights }) => ({ cents: nights * 20_000 }), { changes: ["cents"] })
