@@ -57,8 +57,8 @@ NOTHING = Changes(0, [])
 ONCE = Changes(1, ["job.done.v1"])
 
 
-def signed(request: Request, secret: str = NEW_SECRET, age: timedelta = timedelta()) -> Request:
-    id, at = str(uuid.uuid4()), datetime.now(timezone.utc) - age
+def signed(request: Request, secret: str = NEW_SECRET, age: timedelta = timedelta(), id: str = "") -> Request:
+    id, at = id or str(uuid.uuid4()), datetime.now(timezone.utc) - age
     headers = {
         "webhook-id": id,
         "webhook-timestamp": str(int(at.timestamp())),

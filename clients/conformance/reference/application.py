@@ -7,6 +7,7 @@ import logging
 import os
 import signal
 import threading
+import time
 import traceback
 import uuid
 from collections.abc import Iterator
@@ -27,6 +28,9 @@ DEFECT = os.environ.get("CONFORMANCE_DEFECT")
 Connection = psycopg.Connection[TupleRow]
 POOL, HANDLERS = threading.Semaphore(10), threading.Semaphore(7)
 kept: list[Connection] = []
+loaded: dict[str, int] = {}
+running: dict[str, float] = {}  # when each attempt began, by its key
+RUNNING_LOCK = threading.Lock()
 
 
 class Boom(Exception):
@@ -45,6 +49,20 @@ def connect() -> Iterator[Connection]:
     """Commits at the end, or rolls back after an exception."""
     with POOL, psycopg.connect(os.environ["DATABASE_URL"], prepare_threshold=None) as db:
         yield db
+
+
+@contextmanager
+def only_attempt(key: str) -> Iterator[None]:
+    with RUNNING_LOCK:
+        if key in running and DEFECT != "overlaps":
+            delay = min(max(int((time.monotonic() - running[key]) / 4), 1), 60)
+            raise Abort(Response(409, {"malote-error": "AttemptRunning", "retry-after": str(delay)}))
+        running[key] = time.monotonic()
+    try:
+        yield
+    finally:
+        with RUNNING_LOCK:
+            running.pop(key, None)
 
 
 def call(db: Connection, function: str, *arguments: object) -> Any:
@@ -113,6 +131,12 @@ class Handler:
         match name:
             case "write":
                 self.write(self.job["key"])
+            case "count":
+                [(number,)] = self.db.execute("SELECT number FROM tally WHERE id = %s", [argument]).fetchall()
+                self.db.execute("UPDATE tally SET number = number + 1 WHERE id = %s", [argument])
+                if self.position and DEFECT == "caches_rows":
+                    number = loaded.setdefault(argument, number)
+                self.write(str(number))
             case "publish":
                 self.publish("job.done.v1")
             case "publish_undeclared":
@@ -258,9 +282,10 @@ def endpoint(request: Request) -> Response:
         return Response(401)
     if request.method == "GET":
         return Response(200, {"content-type": "application/json"}, DECLARATION)
-    with HANDLERS:
-        if "-batch+json" not in request.headers["content-type"]:
+    if "-batch+json" not in request.headers["content-type"]:
+        with only_attempt(request.headers.get("idempotency-key", str(uuid.uuid4()))), HANDLERS:
             return handle_event(request)
+    with HANDLERS:
         try:
             return handle_batch(request)
         except psycopg.errors.LockNotAvailable:

@@ -9,6 +9,7 @@ import pytest
 
 from harness.system import NOTHING, System
 from scenarios import (
+    test_attempts,
     test_batches,
     test_commands,
     test_connections,
@@ -53,6 +54,8 @@ DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
     "never_pending": [partial(test_sagas.test_a_deferred_reply_is_sent_once, kind="command")],
     "starts_unchecked": [test_sagas.test_a_definition_that_differs_from_the_stored_one_does_not_start],
     "one_cause": [test_batches.test_a_batch_can_schedule],
+    "caches_rows": [test_batches.test_a_batch_equals_its_events_handled_singly],
+    "overlaps": [partial(test_attempts.test_an_attempt_does_not_overlap_a_running_one_with_its_key, kind="event")],
     "drops_trace": [test_traces.test_a_handler_continues_the_trace_of_its_event],
     "commits_refusals": [
         partial(test_requests.test_a_repeated_request_gets_the_first_response, status=402, changes=NOTHING)

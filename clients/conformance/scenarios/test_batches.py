@@ -1,5 +1,7 @@
 """A batch shares one transaction, and each of its events keeps its own outcome."""
 
+import uuid
+
 import pytest
 
 from harness.jobs import FAILURES, Job
@@ -55,3 +57,18 @@ def test_a_batch_can_schedule(system: System) -> None:
     assert system.request(signed(system.batch_request(jobs))).status == 204
     query = "SELECT headers ->> 'causationid' FROM malote.scheduled WHERE id = %s"
     assert [system.values(query, system.entries(job)[0]["key"]) for job in jobs] == [[job.id] for job in jobs]
+
+
+def test_a_batch_equals_its_events_handled_singly(system: System) -> None:
+    """An ORM must not carry its pending changes or its cached rows from one event to the next."""
+
+    def handle(*, is_batch: bool) -> tuple[list[int], list[tuple[str, str]]]:
+        tally = str(uuid.uuid4())
+        system.db.execute("INSERT INTO tally VALUES (%s, 0)", [tally])
+        jobs = [Job(f"sql:SET LOCAL conformance.setting = '{name}'", f"count:{tally}") for name in "abc"]
+        for request in [system.batch_request(jobs)] if is_batch else map(system.event_request, jobs):
+            assert system.request(signed(request)).status == 204
+        entries = [(entry["key"], entry["setting"]) for job in jobs for entry in system.entries(job)]
+        return system.values("SELECT number FROM tally WHERE id = %s", tally), entries
+
+    assert handle(is_batch=True) == handle(is_batch=False) == ([3], [("0", "a"), ("1", "b"), ("2", "c")])
