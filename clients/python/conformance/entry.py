@@ -1,4 +1,4 @@
-"""The model of both SQLAlchemy applications."""
+"""The models of both SQLAlchemy applications."""
 
 from typing import Any
 
@@ -17,6 +17,18 @@ class Entry(Base):
     key: Mapped[str]
     number: Mapped[int] = mapped_column(BigInteger)
     trace: Mapped[str]
+
+
+class Tally(Base):
+    __tablename__ = "tally"
+    id: Mapped[str] = mapped_column(primary_key=True)
+    number: Mapped[int] = mapped_column(BigInteger)
+
+
+def count(tx: Any, id: str) -> object:
+    tally = tx.get(Tally, id)
+    loaded, tally.number = tally.number, Tally.number + 1
+    return loaded
 
 
 def insert(tx: Any, row: dict[str, Any]) -> None:

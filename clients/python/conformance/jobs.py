@@ -24,6 +24,7 @@ from malote import AsyncService, Defer, Message, Pending, Reject, Saga, Service,
 DATABASE_URL = os.environ["DATABASE_URL"]
 PSYCOPG_OPTIONS = {"prepare_threshold": None} if os.environ.get("CONFORMANCE_POOLER") == "1" else {}
 INSERT = "INSERT INTO entry (id, key, number, trace) VALUES (%(id)s, %(key)s, %(number)s, %(trace)s)"
+COUNT = "UPDATE tally SET number = number + 1 WHERE id = %s RETURNING number - 1"
 CONTROL = build_opener(ProxyHandler({}))
 
 
@@ -63,6 +64,7 @@ class Jobs:
     pool: Any
     insert: Callable[[Any, dict[str, Any]], object]
     execute: Callable[[Any, str], object]
+    count: Callable[[Any, str], object]
     publish_elsewhere: Callable[[Message], object]
     has_transaction_objects: bool = True
     kept: Any = None
@@ -108,6 +110,8 @@ class Jobs:
         match step.split(":", 1):
             case ["write"]:
                 return self.insert(tx, row)
+            case ["count", id]:
+                return write(self.count(tx, id))
             case ["publish"]:
                 return self.service.publish(tx, Done(**fields))
             case ["schedule", seconds]:

@@ -54,6 +54,22 @@ class Entry(models.Model):
         db_table = "entry"
 
 
+class Tally(models.Model):
+    id: Any = models.TextField(primary_key=True)
+    number: Any = models.BigIntegerField()
+
+    class Meta:
+        app_label = "conformance"
+        db_table = "tally"
+
+
+def count(_: object, id: str) -> object:
+    tally = Tally._default_manager.get(id=id)
+    loaded, tally.number = tally.number, models.F("number") + 1
+    tally.save()
+    return loaded
+
+
 def publish_elsewhere(message: Message) -> None:
     other = connections.create_connection("default")
     try:
@@ -89,6 +105,7 @@ jobs = Jobs(
     connections,
     lambda _, row: Entry(**row).save(),
     lambda tx, sql: tx.cursor().execute(sql),
+    count,
     publish_elsewhere,
     has_transaction_objects=False,
 )

@@ -6,7 +6,7 @@ from typing import Annotated
 from asgi_jobs import EXCEPTION_HANDLERS, read_job, respond
 from fastapi import Depends, FastAPI, Request
 from fastapi.responses import Response
-from jobs import DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, serve
+from jobs import COUNT, DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, serve
 from psycopg import Connection
 from psycopg_pool import ConnectionPool
 
@@ -18,6 +18,11 @@ pool = ConnectionPool(DATABASE_URL, max_size=10, kwargs={**PSYCOPG_OPTIONS, "aut
 service = Service("conformance", Database(pool))
 app = FastAPI(exception_handlers=EXCEPTION_HANDLERS)
 mount(app, service)
+
+
+def count(tx: Connection, id: str) -> object:
+    [(number,)] = tx.execute(COUNT, [id])
+    return number
 
 
 def publish_elsewhere(message: Message) -> None:
@@ -45,5 +50,7 @@ def create(
     return respond(job, request)
 
 
-jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), lambda tx, sql: tx.execute(sql), publish_elsewhere)
+jobs = Jobs(
+    service, pool, lambda tx, row: tx.execute(INSERT, row), lambda tx, sql: tx.execute(sql), count, publish_elsewhere
+)
 asyncio.run(serve(app))

@@ -6,7 +6,7 @@ from typing import Annotated
 from asgi_jobs import EXCEPTION_HANDLERS, read_job, respond
 from fastapi import Depends, FastAPI, Request
 from fastapi.responses import Response
-from jobs import DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, serve
+from jobs import COUNT, DATABASE_URL, INSERT, PSYCOPG_OPTIONS, Job, Jobs, continue_trace, serve
 from psycopg import AsyncConnection
 from psycopg_pool import AsyncConnectionPool
 
@@ -18,6 +18,11 @@ pool = AsyncConnectionPool(DATABASE_URL, max_size=10, kwargs=PSYCOPG_OPTIONS, op
 service = AsyncService("conformance", AsyncDatabase(pool))
 app = FastAPI(exception_handlers=EXCEPTION_HANDLERS)
 mount(app, service)
+
+
+async def count(tx: AsyncConnection, id: str) -> object:
+    [(number,)] = await (await tx.execute(COUNT, [id])).fetchall()
+    return number
 
 
 async def publish_elsewhere(message: Message) -> None:
@@ -51,5 +56,7 @@ async def main() -> None:
         await serve(app)
 
 
-jobs = Jobs(service, pool, lambda tx, row: tx.execute(INSERT, row), lambda tx, sql: tx.execute(sql), publish_elsewhere)
+jobs = Jobs(
+    service, pool, lambda tx, row: tx.execute(INSERT, row), lambda tx, sql: tx.execute(sql), count, publish_elsewhere
+)
 asyncio.run(main())

@@ -41,5 +41,5 @@ def create(tx: Session) -> ResponseReturnValue:
     return receipt(job, request.headers.get("X-Ending"))
 
 
-jobs = Jobs(service, engine, entry.insert, entry.execute, publish_elsewhere)
+jobs = Jobs(service, engine, entry.insert, entry.execute, entry.count, publish_elsewhere)
 waitress.serve(app, sockets=[listen()], threads=24, connection_limit=256)

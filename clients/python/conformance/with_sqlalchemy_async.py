@@ -43,7 +43,9 @@ async def create(request: Request) -> Response:
     return respond(job, request)
 
 
-jobs = Jobs(service, engine, entry.insert, entry.execute, publish_elsewhere)
+jobs = Jobs(
+    service, engine, entry.insert, entry.execute, lambda tx, id: tx.run_sync(entry.count, id), publish_elsewhere
+)
 routes = [Route("/plain", plain, methods=["POST"]), Route("/jobs", create, methods=["POST"])]
 middleware = [Middleware(Events, service), Middleware(Idempotency)]
 asyncio.run(serve(Starlette(routes=routes, middleware=middleware, exception_handlers=EXCEPTION_HANDLERS)))

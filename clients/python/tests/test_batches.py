@@ -7,9 +7,13 @@ from uuid import UUID
 import psycopg
 import pytest
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
-from shop import SECRET, Confirmed, Placed, Tx, deliver_batch
+from shop import SECRET, Confirmed, Order, Placed, Tx, deliver_batch
+from sqlalchemy import NullPool, create_engine
+from sqlalchemy.event import listen
+from sqlalchemy.orm import Session, sessionmaker
 
-from malote import AsyncService, Service
+import malote.sqlalchemy
+from malote import AsyncService, Service, delivery
 from malote._database import run
 from malote._locks import BatchLockTimeout
 from malote.psycopg import AsyncDatabase, Database
@@ -53,3 +57,20 @@ def test_a_stricter_lock_timeout_is_kept(url: str, db: Tx, own: str, expected: s
             assert tx.execute("SHOW lock_timeout").fetchone() == (expected,)
 
         run(deliver_batch(service, db))
+
+
+def test_each_event_has_its_own_pending_changes_and_cached_rows(url: str, db: Tx) -> None:
+    engine = create_engine("postgresql+psycopg:" + url.partition(":")[2], poolclass=NullPool)
+    sessions, rows, causes = sessionmaker(engine), [], list[bool]()
+    service = Service("shop", malote.sqlalchemy.Database(sessions), secrets=SECRET)
+    listen(sessions, "after_flush", lambda session, _: causes.extend(delivery().key == row.id for row in session.new))
+    db.execute("INSERT INTO orders VALUES ('last')")
+
+    @service.on(Placed)
+    def take(event: Placed, tx: Session) -> None:
+        rows.append(tx.get(Order, "last"))
+        tx.connection().exec_driver_sql("DELETE FROM orders WHERE id = 'last'")
+        tx.add(Order(id=event.order))
+
+    run(deliver_batch(service, db))
+    assert ([row and row.id for row in rows], causes) == (["last", None], [True, True])

@@ -17,6 +17,9 @@ Receive = Callable[[], Awaitable[Event]]
 Send = Callable[[Event], Awaitable[None]]
 App = Callable[[Scope, Receive, Send], Awaitable[None]]
 
+# an event loop has only weak references to its tasks
+_running: set[asyncio.Future[Any]] = set()
+
 
 class Reader:
     """Reads a request's body, which the application may also read before or afterwards."""
@@ -50,7 +53,9 @@ class Reader:
 
 def start(service: BaseService[Any], threads: ThreadPoolExecutor, work: Coroutine[Any, Any, T]) -> asyncio.Future[T]:
     if not isinstance(service, Service):
-        return asyncio.ensure_future(work)
+        _running.add(task := asyncio.ensure_future(work))
+        task.add_done_callback(_running.discard)
+        return task
     # A transaction keeps its thread, so that its commit never queues behind requests that wait for its connection.
     context = copy_context()
     return asyncio.wrap_future(threads.submit(lambda: context.run(run, work)))

@@ -90,6 +90,9 @@ class Hooks:
         """Resolves a scoped session in an ASGI request's task, because malote's task or thread would get another."""
         return None
 
+    async def _end_event(self, tx: Any) -> None:
+        """Writes the pending changes of a batch's event, and forgets the rows that it has loaded."""
+
     def _remember(self) -> Callable[[], None]:
         """Returns a function that makes a shared session's objects readable again after a rollback."""
         return lambda: None

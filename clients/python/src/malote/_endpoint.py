@@ -4,11 +4,13 @@ import json
 import logging
 import math
 import time
+from contextlib import nullcontext
 from typing import Any
 
 from . import _failure_details, _signature
+from ._attempts import AttemptRunning
 from ._errors import Defer, Reject
-from ._handler import Delivery, Incoming
+from ._handler import Delivery, Incoming, RefusalWithheld
 from ._http import MAX_BODY_BYTES, Request, Response
 from ._locks import BatchLockTimeout
 from ._message import parse_float
@@ -19,22 +21,55 @@ logger = logging.getLogger("malote")
 
 
 async def respond(service: BaseService[Any], request: Request, *, occupies_worker: bool = False) -> Response:
-    began, queued = time.monotonic(), 0.0
+    began = time.monotonic()
+    accepted = accept(service, request)
+    response = accepted if isinstance(accepted, Response) else await handle(service, request, accepted)
+    if occupies_worker:
+        queued = 0 if isinstance(accepted, Response) else accepted[0].queued
+        response.headers.append(("Malote-Elapsed", str(int((time.monotonic() - began - queued) * 1000))))
+    return response
+
+
+def accept(service: BaseService[Any], request: Request) -> Response | list[Incoming]:
+    """Never waits. If it returns events, their attempt has begun, and the caller must `handle` them."""
     routed = _route(service, request)
     if isinstance(routed, Response):
-        response = routed
-    else:
-        with_details = service._secrets is not None and request.headers.get("malote-failure-details") == "1"
-        response, queued = await _deliver(service, routed, with_details), routed[0].queued
-    if occupies_worker:
-        response.headers.append(("Malote-Elapsed", str(int((time.monotonic() - began - queued) * 1000))))
+        return _complete(service, request, routed)
+    try:
+        routed[0].attempt = service._attempts.begin(request.headers, is_batch=bool(routed[0].position))
+    except AttemptRunning as running:
+        return _complete(service, request, _deferral("AttemptRunning", running.retry_after))
+    return routed
+
+
+async def handle(
+    service: BaseService[Any], request: Request, events: list[Incoming], threads: tuple[object, int] | None = None
+) -> Response:
+    """`threads` is the pool of the thread that the attempt occupies, with its size."""
+    attempt = events[0].attempt
+    assert attempt
+    with_details = service._secrets is not None and request.headers.get("malote-failure-details") == "1"
+    try:
+        with attempt.holding(*threads) if threads else nullcontext():
+            return _complete(service, request, await _deliver(service, events, with_details))
+    finally:
+        attempt.end()
+
+
+def _complete(service: BaseService[Any], request: Request, response: Response) -> Response:
     response.headers.append(("Malote-Declaration", service._declaration_and_digest()[1]))
     if response.status != 204 and request.method != "HEAD":
         response.headers.append(("Content-Length", str(len(response.body))))
     return response
 
 
+def _deferral(error: str, seconds: int) -> Response:
+    return Response(409, [("Malote-Error", error), ("Retry-After", str(seconds))])
+
+
 def _route(service: BaseService[Any], request: Request) -> Response | list[Incoming]:
+    if request.method in ("HEAD", "POST") and service._attempts.is_exhausted():
+        return Response(503, [("Malote-Error", "CapacityExhausted")])
     if request.method == "HEAD":
         return Response(200)
     if request.method not in ("GET", "POST"):
@@ -60,6 +95,12 @@ async def _deliver(service: BaseService[Any], events: list[Incoming], with_detai
         is_admitted = await service._handler(first.delivery.type).handle(service._database, events)
     except BatchLockTimeout:
         return Response(409, [("Malote-Error", "BatchLockTimeout")])
+    except RefusalWithheld:
+        why = "an earlier attempt may still succeed"
+        logger.warning(
+            "%s withholds the refusal of %s %s: %s", service.name, first.delivery.type, first.delivery.id, why
+        )
+        return _deferral("RefusalWithheld", 10)
     except Reject as reject:
         return Response(422, [("Malote-Reject", _header_value(str(reject)) or "no reason given")])
     except Defer as defer:

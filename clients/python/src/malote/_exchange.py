@@ -29,9 +29,6 @@ from ._service import BaseService, Service, route_connections
 from ._slots import capacity_of, take_slot
 from ._threads import Workers, current_workers
 
-# an event loop has only weak references to its tasks
-_running: set[asyncio.Future[Any]] = set()
-
 
 class _Answered(Exception):
     """Leaves a route that must not run, or whose response has been sent."""
@@ -114,13 +111,11 @@ class Exchange:
                 for call in self._workers.abandoned:
                     await result(call)
             if is_success(response) and any(map(is_unstarted, route_calls.get([]))):
-                raise UsageError("the route did not await publish, or another of malote's calls")
+                raise UsageError("the route did not await publish, a statement, or another call")
             return response
 
         work = run_in_slot(service.name, database, request, caller, route)
         transaction = self._transaction = start(service, self._threads, work)
-        _running.add(transaction)
-        transaction.add_done_callback(_running.discard)
         transaction.add_done_callback(lambda _: self._release())
         outcomes: list[asyncio.Future[Any]] = [transaction, asyncio.wrap_future(lent)]
         await asyncio.wait(outcomes, return_when=asyncio.FIRST_COMPLETED)

@@ -1,22 +1,27 @@
 """Runs a handler in its transaction."""
 
 import inspect
+import logging
 import time
-from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
-from contextlib import nullcontext
+from collections.abc import Awaitable, Callable, Coroutine, Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from . import _tracing
-from ._command import Command, refusal
-from ._database import AsyncAdapter, Blocking, T, Tx, finish, transact
+from ._attempts import Attempt
+from ._command import Command, refusal, values_of
+from ._database import AsyncAdapter, Blocking, T, Tx, finish, hooks_of, sqlstate, transact
+from ._dropped import watching
 from ._errors import Refuse, UsageError
 from ._fast_path import HeldEvents, Opening
 from ._locks import give_way_if_timed_out, giving_way
 from ._message import Message, decode, encode, routing
+from ._offloading import call_effect
 from ._pending import Deferral, reply_keys
 from ._slots import capacity_of, take_slot
+from ._validated import Validated
 
 if TYPE_CHECKING:
     from .saga._functions import Function
@@ -24,6 +29,13 @@ if TYPE_CHECKING:
 # CASE fixes the order of the calls
 _REPLY_AND_FINISH = """SELECT CASE WHEN malote.reply(%s::text, %s::text, NULL::text, %s::text) IS NOT NULL
     THEN malote.finish_handler()::text END"""
+_REPLY_LATE = "SELECT malote.reply_late(%s::text, %s::text, %s::text, %s::text)::text"
+
+logger = logging.getLogger("malote")
+
+
+class RefusalWithheld(Exception):
+    """The database takes no refusal of an effect while an earlier attempt may still succeed."""
 
 
 @dataclass(frozen=True)
@@ -49,9 +61,11 @@ class Incoming:
     connection: object | None = None
     """Set while its handler runs."""
     calls: list[Coroutine[Any, Any, object]] = field(default_factory=list)
-    """The calls of the service that its handler has to await."""
+    """The statements and calls of the service that its handler has to await."""
     queued: float = 0
     """The seconds for which it waited for a slot in the pool."""
+    attempt: Attempt | None = None
+    """Set on the first event of a sidecar's request."""
 
 
 current: ContextVar[Incoming | None] = ContextVar("malote", default=None)
@@ -112,7 +126,7 @@ class Handler:
         async def work(tx: Tx) -> bool:
             if await self.opening.admit(database, tx, [events[0].token], False) is None:
                 return False
-            await _reply(database, tx, reply)
+            await self._reply(database, tx, reply, encode(reply))
             return True
 
         return await _transact(database, events, outer, work)
@@ -121,13 +135,23 @@ class Handler:
     def _is_derived(self) -> bool:
         return bool(self.replies) and issubclass(self.model, Command)
 
+    @property
+    def _is_function_effect(self) -> bool:
+        return bool(self.step and self.call)
+
     async def _run(self, database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None) -> bool:
         first = events[0]
         if first.position and (self.call or self.replies):
             raise UsageError("commands and effects cannot be handled in batches")
-        messages: list[Any] = [decode(self.step.reads if self.step else self.model, event.data) for event in events]
+        model = self.step.reads if self.step else self.model
+        validated = self.step.validated(first.delivery.attributes, first.data) if self.step else None
+        messages: list[Any] = [decode(model, event.data, validated) for event in events]
         before = messages[0].model_copy(deep=True) if self.step else None
-        results = [await _invoke(database, first, self.call, messages[0], first.idempotency_key)] if self.call else []
+        results = []
+        if self.call:
+            keys = [first.idempotency_key, *(self.step.further_keys(first.delivery.attributes) if self.step else ())]
+            with _handling(first):
+                results.append(await _invoke(database, first, self.call, messages[0], *keys))
 
         async def work(tx: Tx) -> bool:
             admissions = await self.opening.admit(database, tx, [event.token for event in events], bool(first.position))
@@ -137,21 +161,40 @@ class Handler:
             if len(admissions) > 1 and self.opening.may_hold and hasattr(tx, "_malote_held"):
                 held = tx._malote_held = HeldEvents(database, admissions, self.opening)
             for event, message in zip(events, messages, strict=True):
-                event.connection = await database.connection(tx)
-                reply = await _invoke(database, event, self.function, message, *results, tx)
+                with _handling(event, await database.connection(tx)):
+                    reply = await _invoke(database, event, self.function, message, *results, tx)
+                    if event.position:
+                        await hooks_of(database)._end_event(tx)
                 give_way_if_timed_out()
-                reply = self._as_reply(reply, before, message)
+                reply = self._as_reply(reply, before, message, validated)
                 if type(reply) in self.replies:
-                    await _reply(database, tx, reply)
+                    await self._reply(database, tx, reply, self._encode(reply, before, validated))
                     return True
                 await self._end_without_reply(database, tx, message, reply)
             if not (held and await held.finish(tx)):
                 await finish(database, tx, "SELECT malote.finish_handler()::text")
             return True
 
-        return await _transact(database, events, outer, work)
+        is_admitted = await _transact(database, events, outer, work)
+        if not is_admitted and first.attempt and self._is_function_effect:
+            reply = self._as_reply(results[0], before, messages[0], validated)
+            if type(reply) is routing(self.model).done:
+                await _reply_late(database, first, reply, self._encode(reply, before, validated))
+        return is_admitted
 
-    def _as_reply(self, returned: Any, before: Any, after: Any) -> Any:
+    def _encode(self, reply: Message, before: Any, validated: Validated | None) -> str:
+        return encode(reply, self.step.passed_through(validated, before, values_of(reply)) if self.step else None)
+
+    async def _reply(self, database: AsyncAdapter[Tx], tx: Tx, reply: Message, payload: str) -> None:
+        route = routing(type(reply))
+        try:
+            await finish(database, tx, _REPLY_AND_FINISH, route.type, payload, route.topic)
+        except Exception as error:
+            if self._is_function_effect and type(reply) is routing(self.model).refused and sqlstate(error) == "55006":
+                raise RefusalWithheld from None
+            raise
+
+    def _as_reply(self, returned: Any, before: Any, after: Any, validated: Validated | None) -> Any:
         if isinstance(returned, Refuse):
             raise UsageError(f"the handler of {self.model.__name__} returned Refuse; raise it instead")
         if isinstance(returned, Pending) or type(returned) in self.replies:
@@ -159,7 +202,7 @@ class Handler:
                 self.step.check_input(before, after, {})
             return returned
         if self.step:
-            return self.step.reply(returned, before, after)
+            return self.step.reply(returned, before, after, validated)
         return after.done(returned) if self._is_derived else returned
 
     async def _end_without_reply(self, database: AsyncAdapter[Tx], tx: Tx, command: Message, reply: Any) -> None:
@@ -180,35 +223,59 @@ async def _transact(
 ) -> bool:
     capacity, began = capacity_of(database) if outer is None else None, time.monotonic()
     try:
-        slot = await take_slot(capacity, may_block=isinstance(database, Blocking), is_handler=True)
+        slot = await take_slot(
+            capacity, may_block=isinstance(database, Blocking), is_handler=True, attempt=events[0].attempt
+        )
     finally:
         events[0].queued += time.monotonic() - began
     with slot, giving_way() if len(events) > 1 else nullcontext():
         return await transact(database, outer, work, commit_if=bool)
 
 
-async def _reply(database: AsyncAdapter[Tx], tx: Tx, reply: Message) -> None:
+async def _reply_late(database: AsyncAdapter[Tx], event: Incoming, reply: Message, payload: str) -> None:
+    """Records a success for which the sidecar no longer waits."""
     route = routing(type(reply))
-    await finish(database, tx, _REPLY_AND_FINISH, route.type, encode(reply), route.topic)
 
+    async def work(tx: Tx) -> bool:
+        await database.query(tx, _REPLY_LATE, event.token, route.type, payload, route.topic)
+        return True
 
-async def _invoke(database: object, event: Incoming, function: Callable[..., Any], *args: object) -> Any:
-    previous = current.set(event)
     try:
-        with _tracing.span(f"{'call' if event.connection is None else 'process'} {event.delivery.type}", event.trace):
-            result = function(*args)
-            if inspect.isawaitable(result) and not isinstance(database, Blocking):
-                result = await result
-        # each of these would commit the inbox row without the work
-        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
-            raise UsageError(
-                f"the handler of {event.delivery.type} returned a {type(result).__name__} without running it"
-            )
-        if any(inspect.getcoroutinestate(call) != inspect.CORO_CLOSED for call in event.calls):
-            raise UsageError(
-                f"the handler of {event.delivery.type} did not await publish, or another of malote's calls"
-            )
-        return result
+        await _transact(database, [event], None, work)
+    except Exception as error:
+        if sqlstate(error) != "42883":
+            raise
+        message = "the late success of %s %s is not recorded; upgrade malote, and run `malote migrate`"
+        logger.warning(message, event.delivery.type, event.delivery.id)
+
+
+@contextmanager
+def _handling(event: Incoming, connection: object | None = None) -> Iterator[None]:
+    previous, event.connection = current.set(event), connection
+    try:
+        with _tracing.span(f"{'call' if connection is None else 'process'} {event.delivery.type}", event.trace):
+            yield
     finally:
         event.connection = None
         current.reset(previous)
+
+
+async def _invoke(database: object, event: Incoming, function: Callable[..., Any], *args: object) -> Any:
+    """In a transaction, that is the last argument."""
+    tx = None if event.connection is None else args[-1]
+    dropped: list[str] = []
+    if isinstance(database, Blocking):
+        result = function(*args)
+    else:
+        with watching(tx) as dropped:
+            result = await call_effect(function, *args) if tx is None else function(*args)
+            if inspect.isawaitable(result):
+                result = await result
+    # each of these would commit the inbox row without the work
+    if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise UsageError(f"the handler of {event.delivery.type} returned a {type(result).__name__} without running it")
+    if any(inspect.getcoroutinestate(call) != inspect.CORO_CLOSED for call in event.calls):
+        dropped.append("publish, a statement, or another call")
+    if dropped:
+        raise UsageError(f"the handler of {event.delivery.type} did not await {dropped[0]}")
+    return result

@@ -17,6 +17,7 @@ from psycopg.pq import TransactionStatus
 from ._database import run
 from ._errors import UsageError
 from ._fast_path import HeldEvents, may_overtake
+from ._handler import must_await
 from ._locks import lock_watch
 from ._statements import ENDED
 
@@ -88,6 +89,9 @@ def _lease_class(base: Any) -> type:
         with _announcing(tx, query):
             return await base.execute(tx, query, *args, **kwargs)
 
+    def execute_awaited(tx: Any, query: Any, *args: Any, **kwargs: Any) -> Any:
+        return must_await(execute_async(tx, query, *args, **kwargs))
+
     class Lease(base):  # type: ignore[misc]
         __slots__ = ("_malote_held", "_malote_original", "_malote_watch")
 
@@ -97,7 +101,7 @@ def _lease_class(base: Any) -> type:
 
         # a subclass's own method may run further statements
         if base.execute in (Connection.execute, AsyncConnection.execute):
-            execute = execute_async if is_async else execute_blocking
+            execute = execute_awaited if is_async else execute_blocking
 
         @property
         def lock(self) -> Any:

@@ -17,6 +17,7 @@ from ._errors import Reject, UsageError
 from ._sets import StableSchema, _children
 from ._tables import refuse_expired, restore_types
 from ._traits import traits
+from ._validated import Validated
 
 Key = str | Callable[[Any], object]
 _Reply: TypeAlias = "type[Message] | None"
@@ -94,19 +95,19 @@ def note_handled(model: type[Message]) -> None:
     _warn_of_tables(model)
 
 
-def _warn_of_tables(model: type[Message]) -> None:
+def _warn_of_tables(model: type[BaseModel]) -> None:
     for table in traits(model).tables:
         advice = "which SQLModel does not validate; use a model without table=True"
         warnings.warn(f"{model.__name__} contains {table}, {advice}", stacklevel=1)
 
 
-def warn_of_risks(model: type[Message]) -> None:
+def warn_of_risks(model: type[BaseModel]) -> None:
     _warn_of_tables(model)
     for risk in traits(model).risks:
         warnings.warn(f"{model.__name__} may not read back: {risk}", stacklevel=1)
 
 
-def dump(message: Message) -> str:
+def dump(message: BaseModel) -> str:
     # Pydantic's warnings quote values
     text = message.model_dump_json(by_alias=True, warnings=False)
     if "{}" in text:
@@ -116,12 +117,12 @@ def dump(message: Message) -> str:
     return text
 
 
-def encode(message: Message) -> str:
+def encode(message: BaseModel, validated: Validated | None = None, *, is_handled: bool = False) -> str:
     """Refuses a message that its class would not read back. One with its own format may be meant only to write."""
     model, text = type(message), dump(message)
     data, known = json.loads(text, parse_float=parse_float, parse_constant=_refuse_constant), traits(model)
     try:
-        read = decode(model, data)
+        read = decode(model, data, validated)
         # a serializer may round on purpose
         is_stable = known.has_serializer and (read == message or dump(read) == text)
         found = set(changes(message, read, model.__name__, in_values=not is_stable))
@@ -129,7 +130,7 @@ def encode(message: Message) -> str:
         found = {f"{model.__name__} would be rejected: {error if isinstance(error, Reject) else type(error).__name__}"}
     has_own_format = known.risks or known.has_serializer or known.has_validator
     for change in sorted(found):
-        if model in _handled or not (has_own_format or change.endswith(NARROWED)):
+        if is_handled or model in _handled or not (has_own_format or change.endswith(NARROWED)):
             raise UsageError("; ".join([change, *known.risks]))
         warnings.warn(f"if a handler uses the same class, {change}", stacklevel=1)
     return text
@@ -139,10 +140,15 @@ def _refuse_constant(_: str) -> None:
     raise UsageError('a number is not finite, which JSON cannot express; set ser_json_inf_nan="strings"')
 
 
-def validate(model: type[B], text: str) -> B:
+def validate(model: type[B], text: str, validated: Validated | None = None) -> B:
     """Keeps unknown fields where a model allows them, and otherwise ignores them."""
     extra = traits(model).extra
-    read = model.model_validate_json(text, extra=extra, by_alias=True)
+    try:
+        read = model.model_validate_json(text, extra=extra, by_alias=True)
+    except ValidationError as invalid:
+        if validated is None:
+            raise
+        read = validated.retry(model, invalid, lambda relaxed: relaxed.validate_json(text, extra=extra, by_alias=True))
     if extra == "allow":
         _drop_extras(read)
     if traits(model).tables:
@@ -158,10 +164,10 @@ def _drop_extras(value: object) -> None:
         _drop_extras(child)
 
 
-def decode(model: type[B], data: object) -> B:
+def decode(model: type[B], data: object, validated: Validated | None = None) -> B:
     try:
         # strict models accept a date or a UUID as a string only in JSON mode
-        return validate(model, json.dumps(data))
+        return validate(model, json.dumps(data), validated)
     except ValidationError as invalid:
         errors = invalid.errors()[:10]
     # a location also holds the keys of dictionaries, which are data

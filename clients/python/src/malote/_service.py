@@ -14,6 +14,7 @@ from uuid import UUID
 from typing_extensions import Unpack
 
 from . import _times, _tracing
+from ._attempts import Attempts
 from ._command import Command
 from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
 from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
@@ -82,6 +83,7 @@ class BaseService(Generic[Tx]):
         self._database = database
         secrets = os.environ.get("MALOTE_WEBHOOK_SECRETS", "") if secrets is None else secrets
         self._secrets = parse_secrets(secrets) if verify_signatures else None
+        self._attempts = Attempts(name)
         self._handlers: dict[str, Handler] = {}
         self._emitted: dict[str, tuple[type[Message], dict[str, Any]]] = {}
         self._sagas: dict[tuple[str, int], dict[str, Any]] = {}

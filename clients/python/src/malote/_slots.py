@@ -6,7 +6,10 @@ from collections import OrderedDict
 from concurrent.futures import Future, wait
 from contextlib import ExitStack
 
+from ._attempts import Attempt
 from ._database import Capacity, hooks_of
+
+_HANDLERS = "_malote_handlers"
 
 
 class _Semaphore:
@@ -42,12 +45,14 @@ def capacity_of(database: object) -> Capacity | None:
     return hooks_of(database)._capacity()
 
 
-async def take_slot(capacity: Capacity | None, *, may_block: bool, is_handler: bool = False) -> ExitStack:
+async def take_slot(
+    capacity: Capacity | None, *, may_block: bool, is_handler: bool = False, attempt: Attempt | None = None
+) -> ExitStack:
     """Closing the result frees the slot."""
     if capacity is None:
         return ExitStack()
     # Handlers queue among themselves first, so a backlog is never ahead of a route.
-    limits = {"_malote_handlers": min(capacity.size * 3 // 4, capacity.size - 2)} if is_handler else {}
+    limits = {_HANDLERS: min(capacity.size * 3 // 4, capacity.size - 2)} if is_handler else {}
     # The last connection serves the transactions that also query the pool.
     limits["_malote_transactions"] = capacity.size - 1
     with ExitStack() as slot:
@@ -64,4 +69,6 @@ async def take_slot(capacity: Capacity | None, *, may_block: bool, is_handler: b
                 await asyncio.wait([asyncio.wrap_future(ticket)], timeout=capacity.timeout)
             if not ticket.done():
                 raise capacity.timeout_error(f"malote's share of the pool was in use for {capacity.timeout} seconds")
+        if attempt:
+            slot.enter_context(attempt.holding(vars(capacity.pool)[_HANDLERS], max(1, limits[_HANDLERS])))
         return slot.pop_all()

@@ -20,7 +20,7 @@ async def run_transaction(database: AsyncAdapter[Tx], function: Callable[[Tx], A
                 raise UsageError("the transaction's function is async, so it needs an AsyncService")
             result = await result
         if any(map(is_unstarted, route_calls.get())):
-            raise UsageError("the transaction did not await publish, or another of malote's calls")
+            raise UsageError("the transaction did not await publish, a statement, or another call")
         # after a swallowed SQL error, COMMIT would roll back silently
         await database.query(tx, "SELECT ''")
         return result

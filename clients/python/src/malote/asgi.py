@@ -1,15 +1,16 @@
 """The sidecar's endpoint and idempotent routes, for any ASGI application on asyncio."""
 
+import asyncio
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ._asgi import App, Event, Reader, Receive, Scope, Send, send_response, start
 from ._database import Tx
-from ._endpoint import respond
+from ._endpoint import accept, handle
 from ._exchange import Exchange
-from ._http import is_same_path
+from ._http import Request, Response, is_same_path
 from ._idempotency import Caller
-from ._service import BaseService
+from ._service import BaseService, Service
 
 __all__ = ["App", "Event", "Events", "Idempotency", "Receive", "Scope", "Send", "idempotent"]
 
@@ -28,10 +29,16 @@ class Events:
         if scope["type"] != "http" or not is_same_path(path, self._path):
             await self._app(scope, receive, send)
         elif request := await Reader(scope, receive).request():
-            work = respond(self._service, request)
-            # a probe must not queue behind busy handlers
-            response = await (start(self._service, self._threads, work) if request.method == "POST" else work)
-            await send_response(send, response)
+            await send_response(send, await self._respond(request))
+
+    async def _respond(self, request: Request) -> Response:
+        # a probe or a refusal must not queue behind busy handlers
+        if isinstance(accepted := accept(self._service, request), Response):
+            return accepted
+        threads = (self._threads, _MAX_THREADS) if isinstance(self._service, Service) else None
+        work = handle(self._service, request, accepted, threads)
+        # an effect's result is recorded even if the server cancels the request
+        return await asyncio.shield(start(self._service, self._threads, work))
 
 
 class Idempotency:

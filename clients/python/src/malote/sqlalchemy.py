@@ -19,6 +19,7 @@ from typing_extensions import Self, override
 
 from ._database import Capacity, Hooks, RequestScope, as_text, wrong_session
 from ._errors import UsageError
+from ._handler import must_await
 from ._redaction import own_statement
 from ._sqlalchemy import internals
 from ._sqlalchemy.expiry import remember
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
     from sqlalchemy.ext.asyncio import AsyncEngine, AsyncSession
 
 _A_WRITE = table("outbox", schema="malote").update()
+_STATEMENTS = ("execute", "exec", "scalar", "scalars", "flush", "delete", "merge", "run_sync")
 
 
 class _Sessions(Hooks):
@@ -128,6 +130,16 @@ class _Sessions(Hooks):
         return RequestScope(separate, None, partial(refuse_stray_writes, proxy))
 
     @override
+    async def _end_event(self, tx: Any) -> None:
+        session = _unwrap(tx)
+        if isinstance(self, AsyncDatabase):
+            await greenlet_spawn(self._flush, session)
+        else:
+            self._flush(session)
+        # unlike expiry, this leaves the objects readable for after_commit listeners
+        session.expunge_all()
+
+    @override
     def _remember(self) -> Callable[[], None]:
         return remember(_unwrap(self._ownership.session)) if self._ownership.session else super()._remember()
 
@@ -169,12 +181,16 @@ class _Sessions(Hooks):
     def _query(self, tx: Session | Connection, sql: str, *args: str | None) -> Any:
         if isinstance(tx, Session) and internals.is_in_begin_block(tx) and not tx.in_transaction():
             raise UsageError(ENDED)
-        if isinstance(tx, Session) and not internals.is_flushing(tx) and (tx.new or tx.dirty or tx.deleted):
-            self._check_active(tx)
-            tx.flush()
+        if isinstance(tx, Session) and not internals.is_flushing(tx):
+            self._flush(tx)
         connection = self._connect(tx)
         with own_statement():
             return as_text(connection.scalar(_statement(sql), {f"p{n}": arg for n, arg in enumerate(args)}))
+
+    def _flush(self, session: Session) -> None:
+        if session.new or session.dirty or session.deleted:
+            self._check_active(session)
+            session.flush()
 
     def _check_active(self, session: Session) -> None:
         """Also raises after a swallowed flush error, for which SQLAlchemy would silently roll back to the savepoint."""
@@ -234,7 +250,8 @@ class AsyncDatabase(_Sessions):
             stack = ExitStack()
             await greenlet_spawn(stack.enter_context, self._begin(_unwrap(session), ownership))
             try:
-                yield session
+                with _awaiting_statements(session):
+                    yield session
             except BaseException as error:
                 await greenlet_spawn(stack.__exit__, type(error), error, error.__traceback__)
                 raise
@@ -245,6 +262,17 @@ class AsyncDatabase(_Sessions):
 
     async def connection(self, tx: Any) -> object | None:
         return await greenlet_spawn(self._identify, _unwrap(tx))
+
+
+@contextmanager
+def _awaiting_statements(session: object) -> Iterator[None]:
+    with ExitStack() as stack:
+        for name in _STATEMENTS:
+            # an enclosing transaction may have replaced it
+            if name not in vars(session) and inspect.iscoroutinefunction(method := getattr(session, name, None)):
+                setattr(session, name, lambda *args, _method=method, **options: must_await(_method(*args, **options)))
+                stack.callback(delattr, session, name)
+        yield
 
 
 @cache

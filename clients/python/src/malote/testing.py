@@ -15,6 +15,7 @@ from ._database import Tx, run, transact
 from ._handler import Delivery, Incoming
 from ._message import Message, dump, key_of, routing
 from ._service import AsyncService, BaseService, PublishOptions, Service
+from .saga._functions import EFFECT_KEY
 from .saga._scenario import Scenario, ScenarioResult, check_saga
 
 __all__ = ["Outcome", "Scenario", "ScenarioResult", "Scheduled", "check_saga", "deliver", "store_sagas"]
@@ -57,9 +58,12 @@ def deliver(
     """Runs the message's handler and commits, or with `tx` runs it in a savepoint. The handler's exceptions propagate.
 
     A second delivery with the same `id`, a UUID, is a duplicate. For an AsyncService, await the result.
+    The undo of an effect gets `headers["maloteeffectkey"]` as that effect's key, or else a made-up one.
     """
     name, key, event_id = routing(type(message)).type, key_of(message), str(options.get("id") or uuid4())
     attributes = {"id": event_id, "type": name, "partitionkey": key, "source": "test", **options.get("headers", {})}
+    if (handler := service._handlers.get(name)) and handler.step and handler.step.takes_effect_key:
+        attributes.setdefault(EFFECT_KEY, f"effect-{event_id}")
     work = _deliver(service, Delivery(event_id, name, key, attributes), json.loads(dump(message)), tx)
     return run(work) if isinstance(service, Service) else work
 

@@ -16,6 +16,7 @@ from ._options import (
     Action,
     CommandOptions,
     Duration,
+    EffectUndo,
     StepFunction,
     StepOptions,
     Undo,
@@ -45,7 +46,10 @@ class Group:
         return self._step(command, options, is_effect=False)
 
     def effect(self, function: Callable[[Any, str], object], **options: Unpack[StepOptions]) -> Self:
-        """Runs `function(state, idempotency_key)` outside a transaction. It may run again, with the same key."""
+        """Runs `function(state, idempotency_key)` outside a transaction. It may run again, with the same key.
+
+        Its undo gets a key of its own, and that of the effect if it has a third parameter without a default.
+        """
         if not _is_function(function):
             raise UsageError("effect needs a function; send a command with step")
         return self._step(function, options, is_effect=True)
@@ -125,14 +129,18 @@ class Saga(Group, Generic[S]):
     """A saga's definition. Any change needs a new version.
 
     `key` is the field of the state that identifies an instance. It defaults to the ordering key of all its commands.
+    With `unique_keys`, the idempotency keys of effects differ between installations, and between orders with one key.
     """
 
-    def __init__(self, name: str, version: int, state: type[S], *, key: str | None = None) -> None:
+    def __init__(
+        self, name: str, version: int, state: type[S], *, key: str | None = None, unique_keys: bool = False
+    ) -> None:
         if not (isinstance(state, type) and issubclass(state, BaseModel)):
             raise UsageError("a saga's state must be a Pydantic model")
         super().__init__(Messages(name, state))
         self.name, self.version, self.state = name, version, state
         self._key = key and member(state, key, "serialization")[0]
+        self._has_unique_keys = bool(unique_keys)
         self._end_events: dict[str, object] = {}
         for field in state.model_fields:
             if member(state, field, "serialization")[0] != member(state, field, "validation")[0]:
@@ -162,7 +170,7 @@ class Saga(Group, Generic[S]):
         self._end_events[status] = without_defaults(publish=routing(event).type, fields=values)
         return self
 
-    def messages(self, step: str | StepFunction) -> StepMessages:
+    def messages(self, step: str | StepFunction | EffectUndo) -> StepMessages:
         """Finds a function by itself, or by the name "STEP" or "STEP.undo"."""
         functions = [each for each in self._messages.functions.values() if each.run is not do_nothing]
         found = [each for each in functions if step in (each.name, each.run)]
@@ -179,6 +187,7 @@ class Saga(Group, Generic[S]):
         # `start` writes every default; in the document, one would also replace an explicit null
         defaults = {name: field.default for name, field in fields.items() if not field.is_nullable and name != key}
         document = {"saga": self.name, "version": self.version, "key": key} | without_defaults(
+            unique_keys=self._has_unique_keys,
             state={name: field.kind + "?" * field.is_nullable for name, field in fields.items()},
             defaults={name: default for name, default in defaults.items() if default is not None},
             messages=self._messages.entries(key),

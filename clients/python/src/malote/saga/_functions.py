@@ -3,6 +3,7 @@
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from pydantic import BaseModel, ValidationError
@@ -10,12 +11,15 @@ from pydantic_core import to_json
 
 from .._command import Refusal, is_nothing, message_class, recast, refusal, reply_class, values_of
 from .._errors import UsageError
-from .._message import Message, routing
-from ._fields import fields_of
+from .._message import Message, routing, validate
+from .._validated import Validated
+from ._fields import fields_of, member
 from ._options import CommandOptions
 from ._signatures import Signature
 
 Changes = Mapping[str, object] | BaseModel | None
+_Unchanged = Callable[[Mapping[str, object]], Validated | None]
+EFFECT_KEY = "maloteeffectkey"
 
 
 def do_nothing(_: Message, tx: object) -> None:
@@ -42,8 +46,11 @@ class Function:
             raise UsageError(f"{step!r} cannot be the name of a step; pass name=..., with ASCII letters and digits")
         topic, replies = (f"{saga}.{name}".replace(" ", "-") for name in (step, "replies"))
         self.name, self.type = (name + ".undo" * is_undo for name in (step, topic))
-        self.run, self.is_effect = run, is_effect
-        signature = Signature(self.type, run, state, is_effect)
+        self.run, self.is_effect, self._is_undo = run, is_effect, is_undo
+        signature = Signature(self.type, run, state, is_effect, is_undo)
+        self.takes_effect_key = signature.takes_effect_key
+        self.origins: dict[str, list[type[BaseModel]]] = {}
+        """Shared by the saga's functions: the models that may have validated each field."""
         self.reads, self._result = signature.reads(), signature.result(changes)
         self.returns_state = self._result is state
         if self.returns_state and self.reads is not state:
@@ -79,7 +86,39 @@ class Function:
         if not self.returns_state and name in fields_of(self._done, "validation"):
             raise UsageError(f"{self.type} cannot change {name}, the saga's key; remove it from the result")
 
-    def reply(self, returned: object, before: BaseModel, after: BaseModel) -> Message:
+    def share_origins(self, origins: dict[str, list[type[BaseModel]]]) -> None:
+        self.origins = origins
+        for name in fields_of(self._done, "serialization").keys() & origins.keys():
+            origins[name].append(self._done)
+
+    def further_keys(self, attributes: Mapping[str, str]) -> list[str]:
+        """Returns an effect's arguments after its own key."""
+        if self.takes_effect_key and EFFECT_KEY not in attributes:
+            raise UsageError(f"{self.type} takes its effect's key, which the command lacks; upgrade the sidecar")
+        return [attributes[EFFECT_KEY]] if self.takes_effect_key else []
+
+    def validated(self, attributes: Mapping[str, str], data: object) -> Validated | None:
+        if "malotevalidated" not in attributes or not isinstance(data, dict):
+            return None
+        fields = frozenset(json.loads(attributes["malotevalidated"]))
+        # no rule is a reason to leave a step's work in place
+        return Validated(fields, fields.issuperset(data), None if self._is_undo else self.origins)
+
+    def passed_through(
+        self, validated: Validated | None, before: BaseModel, result: Mapping[str, object]
+    ) -> Validated | None:
+        """Narrows the input's validated fields to those that the result leaves unchanged."""
+        if validated is None:
+            return None
+        same = [
+            name for name, value in values_of(before).items() if name in result and not _differ(value, result[name])
+        ]
+        names = {member(self.reads, name, "serialization")[0] for name in same if name in self.reads.model_fields}
+        # a change must pass the rules of the whole model, unless the input no longer does
+        is_whole = validated.is_whole and (len(same) == len(result) or not _is_valid(before))
+        return replace(validated, fields=validated.fields & names, is_whole=is_whole)
+
+    def reply(self, returned: object, before: BaseModel, after: BaseModel, validated: Validated | None) -> Message:
         """`before` is a copy of the function's input, and `after` the instance that it was given."""
         read = values_of(before)
         if isinstance(returned, self.reads) and type(returned) is not self._result:
@@ -90,7 +129,7 @@ class Function:
             }
         if self.returns_state and isinstance(returned, Mapping):
             returned = {**read, **returned}
-        reply = self.done(returned)
+        reply = self.done(returned, lambda values: self.passed_through(validated, before, values))
         if self.returns_state and _differ(getattr(before, self._key), getattr(reply, self._key)):
             raise UsageError(f"{self.type} changed {self._key}, the saga's key; use another field")
         self.check_input(before, after, values_of(reply))
@@ -105,7 +144,7 @@ class Function:
                     "return the new value, and declare it in the result's type or with changes=[...]"
                 )
 
-    def done(self, changes: object) -> Message:
+    def done(self, changes: object, validated: _Unchanged | None = None) -> Message:
         values = values_of(changes) if isinstance(changes, BaseModel) else {} if is_nothing(changes) else changes
         if not isinstance(values, Mapping):
             raise UsageError(
@@ -126,11 +165,31 @@ class Function:
         if self._result and isinstance(changes, self._result):
             return recast(changes, self._done)
         try:
-            return self._done.model_validate(dict(values), by_alias=False, by_name=True)
+            return self._validate(dict(values), validated)
         except ValidationError as invalid:
             # its text quotes the values
             problems = [f"{(*error['loc'], 'result')[0]} ({error['type']})" for error in invalid.errors()]
         raise UsageError(f"{self.type} returned invalid changes: {', '.join(problems)}")
+
+    def _validate(self, values: dict[str, object], validated: _Unchanged | None) -> Message:
+        try:
+            return self._done.model_validate(values, by_alias=False, by_name=True)
+        except ValidationError as invalid:
+            if not (validated and (unchanged := validated(values))):
+                raise
+            reply: Message = unchanged.retry(
+                self._done, invalid, lambda relaxed: relaxed.validate_python(values, by_alias=False, by_name=True)
+            )
+            return reply
+
+
+def _is_valid(instance: BaseModel) -> bool:
+    try:
+        validate(type(instance), instance.model_dump_json(by_alias=True, warnings=False))
+    except Exception:
+        # an input type need not read what it writes
+        return False
+    return True
 
 
 def _differ(one: object, other: object) -> bool:

@@ -12,11 +12,11 @@ from uuid import UUID
 from pydantic import TypeAdapter, ValidationError
 from pydantic_core import to_jsonable_python
 
-from .._comparison import refuse_loss
 from .._database import OptionalFunction, Tx, run
 from .._errors import UsageError
 from .._handler import must_await
-from .._message import Message, encode, routing, validate
+from .._message import Message, dump, encode, routing, validate
+from .._validated import Validated
 from ._builder import S, Saga
 
 if TYPE_CHECKING:
@@ -51,24 +51,23 @@ _WAITING = TypeAdapter(list[Waiting])
 _UUID = "[0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U".replace("U", "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 
 
-def encode_state(model: type[S], state: S) -> str:
+def encode_state(saga: Saga[S], state: S) -> str:
+    model = saga.state
     if type(state) is not model:
         raise UsageError(f"the saga's state must be of the class {model.__name__}, not {type(state).__name__}")
-    text = state.model_dump_json(by_alias=True, warnings=False)
-    refuse_loss(state, json.loads(text), model.__name__)
     # Pydantic validates neither assignments nor model_copy
-    decode_exactly(model, text)
-    return text
+    decode_exactly(model, dump(state))
+    return encode(state, is_handled=saga._messages.is_state_read)
 
 
-def decode_exactly(model: type[S], text: str) -> S:
+def decode_exactly(model: type[S], text: str, validated: Validated | None = None) -> S:
     """Pydantic would round a JSON number to a float on its way to a Decimal."""
 
     def parse_float(digits: str) -> float | str:
         return float(digits) if Decimal(repr(float(digits))) == Decimal(digits) else digits
 
     exact = json.dumps(json.loads(text, parse_float=parse_float))
-    return validate(model, exact)
+    return validate(model, exact, validated)
 
 
 def _text_of(key: Key) -> str:
@@ -98,7 +97,7 @@ class _Sagas(Generic[Tx, S]):
         return await self._service._call(tx, function, self._saga.name, *args)
 
     async def _start(self, tx: Tx, state: S) -> bool:
-        text = encode_state(self._saga.state, state)
+        text = encode_state(self._saga, state)
         await self._service._check_transaction(tx)
         if not await self._checked_start.exists(self._service._database, tx):
             return await self._call(tx, "start_saga(%s, %s, %s, %s::int)", text, str(self._saga.version)) == "true"
@@ -126,8 +125,10 @@ class _Sagas(Generic[Tx, S]):
         if (text := await self._call(tx, "read_saga(%s, %s, %s)", _text_of(key))) is None:
             return None
         row = json.loads(text)
+        messages = self._saga._messages
+        validated = Validated(frozenset(messages.state_fields), True, messages.origins)
         try:
-            state = decode_exactly(self._saga.state, row["state"]) if row["state"] else None
+            state = decode_exactly(self._saga.state, row["state"], validated) if row["state"] else None
         except ValidationError:
             state = None
         waiting = _WAITING.validate_python(row["waiting"])
@@ -142,7 +143,10 @@ class Sagas(_Sagas[Tx, S]):
         return run(self._start(tx, state))
 
     def signal(self, tx: Tx, key: Key, signal: Message) -> bool:
-        """Returns False if the saga has ended. Raises NotFound for an unknown key."""
+        """Returns False if the signal can no longer be used, as during compensation. A repeat returns True.
+
+        Raises NotFound for an unknown key.
+        """
         return run(self._signal(tx, key, signal))
 
     def cancel(self, tx: Tx, key: Key, reason: str | None = None) -> bool:

@@ -21,6 +21,8 @@ class Messages:
         self.saga, self.state = saga, state
         self.functions: dict[str, Function] = {}
         self.state_fields = fields_of(state, "serialization")
+        self.origins = {name: [state] for name in ("", *self.state_fields)}
+        """The models that may have validated each field of the state, and under "" the whole."""
         self.models: dict[str, type[Message]] = {}
         self.omitted: dict[type[Message], set[str]] = {}
         """The types that the saga sends, with the fields that they may lack."""
@@ -30,6 +32,10 @@ class Messages:
         self._entries: dict[str, dict[str, Any]] = {}
         self._keys: list[tuple[str, str, object]] = []
         """For each use of a type: its key field, and that field's source unless the key is explicit."""
+
+    @property
+    def is_state_read(self) -> bool:
+        return any(function.reads is self.state for function in self.functions.values())
 
     def command(self, model: type[Message], options: CommandOptions, scope: Scope) -> dict[str, Any]:
         route = routing(model)
@@ -55,6 +61,7 @@ class Messages:
             raise UsageError(f"two steps have the type {function.type}; give one of them another name=...")
         if "key" in options:
             raise UsageError(f"{function.type} has the saga's key; remove key=...")
+        function.share_origins(self.origins)
         command = self.command(function.model, options, scope)
         if function.run is do_nothing:
             self._tolerate_unset(function.model, command.get("fields", {}))

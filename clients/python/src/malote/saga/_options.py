@@ -15,6 +15,8 @@ Duration = str | timedelta
 Values = Mapping[str, object]
 StepFunction = Callable[[Any, Any], object]
 Action = type[Message] | StepFunction
+EffectUndo = Callable[[Any, str, str], object]
+"""Also takes the idempotency key of the effect that it undoes."""
 
 _TERM = r"(\d+)(ms|[smhd])"
 _MILLISECONDS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
@@ -59,14 +61,14 @@ class UndoOptions(CommandOptions, total=False):
 class Undo:
     """A compensation with options. It inherits none from its step."""
 
-    def __init__(self, command: Action, **options: Unpack[UndoOptions]) -> None:
+    def __init__(self, command: Action | EffectUndo, **options: Unpack[UndoOptions]) -> None:
         check_names(options, UndoOptions)
         self.command, self.options = command, options
 
 
 class StepOptions(CommandOptions, total=False):
     name: str
-    undo: Action | Undo | Sequence[Action | Undo]
+    undo: Action | EffectUndo | Undo | Sequence[Action | Undo]
     """Of several compensations, the first that applies runs."""
     nothing_to_undo: bool
     pivot: bool

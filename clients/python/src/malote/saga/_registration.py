@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from .._errors import UsageError
-from .._message import routing
+from .._message import routing, warn_of_risks
 from ._builder import S, Saga
 from ._functions import Function, do_nothing
 
@@ -17,6 +17,9 @@ def register(service: "BaseService[Any]", saga: Saga[S]) -> Saga[S]:
         raise UsageError(f"{service.name} already has version {saga.version} of the saga {saga.name}")
     service._sagas[saga.name, saga.version] = saga.document()
     saga._is_registered = True
+    # otherwise a function's command, which is a subclass, gets these warnings
+    if not saga._messages.is_state_read:
+        warn_of_risks(saga.state)
     for name, function in saga._messages.functions.items():
         service._functions.setdefault(name, {})[saga.version] = function
         _add_function(service, service._functions[name])

@@ -69,7 +69,7 @@ class Scenario(Generic[S]):
 
     def run(self) -> ScenarioResult[S]:
         """Raises AssertionError for a reply that no step awaits."""
-        scenario = {"state": json.loads(encode_state(self.saga.state, self.state)), "script": self._script}
+        scenario = {"state": json.loads(encode_state(self.saga, self.state)), "script": self._script}
         document = without_empty_compensations(self.saga.document(), self.saga._messages.functions)
         with TemporaryDirectory() as folder:
             file = Path(folder, "test.saga.json")

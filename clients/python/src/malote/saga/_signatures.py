@@ -26,11 +26,16 @@ class _Absent(Enum):
 
 
 class Signature:
-    def __init__(self, name: str, function: Callable[..., object], state: type[BaseModel], is_effect: bool) -> None:
+    def __init__(
+        self, name: str, function: Callable[..., object], state: type[BaseModel], is_effect: bool, is_undo: bool
+    ) -> None:
         self._name, self._function, self._state = name, function, state
         try:
             self._signature = inspect.signature(function)
-            self._signature.bind(None, None)
+            # a third parameter with a default is the function's own affair
+            required = [each for each in self._signature.parameters.values() if _is_required(each)]
+            self.takes_effect_key = is_effect and is_undo and len(required) == 3
+            self._signature.bind(*[None] * (2 + self.takes_effect_key))
         except (TypeError, ValueError):
             raise UsageError(f"{name} needs a function of (state, {'key' if is_effect else 'tx'})") from None
         self._first, *others = (parameter.annotation for parameter in self._signature.parameters.values())
@@ -119,6 +124,11 @@ class Signature:
         config = self._state.model_config.copy()
         config["validate_default"] = False
         return create_model("Changes", __config__=config, **fields)
+
+
+def _is_required(parameter: inspect.Parameter) -> bool:
+    is_positional = parameter.kind in (parameter.POSITIONAL_ONLY, parameter.POSITIONAL_OR_KEYWORD)
+    return is_positional and parameter.default is parameter.empty
 
 
 def _choices(annotation: Any) -> tuple[Any, ...]:
