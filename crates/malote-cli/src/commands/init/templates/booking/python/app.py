@@ -47,7 +47,7 @@ def charge(trip: Trip, key: str) -> None:
 
 
 # Raise the version when you change the steps or the fields of Trip.
-booking = Saga("booking", 1, Trip, key="id")
+booking = Saga("booking", 1, Trip, key="id", unique_keys=True)
 booking.step(flight, undo=release_flight)
 booking.step(hotel, undo=release_hotel)
 booking.step(lambda trip, tx: {"cents": trip.nights * 20_000}, name="price", changes=["cents"])
