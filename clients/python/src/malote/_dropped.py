@@ -5,6 +5,8 @@ function's context. Unlike `showwarning`, that hook does not depend on the appli
 """
 
 import asyncio
+import gc
+import threading
 import warnings
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -48,10 +50,14 @@ def _is_work(coroutine: Any, tx: object | None) -> bool:
 def _install() -> None:
     original: Any = getattr(warnings, "_warn_unawaited_coroutine", None)
 
+    # the collector finds the garbage of any earlier code
+    collector = threading.local()
+
     def warn(coroutine: Any) -> None:
-        if (watch := _watch.get()) and _is_work(coroutine, watch[0]):
+        if (watch := _watch.get()) and not getattr(collector, "runs", False) and _is_work(coroutine, watch[0]):
             watch[1].append(coroutine.__qualname__)
         original(coroutine)
 
     if original:
+        gc.callbacks.append(lambda phase, _: setattr(collector, "runs", phase == "start"))
         vars(warnings)["_warn_unawaited_coroutine"] = warn

@@ -175,8 +175,10 @@ class Handler:
                 await finish(database, tx, "SELECT malote.finish_handler()::text")
             return True
 
-        is_admitted = await _transact(database, events, outer, work)
-        if not is_admitted and first.attempt and self._is_function_effect:
+        may_reply_late = bool(first.attempt) and self._is_function_effect
+        # Only the reply is left, and must not queue behind handlers that hang.
+        is_admitted = await _transact(database, events, outer, work, is_handler=not may_reply_late)
+        if not is_admitted and may_reply_late:
             reply = self._as_reply(results[0], before, messages[0], validated)
             if type(reply) is routing(self.model).done:
                 await _reply_late(database, first, reply, self._encode(reply, before, validated))
@@ -219,13 +221,17 @@ class Handler:
 
 
 async def _transact(
-    database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None, work: Callable[[Tx], Awaitable[bool]]
+    database: AsyncAdapter[Tx],
+    events: Sequence[Incoming],
+    outer: Tx | None,
+    work: Callable[[Tx], Awaitable[bool]],
+    *,
+    is_handler: bool = True,
 ) -> bool:
     capacity, began = capacity_of(database) if outer is None else None, time.monotonic()
     try:
-        slot = await take_slot(
-            capacity, may_block=isinstance(database, Blocking), is_handler=True, attempt=events[0].attempt
-        )
+        may_block, attempt = isinstance(database, Blocking), events[0].attempt if is_handler else None
+        slot = await take_slot(capacity, may_block=may_block, is_handler=is_handler, attempt=attempt)
     finally:
         events[0].queued += time.monotonic() - began
     with slot, giving_way() if len(events) > 1 else nullcontext():
@@ -241,7 +247,7 @@ async def _reply_late(database: AsyncAdapter[Tx], event: Incoming, reply: Messag
         return True
 
     try:
-        await _transact(database, [event], None, work)
+        await _transact(database, [event], None, work, is_handler=False)
     except Exception as error:
         if sqlstate(error) != "42883":
             raise

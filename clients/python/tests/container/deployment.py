@@ -99,7 +99,10 @@ class Deployment:
             return probe.connect_ex(("127.0.0.1", self.port)) == 0
 
     def is_ready(self, prefix: str = "") -> bool:
-        return http.get(self.logs(r"served at (\S+)\s")[1] + prefix + "/ready").is_success
+        return self.passes(prefix + "/ready")
+
+    def passes(self, probe: str) -> bool:
+        return http.get(self.logs(r"served at (\S+)\s")[1] + probe).is_success
 
     def book(self, *trips: str) -> None:
         for trip in trips:

@@ -62,6 +62,28 @@ def test_killing_or_stopping_either_side_loses_and_repeats_nothing(trips: Deploy
     assert trips.value("SELECT count(*) FROM calls") > charged
 
 
+def test_a_function_that_kills_the_application_is_a_dead_letter_after_three_exits(trips: Deployment) -> None:
+    process = trips.start()
+    trips.book("kills")
+    for _ in range(2):
+        assert process.wait(120) == 137
+        process = trips.spawn("sidecar", *APPLICATION)
+    assert process.wait(120) == 137
+    assert "exited with code 137" in trips.value("SELECT reason FROM malote.dead")
+
+
+def test_hanging_functions_harm_only_their_sagas_until_they_fail_the_probes(trips: Deployment) -> None:
+    trips.start("--timeout=1s")
+    trips.book("hangs")
+    trips.until("SELECT count(*) > 0 FROM malote.parked WHERE error LIKE '%still runs%'")
+    trips.book("healthy")
+    trips.until_status("healthy", "completed")
+    assert trips.log().count("hangs hangs") == 1
+    assert trips.passes("/health")
+    trips.book(*(f"hangs{n}" for n in range(5)))
+    wait_for(lambda: not trips.passes("/health") and not trips.is_ready())
+
+
 @pytest.mark.parametrize("failure", ["backoff", "outage", "dead letter"])
 def test_a_failing_function_waits_for_its_fix_and_can_be_cancelled(trips: Deployment, failure: str) -> None:
     def act(action: str, trip: str, *options: str) -> None:

@@ -3,6 +3,7 @@
 import os
 import signal
 import subprocess
+import threading
 
 import psycopg
 import uvicorn
@@ -33,6 +34,11 @@ def record(step: str, trip: Trip, tx: Connection) -> None:
         raise RuntimeError("a bug")
     if step == "confirm" and trip.id.startswith("full"):
         raise Refuse("full")
+    if step == "confirm" and trip.id.startswith("kills"):
+        os.kill(os.getpid(), signal.SIGKILL)
+    if step == "confirm" and trip.id.startswith("hangs"):
+        print(f"{trip.id} hangs", flush=True)
+        threading.Event().wait()
 
 
 def charge(trip: Trip, key: str) -> None:
