@@ -286,7 +286,7 @@ impl Gate {
     /// under a new ID, and so is its reply: only the former primary has the one that the history names.
     pub async fn remember_lost_events(&mut self, former: &Postgres) {
         let databases = former.url(&self.system.backend.database("{service}"));
-        self.events.add_outboxes(&databases, &orders::SERVICES).await.expect("databases");
+        self.events.add_outboxes(&databases, orders::SERVICES).await.expect("databases");
     }
 
     /// Checks what the services have left behind, prints the report, and fails on a violation.
