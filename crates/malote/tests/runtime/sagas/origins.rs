@@ -303,6 +303,8 @@ async fn a_lost_cancellation_waits_for_the_start_of_its_continuation(store: Post
     running.stop().await;
 
     store.execute("UPDATE malote.lane SET due_at = now() + interval '10 minutes' WHERE key NOT LIKE '%(saga%'").await;
+    // the new start would end a wait for the saga
+    store.execute("UPDATE malote.parked SET error = 'delayed' WHERE key NOT LIKE '%(saga%'").await;
     call(&store, "start", &[state]).await;
     let (running, _) = coordinate(&store, log).await;
     store.until_count(&format!("{PARKED} WHERE error LIKE '%has caught up%'"), 1).await;
