@@ -29,7 +29,8 @@ pub struct Edge {
 }
 
 impl Edge {
-    pub(crate) fn new(replicas: Vec<Client>) -> Self {
+    /// At least one replica.
+    pub fn new(replicas: Vec<Client>) -> Self {
         assert!(!replicas.is_empty(), "no process runs the service");
         Self { replicas, next: Arc::default(), last_failure: Arc::default() }
     }

@@ -9,6 +9,7 @@ pub mod journal;
 pub mod orders;
 pub mod payments;
 pub mod topics;
+pub mod trips;
 
 /// The invariants that do not hold, in words.
 #[derive(Debug, Default)]

@@ -69,7 +69,7 @@ impl Kind {
     pub const OF_PURCHASE: [Self; 4] = [Self::ReusedKeys, Self::MissingHandler, Self::Rollback, Self::RollbackGivenUp];
 
     /// The kinds that can happen in a setup.
-    fn all(setup: Setup) -> Vec<Self> {
+    pub fn all(setup: Setup) -> Vec<Self> {
         use Kind::*;
         let everywhere = [
             KillProcess,
@@ -120,14 +120,6 @@ impl Kind {
                 | LogFailover
                 | ReusedKeys
         )
-    }
-
-    /// The kinds in a list with commas; all if it is empty.
-    pub fn named(list: &str, setup: Setup) -> Vec<Self> {
-        let all = Self::all(setup);
-        let kind = |name: &str| all.iter().copied().find(|kind| format!("{kind:?}").eq_ignore_ascii_case(name));
-        let named = |name| kind(name).unwrap_or_else(|| panic!("{name} is none of {all:?}"));
-        if list.is_empty() { all.clone() } else { list.split(',').map(named).collect() }
     }
 }
 

@@ -141,7 +141,7 @@ impl Gate {
             Box::pin(self.until_tenant_recovers()).await;
         }
         match Box::pin(self.recover(kind)).await {
-            Ok(whole) => self.report.recovered(kind, target, whole - ended),
+            Ok(whole) => self.report.recoveries.add(kind, target, whole - ended),
             Err(open) => self.report.violations.push(format!("no recovery from {kind:?} {target}: {open:#?}")),
         }
         self.report.violations.extend(std::mem::take(&mut self.operator.false_alarms));

@@ -4,7 +4,9 @@
 
 mod bad_tenant;
 mod bugs;
+mod deck;
 mod faults;
+mod functions;
 mod gate;
 mod handlers;
 mod kafka;
@@ -20,15 +22,14 @@ mod waits;
 
 mod own_broker {
     use crate::{
+        deck::Deck,
         faults::Kind,
+        functions,
         gate::Gate,
         reconcile::{Reconciliation, wanted_runs},
         transport::Setup,
     };
-    use std::{
-        env,
-        time::{Duration, Instant},
-    };
+    use std::env;
 
     /// Runs a round for each fault, and fails on a violation. `next` is told whether `malote reconcile` needs more runs.
     async fn run(setup: Setup, seed: u64, mut next: impl FnMut(&mut fastrand::Rng, bool) -> Option<Kind>) {
@@ -41,6 +42,16 @@ mod own_broker {
             }
         }
         Box::pin(gate.finish(reconciliation)).await;
+    }
+
+    async fn run_on_functions(seed: u64, mut deck: Deck<functions::Kind>) {
+        let Some(mut gate) = Box::pin(functions::Gate::start(seed)).await else { return };
+        while let Some(kind) = deck.draw(&mut gate.dice, false, |_| false) {
+            if !Box::pin(gate.round(kind)).await {
+                break;
+            }
+        }
+        gate.finish();
     }
 
     #[tokio::test(flavor = "multi_thread")]
@@ -67,13 +78,18 @@ mod own_broker {
         Box::pin(run(Setup::Purchase, 4, |_, _| kinds.next())).await;
     }
 
-    /// Draws without replacement, so that each kind occurs before any is repeated. With 0 minutes, each occurs once.
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_short_gate_on_functions_finds_no_violation() {
+        Box::pin(run_on_functions(5, Deck::new(&functions::Kind::ALL, "CancelDuringStep,Restore", 0))).await;
+    }
+
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "make gate"]
     async fn the_gate_finds_no_violation() {
         let setting = |name| env::var(name).unwrap_or_default();
         let minutes: u64 = setting("MALOTE_GATE_MINUTES").parse().expect("MINUTES is a whole number");
         let seed = setting("MALOTE_GATE_SEED").parse().expect("SEED is a whole number");
+        let faults = setting("MALOTE_GATE_FAULTS");
         let setup = match (&*setting("MALOTE_GATE_EXAMPLE"), &*setting("MALOTE_GATE_TRANSPORT")) {
             ("" | "orders", "" | "postgres") => Setup::SharedLog,
             ("" | "orders", "separate") => Setup::SeparateLog,
@@ -82,24 +98,15 @@ mod own_broker {
             ("polyglot", "" | "postgres") => Setup::Polyglot,
             ("purchase", "" | "postgres") => Setup::Purchase,
             ("purchase", "kafka") => Setup::PurchaseOnKafka,
-            _ => {
-                panic!("EXAMPLE is orders; with TRANSPORT=postgres or kafka also purchase; with postgres also polyglot")
+            ("functions", "" | "postgres") if wanted_runs() == 0 => {
+                return Box::pin(run_on_functions(seed, Deck::new(&functions::Kind::ALL, &faults, minutes))).await;
             }
+            _ => panic!("there is no such mode; see tests/system/README.md for EXAMPLE, TRANSPORT and RECONCILE"),
         };
         let has_rules = matches!(setup, Setup::SharedLog | Setup::SeparateLog | Setup::Kafka);
         assert!(has_rules || wanted_runs() == 0, "RECONCILE needs EXAMPLE=orders");
-        let (kinds, mut deck) = (Kind::named(&setting("MALOTE_GATE_FAULTS"), setup), Vec::new());
-        let mut end = None;
-        let next = |dice: &mut fastrand::Rng, needs_runs: bool| {
-            if deck.is_empty() && (needs_runs || minutes > 0 || end.is_none()) {
-                deck.clone_from(&kinds);
-                dice.shuffle(&mut deck);
-                // first, because a run may end before the deck does
-                deck.sort_by_key(|kind| Kind::OF_PURCHASE.contains(kind) || *kind == Kind::BadTenant);
-            }
-            let end = *end.get_or_insert_with(|| Instant::now() + Duration::from_secs(minutes * 60));
-            deck.pop().filter(|_| needs_runs || minutes == 0 || Instant::now() < end)
-        };
-        Box::pin(run(setup, seed, next)).await;
+        let mut deck = Deck::new(&Kind::all(setup), &faults, minutes);
+        let is_urgent = |kind: &Kind| Kind::OF_PURCHASE.contains(kind) || *kind == Kind::BadTenant;
+        Box::pin(run(setup, seed, |dice, needs_runs| deck.draw(dice, needs_runs, is_urgent))).await;
     }
 }

@@ -2,15 +2,43 @@
 
 use crate::faults::Kind;
 use checker::{orders::Arrival, payments::MAX_HEALTHY_DELAY};
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, fmt::Debug, time::Duration};
 
 const SHOWN_VIOLATIONS: usize = 20;
+
+/// The times from the end of each fault until no work was left, by the fault's kind.
+pub struct Recoveries<K>(BTreeMap<K, Vec<Duration>>);
+
+impl<K> Default for Recoveries<K> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<K: Debug + Ord> Recoveries<K> {
+    pub fn add(&mut self, kind: K, target: &str, took: Duration) {
+        println!("{kind:?} {target}: recovered in {took:.1?}");
+        self.0.entry(kind).or_default().push(took);
+    }
+
+    pub fn count(&self) -> usize {
+        self.0.values().flatten().count()
+    }
+
+    pub fn print(&mut self) {
+        println!("\n{:<16}{:>6}{:>18}{:>10}", "FAULT", "COUNT", "RECOVERY, MEDIAN", "LONGEST");
+        for (kind, times) in &mut self.0 {
+            times.sort();
+            let (kind, median, longest) = (format!("{kind:?}"), times[times.len() / 2], times[times.len() - 1]);
+            println!("{kind:<16}{:>6}{median:>18.1?}{longest:>10.1?}", times.len());
+        }
+    }
+}
 
 #[derive(Default)]
 pub struct Report {
     seed: u64,
-    /// From the end of each fault until no work was left.
-    recoveries: BTreeMap<Kind, Vec<Duration>>,
+    pub recoveries: Recoveries<Kind>,
     pub signals: BTreeMap<Arrival, usize>,
     /// How many payments of the bad tenant have failed, and how long the others waited meanwhile.
     pub failing_payments: usize,
@@ -25,18 +53,8 @@ impl Report {
         Self { seed, ..Self::default() }
     }
 
-    pub fn recovered(&mut self, kind: Kind, target: &str, took: Duration) {
-        println!("{kind:?} {target}: recovered in {took:.1?}");
-        self.recoveries.entry(kind).or_default().push(took);
-    }
-
     pub fn print(&mut self, payments: usize, orders: usize, events: usize, reported: &BTreeMap<String, u64>) {
-        println!("\n{:<16}{:>6}{:>18}{:>10}", "FAULT", "COUNT", "RECOVERY, MEDIAN", "LONGEST");
-        for (kind, times) in &mut self.recoveries {
-            times.sort();
-            let (kind, median, longest) = (format!("{kind:?}"), times[times.len() / 2], times[times.len() - 1]);
-            println!("{kind:<16}{:>6}{median:>18.1?}{longest:>10.1?}", times.len());
-        }
+        self.recoveries.print();
         let arrivals = [Arrival::Early, Arrival::OnTime, Arrival::Late, Arrival::Repeated];
         let [early, on_time, late, repeated] = arrivals.map(|arrival| self.signals.get(&arrival).copied().unwrap_or(0));
         println!("\nsignals in the histories: {early} early, {on_time} on time, {late} late, {repeated} repeated");
@@ -52,7 +70,7 @@ impl Report {
         self.reconciliation.iter().for_each(|line| println!("{line}"));
         println!("reported and repaired: {reported:?}");
         self.violations.iter().take(SHOWN_VIOLATIONS).for_each(|violation| println!("VIOLATION: {violation}"));
-        let (faults, violations) = (self.recoveries.values().flatten().count(), self.violations.len());
+        let (faults, violations) = (self.recoveries.count(), self.violations.len());
         println!(
             "seed {}: {faults} faults, {payments} payments, {orders} orders, {events} events, {violations} violations",
             self.seed
