@@ -90,6 +90,10 @@ WITH new AS (
 )
 SELECT secret FROM new UNION ALL SELECT secret FROM malote.token_key
 
+-- name: note_lineage
+-- Records an incident if the database is a restored one. $1: whether this process has run on its predecessor.
+SELECT malote.note_lineage($1)
+
 -- name: request_takeover
 -- Lets this instance displace its rivals.
 WITH holds AS (UPDATE malote.registration SET held_by = NULL, is_copy = NULL WHERE held_by IS NOT NULL)

@@ -184,6 +184,8 @@ WITH old AS MATERIALIZED (
     DELETE FROM malote.saga_log l USING old WHERE l.saga = old.id
 ), cancelled AS (
     DELETE FROM malote.saga_cancellation c USING old WHERE c.saga = old.id
+), signalled AS (
+    DELETE FROM malote.saga_signal g USING old WHERE g.saga = old.id
 ), asked AS (
     DELETE FROM malote.saga_act a USING old WHERE a.saga = old.id AND a.done_at IS NOT NULL
 ), gone AS (

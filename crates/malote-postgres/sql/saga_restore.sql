@@ -78,3 +78,7 @@ UPDATE malote.saga SET origin = $2 WHERE id = $1
 -- name: save_saga_seed
 -- Gives saga $1 the seed $2 of the lost saga that it continues.
 UPDATE malote.saga SET seed = $2 WHERE id = $1
+
+-- name: yield_to_signal
+-- A row if the deadline of attempt $3 at the wait $2 of saga $1 must be repeated after a signal.
+SELECT true AS found WHERE malote.yield_to_signal($1, $2, $3)

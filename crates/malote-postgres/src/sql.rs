@@ -298,6 +298,7 @@ statements!(Statements in STORE:
     mark_uncalled,
     merge_repeats,
     move_strays,
+    note_lineage,
     next_due_lane,
     next_scheduled,
     oldest_transaction,

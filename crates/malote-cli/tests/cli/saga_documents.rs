@@ -140,3 +140,24 @@ fn messages_are_compared_with_the_participants() {
         assert!(report["sagas"][0][list].to_string().contains(expected), "{expected}: {report:#}");
     }
 }
+
+#[test]
+fn the_check_advises_unique_keys_for_the_newest_version_with_an_effect() {
+    for (is_transactional, newest_has_them, advices) in [(false, false, 1), (false, true, 0), (true, false, 0)] {
+        let document = |version: u32, unique_keys: bool| {
+            let step = json!({"send": "charge", "stuck_on_failure": true, "pivot": true});
+            let (state, messages) = (json!({"id": "string"}), json!({"charge": {"done": "charged"}}));
+            json!({"saga": "pay", "version": version, "key": "id", "state": state, "messages": messages, "steps": [step], "unique_keys": unique_keys})
+                .to_string()
+        };
+        let settings = format!(
+            "[services.shop]\nsagas = ['1.json', '2.json']\nanswers = [{{ type = 'charge', done = 'charged', transactional = {is_transactional} }}]"
+        );
+        let cli = Cli::new(&[
+            ("malote.toml", &settings),
+            ("1.json", &document(1, false)),
+            ("2.json", &document(2, newest_has_them)),
+        ]);
+        assert_eq!(cli.text("check").matches("`unique_keys`").count(), advices, "{settings}");
+    }
+}

@@ -235,6 +235,12 @@ catalogue! {
     /// difference again.
     ConsumerRewound = "consumer-rewound", Critical,
         advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.";
+    /// A database with sagas of functions was restored or moved, or it failed over while none of its processes ran. What those
+    /// sagas did in lost commits is unknown.
+    DatabaseRestored = "database-restored", Critical,
+        advice: "Unless no commit was lost, compare the calls that effects have made since then with the sagas, and repeat lost \
+                 signals and cancellations. Then resolve the incident.",
+        remedy: "See [function steps after a restore](../function-steps.md#after-a-restore).";
     /// A sidecar's application committed its transaction, but reported a failure. The event counts as handled, and its effect
     /// may be missing.
     FailureCommitted = "failure-committed", Critical,
@@ -248,7 +254,7 @@ catalogue! {
     LateSuccess = "late-success", Warning,
         advice: "The coordinator's log names these sagas. Check whether the step has taken effect twice, then resolve \
                  the incident.";
-    /// An effect has succeeded after its saga had recorded its refusal, or had compensated it.
+    /// A function has succeeded after its saga had recorded its refusal, or had compensated.
     OrphanedEffect = "orphaned-effect", Critical,
         advice: "The effect is in place, although its saga has continued without it. Reverse it or finish the order manually, \
                  then resolve the incident.";

@@ -17,6 +17,11 @@ pub trait Identities: Failovers + Send + Sync {
     fn location(&self) -> String;
     /// Reads the identity, and creates it at the first call. `None` if tables or privileges are missing.
     fn identity<'a>(&'a self, service: &'a str) -> InspectFuture<'a, Option<StoreIdentity>>;
+    /// Records an incident if sagas of functions may have lost commits since the last call by any process. A witness has run
+    /// through the change of the instance.
+    fn note_lineage(&self, _is_witness: bool) -> InspectFuture<'_, ()> {
+        Box::pin(std::future::ready(Ok(())))
+    }
     /// Stores or refreshes a registration.
     fn register<'a>(&'a self, registration: &'a Registration) -> InspectFuture<'a, ()>;
     /// Withdraws the registrations with this name and role. Processes that still run register again.

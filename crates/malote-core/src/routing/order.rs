@@ -56,8 +56,8 @@ pub fn unordered_types<'m>(map: &'m Map, waivers: &[OrderWaiver]) -> Vec<Unorder
             let mut named = BTreeSet::<&str>::new();
             for (index, (one, topics)) in types.iter().enumerate() {
                 for (other, _) in types[index + 1..].iter().filter(|(_, others)| topics.is_disjoint(others)) {
-                    let is_exempt = are_alternatives(publisher, [one, other])
-                        || sagas.are_ordered([one, other])
+                    let is_exempt = sagas.are_ordered([one, other])
+                        || are_alternatives(publisher, [one, other])
                         || key(one).zip(key(other)).is_some_and(|(key, other)| key != other);
                     if !(is_exempt || named.contains(one) && named.contains(other)) {
                         named.extend([*one, *other]);

@@ -123,12 +123,12 @@ impl<S> Transition<'_, S> {
         }
     }
 
-    fn compensate(&mut self, past_the_pivot: bool) {
+    fn compensate(&mut self, is_by_operator: bool) {
         if self.instance.heading == Direction::Undo {
             return self.deny("the saga is already compensating; retry or skip the open steps, or abandon it");
         }
         if !self.may_turn_back() {
-            if !past_the_pivot {
+            if !is_by_operator {
                 return self.deny("the saga is past the pivot and can only go forward");
             }
             let lacking = self.cannot_be_undone();
@@ -139,6 +139,10 @@ impl<S> Transition<'_, S> {
                 ));
             }
             self.instance.on_request = true;
+        }
+        // unlike a customer who cancels, an operator has seen why the saga is stuck
+        if is_by_operator {
+            (0..self.instance.legs.len()).for_each(|at| self.forgo_reply(at));
         }
         let reason = self.by.as_ref().map(|act| format!("{} asked for it: {}", act.actor, act.reason));
         self.start_compensation(reason.unwrap_or_default());

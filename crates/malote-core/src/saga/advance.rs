@@ -83,6 +83,9 @@ impl<'a, S> Transition<'a, S> {
             Ordering::Less => no(IgnoredReason::EarlierAttempt),
             Ordering::Equal if request.answer.is_some() => no(IgnoredReason::AnsweredAlready),
             Ordering::Equal if self.instance.status.is_final() => no(IgnoredReason::Ended),
+            Ordering::Equal if operation.direction == Direction::Undo && self.instance.legs[at].has_reply_fault() => {
+                no(IgnoredReason::NotAwaited)
+            }
             Ordering::Equal => Ok((at, operation.direction)),
         }
     }
@@ -96,7 +99,7 @@ impl<'a, S> Transition<'a, S> {
         let asked = Asked { part: leg.id.part(), payload: sent.map(|sent| sent.payload.as_str()) };
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
-            DecodedReply::Unreadable(why) if exchange.fallible && self.instance.heading == Direction::Do => {
+            DecodedReply::Unreadable(why) if exchange.fallible && self.needs_reply(at, direction) => {
                 self.fail_reply(at, &why);
                 self.proceed();
             }
@@ -210,7 +213,7 @@ impl<'a, S> Transition<'a, S> {
         }
         let reason = format!("no answer within {:?}", policy.deadline);
         self.log_leg(EntryKind::Silent, at, direction, Some(reason.clone()));
-        if self.schedule_retry(at, direction, Class::Unknown, &policy) {
+        if direction == self.instance.heading && self.schedule_retry(at, direction, Class::Unknown, &policy) {
             let state = match direction {
                 Direction::Do => StepState::Resting,
                 Direction::Undo => StepState::UndoResting { reason },

@@ -33,6 +33,11 @@ pub trait ErasedSaga: Send + Sync + 'static {
     fn end_event(&self, _instance: &Stored) -> Result<Option<Message>, String> {
         Ok(None)
     }
+    /// Whether a step is a function of the saga's own service.
+    #[doc(hidden)]
+    fn is_function(&self, _step: &str) -> bool {
+        false
+    }
 }
 
 impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
@@ -42,6 +47,10 @@ impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
 
     fn contracts(&self) -> Contracts {
         Saga::contracts(self)
+    }
+
+    fn is_function(&self, step: &str) -> bool {
+        self.find(step).is_some_and(|(_, step)| step.forward.stuck_on_failure)
     }
 
     fn check(&self) -> Result<(), super::BadDefinition> {

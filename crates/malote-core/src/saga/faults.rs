@@ -17,9 +17,12 @@ impl Leg {
     pub fn has_fault(&self) -> bool {
         match &self.state {
             StepState::Refused { .. } => self.doing.answer.is_none(),
-            StepState::Unknown { reason } => reason.starts_with(REPLY_FAULT),
-            _ => false,
+            _ => self.has_reply_fault(),
         }
+    }
+
+    pub(super) fn has_reply_fault(&self) -> bool {
+        matches!(&self.state, StepState::Unknown { reason } if reason.starts_with(REPLY_FAULT))
     }
 
     /// Whether the whole step failed before it began, so that a retry must evaluate its condition and parts.
@@ -42,8 +45,28 @@ impl<S> Transition<'_, S> {
     /// The operation stays unanswered, so a retry repeats it instead of doing the work twice.
     pub fn fail_reply(&mut self, at: LegIndex, why: &str) {
         self.cancel_timer(at, Direction::Do);
+        // a compensation that was sent already is sent again after the repair
+        if self.instance.legs[at].state.is_undo() {
+            self.cancel_timer(at, Direction::Undo);
+        }
         self.log_leg(EntryKind::Unreadable, at, Direction::Do, Some(why.to_owned()));
         self.set_step_state(at, StepState::Unknown { reason: format!("{REPLY_FAULT}{why}") });
+    }
+
+    /// Lets a leg be compensated without the reply that could not be applied.
+    pub fn forgo_reply(&mut self, at: LegIndex) {
+        if let StepState::Unknown { reason } = &mut self.instance.legs[at].state
+            && let Some(why) = reason.strip_prefix(REPLY_FAULT)
+        {
+            *reason = format!("its reply was not applied: {why}");
+        }
+    }
+
+    /// Whether a reply that cannot be applied makes the saga stuck. Only a function's does so while the saga compensates.
+    pub fn needs_reply(&self, at: LegIndex, direction: Direction) -> bool {
+        let state = &self.instance.legs[at].state;
+        self.instance.heading == Direction::Do
+            || (direction == Direction::Do && self.is_function(at) && *state != StepState::Undone)
     }
 
     /// Whether a leg stands for a step whose parts could not be determined.

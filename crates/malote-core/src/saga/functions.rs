@@ -2,6 +2,7 @@
 
 use super::OperationId;
 use crate::event::{Envelope, IdempotencyKey};
+use chrono::{DateTime, Utc};
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -35,7 +36,45 @@ pub fn own_key(operation: &OperationId, command: &Envelope) -> IdempotencyKey {
     }
 }
 
-/// How long an attempt may still run after its request has ended without a response, `observed` after it began.
-pub fn may_outlast_request(observed: Duration) -> Duration {
-    observed.saturating_mul(10).clamp(SHORTEST_DOUBT, LONGEST_ATTEMPT)
+/// An attempt that has ended without a result, and that may still have its effect.
+#[derive(Clone, Copy)]
+pub enum Doubt {
+    /// It has failed after this long. A slow error is often the effect's own timeout, and its provider may still work.
+    FailedSlowly(Duration),
+    /// Its request was last seen after this long, as before a timeout, a shutdown or a crash.
+    Unanswered(Duration),
+}
+
+impl Doubt {
+    /// Until when a refusal of the same operation is withheld. Its command was `sent` then, and an attempt has the time `limit`.
+    pub fn lasts_until(self, now: DateTime<Utc>, sent: DateTime<Utc>, limit: Duration) -> DateTime<Utc> {
+        let (Self::FailedSlowly(observed) | Self::Unanswered(observed)) = self;
+        let until = now + observed.saturating_mul(10).clamp(SHORTEST_DOUBT, LONGEST_ATTEMPT);
+        match self {
+            Self::FailedSlowly(_) => until,
+            // with all of its limit, a genuine refusal would miss its saga's deadline
+            Self::Unanswered(_) => until.max(sent.min(now) + limit.min(LONGEST_ATTEMPT) * 4 / 5),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_doubt_lasts_as_the_manual_says() {
+        let (seconds, now) = (Duration::from_secs, DateTime::UNIX_EPOCH + Duration::from_secs(1000));
+        for (doubt, sent, limit, expected) in [
+            (Doubt::FailedSlowly(seconds(2)), now, 300, 30),
+            (Doubt::FailedSlowly(seconds(20)), now, 300, 200),
+            (Doubt::FailedSlowly(seconds(100)), now, 300, 600),
+            (Doubt::Unanswered(seconds(0)), now - seconds(40), 300, 200),
+            (Doubt::Unanswered(seconds(0)), now - seconds(400), 300, 30),
+            (Doubt::Unanswered(seconds(0)), now + seconds(400), 3600, 480),
+            (Doubt::Unanswered(seconds(30)), now - seconds(30), 30, 300),
+        ] {
+            assert_eq!(doubt.lasts_until(now, sent, seconds(limit)), now + seconds(expected));
+        }
+    }
 }

@@ -263,7 +263,7 @@ impl Leg {
     pub(super) fn is_open(&self, heading: Direction) -> bool {
         match heading {
             Direction::Do => matches!(self.state, StepState::Refused { .. } | StepState::Unknown { .. }),
-            Direction::Undo => matches!(self.state, StepState::UndoFailed { .. }),
+            Direction::Undo => matches!(self.state, StepState::UndoFailed { .. }) || self.has_reply_fault(),
         }
     }
 }

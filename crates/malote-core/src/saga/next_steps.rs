@@ -52,8 +52,11 @@ impl<S> Transition<'_, S> {
     }
 
     fn awaits_fix(&self, at: LegIndex) -> bool {
-        matches!(self.instance.legs[at].state, StepState::Unknown { .. })
-            && self.step(at).is_some_and(|(_, step)| step.forward.stuck_on_failure)
+        matches!(self.instance.legs[at].state, StepState::Unknown { .. }) && self.is_function(at)
+    }
+
+    pub fn is_function(&self, at: LegIndex) -> bool {
+        self.step(at).is_some_and(|(_, step)| step.forward.stuck_on_failure)
     }
 
     /// The last stage of which a step was reached.
@@ -115,7 +118,13 @@ impl<S> Transition<'_, S> {
         self.remove_end_leg();
         self.resolve_kept_signals();
         for at in 0..self.instance.legs.len() {
-            if self.instance.legs[at].state.is_pending() {
+            if !self.is_function(at) {
+                self.forgo_reply(at);
+            }
+            // no compensation queues behind this function, so only its reply shows that it has ended
+            let must_end =
+                self.instance.legs[at].state == StepState::Asked && self.is_function(at) && !self.has_undo(at);
+            if self.instance.legs[at].state.is_pending() && !must_end {
                 self.cancel_timer(at, Direction::Do);
                 if self.is_passive(at) {
                     self.leave_out(at, Some("the wait is cancelled, because the saga is compensating".into()));
@@ -130,18 +139,22 @@ impl<S> Transition<'_, S> {
     }
 
     /// Compensates stage by stage, in reverse. A failed compensation is reported and does not block those of earlier
-    /// stages.
+    /// stages. A function's result that cannot be applied does, because they may read it.
     fn unwind(&mut self) {
         for stage in (0..self.saga.stages.len()).rev() {
             let legs = self.legs_of(stage);
             for at in &legs {
                 if self.is_to_be_undone(*at) {
-                    self.request_mut(*at, Direction::Undo).attempt = 1;
+                    let request = self.request_mut(*at, Direction::Undo);
+                    request.attempt = request.attempt.max(1);
                     self.ask(*at, Direction::Undo);
                 }
             }
             if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
                 return self.set_status(Status::Compensating);
+            }
+            if let Some(leg) = legs.iter().map(|at| &self.instance.legs[*at]).find(|leg| leg.has_reply_fault()) {
+                return self.set_stuck(format!("{}: {}", leg.id, leg.state.reason().unwrap_or_default()));
             }
         }
         let open: Vec<String> =
@@ -156,8 +169,12 @@ impl<S> Transition<'_, S> {
     fn is_to_be_undone(&self, at: usize) -> bool {
         let leg = &self.instance.legs[at];
         let asked = matches!(leg.state, StepState::Done | StepState::Skipped | StepState::Unknown { .. });
+        asked && !leg.has_reply_fault() && self.has_undo(at)
+    }
+
+    fn has_undo(&self, at: LegIndex) -> bool {
         let Instance { state, on_request, .. } = &*self.instance;
-        asked && self.step(at).is_some_and(|(_, step)| step.has_undo(state, *on_request))
+        self.step(at).is_some_and(|(_, step)| step.has_undo(state, *on_request))
     }
 
     fn set_status(&mut self, status: Status) {

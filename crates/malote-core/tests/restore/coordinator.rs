@@ -264,6 +264,7 @@ impl Coordinator {
                 Err(Fact::BusyLanes(lanes)) => {
                     facts.has_busy_lane = Some(lanes.iter().any(|lane| process.parked_topics.contains(&lane.topic)));
                 }
+                Err(Fact::AcceptedSignal(_)) => facts.has_accepted_signal = Some(false),
                 // no operator redrives or discards it
                 Err(Fact::OpenCancellation) => facts.has_open_cancellation = Some(true),
                 Err(Fact::Provenance) => facts.stage = Stage::Accepted,

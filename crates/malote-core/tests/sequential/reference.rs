@@ -18,7 +18,7 @@ pub struct Outcome {
     pub bookings: BTreeMap<String, i64>,
     /// The stages of the released bookings, in the order of their release.
     pub released: Vec<usize>,
-    /// That of a completed saga.
+    /// That of the state, which the last compensation reads.
     pub total: Option<i64>,
 }
 
@@ -32,6 +32,8 @@ pub struct Faults {
     pub is_cancelled: bool,
     pub has_missed_signal: bool,
     pub has_dead_letter: bool,
+    /// An effect without a compensation has outlasted its time limit, and its saga has turned back meanwhile.
+    pub has_late_effect: bool,
 }
 
 /// A leg's stage, its step, its name, and whether it is refused.
@@ -51,7 +53,7 @@ struct Interpreter<'p> {
 }
 
 pub fn outcomes(program: &Program, faults: Faults) -> BTreeSet<Outcome> {
-    let outcomes = BTreeSet::from_iter(faults.has_dead_letter.then_some(Outcome::STUCK));
+    let outcomes = BTreeSet::from_iter((faults.has_dead_letter || faults.has_late_effect).then_some(Outcome::STUCK));
     let mut interpreter = Interpreter { program, faults, outcomes };
     interpreter.enter(0, &Process::default());
     interpreter.outcomes
@@ -100,7 +102,7 @@ impl<'p> Interpreter<'p> {
     }
 
     fn finish(&mut self, end: End, process: &Process<'p>) {
-        let mut outcome = Outcome { end, total: (end == End::Completed).then_some(process.total), ..Outcome::STUCK };
+        let mut outcome = Outcome { end, total: (end != End::Stuck).then_some(process.total), ..Outcome::STUCK };
         for ((stage, step, leg, _), seen) in process.done.iter().rev().filter(|_| end != End::Stuck) {
             if end == End::Compensated && step.has_undo {
                 outcome.released.push(*stage);

@@ -40,6 +40,8 @@ struct World<'w> {
     bookings: BTreeMap<String, i64>,
     released: Vec<usize>,
     has_incident: bool,
+    /// Whether a function has run after the compensation of an earlier stage, or after the end.
+    has_late_call: bool,
     has_dead_compensation: bool,
     faults: Faults,
     trace: Vec<String>,
@@ -66,6 +68,7 @@ pub fn run(
         bookings: BTreeMap::new(),
         released: Vec::new(),
         has_incident: false,
+        has_late_call: false,
         has_dead_compensation: false,
         faults: Faults::default(),
         trace: Vec::new(),
@@ -182,7 +185,7 @@ impl<'w> World<'w> {
         if !self.operations.contains_key(operation) {
             let reply = match &command.address.undoes {
                 Some(undone) => self.compensate(command, undone),
-                None => self.book(command),
+                None => self.called_off(command).unwrap_or_else(|| self.book(command)),
             };
             self.operations.insert(operation.clone(), Some(reply));
         }
@@ -195,14 +198,34 @@ impl<'w> World<'w> {
     fn finish_late(&mut self, effect: &Send) {
         match self.operations.get(&effect.address.operation) {
             _ if self.refuses(&effect.address.operation) => {}
-            None => self.deliver(effect),
+            None if self.called_off(effect).is_none() => self.deliver(effect),
+            // the saga may still wait for it; if not, the coordinator reports its reply
+            None if self.instance.pending().any(|leg| leg.id == effect.address.operation.leg) => {
+                let reply = self.book(effect);
+                self.operations.insert(effect.address.operation.clone(), Some(reply));
+                self.deliver(effect);
+            }
+            None => self.report_late_effect(),
+            Some(Some(reply)) if reply.kind.ends_with(".refused") => self.report_late_effect(),
             Some(reply) => self.has_incident |= reply.is_none(),
         }
+    }
+
+    fn report_late_effect(&mut self) {
+        (self.has_incident, self.faults.has_late_effect) = (true, true);
+    }
+
+    fn called_off(&self, Send { address, message, .. }: &Send) -> Option<Message> {
+        let function = self.document.function(&address.operation.leg, &message.kind).unwrap();
+        function.called_off(&self.instance, &address.operation.leg, "").filter(|_| function.may_lack_compensation())
     }
 
     fn book(&mut self, Send { address, message, .. }: &Send) -> Message {
         let (leg, step) = (address.operation.leg.to_string(), self.step(&address.operation.leg.step).1);
         self.trace.push(format!("{leg} runs with {:?}", message.payload));
+        let stage = self.step(&address.operation.leg.step).0;
+        let is_late = self.instance.status.is_final() || self.released.iter().any(|released| *released < stage);
+        self.has_late_call |= is_late && !self.refuses(&address.operation);
         if self.refuses(&address.operation) {
             return reply(message, "refused", &json!({"reason": "no"}));
         }
@@ -240,13 +263,14 @@ impl<'w> World<'w> {
             Status::Compensated => End::Compensated,
             other => panic!("the saga is {other:?} without pending work: {:#?}", self.trace),
         };
+        assert!(!self.has_late_call, "a function has run too late: {:#?}", self.trace);
         let total = serde_json::from_str::<Value>(&self.instance.state).unwrap()["total"].as_i64();
         let (bookings, mut released) = (self.bookings.clone(), self.released.clone());
         // its dead letter is visible, and the earlier stages do not wait for it
         if self.has_dead_compensation {
             released.sort_by(|one, other| other.cmp(one));
         }
-        Outcome { end, bookings, released, total: total.filter(|_| end == End::Completed) }
+        Outcome { end, bookings, released, total: total.or(Some(0)) }
     }
 }
 

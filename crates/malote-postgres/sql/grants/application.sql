@@ -9,6 +9,7 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON malote.operation TO :"role";
 GRANT SELECT, INSERT, UPDATE, DELETE ON malote.idempotency TO :"role";
 -- Read and signal sagas.
 GRANT SELECT ON malote.saga, malote.saga_log, malote.saga_definition, malote.saga_document, malote.release TO :"role";
+GRANT SELECT, INSERT, UPDATE ON malote.saga_signal TO :"role";
 -- Start sagas.
 GRANT INSERT ON malote.saga TO :"role";
 -- Let a start wait for a document that the sidecar is about to store.

@@ -10,10 +10,61 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 
 -- Changes to tables and indexes, and dropped functions.
 ALTER TABLE malote.saga ADD COLUMN seed text, ADD COLUMN is_validated boolean;
+CREATE TABLE malote.saga_signal (
+    saga       uuid    NOT NULL,
+    step       text    NOT NULL,
+    attempt    bigint  NOT NULL,
+    -- NULL if the deadline came first
+    type       text,
+    -- whether a coordinator has met the deadline
+    is_overdue boolean NOT NULL DEFAULT false,
+    PRIMARY KEY (saga, step, attempt)
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- BEGIN GENERATED functions
 -- A function may call one that is created after it.
 SET LOCAL check_function_bodies = off;
+
+-- From current/store/internal/note_lineage.sql.
+-- A restore takes back a log in the same database too, so no message shows what functions have done since the backup. This
+-- reports that the tables are no longer those of the last process, or that the server has begun a new timeline.
+--
+-- A process that has run through a failover passes `is_witness`: its relay reports what that has lost.
+CREATE OR REPLACE FUNCTION malote.note_lineage(is_witness boolean) RETURNS void
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
+DECLARE
+    server text;
+    timeline bigint;
+    known text[];
+    changed text[];
+BEGIN
+    BEGIN
+        server := (pg_control_system()).system_identifier;
+        timeline := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+    EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR object_not_in_prerequisite_state OR internal_error THEN
+        -- managed servers may withhold either
+    END;
+    known := ARRAY(SELECT name FROM malote.setting WHERE starts_with(name, 'lineage:'));
+    WITH stored AS (
+        INSERT INTO malote.setting AS s (name, value)
+        SELECT 'lineage:' || part, value FROM (
+            VALUES ('server', server::bigint), ('timeline', timeline), ('tables', 'malote.saga'::regclass::oid::bigint),
+                   ('database', (SELECT oid::bigint FROM pg_database WHERE datname = current_database()))) AS parts (part, value)
+         WHERE value IS NOT NULL
+        ON CONFLICT (name) DO UPDATE SET value = excluded.value WHERE s.value <> excluded.value
+        RETURNING name)
+    SELECT array_agg(name) INTO changed FROM stored WHERE name = ANY (known) AND NOT (is_witness AND name = 'lineage:timeline');
+    IF changed IS NULL THEN
+        RETURN;
+    END IF;
+    INSERT INTO malote.incident (kind, service, detail)
+    SELECT 'database-restored', own.service, concat(
+               'the database was restored, moved or failed over. Unfinished sagas of functions: ', count(s.id) FILTER (WHERE s.ended_at IS NULL),
+               '. Last change to a saga: ' || to_char(max(s.changed_at), 'YYYY-MM-DD"T"HH24:MI:SS"Z"'))
+      FROM (SELECT DISTINCT service, definition FROM malote.saga_document WHERE document ~ '"stuck_on_failure"\s*:\s*true') AS own
+      LEFT JOIN malote.saga s USING (definition) GROUP BY own.service;
+END
+$$;
 
 -- From current/store/internal/replies.sql.
 -- Publishes the reply to the admitted command, and stores it for the command's repeats.
@@ -70,6 +121,71 @@ BEGIN
         RAISE integrity_constraint_violation USING MESSAGE = 'a command was admitted, but reply() was not called before COMMIT';
     END IF;
     RETURN NULL;
+END
+$$;
+
+-- From current/store/internal/saga_signals.sql.
+-- Makes the result of signal_saga() agree with what the coordinator will do with the signal.
+
+-- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/signals.rs in malote-core, which
+-- also writes the reason of a missed deadline.
+CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce((
+        SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
+                    WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
+                    WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
+                    ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END
+          FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
+           -- an early signal is kept in a leg of its own
+           AND leg ->> 'id' IN (step ->> 'name', '@signal#' || (step ->> 'name'))
+         ORDER BY leg ->> 'id' = step ->> 'name' LIMIT 1), instance.heading = 'do')
+$$;
+
+-- Whether a signal is the first for its wait, or repeats that one. It waits for a transaction that has accepted another.
+CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    first malote.saga_signal;
+BEGIN
+    -- a role that was granted only some tables before this one existed
+    IF NOT has_table_privilege('malote.saga_signal', 'INSERT') THEN
+        RETURN true;
+    END IF;
+    INSERT INTO malote.saga_signal AS s (saga, step, attempt, type)
+    SELECT instance.id, step ->> 'name', coalesce((
+               SELECT (leg #>> '{doing,attempt}')::bigint FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
+                WHERE leg ->> 'id' = step ->> 'name'), 1), $2
+      FROM malote.saga_steps(instance) AS step
+     WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
+    ON CONFLICT (saga, step, attempt) DO UPDATE SET type = coalesce(s.type, excluded.type)
+    RETURNING s.* INTO first;
+    -- the deadline may have been applied since `instance` was read
+    IF first.is_overdue THEN
+        SELECT * INTO instance FROM malote.saga s WHERE s.id = first.saga;
+        IF instance.ended_at IS NOT NULL OR NOT malote.accepts_signal(instance, $2) THEN
+            RETURN false;
+        END IF;
+    END IF;
+    -- test_saga() stores no outline
+    RETURN coalesce(first.type = $2, true);
+END
+$$;
+
+-- Whether a wait's deadline must be sent again, so that it follows an accepted signal. It yields once to one that has committed,
+-- which may be invalid, and for as long as the transaction of one is open.
+CREATE OR REPLACE FUNCTION malote.yield_to_signal(saga uuid, step text, attempt bigint) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET lock_timeout = '20ms' AS $$
+DECLARE
+    has_signal boolean;
+BEGIN
+    INSERT INTO malote.saga_signal AS s VALUES ($1, $2, $3, NULL, true)
+    ON CONFLICT ON CONSTRAINT saga_signal_pkey DO UPDATE SET is_overdue = true WHERE NOT s.is_overdue
+    RETURNING s.type IS NOT NULL INTO has_signal;
+    RETURN has_signal IS TRUE;
+EXCEPTION WHEN lock_not_available THEN
+    RETURN true;
 END
 $$;
 
@@ -152,139 +268,6 @@ BEGIN
     END IF;
     PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
     RETURN true;
-END
-$$;
-
--- From current/store/internal/sagas.sql.
--- Parts of public/sagas.sql.
-
--- json's operators fail on a text with \u0000 or half a surrogate pair anywhere in it. This replaces those by \u0001.
-CREATE OR REPLACE FUNCTION malote.readable_json(value text) RETURNS json
-LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    IF value ~* $e$\\u(0000|d)$e$ THEN
-        -- whole pairs are marked meanwhile; a lookbehind would take quadratic time
-        value := regexp_replace(replace(value, $e$\\$e$, $e$\u005c$e$), $e$\\u(d[89ab]..)\\u(d[c-f]..)$e$, $e$\\P\1\\P\2$e$, 'gi');
-        value := replace(regexp_replace(value, $e$\\u(?:0000|d[89a-f]..)$e$, $e$\\u0001$e$, 'gi'), $e$\P$e$, $e$\u$e$);
-    END IF;
-    RETURN value::json;
-END
-$$;
-
--- Unlike a cast, it quotes none of the text in its error.
-CREATE OR REPLACE FUNCTION malote.require_json(what text, value text) RETURNS json
-LANGUAGE plpgsql IMMUTABLE AS $$
-BEGIN
-    RETURN coalesce(value, '')::json;
-EXCEPTION WHEN data_exception THEN
-    RAISE invalid_parameter_value USING MESSAGE = format('%s is not valid JSON', what), HINT = 'Serialize it once, and pass it as text.';
-END
-$$;
-
--- NULL unless it is a UUID in a spelling that Uuid::try_parse accepts.
-CREATE OR REPLACE FUNCTION malote.key_as_uuid(key text) RETURNS uuid
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN key ~ replace('^([0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U)$', 'U', '[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}')
-                THEN replace(key, 'urn:uuid:', '')::uuid END
-$$;
-
--- The plain digits of an integer such as 042, 42.0 or 4.2e1; otherwise NULL.
-CREATE OR REPLACE FUNCTION malote.key_as_integer(key text) RETURNS text
-LANGUAGE plpgsql IMMUTABLE AS $$
-BEGIN
-    IF key ~ '^[-+]?[0-9]{1,200}([.][0-9]{1,200})?([eE][-+]?[0-9]{1,2})?$' THEN
-        RETURN CASE WHEN key::numeric = trunc(key::numeric) THEN trunc(key::numeric)::text END;
-    END IF;
-    RETURN NULL;
-END
-$$;
-
--- All columns are NULL if there is no such instance. It refuses a wrong service, whose topic no coordinator would read.
-CREATE OR REPLACE FUNCTION malote.saga_by_key(service text, saga text, key text) RETURNS malote.saga
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    coordinator constant text := (SELECT d.service FROM malote.saga_document d WHERE d.definition = $2 LIMIT 1);
-    candidate uuid;
-    instance malote.saga;
-BEGIN
-    IF num_nulls(service, saga, key) > 0 THEN
-        RAISE invalid_parameter_value USING MESSAGE = 'the service, the saga and the key must not be NULL';
-    ELSIF coordinator <> service THEN
-        RAISE undefined_object USING MESSAGE = format('saga "%s" belongs to service "%s", not "%s"', saga, coordinator, service);
-    ELSIF coordinator IS NULL THEN
-        IF NOT EXISTS (SELECT FROM malote.saga_definition d WHERE d.definition = $2)
-           OR NOT EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND $1 || '.saga-timer.v1' = ANY (r.types))
-        THEN
-            RAISE undefined_object USING MESSAGE = format('service "%s" has no saga "%s"', service, saga),
-                HINT = 'Check both names. A saga is known once its sidecar or Rust service has started with this database.';
-        END IF;
-    END IF;
-    FOREACH candidate IN ARRAY ARRAY[malote.saga_id(saga, key), malote.key_as_uuid(key)] LOOP
-        SELECT * INTO instance FROM malote.saga s WHERE s.id = candidate;
-        IF instance.definition = saga THEN
-            RETURN instance;
-        END IF;
-    END LOOP;
-    -- as strings, 042 and 42 are different keys
-    SELECT s.* INTO instance FROM malote.saga s JOIN malote.saga_document d USING (definition, version)
-     WHERE s.id = malote.saga_id($2, malote.key_as_integer($3)) AND malote.readable_json(d.document) -> 'state' ->> d.key = 'integer';
-    RETURN instance;
-END
-$$;
-
-CREATE OR REPLACE FUNCTION malote.require_saga(service text, saga text, key text) RETURNS malote.saga
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    instance constant malote.saga := malote.saga_by_key(service, saga, key);
-BEGIN
-    IF instance.id IS NULL THEN
-        RAISE no_data_found USING MESSAGE = format('saga "%s" has no instance with the key "%s"', saga, left(key, 255)),
-            HINT = 'If its start has not committed yet, try again later.';
-    END IF;
-    RETURN instance;
-END
-$$;
-
-CREATE OR REPLACE FUNCTION malote.saga_steps(instance malote.saga) RETURNS SETOF jsonb
-LANGUAGE sql STABLE ROWS 10 AS $$
-    SELECT jsonb_array_elements(malote.readable_json(d.outline)::jsonb -> 'steps') FROM malote.saga_definition d
-     WHERE d.definition = instance.definition AND d.version = instance.version
-$$;
-
--- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/signals.rs in malote-core, which
--- also writes the reason of a missed deadline.
-CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
-LANGUAGE sql STABLE AS $$
-    SELECT coalesce((
-        SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
-                    WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
-                    WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
-                    ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END
-          FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
-         WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
-           -- an early signal is kept in a leg of its own
-           AND leg ->> 'id' IN (step ->> 'name', '@signal#' || (step ->> 'name'))
-         ORDER BY leg ->> 'id' = step ->> 'name' LIMIT 1), instance.heading = 'do')
-$$;
-
--- In a handler, the message continues the event's flow. Otherwise its correlation ID is the business key.
-CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    inherited constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb -> 'headers';
-    bytes constant bytea := convert_to(payload::text, 'UTF8');
-    headers constant jsonb :=
-        jsonb_build_object('source', service,
-                           'correlationid', CASE WHEN instance.key ~ '^[!-~]+$' THEN instance.key ELSE instance.id::text END)
-        || coalesce(jsonb_strip_nulls(inherited), '{}')
-        || jsonb_build_object('malotesaga', instance.definition, 'malotesagaversion', instance.version::text, 'malotesagaid', instance.id)
-        || jsonb_strip_nulls(jsonb_build_object('malotesagaorigin', instance.origin));
-BEGIN
-    IF octet_length(bytes) > 900000 THEN
-        RAISE program_limit_exceeded USING MESSAGE = format('the message takes %s bytes; the limit is 900000', octet_length(bytes)),
-            HINT = 'Store the data elsewhere and send a reference.';
-    END IF;
-    RETURN malote.append_event(gen_random_uuid(), service || '.saga-timer.v1', NULL, instance.id::text, headers::json, bytes);
 END
 $$;
 
@@ -372,8 +355,8 @@ END
 $$;
 
 -- From current/store/public/sagas.sql.
--- No function locks or updates an existing saga, so none waits for a coordinator. Each writes a message to the outbox instead:
--- see saga/messages.rs in malote-core.
+-- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
+-- writes a message to the outbox instead: see saga/messages.rs in malote-core.
 
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -397,6 +380,7 @@ DECLARE
     instance constant malote.saga := malote.require_saga(service, saga, key);
     signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
     awaited text[];
+    is_accepted boolean := false;
 BEGIN
     -- the type is split because a migration replaces this prefix by the schema's name
     SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
@@ -414,11 +398,15 @@ BEGIN
             coalesce(type, 'NULL'),
             coalesce('its signals are ' || nullif(array_to_string(awaited, ', '), ''), 'it has no step that waits for a signal'));
     END IF;
+    -- before the message is written, so that the first signal also comes first in the outbox
+    IF instance.ended_at IS NULL AND malote.accepts_signal(instance, type) THEN
+        is_accepted := malote.claim_wait(instance, type);
+    END IF;
     IF NOT instance.removed THEN
         PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
         PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
     END IF;
-    RETURN instance.ended_at IS NULL AND malote.accepts_signal(instance, type);
+    RETURN is_accepted;
 END
 $$;
 
@@ -491,6 +479,7 @@ BEGIN
                 WHEN object.name IN ('difference', 'type_limit') THEN 'malote.pause'
                 WHEN object.name = 'saga_document' THEN 'malote.saga_definition'
                 WHEN object.name = 'saga_cancellation' THEN 'malote.saga_log'
+                WHEN object.name = 'saga_signal' THEN 'malote.operation'
                 ELSE 'malote.dead'
             END::regclass);
         END IF;

@@ -38,6 +38,7 @@ const TABLES: &[&str] = &[
     "saga_document",
     "saga_act",
     "saga_cancellation",
+    "saga_signal",
     "operation",
     "setting",
     "skipped",

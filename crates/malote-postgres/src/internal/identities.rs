@@ -35,6 +35,16 @@ impl Identities for Postgres {
         })
     }
 
+    fn note_lineage(&self, is_witness: bool) -> InspectFuture<'_, ()> {
+        self.with_context("checking for a restore", async move {
+            match self.inner.control_query(self.inner.sql.note_lineage.query().bind(is_witness)).await {
+                // the schema of an earlier release, or a role that only relays
+                Err(error) if matches!(sqlstate(&error).as_deref(), Some("42883" | "42501")) => Ok(()),
+                result => result.map(drop),
+            }
+        })
+    }
+
     fn register<'a>(&'a self, registration: &'a Registration) -> InspectFuture<'a, ()> {
         let query = self.inner.sql.save_registration.query().bind(text(&registration.name)).bind(registration.consumes);
         let query = registration.columns().into_iter().fold(query, |query, value| query.bind(value));

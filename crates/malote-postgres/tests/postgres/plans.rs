@@ -169,6 +169,7 @@ const FILL: &str = "SET LOCAL session_replication_role = replica;
     SELECT id, 'buy', 1, 'running', 'do', false, '{}', '[]', 1, 1, '[]', CASE WHEN n <> 999 THEN due + interval '1 day' END
       FROM numbers;
     INSERT INTO malote.saga_cancellation SELECT id, id, '' FROM numbers;
+    INSERT INTO malote.saga_signal SELECT id, '', 1 FROM numbers;
     INSERT INTO malote.saga_act (saga, deed, actor, reason) SELECT id, '', '', '' FROM numbers;
     INSERT INTO malote.operation (consumer, id, reference) SELECT 'c', key, key FROM numbers;
     INSERT INTO malote.relay (name, incarnation, high, saved_high, saved_at)

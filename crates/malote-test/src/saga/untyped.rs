@@ -7,7 +7,7 @@ use super::{
     simulation::{SagaState, Simulation, reply},
 };
 use malote_core::Message;
-use malote_core::saga::{Input, Instance, Saga, SagaAction, Send, Verdict};
+use malote_core::saga::{Direction, Input, Instance, Saga, SagaAction, Send, Verdict};
 use std::{
     sync::{Arc, OnceLock},
     time::Duration,
@@ -77,6 +77,7 @@ impl<'s, S: SagaState> Script<'s, S> {
                 return self.0.result();
             }
             self.0.fire_next();
+            self.call_off_functions();
         }
         Err("too many timers fire; advance by less, or allow fewer attempts".into())
     }
@@ -85,7 +86,10 @@ impl<'s, S: SagaState> Script<'s, S> {
     pub fn act(&mut self, action: SagaAction) -> Result<(), String> {
         match self.0.act(action).verdict {
             Verdict::Denied(why) => Err(why),
-            _ => self.0.result(),
+            _ => {
+                self.call_off_functions();
+                self.0.result()
+            }
         }
     }
 
@@ -111,6 +115,19 @@ impl<'s, S: SagaState> Script<'s, S> {
 
     fn feed(&mut self, input: Input) -> Result<(), String> {
         self.0.feed(input);
+        self.call_off_functions();
         self.0.result()
+    }
+
+    /// A compensating saga waits for a function that has no compensation. A sidecar ends that wait, so a script need not.
+    fn call_off_functions(&mut self) {
+        let instance = &self.0.instance;
+        let awaited = instance.pending().filter(|leg| leg.direction() != instance.heading);
+        for operation in Vec::from_iter(awaited.map(|leg| instance.operation(leg, Direction::Do))) {
+            self.0.feed(Input::GivenUp {
+                operation,
+                reason: "the saga began to compensate before the reply arrived".into(),
+            });
+        }
     }
 }

@@ -214,7 +214,11 @@ impl IdentityCheck {
         if let Some(original) = &identity.original {
             original_name.get_or_init(|| original.clone());
         }
-        if identity.is_probed || identity.instance != self.claimant.claim.instance {
+        let is_new_instance = identity.instance != self.claimant.claim.instance;
+        if is_new_instance {
+            request(store.note_lineage(self.claimant.claim.is_active)).await?;
+        }
+        if identity.is_probed || is_new_instance {
             self.registered = None;
         }
         self.claimant.observe(&identity);

@@ -34,6 +34,8 @@ pub(crate) use acts::ActionWorker;
 pub(crate) use malote_core::internal::{coordinator::GIVEN_UP, restore::FIRST};
 pub(crate) use notice::{ReplyTo, given_up, refused, timer_type};
 #[cfg(feature = "postgres")]
+#[cfg(feature = "postgres")]
+pub(crate) use participant::answer_external;
 pub(crate) use participant::begin_external;
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
 pub(crate) use receive::CoordinatorHandler;

@@ -250,6 +250,27 @@ pub(crate) async fn begin_external<S: ServiceStore>(
     Ok(begun.map_err(|instead| -> RecordResult<S> { Box::new(move |_| Box::pin(std::future::ready(Ok(instead)))) }))
 }
 
+/// Stores a reply in place of the handler's, unless the operation is answered already. Returns what publishes the one that stands.
+#[cfg(feature = "postgres")]
+pub(crate) async fn answer_external<S: ServiceStore>(
+    outbox: &Outbox<S>,
+    service: &Arc<str>,
+    (envelope, address): (&Envelope, &Address),
+    reply: Message,
+) -> Outcome<RecordResult<S>> {
+    let store = outbox.store();
+    let mut tx = store.begin_bounded(outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
+    let events = match UnitOfWork::new(store, service).begin_operation(&mut tx, envelope, address).await? {
+        Err(instead) => instead,
+        Ok(()) => {
+            store.remember(&mut tx, service, &address.operation, &reply).await?;
+            vec![seal_reply(&mut tx, reply, envelope, Some(address))?]
+        }
+    };
+    tx.commit().await?;
+    Ok(Box::new(move |_| Box::pin(std::future::ready(Ok(events)))))
+}
+
 /// A command that is executed by calling an external service. `R` records the result and returns an `O`.
 pub(crate) struct ExternalCommand<S: Store, M, E, R, O> {
     service: Arc<str>,

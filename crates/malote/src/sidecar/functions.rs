@@ -3,7 +3,7 @@
 use super::Push;
 use crate::{Outbox, Service};
 use malote_core::{
-    Envelope, StoreError,
+    Envelope, Message, StoreError,
     inspect::Inspect,
     internal::{
         document::{Document, Function},
@@ -34,6 +34,8 @@ pub(super) struct FunctionCall {
     pub event: Option<Envelope>,
     /// The type of its refusal, while that could contradict an earlier attempt.
     pub withheld: Option<String>,
+    /// The reply to store instead of calling it.
+    pub called_off: Option<Message>,
 }
 
 impl Functions {
@@ -46,6 +48,13 @@ impl Functions {
         let document = self.document(address).await?;
         let function = document.as_ref().and_then(|it| it.function(&address.operation.leg, &push.event.kind));
         let Some(function) = function else { return Ok(FunctionCall::default()) };
+        let OperationId { saga, leg, .. } = &address.operation;
+        if function.may_lack_compensation()
+            && let Some(saga) = self.outbox.store().saga(*saga).await?
+            && let Some(refusal) = function.called_off(&saga, leg, &push.event.key)
+        {
+            return Ok(FunctionCall { called_off: Some(refusal), ..FunctionCall::default() });
+        }
         let mut event = push.event.clone();
         if attribute(&event, VALIDATED).is_some() {
             event.headers.push((VALIDATED_FIELDS.into(), serde_json::json!(function.own_fields()).to_string()));
@@ -59,7 +68,7 @@ impl Functions {
             }
         }
         let withheld = function.refusal().filter(|_| push.may_overlap && !push.is_transactional);
-        Ok(FunctionCall { event: Some(event), withheld: withheld.map(str::to_owned) })
+        Ok(FunctionCall { event: Some(event), withheld: withheld.map(str::to_owned), called_off: None })
     }
 
     async fn add_result(

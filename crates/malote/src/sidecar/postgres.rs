@@ -8,7 +8,7 @@ use super::{
 use crate::{
     Outbox, Service,
     any_handler::{CallResult, cause_of, rejected},
-    saga::begin_external,
+    saga::{answer_external, begin_external},
 };
 use malote_core::{
     Admission, BoxFuture, Causation, Envelope, Failure, Lane, Outcome, StoreError, chain,
@@ -120,11 +120,16 @@ impl PostgresApplication {
             Some(address) => timeout_at(deadline, Box::pin(self.functions.prepare(push, address))).await,
             None => Ok(Ok(FunctionCall::default())),
         };
-        let FunctionCall { event: completed, withheld } = match call {
+        let FunctionCall { event: completed, withheld, called_off } = match call {
             Ok(Ok(call)) => call,
             Ok(Err(error)) => return Ok(Err(chain(&error))),
             Err(_) => return Ok(Err(STORE_TIMED_OUT.into())),
         };
+        if let Some((refusal, address)) = called_off.zip(address) {
+            let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, address), refusal));
+            let Ok(answered) = timeout_at(deadline, answered).await else { return Ok(Err(STORE_TIMED_OUT.into())) };
+            return Ok(Ok(CallResult::Settled(answered?)));
+        }
         let (trace, request, withheld) = (cause.trace.clone(), fastrand::i64(..), withheld.as_deref());
         let attempt =
             Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, withheld, timeout };

@@ -21,6 +21,10 @@ impl<K: Debug + Ord> Recoveries<K> {
         self.0.entry(kind).or_default().push(took);
     }
 
+    pub fn of(&self, kind: &K) -> usize {
+        self.0.get(kind).map_or(0, Vec::len)
+    }
+
     pub fn count(&self) -> usize {
         self.0.values().flatten().count()
     }

@@ -43,13 +43,20 @@ impl Scene {
         self.ask(&format!("signal_saga('app', 'job', '{n}', '{kind}', '{{}}')")).await
     }
 
+    async fn pass_deadlines(&self) {
+        self.execute("UPDATE malote.scheduled SET due_at = now()").await;
+    }
+
     async fn until_saga(&self, condition: &str) {
         self.until_rows(&format!("SELECT status FROM malote.saga WHERE {condition}"), 1).await;
     }
 
     /// Starts a saga as if all others were lost without a trace, and returns the key of its effect.
     async fn key_of_start(&mut self, state: &str) -> String {
-        self.execute("TRUNCATE malote.saga, malote.saga_log, malote.scheduled, malote.operation CASCADE").await;
+        self.execute(
+            "TRUNCATE malote.saga, malote.saga_log, malote.saga_signal, malote.scheduled, malote.operation CASCADE",
+        )
+        .await;
         assert!(self.ask(&format!("start_saga('app', 'job', '{state}')")).await);
         let call = self.next().await;
         let key = call.header("idempotency-key").to_owned();
@@ -161,4 +168,77 @@ async fn unique_keys_depend_on_the_store_and_the_order_once_no_earlier_sidecar_r
     let Some(mut other) = Scene::with_saga(&unique).await else { return };
     let keys = std::collections::BTreeSet::from([shared, own, of_other_order, other.key_of_start(ANA).await]);
     assert_eq!(keys.len(), 4);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_function_without_a_compensation_ends_before_its_saga_or_is_reported() {
+    let mut document = booking(1);
+    document["messages"].as_object_mut().unwrap().remove("book.undo");
+    let step = document["steps"][0].as_object_mut().unwrap();
+    step.remove("undo");
+    step.insert("nothing_to_undo".into(), true.into());
+    let Some(mut scene) = Scene::with_saga(&document).await else { return };
+    let mut cancelled_during_call = async |n: i64| {
+        scene.start_job(n).await;
+        let call = scene.next().await;
+        assert!(scene.ask(&format!("cancel_saga('app', 'job', '{n}')")).await);
+        scene.until_saga(&format!("key = '{n}' AND status = 'compensating'")).await;
+        call
+    };
+    let (slow, failing) = (cancelled_during_call(1).await, cancelled_during_call(2).await);
+    scene.reply_with(slow, "book.done", r#"{"hold": 7}"#).await;
+    scene.until_saga("key = '1' AND status = 'compensated'").await;
+    failing.answer(500, &[]);
+    scene.until_saga("key = '2' AND status = 'compensated' AND legs LIKE '%not called any more%'").await;
+    assert!(!scene.has_request());
+    scene.until_rows("SELECT kind FROM malote.incident", 0).await;
+
+    scene.start_job(3).await;
+    let overdue = scene.next().await;
+    scene.pass_deadlines().await;
+    scene.until_saga("status = 'stuck'").await;
+    assert!(scene.ask("cancel_saga('app', 'job', '3')").await);
+    scene.until_saga("key = '3' AND status = 'compensated'").await;
+    scene.reply_with(overdue, "book.done", r#"{"hold": 7}"#).await;
+    assert_eq!(scene.until_rows("SELECT kind FROM malote.incident", 1).await, ["orphaned-effect"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_accepted_signal_precedes_its_deadline_and_the_opposite_signal() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    scene.key_of_start(r#"{"n": 1}"#).await;
+    let mut slow = scene.db.begin().await.unwrap();
+    let signal = |kind| format!("SELECT malote.signal_saga('app', 'job', '1', '{kind}', '{{}}')");
+    run(&mut slow, &signal("yes")).await.unwrap();
+    scene.pass_deadlines().await;
+    // the deadline has fired, and is set again
+    scene
+        .until_rows("SELECT key FROM malote.scheduled WHERE due_at BETWEEN now() AND now() + interval '1 minute'", 1)
+        .await;
+    let commit = async {
+        scene.until_rows("SELECT query FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query LIKE '%signal_saga%' AND datname = current_database()", 1).await;
+        slow.commit().await.unwrap();
+    };
+    assert!(!tokio::join!(scene.signal(1, "no"), commit).0);
+    scene.until_saga("status = 'completed'").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_start_on_another_database_or_timeline_fails_the_status() {
+    let Some(scene) = Scene::with_saga(&booking(1)).await else { return };
+    let incidents = async |count| scene.until_rows("SELECT kind FROM malote.incident", count).await;
+    let change = |part| format!("UPDATE malote.setting SET value = value + 1 WHERE name = 'lineage:{part}'");
+    scene
+        .execute(&format!(
+            "SELECT malote.note_lineage(false); {}; SELECT malote.note_lineage(true)",
+            change("timeline")
+        ))
+        .await;
+    incidents(0).await;
+    for (part, is_witness) in [("timeline", false), ("tables", true), ("database", true), ("server", true)] {
+        let note = format!("SELECT malote.note_lineage({is_witness})");
+        scene.execute(&format!("DELETE FROM malote.incident; {}; {note}; {note}", change(part))).await;
+        assert_eq!(incidents(1).await, ["database-restored"], "{part}");
+    }
+    assert_eq!(scene.malote(&["status", "--check"]).status.code(), Some(1));
 }

@@ -7,8 +7,8 @@ use super::{
     path::{Root, Scope},
 };
 use crate::{
-    event::{Message, from_json},
-    saga::{Answered, LegId, Stored},
+    event::{EventType, Message, from_json},
+    saga::{Answered, Direction, LegId, Stored},
 };
 use serde_json::value::RawValue;
 use std::{collections::BTreeMap, time::Duration};
@@ -77,11 +77,30 @@ impl<'d> Function<'d> {
         own.map(|(name, _)| name.as_str()).collect()
     }
 
+    /// Whether it is a step that a saga may leave behind without a compensation, which would call it off.
+    pub fn may_lack_compensation(self) -> bool {
+        let is_certain = |undo: &Request| undo.when.is_none() && !undo.on_request;
+        !self.is_compensation()
+            && (self.step.nothing_to_undo || !self.step.undo.is_empty())
+            && !self.step.undo.iter().any(is_certain)
+    }
+
+    /// The reply to send instead of calling such a step, once its saga has turned back.
+    pub fn called_off(self, saga: &Stored, leg: &LegId, key: &str) -> Option<Message> {
+        saga.leg(leg).filter(|leg| saga.heading == Direction::Undo && leg.undoing.is_none())?;
+        let EventType { name: kind, topic } = self.document.event_type(self.refusal()?);
+        let payload = r#"{"reason":"it is not called any more, because the saga is compensating"}"#.into();
+        Some(Message { kind, topic, key: key.into(), content_type: "application/json".into(), payload })
+    }
+
+    fn is_compensation(self) -> bool {
+        !std::ptr::eq(self.request, &self.step.request)
+    }
+
     /// Whether it is a compensation whose input depends on its step's result.
     pub fn reads_result(self) -> bool {
         let result = &self.step.request.done;
-        !std::ptr::eq(self.request, &self.step.request)
-            && self.request.fields.0.values().any(|value| result.affects(value))
+        self.is_compensation() && self.request.fields.0.values().any(|value| result.affects(value))
     }
 
     /// Returns a compensation's `payload` with the result in `reply`, its step's stored reply. `None` if it cannot lack that.

@@ -1,20 +1,23 @@
-//! Keeps a step's timer from overtaking the reply that sets or cancels it.
+//! Keeps a step's timer from overtaking the reply or the signal that sets or cancels it.
 
 use super::{
-    Fact, Next, Wait,
-    recover::{Case, Check, Stop, stop},
+    Effect, Fact, Next, Wait,
+    recover::{Case, Check, Stop, settled, stop},
 };
 use crate::{
     delivery::{Lane, deadlines::LAG},
     saga::{
-        Answered, CommandType, ErasedSaga, Stored,
+        Answered, CommandType, Direction, ErasedSaga, OperationId, Stored,
         incoming::Incoming,
         lane::LaneKey,
         timer_id,
         timers::{Purpose, StepTimer},
     },
 };
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, time::Duration};
+
+/// How long a deadline yields to an accepted signal before it fires again.
+const SIGNAL_DELAY: Duration = Duration::from_secs(1);
 
 impl Case<'_> {
     pub(super) fn check_timer(
@@ -36,6 +39,14 @@ impl Case<'_> {
                 self.repeat_timer(name)
             };
         }
+        if let Some(wait) = awaited_signal(code, instance, name).filter(|_| message.given_up.is_none()) {
+            // parking the timer would hold back the signal, which has its key
+            let needed = || Stop::Needs(Fact::AcceptedSignal(Box::new(wait)));
+            if self.facts.has_accepted_signal.ok_or_else(needed)? {
+                self.effects.push(Effect::Schedule(name.to_owned(), SIGNAL_DELAY));
+                return settled();
+            }
+        }
         // for a limited time, a reply that has arrived wins even if it is parked
         if message.given_up.is_some() || self.facts.age > LAG {
             return Ok(());
@@ -43,6 +54,13 @@ impl Case<'_> {
         let lanes = || Stop::Needs(Fact::BusyLanes(reply_lanes(code, instance, name)));
         if self.facts.has_busy_lane.ok_or_else(lanes)? { stop(Next::Wait(Wait::ReplyParked)) } else { Ok(()) }
     }
+}
+
+/// The wait whose deadline this timer is.
+fn awaited_signal(code: &dyn ErasedSaga, instance: &Stored, timer: &str) -> Option<OperationId> {
+    let leg = instance.legs.iter().find(|leg| leg.doing.timer.as_deref() == Some(timer) && leg.doing.sent.is_none())?;
+    let is_wait = code.outline().steps.iter().any(|step| step.name == leg.id.step && step.is_wait());
+    is_wait.then(|| instance.operation(leg, Direction::Do))
 }
 
 /// Whether the saga has never set this timer, and still may.

@@ -14,7 +14,7 @@ use crate::{
     event::Envelope,
     finding::IncidentKind,
     saga::{
-        Answered, Direction, ErasedSaga, LegId, OperationId, Reply, Status, StepState, Stored,
+        Answered, Direction, ErasedSaga, Leg, LegId, OperationId, Reply, Status, StepState, Stored,
         functions::{LATE, attribute},
         history::ignored_prefix,
         incoming::Incoming,
@@ -95,11 +95,12 @@ impl Case<'_> {
             instance.status == Status::Abandoned
                 || instance.leg(&reply.operation.leg).is_some_and(|leg| leg.state == StepState::Skipped)
         };
-        if attribute(envelope, LATE).is_some() && !is_settled() {
+        let is_late = attribute(envelope, LATE).is_some() || follows_compensation(code, instance, reply);
+        if is_late && !is_settled() {
             let OperationId { saga, leg, direction, .. } = &reply.operation;
             let what = if *direction == Direction::Undo { "compensation" } else { "effect" };
             let detail = format!(
-                "the {what} of \"{leg}\" in saga {saga} of {} has succeeded after it was refused or compensated",
+                "the {what} of \"{leg}\" in saga {saga} of {} has succeeded after it was refused, or its saga had compensated",
                 instance.definition
             );
             self.report(IncidentKind::OrphanedEffect, detail);
@@ -190,6 +191,15 @@ impl Case<'_> {
         self.effects.push(Effect::Schedule(name, Duration::from_secs(delay_seconds)));
         Ok(())
     }
+}
+
+/// Whether it is the success of a function without a compensation, for which its compensating saga had stopped waiting.
+fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply) -> bool {
+    let is_left_behind = |leg: &Leg| matches!(leg.state, StepState::Unknown { .. }) && !leg.has_reply_fault();
+    instance.heading == Direction::Undo
+        && instance.leg(&reply.operation.leg).is_some_and(is_left_behind)
+        && code.is_function(&reply.operation.leg.step)
+        && meaning(code, reply) == Some(Answered::Done)
 }
 
 /// What a reply's type says; `None` if it does not answer that step.

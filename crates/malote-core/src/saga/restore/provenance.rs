@@ -158,3 +158,28 @@ impl FromRow for Provenance {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{super::origins::tests::origin, *};
+    use crate::saga::{ErasedSaga as _, Leg, LegId, Saga, StepRequest, StepState};
+
+    #[test]
+    fn a_continuation_takes_the_lost_sagas_seed_until_its_first_step() {
+        let mut instance = Saga::<()>::named("s", 1).begin_stored(Uuid::nil(), "null".into()).unwrap();
+        let own = origin(20, 0, "ac");
+        let known = Provenance { seed: Some(format!("store.{}", own.seed())), ..Provenance::default() };
+        for lost in [origin(10, 0, "a"), origin(10, 0, "ad"), origin(10, 0, "bc")] {
+            let seed = known.continued_seed(&instance, &own.continuing(&lost));
+            assert_eq!(seed, Some(format!("store.{}", lost.seed())));
+        }
+        assert_eq!(Provenance::default().continued_seed(&instance, &own), None);
+        instance.legs.push(Leg {
+            id: LegId::of("a"),
+            state: StepState::Asked,
+            doing: StepRequest::default(),
+            undoing: None,
+        });
+        assert_eq!(known.continued_seed(&instance, &own), None);
+    }
+}

@@ -47,6 +47,8 @@ pub struct Facts<'a> {
     pub earlier_success: Option<EarlierSuccess>,
     /// [`Fact::BusyLanes`].
     pub has_busy_lane: Option<bool>,
+    /// [`Fact::AcceptedSignal`].
+    pub has_accepted_signal: Option<bool>,
     /// [`Fact::OpenCancellation`].
     pub has_open_cancellation: Option<bool>,
 }
@@ -77,6 +79,8 @@ pub enum Fact {
     },
     /// Whether any of these lanes has a parked message.
     BusyLanes(Vec<Lane>),
+    /// Whether `signal_saga` has accepted a signal for this wait that may be behind its deadline. If not, it accepts no more.
+    AcceptedSignal(Box<OperationId>),
     /// Whether an unproven cancellation is neither applied nor discarded.
     OpenCancellation,
     /// The provenance, because the effects have changed it. The trigger continues as [`Stage::Accepted`].

@@ -25,6 +25,7 @@ BEGIN
                 WHEN object.name IN ('difference', 'type_limit') THEN 'malote.pause'
                 WHEN object.name = 'saga_document' THEN 'malote.saga_definition'
                 WHEN object.name = 'saga_cancellation' THEN 'malote.saga_log'
+                WHEN object.name = 'saga_signal' THEN 'malote.operation'
                 ELSE 'malote.dead'
             END::regclass);
         END IF;

@@ -532,6 +532,18 @@ CREATE TABLE malote.saga_cancellation (
     PRIMARY KEY (saga, envelope)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
+-- The first signal that signal_saga() has accepted for a wait. Later signals and the deadline find it here before it is applied.
+CREATE TABLE malote.saga_signal (
+    saga       uuid    NOT NULL,
+    step       text    NOT NULL,
+    attempt    bigint  NOT NULL,
+    -- NULL if the deadline came first
+    type       text,
+    -- whether a coordinator has met the deadline
+    is_overdue boolean NOT NULL DEFAULT false,
+    PRIMARY KEY (saga, step, attempt)
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+
 -- Operators' actions on sagas, and their outcomes.
 CREATE TABLE malote.saga_act (
     id       bigint      PRIMARY KEY GENERATED ALWAYS AS IDENTITY,

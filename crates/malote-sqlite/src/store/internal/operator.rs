@@ -87,8 +87,9 @@ const UNNEEDED: &[&str] = &[
     "lock_key_lanes",
     "lock_key_letters",
     "lock_letter_inbox",
-    // there is no `cancel_saga`
+    // there is no `cancel_saga` or `signal_saga`
     "check_unproven_cancellations",
+    "yield_to_signal",
     // there are no sidecars
     "list_failure_details",
     "save_failure_detail",

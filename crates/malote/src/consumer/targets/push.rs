@@ -12,7 +12,7 @@ use malote_core::{
     BoxFuture, Class, Envelope, History, ServiceStore, Store, StoreError,
     internal::{
         delivery::{State, Symptom},
-        functions::{LONGEST_ATTEMPT, may_outlast_request},
+        functions::Doubt,
     },
 };
 use std::{
@@ -62,7 +62,7 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 pushed = consumer.invoke(event, &[], self.0.push(push, &mut report)) => pushed,
                 // it is parked while there is time, so that the next process knows that it may still run
                 () = consumer.shutdown_nears(), if is_own_effect => {
-                    let running_until = running_until.max(Some(consumer.may_run_until(event, begun.elapsed())));
+                    let running_until = running_until.max(Some(consumer.may_run_until(event, Doubt::Unanswered(begun.elapsed()))));
                     let error = HandlerError::new(Class::Transient, CUT_OFF).deferred();
                     return Err(ExecutionError::Handler(HandlerError { running_until, ..error }));
                 }
@@ -85,14 +85,12 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                         ..
                     } = report;
                     let symptom = if is_throttled { Symptom::Throttled } else { error.symptom };
-                    // a slow error is often the effect's own timeout, and its provider may still work
                     let has_given_up = is_own_effect && symptom == Symptom::Slow && error.fault.is_retryable();
-                    let own = match (is_unanswered, has_given_up) {
-                        (true, _) => Some(consumer.may_run_until(event, error.duration)),
-                        (_, true) => Some(consumer.now() + may_outlast_request(error.duration)),
-                        _ => None,
+                    let doubt = match is_unanswered {
+                        true => Some(Doubt::Unanswered(error.duration)),
+                        false => has_given_up.then_some(Doubt::FailedSlowly(error.duration)),
                     };
-                    let running_until = running_until.max(own);
+                    let running_until = running_until.max(doubt.map(|doubt| consumer.may_run_until(event, doubt)));
                     let error = HandlerError { failed_request, is_refusal, symptom, exception, running_until, ..error };
                     let crashes = message.history().map_or(0, History::crashes);
                     Err(ExecutionError::Handler(if has_crashed { error.crashed(crashes) } else { error }))
@@ -168,14 +166,16 @@ impl<S: ServiceStore> Consumer<S> {
             None => message.suspicion != Suspicion::None && !self.is_first_delivery_of_command(message),
         };
         let known = message.history().and_then(History::running_until).filter(|until| *until > now);
-        known.max(message.envelope().filter(|_| follows_crash).map(|event| self.may_run_until(event, Duration::ZERO)))
+        known.max(
+            message
+                .envelope()
+                .filter(|_| follows_crash)
+                .map(|event| self.may_run_until(event, Doubt::Unanswered(Duration::ZERO))),
+        )
     }
 
-    /// The same for an attempt that was last seen `observed` after it began. It may use most of its time limit; with all of it, a
-    /// genuine refusal would miss its saga's deadline.
-    fn may_run_until(&self, event: &Envelope, observed: Duration) -> DateTime<Utc> {
-        let (now, limit) = (self.now(), self.service.policy(Some(&event.kind)).deadline.min(LONGEST_ATTEMPT));
-        (now + may_outlast_request(observed)).max(event.time.min(now) + limit * 4 / 5)
+    fn may_run_until(&self, event: &Envelope, doubt: Doubt) -> DateTime<Utc> {
+        doubt.lasts_until(self.now(), event.time, self.service.policy(Some(&event.kind)).deadline)
     }
 
     /// A success without an inbox row is the application's mistake, unless `admit` has refused a command because of its operation.

@@ -69,6 +69,11 @@ impl<S: ServiceStore> Coordinator<S> {
                 facts.has_busy_lane =
                     Some(self.store().lanes(tx, &self.consumer, &lanes).await?.contains(&LaneState::Busy));
             }
+            Fact::AcceptedSignal(wait) => {
+                let query = Query::new("yield_to_signal").bind(saga).bind(wait.leg.step).bind(i64::from(wait.attempt));
+                facts.has_accepted_signal =
+                    Some(execute(self.store(), tx, "looking for a wait's signal", query).await?);
+            }
             Fact::OpenCancellation => {
                 let query = Query::new("check_unproven_cancellations").bind(&*self.consumer).bind(saga);
                 facts.has_open_cancellation =

@@ -56,6 +56,10 @@ impl Gate {
             Ok(()) => self.recoveries.add(kind, "trips", ended.elapsed()),
             Err(open) => self.violations.push(format!("no recovery from {kind:?}: {open:#?}")),
         }
+        let (restores, reported) = (self.recoveries.of(&Kind::Restore), self.incidents.get("database-restored"));
+        if reported.copied().unwrap_or(0) != restores && self.violations.is_empty() {
+            self.violations.push(format!("{restores} restores have led to the incidents {:?}", self.incidents));
+        }
         let (database, charges) = (self.postgres.primary.url(DATABASE), self.provider.book.charges());
         let wrong = checker::trips::check(&database, &self.guests.bookings, &charges).await.expect("a database");
         self.violations.extend(wrong.into_iter().chain(self.containers.crashes()));

@@ -2,7 +2,7 @@ use super::*;
 use crate::{
     port::AuditInfo,
     saga::{
-        ErasedSaga, Input, Reply, Saga, SagaAction, Send, Status, Stored,
+        Direction, ErasedSaga, Input, OperationId, Reply, Saga, SagaAction, Send, Status, Stored,
         document::{Samples, State},
     },
 };
@@ -386,5 +386,51 @@ fn a_parallel_function_is_stuck_only_if_it_would_lose_an_update() {
                 assert!(run.instance.state.contains(&json(&format!("'{field}':{value}"))), "{}", run.instance.state);
             }
         }
+    }
+}
+
+#[test]
+fn a_cancellation_waits_for_the_repair_of_a_lost_update() {
+    let act = |run: &mut Run, action| run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, action));
+    let step = |name| {
+        format!(
+            "{{'send':'do','name':'{name}','stuck_on_failure':true,'fields':['n'],'done':['n'],'undo':[{{'send':'undo','fields':['n']}}]}}"
+        )
+    };
+    let steps = format!("{},{{'parallel':[{},{}]}}", step("first"), step("a"), step("b"));
+    for cancels_after in 0..3 {
+        let mut run = Run::start(&document(&steps), "{'id':'k'}");
+        run.reply("did", "{'n':1}");
+        let [a, b] = [0, 1].map(|index| run.sent[index].address.operation.clone());
+        let reply = |operation: &OperationId, kind: &str, payload: &'static str| {
+            Input::Reply(Reply {
+                operation: operation.clone(),
+                kind: kind.into(),
+                payload: payload.into(),
+                envelope: None,
+            })
+        };
+        let undo = |operation: &OperationId| OperationId { direction: Direction::Undo, ..operation.clone() };
+        for (index, input) in
+            [reply(&a, "did", r#"{"n":6}"#), reply(&b, "did", r#"{"n":6}"#), reply(&undo(&a), "undone", "{}")]
+                .into_iter()
+                .enumerate()
+        {
+            if index == cancels_after {
+                act(&mut run, SagaAction::TurnBack);
+            }
+            run.feed(input);
+        }
+        run.feed(reply(&undo(&b), "undone", "{}"));
+        assert_eq!(
+            (run.instance.status, run.instance.waiting()),
+            (Status::Stuck, vec![b.leg.clone()]),
+            "{cancels_after}"
+        );
+
+        act(&mut run, SagaAction::Skip { step: "b".into(), answer: Some(json("{'n':11}")) });
+        run.feed(reply(&undo(&b), "undone", "{}"));
+        let last = run.sent.last().unwrap();
+        assert_eq!((&*last.address.operation.leg.step, &*last.message.payload), ("first", &br#"{"n":11}"#[..]));
     }
 }

@@ -93,22 +93,6 @@ LANGUAGE sql STABLE ROWS 10 AS $$
      WHERE d.definition = instance.definition AND d.version = instance.version
 $$;
 
--- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/signals.rs in malote-core, which
--- also writes the reason of a missed deadline.
-CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
-LANGUAGE sql STABLE AS $$
-    SELECT coalesce((
-        SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
-                    WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
-                    WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
-                    ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END
-          FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
-         WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
-           -- an early signal is kept in a leg of its own
-           AND leg ->> 'id' IN (step ->> 'name', '@signal#' || (step ->> 'name'))
-         ORDER BY leg ->> 'id' = step ->> 'name' LIMIT 1), instance.heading = 'do')
-$$;
-
 -- In a handler, the message continues the event's flow. Otherwise its correlation ID is the business key.
 CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
 LANGUAGE plpgsql VOLATILE AS $$

@@ -1,5 +1,5 @@
--- No function locks or updates an existing saga, so none waits for a coordinator. Each writes a message to the outbox instead:
--- see saga/messages.rs in malote-core.
+-- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
+-- writes a message to the outbox instead: see saga/messages.rs in malote-core.
 
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -23,6 +23,7 @@ DECLARE
     instance constant malote.saga := malote.require_saga(service, saga, key);
     signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
     awaited text[];
+    is_accepted boolean := false;
 BEGIN
     -- the type is split because a migration replaces this prefix by the schema's name
     SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
@@ -40,11 +41,15 @@ BEGIN
             coalesce(type, 'NULL'),
             coalesce('its signals are ' || nullif(array_to_string(awaited, ', '), ''), 'it has no step that waits for a signal'));
     END IF;
+    -- before the message is written, so that the first signal also comes first in the outbox
+    IF instance.ended_at IS NULL AND malote.accepts_signal(instance, type) THEN
+        is_accepted := malote.claim_wait(instance, type);
+    END IF;
     IF NOT instance.removed THEN
         PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
         PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
     END IF;
-    RETURN instance.ended_at IS NULL AND malote.accepts_signal(instance, type);
+    RETURN is_accepted;
 END
 $$;
 

@@ -1,0 +1,39 @@
+-- A restore takes back a log in the same database too, so no message shows what functions have done since the backup. This
+-- reports that the tables are no longer those of the last process, or that the server has begun a new timeline.
+--
+-- A process that has run through a failover passes `is_witness`: its relay reports what that has lost.
+CREATE OR REPLACE FUNCTION malote.note_lineage(is_witness boolean) RETURNS void
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
+DECLARE
+    server text;
+    timeline bigint;
+    known text[];
+    changed text[];
+BEGIN
+    BEGIN
+        server := (pg_control_system()).system_identifier;
+        timeline := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+    EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR object_not_in_prerequisite_state OR internal_error THEN
+        -- managed servers may withhold either
+    END;
+    known := ARRAY(SELECT name FROM malote.setting WHERE starts_with(name, 'lineage:'));
+    WITH stored AS (
+        INSERT INTO malote.setting AS s (name, value)
+        SELECT 'lineage:' || part, value FROM (
+            VALUES ('server', server::bigint), ('timeline', timeline), ('tables', 'malote.saga'::regclass::oid::bigint),
+                   ('database', (SELECT oid::bigint FROM pg_database WHERE datname = current_database()))) AS parts (part, value)
+         WHERE value IS NOT NULL
+        ON CONFLICT (name) DO UPDATE SET value = excluded.value WHERE s.value <> excluded.value
+        RETURNING name)
+    SELECT array_agg(name) INTO changed FROM stored WHERE name = ANY (known) AND NOT (is_witness AND name = 'lineage:timeline');
+    IF changed IS NULL THEN
+        RETURN;
+    END IF;
+    INSERT INTO malote.incident (kind, service, detail)
+    SELECT 'database-restored', own.service, concat(
+               'the database was restored, moved or failed over. Unfinished sagas of functions: ', count(s.id) FILTER (WHERE s.ended_at IS NULL),
+               '. Last change to a saga: ' || to_char(max(s.changed_at), 'YYYY-MM-DD"T"HH24:MI:SS"Z"'))
+      FROM (SELECT DISTINCT service, definition FROM malote.saga_document WHERE document ~ '"stuck_on_failure"\s*:\s*true') AS own
+      LEFT JOIN malote.saga s USING (definition) GROUP BY own.service;
+END
+$$;

@@ -1,0 +1,63 @@
+-- Makes the result of signal_saga() agree with what the coordinator will do with the signal.
+
+-- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/signals.rs in malote-core, which
+-- also writes the reason of a missed deadline.
+CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce((
+        SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
+                    WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
+                    WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
+                    ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END
+          FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
+           -- an early signal is kept in a leg of its own
+           AND leg ->> 'id' IN (step ->> 'name', '@signal#' || (step ->> 'name'))
+         ORDER BY leg ->> 'id' = step ->> 'name' LIMIT 1), instance.heading = 'do')
+$$;
+
+-- Whether a signal is the first for its wait, or repeats that one. It waits for a transaction that has accepted another.
+CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    first malote.saga_signal;
+BEGIN
+    -- a role that was granted only some tables before this one existed
+    IF NOT has_table_privilege('malote.saga_signal', 'INSERT') THEN
+        RETURN true;
+    END IF;
+    INSERT INTO malote.saga_signal AS s (saga, step, attempt, type)
+    SELECT instance.id, step ->> 'name', coalesce((
+               SELECT (leg #>> '{doing,attempt}')::bigint FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
+                WHERE leg ->> 'id' = step ->> 'name'), 1), $2
+      FROM malote.saga_steps(instance) AS step
+     WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
+    ON CONFLICT (saga, step, attempt) DO UPDATE SET type = coalesce(s.type, excluded.type)
+    RETURNING s.* INTO first;
+    -- the deadline may have been applied since `instance` was read
+    IF first.is_overdue THEN
+        SELECT * INTO instance FROM malote.saga s WHERE s.id = first.saga;
+        IF instance.ended_at IS NOT NULL OR NOT malote.accepts_signal(instance, $2) THEN
+            RETURN false;
+        END IF;
+    END IF;
+    -- test_saga() stores no outline
+    RETURN coalesce(first.type = $2, true);
+END
+$$;
+
+-- Whether a wait's deadline must be sent again, so that it follows an accepted signal. It yields once to one that has committed,
+-- which may be invalid, and for as long as the transaction of one is open.
+CREATE OR REPLACE FUNCTION malote.yield_to_signal(saga uuid, step text, attempt bigint) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET lock_timeout = '20ms' AS $$
+DECLARE
+    has_signal boolean;
+BEGIN
+    INSERT INTO malote.saga_signal AS s VALUES ($1, $2, $3, NULL, true)
+    ON CONFLICT ON CONSTRAINT saga_signal_pkey DO UPDATE SET is_overdue = true WHERE NOT s.is_overdue
+    RETURNING s.type IS NOT NULL INTO has_signal;
+    RETURN has_signal IS TRUE;
+EXCEPTION WHEN lock_not_available THEN
+    RETURN true;
+END
+$$;
