@@ -1,4 +1,4 @@
-"""The conformance application in plain SQL, without a library. `CONFORMANCE_DEFECT` selects a deliberate mistake."""
+"""The conformance application in plain SQL, without a library. `POST /defect` selects a deliberate mistake."""
 
 import base64
 import hashlib
@@ -24,7 +24,7 @@ from standardwebhooks import Webhook, WebhookVerificationError
 from harness.web import Request, Response, serving
 from reference.declaration import COMMANDS, DECLARATION, EVENTS, SAGA
 
-DEFECT = os.environ.get("CONFORMANCE_DEFECT")
+DEFECT = ""
 Connection = psycopg.Connection[TupleRow]
 POOL, HANDLERS = threading.Semaphore(10), threading.Semaphore(7)
 kept: list[Connection] = []
@@ -265,6 +265,12 @@ def post_plain(request: Request) -> Response:
     return Response(204)
 
 
+def post_defect(request: Request) -> Response:
+    global DEFECT
+    DEFECT = request.body.decode()
+    return Response(204)
+
+
 def is_signed(request: Request) -> bool:
     for secret in os.environ["MALOTE_WEBHOOK_SECRETS"].split():
         with suppress(WebhookVerificationError, ValueError):
@@ -293,7 +299,7 @@ def endpoint(request: Request) -> Response:
 
 
 def respond(request: Request) -> Response:
-    routes = {"/events": endpoint, "/jobs": post_job, "/plain": post_plain}
+    routes = {"/events": endpoint, "/jobs": post_job, "/plain": post_plain, "/defect": post_defect}
     try:
         response = routes[request.target.partition("?")[0]](request)
     except Abort as abort:

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from harness.system import NOTHING, System
+from harness.web import Request
 from scenarios import (
     test_attempts,
     test_batches,
@@ -79,11 +80,16 @@ DETECTED_BY: dict[str, list[Callable[[System], None]]] = {
 
 @pytest.mark.parametrize("defect", DETECTED_BY)
 def test_a_wrong_client_fails(shared_system: System, defect: str) -> None:
-    with shared_system.application.restarted(CONFORMANCE_DEFECT=defect):
+    # quicker than a process for each defect
+    assert shared_system.request(Request("POST", "/defect", body=defect.encode())).status == 204
+    try:
         test_events.test_an_event_commits_with_what_it_publishes(shared_system)
         for scenario in DETECTED_BY[defect]:
             with pytest.raises(AssertionError):
                 scenario(shared_system)
+    finally:
+        shared_system.control.release_all()
+        shared_system.request(Request("POST", "/defect"))
 
 
 def test_the_guarantees_by_language_name_tests_that_exist() -> None:
