@@ -73,6 +73,8 @@ def database(server: str) -> Iterator[str]:
     with psycopg.connect(server, dbname="postgres", autocommit=True) as admin:
         admin.execute(f"CREATE DATABASE {name}")
         try:
+            # without statistics, the planner takes small queries for large ones, and compiles them at every call
+            admin.execute(f"ALTER DATABASE {name} SET jit = off")
             yield urlsplit(server)._replace(path=name, query="sslmode=disable").geturl()
         finally:
             admin.execute(f"DROP DATABASE {name} WITH (FORCE)")
@@ -176,9 +178,12 @@ class System:
 
     def published(self, job: Job) -> list[dict[str, Any]]:
         return self.values(
-            """SELECT to_jsonb(outbox) || jsonb_build_object('payload', data)
-                 FROM malote.outbox, CAST(convert_from(payload, 'UTF8') AS jsonb) AS data
-                WHERE data ->> 'id' = %s AND headers ->> 'source' IS DISTINCT FROM 'suite' ORDER BY seq""",
+            # parsing every earlier scenario's payloads would take longer than most scenarios
+            """WITH own AS MATERIALIZED (SELECT * FROM malote.outbox WHERE headers ->> 'source' IS DISTINCT FROM 'suite'
+                                            AND position(%s IN payload) > 0)
+               SELECT to_jsonb(own) || jsonb_build_object('payload', data)
+                 FROM own, CAST(convert_from(payload, 'UTF8') AS jsonb) AS data WHERE data ->> 'id' = %s ORDER BY seq""",
+            job.id.encode(),
             job.id,
         )
 
