@@ -48,12 +48,19 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 @pytest.fixture(scope="session")
-def shared_system(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
+def start_and_server(pytestconfig: pytest.Config) -> tuple[list[str], str]:
     start, server = pytestconfig.getoption("start"), os.environ.get("MALOTE_TEST_POSTGRES")
     if not start or not server:
         pytest.exit("pass --start=COMMAND, and set MALOTE_TEST_POSTGRES to a server's URL", pytest.ExitCode.USAGE_ERROR)
+    return shlex.split(start), server
+
+
+@pytest.fixture(scope="session")
+def shared_system(
+    start_and_server: tuple[list[str], str], tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[System]:
     with ExitStack() as stack:
-        yield System(stack, shlex.split(start), server, tmp_path_factory.mktemp("conformance"))
+        yield System(stack, *start_and_server, tmp_path_factory.mktemp("conformance"))
 
 
 @pytest.fixture

@@ -19,13 +19,13 @@ T = TypeVar("T")
 TIMEOUT_SECONDS = 60
 
 
-def wait_for(what: str, probe: Callable[[], T | None]) -> T:
+def wait_for(what: str, probe: Callable[[], T | None], interval: float = 0.005) -> T:
     """Returns the first result that is not empty or false."""
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not (result := probe()):
         if time.monotonic() > deadline:
             raise TimeoutError(f"waited {TIMEOUT_SECONDS} s for {what}")
-        time.sleep(0.005)
+        time.sleep(interval)
     return result
 
 

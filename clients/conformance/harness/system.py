@@ -80,14 +80,23 @@ def database(server: str) -> Iterator[str]:
             admin.execute(f"DROP DATABASE {name} WITH (FORCE)")
 
 
+def find_malote() -> str:
+    malote = shutil.which(os.environ.get("MALOTE", "malote"))
+    if not malote:
+        raise RuntimeError("the malote command was not found; set MALOTE to its path")
+    return os.path.abspath(malote)
+
+
+@contextmanager
+def migrated_database(server: str, folder: Path) -> Iterator[str]:
+    with database(server) as url:
+        subprocess.run([find_malote(), "migrate", "--store", url], cwd=folder, env=environment({}), check=True)
+        yield url
+
+
 class System:
     def __init__(self, stack: ExitStack, start: Sequence[str], server: str, folder: Path) -> None:
-        malote = shutil.which(os.environ.get("MALOTE", "malote"))
-        if not malote:
-            raise RuntimeError("the malote command was not found; set MALOTE to its path")
-        malote = os.path.abspath(malote)
-        self.url = stack.enter_context(database(server))
-        subprocess.run([malote, "migrate", "--store", self.url], cwd=folder, env=environment({}), check=True)
+        self.url = stack.enter_context(migrated_database(server, folder))
         self.db = stack.enter_context(psycopg.connect(self.url, autocommit=True))
         self.db.execute((Path(__file__).parents[1] / "schema.sql").read_text())
 
@@ -111,7 +120,8 @@ class System:
         (folder / "malote.toml").write_text(settings + limits)
         # as during a rotation, the application knows only one of the secrets
         secrets = {"MALOTE_WEBHOOK_SECRETS": f"{UNKNOWN_SECRET} {NEW_SECRET}"}
-        self._sidecar = stack.enter_context(running([malote, "sidecar", "--service", "conformance"], secrets, folder))
+        command = [find_malote(), "sidecar", "--service", "conformance"]
+        self._sidecar = stack.enter_context(running(command, secrets, folder))
         self.deliver(Job())
 
     def _forward(self, request: Request) -> Response:
