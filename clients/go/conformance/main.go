@@ -76,6 +76,8 @@ func main() {
 		routes = onPgx(url, os.Getenv("CONFORMANCE_POOLER") == "1")
 	case "sql":
 		routes = onSQL(url)
+	case "generated":
+		routes = withGeneratedSagas(url)
 	default:
 		log.Fatalf("unknown adapter %q", os.Args[1])
 	}

@@ -1,0 +1,54 @@
+"""The generated sagas, with blocking functions."""
+
+import asyncio
+
+from fastapi import FastAPI
+from generated import BOOK, RELEASE, Booked, Functions, Order, Priced, Release, State, call, sagas, serve
+from jobs import DATABASE_URL
+from psycopg import Connection
+from psycopg_pool import ConnectionPool
+
+from malote import Service
+from malote.fastapi import mount
+from malote.psycopg import Database
+
+
+def insert_priced(order: Order, tx: Connection) -> Priced:
+    [(id,)] = tx.execute(BOOK, order.model_dump())
+    return Priced(**call("/do", order, booking=id))
+
+
+def insert(order: Order, tx: Connection) -> Booked:
+    return Booked(booking=insert_priced(order, tx).booking)
+
+
+def release(release: Release, tx: Connection) -> None:
+    tx.execute(RELEASE, release.model_dump())
+    call("/undo", release)
+
+
+def book_priced(order: Order, key: str) -> Priced:
+    return Priced(**call("/do", order, key=key))
+
+
+def book(order: Order, key: str) -> Booked:
+    return Booked(booking=book_priced(order, key).booking)
+
+
+def refund(release: Release, key: str, effect_key: str) -> None:
+    call("/undo", release, key=key, effect_key=effect_key)
+
+
+service = Service("generated", Database(ConnectionPool(DATABASE_URL, max_size=10, open=True)))
+built = sagas(step=Functions(insert, insert_priced, release), effect=Functions(book, book_priced, refund))
+instances = {saga.name: service.saga(saga) for saga in built}
+app = FastAPI()
+mount(app, service)
+
+
+@app.post("/start/{saga}", status_code=204)
+def start(saga: str, state: State) -> None:
+    service.transaction(lambda tx: instances[saga].start(tx, state))
+
+
+asyncio.run(serve(app))
