@@ -36,9 +36,15 @@ def model(kind: str = "", /, **fields: Any) -> Any:
     return create_model("Model", __base__=Keyed, __cls_kwargs__={"type": kind}, **fields)
 
 
+checked: set[str] = set()
+
+
 def holds(condition: Condition, order: Any, **values: Any) -> bool:
     saga = Saga("types", 1, order, key="order").sleep("1s", when=condition)
-    check_saga(saga)
+    # the check is slow, and depends only on the document
+    if (document := repr(saga.document())) not in checked:
+        check_saga(saga)
+        checked.add(document)
     result = Scenario(saga, order(order="o1", **values)).run()
     assert result.status != "stuck", result.reason
     return result.waiting == ["sleep"]
