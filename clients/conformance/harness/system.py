@@ -73,19 +73,30 @@ def database(server: str) -> Iterator[str]:
     with psycopg.connect(server, dbname="postgres", autocommit=True) as admin:
         admin.execute(f"CREATE DATABASE {name}")
         try:
+            # without statistics, the planner takes small queries for large ones, and compiles them at every call
+            admin.execute(f"ALTER DATABASE {name} SET jit = off")
             yield urlsplit(server)._replace(path=name, query="sslmode=disable").geturl()
         finally:
             admin.execute(f"DROP DATABASE {name} WITH (FORCE)")
 
 
+def find_malote() -> str:
+    malote = shutil.which(os.environ.get("MALOTE", "malote"))
+    if not malote:
+        raise RuntimeError("the malote command was not found; set MALOTE to its path")
+    return os.path.abspath(malote)
+
+
+@contextmanager
+def migrated_database(server: str, folder: Path) -> Iterator[str]:
+    with database(server) as url:
+        subprocess.run([find_malote(), "migrate", "--store", url], cwd=folder, env=environment({}), check=True)
+        yield url
+
+
 class System:
     def __init__(self, stack: ExitStack, start: Sequence[str], server: str, folder: Path) -> None:
-        malote = shutil.which(os.environ.get("MALOTE", "malote"))
-        if not malote:
-            raise RuntimeError("the malote command was not found; set MALOTE to its path")
-        malote = os.path.abspath(malote)
-        self.url = stack.enter_context(database(server))
-        subprocess.run([malote, "migrate", "--store", self.url], cwd=folder, env=environment({}), check=True)
+        self.url = stack.enter_context(migrated_database(server, folder))
         self.db = stack.enter_context(psycopg.connect(self.url, autocommit=True))
         self.db.execute((Path(__file__).parents[1] / "schema.sql").read_text())
 
@@ -109,7 +120,8 @@ class System:
         (folder / "malote.toml").write_text(settings + limits)
         # as during a rotation, the application knows only one of the secrets
         secrets = {"MALOTE_WEBHOOK_SECRETS": f"{UNKNOWN_SECRET} {NEW_SECRET}"}
-        self._sidecar = stack.enter_context(running([malote, "sidecar", "--service", "conformance"], secrets, folder))
+        command = [find_malote(), "sidecar", "--service", "conformance"]
+        self._sidecar = stack.enter_context(running(command, secrets, folder))
         self.deliver(Job())
 
     def _forward(self, request: Request) -> Response:
@@ -176,9 +188,12 @@ class System:
 
     def published(self, job: Job) -> list[dict[str, Any]]:
         return self.values(
-            """SELECT to_jsonb(outbox) || jsonb_build_object('payload', data)
-                 FROM malote.outbox, CAST(convert_from(payload, 'UTF8') AS jsonb) AS data
-                WHERE data ->> 'id' = %s AND headers ->> 'source' IS DISTINCT FROM 'suite' ORDER BY seq""",
+            # parsing every earlier scenario's payloads would take longer than most scenarios
+            """WITH own AS MATERIALIZED (SELECT * FROM malote.outbox WHERE headers ->> 'source' IS DISTINCT FROM 'suite'
+                                            AND position(%s IN payload) > 0)
+               SELECT to_jsonb(own) || jsonb_build_object('payload', data)
+                 FROM own, CAST(convert_from(payload, 'UTF8') AS jsonb) AS data WHERE data ->> 'id' = %s ORDER BY seq""",
+            job.id.encode(),
             job.id,
         )
 
