@@ -35,6 +35,7 @@ type sagaBuilder struct {
 	functions   map[string]function // by the type of their commands
 	isPastPivot bool
 	isParallel  bool
+	misjudged   []misjudgedZero
 }
 
 func (s Saga[S]) build() *sagaBuilder {
@@ -50,6 +51,7 @@ func (s Saga[S]) build() *sagaBuilder {
 		b.defaults[name] = constant(value)
 	}
 	steps, state, endEvents, messages := b.steps(s.Steps), object{}, object{}, object{}
+	b.misjudged = b.misjudgedZeros(steps)
 	for name, field := range b.state {
 		state[name] = optionalIf(b.mayStartUnset(name), field.Kind)
 	}

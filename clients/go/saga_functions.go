@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Func makes a function of the saga's own service the Command of a [Send], which needs a Name, or of its [Undo].
@@ -39,6 +40,14 @@ type function struct {
 	saga     *sagaBuilder
 	command  Derived
 	defaults object
+	mayKeep  []keptField
+}
+
+// A keptField is a field of a function's result whose nil may be meant to clear the state's target, but leaves it.
+type keptField struct {
+	name, target string
+	isRead       bool // the function receives the target
+	warning      *sync.Once
 }
 
 func (f function) MessageType() string { return f.command.Type }
@@ -153,6 +162,7 @@ func (b *sagaBuilder) addFunction(f function, c Undo, hasParts bool) Fields {
 			}
 		}
 	}
+	f.mayKeep = b.keptFields(f, c, hasParts)
 	b.functions[kind] = f
 
 	done := Fields{}
@@ -170,6 +180,23 @@ func (b *sagaBuilder) addFunction(f function, c Undo, hasParts bool) Fields {
 		}
 	}
 	return done
+}
+
+func (b *sagaBuilder) keptFields(f function, c Undo, hasParts bool) (kept []keptField) {
+	for name, field := range fieldsOf(f.output) {
+		for target, stored := range b.state {
+			given, isGiven := c.Done[target]
+			path, _ := given.(Path)
+			orNull, _ := given.(OrNull)
+			isCopied := !isGiven && !hasParts && name == target || string(path)+string(orNull) == "reply."+name
+			clears := field.NeedsNull && (b.mayStartUnset(target) || orNull != "")
+			if isCopied && field.IsNullable && stored.IsOptional && !clears {
+				_, isReplaced := c.Fields[target]
+				kept = append(kept, keptField{name, target, !isReplaced && fieldsOf(f.input)[target].Name != "", new(sync.Once)})
+			}
+		}
+	}
+	return kept
 }
 
 // readsReply reports whether the mapping uses that field of the reply.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"log/slog"
 	"reflect"
 )
 
@@ -33,7 +34,7 @@ func (s *Service[Tx]) serveFunction(f function) bool {
 			if err != nil {
 				return nil, err
 			}
-			output, err := f.call(ctx, key, input)
+			output, err := f.call(ctx, s.logger(), key, input)
 			return withBody(replies.Done, output), err
 		}
 		return true
@@ -44,7 +45,7 @@ func (s *Service[Tx]) serveFunction(f function) bool {
 		}
 		input, err := f.decode(data)
 		return func(ctx context.Context, tx Tx) error {
-			output, err := f.call(ctx, tx, input)
+			output, err := f.call(ctx, s.logger(), tx, input)
 			if err != nil {
 				return err
 			}
@@ -78,7 +79,7 @@ func (f function) withDefaults(data []byte) []byte {
 }
 
 // call runs the function, and fails if one of its changes would not reach the state.
-func (f function) call(ctx context.Context, txOrKey, input any) (any, error) {
+func (f function) call(ctx context.Context, log *slog.Logger, txOrKey, input any) (any, error) {
 	before := membersOf(input)
 	output, err := f.run(ctx, txOrKey, input)
 	if err != nil {
@@ -95,6 +96,15 @@ func (f function) call(ctx context.Context, txOrKey, input any) (any, error) {
 			return nil, fail("LostChange", "the function of %s cleared %s, which would keep its value; return a struct in which it has no omitempty or omitzero, and is nil only if it may be unset", kind, name)
 		case returned[name] == nil && !bytes.Equal(before[name], after[name]):
 			return nil, fail("LostChange", "the function of %s changed %s in its input; return that field, or change a copy", kind, name)
+		}
+	}
+	for _, field := range f.mayKeep {
+		// No failure, because nil is also how a result leaves a field as it is.
+		if !isSet(returned[field.name]) && (!field.isRead || isSet(before[field.target])) {
+			field.warning.Do(func() {
+				log.WarnContext(ctx, "malote: a function returned nil, which does not clear the state's field; to clear it, "+
+					"remove omitempty or omitzero from the result's field, and its entry from Defaults", "type", kind, "field", field.target)
+			})
 		}
 	}
 	return output, nil

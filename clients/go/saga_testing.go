@@ -28,7 +28,14 @@ func (s *Service[Tx]) TestStoreSagas(ctx context.Context) error {
 
 // Check returns the problems that `malote saga check` finds. It runs $MALOTE, or malote on the PATH, and needs no server.
 func (s Saga[S]) Check(ctx context.Context) error {
-	_, err := maloteSaga(ctx, s.Document(), "check", "-")
+	built := s.build()
+	_, err := maloteSaga(ctx, built.document, "check", "-")
+	if err != nil {
+		// The command cannot see omitempty, so it advises only a "?".
+		for _, zero := range built.misjudged {
+			err = errors.Join(err, errors.New(zero.String()))
+		}
+	}
 	return err
 }
 
@@ -111,6 +118,9 @@ func (s Scenario[S]) then(entry object) Scenario[S] {
 // Run runs the scenario through the command, as [Saga.Check] does. A reply that no step awaits is an error.
 func (s Scenario[S]) Run(ctx context.Context) (ScenarioResult[S], error) {
 	built := s.saga.build()
+	if err := refuseMisjudged(built.misjudged, built.name, s.state); err != nil {
+		return ScenarioResult[S]{}, err
+	}
 	output, err := s.play(ctx, built)
 	result := output.ScenarioResult
 	if err != nil {

@@ -1,5 +1,7 @@
 package payload
 
+import "reflect"
+
 // A Field describes a struct's field to a saga.
 type Field struct {
 	Name       string
@@ -28,4 +30,30 @@ func (c *Codec) jsonType() string {
 		return "any"
 	}
 	return c.kind
+}
+
+// OmittedZero returns the zero value of the boolean, number or string at that path, if its field omits that value.
+// Otherwise it returns nil.
+func (c *Codec) OmittedZero(path []string) any {
+	switch {
+	case len(path) == 0 || c.isOwn:
+		return nil
+	case c.kind == "pointer":
+		return c.elem.OmittedZero(path)
+	case c.elem != nil:
+		return c.elem.OmittedZero(path[1:])
+	}
+	for _, f := range c.fields {
+		if f.name != path[0] {
+			continue
+		}
+		if len(path) > 1 || !f.omittable || f.codec.isOwn {
+			return f.codec.OmittedZero(path[1:])
+		}
+		if f.codec.kind == "string" && f.codec.goType.Kind() != reflect.String {
+			return nil // the option "string" gives it another text
+		}
+		return map[string]any{"boolean": false, "integer": 0.0, "number": 0.0, "string": ""}[f.codec.kind]
+	}
+	return nil
 }
