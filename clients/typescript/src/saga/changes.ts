@@ -12,15 +12,25 @@ import type { AnyData } from "./options.js";
 
 export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery, effectKey?: string) => unknown;
 
+/** A field of the result whose null clears the state's `target`. */
+export interface Clearing {
+  name: string;
+  target: string;
+  /** The function receives the target. */
+  isRead: boolean;
+}
+
 /** `whole` is set if the function returns the whole state. Without `changes`, `dispatch` checks the result. */
 export function checked(
   type: string,
   run: AnyFunction,
   stateFields: string[],
+  clearings: Clearing[],
   changes?: string[],
   whole?: MessageType,
 ): AnyFunction {
   const keyField = whole?.keyField;
+  const warned = new Set<string>();
   return async (state, txOrKey, command) => {
     const before = snapshot(state);
     const wasSet = stateFields.filter((name) => ((state as AnyData)[name] ?? null) !== null);
@@ -51,6 +61,17 @@ export function checked(
     const omitted = hasChanges && keyField && wasSet.find((name) => returned[name] === undefined);
     if (omitted) {
       throw new UsageError(`${type} omitted "${omitted}" from the state; return it, or null to clear a nullable field`);
+    }
+    for (const { name, target, isRead } of clearings) {
+      // In a spread, undefined replaces a value. JSON drops it.
+      if (!Object.hasOwn(returned, name) || returned[name] !== undefined) continue;
+      const problem =
+        `${type} returned undefined for "${name}", which does not clear it; ` +
+        'return null and make it nullable in "changes", or omit the key to keep the value';
+      if (isRead && wasSet.includes(target)) throw new UsageError(problem);
+      if (isRead || warned.has(name)) continue;
+      warned.add(name);
+      process.emitWarning(problem, "MaloteWarning");
     }
     if (hasChanges && whole) await refuseSecondTransform(type, whole, before, returned);
     return result;

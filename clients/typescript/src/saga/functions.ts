@@ -7,7 +7,7 @@ import { UsageError } from "../errors.js";
 import { stringify } from "../json.js";
 import { isKey, message, type MessageType } from "../message.js";
 import { objectSchema } from "../schemas.js";
-import { type AnyFunction, checked } from "./changes.js";
+import { type AnyFunction, checked, type Clearing } from "./changes.js";
 import { fieldsOf, mayStartUnset, resolveIn } from "./fields.js";
 import type { Messages } from "./messages.js";
 import type { AnyData } from "./options.js";
@@ -147,7 +147,8 @@ export class Functions {
     const stateFields = [...this.messages.stateFields.keys()];
     const isUndo = name !== step.name;
     const own = isUndo && step.isEffect ? withEffectKey(type, run) : run;
-    const call = checked(type, own, stateFields, changed, isWhole ? this.messages.state : undefined);
+    const clearings = changes ? this.#clearings(step, command, options) : [];
+    const call = checked(type, own, stateFields, clearings, changed, isWhole ? this.messages.state : undefined);
     const route = {
       type: command,
       replies: command.replies,
@@ -163,6 +164,15 @@ export class Functions {
     if (isNames(given)) return { schema: this.#schemas[option](given) };
     if (!given["~standard"]) throw new UsageError(`"${option}" needs an array of field names, or a schema`);
     return given === this.messages.state.schema ? this.#schemas.whole() : { schema: given };
+  }
+
+  #clearings({ hasParts }: Step, command: AnyDerivedCommand, { done, fields = {} }: Options): Clearing[] {
+    const reads = fieldsOf(command);
+    const assigned = this.messages.incoming(command.replies.done, done as object | undefined, hasParts);
+    return Object.entries(assigned).flatMap(([target, value]) => {
+      const name = (value as { nullable?: string } | null)?.nullable?.match(/^reply\.([^.[]+)$/)?.[1];
+      return name ? [{ name, target, isRead: reads.has(target) && !(target in fields) }] : [];
+    });
   }
 
   /** Unlike a command's, even an optional field needs a source: it would never have a value. */
