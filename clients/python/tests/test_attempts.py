@@ -224,3 +224,26 @@ async def test_an_undo_can_take_its_effects_key(url: str, db: Tx, caplog: pytest
         assert answer(await Sidecar(service, db).post("k", "bill.call.undo")) == (500, "UsageError")
     assert (keys[:2], len(keys)) == (["k1", "its default"], 3)
     assert "upgrade the sidecar" in caplog.text
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+async def test_an_effects_success_is_recorded_while_hanging_steps_hold_all_slots(
+    url: str, db: Tx, gate: Gate, replace: Any, is_async: bool
+) -> None:
+    async def hang(bill: Bill, tx: object) -> None:
+        await asyncio.to_thread(gate, bill, tx)
+
+    replace("reply_late", "INSERT INTO orders VALUES ($2)")
+    async with shop(url, is_async) as service:
+        service.saga(billing(lambda bill, key: None).step(hang if is_async else gate, name="hang"))
+        sidecar = Sidecar(service, db)
+        hanging = [sidecar.post(key, "bill.hang") for key in "ab"]
+        for _ in hanging:
+            await gate.entered()
+        token = sidecar.token("bill.charge")
+        # the second success is late
+        for _ in range(2):
+            assert (await sidecar.post("k", "bill.charge", malote_attempt=token)).status_code == 204
+        assert db.execute("SELECT id FROM orders").fetchall() == [("bill.charge.done",)]
+        gate.opened.set()
+        assert [(await each).status_code for each in hanging] == [204, 204]

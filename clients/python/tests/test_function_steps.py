@@ -304,3 +304,31 @@ def test_an_empty_compensation_needs_none_of_its_fields(service: Service[Tx]) ->
     assert (required["trip.price.undo"], required["trip.work.undo"]) == (["nights"], [])
     check_saga(saga)
     assert deliver(service, UndoPrice(nights="many")).reply == service._model("trip.price.undo.done")()
+
+
+class Sparse(BaseModel):
+    ticket: str | None = Field(None, exclude_if=lambda it: it is None)
+
+
+class SparseTrip(Sparse):
+    id: str
+    is_held: bool = Field(False, exclude_if=lambda it: not it)
+
+
+@pytest.mark.parametrize("change", [{"ticket": None}, {"is_held": False}])
+def test_a_returned_state_cannot_exclude_a_change(service: Service[Tx], change: dict[str, object]) -> None:
+    work = typed(SparseTrip, SparseTrip, lambda trip: trip.model_copy(update=change))
+    service.saga(saga := Saga("trip", 1, SparseTrip, key="id").step(work, name="a"))
+    deliver(service, saga.messages("a").command(SparseTrip(id="t1", ticket=None, is_held=False)))
+    with pytest.raises(UsageError, match=f"{min(change)}.*exclude_if"):
+        deliver(service, saga.messages("a").command(SparseTrip(id="t1", ticket="old", is_held=True)))
+
+
+def test_an_excluded_none_leaves_its_field_with_one_warning(
+    service: Service[Tx], recwarn: pytest.WarningsRecorder
+) -> None:
+    saga = new().step(typed(Trip, Sparse, lambda _: Sparse(ticket=None)), name="a")
+    service.saga(saga.step(typed(Trip, Update, lambda _: {}), name="b"))
+    for step, ticket, warnings in [("b", "old", 0), ("a", None, 0), ("a", "old", 1), ("a", "old", 1)]:
+        deliver(service, saga.messages(step).command(Trip(id="t1", nights=1, ticket=ticket)))
+        assert sum("exclude_if" in str(each.message) for each in recwarn) == warnings

@@ -1,6 +1,7 @@
 """In an AsyncService, work is done or the attempt fails."""
 
 import asyncio
+import gc
 import threading
 from collections.abc import AsyncIterator
 from typing import Any
@@ -131,3 +132,19 @@ async def test_an_effect_that_needs_the_event_loop_gets_it(shop: AsyncService[An
     with pytest.warns(UserWarning, match="async def"):
         await deliver(shop, Placed())
     assert seen == [[7]]
+
+
+async def test_the_garbage_of_earlier_code_does_not_fail_an_effect(shop: AsyncService[Any]) -> None:
+    async def earlier() -> None: ...
+
+    # only the collector frees a cycle
+    held: list[list[object]] = [[earlier()]]
+    held[0].append(held[0])
+
+    async def charge(event: Placed, key: str) -> None:
+        held.clear()
+        gc.collect()
+
+    shop.effect(Placed, charge)(lambda event, result, tx: None)
+    with pytest.warns(RuntimeWarning, match="earlier.* was never awaited"):
+        await deliver(shop, Placed())

@@ -2,6 +2,7 @@
 
 import json
 import re
+import warnings
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -15,7 +16,7 @@ from .._message import Message, routing, validate
 from .._validated import Validated
 from ._fields import fields_of, member
 from ._options import CommandOptions
-from ._signatures import Signature
+from ._signatures import Signature, is_absent
 
 Changes = Mapping[str, object] | BaseModel | None
 _Unchanged = Callable[[Mapping[str, object]], Validated | None]
@@ -56,6 +57,7 @@ class Function:
         if self.returns_state and self.reads is not state:
             raise UsageError(f"{self.type} returns the whole state without reading it; return only its changes")
         self._state, self._named, self._key = state, changes or (), ""
+        self._warned: set[str] = set()
         self._done = reply_class(f"{self.type}.done", self._result or Message, replies)
         refused = reply_class(f"{self.type}.refused", Refusal, replies)
         route = {"topic": topic, "key": self._key_in_tests, "done": self._done, "refused": refused}
@@ -133,7 +135,23 @@ class Function:
         if self.returns_state and _differ(getattr(before, self._key), getattr(reply, self._key)):
             raise UsageError(f"{self.type} changed {self._key}, the saga's key; use another field")
         self.check_input(before, after, values_of(reply))
+        self._check_exclusions(read, reply)
         return reply
+
+    def _check_exclusions(self, read: Mapping[str, object], reply: Message) -> None:
+        """A value that `exclude_if` omits does not reach the state."""
+        for name, field in self._done.model_fields.items():
+            value = getattr(reply, name)
+            if not field.exclude_if or is_absent(value) or not field.exclude_if(value) or name in self._warned:
+                continue
+            if name in read and not _differ(read[name], value):
+                continue
+            problem = f"{self.type} returned a value for {name} that exclude_if omits, so the state keeps its own"
+            if self.returns_state:
+                raise UsageError(f"{problem}; remove exclude_if, or return the changes in a model without it")
+            # it is also how a result leaves a field as it is
+            self._warned.add(name)
+            warnings.warn(f"{problem}; to store it, remove exclude_if", stacklevel=1)
 
     def check_input(self, before: BaseModel, after: BaseModel, returned: Mapping[str, object]) -> None:
         read = values_of(before)

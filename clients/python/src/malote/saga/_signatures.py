@@ -25,6 +25,10 @@ class _Absent(Enum):
     VALUE = 0
 
 
+def is_absent(value: object) -> bool:
+    return value is _Absent.VALUE
+
+
 class Signature:
     def __init__(
         self, name: str, function: Callable[..., object], state: type[BaseModel], is_effect: bool, is_undo: bool
@@ -115,7 +119,7 @@ class Signature:
         aliases = {field.attribute: name for name, field in fields_of(self._state, "serialization").items()}
         absent: dict[str, Any] = {
             "default_factory": lambda: _Absent.VALUE,
-            "exclude_if": lambda it: it is _Absent.VALUE,
+            "exclude_if": is_absent,
         }
         fields: dict[str, Any] = {
             name: (kind, Field(alias=aliases.get(name), **(absent if name in optional else {})))
