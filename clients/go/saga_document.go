@@ -35,7 +35,7 @@ type sagaBuilder struct {
 	functions   map[string]function // by the type of their commands
 	isPastPivot bool
 	isParallel  bool
-	misjudged   []misjudgedZero
+	warnings    []string
 }
 
 func (s Saga[S]) build() *sagaBuilder {
@@ -51,7 +51,7 @@ func (s Saga[S]) build() *sagaBuilder {
 		b.defaults[name] = constant(value)
 	}
 	steps, state, endEvents, messages := b.steps(s.Steps), object{}, object{}, object{}
-	b.misjudged = b.misjudgedZeros(steps)
+	b.warnings = b.zeroWarnings(steps)
 	for name, field := range b.state {
 		state[name] = optionalIf(b.mayStartUnset(name), field.Kind)
 	}

@@ -53,7 +53,6 @@ type Sagas[Tx, S any] struct {
 	version      int
 	key          payload.Field
 	document     string
-	misjudged    []misjudgedZero
 	checkedStart optionalFunction
 }
 
@@ -64,8 +63,8 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 	require(s.sagas[name] == nil, "%s already has the saga %s", s.name, name)
 	s.sagas[name] = built.document
 	s.warnOfRisks(reflect.TypeFor[S]())
-	for _, zero := range built.misjudged {
-		s.logger().Warn("malote: "+zero.String(), "saga", name)
+	for _, warning := range built.warnings {
+		s.logger().Warn("malote: "+warning, "saga", name)
 	}
 	for kind, message := range built.sent {
 		if f, ok := built.functions[kind]; ok && !s.serveFunction(f) {
@@ -83,7 +82,7 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 			})
 		}
 	}
-	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document), misjudged: built.misjudged}
+	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document)}
 }
 
 // Start returns false if a saga with the state's key exists. It fails if the stored document of this version differs.
@@ -94,9 +93,6 @@ func (s *Sagas[Tx, S]) Start(ctx context.Context, tx Tx, state S) (bool, error) 
 	}
 	if err != nil {
 		return false, fail("InvalidState", "the state of %s: %v", s.name, redact(err))
-	}
-	if err := refuseMisjudged(s.misjudged, s.name, state); err != nil {
-		return false, err
 	}
 	const unchecked = "the saga starts without a comparison with its stored document"
 	if canCheck, err := s.service.has(ctx, tx, &s.checkedStart, "start_checked_saga", unchecked, "saga", s.name); err != nil {

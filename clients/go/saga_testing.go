@@ -30,11 +30,9 @@ func (s *Service[Tx]) TestStoreSagas(ctx context.Context) error {
 func (s Saga[S]) Check(ctx context.Context) error {
 	built := s.build()
 	_, err := maloteSaga(ctx, built.document, "check", "-")
-	if err != nil {
+	if err != nil && len(built.warnings) > 0 {
 		// The command cannot see omitempty, so it advises only a "?".
-		for _, zero := range built.misjudged {
-			err = errors.Join(err, errors.New(zero.String()))
-		}
+		return errors.Join(err, errors.New(strings.Join(built.warnings, "\n")))
 	}
 	return err
 }
@@ -118,9 +116,6 @@ func (s Scenario[S]) then(entry object) Scenario[S] {
 // Run runs the scenario through the command, as [Saga.Check] does. A reply that no step awaits is an error.
 func (s Scenario[S]) Run(ctx context.Context) (ScenarioResult[S], error) {
 	built := s.saga.build()
-	if err := refuseMisjudged(built.misjudged, built.name, s.state); err != nil {
-		return ScenarioResult[S]{}, err
-	}
 	output, err := s.play(ctx, built)
 	result := output.ScenarioResult
 	if err != nil {

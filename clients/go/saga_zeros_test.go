@@ -25,9 +25,6 @@ type (
 		Total    int      `json:"total"`
 		Parcels  []parcel `json:"parcels"`
 	}
-	verdict struct {
-		Verified bool `json:"verified"`
-	}
 )
 
 func sleepIf(when malote.Condition) malote.Step { return malote.Sleep{For: time.Second, When: when} }
@@ -41,9 +38,7 @@ func warningsOf(saga malote.Saga[account]) int {
 func TestAConditionThatMisjudgesAnOmittedZeroGetsAWarning(t *testing.T) {
 	verified, score := path("state.verified?"), path("state.score?")
 	for want, conditions := range [][]malote.Condition{{
-		verified.Eq(true), verified.Ne(true), verified.IsUnset(), score.Gt(0), score.In(1, 2),
-		path("state.limit?").Eq(0), path("state.total").Eq(0),
-		malote.Any(verified.IsUnset(), verified.Eq(false)), malote.All(score.IsSet(), score.Lt(5)),
+		verified.Eq(true), verified.IsUnset(), path("state.limit?").Eq(0), path("state.total").Eq(0),
 	}, {
 		verified.Eq(false), verified.Ne(false), score.Lt(5), score.Gte(0), score.Gt(-1), score.In(0, 1), score.EqDecimal("0.00"),
 		path("state.note?").Ne(""), score.Lt(path("state.total")), path("state.total").Gt(score),
@@ -59,27 +54,11 @@ func TestAConditionThatMisjudgesAnOmittedZeroGetsAWarning(t *testing.T) {
 	})), 1)
 }
 
-func TestAStateWhoseZeroWouldBeMisjudgedDoesNotStart(t *testing.T) {
-	ctx, wait := t.Context(), sleepIf(path("state.verified?").Eq(false))
-	saga, unverified := sagaOf[account](wait), account{keyed: keyed{"o1"}}
-	expectError(t, errorOf(saga.Scenario(unverified).Run(ctx)), "remove omitempty")
-	expect(t, must(saga.Scenario(account{keyed: keyed{"o1"}, Verified: true}).Run(ctx)).Status, malote.SagaCompleted)
-	expectError(t, sagaOf[account](sleepIf(path("state.verified").Eq(false))).Check(ctx), "remove omitempty")
-
-	// Here, zero may stand for "no score".
-	must(sagaOf[account](sleepIf(path("state.score?").Lt(5))).Scenario(unverified).Run(ctx))
-
-	verify := malote.Send{Name: "verify", Command: stub[account, verdict]()}
-	expect(t, warningsOf(sagaOf[account](verify, wait)), 0)
-	verify.Optional = true
-	expect(t, warningsOf(sagaOf[account](verify, wait)), 1)
-	must(sagaOf[account](verify, wait).Scenario(unverified).Run(ctx))
-
-	s, _ := loggedService(malotesql.Database(nil))
-	accounts := malote.AddSaga(s, saga)
+func TestTheCheckNamesTheFixForAnOmittedZero(t *testing.T) {
+	saga := sagaOf[account](sleepIf(path("state.verified").Eq(false)))
+	expectError(t, saga.Check(t.Context()), "remove omitempty")
 	saga.Defaults = malote.Fields{"verified": false}
-	expect(t, []any{warningsOf(saga), must(saga.Scenario(unverified).Run(ctx)).Status}, []any{0, malote.SagaRunning})
-	expectError(t, errorOf(accounts.Start(ctx, nil, unverified)), "remove omitempty")
+	expect(t, []any{warningsOf(saga), saga.Check(t.Context())}, []any{0, nil})
 }
 
 func TestANilThatDoesNotClearItsFieldGetsOneWarning(t *testing.T) {

@@ -297,9 +297,7 @@ test("undefined cannot clear a field, and an omitted key leaves it", async (t) =
   const [changes, old] = [z.object({ coupon: text.nullish() }), { ...trip, coupon: "old" }];
   const returning = (result: object, options: object = {}) =>
     new Saga("trip", 1, State, { key, service }).step("a", () => result, { changes, ...options });
-  await assert.rejects(run(returning({ coupon: undefined }), old), /undefined for "coupon".*null/);
   const renamed = { changes: z.object({ code: text.nullish() }), done: { coupon: "reply.code" } };
-  await assert.rejects(run(returning({ code: undefined }, renamed), old), /undefined for "code"/);
   const reply = (await run(returning({ coupon: null }), old)) as { coupon?: string };
   const cleared = await new Scenario(returning({}), old).done("a", reply).run();
   assert.deepEqual([cleared.status, cleared.state.coupon], ["completed", undefined]);
@@ -311,6 +309,8 @@ test("undefined cannot clear a field, and an omitted key leaves it", async (t) =
   await run(returning({ nights: undefined }, { changes: z.object({ nights: z.int().optional() }) }));
   assert.equal(warn.mock.callCount(), 0);
   const unread = returning({ coupon: undefined }, { reads: ["nights"] });
-  for (const state of [old, old]) await run(unread, state);
-  assert.equal(warn.mock.callCount(), 1);
+  for (const clearing of [unread, returning({ coupon: undefined }), returning({ code: undefined }, renamed)]) {
+    for (const state of [old, old]) await run(clearing, state);
+  }
+  assert.equal(warn.mock.callCount(), 3);
 });

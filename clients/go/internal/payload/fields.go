@@ -1,6 +1,6 @@
 package payload
 
-import "reflect"
+import "slices"
 
 // A Field describes a struct's field to a saga.
 type Field struct {
@@ -32,28 +32,21 @@ func (c *Codec) jsonType() string {
 	return c.kind
 }
 
-// OmittedZero returns the zero value of the boolean, number or string at that path, if its field omits that value.
-// Otherwise it returns nil.
-func (c *Codec) OmittedZero(path []string) any {
+// OmitsZero reports whether that path leads to a boolean, number or string whose field omits its zero value.
+func (c *Codec) OmitsZero(path []string) bool {
 	switch {
 	case len(path) == 0 || c.isOwn:
-		return nil
+		return false
 	case c.kind == "pointer":
-		return c.elem.OmittedZero(path)
+		return c.elem.OmitsZero(path)
 	case c.elem != nil:
-		return c.elem.OmittedZero(path[1:])
+		return c.elem.OmitsZero(path[1:])
 	}
 	for _, f := range c.fields {
-		if f.name != path[0] {
-			continue
+		if f.name == path[0] {
+			isScalar := !f.codec.isOwn && slices.Contains([]string{"boolean", "integer", "number", "string"}, f.codec.kind)
+			return f.omittable && isScalar || f.codec.OmitsZero(path[1:])
 		}
-		if len(path) > 1 || !f.omittable || f.codec.isOwn {
-			return f.codec.OmittedZero(path[1:])
-		}
-		if f.codec.kind == "string" && f.codec.goType.Kind() != reflect.String {
-			return nil // the option "string" gives it another text
-		}
-		return map[string]any{"boolean": false, "integer": 0.0, "number": 0.0, "string": ""}[f.codec.kind]
 	}
-	return nil
+	return false
 }

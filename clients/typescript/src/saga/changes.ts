@@ -65,12 +65,12 @@ export function checked(
     for (const { name, target, isRead } of clearings) {
       // In a spread, undefined replaces a value. JSON drops it.
       if (!Object.hasOwn(returned, name) || returned[name] !== undefined) continue;
+      // no failure, because it is also a way to leave a field as it is
+      if ((isRead && !wasSet.includes(target)) || warned.has(name)) continue;
+      warned.add(name);
       const problem =
         `${type} returned undefined for "${name}", which does not clear it; ` +
         'return null and make it nullable in "changes", or omit the key to keep the value';
-      if (isRead && wasSet.includes(target)) throw new UsageError(problem);
-      if (isRead || warned.has(name)) continue;
-      warned.add(name);
       process.emitWarning(problem, "MaloteWarning");
     }
     if (hasChanges && whole) await refuseSecondTransform(type, whole, before, returned);
