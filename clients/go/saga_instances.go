@@ -63,6 +63,9 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 	require(s.sagas[name] == nil, "%s already has the saga %s", s.name, name)
 	s.sagas[name] = built.document
 	s.warnOfRisks(reflect.TypeFor[S]())
+	for _, warning := range built.warnings {
+		s.logger().Warn("malote: "+warning, "saga", name)
+	}
 	for kind, message := range built.sent {
 		if f, ok := built.functions[kind]; ok && !s.serveFunction(f) {
 			continue

@@ -28,7 +28,12 @@ func (s *Service[Tx]) TestStoreSagas(ctx context.Context) error {
 
 // Check returns the problems that `malote saga check` finds. It runs $MALOTE, or malote on the PATH, and needs no server.
 func (s Saga[S]) Check(ctx context.Context) error {
-	_, err := maloteSaga(ctx, s.Document(), "check", "-")
+	built := s.build()
+	_, err := maloteSaga(ctx, built.document, "check", "-")
+	if err != nil && len(built.warnings) > 0 {
+		// The command cannot see omitempty, so it advises only a "?".
+		return errors.Join(err, errors.New(strings.Join(built.warnings, "\n")))
+	}
 	return err
 }
 

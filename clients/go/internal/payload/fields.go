@@ -1,5 +1,7 @@
 package payload
 
+import "slices"
+
 // A Field describes a struct's field to a saga.
 type Field struct {
 	Name       string
@@ -28,4 +30,23 @@ func (c *Codec) jsonType() string {
 		return "any"
 	}
 	return c.kind
+}
+
+// OmitsZero reports whether that path leads to a boolean, number or string whose field omits its zero value.
+func (c *Codec) OmitsZero(path []string) bool {
+	switch {
+	case len(path) == 0 || c.isOwn:
+		return false
+	case c.kind == "pointer":
+		return c.elem.OmitsZero(path)
+	case c.elem != nil:
+		return c.elem.OmitsZero(path[1:])
+	}
+	for _, f := range c.fields {
+		if f.name == path[0] {
+			isScalar := !f.codec.isOwn && slices.Contains([]string{"boolean", "integer", "number", "string"}, f.codec.kind)
+			return f.omittable && isScalar || f.codec.OmitsZero(path[1:])
+		}
+	}
+	return false
 }
