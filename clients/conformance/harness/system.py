@@ -73,8 +73,6 @@ def database(server: str) -> Iterator[str]:
     with psycopg.connect(server, dbname="postgres", autocommit=True) as admin:
         admin.execute(f"CREATE DATABASE {name}")
         try:
-            # without statistics, the planner takes small queries for large ones, and compiles them at every call
-            admin.execute(f"ALTER DATABASE {name} SET jit = off")
             yield urlsplit(server)._replace(path=name, query="sslmode=disable").geturl()
         finally:
             admin.execute(f"DROP DATABASE {name} WITH (FORCE)")

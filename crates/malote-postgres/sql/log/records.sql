@@ -40,11 +40,12 @@ SELECT t.name, p.number, t.uid::text,
  WHERE t.name = ANY ($1) ORDER BY t.name, p.number
 
 -- name: list_topics
--- The incarnation, with those of the topics $1 that exist. At least one row.
+-- The incarnation, with those of the topics $1 that exist. At least one row. Without the LIMIT, which cuts nothing off, the planner
+-- expects a thousand rows in a table that is never analysed, and compiles this at each call.
 SELECT malote.incarnation(), t.id, t.name, t.uid::text,
        ARRAY(SELECT p.id FROM malote.partition p WHERE p.topic = t.id ORDER BY p.number) AS partitions,
        has_function_privilege(to_regproc('malote.append_and_notify'), 'EXECUTE') IS TRUE AS has_procedure
-  FROM malote.log LEFT JOIN malote.topic t ON t.name = ANY ($1)
+  FROM (SELECT FROM malote.log LIMIT 1) AS one LEFT JOIN malote.topic t ON t.name = ANY ($1)
 
 -- name: poll
 -- See the function. It has literals in place of parameters: as a simple query it is one statement behind a pooler too.

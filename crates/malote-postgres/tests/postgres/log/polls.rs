@@ -16,6 +16,8 @@ async fn buffers_per_poll(server: &servers::Postgres, topics: usize) -> i64 {
     let others = Vec::from_iter((1..topics).map(|n| format!("topic{n}")));
     let names = Vec::from_iter(others.iter().map(String::as_str).chain([TOPIC]));
     let (mut member, mut rounds) = (join(&fixture.log, "g", &names).await, Vec::new());
+    let compiled = "SELECT count(*) FROM pg_stat_statements WHERE jit_functions > 0";
+    assert_eq!(fixture.count(compiled).await, 0, "a statement on tables without statistics was compiled");
     fixture.execute("ANALYZE").await;
     for _ in 0..9 {
         fixture.execute("SELECT pg_stat_statements_reset()").await;
