@@ -8,6 +8,7 @@ use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
     StepState,
     exchange::{Asked, DecodedReply, Exchange},
+    functions::LONGEST_ATTEMPT,
     history::ignored_prefix,
     restore::Refusal,
     timers::Purpose,
@@ -211,9 +212,11 @@ impl<'a, S> Transition<'a, S> {
         if self.request_mut(at, direction).failures > 0 {
             self.request_mut(at, direction).add_waited(policy.deadline);
         }
-        let reason = format!("no answer within {:?}", policy.deadline);
+        let is_cut_short = direction != self.instance.heading;
+        let waited = if is_cut_short { policy.deadline.min(LONGEST_ATTEMPT) } else { policy.deadline };
+        let reason = format!("no answer within {waited:?}");
         self.log_leg(EntryKind::Silent, at, direction, Some(reason.clone()));
-        if direction == self.instance.heading && self.schedule_retry(at, direction, Class::Unknown, &policy) {
+        if !is_cut_short && self.schedule_retry(at, direction, Class::Unknown, &policy) {
             let state = match direction {
                 Direction::Do => StepState::Resting,
                 Direction::Undo => StepState::UndoResting { reason },

@@ -13,6 +13,8 @@
 
 use super::{
     Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState,
+    functions::LONGEST_ATTEMPT,
+    timers::Purpose,
     working_state::{LegIndex, Transition},
 };
 
@@ -118,13 +120,9 @@ impl<S> Transition<'_, S> {
         self.remove_end_leg();
         self.resolve_kept_signals();
         for at in 0..self.instance.legs.len() {
-            if !self.is_function(at) {
-                self.forgo_reply(at);
-            }
-            // no compensation queues behind this function, so only its reply shows that it has ended
-            let must_end =
-                self.instance.legs[at].state == StepState::Asked && self.is_function(at) && !self.has_undo(at);
-            if self.instance.legs[at].state.is_pending() && !must_end {
+            if self.instance.legs[at].state == StepState::Asked && self.is_function(at) && !self.has_undo(at) {
+                self.await_end(at);
+            } else if self.instance.legs[at].state.is_pending() {
                 self.cancel_timer(at, Direction::Do);
                 if self.is_passive(at) {
                     self.leave_out(at, Some("the wait is cancelled, because the saga is compensating".into()));
@@ -138,16 +136,29 @@ impl<S> Transition<'_, S> {
         self.unwind();
     }
 
+    /// No compensation queues behind this function, so only its reply shows that it has ended. One that defers its reply for days
+    /// must not hold up the compensation for that long.
+    fn await_end(&mut self, at: LegIndex) {
+        if self.policy(at, Direction::Do).is_some_and(|policy| policy.deadline > LONGEST_ATTEMPT) {
+            self.cancel_timer(at, Direction::Do);
+            // a second deadline would have the first one's name
+            self.set_timer(at, Direction::Do, Purpose::Backoff, LONGEST_ATTEMPT);
+        }
+    }
+
     /// Compensates stage by stage, in reverse. A failed compensation is reported and does not block those of earlier
     /// stages. A function's result that cannot be applied does, because they may read it.
     fn unwind(&mut self) {
         for stage in (0..self.saga.stages.len()).rev() {
             let legs = self.legs_of(stage);
             for at in &legs {
+                if !self.is_function(*at) {
+                    self.forgo_reply(*at);
+                }
                 if self.is_to_be_undone(*at) {
                     let request = self.request_mut(*at, Direction::Undo);
                     request.attempt = request.attempt.max(1);
-                    self.ask(*at, Direction::Undo);
+                    self.ask_again(*at, Direction::Undo);
                 }
             }
             if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {

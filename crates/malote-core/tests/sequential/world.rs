@@ -217,7 +217,10 @@ impl<'w> World<'w> {
 
     fn called_off(&self, Send { address, message, .. }: &Send) -> Option<Message> {
         let function = self.document.function(&address.operation.leg, &message.kind).unwrap();
-        function.called_off(&self.instance, &address.operation.leg, "").filter(|_| function.may_lack_compensation())
+        let may_overlap = self.overdue.iter().any(|effect| effect.address.operation == address.operation);
+        let is_transactional = self.step(&address.operation.leg.step).1.kind == Kind::Transaction;
+        let refusal = function.called_off(&self.instance, &address.operation.leg, "", may_overlap);
+        refusal.filter(|_| function.may_be_called_off(is_transactional))
     }
 
     fn book(&mut self, Send { address, message, .. }: &Send) -> Message {

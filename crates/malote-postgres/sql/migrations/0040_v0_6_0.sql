@@ -38,11 +38,14 @@ DECLARE
     known text[];
     changed text[];
 BEGIN
+    -- managed servers may withhold either
     BEGIN
         server := (pg_control_system()).system_identifier;
+    EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR internal_error THEN
+    END;
+    BEGIN
         timeline := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
     EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR object_not_in_prerequisite_state OR internal_error THEN
-        -- managed servers may withhold either
     END;
     known := ARRAY(SELECT name FROM malote.setting WHERE starts_with(name, 'lineage:'));
     WITH stored AS (
@@ -147,20 +150,30 @@ $$;
 CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    awaiting text;
+    wait_attempt bigint;
     first malote.saga_signal;
 BEGIN
     -- a role that was granted only some tables before this one existed
     IF NOT has_table_privilege('malote.saga_signal', 'INSERT') THEN
         RETURN true;
     END IF;
-    INSERT INTO malote.saga_signal AS s (saga, step, attempt, type)
-    SELECT instance.id, step ->> 'name', coalesce((
+    SELECT step ->> 'name', coalesce((
                SELECT (leg #>> '{doing,attempt}')::bigint FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
-                WHERE leg ->> 'id' = step ->> 'name'), 1), $2
-      FROM malote.saga_steps(instance) AS step
-     WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
-    ON CONFLICT (saga, step, attempt) DO UPDATE SET type = coalesce(s.type, excluded.type)
-    RETURNING s.* INTO first;
+                WHERE leg ->> 'id' = step ->> 'name'), 1)
+      INTO awaiting, wait_attempt FROM malote.saga_steps(instance) AS step
+     WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
+    -- test_saga() stores no outline
+    IF NOT FOUND THEN
+        RETURN true;
+    END IF;
+    -- a later signal writes nothing, so it makes no other transaction wait or fail
+    SELECT * INTO first FROM malote.saga_signal s WHERE (s.saga, s.step, s.attempt) = (instance.id, awaiting, wait_attempt);
+    IF first.type IS NULL THEN
+        INSERT INTO malote.saga_signal AS s VALUES (instance.id, awaiting, wait_attempt, $2)
+        ON CONFLICT (saga, step, attempt) DO UPDATE SET type = coalesce(s.type, excluded.type)
+        RETURNING s.* INTO first;
+    END IF;
     -- the deadline may have been applied since `instance` was read
     IF first.is_overdue THEN
         SELECT * INTO instance FROM malote.saga s WHERE s.id = first.saga;
@@ -168,8 +181,7 @@ BEGIN
             RETURN false;
         END IF;
     END IF;
-    -- test_saga() stores no outline
-    RETURN coalesce(first.type = $2, true);
+    RETURN first.type = $2;
 END
 $$;
 

@@ -33,11 +33,9 @@ mod versions;
 pub(crate) use acts::ActionWorker;
 pub(crate) use malote_core::internal::{coordinator::GIVEN_UP, restore::FIRST};
 pub(crate) use notice::{ReplyTo, given_up, refused, timer_type};
-#[cfg(feature = "postgres")]
-#[cfg(feature = "postgres")]
-pub(crate) use participant::answer_external;
-pub(crate) use participant::begin_external;
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
+#[cfg(feature = "postgres")]
+pub(crate) use participant::{answer_external, begin_external};
 pub(crate) use receive::CoordinatorHandler;
 pub(crate) use repeats::{is_repeat, require_own_saga};
 pub(crate) use unit_of_work::{Prefetch, UnitOfWork};

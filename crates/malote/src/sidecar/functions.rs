@@ -48,10 +48,12 @@ impl Functions {
         let document = self.document(address).await?;
         let function = document.as_ref().and_then(|it| it.function(&address.operation.leg, &push.event.kind));
         let Some(function) = function else { return Ok(FunctionCall::default()) };
+        // a transaction holds its operation's lock until it ends
+        let may_overlap = push.may_overlap && !push.is_transactional;
         let OperationId { saga, leg, .. } = &address.operation;
-        if function.may_lack_compensation()
+        if function.may_be_called_off(push.is_transactional)
             && let Some(saga) = self.outbox.store().saga(*saga).await?
-            && let Some(refusal) = function.called_off(&saga, leg, &push.event.key)
+            && let Some(refusal) = function.called_off(&saga, leg, &push.event.key, may_overlap)
         {
             return Ok(FunctionCall { called_off: Some(refusal), ..FunctionCall::default() });
         }
@@ -67,7 +69,7 @@ impl Functions {
                 self.add_result(function, undone, &mut event).await?;
             }
         }
-        let withheld = function.refusal().filter(|_| push.may_overlap && !push.is_transactional);
+        let withheld = function.refusal().filter(|_| may_overlap);
         Ok(FunctionCall { event: Some(event), withheld: withheld.map(str::to_owned), called_off: None })
     }
 

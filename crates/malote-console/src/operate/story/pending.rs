@@ -310,8 +310,11 @@ fn timer(saga: Uuid, leg: &Leg) -> Option<String> {
 
 /// Why a saga stands as it does. If it is stuck at a compensation, that is why this failed, not why it turned back.
 pub fn saga_reason(saga: &Stored) -> Option<String> {
-    let undo_failed = saga.legs.iter().find_map(|leg| match &leg.state {
-        StepState::UndoFailed { reason } if saga.status == Status::Stuck => Some(format!("{}: {reason}", leg.id)),
+    let is_blocked = saga.status == Status::Stuck && saga.heading == malote_core::saga::Direction::Undo;
+    let undo_failed = saga.open().find_map(|leg| match &leg.state {
+        StepState::UndoFailed { reason } | StepState::Unknown { reason } if is_blocked => {
+            Some(format!("{}: {reason}", leg.id))
+        }
         _ => None,
     });
     undo_failed.or_else(|| saga.reason.clone())

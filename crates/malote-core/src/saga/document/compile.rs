@@ -2,6 +2,7 @@
 
 use super::{
     Document, State, Type,
+    functions::CALLED_OFF,
     json::{self, Json},
     lost_updates::keep_concurrent_updates,
     model::{Action, Model, Request, Step},
@@ -123,7 +124,8 @@ impl Evaluator {
 
     /// Returns the reason of a refusal.
     fn apply(&self, state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]) -> Result<String, String> {
-        let (update, reply, part_name) = (self.update(answer), decode(payload)?, asked.part);
+        let (nothing, reply, part_name) = (Mapping::default(), decode(payload)?, asked.part);
+        let update = if payload == CALLED_OFF.as_bytes() { &nothing } else { self.update(answer) };
         let part = self.part(update, state, part_name)?;
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
         if let Some(sent) = asked.payload.filter(|_| self.guards_updates && !values.is_empty()) {

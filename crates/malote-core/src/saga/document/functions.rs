@@ -8,10 +8,13 @@ use super::{
 };
 use crate::{
     event::{EventType, Message, from_json},
-    saga::{Answered, Direction, LegId, Stored},
+    saga::{Answered, Direction, Leg, LegId, Stored},
 };
 use serde_json::value::RawValue;
 use std::{collections::BTreeMap, time::Duration};
+
+/// The payload of a sidecar's own refusal. The function has not decided it, so the step's mapping `refused` does not apply.
+pub(super) const CALLED_OFF: &str = r#"{"reason":"it is not called any more, because the saga is compensating"}"#;
 
 /// A function step, or its compensation.
 #[derive(Clone, Copy)]
@@ -77,20 +80,27 @@ impl<'d> Function<'d> {
         own.map(|(name, _)| name.as_str()).collect()
     }
 
-    /// Whether it is a step that a saga may leave behind without a compensation, which would call it off.
-    pub fn may_lack_compensation(self) -> bool {
-        let is_certain = |undo: &Request| undo.when.is_none() && !undo.on_request;
-        !self.is_compensation()
-            && (self.step.nothing_to_undo || !self.step.undo.is_empty())
-            && !self.step.undo.iter().any(is_certain)
+    /// Whether it is a step that its saga may leave behind without a compensation, and that then need not be called again. An effect
+    /// with a conditional compensation must be: that condition may depend on the result of an earlier attempt.
+    pub fn may_be_called_off(self, is_transactional: bool) -> bool {
+        let Step { undo, nothing_to_undo, .. } = self.step;
+        let is_conditional = !undo.is_empty() && undo.iter().all(|undo| undo.when.is_some() || undo.on_request);
+        !self.is_compensation() && (*nothing_to_undo || (is_conditional && is_transactional))
     }
 
-    /// The reply to send instead of calling such a step, once its saga has turned back.
-    pub fn called_off(self, saga: &Stored, leg: &LegId, key: &str) -> Option<Message> {
-        saga.leg(leg).filter(|leg| saga.heading == Direction::Undo && leg.undoing.is_none())?;
+    /// The reply to send instead of calling such a step, once its saga has turned back. While an earlier attempt `may_overlap`,
+    /// the saga continues to wait for it.
+    pub fn called_off(self, saga: &Stored, leg: &LegId, key: &str, may_overlap: bool) -> Option<Message> {
+        let is_left_behind = |leg: &&Leg| leg.undoing.is_none() && !(may_overlap && leg.state.is_pending());
+        saga.leg(leg).filter(is_left_behind).filter(|_| saga.heading == Direction::Undo)?;
         let EventType { name: kind, topic } = self.document.event_type(self.refusal()?);
-        let payload = r#"{"reason":"it is not called any more, because the saga is compensating"}"#.into();
-        Some(Message { kind, topic, key: key.into(), content_type: "application/json".into(), payload })
+        Some(Message {
+            kind,
+            topic,
+            key: key.into(),
+            content_type: "application/json".into(),
+            payload: CALLED_OFF.into(),
+        })
     }
 
     fn is_compensation(self) -> bool {

@@ -14,7 +14,7 @@ use crate::{
     event::Envelope,
     finding::IncidentKind,
     saga::{
-        Answered, Direction, ErasedSaga, Leg, LegId, OperationId, Reply, Status, StepState, Stored,
+        Answered, Direction, ErasedSaga, Input, Leg, LegId, OperationId, Reply, Send, Status, StepState, Stored,
         functions::{LATE, attribute},
         history::ignored_prefix,
         incoming::Incoming,
@@ -95,7 +95,7 @@ impl Case<'_> {
             instance.status == Status::Abandoned
                 || instance.leg(&reply.operation.leg).is_some_and(|leg| leg.state == StepState::Skipped)
         };
-        let is_late = attribute(envelope, LATE).is_some() || follows_compensation(code, instance, reply);
+        let is_late = attribute(envelope, LATE).is_some() || follows_compensation(code, instance, reply)?;
         if is_late && !is_settled() {
             let OperationId { saga, leg, direction, .. } = &reply.operation;
             let what = if *direction == Direction::Undo { "compensation" } else { "effect" };
@@ -194,12 +194,15 @@ impl Case<'_> {
 }
 
 /// Whether it is the success of a function without a compensation, for which its compensating saga had stopped waiting.
-fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply) -> bool {
+fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply) -> Check<bool> {
     let is_left_behind = |leg: &Leg| matches!(leg.state, StepState::Unknown { .. }) && !leg.has_reply_fault();
-    instance.heading == Direction::Undo
+    let is_late = instance.heading == Direction::Undo
         && instance.leg(&reply.operation.leg).is_some_and(is_left_behind)
         && code.is_function(&reply.operation.leg.step)
-        && meaning(code, reply) == Some(Answered::Done)
+        && meaning(code, reply) == Some(Answered::Done);
+    // its result may satisfy the condition of a compensation
+    let undoes = |send: &Send| send.address.undoes.as_ref() == Some(&reply.operation);
+    Ok(is_late && !code.advance_stored(&mut instance.clone(), Input::Reply(reply.clone()))?.sends.iter().any(undoes))
 }
 
 /// What a reply's type says; `None` if it does not answer that step.

@@ -2,7 +2,7 @@ use super::*;
 use crate::{
     port::AuditInfo,
     saga::{
-        Direction, ErasedSaga, Input, OperationId, Reply, Saga, SagaAction, Send, Status, Stored,
+        Direction, ErasedSaga, Input, OperationId, Reply, Saga, SagaAction, Send, Status, Stored, Timer,
         document::{Samples, State},
     },
 };
@@ -432,5 +432,22 @@ fn a_cancellation_waits_for_the_repair_of_a_lost_update() {
         run.feed(reply(&undo(&b), "undone", "{}"));
         let last = run.sent.last().unwrap();
         assert_eq!((&*last.address.operation.leg.step, &*last.message.payload), ("first", &br#"{"n":11}"#[..]));
+    }
+}
+
+#[test]
+fn a_compensation_waits_a_limited_time_for_a_function_that_has_nothing_to_undo() {
+    let document = document("{SEND,'stuck_on_failure':true,'within':'3d','refused':{'x':'reply.code'}}");
+    for is_called_off in [false, true] {
+        let mut run = Run::start(&document, "{'id':'k'}");
+        let cancel = Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::TurnBack);
+        let timers = run.saga.advance_stored(&mut run.instance, cancel).unwrap().timers;
+        let [Timer::Cancel { .. }, Timer::Set { name, after }] = &timers[..] else { panic!("{timers:?}") };
+        assert_eq!((run.instance.status, after.as_secs()), (Status::Compensating, 600));
+        match is_called_off {
+            true => run.reply("no", super::super::functions::CALLED_OFF),
+            false => run.feed(Input::Deadline(name.clone())),
+        }
+        assert_eq!(run.instance.status, Status::Compensated);
     }
 }

@@ -10,11 +10,14 @@ DECLARE
     known text[];
     changed text[];
 BEGIN
+    -- managed servers may withhold either
     BEGIN
         server := (pg_control_system()).system_identifier;
+    EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR internal_error THEN
+    END;
+    BEGIN
         timeline := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
     EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR object_not_in_prerequisite_state OR internal_error THEN
-        -- managed servers may withhold either
     END;
     known := ARRAY(SELECT name FROM malote.setting WHERE starts_with(name, 'lineage:'));
     WITH stored AS (
