@@ -67,7 +67,7 @@ SELECT service, consumes, transport_id, transport, problem, summary, earlier FRO
 
 -- name: load_identity
 -- The store's identity, as service $1 needs it. to_jsonb: the check also runs on the schema of 0.4.0, which has no holds.
-SELECT i.id, instance, n.original, n.successor,
+SELECT i.id, instance, n.original, n.successor, current_setting('synchronous_standby_names') <> '' AS is_synchronous,
        CASE WHEN takeover_instance = instance AND takeover_at > malote.clock() - interval '10 minutes'
             THEN (extract(epoch FROM takeover_at) * 1000)::int8 END AS takeover,
        to_json(ARRAY(SELECT service FROM malote.registration WHERE consumes GROUP BY service ORDER BY max(seen_at) DESC))::text AS consumers,
@@ -91,7 +91,7 @@ WITH new AS (
 SELECT secret FROM new UNION ALL SELECT secret FROM malote.token_key
 
 -- name: note_lineage
--- Records an incident if the database is a restored one. $1: whether this process has run on its predecessor.
+-- Records an incident if the database is a restored one. $1: whether this process has run through a synchronous failover.
 SELECT malote.note_lineage($1)
 
 -- name: request_takeover

@@ -51,7 +51,7 @@ SELECT service, consumes, transport_id, transport, problem, summary, earlier FRO
 
 -- name: load_identity
 -- The store's identity, as service $1 needs it. $2: the instance.
-SELECT i.id, $2 AS instance, n.original, n.successor,
+SELECT i.id, $2 AS instance, n.original, n.successor, false AS is_synchronous,
        CASE WHEN takeover_instance = $2 AND takeover_at > now - 600000 THEN takeover_at END AS takeover,
        (SELECT json_group_array(service) FROM (SELECT service FROM malote_registration WHERE consumes GROUP BY service ORDER BY max(seen_at) DESC)) AS consumers,
        EXISTS (SELECT 1 FROM malote_registration WHERE earlier IS NOT NULL AND seen_at > now - 30000)

@@ -235,8 +235,8 @@ catalogue! {
     /// difference again.
     ConsumerRewound = "consumer-rewound", Critical,
         advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.";
-    /// A database with sagas of functions was restored or moved, or it failed over while none of its processes ran. What those
-    /// sagas did in lost commits is unknown.
+    /// A database with sagas of functions was restored or moved, or had a failover that no process has seen to be synchronous.
+    /// What those sagas did in lost commits is unknown.
     DatabaseRestored = "database-restored", Critical,
         advice: "Unless no commit was lost, compare the calls that effects have made since then with the sagas, and repeat lost \
                  signals and cancellations. Then resolve the incident.",

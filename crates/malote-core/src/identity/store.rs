@@ -18,7 +18,7 @@ pub trait Identities: Failovers + Send + Sync {
     /// Reads the identity, and creates it at the first call. `None` if tables or privileges are missing.
     fn identity<'a>(&'a self, service: &'a str) -> InspectFuture<'a, Option<StoreIdentity>>;
     /// Records an incident if sagas of functions may have lost commits since the last call by any process. A witness has run
-    /// through the change of the instance.
+    /// through a synchronous failover.
     fn note_lineage(&self, _is_witness: bool) -> InspectFuture<'_, ()> {
         Box::pin(std::future::ready(Ok(())))
     }
@@ -48,6 +48,8 @@ pub struct StoreIdentity {
     pub id: i64,
     /// Derived from the running server or the file, so a copy has another.
     pub instance: i64,
+    /// Whether its commits wait for a standby.
+    pub is_synchronous: bool,
     /// The time in milliseconds of a recent takeover by this instance.
     pub takeover: Option<i64>,
     /// The names of the store's consumers.
@@ -81,6 +83,7 @@ impl FromRow for StoreIdentity {
         Ok(Self {
             id: row.get("id")?,
             instance: instance.as_u64_pair().0.cast_signed(),
+            is_synchronous: row.get("is_synchronous")?,
             takeover: row.get("takeover")?,
             groups: row.json("consumers")?,
             is_probed: row.get("is_probed")?,

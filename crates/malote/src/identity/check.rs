@@ -59,6 +59,8 @@ pub(crate) struct IdentityCheck {
     /// The store's holds on this transport, as of this round's check.
     stored_holds: Option<Vec<Hold>>,
     read: watch::Sender<Read>,
+    /// Whether the store had a synchronous standby at the last check.
+    was_synchronous: bool,
 }
 
 /// What the claims on the transport mean for this process.
@@ -81,6 +83,7 @@ impl IdentityCheck {
             registered: None,
             hold: None,
             stored_holds: None,
+            was_synchronous: false,
             read: watch::Sender::new(Read::Answered),
             subject,
             gate,
@@ -216,8 +219,9 @@ impl IdentityCheck {
         }
         let is_new_instance = identity.instance != self.claimant.claim.instance;
         if is_new_instance {
-            request(store.note_lineage(self.claimant.claim.is_active)).await?;
+            request(store.note_lineage(self.was_synchronous)).await?;
         }
+        self.was_synchronous = identity.is_synchronous;
         if identity.is_probed || is_new_instance {
             self.registered = None;
         }

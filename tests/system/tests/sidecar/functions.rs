@@ -242,3 +242,23 @@ async fn a_start_on_another_database_or_timeline_fails_the_status() {
     }
     assert_eq!(scene.malote(&["status", "--check"]).status.code(), Some(1));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_late_signal_is_accepted_only_by_a_wait_that_is_stuck_at_its_deadline() {
+    let mut document = booking(1);
+    document["messages"].as_object_mut().unwrap().remove("book.undo");
+    document["steps"] = json!([
+        {"send": "book", "stuck_on_failure": true, "pivot": true, "done": {"hold": "reply.hold"}},
+        {"wait": "upgrade", "refused_by": "keep", "within": "1h", "optional": true},
+        {"wait": "yes", "within": "1h"},
+    ]);
+    let Some(mut scene) = Scene::with_saga(&document).await else { return };
+    scene.key_of_start(r#"{"n": 1}"#).await;
+    for condition in ["legs LIKE '%\"yes\"%'", "status = 'stuck'"] {
+        scene.pass_deadlines().await;
+        scene.until_saga(condition).await;
+    }
+    assert_eq!([scene.signal(1, "keep").await, scene.signal(1, "keep").await], [false, false]);
+    assert!(scene.signal(1, "yes").await);
+    scene.until_saga("status = 'completed'").await;
+}

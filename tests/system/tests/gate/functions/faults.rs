@@ -117,6 +117,8 @@ impl Gate {
         if kind == Kind::HungPrimary {
             self.postgres.replicate();
             self.postgres.make_synchronous().await;
+            // until each sidecar has seen that twice, because only then is the failover no incident
+            sleep(Duration::from_secs(12)).await;
         }
         self.burst().await;
         match kind {

@@ -1,7 +1,7 @@
 -- A restore takes back a log in the same database too, so no message shows what functions have done since the backup. This
 -- reports that the tables are no longer those of the last process, or that the server has begun a new timeline.
 --
--- A process that has run through a failover passes `is_witness`: its relay reports what that has lost.
+-- A process that has run through a synchronous failover passes `is_witness`, which excuses a new timeline.
 CREATE OR REPLACE FUNCTION malote.note_lineage(is_witness boolean) RETURNS void
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
 DECLARE

@@ -41,17 +41,17 @@ BEGIN
     SELECT * INTO first FROM malote.saga_signal s WHERE (s.saga, s.step, s.attempt) = (instance.id, awaiting, wait_attempt);
     IF first.type IS NULL THEN
         INSERT INTO malote.saga_signal AS s VALUES (instance.id, awaiting, wait_attempt, $2)
-        ON CONFLICT (saga, step, attempt) DO UPDATE SET type = coalesce(s.type, excluded.type)
+        ON CONFLICT (saga, step, attempt) DO UPDATE SET type = s.type
         RETURNING s.* INTO first;
     END IF;
-    -- the deadline may have been applied since `instance` was read
-    IF first.is_overdue THEN
-        SELECT * INTO instance FROM malote.saga s WHERE s.id = first.saga;
-        IF instance.ended_at IS NOT NULL OR NOT malote.accepts_signal(instance, $2) THEN
-            RETURN false;
-        END IF;
+    IF first.type IS NOT NULL THEN
+        RETURN first.type = $2;
     END IF;
-    RETURN first.type = $2;
+    -- The deadline came first, perhaps after `instance` was read. Only a wait that is stuck at it still takes a signal.
+    UPDATE malote.saga_signal g SET type = $2 FROM malote.saga s
+     WHERE (g.saga, g.step, g.attempt) = (instance.id, awaiting, wait_attempt) AND s.id = g.saga
+       AND s.ended_at IS NULL AND malote.accepts_signal(s, $2) AND malote.readable_json(s.steps)::jsonb ? awaiting;
+    RETURN FOUND;
 END
 $$;
 
