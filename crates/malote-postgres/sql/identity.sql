@@ -67,7 +67,8 @@ SELECT service, consumes, transport_id, transport, problem, summary, earlier FRO
 
 -- name: load_identity
 -- The store's identity, as service $1 needs it. to_jsonb: the check also runs on the schema of 0.4.0, which has no holds.
-SELECT i.id, instance, n.original, n.successor, current_setting('synchronous_standby_names') <> '' AS is_synchronous,
+SELECT i.id, instance, n.original, n.successor,
+       current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') NOT IN ('local', 'off') AS is_synchronous,
        CASE WHEN takeover_instance = instance AND takeover_at > malote.clock() - interval '10 minutes'
             THEN (extract(epoch FROM takeover_at) * 1000)::int8 END AS takeover,
        to_json(ARRAY(SELECT service FROM malote.registration WHERE consumes GROUP BY service ORDER BY max(seen_at) DESC))::text AS consumers,

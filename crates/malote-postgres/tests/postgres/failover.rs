@@ -1,6 +1,9 @@
 //! A server that was demoted or is gone, and calls that were given up: malote goes on by itself.
 
-use crate::common::{LEASE, changed, execute, migrated, pass, sealer, spawn, stop_clock};
+use crate::{
+    common::{LEASE, changed, execute, migrated, open_alone, pass, sealer, spawn, stop_clock},
+    session::Session,
+};
 use malote_core::{
     Class, LeaseOutcome, ProcessId, Store, StoreError, TimerStore,
     inspect::{Inspect, Severity},
@@ -16,6 +19,7 @@ use std::{
     net::{Ipv4Addr, SocketAddr},
     time::Duration,
 };
+use test_support::statements;
 use uuid::Uuid;
 
 fn at(server: &servers::Postgres) -> SocketAddr {
@@ -214,4 +218,22 @@ async fn a_call_that_was_given_up_holds_nothing() {
     let held = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'";
     until_answer("no lock is left", &server, held, "0").await;
     execute(&other, "SELECT 1").await;
+}
+
+#[tokio::test]
+async fn a_server_is_synchronous_only_if_its_commits_wait_for_a_standby() {
+    let Some((_server, store)) = open_alone().await else { return };
+    let mut db = Session::of(&store).await;
+    db.run("INSERT INTO malote.store_identity (id) VALUES (1) ON CONFLICT DO NOTHING").await;
+    let load =
+        statements::postgres("load_identity").replace("{instance}", "SELECT '' AS instance").replace("$1", "'s'");
+    let is_synchronous = format!("SELECT is_synchronous FROM ({load}) AS identity");
+    assert_eq!(db.run(&is_synchronous).await, "f");
+
+    db.run("ALTER SYSTEM SET synchronous_standby_names = '*'").await;
+    db.run("SELECT pg_reload_conf()").await;
+    wait_until("the setting is loaded", async || db.run(&is_synchronous).await, |found| found == "t").await;
+    for (commit, expected) in [("off", "f"), ("local", "f"), ("remote_write", "t")] {
+        assert_eq!(db.run(&format!("SET synchronous_commit = {commit}; {is_synchronous}")).await, expected, "{commit}");
+    }
 }
