@@ -310,11 +310,10 @@ fn timer(saga: Uuid, leg: &Leg) -> Option<String> {
 
 /// Why a saga stands as it does. If it is stuck at a compensation, that is why this failed, not why it turned back.
 pub fn saga_reason(saga: &Stored) -> Option<String> {
-    let is_blocked = saga.status == Status::Stuck && saga.heading == malote_core::saga::Direction::Undo;
-    let undo_failed = saga.open().find_map(|leg| match &leg.state {
-        StepState::UndoFailed { reason } | StepState::Unknown { reason } if is_blocked => {
-            Some(format!("{}: {reason}", leg.id))
-        }
+    let is_compensating = saga.heading == malote_core::saga::Direction::Undo;
+    let undo_failed = saga.legs.iter().filter(|_| saga.status == Status::Stuck).find_map(|leg| match &leg.state {
+        StepState::UndoFailed { reason } => Some(format!("{}: {reason}", leg.id)),
+        StepState::Unknown { reason } if is_compensating && leg.has_fault() => Some(format!("{}: {reason}", leg.id)),
         _ => None,
     });
     undo_failed.or_else(|| saga.reason.clone())

@@ -58,7 +58,7 @@ $$;
 -- Whether a wait's deadline must be sent again, so that it follows an accepted signal. It yields once to one that has committed,
 -- which may be invalid, and for as long as the transaction of one is open.
 CREATE OR REPLACE FUNCTION malote.yield_to_signal(saga uuid, step text, attempt bigint) RETURNS boolean
-LANGUAGE plpgsql VOLATILE SET lock_timeout = '20ms' AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET lock_timeout = '20ms' AS $$
 DECLARE
     has_signal boolean;
 BEGIN
