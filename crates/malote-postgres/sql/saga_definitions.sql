@@ -16,16 +16,17 @@ WITH defined AS (
      WHERE $7 AND NOT EXISTS (SELECT FROM malote.saga s WHERE NOT s.removed AND s.definition = $1 AND s.version = $2 AND s.status = ANY ($8))
     RETURNING definition, version
 )
-INSERT INTO malote.saga_document (definition, version, service, key, document) SELECT definition, version, $4, $5, $6 FROM defined
-ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key = excluded.key, document = excluded.document
+INSERT INTO malote.saga_document (definition, version, service, key, document, is_guarded) SELECT definition, version, $4, $5, $6, true FROM defined
+ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key = excluded.key, document = excluded.document, is_guarded = true
 
 -- name: list_saga_definitions
 -- Definitions that processes said they have code for.
 SELECT outline FROM malote.saga_definition ORDER BY definition, version
 
 -- name: list_saga_documents
--- The stored documents, except those of test_saga().
-SELECT definition, version, service, document, topics::text FROM malote.saga_document JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
+-- The stored documents, except those of test_saga(). `malote check` also reads the tables of 0.5.0, which lack a column.
+SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded
+  FROM malote.saga_document d JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
 
 -- name: list_saga_timer_types
 -- The timer types of this database's coordinators. That of a document may not have run yet.
@@ -41,7 +42,7 @@ SELECT definition, version, extract(epoch FROM malote.clock() - seen_at)::float8
   FROM malote.saga_definition ORDER BY definition, version
 
 -- name: check_earlier_sidecars
--- Returns a row if a process of service $1 that ignores the seeds of idempotency keys has run within two of its heartbeats. Its declaration
+-- Returns a row if a process of service $1 from before release 0.6.0 has run within two of its heartbeats. Its declaration
 -- is deleted once it has missed two renewals beside another.
 SELECT FROM malote.declaration d JOIN malote.release r ON r.consumer = d.service AND r.id = d.release
  WHERE d.service = $1 AND d.content ->> 'applies_seeds' IS NULL AND r.seen_at > malote.clock() - interval '2 minutes' LIMIT 1

@@ -206,6 +206,10 @@ WITH written AS (
 )
 SELECT FROM written
 
+-- name: save_saga_version
+-- Upgrades saga $1, which this transaction has locked, to version $2.
+UPDATE malote.saga SET version = $2 WHERE id = $1
+
 -- name: show_saga
 -- An instance, or its tombstone, to look at.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed

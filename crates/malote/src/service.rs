@@ -53,6 +53,8 @@ pub struct Service<S: Store> {
     pub(crate) batch_sizes: BTreeMap<String, usize>,
     /// A sidecar's commands whose handlers have no effect outside their transaction.
     pub(crate) transactional: Vec<String>,
+    /// Tell other releases which saga versions a sidecar's application has the functions of.
+    pub(crate) saga_marks: Vec<String>,
     /// When each throttled type was last seen waiting for its limits.
     pub(crate) reached_limits: std::sync::Mutex<BTreeMap<String, std::time::Instant>>,
     pub(crate) positions: positions::PositionSettings,
@@ -132,6 +134,7 @@ impl<S: Store> Service<S> {
             limits: BTreeMap::new(),
             batch_sizes: BTreeMap::new(),
             transactional: Vec::new(),
+            saga_marks: Vec::new(),
             reached_limits: Default::default(),
             positions: Default::default(),
             guard: None,
@@ -415,9 +418,10 @@ impl<S: Store> Service<S> {
         self.topology()
     }
 
-    /// Identifies this release: the types it handles, and the flows whose end it detects.
+    /// Identifies this release: the types it handles, the flows whose end it detects, and the versions of its functions.
     pub(crate) fn types(&self) -> Vec<String> {
-        self.routes.keys().cloned().chain(self.expectations.iter().map(Expectation::mark)).collect()
+        let marks = self.expectations.iter().map(Expectation::mark).chain(self.saga_marks.iter().cloned());
+        self.routes.keys().cloned().chain(marks).collect()
     }
 
     /// The name from which idempotency keys are derived, which a rename does not change.

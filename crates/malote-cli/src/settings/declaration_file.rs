@@ -27,6 +27,8 @@ struct Document {
     answers: Vec<Answer>,
     #[serde(default, rename = "sagas")]
     _sagas: Vec<serde::de::IgnoredAny>,
+    #[serde(default, rename = "saga_options")]
+    _saga_options: serde::de::IgnoredAny,
 }
 
 impl Declared {
@@ -69,8 +71,10 @@ impl Declared {
         let sagas = if json.get("sagas").is_some() { document::Document::parse_all(text)? } else { Vec::new() };
         if !sagas.is_empty() {
             // as entries that `changes` can compare exactly
-            json["sagas"] =
-                sagas.iter().map(|of| json!({ "type": sagas::label(of), "document": of.comparable() })).collect();
+            json["sagas"] = sagas
+                .iter()
+                .map(|of| json!({ "type": sagas::label(of), "document": of.comparable(), "options": of.options() }))
+                .collect();
         }
         Ok(Self { json, consumes, emits, answers, sagas, ..self.clone() })
     }

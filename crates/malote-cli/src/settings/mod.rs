@@ -84,6 +84,15 @@ pub fn init(options: &GlobalOptions, subcommand: &clap::Command) -> Result<(), C
     mistakes::check_file(settings)
 }
 
+/// The problem of a waiver which states that a field's default is right for a saga's older instances.
+pub const DEFAULT_WAIVER: &str = "default";
+
+/// The sagas and fields of those waivers.
+pub fn default_waivers() -> Vec<(String, String)> {
+    let waivers = get().into_iter().flat_map(|settings| &settings.waivers).filter(|of| of.problem == DEFAULT_WAIVER);
+    waivers.map(|of| (of.event.clone(), of.field.clone())).collect()
+}
+
 /// The waivers of the advice about order; none if the settings are unreadable, which the caller reports.
 pub fn order_waivers() -> Vec<OrderWaiver> {
     let waivers =

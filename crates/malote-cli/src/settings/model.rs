@@ -100,7 +100,7 @@ impl Service {
 pub struct Waiver {
     /// The finding's problem, such as `undecided`.
     pub problem: String,
-    /// The event type. For `unordered`, it may be a pattern with `*`.
+    /// The event type. For `unordered`, it may be a pattern with `*`. For `default`, it is the saga's name.
     pub event: String,
     /// The consuming service, if the finding has one.
     #[serde(default)]

@@ -22,7 +22,11 @@ use malote::{
     retry::{OnDeadLetter, Policy},
     sidecar::{self, Declaration, Subscriptions, TypeSettings},
 };
-use malote_core::internal::{document::Document, functions::LONGEST_ATTEMPT, pattern};
+use malote_core::internal::{
+    document::{Deployed, Document},
+    functions::LONGEST_ATTEMPT,
+    pattern,
+};
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 
@@ -200,7 +204,8 @@ fn subscriptions(settings: &Settings, delivery: Delivery) -> Result<Subscription
         }
         by_type.insert(kind.clone(), own);
     }
-    Ok(Subscriptions { events, commands, at_least_once: settings.at_least_once, timeout, by_type })
+    let deployed = Deployed::new(&sagas, settings::default_waivers());
+    Ok(Subscriptions { events, commands, at_least_once: settings.at_least_once, timeout, by_type, deployed })
 }
 
 /// Limits belong to a subscription, so a type that only a pattern matches gets one.

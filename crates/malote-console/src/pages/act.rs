@@ -114,6 +114,7 @@ pub(super) fn effect(action: Action) -> (&'static str, bool) {
         Action::Resolve => return ("Resolving repairs nothing: first verify that no events are missing.", false),
         Action::Replay => return ("The events are published again.", false),
         Action::SagaSignal => return ("The first signal decides its step, and cannot be withdrawn.", true),
+        Action::SagaUpgrade => return ("The sagas continue in the other version. No step is repeated.", false),
         Action::Redrive => Verb::Redrive,
         Action::Discard => Verb::Discard,
         Action::Retry => Verb::Retry,
@@ -154,6 +155,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         p.facts { "This is a dry run: nothing has changed yet." }
         @if let Some(step) = &request.step { p { "Step: " strong { (sanitize(step)) } } }
         @if let Some(signal) = &request.signal { p { "Signal: " strong { (plain(signal)) } } }
+        @if let Some(version) = request.to_version { p { "To version: " strong { (version) } } }
         @if request.force_stale { p.notice { "Includes dead letters whose key has had a newer message handled, or an older one fail again." } }
         (overtaking(report))
         (excluded(report))
@@ -228,7 +230,7 @@ fn confirmation(visit: &Visit, request: &Request, preview: &Preview, title: &str
             }
             p.choice {
                 button.main.final[effect(request.action).1] { (title) }
-                (back(if request.action == Action::SagaSignal { "/sagas" } else { "/failures" }, "Cancel"))
+                (back(if matches!(request.action, Action::SagaSignal | Action::SagaUpgrade) { "/sagas" } else { "/failures" }, "Cancel"))
             }
         }
     }
@@ -246,8 +248,14 @@ pub(super) fn refusals(request: &Request, report: &Report, visit: &Visit) -> Mar
         @if report.refused_total > 0 {
             section {
                 h2 { "Refused: " (report.refused_total) }
-                ul.plain { @for one in listed { li { (request.action.noun()) " " (one.id.to_string()) ": " (layout::prose(&one.why)) } } }
-                @if unlisted > 0 { p.facts { "And " (unlisted) " more." } }
+                @if report.refused_by_cause.is_empty() {
+                    ul.plain { @for one in listed { li { (request.action.noun()) " " (one.id.to_string()) ": " (layout::prose(&one.why)) } } }
+                    @if unlisted > 0 { p.facts { "And " (unlisted) " more." } }
+                } @else {
+                    ul.plain { @for (cause, sagas) in &report.refused_by_cause {
+                        li { strong { (count(*sagas, "saga")) } p.why { (layout::prose(cause)) } }
+                    } }
+                }
                 @if visit.may(request.action.needs()) && report.refused.iter().any(|one| one.stale) {
                     @let forced = Request { force_stale: true, ..request.clone() };
                     p { a.button href=(target::link(&forced)) { "Redrive them out of order" } }

@@ -48,7 +48,9 @@ pub(super) async fn page(visit: Visit, Query(Params { state, name, most }): Quer
     let (answers, silent) =
         live::each(&visit.console, |service, store| Box::pin(sagas(service, store, state, name.clone(), most))).await;
     let (mut sagas, mut names) = (Vec::<Saga>::new(), BTreeSet::from_iter(name.clone()));
-    for (listed, outlines) in answers {
+    let mut upgrades = Vec::new();
+    for (listed, outlines, documents) in answers {
+        upgrades.extend(upgrades_of(&listed, &documents));
         names.extend(outlines.into_iter().map(|outline| outline.saga));
         names.extend(listed.iter().map(|saga| saga.entry.row.definition.clone()));
         sagas.extend(listed);
@@ -78,6 +80,11 @@ pub(super) async fn page(visit: Visit, Query(Params { state, name, most }): Quer
         @if sagas.iter().filter(|saga| saga.entry.row.status == Status::Stuck).count() > 1 {
             p.facts.note { "To act on many stuck sagas at once, open " a href="/failures" { "their failure group" } "." }
         }
+        @if !upgrades.is_empty() && visit.may(Action::SagaUpgrade.needs()) {
+            details { summary { "Upgrade to another version" }
+                p.choice { @for (label, request) in &upgrades { a.button href=(target::link(request)) { (plain(label)) } } }
+            }
+        }
         @if sagas.is_empty() { (layout::none("No matching sagas", &silent)) } @else {
             div.panel.wide tabindex="0" role="region" aria-label="Sagas" {
                 table.flows {
@@ -103,14 +110,14 @@ fn tab(label: &str, fields: &[(&str, &str)], is_current: bool) -> Markup {
     html! { li { a href=(link.trim_end_matches('?')) aria-current=[is_current.then_some("true")] { (label) } } }
 }
 
-/// One more than are shown, so that it is known whether there are more; and the service's definitions.
+/// One more than are shown, so that it is known whether there are more; the service's definitions; and the versions of its documents.
 async fn sagas(
     service: &str,
     store: &dyn Inspect,
     state: Option<Status>,
     name: Option<String>,
     most: Limit,
-) -> Result<(Vec<Saga>, Vec<Outline>), StoreError> {
+) -> Result<(Vec<Saga>, Vec<Outline>, Vec<(String, u32)>), StoreError> {
     let most = most.rows() as u32 + 1;
     let of = |statuses: &[Status]| SagaFilter {
         statuses: statuses.to_vec(),
@@ -128,8 +135,27 @@ async fn sagas(
         }
     };
     let outlines = store.saga_definitions().await?;
+    let documents = match store.internal() {
+        // a viewer's role may lack the privilege, and needs no upgrades
+        Some(internal) => internal.document_versions().await.unwrap_or_default(),
+        None => Vec::new(),
+    };
     let entries = SagaEntry::read(store, rows).await?;
-    Ok((entries.into_iter().map(|entry| Saga { service: service.to_owned(), entry }).collect(), outlines))
+    Ok((entries.into_iter().map(|entry| Saga { service: service.to_owned(), entry }).collect(), outlines, documents))
+}
+
+/// For each listed version of a document with unfinished sagas: the upgrade to the highest other one, with its label.
+fn upgrades_of(listed: &[Saga], documents: &[(String, u32)]) -> Vec<(String, Request)> {
+    let unfinished = listed.iter().filter(|saga| !saga.entry.row.status.is_final());
+    let versions = unfinished.map(|Saga { service, entry }| (service, &entry.row.definition, entry.row.version));
+    let upgrades = BTreeSet::from_iter(versions).into_iter().filter_map(|(service, definition, version)| {
+        let others = documents.iter().filter(|(name, other)| name == definition && *other != version);
+        let to = others.map(|(_, other)| *other).max()?;
+        let select = Selection { definition: Some(definition.clone()), version: Some(version), ..Selection::default() };
+        let request = Request { to_version: Some(to), ..Request::new(service, Action::SagaUpgrade, select) };
+        Some((format!("{definition}: version {version} to {to}"), request))
+    });
+    upgrades.collect()
 }
 
 /// Those that were reached, and those still to come while it goes forward.

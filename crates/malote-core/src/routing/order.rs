@@ -96,6 +96,15 @@ fn are_alternatives(publisher: &ServiceTopology, types: [&str; 2]) -> bool {
     handlers(publisher).any(|route| types.iter().all(|kind| route.emits.iter().any(|event| event.name == *kind)))
 }
 
+/// The commands of a service's function steps, by their derived types. No declared version sends that of a renamed step's former name.
+fn functions(service: &ServiceTopology) -> impl Iterator<Item = &EventType> {
+    let is_function = |Route { consumes, emits, .. }: &&Route| {
+        service.sagas.iter().any(|saga| consumes.name.starts_with(&format!("{}.", saga.saga.replace(' ', "-"))))
+            && emits.iter().any(|reply| reply.name.strip_suffix(".done") == Some(&consumes.name))
+    };
+    handlers(service).filter(is_function).map(|route| &route.consumes)
+}
+
 struct SagaTypes<'m> {
     replies: BTreeSet<&'m str>,
     /// Commands and end events.
@@ -109,7 +118,8 @@ impl<'m> SagaTypes<'m> {
         let services = || map.flow.services.iter();
         let routes = || services().flat_map(|of| &of.routes).filter(|route| route.by == Reaction::Saga);
         let commands = services().flat_map(|of| remote_commands(&of.sagas)).map(|(.., asks)| &asks.command);
-        let sent = routes().flat_map(|route| &route.emits).chain(commands).map(|event| &*event.name).collect();
+        let sent = routes().flat_map(|route| &route.emits).chain(commands).chain(services().flat_map(functions));
+        let sent = sent.map(|event| &*event.name).collect();
         let steps = map.flow.sagas().flat_map(|(_, saga)| &saga.steps);
         let compensations = steps
             .flat_map(|step| step.undone_by.iter().map(|undo| [&*step.asks.command.name, &*undo.asks.command.name]));

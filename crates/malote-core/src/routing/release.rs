@@ -31,10 +31,13 @@ impl Release {
         Uuid::new_v5(&Uuid::NAMESPACE_OID, types.join("\n").as_bytes())
     }
 
-    /// Its types without the marks of its flows.
+    /// Its types without the marks of its flows and saga versions.
     #[doc(hidden)]
     pub fn event_types(&self) -> impl Iterator<Item = &str> {
-        self.types.iter().map(String::as_str).filter(|kind| !kind.starts_with("flow "))
+        self.types
+            .iter()
+            .map(String::as_str)
+            .filter(|kind| !kind.starts_with("flow ") && !kind.starts_with(super::releases::SAGA_MARK))
     }
 
     /// Whether a running release handles this type, or the newest one, which may be restarting or temporarily rolled

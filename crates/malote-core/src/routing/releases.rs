@@ -15,6 +15,16 @@ const MAX_RECHECK: Duration = Duration::from_secs(600);
 /// Heartbeats are a minute apart, so an earlier decision would be the same.
 const MIN_RECHECK: Duration = Duration::from_secs(60);
 
+/// Begins the entry among a release's types that names its highest version of a saga with functions.
+pub(super) const SAGA_MARK: &str = "malote.saga-version.";
+/// How long a new release may take to announce itself, once its application can start sagas.
+const ANNOUNCEMENT_DELAY: Duration = Duration::from_secs(120);
+
+/// Returns that entry.
+pub fn saga_mark(saga: &str, version: u32) -> String {
+    format!("{SAGA_MARK}{version}.{saga}")
+}
+
 /// A row of the table `release`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredRelease {
@@ -87,6 +97,12 @@ impl StoredRelease {
         covers(&self.release.types, None, kind)
     }
 
+    /// Whether it has the functions of this version of a saga, or of a higher one.
+    fn has_version(&self, saga: &str, version: u32) -> bool {
+        let mut marks = self.release.types.iter().filter_map(|kind| kind.strip_prefix(SAGA_MARK)?.split_once('.'));
+        marks.any(|(number, name)| name == saga && number.parse().is_ok_and(|number: u32| number >= version))
+    }
+
     /// Whether it answers this type, which is known to be a command.
     pub(super) fn answers(&self, command: &str) -> bool {
         covers(self.commands.as_ref().unwrap_or(&self.release.types), None, command)
@@ -142,6 +158,23 @@ impl<'a> Releases<'a> {
             self.last(|of| of.handles(kind)).is_some_and(|last| last.given_up.get(*kind) == Some(&GiveUp::Skip))
         };
         self.iter().flat_map(|of| of.given_up.keys()).filter(is_skipped)
+    }
+
+    /// Decides about a function's message, `age` old, of a higher version than this process has. `None` if its own function is to run.
+    pub fn fate_of_version(self, (saga, version): (&str, u32), age: Duration, is_compatible: bool) -> Option<Fate> {
+        // an upgrade or a rollback should soon take effect, but an old backlog must not be retried all the time
+        let park = Some(Fate::Park((age / 4).clamp(Duration::from_secs(2), MAX_RECHECK)));
+        let absence = match self.last(|of| of.has_version(saga, version)) {
+            Some(last) if last.release.silent < Release::AT_WORK => return park,
+            Some(last) => self.ran_without(last),
+            None if age < ANNOUNCEMENT_DELAY => return park,
+            None => age,
+        };
+        match () {
+            () if is_compatible => None,
+            () if absence < HANDLER_PATIENCE => park,
+            () => Some(Fate::DeadLetter),
+        }
     }
 
     /// Decides about a message. A release is awaited while it runs, if it is the newest, or if it answered this command.

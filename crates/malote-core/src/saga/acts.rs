@@ -22,6 +22,7 @@ impl<S> Transition<'_, S> {
             SagaAction::Retry { .. } | SagaAction::Skip { .. } if Hold::of(self.instance).is_some() => {
                 self.resume_held(&action)
             }
+            _ if action.upgrade_target() == Some(self.instance.version) => self.resume_upgraded(),
             SagaAction::Retry { step } => self.retry(step.as_deref()),
             SagaAction::Skip { step, answer } => self.skip(&step, answer.as_deref().map(str::as_bytes)),
             SagaAction::Compensate => self.compensate(true),
@@ -74,6 +75,24 @@ impl<S> Transition<'_, S> {
             }
         }
         self.proceed();
+    }
+
+    /// Continues an instance that [`Upgrade`](super::document::Upgrade) has just moved to this version. It resends nothing.
+    fn resume_upgraded(&mut self) {
+        // its start is still to come
+        let is_new = self.instance.status == Status::Running && self.last_stage_reached().is_none();
+        self.log_saga(EntryKind::Upgraded, self.reason());
+        self.remove_end_leg();
+        for at in 0..self.instance.legs.len() {
+            match &self.instance.legs[at] {
+                leg if !leg.is_unsent() || self.instance.heading == Direction::Undo => {}
+                leg if leg.failed_on_entry() => self.enter_step(at),
+                _ => self.ask_again(at, Direction::Do),
+            }
+        }
+        if !is_new {
+            self.proceed();
+        }
     }
 
     fn skip(&mut self, name: &str, answer: Option<&[u8]>) {

@@ -8,7 +8,7 @@ use super::{
     Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
     StepState,
     exchange::{Asked, DecodedReply, Exchange},
-    functions::LONGEST_ATTEMPT,
+    functions::{LONGEST_ATTEMPT, NOT_CALLED},
     history::ignored_prefix,
     restore::Refusal,
     timers::Purpose,
@@ -246,6 +246,10 @@ impl<'a, S> Transition<'a, S> {
 
     fn on_given_up(&mut self, operation: &OperationId, reason: String) {
         match self.reply_target(operation) {
+            Ok((at, Direction::Do)) if reason.starts_with(NOT_CALLED) && self.has_one_open_sending(at) => {
+                self.unsend(at, reason);
+                self.proceed();
+            }
             // an earlier sending has taken effect, so compensating is an operator's decision
             Ok((at, Direction::Do)) if self.awaits(at, Direction::Do) && Refusal::find(&reason).is_some() => {
                 self.fail_reply(at, &reason);

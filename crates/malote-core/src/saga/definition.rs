@@ -1,6 +1,10 @@
 //! A saga's definition: its steps, in order.
 
-use super::{Command, Direction, Instance, LegId, Status, Step, ending::EndEvent, step::StepDef};
+use super::{
+    Command, Direction, Instance, LegId, Status, Step,
+    ending::{EndCall, EndEvent},
+    step::StepDef,
+};
 use crate::failure::retry::Policy;
 use std::fmt;
 use uuid::Uuid;
@@ -41,6 +45,7 @@ pub struct Saga<S> {
     pub(super) version: u32,
     pub(super) stages: Vec<Vec<StepDef<S>>>,
     pub(super) ends: Vec<EndEvent<S>>,
+    pub(super) end_call: Option<EndCall<S>>,
     pub(super) validator: Option<Validator<S>>,
 }
 
@@ -63,7 +68,7 @@ impl<S: 'static> Saga<S> {
     /// An instance finishes under the version it started with. Give a changed definition a new version, and keep the
     /// old one until its last instance has ended. See [`Outline::differences`](super::Outline::differences).
     pub fn named(name: &str, version: u32) -> Self {
-        Self { name: name.into(), version, stages: Vec::new(), ends: Vec::new(), validator: None }
+        Self { name: name.into(), version, stages: Vec::new(), ends: Vec::new(), end_call: None, validator: None }
     }
 
     /// Appends a step.

@@ -16,7 +16,26 @@ pub(super) struct EndEvent<S> {
     write: StateFn<S, Message>,
 }
 
+/// The event that calls a document's end function.
+pub(super) struct EndCall<S> {
+    pub event: EventType,
+    write: WriteCall<S>,
+}
+
+/// Takes the state, the final status and the reason.
+type WriteCall<S> = Box<dyn Fn(&S, Status, Option<&str>) -> Result<Message, String> + Send + Sync>;
+
 impl<S: 'static> Saga<S> {
+    /// Publishes a further event at every end.
+    pub(crate) fn call_at_end(
+        mut self,
+        event: EventType,
+        write: impl Fn(&S, Status, Option<&str>) -> Result<Message, String> + Send + Sync + 'static,
+    ) -> Self {
+        self.end_call = Some(EndCall { event, write: Box::new(write) });
+        self
+    }
+
     /// Publishes an event in the transaction in which the saga reaches the final status `status`.
     pub fn on_end<E: Event>(mut self, status: Status, event: impl Fn(&S) -> E + Send + Sync + 'static) -> Self {
         let write = Box::new(move |state: &S| Message::of(&event(state)).map_err(|invalid| invalid.to_string()));
@@ -45,6 +64,18 @@ impl<S> Saga<S> {
         self.build_end(instance.status, &instance.state)?.ok()
     }
 
+    pub(super) fn build_end_call(&self, status: Status, instance: &Instance<S>) -> Option<Result<Message, String>> {
+        let reason = instance.reason.as_deref().filter(|_| status != Status::Completed);
+        let message = (self.end_call.as_ref()?.write)(&instance.state, status, reason).and_then(check_deliverable);
+        Some(message.map_err(|why| format!("cannot build the input of the end function: {why}")))
+    }
+
+    /// The types that it publishes at an end with this status.
+    pub(super) fn end_types(&self, status: Status) -> Vec<EventType> {
+        let events = self.ends.iter().filter(|end| end.status == status).map(|end| &end.event);
+        events.chain(self.end_call.iter().map(|call| &call.event)).cloned().collect()
+    }
+
     fn build_end(&self, status: Status, state: &S) -> Option<Result<Message, String>> {
         let end = self.ends.iter().find(|end| end.status == status)?;
         let message = (end.write)(state).and_then(check_deliverable);
@@ -62,7 +93,9 @@ impl<S> Transition<'_, S> {
         let heading = self.instance.heading;
         let is_skipped = self.instance.legs.iter().any(|leg| leg.id.step == END && !leg.is_open(heading));
         self.remove_end_leg();
-        if let Some(Err(reason)) = self.saga.build_end(status, &self.instance.state) {
+        let built =
+            [self.saga.build_end(status, &self.instance.state), self.saga.build_end_call(status, self.instance)];
+        for reason in built.into_iter().flatten().filter_map(Result::err) {
             if !is_skipped && status != Status::Abandoned {
                 let at = self.add_leg(LegId::of(END), StepState::Asked);
                 self.fail_unsent(at, heading, reason.clone());

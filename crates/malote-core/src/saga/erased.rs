@@ -1,6 +1,6 @@
 //! Type-erased sagas, so that one coordinator can hold several definitions and versions.
 
-use super::{Decision, Input, Instance, Outline, Saga, Stored, UnreadableState};
+use super::{Decision, Input, Instance, Outline, Saga, Status, Stored, UnreadableState};
 use crate::event::{Contracts, EventType, Message, Route};
 use serde::{Serialize, de::DeserializeOwned};
 use uuid::Uuid;
@@ -32,6 +32,11 @@ pub trait ErasedSaga: Send + Sync + 'static {
     /// See [`Saga::end_message`]. Fails if the state cannot be read.
     fn end_event(&self, _instance: &Stored) -> Result<Option<Message>, String> {
         Ok(None)
+    }
+    /// The event that calls the end function of an instance that has just ended.
+    #[doc(hidden)]
+    fn end_call(&self, _instance: &Stored) -> Option<Message> {
+        None
     }
     /// Whether a step is a function of the saga's own service.
     #[doc(hidden)]
@@ -81,8 +86,14 @@ impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
     }
 
     fn end_events(&self) -> Vec<EventType> {
-        let types: std::collections::BTreeSet<_> = self.ends.iter().map(|end| end.event.clone()).collect();
+        let types: std::collections::BTreeSet<_> =
+            Status::ALL.into_iter().flat_map(|status| self.end_types(status)).collect();
         types.into_iter().collect()
+    }
+
+    fn end_call(&self, instance: &Stored) -> Option<Message> {
+        self.end_call.as_ref()?;
+        self.build_end_call(instance.status, &instance.clone().into_typed().ok()?)?.ok()
     }
 
     fn end_event(&self, instance: &Stored) -> Result<Option<Message>, String> {

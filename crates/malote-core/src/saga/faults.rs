@@ -4,7 +4,7 @@
 //! release can read: `Refused` without an answer if nothing was sent, and `Unknown` if the reply could not be applied.
 
 use super::{
-    Direction, EntryKind, Leg, StepState,
+    Direction, EntryKind, Leg, StepRequest, StepState,
     working_state::{LegIndex, Transition},
 };
 
@@ -27,7 +27,12 @@ impl Leg {
 
     /// Whether the whole step failed before it began, so that a retry must evaluate its condition and parts.
     pub(super) fn failed_on_entry(&self) -> bool {
-        self.has_fault() && self.doing.asks == 0 && self.id.part.is_none()
+        self.is_unsent() && self.id.part.is_none()
+    }
+
+    /// Whether it has failed before its participant got the command.
+    pub(super) fn is_unsent(&self) -> bool {
+        self.has_fault() && self.doing.asks == 0
     }
 }
 
@@ -40,6 +45,20 @@ impl<S> Transition<'_, S> {
             Direction::Undo => StepState::UndoFailed { reason },
         };
         self.set_step_state(at, state);
+    }
+
+    /// Whether a leg's function cannot have run, given that the sidecar has not called it for one sending.
+    pub fn has_one_open_sending(&self, at: LegIndex) -> bool {
+        let leg = &self.instance.legs[at];
+        leg.doing.asks == 1 && !leg.has_fault() && matches!(leg.state, StepState::Asked | StepState::Unknown { .. })
+    }
+
+    /// Takes that sending back. The operation keeps its ID, and its command is built anew.
+    pub fn unsend(&mut self, at: LegIndex, reason: String) {
+        self.cancel_timer(at, Direction::Do);
+        self.instance.legs[at].doing =
+            StepRequest { attempt: self.instance.legs[at].doing.attempt, ..Default::default() };
+        self.fail_unsent(at, Direction::Do, reason);
     }
 
     /// The operation stays unanswered, so a retry repeats it instead of doing the work twice.

@@ -67,11 +67,28 @@ pub enum SagaAction {
     Abandon,
 }
 
+/// Begins the step of the retry that stands for an upgrade. Programs match on the variants, so there can be no further one, and an
+/// earlier release denies the retry of an unknown step.
+const UPGRADE: &str = "@version ";
+
 impl SagaAction {
+    /// Moves an instance of a saga document to another version.
+    #[doc(hidden)]
+    pub fn upgrade(version: u32) -> Self {
+        Self::Retry { step: Some(format!("{UPGRADE}{version}")) }
+    }
+
+    /// The version to which it moves the instance.
+    #[doc(hidden)]
+    pub fn upgrade_target(&self) -> Option<u32> {
+        let Self::Retry { step: Some(step) } = self else { return None };
+        step.strip_prefix(UPGRADE)?.parse().ok()
+    }
+
     /// The step that it names.
     pub fn step(&self) -> Option<&str> {
         match self {
-            Self::Retry { step } => step.as_deref(),
+            Self::Retry { step } => step.as_deref().filter(|_| self.upgrade_target().is_none()),
             Self::Skip { step, .. } => Some(step),
             Self::Compensate | Self::TurnBack | Self::Abandon => None,
         }
@@ -80,6 +97,7 @@ impl SagaAction {
     /// Returns the name used in output for operators and scripts.
     pub fn as_str(&self) -> &'static str {
         match self {
+            _ if self.upgrade_target().is_some() => "upgrade",
             Self::Retry { .. } => "retry",
             Self::Skip { .. } => "skip",
             Self::Compensate => "compensate",

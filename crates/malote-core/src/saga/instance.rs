@@ -60,7 +60,7 @@ pub struct Instance<S> {
     pub id: Uuid,
     /// The definition's name.
     pub definition: String,
-    /// The version under which it began, and ends.
+    /// The version under which it runs. Only an upgrade changes it.
     pub version: u32,
     /// The state shared by its steps.
     pub state: S,
@@ -170,6 +170,11 @@ impl StepState {
     /// Whether an answer or a timer is awaited.
     pub fn is_pending(&self) -> bool {
         matches!(self, Self::Asked | Self::Resting | Self::Undoing | Self::UndoResting { .. })
+    }
+
+    /// Whether the saga can go on from it.
+    pub(super) fn is_passed(&self) -> bool {
+        matches!(self, Self::Done | Self::Skipped | Self::LeftOut)
     }
 
     /// Whether it is being undone, or was.

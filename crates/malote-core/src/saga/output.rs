@@ -202,6 +202,8 @@ pub enum EntryKind {
     Ignored,
     /// A signal arrived before its step was reached, and is kept for it.
     Kept,
+    /// An operator moved the saga to another version of its document.
+    Upgraded,
 }
 
 impl EntryKind {
@@ -227,6 +229,7 @@ impl EntryKind {
             Self::Abandoned => "abandoned",
             Self::Ignored => "ignored",
             Self::Kept => "kept",
+            Self::Upgraded => "upgraded",
         }
     }
 }

@@ -9,7 +9,7 @@ impl<S> Saga<S> {
     pub fn routes(&self) -> Vec<Route> {
         let outline = self.outline();
         let mut routes = outline.routes();
-        let end = |status: Status| self.ends.iter().find(|end| end.status == status).map(|end| end.event.clone());
+        let end = |status: Status| self.end_types(status);
         for step in &outline.steps {
             for undo in step.undone_by.iter().filter(|undo| !undo.local) {
                 add_route(&mut routes, &undo.asks.done, end(Status::Compensated));
@@ -19,7 +19,7 @@ impl<S> Saga<S> {
             }
             let may_be_last = !outline.steps.iter().any(|other| other.stage > step.stage && always_awaits_reply(other));
             let mut next = outline.commands_from(step.stage + 1);
-            next.extend(end(Status::Completed).filter(|_| may_be_last));
+            next.extend(end(Status::Completed).into_iter().filter(|_| may_be_last));
             add_route(&mut routes, &step.asks.done, next.clone());
             match &step.asks.refused {
                 Some(refused) if self.is_optional(&step.name) => add_route(&mut routes, refused, next),

@@ -99,9 +99,10 @@ impl RequestedAction {
 
     /// The action's target in the audit log.
     pub fn target(&self) -> String {
-        match self.deed.step() {
-            Some(step) => format!("saga {}, step {step}", self.saga),
-            None => format!("saga {}", self.saga),
+        match (self.deed.step(), self.deed.upgrade_target()) {
+            (Some(step), _) => format!("saga {}, step {step}", self.saga),
+            (_, Some(version)) => format!("saga {}, to version {version}", self.saga),
+            _ => format!("saga {}", self.saga),
         }
     }
 }

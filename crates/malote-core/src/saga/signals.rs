@@ -45,8 +45,12 @@ impl Reply {
 impl<S> Instance<S> {
     /// Returns the step and the type of each signal that has arrived before its step was reached.
     pub fn kept_signals(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.kept().map(|(step, signal)| (step, signal.kind.as_str()))
+    }
+
+    pub(super) fn kept(&self) -> impl Iterator<Item = (&str, &Sent)> {
         let kept = self.legs.iter().filter(|leg| leg.id.step == SIGNAL);
-        kept.filter_map(|leg| Some((leg.id.part(), leg.doing.sent.as_ref()?.kind.as_str())))
+        kept.filter_map(|leg| Some((leg.id.part(), leg.doing.sent.as_ref()?)))
     }
 }
 

@@ -3,7 +3,7 @@
 
 use super::{
     Decision, Entry, EntryKind, ErasedSaga, INSTANCE, IgnoredReason, Input, SagaAction, SagaChange, Send, Status,
-    Stored, Timer, Verdict,
+    Stored, Timer, VERSION, Verdict,
     incoming::Incoming,
     messages::{seal, timer},
     restore::{Decided, Effect, FIRST, Hold, Origin, Provenance},
@@ -80,6 +80,13 @@ impl<'a> Turn<'a> {
             messages: Vec::new(),
             effects: Vec::new(),
         }
+    }
+
+    /// Records that the instance has just left this version, since a restore could take it back.
+    pub fn record_upgrade(&mut self, from: u32, sealer: &Sealer) -> Outcome {
+        let decided = Decided::Upgrade { from, to: self.change.instance.version };
+        self.messages.push(self.seal_timer(&decided.to_string(), sealer)?);
+        Ok(())
     }
 
     /// Applies an input, and returns the local steps to run. The reply of each is a further input.
@@ -192,11 +199,16 @@ impl<'a> Turn<'a> {
 
     fn announce_end(&mut self, status: Status, sealer: &Sealer) -> Outcome {
         let instance: &Stored = &self.change.instance;
-        let Some(event) = self.code.end_event(instance).map_err(Failure::reject)? else { return Ok(()) };
         let id = self.known.end_event_id(instance.id, status);
-        self.effects.extend(self.known.continued().map(|_| Effect::ReopenEnd(id)));
         let names = |origin: &Origin| [(INSTANCE.into(), instance.id.to_string()), origin.attribute()];
-        self.messages.push(Envelope { id, ..seal(sealer, event, self.known.origin.iter().flat_map(names).collect())? });
+        let event = self.code.end_event(instance).map_err(Failure::reject)?.map(|event| (id, event, None));
+        let version = (VERSION.to_owned(), instance.version.to_string());
+        let call = self.code.end_call(instance).map(|call| (Uuid::new_v5(&id, b"function"), call, Some(version)));
+        for (id, event, version) in event.into_iter().chain(call) {
+            self.effects.extend(self.known.continued().map(|_| Effect::ReopenEnd(id)));
+            let attributes = self.known.origin.iter().flat_map(names).chain(version).collect();
+            self.messages.push(Envelope { id, ..seal(sealer, event, attributes)? });
+        }
         Ok(())
     }
 }

@@ -5,6 +5,7 @@ use crate::{
     port::InspectFuture,
     saga::{
         OperationId,
+        document::Document,
         proofs::SagaKey,
         restore::{Fingerprint, Origin, Provenance},
     },
@@ -86,6 +87,11 @@ pub trait SagaLookups {
     /// Stores those that are missing, unless their saga has ended. Returns their number.
     fn restore_cancellations<'a>(&'a self, _all: &'a [AcceptedCancellation]) -> InspectFuture<'a, u64> {
         Box::pin(ready(Ok(0)))
+    }
+
+    /// The stored documents of all services.
+    fn documents(&self) -> InspectFuture<'_, Vec<Document>> {
+        Box::pin(ready(Ok(Vec::new())))
     }
 
     /// The names and versions of the stored documents.

@@ -1,12 +1,13 @@
 //! A saga of functions has an outcome that the same functions could have produced if they were called in order, or it is stuck.
 //!
 //! `reference.rs` interprets random programs sequentially, and uses nothing of malote. `world.rs` runs their documents with the
-//! product's state machine, in random histories.
+//! product's state machine, in random histories. `versions.rs` does the same for deployments and upgrades.
 #![allow(missing_docs)]
 
 mod document;
 mod program;
 mod reference;
+mod versions;
 mod world;
 
 use fastrand::Rng;

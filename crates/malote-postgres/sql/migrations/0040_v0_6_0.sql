@@ -10,6 +10,7 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 
 -- Changes to tables and indexes, and dropped functions.
 ALTER TABLE malote.saga ADD COLUMN seed text, ADD COLUMN is_validated boolean;
+ALTER TABLE malote.saga_document ADD COLUMN is_guarded boolean;
 CREATE TABLE malote.saga_signal (
     saga       uuid    NOT NULL,
     step       text    NOT NULL,
@@ -454,7 +455,11 @@ LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp A
                  FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n),
                       LATERAL (SELECT coalesce(max(l.at), s.changed_at) AS at FROM malote.saga_log l
                                 WHERE l.saga = s.id AND l.leg = legs.leg ->> 'id' AND l.what = 'asked') AS asked
-                WHERE malote.readable_json(s.steps)::jsonb ? (leg ->> 'id')))
+                WHERE malote.readable_json(s.steps)::jsonb ? (leg ->> 'id')),
+           'passed', ARRAY(
+               SELECT step FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n), split_part(leg ->> 'id', '#', 1) AS step
+                WHERE s.heading = 'do' AND NOT starts_with(step, '@')
+                GROUP BY step HAVING bool_and(leg #>> '{state,is}' IN ('done', 'skipped', 'left_out')) ORDER BY min(n)))
       FROM malote.saga_by_key($1, $2, $3) AS s WHERE s.id IS NOT NULL
 $$;
 

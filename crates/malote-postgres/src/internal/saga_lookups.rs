@@ -7,6 +7,7 @@ use malote_core::{
     inspect::InspectFuture,
     internal::{
         AcceptedCancellation, AnyTx, SagaLookups, SagaNotes, SignalTarget,
+        document::Document,
         operator::{Query, RowSink},
         restore::Origin,
     },
@@ -51,6 +52,10 @@ impl SagaLookups for Postgres {
             .bind(column(all, |row| row.origin.as_ref().map(Origin::to_string)))
             .bind(column(all, |row| row.is_proven));
         self.with_context("restoring cancellations", async move { Ok(self.inner.fetch_all(query).await?.len() as u64) })
+    }
+
+    fn documents(&self) -> InspectFuture<'_, Vec<Document>> {
+        Box::pin(async { Ok(self.saga_documents_of(None).await?.into_iter().map(|(_, document)| document).collect()) })
     }
 
     fn document_versions(&self) -> InspectFuture<'_, Vec<(String, u32)>> {

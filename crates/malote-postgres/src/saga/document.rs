@@ -11,6 +11,7 @@ struct StoredDocument {
     service: String,
     text: String,
     topics: String,
+    is_unguarded: bool,
 }
 
 #[doc(hidden)]
@@ -34,12 +35,16 @@ impl Postgres {
     pub async fn saga_documents_of(&self, service: Option<&str>) -> Result<Vec<(String, Document)>, StoreError> {
         let stored = self.inner.fetch_all(self.inner.sql.list_saga_documents.query()).await.and_then(decode);
         let stored = stored.map_err(|error| self.inner.failed("reading saga documents", error))?;
-        let parse = |StoredDocument { name, version, text, topics, .. }: &StoredDocument| {
+        let parse = |StoredDocument { name, version, text, topics, is_unguarded, .. }: &StoredDocument| {
             let topics = serde_json::from_str(topics).map_err(|error| error.to_string());
-            topics.and_then(|topics| Ok(Document::parse(text)?.with_default_topics(topics))).map_err(|why| {
-                let doing = format!("reading the stored version {version} of saga {name:?}");
-                refusal(doing, format!("{why}; a newer release may have stored it"))
-            })
+            topics
+                .and_then(|topics| {
+                    Ok(Document::parse(text)?.with_default_topics(topics).stored_unguarded(*is_unguarded))
+                })
+                .map_err(|why| {
+                    let doing = format!("reading the stored version {version} of saga {name:?}");
+                    refusal(doing, format!("{why}; a newer release may have stored it"))
+                })
         };
         let selected = stored.iter().filter(|stored| service.is_none_or(|service| stored.service == service));
         selected.map(|stored| Ok((stored.service.clone(), parse(stored)?))).collect()
@@ -95,12 +100,12 @@ impl Postgres {
         if stored.is_some_and(|stored| Document::parse(&stored.text).is_ok_and(|stored| stored == *document)) {
             return Ok(Ok(()));
         }
-        if document.has_unique_keys()
+        if let Some(key) = document.recent_key()
             && self.inner.sql.check_earlier_sidecars.query().bind(service).fetch_optional(&mut *tx).await?.is_some()
         {
             return Ok(Err(format!(
-                "it has `unique_keys`, but a sidecar of {service} from before release 0.6.0 has run within the last two minutes, \
-                 and would call its effects with other keys; first deploy this release without the option"
+                "it has `{key}`, but a sidecar of {service} from before release 0.6.0 has run within the last two minutes, \
+                 and cannot read that; first deploy this release without the option"
             )));
         }
         let outline = serde_json::to_string(&document.saga().outline()).map_err(unwritable)?;
@@ -121,9 +126,16 @@ impl Postgres {
 }
 
 fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
-    let rows = rows.iter().map(<(String, i64, String, String, String)>::from_row);
+    let rows = rows.iter().map(<(String, i64, String, String, String, bool)>::from_row);
     rows.map(|row| {
-        row.map(|(name, version, service, text, topics)| StoredDocument { name, version, service, text, topics })
+        row.map(|(name, version, service, text, topics, is_unguarded)| StoredDocument {
+            name,
+            version,
+            service,
+            text,
+            topics,
+            is_unguarded,
+        })
     })
     .collect()
 }

@@ -30,7 +30,7 @@ use malote_core::{
     wire,
 };
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     ops::ControlFlow,
     sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
@@ -55,6 +55,8 @@ struct ReleaseCache {
     claimed: Option<Instant>,
     /// When the handlers of skipped commands returned, in Unix milliseconds.
     skip_ends: BTreeMap<String, i64>,
+    /// The functions that this process has left to a higher saga version. It would claim their messages in vain.
+    outdated: BTreeSet<String>,
 }
 
 impl Releases {
@@ -239,6 +241,16 @@ impl<S: ServiceStore> Consumer<S> {
         })
     }
 
+    /// The failure of a message that calls a function of a higher saga version than this process has.
+    pub(super) fn lacks_version(&self, kind: &str, version: u32, fate: Fate) -> HandlerError {
+        self.releases.known().outdated.insert(kind.to_owned());
+        let function = format!("{kind} in version {version} of its saga");
+        match fate {
+            Fate::Park(wait) => HandlerError::unhandled(&function, wait),
+            Fate::DeadLetter | Fate::Skip => HandlerError::no_handler(&self.service.name, &function),
+        }
+    }
+
     /// Whether a claim would find nothing to retry, and have nothing to announce.
     pub(super) fn can_skip_claim(&self) -> bool {
         let is_announced = self.releases.known().announced.is_some_and(|at| at.elapsed() < ANNOUNCE_INTERVAL);
@@ -283,6 +295,8 @@ impl<S: ServiceStore> Consumer<S> {
                 }
             }
         }
+        let known = self.releases.known();
+        types.retain(|kind| !known.outdated.contains(kind));
         Ok(types)
     }
 }

@@ -3,7 +3,7 @@
 //! The requester (the command line, an admin API) needs no definitions. It stores the action, and a process that has
 //! them applies it, in one transaction with the instance and the audit log.
 
-use super::{coordinator::Coordinator, local::LocalMode};
+use super::{coordinator::Coordinator, local::LocalMode, upgrade::Obstacle};
 use crate::{supervise::Heartbeat, telemetry, timeout::with_timeout, work_poll::WorkPoll};
 use malote_core::{
     Causation, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
@@ -118,14 +118,23 @@ impl<S: ServiceStore> Coordinator<S> {
         &self,
         tx: &mut S::Tx,
         request: &RequestedAction,
-        loaded: Loaded,
+        mut loaded: Loaded,
         begun: Instant,
     ) -> Outcome<Execution> {
-        let (input, mut facts) = (Input::Act(request.act.clone(), request.deed.clone()), self.facts(&loaded, begun));
+        let (mut input, mut former) = (Input::Act(request.act.clone(), request.deed.clone()), None);
+        if let (Some(to), Loaded::Present(instance)) = (request.deed.upgrade_target(), &mut loaded) {
+            former = Some(instance.version);
+            input = match Box::pin(self.upgrade(tx, instance, to, &request.act)).await? {
+                Ok(input) => input,
+                Err(Obstacle::Denied(why)) => return Ok(Execution::Denied(why)),
+                Err(Obstacle::NotLoaded) => return Ok(Execution::Postponed),
+            };
+        }
+        let mut facts = self.facts(&loaded, begun);
         let next = self.recover(tx, (request.saga, &loaded), &mut facts, Trigger::Action(&input)).await?;
         Ok(match (next, facts.code, loaded) {
             (Next::Advance, Some(code), Loaded::Present(instance)) => {
-                match self.run_turn(tx, code, instance, input, LocalMode::Isolated).await? {
+                match self.run_turn_from(former, tx, code, instance, input, LocalMode::Isolated).await? {
                     TurnOutput { verdict: Verdict::Denied(why), .. } => Execution::Denied(why),
                     turn => Execution::Done(Box::new(turn)),
                 }

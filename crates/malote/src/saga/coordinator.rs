@@ -7,12 +7,12 @@ use super::{
 use crate::Outbox;
 use malote_core::{
     Class, EventType, Failure, Lane, ServiceStore, Store, StoreError, Transaction,
-    internal::coordinator::TurnOutput,
+    internal::{coordinator::TurnOutput, document::Document},
     saga::{ErasedSaga, Outline},
     topology::{Contracts, Reaction, Route},
 };
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, HashMap},
     sync::Arc,
 };
 use uuid::Uuid;
@@ -25,7 +25,7 @@ pub(crate) struct Coordinator<S: Store> {
     pub(super) outbox: Outbox<S>,
     pub(super) machines: BTreeMap<(String, u32), Box<dyn ErasedSaga>>,
     /// Those of `machines` that are defined by documents.
-    pub(super) documents: BTreeSet<(String, u32)>,
+    pub(super) documents: BTreeMap<(String, u32), Document>,
     pub(super) locals: HashMap<String, Box<dyn HandleCommand<S>>>,
     pub(crate) faults: Vec<String>,
     /// The type of its timers, which is also their topic.
@@ -45,7 +45,7 @@ impl<S: ServiceStore> Coordinator<S> {
             consumer: service.into(),
             outbox,
             machines,
-            documents: BTreeSet::new(),
+            documents: BTreeMap::new(),
             locals,
             faults: Vec::new(),
             timers,

@@ -28,10 +28,13 @@ mod signal;
 mod start;
 mod strays;
 mod unit_of_work;
+mod upgrade;
 mod versions;
 
 pub(crate) use acts::ActionWorker;
 pub(crate) use malote_core::internal::{coordinator::GIVEN_UP, restore::FIRST};
+#[cfg(feature = "postgres")]
+pub(crate) use notice::not_called;
 pub(crate) use notice::{ReplyTo, given_up, refused, timer_type};
 pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
 #[cfg(feature = "postgres")]
@@ -104,7 +107,7 @@ impl<S: ServiceStore> Sagas<S> {
     #[doc(hidden)]
     pub fn define_document(self, document: &malote_core::internal::document::Document) -> Self {
         self.change(|coordinator| {
-            coordinator.documents.insert((document.name().to_owned(), document.version()));
+            coordinator.documents.insert((document.name().to_owned(), document.version()), document.clone());
             coordinator.define(Box::new(document.saga()));
         })
     }

@@ -62,11 +62,20 @@ fn last_delivery(envelope: &Envelope, topic: &str, why: &str) -> Option<Notice> 
     Some((Message { kind, topic: topic.to_owned(), key, content_type, payload }, attributes))
 }
 
+/// The notice that a sidecar does not call its own saga's function. It takes the place of the reply.
+#[cfg(feature = "postgres")]
+pub(crate) fn not_called(command: &Envelope, reason: String) -> Option<Notice> {
+    without_reply(command, &timer_type(&command.source).topic, reason)
+}
+
 fn command_given_up(envelope: &Envelope, topic: &str, class: Class, why: &str) -> Option<Notice> {
+    without_reply(envelope, topic, format!("the command became a dead letter ({}): {why}", class.as_str()))
+}
+
+fn without_reply(envelope: &Envelope, topic: &str, reason: String) -> Option<Notice> {
     let address = Address::of(envelope).ok().flatten()?;
-    let reason = format!("the command became a dead letter ({}): {why}", class.as_str());
     // with the origin of the saga that has the operation, the notice makes the coordinator hold this one
-    let origin = match Refusal::find(why) {
+    let origin = match Refusal::find(&reason) {
         Some(Refusal::OtherSaga(Some(rival))) if address.undoes.is_none() => Some(rival),
         _ => Origin::of(envelope),
     };

@@ -38,7 +38,8 @@ impl<S: ServiceStore> Coordinator<S> {
             let next = self.recover(tx, (message.saga, &loaded), &mut facts, Trigger::Message(&message)).await?;
             match (next, facts.code, loaded) {
                 (Next::Advance, Some(code), Loaded::Present(instance)) => {
-                    let mut turn = self.run_turn(tx, code, instance, message.input.clone(), locals).await?;
+                    let input = self.input_after_upgrade(&instance, &message);
+                    let mut turn = self.run_turn(tx, code, instance, input, locals).await?;
                     turn.attribute_to(&message)?;
                     unit.save_at_flush(turn.change);
                     published.extend(turn.messages);
@@ -139,9 +140,23 @@ impl<S: ServiceStore> Coordinator<S> {
         input: Input,
         locals: LocalMode<'_>,
     ) -> Outcome<TurnOutput> {
+        self.run_turn_from(None, tx, code, instance, input, locals).await
+    }
+
+    /// The same for an instance that has just left the version `former`.
+    pub(super) async fn run_turn_from(
+        &self,
+        former: Option<u32>,
+        tx: &mut S::Tx,
+        code: &dyn ErasedSaga,
+        instance: Box<Stored>,
+        input: Input,
+        locals: LocalMode<'_>,
+    ) -> Outcome<TurnOutput> {
         let (saga, before) = (instance.id, instance.status);
         let change = SagaChange::of(instance, tx.sealer().cause.trace.clone());
         let mut turn = Turn::new(code, &self.timers, change, self.provenance(tx, saga), &input);
+        former.map_or(Ok(()), |former| turn.record_upgrade(former, tx.sealer()))?;
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
             for step in turn.apply(input, tx.sealer())? {

@@ -1,6 +1,6 @@
 //! Tracks which saga versions this process has code for, and reports unfinished instances of other versions.
 //!
-//! An instance finishes under the definition that it started with. Its messages wait for a process that has that code,
+//! An instance keeps its version until an operator upgrades it. Its messages wait for a process that has that code,
 //! so nothing is lost.
 
 use super::coordinator::Coordinator;
@@ -44,7 +44,7 @@ impl<S: ServiceStore> Coordinator<S> {
     pub(super) async fn check_documents(&self) -> Result<(), StoreError> {
         let Some(store) = self.outbox.store().internal() else { return Ok(()) };
         let mut stored = store.document_versions().await?.into_iter();
-        match stored.find(|version| self.machines.contains_key(version) && !self.documents.contains(version)) {
+        match stored.find(|version| self.machines.contains_key(version) && !self.documents.contains_key(version)) {
             None => Ok(()),
             Some((name, version)) => Err(StoreError {
                 doing: format!("registering version {version} of saga {name:?}"),

@@ -1,19 +1,22 @@
 //! Completes the requests for the function steps of a sidecar's own sagas, so that every library gets the same guarantees.
 
-use super::Push;
+use super::{
+    Push,
+    versions::{Verdict, Versions},
+};
 use crate::{Outbox, Service};
 use malote_core::{
     Envelope, Message, StoreError,
     inspect::Inspect,
     internal::{
-        document::{Document, Function},
-        functions::{VALIDATED, attribute, own_key},
+        document::{Deployed, Function},
+        functions::{NOT_CALLED, VALIDATED, attribute, own_key},
+        routing::Fate,
     },
     saga::{Address, OperationId, OperationState, SagaStore},
 };
 use malote_postgres::Postgres;
 use std::sync::Arc;
-use tokio::sync::Mutex;
 
 /// On the compensation of an effect: that effect's idempotency key.
 const EFFECT_KEY: &str = "maloteeffectkey";
@@ -23,41 +26,64 @@ const VALIDATED_FIELDS: &str = "malotevalidated";
 pub(super) struct Functions {
     service: Arc<str>,
     outbox: Outbox<Postgres>,
-    /// The stored versions, which never change.
-    documents: Mutex<Vec<Document>>,
+    versions: Versions,
 }
 
-/// How the request for a function differs from that for another command.
-#[derive(Default)]
-pub(super) struct FunctionCall {
-    /// What to send instead of the command.
-    pub event: Option<Envelope>,
-    /// The type of its refusal, while that could contradict an earlier attempt.
-    pub withheld: Option<String>,
-    /// The reply to store instead of calling it.
-    pub called_off: Option<Message>,
+/// What to do about a message to the service's own function.
+pub(super) enum FunctionCall {
+    Request {
+        /// What to send instead of the message.
+        event: Option<Box<Envelope>>,
+        /// The type of its refusal, while that could contradict an earlier attempt.
+        withheld: Option<String>,
+    },
+    /// Stores this reply instead of calling it.
+    CalledOff(Message),
+    /// It would run on a wrong state. The reason is for its saga.
+    Unsafe(String),
+    /// It belongs to this version, which is higher than any of this release.
+    Lacking(u32, Fate),
+}
+
+impl FunctionCall {
+    pub(super) const UNCHANGED: Self = Self::Request { event: None, withheld: None };
 }
 
 impl Functions {
-    pub(super) fn new(service: &Service<Postgres>) -> Self {
-        Self { service: service.name.clone(), outbox: service.outbox(), documents: Mutex::default() }
+    pub(super) fn new(service: &Service<Postgres>, deployed: Deployed) -> Self {
+        Self { service: service.name.clone(), outbox: service.outbox(), versions: Versions::new(service, deployed) }
     }
 
-    /// For a compensation, the operation that it undoes must be answered or called off by now.
-    pub(super) async fn prepare(&self, push: Push<'_>, address: &Address) -> Result<FunctionCall, StoreError> {
-        let document = self.document(address).await?;
-        let function = document.as_ref().and_then(|it| it.function(&address.operation.leg, &push.event.kind));
-        let Some(function) = function else { return Ok(FunctionCall::default()) };
+    /// `address` is that of a command. For a compensation, the operation that it undoes must be answered or called off by now.
+    pub(super) async fn prepare(&self, push: Push<'_>, address: Option<&Address>) -> Result<FunctionCall, StoreError> {
+        let document = match address {
+            Some(address) => self.versions.document(&address.definition, address.version).await?,
+            None => None,
+        };
+        let function = document.as_ref().zip(address).and_then(|(document, address)| {
+            Some((document.function(&address.operation.leg, &push.event.kind)?, address))
+        });
         // a transaction holds its operation's lock until it ends
         let may_overlap = push.may_overlap && !push.is_transactional;
-        let OperationId { saga, leg, .. } = &address.operation;
-        if function.may_be_called_off(push.is_transactional)
+        if let Some((function, Address { operation: OperationId { saga, leg, .. }, .. })) = function
+            && function.may_be_called_off(push.is_transactional)
             && let Some(saga) = self.outbox.store().saga(*saga).await?
             && let Some(refusal) = function.called_off(&saga, leg, &push.event.key, may_overlap)
         {
-            return Ok(FunctionCall { called_off: Some(refusal), ..FunctionCall::default() });
+            return Ok(FunctionCall::CalledOff(refusal));
         }
-        let mut event = push.event.clone();
+        let event = match self.versions.judge(push.event, address).await? {
+            Verdict::Run(event) => event,
+            Verdict::Unsafe(why) if push.is_transactional || !(push.was_attempted || may_overlap) => {
+                return Ok(FunctionCall::Unsafe(format!("{NOT_CALLED}{why}")));
+            }
+            Verdict::Unsafe(why) => {
+                return Ok(FunctionCall::Unsafe(format!("its function is not called again: {why}")));
+            }
+            Verdict::Lacking(version, fate) => return Ok(FunctionCall::Lacking(version, fate)),
+        };
+        let Some((function, address)) = function else { return Ok(FunctionCall::Request { event, withheld: None }) };
+        let mut event = event.unwrap_or_else(|| Box::new(push.event.clone()));
         if attribute(&event, VALIDATED).is_some() {
             event.headers.push((VALIDATED_FIELDS.into(), serde_json::json!(function.own_fields()).to_string()));
         }
@@ -70,7 +96,7 @@ impl Functions {
             }
         }
         let withheld = function.refusal().filter(|_| may_overlap);
-        Ok(FunctionCall { event: Some(event), withheld: withheld.map(str::to_owned), called_off: None })
+        Ok(FunctionCall::Request { event: Some(event), withheld: withheld.map(str::to_owned) })
     }
 
     async fn add_result(
@@ -89,14 +115,5 @@ impl Functions {
             event.payload = payload.into();
         }
         Ok(())
-    }
-
-    async fn document(&self, address: &Address) -> Result<Option<Document>, StoreError> {
-        let is_wanted = |it: &&Document| it.name() == address.definition && it.version() == address.version;
-        let mut documents = self.documents.lock().await;
-        if !documents.iter().any(|document| is_wanted(&document)) {
-            *documents = self.outbox.store().saga_documents(&self.service).await?;
-        }
-        Ok(documents.iter().find(is_wanted).cloned())
     }
 }

@@ -8,7 +8,8 @@
 //! ```
 //!
 //! A push is a target of the delivery engine (`consumer/targets/push.rs`). `postgres.rs` makes the request, and `availability.rs` stops
-//! the consumer while the application is down. docs/decisions/0051-the-sidecar.md has the reasons. `coordinator.rs` runs its sagas, and `functions.rs` completes their requests.
+//! the consumer while the application is down. docs/decisions/0051-the-sidecar.md has the reasons. `coordinator.rs` runs its sagas, `functions.rs` completes their requests, and
+//! `versions.rs` withholds those of another version.
 
 #![cfg_attr(not(feature = "postgres"), allow(dead_code))]
 
@@ -21,6 +22,8 @@ mod functions;
 mod mount;
 #[cfg(feature = "postgres")]
 mod postgres;
+#[cfg(feature = "postgres")]
+mod versions;
 
 pub(crate) use availability::Availability;
 pub use declared::{must_lead_to, report_drift};
@@ -33,7 +36,7 @@ pub use mount::{
 use crate::any_handler::CallResult;
 use malote_core::{
     Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext,
-    internal::{delivery::Load, failure_details::Exception},
+    internal::{delivery::Load, failure_details::Exception, routing::Fate},
 };
 use std::{sync::Arc, time::Duration};
 
@@ -138,6 +141,8 @@ pub(crate) struct Push<'a> {
     pub(crate) is_transactional: bool,
     /// Whether an earlier attempt may still run.
     pub(crate) may_overlap: bool,
+    /// Whether there may have been an earlier attempt.
+    pub(crate) was_attempted: bool,
 }
 
 /// What a push has learned besides its outcome.
@@ -153,6 +158,8 @@ pub(crate) struct PushReport {
     pub(crate) is_unanswered: bool,
     /// Whether the application has exited during the request.
     pub(crate) has_crashed: bool,
+    /// Set instead of a request if the event calls a function of this higher saga version.
+    pub(crate) lacking: Option<(u32, Fate)>,
     pub(crate) load: Option<Load>,
     pub(crate) exception: Option<Arc<Exception>>,
 }

@@ -4,6 +4,7 @@ use super::{Endpoint, postgres::PostgresApplication};
 use crate::{HandlerLimits, Service};
 use malote_core::{
     EventType,
+    internal::{document::Deployed, routing::saga_mark},
     retry::Policy,
     topology::{Contract, ServiceTopology},
 };
@@ -24,6 +25,8 @@ pub struct Subscriptions {
     pub timeout: Duration,
     /// The types that have settings of their own.
     pub by_type: HashMap<String, TypeSettings>,
+    /// The saga versions whose functions the application has.
+    pub deployed: Deployed,
 }
 
 /// How a sidecar delivers one type.
@@ -45,8 +48,9 @@ pub fn mount(
     subscriptions: Subscriptions,
 ) -> Service<Postgres> {
     let application = PostgresApplication::new(&service, endpoint, &subscriptions);
-    let Subscriptions { events, commands, by_type, .. } = subscriptions;
+    let Subscriptions { events, commands, by_type, deployed, .. } = subscriptions;
     let mut service = mount_publisher(service).push_to(Arc::new(application), events, commands);
+    service.saga_marks = deployed.versions().into_iter().map(|(saga, version)| saga_mark(saga, version)).collect();
     for (kind, TypeSettings { policy, limits, .. }) in by_type {
         service.routes.get_mut(&kind).into_iter().for_each(|registration| registration.policy = Some(policy));
         service.limits.insert(kind, limits);

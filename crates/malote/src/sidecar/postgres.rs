@@ -8,11 +8,11 @@ use super::{
 use crate::{
     Outbox, Service,
     any_handler::{CallResult, cause_of, rejected},
-    saga::{answer_external, begin_external},
+    saga::{answer_external, begin_external, not_called},
 };
 use malote_core::{
     Admission, BoxFuture, Causation, Envelope, Failure, Lane, Outcome, StoreError, chain,
-    internal::{Incident, IncidentKind, delivery::Load, functions::own_key},
+    internal::{Incident, IncidentKind, coordinator::seal, delivery::Load, functions::own_key},
     saga::Address,
 };
 use malote_postgres::{
@@ -67,7 +67,7 @@ impl PostgresApplication {
                 .iter()
                 .map(|(kind, own)| (kind.clone(), (own.timeout, own.timeout_advice.clone())))
                 .collect(),
-            functions: Functions::new(service),
+            functions: Functions::new(service, subscriptions.deployed.clone()),
             key: Mutex::default(),
         }
     }
@@ -115,21 +115,29 @@ impl PostgresApplication {
                 return Ok(Ok(CallResult::Settled(instead)));
             }
         }
-        let own_address = address.filter(|_| event.source == consumer);
-        let call = match own_address {
-            Some(address) => timeout_at(deadline, Box::pin(self.functions.prepare(push, address))).await,
-            None => Ok(Ok(FunctionCall::default())),
+        let call = match event.source == consumer {
+            true => timeout_at(deadline, Box::pin(self.functions.prepare(push, address))).await,
+            false => Ok(Ok(FunctionCall::UNCHANGED)),
         };
-        let FunctionCall { event: completed, withheld, called_off } = match call {
-            Ok(Ok(call)) => call,
-            Ok(Err(error)) => return Ok(Err(chain(&error))),
-            Err(_) => return Ok(Err(STORE_TIMED_OUT.into())),
+        let (completed, withheld) = match (call, address) {
+            (Ok(Ok(FunctionCall::Request { event, withheld })), _) => (event, withheld),
+            (Ok(Ok(FunctionCall::CalledOff(refusal))), Some(address)) => {
+                let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, address), refusal));
+                let Ok(answered) = timeout_at(deadline, answered).await else { return Ok(Err(STORE_TIMED_OUT.into())) };
+                return Ok(Ok(CallResult::Settled(answered?)));
+            }
+            (Ok(Ok(FunctionCall::CalledOff(_))), None) => (None, None),
+            (Ok(Ok(FunctionCall::Unsafe(why))), _) => return notify_saga(event, why).map(Ok),
+            (Ok(Ok(FunctionCall::Lacking(version, fate))), _) => {
+                report.lacking = Some((version, fate));
+                return Err(Failure::retry("this release lacks the function"));
+            }
+            (Ok(Err(error)), _) => return Ok(Err(chain(&error))),
+            (Err(_), _) => return Ok(Err(STORE_TIMED_OUT.into())),
         };
-        if let Some((refusal, address)) = called_off.zip(address) {
-            let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, address), refusal));
-            let Ok(answered) = timeout_at(deadline, answered).await else { return Ok(Err(STORE_TIMED_OUT.into())) };
-            return Ok(Ok(CallResult::Settled(answered?)));
-        }
+        // the reply names the version whose function has run
+        let readdressed = completed.as_deref().filter(|_| is_command).and_then(|it| Address::of(it).ok()?);
+        let address = readdressed.as_ref().or(address);
         let (trace, request, withheld) = (cause.trace.clone(), fastrand::i64(..), withheld.as_deref());
         let attempt =
             Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, withheld, timeout };
@@ -143,11 +151,11 @@ impl PostgresApplication {
             return Ok(Err(STORE_TIMED_OUT.into()));
         }
         let idempotency_key = match address {
-            Some(address) if own_address.is_some() => own_key(&address.operation, event).0,
+            Some(address) if event.source == consumer => own_key(&address.operation, event).0,
             Some(address) => address.operation.idempotency_key().0,
             None => self.idempotency_key(event),
         };
-        let event = completed.as_ref().unwrap_or(event);
+        let event = completed.as_deref().unwrap_or(event);
         let response = self.endpoint.send(Request { event, idempotency_key, token, trace, timeout });
         let sent = self.outcome(&event.kind, response, request, timeout, report).await?;
         Ok(sent.map(|()| CallResult::Accepted { needs_row: !self.at_least_once, request }))
@@ -345,4 +353,12 @@ fn failure_committed(service: &str, event: &Envelope) -> Incident {
             event.kind
         ),
     }
+}
+
+/// Tells a saga that its function is not called. An end function has no saga any more, so its event becomes a dead letter.
+fn notify_saga(event: &Envelope, why: String) -> Outcome<CallResult<Postgres>> {
+    let (notice, attributes) = not_called(event, why.clone()).ok_or_else(|| Failure::reject(why))?;
+    Ok(CallResult::Settled(Box::new(move |tx: &mut Tx| {
+        Box::pin(std::future::ready(seal(tx.sealer(), notice, attributes).map(|notice| vec![notice])))
+    })))
 }

@@ -109,6 +109,7 @@ fn runtime(store: &Postgres, log: &Arc<postgres::Log>, application: Application)
     let service = Service::new("depot", store.clone(), log.clone()).retry(policy).retention(long_retention());
     let events = vec![EventType::of::<Parcel>()];
     let subscriptions = Subscriptions {
+        deployed: Default::default(),
         events,
         commands: vec![EventType::of::<Weigh>()],
         at_least_once: false,

@@ -74,6 +74,7 @@ async fn start_process(server: &servers::Postgres, kind: &str) -> Running {
     let service = if kind == "sidecar" || kind == "documents" {
         let events = vec![EventType::of::<Ping>()];
         let subscriptions = Subscriptions {
+            deployed: Default::default(),
             events,
             commands: Vec::new(),
             at_least_once: false,

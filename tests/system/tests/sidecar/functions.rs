@@ -24,14 +24,14 @@ impl Scene {
         Some(scene)
     }
 
-    async fn reply_with(&self, call: Call, kind: &str, payload: &str) {
+    pub async fn reply_with(&self, call: Call, kind: &str, payload: &str) {
         let mut tx = self.admit(&call).await.expect("it is admitted");
         run(&mut tx, &format!("SELECT malote.reply('{kind}', '{payload}')")).await.unwrap();
         tx.commit().await.unwrap();
         call.answer(204, &[]);
     }
 
-    async fn ask(&self, call: &str) -> bool {
+    pub async fn ask(&self, call: &str) -> bool {
         self.until_rows(&format!("SELECT malote.{call}::text"), 1).await == ["true"]
     }
 
@@ -39,7 +39,7 @@ impl Scene {
         self.ask(&format!(r#"reply_late('{token}', 'book.done', '{{"hold": 7}}')"#)).await
     }
 
-    async fn signal(&self, n: i64, kind: &str) -> bool {
+    pub async fn signal(&self, n: i64, kind: &str) -> bool {
         self.ask(&format!("signal_saga('app', 'job', '{n}', '{kind}', '{{}}')")).await
     }
 
@@ -47,7 +47,7 @@ impl Scene {
         self.execute("UPDATE malote.scheduled SET due_at = now()").await;
     }
 
-    async fn until_saga(&self, condition: &str) {
+    pub async fn until_saga(&self, condition: &str) {
         self.until_rows(&format!("SELECT status FROM malote.saga WHERE {condition}"), 1).await;
     }
 

@@ -18,3 +18,4 @@ mod redrives;
 mod saga;
 mod scene;
 mod type_limits;
+mod versions;

@@ -77,7 +77,17 @@ impl Finding {
 
     /// Whether only a person can tell if it matters.
     pub fn needs_judgement(&self) -> bool {
-        ["renamed", "dropped", "catch-all", "rounded", "undecided", "not-handled", "unfinished"].contains(&self.problem)
+        [
+            "renamed",
+            "dropped",
+            "catch-all",
+            "rounded",
+            "undecided",
+            "not-handled",
+            "unfinished",
+            crate::settings::DEFAULT_WAIVER,
+        ]
+        .contains(&self.problem)
     }
 
     /// What a waiver names.

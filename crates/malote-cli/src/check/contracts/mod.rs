@@ -15,6 +15,7 @@ pub mod report;
 mod routes;
 pub mod stored;
 mod unfinished;
+mod versions;
 
 pub use pairs::Checker;
 

@@ -57,7 +57,7 @@ impl Report {
             let was_checked = match (waiver.earlier, &*waiver.problem) {
                 (_, OrderWaiver::PROBLEM) => false,
                 (true, _) => self.checked.earlier_versions > 0,
-                (_, "stored" | "unfinished") => self.checked.databases > 0,
+                (_, "stored" | "unfinished" | settings::DEFAULT_WAIVER) => self.checked.databases > 0,
                 _ => true,
             };
             if !is_used && was_checked {

@@ -4,13 +4,16 @@ use super::{
     finding::{Finding, Severity, Subject},
     pairs::consumes,
     stored::Scanned,
+    versions,
 };
 use crate::{check::sagas::Report, connect::store::Store, output::count, settings};
 use malote::{StoreError, chain, saga::Outline, topology::Map};
-use malote_core::internal::document::Document;
+use malote_core::internal::document::{Deployed, Document};
 use std::collections::BTreeSet;
 
 const KEEP_PARTICIPANT: &str = "Let the participant serve this version too, or deploy after these sagas have ended.";
+const KEEP_FUNCTIONS: &str = "Keep this version with its own functions, give a renamed step its former name as `renamed_from`, or \
+    move these sagas with `malote saga upgrade`.";
 const KEEP_DEFINITION: &str = "Keep this version as it is until these sagas have ended, and make changes in a new one.";
 const KEEP_COORDINATOR: &str = "Keep the coordinator and its name until these sagas have ended.";
 const REPLACE_LATEST: &str = "Let the participant serve it too, or give the declared document a higher version.";
@@ -60,6 +63,8 @@ impl Sagas {
     }
 
     pub(super) fn check(&self, map: &Map, declared: &[Document], database: &str, scanned: &mut Scanned) {
+        let deployed = Deployed::new(declared, []);
+        let stored = Vec::from_iter(self.documents.iter().map(|(_, document)| document.clone()));
         for (saga, number, instances) in &self.unfinished {
             let mut version = Version {
                 map,
@@ -74,6 +79,7 @@ impl Sagas {
                 Some((coordinator, document)) => {
                     version.check_coordinator(coordinator);
                     version.check_document(coordinator, document, declared);
+                    versions::check(document, &deployed, &stored).into_iter().for_each(|found| version.add(found));
                 }
                 None => {
                     version.check_outline(self.outlines.iter().find(|it| (&it.saga, &it.version) == (saga, number)))
@@ -124,6 +130,13 @@ impl Version<'_> {
 
     /// The sidecar runs the stored document, whatever the files have.
     fn check_document(&mut self, coordinator: &str, document: &Document, declared: &[Document]) {
+        let own = declared.iter().find(|it| (it.name(), it.version()) == (self.saga, self.number));
+        let document = &own.into_iter().fold(document.clone(), Document::declared_as);
+        let has_functions = Deployed::new(declared, []).highest(self.saga).is_some();
+        let advice = |kind: &str| {
+            let is_function = has_functions && document.function_types().any(|own| kind.starts_with(own));
+            if is_function { KEEP_FUNCTIONS } else { KEEP_PARTICIPANT }
+        };
         // a deploy updates an omitted topic only if a declared version omits it too
         let declared = Vec::from_iter(declared.iter().filter(|it| it.name() == self.saga).map(Document::stated_topics));
         let mut topics = document.stated_topics();
@@ -132,10 +145,10 @@ impl Version<'_> {
                 *topic = Some(document.default_topics().get(kind).unwrap_or(kind).clone());
             }
         }
-        let (report, unhandled) = Report::of_participants(document, &topics, self.map);
+        let (report, unhandled) = Report::of_participants(document, &topics, self.map, has_functions);
         for mistake in &report.errors {
             let (event, service) = &mistake.subject;
-            self.report(Severity::Error, Subject::new(event, service, ""), &mistake.text, KEEP_PARTICIPANT);
+            self.report(Severity::Error, Subject::new(event, service, ""), &mistake.text, advice(event));
         }
         for warning in &report.warnings {
             self.report(Severity::Note, Subject::new(self.saga, "", ""), warning, "");
@@ -143,7 +156,7 @@ impl Version<'_> {
         report.not_checked.iter().for_each(|what| self.skip(what));
         for command in unhandled {
             match self.describes(coordinator) {
-                true => self.unhandled(&command),
+                true => self.unhandled(&command, advice(&command)),
                 // a participant's repository need not describe the saga's other participants
                 false => self.skip(&format!("{command}: neither {coordinator} nor its participant is described")),
             }
@@ -169,7 +182,7 @@ impl Version<'_> {
         let commands = BTreeSet::from_iter(steps.chain(undos.map(|undo| &undo.asks)).map(|asks| &asks.command.name));
         for command in commands {
             if !map.flow.services.iter().any(|service| consumes(service, command)) {
-                self.unhandled(command);
+                self.unhandled(command, KEEP_PARTICIPANT);
             }
         }
     }
@@ -184,20 +197,24 @@ impl Version<'_> {
             || (!self.services.is_empty() && self.services.iter().all(|name| self.describes(name)))
     }
 
-    fn unhandled(&mut self, command: &str) {
+    fn unhandled(&mut self, command: &str, advice: &str) {
         let why = format!("no service handles {command}");
-        self.report(Severity::Error, Subject::new(command, "", ""), &why, KEEP_PARTICIPANT);
+        self.report(Severity::Error, Subject::new(command, "", ""), &why, advice);
     }
 
     fn report(&mut self, severity: Severity, subject: Subject, why: &str, advice: &str) {
+        self.add(Finding { severity, ..Finding::error("unfinished", subject, why.to_owned(), advice.to_owned()) });
+    }
+
+    /// Prefixes a finding's message with the version.
+    fn add(&mut self, finding: Finding) {
         let Self { saga, number, database, .. } = self;
         let (need, advice) = match self.instances {
-            0 => ("is what `start_saga` without a version starts".to_owned(), REPLACE_LATEST),
-            instances => (format!("has {}", count(instances, "unfinished saga")), advice),
+            0 => ("is what `start_saga` without a version starts".to_owned(), REPLACE_LATEST.to_owned()),
+            instances => (format!("has {}", count(instances, "unfinished saga")), finding.advice),
         };
-        let message = format!("{saga} version {number} {need} in {database}: {why}");
-        let finding = Finding::error("unfinished", subject, message, advice.to_owned());
-        self.scanned.findings.push(Finding { severity, ..finding });
+        let message = format!("{saga} version {number} {need} in {database}: {}", finding.message);
+        self.scanned.findings.push(Finding { message, advice, ..finding });
     }
 
     fn skip(&mut self, what: &str) {

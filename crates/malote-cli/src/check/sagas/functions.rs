@@ -8,7 +8,7 @@ use malote::topology::Map;
 use malote_core::internal::document::{Document, Payload};
 use std::collections::BTreeSet;
 
-pub(super) fn check(document: &Document, map: &Map, report: &mut Report) {
+pub(super) fn check(document: &Document, map: &Map, warns: bool, report: &mut Report) {
     let (written, read) = (document.written(), document.read());
     for types in document.function_commands() {
         let (command, reply) = (&types.command.name, &types.done.name);
@@ -27,7 +27,8 @@ pub(super) fn check(document: &Document, map: &Map, report: &mut Report) {
                 let text = format!("the function of {command} {verb} {added}, {result}");
                 match (added.is_empty(), removed.is_empty()) {
                     (true, _) => {}
-                    (false, true) => report.warning(text),
+                    (false, true) if warns => report.warning(text),
+                    (false, true) => {}
                     (false, false) => report.error(kind, service, format!("{text}, and no longer {verb} {removed}")),
                 }
             }

@@ -64,12 +64,22 @@ impl Report {
     }
 
     /// Only the comparison with the participants. Also returns the commands that none handles.
+    ///
+    /// If a declaration has the saga's functions, their documents are compared instead of their schemas, as far as a sidecar enforces that.
     #[cfg(feature = "contracts")]
-    pub fn of_participants(document: &Document, topics: &participants::Topics, map: &Map) -> (Self, Vec<String>) {
+    pub fn of_participants(
+        document: &Document,
+        topics: &participants::Topics,
+        map: &Map,
+        is_declared: bool,
+    ) -> (Self, Vec<String>) {
         let mut report = Self::default();
         let unhandled = participants::check(document, topics, map, &mut report);
         report.schemas(document, map);
-        functions::check(document, map, &mut report);
+        let is_kept = document.options().is_some_and(|options| options.own_functions);
+        if !is_declared || (document.is_unguarded() && !is_kept) {
+            functions::check(document, map, !is_declared, &mut report);
+        }
         (report, unhandled)
     }
 

@@ -114,12 +114,7 @@ impl SagaActionArgs {
         request: Request,
         single: impl AsyncFnOnce(&FoundSaga) -> Result<Exit, CommandError>,
     ) -> Result<Exit, CommandError> {
-        let Some(id) = self.selection.single() else {
-            let patience =
-                Patience::Sagas { wait: Duration::from_secs(self.wait), follow: self.follow.map(Duration::from_secs) };
-            let request = Request { select: self.selection.resolve(&self.database).await?, ..request };
-            return bulk::execute(request, Some(patience), &self.action, &self.database).await;
-        };
+        let Some(id) = self.selection.single() else { return self.run_on_selection(request).await };
         let Some(found) = id.find(&self.database).await? else {
             output::say(&format!("malote: {}", id.missing(&self.database)));
             return Ok(Exit::Refused);
@@ -127,6 +122,19 @@ impl SagaActionArgs {
         let end = single(&found).await;
         found.service.store.close().await;
         end
+    }
+
+    /// Even one saga gets the report of many, since its preview has the checks.
+    pub async fn upgrade(&self, version: u32) -> Result<Exit, CommandError> {
+        let request = self.batch.request(Action::SagaUpgrade, Selection::default());
+        self.run_on_selection(Request { to_version: Some(version), ..request }).await
+    }
+
+    async fn run_on_selection(&self, request: Request) -> Result<Exit, CommandError> {
+        let patience =
+            Patience::Sagas { wait: Duration::from_secs(self.wait), follow: self.follow.map(Duration::from_secs) };
+        let request = Request { select: self.selection.resolve(&self.database).await?, ..request };
+        bulk::execute(request, Some(patience), &self.action, &self.database).await
     }
 
     fn request(&self, request: &SagaAction, select: Selection) -> Request {

@@ -78,6 +78,17 @@ enum Command {
         #[command(flatten)]
         options: SagaActionArgs,
     },
+    /// Move unfinished sagas to another version of their document
+    ///
+    /// Select them by IDs, or by --definition and other filters; without --status, that includes every unfinished one. A saga is
+    /// refused unless that version's steps could have brought it to its position and state. No step is repeated.
+    Upgrade {
+        /// Target version, which may be a lower one
+        #[arg(long, value_name = "VERSION")]
+        to: u32,
+        #[command(flatten)]
+        options: SagaActionArgs,
+    },
 }
 
 /// List sagas: stuck ones first, then active ones by idle time, then recently finished ones
@@ -170,5 +181,6 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         }
         Command::Compensate { options } => options.run(SagaAction::Compensate).await,
         Command::Abandon { options } => options.run(SagaAction::Abandon).await,
+        Command::Upgrade { to, options } => options.upgrade(*to).await,
     }
 }

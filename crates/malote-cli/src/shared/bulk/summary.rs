@@ -28,6 +28,8 @@ pub struct Summary<'p> {
     excluded: u64,
     refused: Vec<Refusal>,
     refused_total: u64,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    refused_by_cause: BTreeMap<String, u64>,
     skipped: u64,
     remaining: u64,
     unfinished: Vec<Unfinished>,
@@ -69,6 +71,7 @@ impl<'p> Summary<'p> {
             excluded: 0,
             refused: plan.missing.iter().map(missing).collect(),
             refused_total: plan.missing.len() as u64,
+            refused_by_cause: BTreeMap::new(),
             skipped: 0,
             remaining: 0,
             unfinished: Vec::new(),
@@ -87,6 +90,9 @@ impl<'p> Summary<'p> {
         self.excluded += report.excluded;
         self.refused.extend(report.refused);
         self.refused_total += report.refused_total;
+        for (cause, sagas) in report.refused_by_cause {
+            *self.refused_by_cause.entry(cause).or_default() += sagas;
+        }
         self.skipped += report.skipped;
         self.remaining += remaining;
         self.per_service.push((request.service.clone(), done));
@@ -112,7 +118,12 @@ impl<'p> Summary<'p> {
     }
 
     fn found_nothing(&self) -> bool {
-        !self.plan.is_all && self.state == RunState::Finished && self.done == 0 && self.refused_total == 0
+        let is_upgraded = self.plan.action == Action::SagaUpgrade && self.skipped > 0;
+        !self.plan.is_all
+            && !is_upgraded
+            && self.state == RunState::Finished
+            && self.done == 0
+            && self.refused_total == 0
     }
 
     pub fn print(&self) -> Result<(), CommandError> {
@@ -129,11 +140,13 @@ impl<'p> Summary<'p> {
             text += "the erasure is recorded, and each console applies it to its index\n";
         }
         if self.skipped > 0 {
-            text += &format!("{} changed in the meantime, and needed no action\n", count(self.skipped, action.noun()));
+            let why = if action == Action::SagaUpgrade { "had that version, or" } else { "" };
+            let sagas = format!("{} {why}", count(self.skipped, action.noun()));
+            text += &format!("{} changed in the meantime, and needed no action\n", sagas.trim_end());
         }
         text += &overtaking_text(self.overtaking, self.dry_run);
         text.extend(Report::excluded_warning(self.excluded).map(|warning| warning + "\n"));
-        text += &refusals_text(&self.refused, self.refused_total, several);
+        text += &refusals_text(&self.refused, self.refused_total, &self.refused_by_cause, several);
         if self.state != RunState::Finished {
             let why = if self.state == RunState::Limited { "--limit reached" } else { "stopped" };
             let next = if self.dry_run { "" } else { "; to continue:" };
@@ -159,7 +172,14 @@ fn overtaking_text(overtaking: u64, dry_run: bool) -> String {
     Report::overtaking_warning(overtaking, dry_run).map(|warning| format!("warning: {warning}\n")).unwrap_or_default()
 }
 
-fn refusals_text(refused: &[Refusal], total: u64, several: bool) -> String {
+fn refusals_text(refused: &[Refusal], total: u64, by_cause: &BTreeMap<String, u64>, several: bool) -> String {
+    if !by_cause.is_empty() {
+        let rows = by_cause.iter().map(|(cause, sagas)| {
+            let example = refused.iter().find(|refusal| refusal.why == *cause).map(|refusal| refusal.id.to_string());
+            vec![Cell::new(sagas), Cell::new(example.unwrap_or_default()), Cell::new(plain(cause))]
+        });
+        return output::table(&["sagas", "such as", "refused because"], rows);
+    }
     if refused.is_empty() {
         return String::new();
     }
@@ -193,7 +213,7 @@ pub fn preview_text(request: &Request, preview: &Preview, several: bool) -> Stri
     if preview.unchecked > 0 {
         text += &format!("the first {} were checked; later ones may be refused\n", report.total - report.remaining);
     }
-    text + &refusals_text(&report.refused, report.refused_total, several)
+    text + &refusals_text(&report.refused, report.refused_total, &report.refused_by_cause, several)
 }
 
 /// Names the first of `total` rows, and the commands that their sagas will send.

@@ -30,6 +30,8 @@ pub enum Action {
     SagaAbandon,
     /// Sends a signal to sagas.
     SagaSignal,
+    /// Moves sagas to another version of their document.
+    SagaUpgrade,
 }
 
 impl Action {
@@ -40,7 +42,15 @@ impl Action {
 
     /// Whether it applies to sagas.
     pub fn is_saga(self) -> bool {
-        matches!(self, Self::SagaRetry | Self::SagaSkip | Self::SagaCompensate | Self::SagaAbandon | Self::SagaSignal)
+        matches!(
+            self,
+            Self::SagaRetry
+                | Self::SagaSkip
+                | Self::SagaCompensate
+                | Self::SagaAbandon
+                | Self::SagaSignal
+                | Self::SagaUpgrade
+        )
     }
 
     /// Its subcommand.
@@ -91,6 +101,7 @@ impl Action {
             Self::SagaCompensate => ["saga compensate", "saga", "queued for compensation"],
             Self::SagaAbandon => ["saga abandon", "saga", "queued to be abandoned"],
             Self::SagaSignal => ["saga signal", "saga", "signalled"],
+            Self::SagaUpgrade => ["saga upgrade", "saga", "queued for the upgrade"],
         }
     }
 
@@ -109,6 +120,7 @@ impl Action {
             Step => matches!(self, Self::SagaRetry | Self::SagaSkip),
             Reply => self == Self::SagaSkip,
             Signal | Payload => self == Self::SagaSignal,
+            ToVersion => self == Self::SagaUpgrade,
             // an erasure is one transaction, for one key
             All | Rate | Limit | Continue => self != Self::Erase,
         }
@@ -141,6 +153,7 @@ pub(super) enum Parameter {
     Signal,
     Reply,
     Payload,
+    ToVersion,
     Rate,
     Limit,
     Continue,
@@ -173,6 +186,7 @@ impl Parameter {
             Self::Signal => "signal",
             Self::Reply => "reply",
             Self::Payload => "payload",
+            Self::ToVersion => "to",
             Self::Rate => "rate",
             Self::Limit => "limit",
             Self::Continue => "continue",

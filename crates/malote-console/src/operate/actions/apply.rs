@@ -12,6 +12,7 @@ use malote_core::internal::{
     operator::{LaneId, Operator},
 };
 use std::collections::BTreeSet;
+use uuid::Uuid;
 
 impl Run<'_> {
     pub(super) async fn apply(&mut self, rows: Rows, rest: Option<&Continuation>) -> Result<(), StoreError> {
@@ -29,6 +30,7 @@ impl Run<'_> {
             }
             Rows::Incidents(rows) => self.incidents(rows).await?,
             Rows::Sagas(rows) if request.action == Action::SagaSignal => return Box::pin(self.signal(rows)).await,
+            Rows::Sagas(rows) if request.action == Action::SagaUpgrade => return Box::pin(self.upgrade(rows)).await,
             Rows::Sagas(rows) => return self.sagas(rows).await,
         };
         let refused: BTreeSet<_> = acted.refused.iter().map(|refused| Some(Id::Number(refused.id))).collect();
@@ -139,7 +141,14 @@ impl Run<'_> {
             self.sample.add(item);
             requests.push((saga.id, action.clone()));
         }
-        let mut recorded = Vec::new();
+        self.request(requests).await?;
+        refused.into_iter().for_each(|(saga, why)| self.refuse(Id::Uuid(saga), why, false));
+        Ok(())
+    }
+
+    /// Records actions for the coordinator.
+    pub(super) async fn request(&mut self, requests: Vec<(Uuid, SagaAction)>) -> Result<(), StoreError> {
+        let (store, dry, mut recorded) = (self.source.store, self.options.dry, Vec::new());
         match Operator::of(store) {
             _ if dry => self.report.done += requests.len() as u64,
             Some(operator) => {
@@ -158,7 +167,6 @@ impl Run<'_> {
             }
             self.report.done += 1;
         }
-        refused.into_iter().for_each(|(saga, why)| self.refuse(Id::Uuid(saga), why, false));
         Ok(())
     }
 

@@ -20,6 +20,7 @@ mod saga_commands;
 mod sample;
 mod select;
 mod signal;
+mod upgrade;
 
 pub use action::Action;
 pub use background::{Busy, RunStatus, Runs};

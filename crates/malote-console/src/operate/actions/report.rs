@@ -4,7 +4,7 @@ use super::{Continuation, Id, Request};
 use crate::operate::{keys::key_of_lane, story::event_label, text::count};
 use malote_core::internal::{LaneKey, operator::LaneId};
 use serde::Serialize;
-use std::fmt;
+use std::{collections::BTreeMap, fmt};
 
 /// What a run has done so far. The command and the API print it as JSON.
 #[derive(Clone, Debug, Serialize)]
@@ -27,6 +27,9 @@ pub struct Report {
     pub refused: Vec<Refusal>,
     /// The number of refused rows.
     pub refused_total: u64,
+    /// The number of sagas that an upgrade refuses for each cause.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub refused_by_cause: BTreeMap<String, u64>,
     /// The number of rows that needed no action when the run reached them.
     pub skipped: u64,
     /// The number of rows that the run has not reached.
@@ -50,6 +53,7 @@ impl Report {
             excluded: 0,
             refused: Vec::new(),
             refused_total: 0,
+            refused_by_cause: BTreeMap::new(),
             skipped: 0,
             remaining: 0,
             continuation: request.continuation.clone(),

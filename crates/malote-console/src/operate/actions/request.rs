@@ -90,7 +90,7 @@ pub struct Selection {
     pub definition: Option<String>,
     /// The version of the saga definition.
     pub version: Option<u32>,
-    /// Saga statuses. Without IDs or a key, the default is `stuck`.
+    /// Saga statuses. Without IDs or a key, the default is `stuck`, and for an upgrade every unfinished one.
     pub status: Vec<Status>,
     /// Sagas that wait or have failed at this step.
     pub at_step: Option<String>,
@@ -202,6 +202,9 @@ pub struct Request {
     /// The type of the signal.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub signal: Option<String>,
+    /// The version to which sagas are upgraded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to_version: Option<u32>,
 }
 
 impl Request {
@@ -221,6 +224,7 @@ impl Request {
             step: None,
             reply: None,
             signal: None,
+            to_version: None,
         }
     }
 
@@ -256,6 +260,11 @@ impl Request {
             ),
             (*action == Action::SagaSkip && self.step.is_none(), "saga skip requires a step"),
             (*action == Action::SagaSignal && self.signal.is_none(), "saga signal requires a signal type"),
+            (*action == Action::SagaUpgrade && self.to_version.is_none(), "saga upgrade requires the target version"),
+            (
+                *action == Action::SagaUpgrade && select.definition.is_none() && !select.is_named(),
+                "saga upgrade requires a definition, or IDs",
+            ),
             (
                 self.continuation.as_ref().is_some_and(|from| !from.fits(*action)),
                 "the continuation belongs to another action",
@@ -265,6 +274,15 @@ impl Request {
             Some((_, mistake)) => Err(mistake.to_owned()),
             None => self.replay(true).check("replay").map_err(|error| error.source.to_string()),
         }
+    }
+
+    /// An upgrade is no repair of stuck sagas only, so it has other default statuses.
+    pub(super) fn with_default_statuses(&self) -> Self {
+        let mut request = self.clone();
+        if self.action == Action::SagaUpgrade && self.select.status.is_empty() && self.select.definition.is_some() {
+            request.select.status = Status::ALL.into_iter().filter(|status| !status.is_final()).collect();
+        }
+        request
     }
 
     /// The equivalent arguments of `malote`, without the service and the reason. A reply appears as a placeholder.
@@ -321,6 +339,7 @@ impl Request {
             (Parameter::Step, self.step.clone()),
             (Parameter::Signal, self.signal.clone()),
             (self.reply_parameter(), self.reply.as_ref().map(|_| "JSON".to_owned())),
+            (Parameter::ToVersion, self.to_version.map(|version| version.to_string())),
             (Parameter::Rate, self.rate.map(|rate| rate.to_string())),
             (Parameter::Limit, self.limit.map(|limit| limit.to_string())),
             (Parameter::Continue, self.continuation.as_ref().map(Continuation::to_string)),

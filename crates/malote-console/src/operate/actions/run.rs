@@ -65,6 +65,7 @@ pub fn run<'a>(
     progress: &'a (dyn Fn(&Report) + Sync),
 ) -> BoxFuture<'a, Finished> {
     Box::pin(async move {
+        let request = &request.with_default_statuses();
         let (source, report) = (Source { store, request }, Report::new(request, options.dry));
         let sample = Sample::new(options.dry && request.select.key.is_some());
         let (watched, replayed, order) = Default::default();

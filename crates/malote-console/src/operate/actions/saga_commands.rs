@@ -80,7 +80,7 @@ fn compensation(step: &StepOutline, on_request: bool) -> Option<String> {
     (!names.is_empty()).then(|| marked(&names.join(" or "), true))
 }
 
-fn marked(command: &str, is_conditional: bool) -> String {
+pub(super) fn marked(command: &str, is_conditional: bool) -> String {
     if is_conditional { format!("{command} (if applicable)") } else { command.to_owned() }
 }
 

@@ -79,6 +79,7 @@ fn action(required: &[&str]) -> Value {
         "saga_compensate",
         "saga_abandon",
         "saga_signal",
+        "saga_upgrade",
     ];
     let properties = json!({
         "service": field(Format::Text, "The service"),
@@ -96,6 +97,7 @@ fn action(required: &[&str]) -> Value {
         "reply": field(Format::Text, "The reply of a skipped step, as JSON text"),
         "signal": field(Format::Text, "The type of the signal to send"),
         "payload": field(Format::Text, "The payload of the signal, as JSON text; `{}` by default"),
+        "to_version": field(Format::Integer(1, u32::MAX), "The version to which `saga_upgrade` moves the sagas"),
     });
     closed(&properties, required)
 }

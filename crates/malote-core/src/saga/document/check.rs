@@ -4,7 +4,7 @@ use super::{
     State, Type,
     condition::{Comparison, Condition, Operand, Test},
     json,
-    model::{Action, Model, Request, Retry, Step, end_place},
+    model::{Action, Model, Request, Retry, Step},
     path::{Path, Root, Roots, Segment},
     suggestion,
     value::{Mapping, Value, split_target},
@@ -42,8 +42,8 @@ pub(super) fn declarations(model: &Model) -> Vec<String> {
             checker.step(index, step);
         }
     }
-    for (status, end) in &model.on_end {
-        checker.place = end_place(*status);
+    for (at, end) in &model.on_end {
+        checker.place = at.place();
         end.fields.paths().into_iter().for_each(|path| checker.path(path));
         checker.message(&end.publish, &end.fields);
     }
@@ -107,15 +107,21 @@ impl<'a> Checker<'a> {
         let Some(each) = &step.each else { return };
         let (source, kind) = (&each.source, self.model.type_of_path(&each.source));
         self.path(source);
-        if !(Type::Array.accepts(kind) || (kind == Type::Object && each.by.is_none())) {
+        if !(Type::Array.accepts(kind) || (kind == Type::Object && each.takes_names())) {
             self.report(format!("`each` needs an array, or an object without `by`, but `{source}` is {kind}"));
         }
         let reads = Vec::from_iter(step.requests().flat_map(Request::paths).filter(|path| path.root == Root::Part));
-        if let Some(path) = reads.iter().find(|path| each.by.is_none() && !path.segments.is_empty()) {
+        if let Some(path) = reads.iter().find(|path| each.takes_names() && !path.segments.is_empty()) {
             self.report(format!("`{path}` needs elements that are objects; name their unique field with `by`"));
         }
         let field = source.field().unwrap_or_default();
-        if !reads.is_empty() && self.model.updates_from(stage).any(|update| update.0.contains_key(field)) {
+        // once a step without a compensation has ended, nothing reads its positions
+        let is_settled = each.by_position && step.undo.is_empty();
+        let updates = match is_settled {
+            true => Vec::from_iter(self.model.stages[stage].0.iter().flat_map(|step| step.request.updates())),
+            false => self.model.updates_from(stage).collect(),
+        };
+        if !reads.is_empty() && updates.iter().any(|update| update.0.contains_key(field)) {
             self.report(format!(
                 "`state.{field}` holds its parts, but a reply replaces it; copy that reply to another field"
             ));

@@ -5,10 +5,10 @@ use super::{
     functions::CALLED_OFF,
     json::{self, Json},
     lost_updates::keep_concurrent_updates,
-    model::{Action, Model, Request, Step},
+    model::{Action, End, Model, Request, Step},
     parts::Each,
     path::{Root, Scope},
-    value::Mapping,
+    value::{Mapping, Value},
 };
 use crate::{
     event::{EventType, Message, from_json},
@@ -32,11 +32,20 @@ pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     for stage in &document.model.stages {
         saga = saga.stage(stage.0.iter().map(|one| step(document, one, policy)).collect());
     }
-    for (status, end) in &document.model.on_end {
+    for (at, end) in &document.model.on_end {
         let (model, event, fields) =
             (Arc::clone(&document.model), document.event_type(&end.publish), end.fields.clone());
-        saga =
-            saga.on_end_with(*status, event.clone(), move |state| message(&model, &event, &fields, Scope::of(state)));
+        saga = match at {
+            End::Status(status) => saga
+                .on_end_with(*status, event.clone(), move |state| message(&model, &event, &fields, Scope::of(state))),
+            End::Function => saga.call_at_end(event.clone(), move |state, status, reason| {
+                let mut fields = fields.clone();
+                for (name, value) in End::FIELDS.into_iter().zip([Some(status.as_str()), reason]) {
+                    fields.0.insert(name.into(), Value::Constant { value: json::encode(&value)? });
+                }
+                message(&model, &event, &fields, Scope::of(state))
+            }),
+        };
     }
     saga
 }

@@ -4,7 +4,7 @@
 
 use super::{
     condition::{Comparison, Condition, Operand, Test},
-    model::{Action, Model, Request, Step, end_place},
+    model::{Action, End, Model, Request, Step},
     path::{Path, Segment},
     value::{Mapping, Value, split_target},
 };
@@ -60,9 +60,9 @@ pub(super) fn unset_reads(model: &Model) -> Vec<String> {
     }
     // only completion proves that any step has replied
     let anywhere = vec![Branch::default()];
-    for (status, end) in &model.on_end {
-        flow.place = end_place(*status);
-        flow.reads(end.fields.paths(), if *status == Status::Completed { &branches } else { &anywhere });
+    for (at, end) in &model.on_end {
+        flow.place = at.place();
+        flow.reads(end.fields.paths(), if *at == End::Status(Status::Completed) { &branches } else { &anywhere });
     }
     flow.problems
 }

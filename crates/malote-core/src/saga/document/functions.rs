@@ -3,7 +3,7 @@
 use super::{
     Document, State,
     json::{self, Json},
-    model::{Action, Request, Step},
+    model::{Action, End, Request, Step},
     path::{Root, Scope},
 };
 use crate::{
@@ -31,10 +31,23 @@ impl Document {
         self.model.unique_keys
     }
 
+    /// A key that it uses, and that a sidecar from before release 0.6.0 cannot read.
+    pub fn recent_key(&self) -> Option<&'static str> {
+        let keys = [
+            ("unique_keys", self.model.unique_keys),
+            ("by_position", self.model.steps().flat_map(|step| &step.each).any(|each| each.by_position)),
+            ("on_end.function", self.end_function().is_some()),
+        ];
+        keys.into_iter().find(|(_, is_used)| *is_used).map(|(key, _)| key)
+    }
+
+    /// The type of the event that calls its end function.
+    pub fn end_function(&self) -> Option<&str> {
+        self.model.on_end.get(&End::Function).map(|end| end.publish.as_str())
+    }
+
     pub fn functions(&self) -> impl Iterator<Item = Function<'_>> {
-        let stages = self.model.stages.iter().enumerate();
-        let steps = stages.flat_map(|(stage, steps)| steps.0.iter().map(move |step| (stage, step)));
-        steps.filter(|(_, step)| step.stuck_on_failure).flat_map(move |(stage, step)| {
+        self.model.placed_steps().filter(|(_, step)| step.stuck_on_failure).flat_map(move |(stage, step)| {
             step.requests().map(move |request| Function { document: self, stage, step, request })
         })
     }

@@ -2,7 +2,7 @@
 
 use super::{
     Document, Type,
-    model::{Step, end_place},
+    model::{End, Step},
     path::{Root, Segment},
     value::{Mapping, Value},
 };
@@ -100,9 +100,14 @@ impl Document {
                     .extend(request.command().map(|kind| payload(step.place(&step.request), kind, &request.fields)));
             }
         }
-        payloads.extend(
-            self.model.on_end.iter().map(|(status, end)| payload(end_place(*status), &end.publish, &end.fields)),
-        );
+        for (at, end) in &self.model.on_end {
+            let mut event = payload(at.place(), &end.publish, &end.fields);
+            if let (End::Function, Some(members)) = (at, &mut event.fields[0].members) {
+                members.extend(End::FIELDS.map(String::from));
+            }
+            payloads.push(event);
+        }
+        payloads.retain(|payload| !self.is_kept(&payload.kind));
         payloads
     }
 
@@ -132,8 +137,14 @@ impl Document {
                 payloads.push(Payload { place: step.place(&step.request), kind: kind.to_owned(), fields });
             }
         }
-        payloads.retain(|payload| !payload.fields.is_empty());
+        payloads.retain(|payload| !payload.fields.is_empty() && !self.is_kept(&payload.kind));
         payloads
+    }
+
+    /// Whether a type belongs to one of its own kept functions. The declared schema is then that of another version.
+    fn is_kept(&self, kind: &str) -> bool {
+        let mut calls = self.model.calls().filter(|_| self.has_own_functions());
+        calls.any(|call| call.kind == kind || self.model.replies_to(call.kind).contains(&Some(kind)))
     }
 
     fn read_fields(&self, target: &str, value: &Value) -> Vec<Field> {

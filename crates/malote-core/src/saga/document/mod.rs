@@ -4,18 +4,22 @@
 //!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
 //!           positions                        ├─▶ check.rs, flow.rs: problems; warnings.rs
 //!                                            ├─▶ functions.rs: for the sidecar that runs them
+//!                                            ├─▶ calls.rs, hazards.rs, deployed.rs, upgrade.rs: between two versions
 //!                                            └─▶ interface.rs, samples.rs: for `malote saga check`
 //! ```
 //!
 //! Values stay JSON text (`json.rs`), so numbers keep their digits, and only what a path enters is parsed.
 
+mod calls;
 mod check;
 mod compile;
 mod condition;
 mod decimal;
+mod deployed;
 mod duration;
 mod flow;
 mod functions;
+mod hazards;
 mod interface;
 mod json;
 mod lost_updates;
@@ -30,15 +34,19 @@ mod state;
 #[cfg(test)]
 mod tests;
 mod time;
+mod upgrade;
 mod value;
 mod warnings;
 
+pub use deployed::{Deployed, Fit, Options};
 pub use functions::Function;
+pub use hazards::Hazard;
 pub use interface::{Field, Payload};
 pub use json::Type;
 pub use samples::Samples;
 pub use scenario::{Scenario, ScenarioInput};
 pub use state::State;
+pub use upgrade::Upgrade;
 
 use super::Saga;
 use crate::failure::retry::Policy;
@@ -59,6 +67,8 @@ pub struct Document {
     model: Arc<Model>,
     canonical: Arc<str>,
     default_topics: BTreeMap<String, String>,
+    options: Option<Options>,
+    is_unguarded: bool,
 }
 
 impl Document {
@@ -73,7 +83,11 @@ impl Document {
         let root = Node::root(text)?;
         let members = root.members()?;
         match members.get("sagas") {
-            Some(sagas) => sagas.items()?.iter().map(|saga| Self::from_node(&saga.with_depth_reset())).collect(),
+            Some(sagas) => sagas.list(|saga| {
+                let document = Self::from_node(&saga.with_depth_reset())?;
+                let options = Options::parse(members.get("saga_options"), document.name(), document.version())?;
+                Ok(Self { options: Some(options), ..document })
+            }),
             None if members.contains_key("service") && !members.contains_key("saga") => Ok(Vec::new()),
             None => Ok(vec![Self::from_node(&root)?]),
         }
@@ -84,7 +98,8 @@ impl Document {
         let model = parse::model(node)?;
         let canonical = serde_json::to_string(&model).map_err(|error| error.to_string())?;
         check_size(&canonical, " with its lists of fields expanded")?;
-        Ok(Self { model: Arc::new(model), canonical: canonical.into(), default_topics: BTreeMap::new() })
+        let (model, canonical) = (Arc::new(model), canonical.into());
+        Ok(Self { model, canonical, default_topics: BTreeMap::new(), options: None, is_unguarded: false })
     }
 
     pub fn name(&self) -> &str {

@@ -28,7 +28,15 @@ pub(super) struct Model {
     #[serde(rename = "steps")]
     pub stages: Vec<Stage>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub on_end: BTreeMap<Status, EndEvent>,
+    pub on_end: BTreeMap<End, EndEvent>,
+}
+
+/// A key of `on_end`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum End {
+    Status(Status),
+    /// Its event is published at every end, with the fields [`End::FIELDS`].
+    Function,
 }
 
 /// The declaration of a state's field.
@@ -201,8 +209,31 @@ impl Step {
     }
 }
 
-pub(super) fn end_place(status: Status) -> String {
-    format!("on_end.{}", status.as_str())
+impl End {
+    /// The status and the reason.
+    pub const FIELDS: [&str; 2] = ["malote_status", "malote_reason"];
+
+    pub fn all() -> impl Iterator<Item = Self> {
+        Status::ALL.into_iter().filter(|status| status.is_final()).map(Self::Status).chain([Self::Function])
+    }
+
+    pub fn key(self) -> &'static str {
+        match self {
+            Self::Status(status) => status.as_str(),
+            Self::Function => "function",
+        }
+    }
+
+    /// Names it in a problem.
+    pub fn place(self) -> String {
+        format!("on_end.{}", self.key())
+    }
+}
+
+impl Serialize for End {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.key())
+    }
 }
 
 impl Request {

@@ -4,14 +4,14 @@ use super::{
     Type,
     condition::Condition,
     duration::Interval,
-    model::{Action, Declared, EndEvent, MessageType, Model, Request, Retry, Stage, Step},
+    model::{Action, Declared, End, EndEvent, MessageType, Model, Request, Retry, Stage, Step},
     node::{Node, Object},
     parts::Each,
     path::{self, Roots},
     suggestion,
     value::Mapping,
 };
-use crate::{event::is_topic, failure::retry::Policy, saga::Status};
+use crate::{event::is_topic, failure::retry::Policy};
 use std::{collections::BTreeMap, time::Duration};
 
 const MAX_STEPS: usize = 100;
@@ -187,14 +187,14 @@ fn policy(node: &Node<'_>) -> Result<Policy, String> {
     Ok(policy)
 }
 
-fn end_events(node: &Node<'_>) -> Result<BTreeMap<Status, EndEvent>, String> {
-    let (object, mut events) = (node.object(&Status::names(true))?, BTreeMap::new());
-    for status in Status::ALL {
-        let Some(event) = object.optional(status.as_str(), |event| event.object(&["publish", "fields"]))? else {
+fn end_events(node: &Node<'_>) -> Result<BTreeMap<End, EndEvent>, String> {
+    let (object, mut events) = (node.object(&Vec::from_iter(End::all().map(End::key)))?, BTreeMap::new());
+    for end in End::all() {
+        let Some(event) = object.optional(end.key(), |event| event.object(&["publish", "fields"]))? else {
             continue;
         };
         let fields = event.or_default("fields", |fields| Mapping::parse(fields, Roots::default()))?;
-        events.insert(status, EndEvent { publish: message_type(event.required("publish")?)?, fields });
+        events.insert(end, EndEvent { publish: message_type(event.required("publish")?)?, fields });
     }
     Ok(events)
 }

@@ -21,15 +21,28 @@ pub(super) struct Each {
     pub source: Path,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub by_position: bool,
 }
 
 impl Each {
     pub fn parse(node: &Node<'_>) -> Result<Self, String> {
-        let object = node.object(&["in", "by"])?;
-        Ok(Self {
+        let object = node.object(&["in", "by", "by_position"])?;
+        let each = Self {
             source: object.required("in")?.parse(|text| Path::parse(text, Roots::default()))?,
             by: object.optional("by", |by| by.parse(path::name))?,
-        })
+            by_position: object.or_default("by_position", Node::boolean)?,
+        };
+        if each.by_position && each.by.is_some() {
+            Err(node.error("has both `by` and `by_position`"))
+        } else {
+            Ok(each)
+        }
+    }
+
+    /// Whether each element is its part's name.
+    pub fn takes_names(&self) -> bool {
+        self.by.is_none() && !self.by_position
     }
 
     /// A repeated scalar is one part, as in Rust. A repeated object, such as an order line, would be lost, so it is an error.
@@ -66,7 +79,7 @@ impl Each {
         let Some(value) = source.read(Scope::of(state))? else { return Ok(Vec::new()) };
         let elements: Vec<Json> = if let Some(items) = json::items(value) {
             items.into_iter().map(ToOwned::to_owned).collect()
-        } else if let Some(members) = json::members(value).filter(|_| self.by.is_none()) {
+        } else if let Some(members) = json::members(value).filter(|_| self.takes_names()) {
             members.keys().map(json::encode).collect::<Result<_, _>>()?
         } else {
             return Err(format!("`{source}` must be an array, not {}", json::describe(value)));
@@ -79,6 +92,7 @@ impl Each {
 
     fn name(&self, index: usize, element: &RawValue) -> Result<String, String> {
         let value = match &self.by {
+            _ if self.by_position => return Ok(index.to_string()),
             Some(by) => json::members(element).and_then(|mut members| members.remove(by)),
             None => Some(element),
         };

@@ -24,6 +24,13 @@ pub enum Decided {
     Abandon,
     /// An operator has skipped this leg's command or compensation.
     Skip(Direction, LegId),
+    /// An operator has moved it to another version.
+    Upgrade {
+        /// The version that it had.
+        from: u32,
+        /// The one that it got.
+        to: u32,
+    },
 }
 
 impl fmt::Display for Decided {
@@ -32,6 +39,7 @@ impl fmt::Display for Decided {
             Self::TurnBack => f.write_str("decided:turn-back"),
             Self::Abandon => f.write_str("decided:abandon"),
             Self::Skip(direction, leg) => write!(f, "decided:skip:{}:{leg}", direction.as_str()),
+            Self::Upgrade { from, to } => write!(f, "decided:upgrade:{from}:{to}"),
         }
     }
 }
@@ -43,6 +51,9 @@ impl Decided {
             "turn-back" => Some(Self::TurnBack),
             "abandon" => Some(Self::Abandon),
             other => {
+                if let Some((from, to)) = other.strip_prefix("upgrade:").and_then(|versions| versions.split_once(':')) {
+                    return Some(Self::Upgrade { from: from.parse().ok()?, to: to.parse().ok()? });
+                }
                 let (direction, leg) = other.strip_prefix("skip:")?.split_once(':')?;
                 Some(Self::Skip(Direction::parse(direction)?, leg.to_owned().into()))
             }
@@ -77,9 +88,9 @@ impl Case<'_> {
     pub(super) fn check_record(&mut self, loaded: &Loaded, message: &Incoming<'_>, decided: Decided) -> Check {
         let is_due = self.facts.stage == Stage::New && !self.facts.versions.is_empty();
         let Some(origin) = Origin::of(message.envelope).filter(|_| is_due) else { return settled() };
-        // only an operator can repeat a skip
+        // only an operator can repeat a skip or an upgrade
         let is_news = self.known.relation(Some(&origin)) == Relation::Same
-            && (!self.known.had_decided(&decided) || matches!(decided, Decided::Skip(..)));
+            && (!self.known.had_decided(&decided) || matches!(decided, Decided::Skip(..) | Decided::Upgrade { .. }));
         match loaded {
             Loaded::Absent => {}
             Loaded::Present(instance) if is_news => {
@@ -108,6 +119,9 @@ impl Case<'_> {
                 let fact = Fact::EarlierSuccess { operation, reply: Identity::of(record.envelope), early_prefix: None };
                 let earlier = self.facts.earlier_success.as_ref().ok_or(Stop::Needs(fact))?;
                 (!earlier.is_skipped).then(|| format!("skipped \"{leg}\" before a restore, but the step has succeeded. Check whether it has taken effect twice"))
+            }
+            (Decided::Upgrade { from, to }, _) => {
+                lost(&format!("been upgraded to version {to}")).filter(|_| instance.version == *from)
             }
             (_, Some(Decided::Abandon)) | (Decided::TurnBack, Some(_)) => None,
             (Decided::TurnBack, _) => lost("begun to compensate"),

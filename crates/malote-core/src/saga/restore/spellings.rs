@@ -33,6 +33,7 @@ fn holds_keep_their_spelling() {
 fn decisions_and_lost_inputs_keep_their_spelling() {
     for (input, text) in [
         (LostInput::Decided(Decided::TurnBack), "decided:turn-back".to_owned()),
+        (LostInput::Decided(Decided::Upgrade { from: 1, to: 2 }), "decided:upgrade:1:2".to_owned()),
         (LostInput::Decided(Decided::Abandon), "decided:abandon".to_owned()),
         (
             LostInput::Decided(Decided::Skip(Direction::Undo, operation("ship#a").leg)),

@@ -74,8 +74,9 @@ impl FromRow for SagaRow {
     }
 }
 
-/// The stored kind and attempt of [`EntryKind::Kept`]. Earlier releases cannot read a history with an unknown kind.
-const KEPT: (EntryKind, Option<u32>) = (EntryKind::Ignored, Some(0));
+/// Kinds that are stored as another kind with attempt 0. Earlier releases cannot read a history with an unknown kind.
+const DISGUISED: [(EntryKind, EntryKind); 2] =
+    [(EntryKind::Kept, EntryKind::Ignored), (EntryKind::Upgraded, EntryKind::Retried)];
 
 impl FromRow for LogRow {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
@@ -89,8 +90,10 @@ impl FromRow for LogRow {
             reason: row.get("reason")?,
             actor: row.get("actor")?,
         };
-        if (entry.what, entry.attempt) == KEPT {
-            (entry.what, entry.attempt) = (EntryKind::Kept, None);
+        if let Some((what, _)) =
+            DISGUISED.into_iter().find(|(_, stored)| (entry.what, entry.attempt) == (*stored, Some(0)))
+        {
+            (entry.what, entry.attempt) = (what, None);
         }
         Ok(Self { at: row.get("at")?, trace: row.get("trace")?, entry })
     }
@@ -168,7 +171,8 @@ pub struct SagaLogColumns {
 
 impl From<&Entry> for SagaLogColumns {
     fn from(entry: &Entry) -> Self {
-        let (what, attempt) = if entry.what == EntryKind::Kept { KEPT } else { (entry.what, entry.attempt) };
+        let disguise = DISGUISED.into_iter().find(|(what, _)| *what == entry.what);
+        let (what, attempt) = disguise.map_or((entry.what, entry.attempt), |(_, stored)| (stored, Some(0)));
         Self {
             n: entry.n.cast_signed(),
             // serde's name, by which it is read back; `as_str` is for display

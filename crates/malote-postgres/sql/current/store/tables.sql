@@ -415,7 +415,7 @@ CREATE INDEX idempotency_age ON malote.idempotency ((coalesce(done_at, lease_unt
 -- comes back as it was written, and jsonb would refuse some of it.
 CREATE TABLE malote.saga (
     id          uuid        PRIMARY KEY,
-    -- under which it began, and ends
+    -- only an upgrade changes the version
     definition  text        NOT NULL,
     version     bigint      NOT NULL,
     status      text        NOT NULL,
@@ -516,6 +516,8 @@ CREATE TABLE malote.saga_document (
     document   text   NOT NULL,
     -- {"TYPE": "TOPIC"}: from other declarations, for the messages whose topic the document omits
     topics     jsonb  NOT NULL DEFAULT '{}',
+    -- NULL if a release before 0.6.0 has stored it, which ran any version's functions for any other
+    is_guarded boolean,
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

@@ -84,6 +84,10 @@ impl<S: ServiceStore> Consumer<S> {
             slot.ended(begun, called.as_ref().err());
         }
         slot.take_if(|_| route.traits.is_idempotent);
+        if matches!(&called, Err(ExecutionError::Handler(error)) if error.fault.class == malote_core::Class::Unhandled)
+        {
+            message.was_called.store(was_called, Relaxed);
+        }
         *message.state() = match called {
             Ok(CallResult::Settled(result)) => {
                 message.was_called.store(was_called, Relaxed);

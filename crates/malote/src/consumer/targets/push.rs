@@ -55,6 +55,7 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 parked: message.admission(),
                 is_transactional: consumer.service.transactional.contains(&event.kind),
                 may_overlap: running_until.is_some(),
+                was_attempted: message.history().is_some_and(|history| !history.is_empty()),
             };
             let is_own_effect =
                 kind != PushKind::Event && !push.is_transactional && event.source == *consumer.service.name;
@@ -69,6 +70,9 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
             };
             if let Some(load) = report.load {
                 consumer.engine.calls.report(&consumer.service.name, begun, load);
+            }
+            if let Some((version, fate)) = report.lacking {
+                return Err(ExecutionError::Handler(consumer.lacks_version(&event.kind, version, fate)));
             }
             match pushed {
                 Ok(Ok(result)) => Ok(result),

@@ -91,6 +91,7 @@ impl Hotel {
         let names = commands.iter().map(|command| command.name.clone());
         let transactional = names.filter(|name| !EFFECTS.contains(&name.as_str())).collect();
         let subscriptions = Subscriptions {
+            deployed: Default::default(),
             events: Vec::new(),
             commands,
             at_least_once: false,

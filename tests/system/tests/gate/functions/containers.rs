@@ -10,6 +10,8 @@ use system_tests::{Client, Edge, polyglot};
 use tempfile::TempDir;
 
 pub const REPLICAS: usize = 2;
+/// The file with the saga versions that the application registers.
+const RELEASE: &str = "release";
 
 pub struct Containers {
     fleet: Fleet,
@@ -17,6 +19,8 @@ pub struct Containers {
     ports: [Port; REPLICAS],
     database: String,
     pub folder: TempDir,
+    /// That of the saga in a container that starts now.
+    pub version: u32,
 }
 
 fn project() -> PathBuf {
@@ -37,21 +41,31 @@ impl Containers {
         let folder = tempfile::tempdir().expect("a folder");
         let (mut fleet, ports) = (Fleet::new(folder.path()), [(); REPLICAS].map(|()| Port::claim().expect("a port")));
         let library = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../clients/python/src");
+        let release = folder.path().join(RELEASE);
+        std::fs::write(&release, "1").expect("a file");
         for port in ports.iter().map(|port| port.number().to_string()) {
             let (database, provider, library) = (database.to_owned(), provider.to_owned(), library.clone());
+            let release = release.clone();
             fleet.add(format!("trips-{port}"), "/ready", move |address| {
                 let mut command = malote(&["sidecar", "--"]);
                 command.arg(polyglot::python().get_program());
                 command.args(["-B", "-m", "uvicorn", "trips:app", "--no-access-log", "--port", &port]);
                 command.envs([("DATABASE_URL", &*database), ("PORT", &port), ("MALOTE_HTTP", address)]);
-                command.env("PROVIDER_URL", &provider).env("PYTHONPATH", &library);
+                command.env("PROVIDER_URL", &provider).env("PYTHONPATH", &library).env("RELEASE", &release);
                 command
             });
         }
         for at in 0..REPLICAS {
             fleet.ready(at).await;
         }
-        Self { fleet, ports, database: database.to_owned(), folder }
+        Self { fleet, ports, database: database.to_owned(), folder, version: 1 }
+    }
+
+    /// Changes the image of the containers that start from now on.
+    pub fn release(&mut self, version: u32, keeps_previous: bool) {
+        let versions = if keeps_previous { format!("{} {version}", version - 1) } else { version.to_string() };
+        std::fs::write(self.folder.path().join(RELEASE), versions).expect("a file");
+        self.version = version;
     }
 
     fn client(&self, at: usize) -> Client {

@@ -27,10 +27,11 @@ pub enum Kind {
     KillDuringCharge,
     HangingStep,
     CancelDuringStep,
+    Deploy,
 }
 
 impl Kind {
-    pub const ALL: [Self; 14] = [
+    pub const ALL: [Self; 15] = [
         Self::KillContainer,
         Self::KillApplication,
         Self::FreezeContainer,
@@ -45,6 +46,7 @@ impl Kind {
         Self::KillDuringCharge,
         Self::HangingStep,
         Self::CancelDuringStep,
+        Self::Deploy,
     ];
 }
 
@@ -53,13 +55,8 @@ impl Gate {
         let at = self.dice.usize(..REPLICAS);
         match kind {
             Kind::KillContainer | Kind::KillApplication | Kind::FreezeContainer => self.interrupt(kind, at).await,
-            Kind::RollingRestart => {
-                for at in 0..REPLICAS {
-                    self.burst().await;
-                    self.containers.stop(at, "TERM").await;
-                    self.containers.restart(at).await;
-                }
-            }
+            Kind::RollingRestart => self.restart_in_turn().await,
+            Kind::Deploy => self.deploy().await,
             Kind::CutConnections | Kind::KillPostgres | Kind::HungPrimary => self.interrupt_postgres(kind).await,
             Kind::Restore => self.restore().await,
             Kind::ProviderOutage => self.disturb_provider(Mode::Down).await,
@@ -71,8 +68,16 @@ impl Gate {
         }
     }
 
+    pub(super) async fn restart_in_turn(&mut self) {
+        for at in 0..REPLICAS {
+            self.burst().await;
+            self.containers.stop(at, "TERM").await;
+            self.containers.restart(at).await;
+        }
+    }
+
     /// Sends guests, of whom some cancel at a random moment, and returns at another.
-    async fn burst(&mut self) {
+    pub(super) async fn burst(&mut self) {
         let placed = self.place_some();
         for index in placed.into_iter().step_by(4) {
             self.wait_up_to(500).await;
@@ -90,7 +95,7 @@ impl Gate {
         sleep(Duration::from_millis(self.dice.u64(..millis))).await;
     }
 
-    async fn until_ended(&self, indexes: &[usize]) {
+    pub(super) async fn until_ended(&self, indexes: &[usize]) {
         let keys = Vec::from_iter(indexes.iter().map(|index| self.guests.bookings[*index].id.as_str())).join("', '");
         let ended = format!("SELECT count(ended_at) FROM malote.saga WHERE key IN ('{keys}')");
         self.postgres.until_above(DATABASE, &ended, indexes.len() as i64 - 1).await;

@@ -45,14 +45,25 @@ impl Guests {
         self.bookings.len() - 1
     }
 
+    /// The same, without its approval or rejection.
+    pub fn place_undecided(&mut self, booking: Booking) -> usize {
+        self.bookings.push(booking);
+        self.send(self.bookings.len() - 1, false);
+        self.bookings.len() - 1
+    }
+
     /// Sends a booking's requests once more, as after a restore.
     pub fn repeat(&mut self, index: usize) {
+        self.send(index, true);
+    }
+
+    fn send(&mut self, index: usize, is_decided: bool) {
         let (edge, Booking { id, guest, nights, tours, is_turned_down, .. }) =
             (self.edge.clone(), self.bookings[index].clone());
         self.visits.spawn(async move {
             let trip = json!({"id": id, "guest": guest, "nights": nights, "tours": tours});
             edge.post("/trips", None, &trip.to_string(), &[200]).await;
-            if nights > NIGHTS_WITHOUT_APPROVAL {
+            if is_decided && nights > NIGHTS_WITHOUT_APPROVAL {
                 let decision = if is_turned_down { "reject" } else { "approve" };
                 edge.post(&format!("/trips/{id}/{decision}"), None, "", &[200]).await;
             }

@@ -1,6 +1,7 @@
 //! The gate for the README's set-up: a saga of functions in two containers, with the log in the service's own database.
 
 mod containers;
+mod deploy;
 mod faults;
 mod guests;
 mod provider;

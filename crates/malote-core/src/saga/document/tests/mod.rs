@@ -1,6 +1,7 @@
 mod parsing;
 mod problems;
 mod running;
+mod versions;
 
 use super::Document;
 

@@ -2,6 +2,7 @@
 
 import json
 import os
+from pathlib import Path
 from urllib.error import HTTPError
 from urllib.request import ProxyHandler, build_opener
 
@@ -16,6 +17,7 @@ from malote.psycopg import Database
 from malote.saga import Undo, part, state
 
 DEPOSIT = 5_000
+FEE = 100
 
 
 class Trip(BaseModel):
@@ -108,21 +110,30 @@ def confirm(trip: Trip, tx: Connection) -> None:
     tx.execute("INSERT INTO tickets VALUES (%s, %s, %s)", [trip.id, trip.guest, trip.charge])
 
 
-booking = Saga("booking", 1, Trip, key="id", unique_keys=True)
-booking.parallel(
-    lambda group: group.step(flight, undo=release_flight, changes=["flight"]).step(
-        hotel, undo=release_hotel, changes=["hotel"]
+def define(version: int) -> Saga[Trip]:
+    """Each version adds a fee, and waives them all. A function on another version's state gives a wrong price."""
+    booking = Saga("booking", version, Trip, key="id", unique_keys=True)
+    booking.parallel(
+        lambda group: group.step(flight, undo=release_flight, changes=["flight"]).step(
+            hotel, undo=release_hotel, changes=["hotel"]
+        )
     )
-)
-booking.step(tour, each=state.tours, fields={"tour": part}, undo=Undo(release_tour, fields={"tour": part}))
-booking.step(lambda trip, tx: {"cents": trip.nights * 20_000}, name="price", changes=["cents"])
-booking.effect(deposit, undo=refund)
-booking.wait_for(Approved, name="approval", refused_by=Rejected, within="2d", when=state.cents > 100_000)
-booking.effect(balance, pivot=True, changes=["charge"])
-booking.step(confirm)
+    booking.step(tour, each=state.tours, fields={"tour": part}, undo=Undo(release_tour, fields={"tour": part}))
+    booking.step(lambda trip, tx: {"cents": trip.nights * 20_000}, name="price", changes=["cents"])
+    booking.effect(deposit, undo=refund)
+    booking.wait_for(Approved, name="approval", refused_by=Rejected, within="2d", when=state.cents > 100_000)
+    for number in range(1, version):
+        booking.step(lambda trip, tx: {"cents": trip.cents + FEE}, name=f"fee{number}", changes=["cents"])
+    booking.step(lambda trip, tx: {"cents": trip.cents - FEE * (version - 1)}, name="waive", changes=["cents"])
+    booking.effect(balance, pivot=True, changes=["charge"])
+    return booking.step(confirm)
+
 
 service = Service("trips", Database(ConnectionPool(os.environ["DATABASE_URL"], max_size=10, open=True)))
-bookings = service.saga(booking)
+*kept, current = map(int, Path(os.environ["RELEASE"]).read_text().split())
+for earlier in kept:
+    service.saga(define(earlier), own_functions=True)
+bookings = service.saga(define(current))
 
 app = FastAPI(exception_handlers={NotFound: not_found})
 mount(app, service)

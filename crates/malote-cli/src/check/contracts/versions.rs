@@ -1,0 +1,35 @@
+//! Compares a saga version that has unfinished instances with the functions that are about to run for them.
+
+use super::finding::{Finding, Severity, Subject};
+use crate::settings::DEFAULT_WAIVER;
+use malote_core::internal::document::{Deployed, Document, Fit};
+use std::collections::BTreeSet;
+
+/// The messages continue a sentence that names the version. `stored` has all versions in its database.
+pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document]) -> Vec<Finding> {
+    let (saga, version) = (document.name(), document.version());
+    let finding = |problem, message, advice| Finding::error(problem, Subject::new(saga, "", ""), message, advice);
+    let (mut findings, mut fields) = (Vec::new(), BTreeSet::new());
+    for hazard in deployed.hazards(document, stored).into_iter().filter(|it| fields.insert(it.field.clone())) {
+        let advice = format!("{}. If the default is right for these sagas, waive this.", document.remedies(&hazard));
+        let severity = if hazard.is_tolerated { Severity::Note } else { Severity::Error };
+        let message = hazard.to_string();
+        findings.push(Finding { severity, field: hazard.field, ..finding(DEFAULT_WAIVER, message, advice) });
+    }
+    let is_reported = |written: &[&str]| written.iter().any(|field| fields.contains(*field));
+    for (step, _) in deployed.added_steps(document).into_iter().filter(|(_, written)| !is_reported(written)) {
+        let message = format!("they will not run the new step {step:?}, unless you upgrade them");
+        findings.push(Finding { severity: Severity::Note, ..finding("unfinished", message, String::new()) });
+    }
+    let is_missing = |kind: &&str| matches!(deployed.fit(document, kind, stored), Fit::Ahead { is_compatible: false });
+    let missing = Vec::from_iter(document.function_types().filter(is_missing));
+    if let Some(highest) = deployed.highest(saga).filter(|_| !missing.is_empty()) {
+        let message =
+            format!("version {highest} has no function with the fields and results of {}", missing.join(", "));
+        let advice = format!(
+            "Keep version {version} deployed, or run `malote saga upgrade --definition {saga:?} --version {version} --to {highest}`."
+        );
+        findings.push(finding("unfinished", message, advice));
+    }
+    findings
+}

@@ -1,0 +1,146 @@
+//! The calls of a service's own functions in a document, and the steps that correspond in two versions.
+
+use super::{
+    model::{Action, End, Model, Request, Step},
+    path::Path,
+    value::{Mapping, split_target},
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The new name of each renamed step.
+pub(super) type Renames = BTreeMap<String, String>;
+
+/// A step with its stage.
+pub(super) type Placed<'d> = (usize, &'d Step);
+
+/// A function step, its compensation, or the end function.
+#[derive(Clone, Copy)]
+pub(super) struct Call<'d> {
+    /// The type of its message.
+    pub kind: &'d str,
+    pub role: Role<'d>,
+    pub inputs: &'d Mapping,
+    /// `None` for the end function.
+    pub results: Option<&'d Mapping>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Role<'d> {
+    Step(Placed<'d>),
+    Undo(Placed<'d>),
+    End,
+}
+
+impl Model {
+    pub fn placed_steps(&self) -> impl Iterator<Item = Placed<'_>> {
+        self.stages.iter().enumerate().flat_map(|(stage, steps)| steps.0.iter().map(move |step| (stage, step)))
+    }
+
+    pub fn find(&self, name: &str) -> Option<Placed<'_>> {
+        self.placed_steps().find(|(_, step)| step.name == name)
+    }
+
+    pub fn calls(&self) -> impl Iterator<Item = Call<'_>> {
+        let functions = self.placed_steps().filter(|(_, step)| step.stuck_on_failure).flat_map(|placed| {
+            let undos = placed.1.undo.iter().map(move |undo| Call::of(undo, Role::Undo(placed)));
+            [Call::of(&placed.1.request, Role::Step(placed))].into_iter().chain(undos)
+        });
+        let end = self.on_end.get(&End::Function);
+        functions.chain(end.map(|end| Call { kind: &end.publish, role: Role::End, inputs: &end.fields, results: None }))
+    }
+
+    pub fn call(&self, kind: &str) -> Option<Call<'_>> {
+        self.calls().find(|call| call.kind == kind)
+    }
+
+    /// The call whose function answers `old`, a call of another version.
+    pub fn successor(&self, old: Call<'_>, renames: &Renames) -> Option<Call<'_>> {
+        let renamed = self.calls().find(|call| match (old.role, call.role) {
+            (Role::Step((_, old)), Role::Step((_, new))) | (Role::Undo((_, old)), Role::Undo((_, new))) => {
+                renames.get(&old.name) == Some(&new.name)
+            }
+            _ => false,
+        });
+        self.call(old.kind).or(renamed)
+    }
+
+    /// Its step that corresponds to `new`, a step of a later version.
+    pub fn predecessor(&self, new: &Step, renames: &Renames) -> Option<Placed<'_>> {
+        let renamed = || self.placed_steps().find(|(_, old)| renames.get(&old.name) == Some(&new.name));
+        let alike = || {
+            let mut alike = self.placed_steps().filter(|(_, old)| old.request.subject() == new.request.subject());
+            // a command that two steps send identifies neither
+            alike.next().filter(|_| new.request.subject().is_some() && alike.next().is_none())
+        };
+        self.find(&new.name).or_else(renamed).or_else(alike)
+    }
+}
+
+impl<'d> Call<'d> {
+    fn of(request: &'d Request, role: Role<'d>) -> Self {
+        let kind = request.command().unwrap_or_default();
+        Self { kind, role, inputs: &request.fields, results: Some(&request.done) }
+    }
+
+    /// Whether the steps of a stage have ended whenever it runs.
+    pub fn follows(self, stage: usize) -> bool {
+        match self.role {
+            Role::Step((own, _)) => stage < own,
+            Role::Undo((own, _)) => stage <= own,
+            Role::End => true,
+        }
+    }
+
+    /// The fields of the state that it gets.
+    pub fn reads(self) -> BTreeSet<&'d str> {
+        self.inputs.paths().into_iter().filter_map(Path::field).collect()
+    }
+
+    /// The fields of the state that it sets.
+    pub fn changes(self) -> impl Iterator<Item = &'d str> {
+        self.results.into_iter().flat_map(|results| results.0.keys()).map(|target| split_target(target).0)
+    }
+
+    /// Such as `the undo of "reserve"`.
+    pub fn name(self) -> String {
+        match self.role {
+            Role::Step((_, step)) => format!("{:?}", step.name),
+            Role::Undo((_, step)) => format!("the undo of {:?}", step.name),
+            Role::End => "the end function".into(),
+        }
+    }
+}
+
+impl Request {
+    /// The type that it sends or waits for.
+    pub fn subject(&self) -> Option<&str> {
+        match &self.action {
+            Action::Send { send: kind, .. } | Action::Wait { wait: kind, .. } => Some(kind),
+            Action::Sleep { .. } => None,
+        }
+    }
+}
+
+impl Step {
+    /// Whether one of its replies or signals sets a field.
+    pub fn writes(&self, field: &str) -> bool {
+        self.request.updates().iter().any(|update| update.writes(field))
+    }
+
+    /// The fields on which its condition and its parts depend.
+    pub fn entry_reads(&self) -> impl Iterator<Item = &str> {
+        let compared = self.request.when.iter().flat_map(|when| when.comparisons()).flat_map(|one| one.paths());
+        compared.chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)
+    }
+
+    pub fn reads(&self, field: &str) -> bool {
+        let compared = self.undo.iter().flat_map(|undo| &undo.when).flat_map(|when| when.comparisons());
+        let paths = self.requests().flat_map(Request::paths).chain(compared.flat_map(|one| one.paths()));
+        paths.filter_map(Path::field).chain(self.entry_reads()).any(|read| read == field)
+    }
+}
+
+/// Compares two parts of documents by their canonical forms.
+pub(super) fn are_same<T: serde::Serialize>(one: &T, other: &T) -> bool {
+    serde_json::to_string(one).ok() == serde_json::to_string(other).ok()
+}

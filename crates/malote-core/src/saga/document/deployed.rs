@@ -1,0 +1,209 @@
+//! Decides whether the functions of one release of a service may run for an instance of some version.
+
+use super::{
+    Document, Hazard, State,
+    calls::{Call, Renames, are_same},
+    hazards::Pair,
+    json::{self, Json},
+    node::Node,
+    path::Scope,
+};
+use serde::Serialize;
+use serde_json::value::RawValue;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What a service's declaration says about a version, besides its document.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Options {
+    /// Whether the service keeps this version's functions for its instances.
+    pub own_functions: bool,
+    pub renamed: Renames,
+}
+
+impl Options {
+    /// Reads those of a version from the member `saga_options`.
+    pub(super) fn parse(all: Option<&Node<'_>>, saga: &str, version: u32) -> Result<Self, String> {
+        let sagas = all.map(Node::members).transpose()?.unwrap_or_default();
+        let Some(node) = sagas.get(saga) else { return Ok(Self::default()) };
+        let object = node.object(&["own_functions", "renamed"])?;
+        let kept: Vec<u32> = object.or_default("own_functions", |versions| versions.list(Node::positive))?;
+        let renamed = object.or_default("renamed", |names| names.map(Node::text))?;
+        Ok(Self { own_functions: kept.contains(&version), renamed })
+    }
+}
+
+/// The sagas whose functions a release has.
+#[derive(Clone, Default)]
+pub struct Deployed {
+    /// The highest version first.
+    documents: Vec<Document>,
+    /// The sagas and fields whose defaults are right for older instances.
+    waivers: BTreeSet<(String, String)>,
+}
+
+/// Whether a release may run its function for a message.
+#[derive(Clone, Debug)]
+pub enum Fit {
+    Safe,
+    Unsafe(Hazard),
+    /// The message is of a higher version, which another release should run.
+    Ahead {
+        /// Whether this release's function can stand in if there is none.
+        is_compatible: bool,
+    },
+}
+
+impl Deployed {
+    /// Only a declaration tells which functions the application has, so documents from other files are left out.
+    pub fn new(documents: &[Document], waivers: impl IntoIterator<Item = (String, String)>) -> Self {
+        let has_functions = |it: &&Document| it.options.is_some() && it.model.calls().next().is_some();
+        let mut documents = Vec::from_iter(documents.iter().filter(has_functions).cloned());
+        documents.sort_by_key(|document| std::cmp::Reverse(document.version()));
+        Self { documents, waivers: waivers.into_iter().collect() }
+    }
+
+    /// The highest version of each saga.
+    pub fn versions(&self) -> BTreeMap<&str, u32> {
+        self.documents.iter().rev().map(|document| (document.name(), document.version())).collect()
+    }
+
+    pub fn highest(&self, saga: &str) -> Option<u32> {
+        self.of(saga).next().map(Document::version)
+    }
+
+    /// The saga whose end function this type calls.
+    pub fn ended_by(&self, kind: &str) -> Option<&str> {
+        self.documents.iter().find(|document| document.end_function() == Some(kind)).map(Document::name)
+    }
+
+    /// Whether a version's own functions run.
+    fn has(&self, saga: &str, version: u32) -> bool {
+        let is_kept = |it: &Document| it.version() == version && it.has_own_functions();
+        self.highest(saga) == Some(version) || self.of(saga).any(is_kept)
+    }
+
+    /// Judges a message of this type from an instance of `document`. `stored` has all of the service's versions.
+    pub fn fit(&self, document: &Document, kind: &str, stored: &[Document]) -> Fit {
+        let Some(call) = document.model.call(kind) else { return Fit::Safe };
+        if self.is_behind(document) {
+            let is_same = |(_, own): (&Document, Call<'_>)| {
+                are_same(own.inputs, call.inputs) && are_same(&own.results, &call.results)
+            };
+            return Fit::Ahead {
+                is_compatible: document.is_unguarded || self.answer(document, call).is_some_and(is_same),
+            };
+        }
+        let is_waived = |hazard: &Hazard| self.waivers.contains(&(document.name().to_owned(), hazard.field.clone()));
+        let mut hazards = self.hazards(document, stored).into_iter();
+        let hazard = hazards.find(|hazard| hazard.forbids(call) && !hazard.is_tolerated && !is_waived(hazard));
+        hazard.map_or(Fit::Safe, Fit::Unsafe)
+    }
+
+    /// The hazards for the instances of a lower version, including the waived ones.
+    pub fn hazards(&self, document: &Document, stored: &[Document]) -> Vec<Hazard> {
+        let mut all = Vec::new();
+        for call in document.model.calls().filter(|_| !self.is_behind(document)) {
+            let Some((today, own)) = self.answer(document, call) else { continue };
+            let (old, new) = ((&*document.model, call), (&*today.model, own));
+            let is_tolerated = have_run_together(document, today, stored);
+            for mut hazard in (Pair { old, new, renames: today.renames() }).hazards() {
+                hazard.is_tolerated = is_tolerated;
+                all.push(hazard);
+            }
+        }
+        all
+    }
+
+    /// The steps of the highest version that a lower one lacks, each with the fields that it sets. None if that version is kept.
+    pub fn added_steps(&self, document: &Document) -> Vec<(&str, Vec<&str>)> {
+        let is_newer = |it: &&Document| it.version() > document.version() && !self.has(it.name(), document.version());
+        let Some(today) = self.of(document.name()).next().filter(is_newer) else { return Vec::new() };
+        let added = today.model.steps().filter(|step| document.model.predecessor(step, today.renames()).is_none());
+        let fields = || today.model.state.keys().map(String::as_str);
+        added.map(|step| (step.name.as_str(), fields().filter(|field| step.writes(field)).collect())).collect()
+    }
+
+    /// Adds the defaults of the inputs that a message lacks, so that all functions get the same, whatever their input types say.
+    pub fn with_defaults(&self, sender: &Document, kind: &str, payload: &[u8], stored: &[Document]) -> Option<Vec<u8>> {
+        let call = sender.model.call(kind)?;
+        let (today, own) = self.answer(sender, call).filter(|(it, _)| !have_run_together(sender, it, stored))?;
+        let defaults = State::new(&json::encode(&today.model.defaults).ok()?);
+        let lacking = own.inputs.0.keys().filter(|name| !call.inputs.0.contains_key(*name));
+        let value = |name: &String| {
+            let value: Json =
+                own.inputs.select(|other, _| other == name).evaluate(Scope::of(&defaults)).ok()?.pop_first()?.1;
+            json::is_set(&value).then(|| (name.clone(), value))
+        };
+        let added = Vec::from_iter(lacking.filter_map(value));
+        let mut members: BTreeMap<String, &RawValue> =
+            serde_json::from_slice(payload).ok().filter(|_| !added.is_empty())?;
+        members.extend(added.iter().map(|(name, value)| (name.clone(), &**value)));
+        Some(json::encode(&members).ok()?.get().into())
+    }
+
+    fn of(&self, saga: &str) -> impl Iterator<Item = &Document> {
+        self.documents.iter().filter(move |document| document.name() == saga)
+    }
+
+    fn is_behind(&self, document: &Document) -> bool {
+        self.highest(document.name()).is_some_and(|highest| highest < document.version())
+    }
+
+    /// The other version whose function the libraries run for a call. `None` if that is its own, or there is none.
+    fn answer(&self, document: &Document, call: Call<'_>) -> Option<(&Document, Call<'_>)> {
+        let answers = |today: &'_ Document| today.model.successor(call, today.renames()).is_some();
+        let today = self.documents.iter().filter(|it| it.name() == document.name()).find(|today| answers(today))?;
+        let is_own = today.version() == document.version() || self.has(document.name(), document.version());
+        Some((today, today.model.successor(call, today.renames()).filter(|_| !is_own)?))
+    }
+}
+
+fn have_run_together(document: &Document, today: &Document, stored: &[Document]) -> bool {
+    let is_today = |it: &Document| it.name() == today.name() && it.version() == today.version();
+    document.is_unguarded && stored.iter().any(|it| is_today(it) && it.is_unguarded)
+}
+
+impl Document {
+    /// `None` unless it is from a service's declaration.
+    pub fn options(&self) -> Option<&Options> {
+        self.options.as_ref()
+    }
+
+    /// Takes the options of its declared copy.
+    pub fn declared_as(self, declared: &Self) -> Self {
+        Self { options: declared.options.clone(), ..self }
+    }
+
+    /// Marks it as stored by a release before 0.6.0, which ran any version's functions for any other.
+    pub fn stored_unguarded(self, is_unguarded: bool) -> Self {
+        Self { is_unguarded, ..self }
+    }
+
+    pub fn is_unguarded(&self) -> bool {
+        self.is_unguarded
+    }
+
+    /// The types of the messages that call its functions.
+    pub fn function_types(&self) -> impl Iterator<Item = &str> {
+        self.model.calls().map(|call| call.kind)
+    }
+
+    pub(super) fn has_own_functions(&self) -> bool {
+        self.options.as_ref().is_some_and(|options| options.own_functions)
+    }
+
+    fn renames(&self) -> &Renames {
+        const NONE: &Renames = &Renames::new();
+        self.options.as_ref().map_or(NONE, |options| &options.renamed)
+    }
+
+    /// What to do about a hazard for its instances.
+    pub fn remedies(&self, hazard: &Hazard) -> String {
+        format!(
+            "Keep version {0} with its own functions, or run `malote saga upgrade --definition {1:?} --version {0} --to {2}`",
+            self.version(),
+            self.name(),
+            hazard.version
+        )
+    }
+}

@@ -1,0 +1,208 @@
+//! The rules between two versions that the random programs of `tests/sequential` do not reach.
+
+use crate::{
+    port::AuditInfo,
+    saga::{
+        Direction, ErasedSaga, Input, OperationId, Reply, SagaAction, Status, Stored,
+        document::{Deployed, Document, Fit, Upgrade},
+        functions::NOT_CALLED,
+    },
+};
+use serde_json::{Value, json};
+
+/// `hold` with its undo, a wait, and the pivot `charge`.
+fn first() -> Value {
+    json!({
+        "saga": "order", "version": 1, "key": "id",
+        "state": {"id": "string", "cents": "integer", "coupon": "string?"},
+        "messages": {"hold": {"done": "held"}, "undo": {"done": "undone"}, "charge": {"done": "charged"}},
+        "steps": [
+            {"send": "hold", "stuck_on_failure": true, "fields": ["id"], "undo": [{"send": "undo", "fields": ["id"]}]},
+            {"wait": "yes", "within": "1d"},
+            {"send": "charge", "stuck_on_failure": true, "fields": ["cents"], "pivot": true},
+        ],
+    })
+}
+
+type Change = fn(&mut Value);
+
+fn second(change: Change) -> Value {
+    let mut document = first();
+    (document["version"], document["state"]["new"], document["defaults"]) =
+        (2.into(), "integer".into(), json!({"new": 7}));
+    change(&mut document);
+    document
+}
+
+fn parse(document: &Value) -> Document {
+    Document::parse(&document.to_string()).unwrap()
+}
+
+fn deploy(document: &Value, options: &Value, waived: &[&str]) -> Deployed {
+    let declared = Document::parse_all(&json!({"sagas": [document], "saga_options": {"order": options}}).to_string());
+    Deployed::new(&declared.unwrap(), waived.iter().map(|field| ("order".into(), (*field).into())))
+}
+
+fn charge_reads_new(document: &mut Value) {
+    document["steps"][2]["fields"] = json!(["cents", "new"]);
+}
+
+fn add_tax(document: &mut Value) {
+    charge_reads_new(document);
+    document["messages"]["tax"] = json!({"done": "taxed"});
+    let tax = json!({"send": "tax", "stuck_on_failure": true, "done": ["new"], "nothing_to_undo": true});
+    document["steps"].as_array_mut().unwrap().insert(2, tax);
+}
+
+/// The functions of the first version that must not run.
+fn forbidden(deployed: &Deployed, stored: &[Document]) -> Vec<&'static str> {
+    let is_unsafe = |kind: &&str| matches!(deployed.fit(&stored[0], kind, stored), Fit::Unsafe(_));
+    ["hold", "undo", "charge"].into_iter().filter(is_unsafe).collect()
+}
+
+#[test]
+fn a_hazard_names_its_field_and_stops_the_functions_up_to_its_own() {
+    let cases: [(Change, &str, &[&str]); 7] = [
+        (charge_reads_new, "", &[]),
+        (add_tax, "reads `new` from the step \"tax\"", &["hold", "charge"]),
+        (
+            |it| it["steps"][2]["fields"] = json!(["cents", "coupon?"]),
+            "`coupon`, but would get its default",
+            &["hold", "charge"],
+        ),
+        (
+            |it| (charge_reads_new(it), it["defaults"] = Value::Null).0,
+            "`new`, which has no constant default",
+            &["hold", "charge"],
+        ),
+        (
+            |it| (it["steps"][2]["fields"] = json!(["new"]), it["state"].as_object_mut().unwrap().remove("cents")).0,
+            "`new` instead of `cents`",
+            &["hold", "charge"],
+        ),
+        (
+            |it| (it["steps"][0]["done"], it["steps"][0]["undo"][0]["fields"]) = (json!(["new"]), json!(["id", "new"])),
+            "the undo of \"hold\" reads `new`",
+            &["hold", "undo"],
+        ),
+        (
+            |it| {
+                (it["steps"][0]["done"], it["steps"][1]["when"]) =
+                    (json!(["new"]), json!({"path": "state.new", "gt": 0}))
+            },
+            "returns `new` for the step \"yes\"",
+            &["hold"],
+        ),
+    ];
+    for (change, expected, functions) in cases {
+        let (deployed, stored) = (deploy(&second(change), &json!({}), &[]), [parse(&first())]);
+        let hazards = Vec::from_iter(deployed.hazards(&stored[0], &stored).iter().map(ToString::to_string)).join("; ");
+        assert!(hazards.contains(expected), "{hazards}");
+        assert_eq!(forbidden(&deployed, &stored), functions, "{hazards}");
+    }
+}
+
+#[test]
+fn a_hazard_follows_a_rename_and_ends_with_a_waiver_or_for_versions_that_have_run_together() {
+    let mut renamed = second(add_tax);
+    (renamed["steps"][3]["send"], renamed["messages"]["bill"]) = ("bill".into(), json!({"done": "billed"}));
+    let options = json!({"renamed": {"charge": "bill"}});
+    let stored =
+        |unguarded: [bool; 2]| [0, 1].map(|at| parse([&first(), &renamed][at]).stored_unguarded(unguarded[at]));
+    assert_eq!(forbidden(&deploy(&renamed, &options, &["other"]), &stored([true, false])), ["hold", "charge"]);
+    assert!(forbidden(&deploy(&renamed, &options, &["new"]), &stored([true, false])).is_empty());
+    assert!(forbidden(&deploy(&renamed, &options, &[]), &stored([true, true])).is_empty());
+}
+
+#[test]
+fn an_older_command_gets_the_default_of_a_new_field() {
+    let (deployed, stored) = (deploy(&second(charge_reads_new), &json!({}), &[]), [parse(&first())]);
+    let payload = deployed.with_defaults(&stored[0], "charge", br#"{"cents":1.50}"#, &stored);
+    assert_eq!(payload.unwrap(), br#"{"cents":1.50,"new":7}"#);
+}
+
+#[test]
+fn a_lower_release_stands_in_only_for_a_function_with_the_same_fields() {
+    let (deployed, higher) = (deploy(&first(), &json!({}), &[]), parse(&second(charge_reads_new)));
+    let stands_in = |kind| matches!(deployed.fit(&higher, kind, &[]), Fit::Ahead { is_compatible: true });
+    assert_eq!([stands_in("hold"), stands_in("charge")], [true, false]);
+}
+
+fn operation(step: &str) -> OperationId {
+    OperationId { saga: uuid::Uuid::nil(), leg: step.to_owned().into(), direction: Direction::Do, attempt: 1 }
+}
+
+/// Runs the first version with so many of its inputs.
+fn after(inputs: &[&str]) -> Stored {
+    let saga = parse(&first()).saga();
+    let mut instance = saga.begin_stored(uuid::Uuid::nil(), r#"{"id":"1","cents":5,"coupon":"x"}"#.into()).unwrap();
+    let inputs = inputs.iter().map(|input| match *input {
+        "held" => Input::Reply(Reply {
+            operation: operation("hold"),
+            kind: "held".into(),
+            payload: "{}".into(),
+            envelope: None,
+        }),
+        "not called" => Input::GivenUp { operation: operation("charge"), reason: NOT_CALLED.into() },
+        signal => Input::signal(uuid::Uuid::nil(), signal, "{}".into(), None),
+    });
+    for input in [Input::Started].into_iter().chain(inputs) {
+        saga.advance_stored(&mut instance, input).unwrap();
+    }
+    instance
+}
+
+#[test]
+fn an_upgrade_names_the_cause_of_its_refusal() {
+    let cases: [(&[&str], Change, &str); 9] = [
+        (&["held", "yes"], add_tax, "passed the place of the step \"tax\""),
+        (&["held"], |it| it["steps"][0]["name"] = "other".into(), "\"hold\", which version 2 lacks"),
+        (&["held"], |it| it["steps"][1]["wait"] = "yes".into(), ""),
+        (
+            &["held"],
+            |it| (it["steps"][0]["pivot"], it["steps"][2]["pivot"]) = (true.into(), false.into()),
+            "moves the pivot",
+        ),
+        (&["held"], |it| it["steps"][0]["undo"] = Value::Null, "has no compensation"),
+        (&["held"], |it| drop(it["state"].as_object_mut().unwrap().remove("coupon")), "a value in `coupon`"),
+        (&["held"], |it| it["defaults"] = Value::Null, "`state.new` must be set"),
+        (&[], |it| it["steps"][0]["fields"] = json!(["id", "cents"]), "without `cents`"),
+        (&["yes"], |it| it["steps"][1]["done"] = json!(["new"]), "keeps the signal yes"),
+    ];
+    for (inputs, change, expected) in cases {
+        let (from, to) = (parse(&first()), parse(&second(change)));
+        let refusal = Upgrade::new(&from, &to).apply(&after(inputs)).err().unwrap_or_default();
+        assert!(refusal.contains(expected) && refusal.is_empty() == expected.is_empty(), "{expected}: {refusal}");
+    }
+}
+
+#[test]
+fn an_upgrade_keeps_a_deadline_and_inserts_a_step_before_a_function_that_was_not_called() {
+    let (from, to) = (parse(&first()), parse(&second(add_tax)));
+    let upgrade = Upgrade::new(&from, &to);
+    for (inputs, sent) in [(&["held"][..], &[][..]), (&["held", "yes", "not called"], &["tax"])] {
+        let mut instance = upgrade.apply(&after(inputs)).unwrap();
+        assert_eq!(upgrade.next_commands(&instance), [("tax", true), ("charge", true)]);
+        let act = AuditInfo { actor: "a".into(), reason: "r".into() };
+        let decision = to.saga().advance_stored(&mut instance, Input::Act(act, SagaAction::upgrade(2))).unwrap();
+        assert_eq!(Vec::from_iter(decision.sends.iter().map(|send| &send.message.kind)), sent);
+        assert_eq!((instance.status, decision.timers.len()), (Status::Running, sent.len()));
+    }
+}
+
+#[test]
+fn every_element_is_a_part_by_its_position() {
+    let mut document = first();
+    document["state"]["lines"] = "array".into();
+    document["steps"][0]["each"] = json!({"in": "state.lines", "by_position": true});
+    document["steps"][0]["fields"] = json!({"sku": "part.sku"});
+    assert_eq!(parse(&document).problems(), [""; 0]);
+    let (saga, state) = (parse(&document).saga(), r#"{"id":"1","cents":5,"lines":[{"sku":"a"},{"sku":"a"}]}"#);
+    let mut instance = saga.begin_stored(uuid::Uuid::nil(), state.into()).unwrap();
+    let sends = saga.advance_stored(&mut instance, Input::Started).unwrap().sends;
+    assert_eq!(Vec::from_iter(sends.iter().map(|send| send.address.operation.leg.to_string())), ["hold#0", "hold#1"]);
+
+    // its undo would get another element
+    document["steps"][1]["done"] = json!(["lines"]);
+    assert!(parse(&document).problems()[0].contains("holds its parts"));
+}

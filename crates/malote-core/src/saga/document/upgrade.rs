@@ -1,0 +1,242 @@
+//! Moves an instance to another version of its document, if that version's steps could have brought it to its position and state.
+
+use super::{
+    Document, State,
+    calls::are_same,
+    json,
+    model::{Model, Request, Step},
+    value::split_target,
+};
+use crate::saga::{Answered, Direction, Instance, Leg, OperationId, Saga, StepState, Stored, restore::Hold};
+use std::collections::BTreeSet;
+
+/// A refusal names steps and fields, but no values, so that equal causes can be grouped.
+type Check = Result<(), String>;
+
+/// An upgrade between two versions of a saga. The target may be the lower one.
+pub struct Upgrade<'d> {
+    from: &'d Model,
+    to: &'d Model,
+    saga: Saga<State>,
+}
+
+impl<'d> Upgrade<'d> {
+    pub fn new(from: &'d Document, to: &'d Document) -> Self {
+        Self { from: &from.model, to: &to.model, saga: to.saga() }
+    }
+
+    /// Returns the instance in the target version. The upgrade's action then lets it proceed.
+    pub fn apply(&self, stored: &Stored) -> Result<Stored, String> {
+        let version = self.to.version;
+        let refusals = [
+            (stored.status.is_final(), format!("it has ended: it is {}", stored.status.as_str())),
+            (stored.version == version, format!("it has version {version} already")),
+            (Hold::of(stored).is_some(), "it is held after a restore; decide that first".into()),
+            (self.from.key != self.to.key, format!("version {version} has another business key")),
+        ];
+        refusals.into_iter().try_for_each(|(applies, why)| if applies { Err(why) } else { Ok(()) })?;
+        let mut instance: Instance<State> = stored.clone().into_typed().map_err(|error| error.why)?;
+        instance.version = version;
+        self.leave_unbegun_stage(&mut instance);
+        self.check_position(&instance)?;
+        self.check_dropped_fields(&instance.state)?;
+        instance.state.prepare(self.to).map_err(|why| format!("its state does not fit version {version}: {why}"))?;
+        for ((_, old), (stage, new)) in
+            self.reached(&instance).filter_map(|it| self.from.find(it).zip(self.to.find(it)))
+        {
+            let legs = Vec::from_iter(instance.legs.iter().filter(|leg| leg.id.step == old.name));
+            self.check_entry((old, new), stage, &legs, &instance)?;
+            legs.into_iter().try_for_each(|leg| self.check_leg((old, new), leg))?;
+        }
+        self.check_kept_signals(&instance)?;
+        self.saga.fits(&instance).map_err(|why| format!("it does not fit version {version}: {why}"))?;
+        instance.into_stored().map_err(|error| error.to_string())
+    }
+
+    /// The commands that an upgraded instance will send if all succeed, each with whether that is certain.
+    pub fn next_commands(&self, upgraded: &Stored) -> Vec<(&'d str, bool)> {
+        let state: State = serde_json::from_str(&upgraded.state).unwrap_or_default();
+        let legs = |step: &'d Step| upgraded.legs.iter().filter(move |leg| leg.id.step == step.name);
+        let is_open = |step: &'d Step| legs(step).next().is_none() || legs(step).any(|leg| !leg.state.is_passed());
+        let is_unsent = |step: &'d Step| legs(step).next().is_none() || legs(step).any(Leg::is_unsent);
+        let steps = self.to.placed_steps().filter(|(_, step)| upgraded.heading == Direction::Do && is_unsent(step));
+        let commands = steps.filter_map(|(stage, step)| {
+            let mut earlier = self.to.placed_steps().filter(|(other, step)| *other < stage && is_open(step));
+            let may_change = earlier.any(|(_, other)| step.entry_reads().any(|field| other.writes(field)));
+            let is_left_out = !may_change && self.saga.called_for(&step.name, &state).is_empty();
+            Some((step.request.command().filter(|_| !is_left_out)?, !may_change))
+        });
+        commands.collect()
+    }
+
+    /// A stage that has failed before it sent anything does not count as reached, so a step may be added before it.
+    fn leave_unbegun_stage(&self, instance: &mut Instance<State>) {
+        let stage = |leg: &Leg| self.from.find(&leg.id.step).map(|(stage, _)| stage);
+        let Some(last) = instance.legs.iter().filter_map(stage).max() else { return };
+        let legs = || instance.legs.iter().filter(|leg| stage(leg) == Some(last));
+        if instance.heading == Direction::Do && legs().any(Leg::is_unsent) && legs().all(|leg| leg.doing.asks == 0) {
+            instance.legs.retain(|leg| stage(leg) != Some(last));
+        }
+    }
+
+    fn reached<'i>(&self, instance: &'i Instance<State>) -> impl Iterator<Item = &'i str> + use<'i> {
+        let mut seen = BTreeSet::new();
+        instance.legs.iter().filter(|leg| leg.is_step()).map(|leg| &*leg.id.step).filter(move |name| seen.insert(*name))
+    }
+
+    /// The reached steps must be a prefix of the target's, with the same messages, and on the same side of the pivot.
+    fn check_position(&self, instance: &Instance<State>) -> Check {
+        let (version, mut last) = (self.to.version, None);
+        for name in self.reached(instance) {
+            let ((old_stage, old), (stage, new)) = (self.from.find(name).zip(self.to.find(name)))
+                .ok_or_else(|| format!("it has reached the step {name:?}, which version {version} lacks"))?;
+            if !self.has_same_messages(&old.request, &new.request) || old.stuck_on_failure != new.stuck_on_failure {
+                return Err(format!("it has reached the step {name:?}, which has other messages in version {version}"));
+            }
+            if side_of_pivot(self.from, old_stage) != side_of_pivot(self.to, stage) {
+                return Err(format!(
+                    "it has reached the step {name:?}, and version {version} moves the pivot across it"
+                ));
+            }
+            last = last.max(Some(stage));
+        }
+        let reached = BTreeSet::from_iter(self.reached(instance));
+        match self.to.placed_steps().find(|(stage, step)| Some(*stage) <= last && !reached.contains(&*step.name)) {
+            Some((_, step)) => Err(format!("it has passed the place of the step {:?} in version {version}", step.name)),
+            None => Ok(()),
+        }
+    }
+
+    fn has_same_messages(&self, old: &Request, new: &Request) -> bool {
+        let (before, after) = (self.from.replies(old), self.to.replies(new));
+        // the target may know a further refusal
+        let knows_replies = before.len() <= after.len() && before.iter().zip(&after).all(|(old, new)| old.0 == new.0);
+        old.subject() == new.subject() && old.command() == new.command() && knows_replies
+    }
+
+    /// A value must not be lost with its field: a lower version would ignore it, and a new field may be its new name.
+    fn check_dropped_fields(&self, state: &State) -> Check {
+        let (from, to) = (self.from, self.to);
+        let may_matter = to.version < from.version || to.state.keys().any(|field| !from.state.contains_key(field));
+        let has_value = |field: &&String| {
+            let default = from.defaults.get(*field).map(|value| value.get());
+            state.get(field).is_some_and(|value| Some(value.get()) != default && json::is_set(value))
+        };
+        match from.state.keys().filter(|field| may_matter && !to.state.contains_key(*field)).find(has_value) {
+            Some(field) => Err(format!("it has a value in `{field}`, which version {} lacks", to.version)),
+            None => Ok(()),
+        }
+    }
+
+    /// The target's condition and parts must have given a reached step the same legs.
+    fn check_entry(
+        &self,
+        (old, new): (&Step, &Step),
+        stage: usize,
+        legs: &[&Leg],
+        instance: &Instance<State>,
+    ) -> Check {
+        if are_same(&(&old.request.when, &old.each), &(&new.request.when, &new.each)) || legs[0].failed_on_entry() {
+            return Ok(());
+        }
+        let (name, version) = (&new.name, self.to.version);
+        let since = self.reached(instance).filter_map(|name| self.to.find(name).filter(|(at, _)| *at >= stage));
+        let has_replied =
+            |step: &Step| instance.legs.iter().any(|leg| leg.id.step == step.name && leg.doing.answer.is_some());
+        let since = Vec::from_iter(since.map(|(_, step)| step).filter(|step| has_replied(step)));
+        if let Some(field) = new.entry_reads().find(|field| since.iter().any(|step| step.writes(field))) {
+            return Err(format!(
+                "it has passed the condition of {name:?}, which differs in version {version}, and `{field}` may have changed since"
+            ));
+        }
+        let begun = legs.iter().filter(|leg| leg.state != StepState::LeftOut || leg.doing.asks > 0).map(|leg| &leg.id);
+        let called_for = self.saga.find(name).and_then(|(_, step)| step.called_for(&instance.state).ok());
+        match called_for.is_some_and(|called_for| begun.eq(&called_for)) {
+            true => Ok(()),
+            false => {
+                Err(format!("it has passed the condition of {name:?}, which has another result in version {version}"))
+            }
+        }
+    }
+
+    fn check_leg(&self, (old, new): (&Step, &Step), leg: &Leg) -> Check {
+        let (name, version) = (&old.name, self.to.version);
+        if leg.is_refused_optional() && !new.optional {
+            return Err(format!("its step {name:?} was refused, and is not optional in version {version}"));
+        }
+        let may_be_done = leg.doing.asks > 0 && leg.doing.answer != Some(Answered::Refused);
+        if may_be_done && !old.undo.is_empty() && new.undo.is_empty() {
+            return Err(format!("it has run the step {name:?}, which has no compensation in version {version}"));
+        }
+        self.check_request(name, (&old.request, &new.request), leg, Direction::Do)?;
+        let sent = leg.undoing.as_ref().and_then(|undo| undo.sent.as_ref()).map(|sent| &*sent.kind);
+        let [old, new] = [old, new].map(|step| step.undo.iter().find(|undo| sent.is_some() && undo.command() == sent));
+        match old.zip(new) {
+            Some((old, new)) if !self.has_same_messages(old, new) => {
+                Err(format!("the compensation of {name:?} has other replies in version {version}"))
+            }
+            undo => undo.map_or(Ok(()), |undo| self.check_request(name, undo, leg, Direction::Undo)),
+        }
+    }
+
+    /// A reply must have set what the target takes from it, and a command in flight must have what the target's function reads.
+    fn check_request(&self, name: &str, (old, new): (&Request, &Request), leg: &Leg, direction: Direction) -> Check {
+        let (version, Some(request)) = (self.to.version, leg.asking(direction)) else { return Ok(()) };
+        let (old_update, update) = match request.answer {
+            Some(Answered::Done) => (&old.done, &new.done),
+            Some(Answered::Refused) => (&old.refused, &new.refused),
+            None if request.sent.is_none() => return Ok(()),
+            None => {
+                let lacking = new.fields.0.iter().filter(|(input, _)| !old.fields.0.contains_key(*input));
+                let mut fields = lacking.flat_map(|(_, value)| value.paths()).filter_map(|path| path.field());
+                return fields.find(|field| self.from.state.contains_key(*field)).map_or(Ok(()), |field| {
+                    Err(format!("it has sent the step {name:?} without `{field}`, which version {version} sends"))
+                });
+            }
+        };
+        let differing = update.0.iter().filter(|(target, value)| !are_same(&old_update.0.get(*target), &Some(*value)));
+        let is_read = |field: &&str| {
+            let at_end = self.to.on_end.values().flat_map(|end| end.fields.0.values());
+            self.to.steps().any(|step| step.reads(field)) || at_end.into_iter().any(|value| value.reads(field))
+        };
+        match differing.map(|(target, _)| split_target(target).0).find(is_read) {
+            Some(field) => {
+                Err(format!("it has passed the step {name:?}, from which version {version} takes `{field}`"))
+            }
+            None => Ok(()),
+        }
+    }
+
+    fn check_kept_signals(&self, instance: &Instance<State>) -> Check {
+        for (step, signal) in instance.kept() {
+            let wait = self.saga.find(step).map(|(_, it)| it).filter(|it| it.signals().any(|kind| kind == signal.kind));
+            if wait.is_none_or(|wait| wait.forward.validate(&signal.kind, signal.payload.as_bytes()).is_err()) {
+                let (kind, version) = (&signal.kind, self.to.version);
+                return Err(format!(
+                    "it keeps the signal {kind} for the step {step:?}, and version {version} cannot use it"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn side_of_pivot(model: &Model, stage: usize) -> std::cmp::Ordering {
+    stage.cmp(&model.placed_steps().find(|(_, step)| step.pivot).map_or(usize::MAX, |(pivot, _)| pivot))
+}
+
+impl Document {
+    /// Why its instance cannot take a success that the function of `sender` has returned before an upgrade, if it cannot.
+    pub fn rejects_result(&self, sender: &Self, operation: &OperationId, reply: &str) -> Option<String> {
+        let ((_, old), (_, new)) = sender.model.find(&operation.leg.step).zip(self.model.find(&operation.leg.step))?;
+        let is_result = operation.direction == Direction::Do && sender.model.replies(&old.request).first()?.0 == reply;
+        (is_result && new.stuck_on_failure && !are_same(&old.request.done, &new.request.done)).then(|| {
+            format!(
+                "the function of version {} has run during the upgrade, and version {} takes other results; \
+                 skip this step with the right result",
+                sender.version(),
+                self.version()
+            )
+        })
+    }
+}

@@ -1,0 +1,71 @@
+//! Moves the instances of a document to another version, and checks the replies that were in flight meanwhile.
+
+use super::{coordinator::Coordinator, notes::execute};
+use malote_core::{
+    Outcome, ServiceStore,
+    inspect::AuditInfo,
+    internal::{
+        coordinator::Incoming,
+        document::{Document, Upgrade},
+        operator::Query,
+    },
+    saga::{Input, SagaAction, Stored},
+};
+
+/// Why an upgrade is not executed.
+pub(super) enum Obstacle {
+    Denied(String),
+    /// This process has yet to load the target version.
+    NotLoaded,
+}
+
+impl<S: ServiceStore> Coordinator<S> {
+    fn document(&self, definition: &str, version: u32) -> Option<&Document> {
+        self.documents.get(&(definition.to_owned(), version))
+    }
+
+    /// Changes the version of a locked instance, and returns the input that lets it proceed.
+    pub(super) async fn upgrade(
+        &self,
+        tx: &mut S::Tx,
+        instance: &mut Stored,
+        to: u32,
+        act: &AuditInfo,
+    ) -> Outcome<Result<Input, Obstacle>> {
+        let (name, from, store) = (&instance.definition, instance.version, self.store());
+        let (source, target) = match (self.document(name, from), self.document(name, to)) {
+            (Some(source), Some(target)) => (source, target),
+            (None, _) if self.machine(name, from).is_some() => {
+                return Ok(Err(Obstacle::Denied("a saga that is defined in Rust cannot be upgraded".into())));
+            }
+            _ => return Ok(Err(Obstacle::NotLoaded)),
+        };
+        let earlier = Query::new("check_earlier_sidecars").bind(&*self.service);
+        if execute(store, tx, "looking for earlier sidecars", earlier).await? {
+            let why =
+                "a sidecar from before release 0.6.0 has run within the last two minutes; try again once none runs";
+            return Ok(Err(Obstacle::Denied(why.into())));
+        }
+        match Upgrade::new(source, target).apply(instance) {
+            Ok(upgraded) => *instance = upgraded,
+            Err(why) => return Ok(Err(Obstacle::Denied(why))),
+        }
+        let save = Query::new("save_saga_version").bind(instance.id).bind(i64::from(to));
+        execute(store, tx, "upgrading a saga", save).await?;
+        let reason = format!("from version {from} to {to}: {}", act.reason);
+        Ok(Ok(Input::Act(AuditInfo { reason, ..act.clone() }, SagaAction::upgrade(to))))
+    }
+
+    /// The input of a message. A result that the instance's version cannot take makes it stuck.
+    pub(super) fn input_after_upgrade(&self, instance: &Stored, message: &Incoming<'_>) -> Input {
+        let rejection = || {
+            let Input::Reply(reply) = &message.input else { return None };
+            let version = Some(message.version).filter(|version| *version != instance.version)?;
+            let sender = self.document(&instance.definition, version)?;
+            let own = self.document(&instance.definition, instance.version)?;
+            let reason = own.rejects_result(sender, &reply.operation, &reply.kind)?;
+            Some(Input::GivenUp { operation: reply.operation.clone(), reason })
+        };
+        rejection().unwrap_or_else(|| message.input.clone())
+    }
+}

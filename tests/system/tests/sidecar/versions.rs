@@ -1,0 +1,164 @@
+//! A sidecar runs a function only for a version that it fits, and upgrades sagas. The tests play the library.
+
+use crate::scene::Scene;
+use serde_json::{Value, json};
+
+/// A wait, then `charge`. In version 2, `tax` precedes it, and it reads that result.
+fn order(version: u32) -> Value {
+    let mut document = json!({
+        "saga": "job", "version": version, "key": "n", "state": {"n": "integer"},
+        "messages": {"charge": {"done": "charge.done"}},
+        "steps": [{"wait": "yes", "within": "1h"}, {"send": "charge", "stuck_on_failure": true, "fields": ["n"], "pivot": true}],
+    });
+    if version == 2 {
+        (document["state"]["tax"], document["defaults"]) = ("integer".into(), json!({"tax": 3}));
+        (document["messages"]["tax"], document["steps"][1]["fields"]) =
+            (json!({"done": "tax.done"}), json!(["n", "tax"]));
+        let tax = json!({"send": "tax", "stuck_on_failure": true, "done": ["tax"], "nothing_to_undo": true});
+        document["steps"].as_array_mut().unwrap().insert(1, tax);
+    }
+    document
+}
+
+impl Scene {
+    async fn of_versions(sagas: &[Value]) -> Option<Self> {
+        let mut scene = Self::start(&["--command", "charge", "--command", "tax", "--type", "end"]).await?;
+        scene.release(sagas, &[], "").await;
+        Some(scene)
+    }
+
+    /// Replaces the sidecar by one whose application declares these sagas.
+    async fn release(&mut self, sagas: &[Value], own_functions: &[u32], settings: &str) {
+        self.terminate().await;
+        let answers = ["charge", "tax"].map(|kind| json!({"type": kind, "done": format!("{kind}.done")}));
+        let options = json!({"job": {"own_functions": own_functions}});
+        let declaration = json!({"service": "app", "answers": answers, "sagas": sagas, "saga_options": options});
+        self.declare(&format!("declaration = 'job.json'\n{settings}"), &declaration);
+        self.fleet.restart(0);
+        self.fleet.ready(0).await;
+    }
+
+    async fn approve(&self, n: i64) {
+        assert!(self.signal(n, "yes").await);
+    }
+
+    /// Answers the next request, which must be of this type, and returns its version and payload.
+    async fn run_function(&mut self, kind: &str, result: &str) -> Value {
+        let call = self.next().await;
+        let event = call.event();
+        assert_eq!(event["type"], kind);
+        self.reply_with(call, &format!("{kind}.done"), result).await;
+        json!([event["malotesagaversion"], event["data"]])
+    }
+
+    /// Returns its exit code, and what it has printed.
+    fn operate(&self, command: &str) -> (i32, String) {
+        let output = self.run_in_folder(&Vec::from_iter(command.split(' ')));
+        (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+    }
+
+    fn upgrade(&self, options: &str) -> (i32, String) {
+        self.operate(&format!("saga upgrade --definition job {options} --actor test --reason tax --yes"))
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unsafe_instance_is_stuck_until_one_of_the_remedies() {
+    let Some(mut scene) = Scene::of_versions(&[order(1)]).await else { return };
+    for n in 1..=3 {
+        scene.start_job(n).await;
+    }
+    scene.release(&[order(2)], &[], "").await;
+    let (code, text) = scene.operate(&format!("check --store {}", scene.url));
+    assert!(code == 1 && text.contains("reads `tax` from the step \"tax\"") && text.contains("saga upgrade"), "{text}");
+
+    scene.approve(1).await;
+    scene.until_saga("status = 'stuck' AND reason LIKE '%`tax`%own functions%saga upgrade%'").await;
+    assert!(scene.upgrade("--to 2 --stuck --dry-run").1.contains("commands to be sent: tax, charge"));
+    assert_eq!(scene.upgrade("--to 2 --stuck").0, 0);
+    scene.run_function("tax", r#"{"tax": 20}"#).await;
+    assert_eq!(scene.run_function("charge", "{}").await, json!(["2", {"n": 1, "tax": 20}]));
+    scene.until_saga("status = 'completed' AND version = 2").await;
+    assert!(scene.operate("saga show 1").1.contains("from version 1 to 2: tax"));
+    assert!(scene.operate("audit").1.contains("saga upgrade"));
+
+    scene.release(&[order(1), order(2)], &[1], "").await;
+    scene.approve(2).await;
+    assert_eq!(scene.run_function("charge", "{}").await, json!(["1", {"n": 2}]));
+
+    scene
+        .release(&[order(2)], &[], "[[waivers]]\nproblem = 'default'\nevent = 'job'\nfield = 'tax'\nreason = 'flat'")
+        .await;
+    scene.approve(3).await;
+    let call = scene.next().await;
+    assert_eq!(call.event()["data"], json!({"n": 3, "tax": 3}));
+    let (code, text) = scene.upgrade("--to 2");
+    assert!(code == 3 && text.contains("passed the place of the step \"tax\""), "{code}: {text}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_function_of_a_higher_version_waits_for_its_release_unless_it_is_the_same() {
+    let mut same = order(1);
+    same["version"] = 3.into();
+    let Some(mut scene) = Scene::of_versions(&[order(2), same]).await else { return };
+    scene.execute(r#"SELECT malote.start_saga('app', 'job', '{"n": 2}', 2)"#).await;
+    scene.start_job(3).await;
+    scene.release(&[order(1)], &[], "").await;
+    scene.approve(2).await;
+    scene.approve(3).await;
+    scene.until_rows("SELECT key FROM malote.parked WHERE class = 'unhandled' AND attempts = 0", 2).await;
+
+    // the other release has stopped for good
+    scene.execute("UPDATE malote.release SET seen_at = seen_at - interval '6 minutes' WHERE 'malote.saga-version.3.job' = ANY (types)").await;
+    assert_eq!(scene.run_function("charge", "{}").await, json!(["3", {"n": 3}]));
+    scene.until_rows("SELECT key FROM malote.parked WHERE error LIKE '%tax in version 2%'", 1).await;
+    scene.release(&[order(2)], &[], "").await;
+    scene.run_function("tax", r#"{"tax": 20}"#).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_result_that_an_upgrade_has_overtaken_makes_the_saga_stuck() {
+    let mut next = order(1);
+    (next["version"], next["state"]["fee"], next["steps"][1]["done"]) = (2.into(), "integer?".into(), json!(["fee?"]));
+    let Some(mut scene) = Scene::of_versions(&[order(1), next]).await else { return };
+    scene.execute(r#"SELECT malote.start_saga('app', 'job', '{"n": 1}', 1)"#).await;
+    scene.approve(1).await;
+    let running = scene.next().await;
+    assert_eq!(scene.upgrade("--to 2").0, 0);
+    scene.reply_with(running, "charge.done", "{}").await;
+    scene.until_saga("status = 'stuck' AND reason LIKE '%during the upgrade%'").await;
+
+    // a restore takes the upgrade back, and its record is read again
+    scene.execute("UPDATE malote.saga SET version = 1").await;
+    let (columns, record) =
+        ("type, topic, key, headers, payload", "convert_from(payload, 'UTF8') LIKE '%decided:upgrade%'");
+    scene
+        .execute(&format!("INSERT INTO malote.outbox ({columns}) SELECT {columns} FROM malote.outbox WHERE {record}"))
+        .await;
+    scene.until_rows("SELECT kind FROM malote.incident WHERE detail LIKE '%been upgraded to version 2%'", 1).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_end_function_gets_the_status_and_the_reason() {
+    let mut document = order(1);
+    document["on_end"] = json!({"function": {"publish": "end", "fields": ["n"]}});
+    let Some(mut scene) = Scene::of_versions(&[document]).await else { return };
+    let passed = |n| format!("SELECT malote.read_saga('app', 'job', '{n}') ->> 'passed'");
+    scene.start_job(1).await;
+    scene.approve(1).await;
+    let charge = scene.next().await;
+    assert_eq!(scene.until_rows(&passed(1), 1).await, [r#"["yes"]"#]);
+    scene.reply_with(charge, "charge.done", "{}").await;
+    let ending = async |scene: &mut Scene| {
+        let call = scene.next().await;
+        let data = call.event()["data"].clone();
+        scene.admit(&call).await.unwrap().commit().await.unwrap();
+        call.answer(204, &[]);
+        data
+    };
+    assert_eq!(ending(&mut scene).await, json!({"n": 1, "malote_status": "completed", "malote_reason": null}));
+    scene.start_job(2).await;
+    assert!(scene.ask("cancel_saga('app', 'job', '2', 'too dear')").await);
+    let reason = "app asked for it: too dear";
+    assert_eq!(ending(&mut scene).await, json!({"n": 2, "malote_status": "compensated", "malote_reason": reason}));
+}
