@@ -125,13 +125,16 @@ func (s *Service[Tx]) Declaration() []byte {
 
 func (s *Service[Tx]) declare() (body []byte, hash string) {
 	s.isDeclared = true
+	s.warnOfReplacedFunctions()
 	file := struct {
 		Service  string            `json:"service"`
 		Consumes []subscription    `json:"consumes,omitempty"`
 		Emits    []*emitted        `json:"emits,omitempty"`
 		Answers  []subscription    `json:"answers,omitempty"`
 		Sagas    []json.RawMessage `json:"sagas,omitempty"`
-	}{Service: s.name}
+
+		SagaOptions map[string]sagaOptions `json:"saga_options,omitempty"`
+	}{Service: s.name, SagaOptions: s.sagaOptions()}
 	for _, name := range slices.Sorted(maps.Keys(s.handlers)) {
 		if h := s.handlers[name]; h.isCommand() {
 			file.Answers = append(file.Answers, h.subscription)

@@ -93,7 +93,7 @@ func (d delivery) tokens() []string {
 
 func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 	defer recoverInto(&err)
-	h := s.handlers[d.events[0].Type]
+	h := s.handlerOf(d.events[0].Metadata)
 	if h == nil {
 		return fail("NoHandler", "%s has no handler for %s", s.name, d.events[0].Type)
 	}

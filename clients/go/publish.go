@@ -124,6 +124,10 @@ func (s *Service[Tx]) reply(ctx context.Context, tx Tx, command *subscription, r
 
 // encode returns the type, payload, key and topic. A derived reply has no key, and gets that of its command.
 func (s *Service[Tx]) encode(message Message) ([]any, error) {
+	if result, ok := message.(functionResult); ok {
+		data, err := marshal(result.Payload)
+		return []any{result.Type, string(data), nil, result.Topic}, err
+	}
 	value := reflect.Indirect(reflect.ValueOf(bodyOf(message)))
 	if !value.IsValid() {
 		return nil, fail("UndeclaredType", "the message is nil")

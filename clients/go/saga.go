@@ -22,16 +22,25 @@ type Saga[S any] struct {
 	// UniqueKeys makes the idempotency keys of effects differ between installations, and between different orders with
 	// one business key. Set it in every new saga that has an [EffectFunc].
 	UniqueKeys bool
+	// AtEnd is the result of [EndFunc]. It runs in addition to the events of OnEnd.
+	AtEnd EndHandler[S]
+	// OwnFunctions makes this version's instances run its functions, instead of those of the highest version. It does not
+	// change the document.
+	OwnFunctions bool
 }
 
-// A SagaCommand is a message that names its replies or embeds [Returns], or a [Func] or [EffectFunc].
+// A SagaCommand is a message that names its replies or embeds [Returns], or a function such as a [Func] or [EffectFunc].
 type SagaCommand interface {
 	Message
 	Replies() Replies
 }
 
 // A Step is a [Send], [WaitFor], [Sleep] or [Parallel].
-type Step interface{ document(*sagaBuilder) object }
+type Step interface {
+	document(*sagaBuilder) object
+	// members returns the step, or those of a group.
+	members() []member
+}
 
 // Send is a step that sends a command, and waits for its reply.
 type Send struct {
@@ -52,9 +61,12 @@ type Send struct {
 	Pivot         bool
 	// Optional lets the saga continue after a refusal.
 	Optional bool
-	// Each sends one command for each part of this array. By is the field that identifies a part.
+	// Each sends one command for each part of this array. By is the field that identifies a part; an [EachFunc] needs none.
 	Each Path
 	By   string
+	// RenamedFrom is a function's Name in earlier versions, whose instances then run this step's functions. It does not
+	// change the document.
+	RenamedFrom string
 }
 
 // An Undo is a compensation. Its fields are as in [Send], from which it inherits nothing.
@@ -120,8 +132,11 @@ type Path string
 type OrNull Path
 
 // A Condition compares a path with a constant, such as a number or a [time.Time], or with another path. The zero value
-// is no condition.
-type Condition struct{ document object }
+// is no condition. See also [If].
+type Condition struct {
+	document object
+	function *function
+}
 
 // Eq holds if p == operand.
 func (p Path) Eq(operand any) Condition { return p.compare("eq", operand) }
@@ -167,9 +182,9 @@ func (p Path) IsUnset() Condition { return p.compare("set", false) }
 
 func (p Path) compare(operator string, operand any) Condition {
 	if other, ok := operand.(Path); ok {
-		return Condition{object{"path": string(p), operator: object{"path": string(other)}}}
+		return Condition{document: object{"path": string(p), operator: object{"path": string(other)}}}
 	}
-	return Condition{object{"path": string(p), operator: constant(operand)}}
+	return Condition{document: object{"path": string(p), operator: constant(operand)}}
 }
 
 // All holds if every condition holds.
@@ -181,7 +196,8 @@ func Any(conditions ...Condition) Condition { return join("any", conditions) }
 func join(operator string, conditions []Condition) Condition {
 	terms := make([]object, len(conditions))
 	for i, condition := range conditions {
+		require(condition.function == nil, "All and Any cannot contain If; write the whole condition in its function")
 		terms[i] = condition.document
 	}
-	return Condition{object{operator: terms}}
+	return Condition{document: object{operator: terms}}
 }

@@ -33,6 +33,8 @@ type sagaBuilder struct {
 	version     int
 	stateType   reflect.Type
 	functions   map[string]function // by the type of their commands
+	members     []member
+	hasOwn      bool // see Saga.OwnFunctions
 	isPastPivot bool
 	isParallel  bool
 	warnings    []string
@@ -42,7 +44,7 @@ func (s Saga[S]) build() *sagaBuilder {
 	b := &sagaBuilder{
 		state: fieldsOf(*new(S)), defaults: object{}, key: s.Key, hasValue: map[string]bool{}, uncopied: map[string]Message{},
 		entries: map[string]object{}, sent: map[string]Message{}, omitted: map[string][]string{},
-		name: s.Name, version: s.Version, stateType: reflect.TypeFor[S](), functions: map[string]function{},
+		name: s.Name, version: s.Version, stateType: reflect.TypeFor[S](), functions: map[string]function{}, hasOwn: s.OwnFunctions,
 	}
 	require(b.state[s.Key].Name != "", "the Key of the saga %s must be the JSON name of a field of %T", s.Name, *new(S))
 	for name, value := range s.Defaults {
@@ -50,15 +52,26 @@ func (s Saga[S]) build() *sagaBuilder {
 		require(b.state[name].IsOptional, "the default of %s needs a field of %T that is a pointer or has omitempty", name, *new(S))
 		b.defaults[name] = constant(value)
 	}
-	steps, state, endEvents, messages := b.steps(s.Steps), object{}, object{}, object{}
+	steps, state, endEvents, messages := b.stages(s.Steps), object{}, object{}, object{}
 	b.warnings = b.zeroWarnings(steps)
 	for name, field := range b.state {
 		state[name] = optionalIf(b.mayStartUnset(name), field.Kind)
+	}
+	for _, m := range b.members {
+		if m.when.function != nil {
+			state[conditionField(m.name)] = "boolean?"
+		}
 	}
 	for _, status := range slices.Sorted(maps.Keys(s.OnEnd)) {
 		end := s.OnEnd[status]
 		fields := b.outgoing(end.Event, end.Fields, end.Key)
 		endEvents[string(status)] = object{}.with(object{"publish": end.Event.MessageType(), "fields": fields})
+	}
+	if s.AtEnd.function != nil {
+		endEvents["function"] = b.endFunction(*s.AtEnd.function)
+	}
+	for _, m := range b.members {
+		b.addFormerName(m)
 	}
 	for name, entry := range b.entries {
 		messages.with(object{name: entry})
@@ -74,8 +87,42 @@ func (b *sagaBuilder) mayStartUnset(name string) bool {
 	return name != b.key && b.state[name].IsOptional && b.defaults[name] == nil
 }
 
-func (b *sagaBuilder) steps(steps []Step) (documents []object) {
+// A member is what steps of all kinds have in common.
+type member struct {
+	name        string // also a default one
+	when        Condition
+	renamedFrom string
+}
+
+func (s Send) members() []member {
+	return []member{{cmp.Or(s.Name, typeOf(s.Command)), s.When, s.RenamedFrom}}
+}
+
+func (w WaitFor) members() []member {
+	return []member{{name: cmp.Or(w.Name, typeOf(w.Signal)), when: w.When}}
+}
+
+func (s Sleep) members() []member { return []member{{name: cmp.Or(s.Name, "sleep"), when: s.When}} }
+
+func (p Parallel) members() (members []member) {
+	for _, step := range p {
+		members = append(members, step.members()...)
+	}
+	return members
+}
+
+func (b *sagaBuilder) hasStep(name string) bool {
+	return slices.ContainsFunc(b.members, func(m member) bool { return m.name == name })
+}
+
+func (b *sagaBuilder) stages(steps []Step) (documents []object) {
+	b.members = Parallel(steps).members()
 	for _, step := range steps {
+		for _, m := range step.members() {
+			if m.when.function != nil {
+				documents = append(documents, b.conditionStep(m))
+			}
+		}
 		documents = append(documents, step.document(b))
 	}
 	return documents
@@ -84,18 +131,22 @@ func (b *sagaBuilder) steps(steps []Step) (documents []object) {
 func (p Parallel) document(b *sagaBuilder) object {
 	b.isParallel = true
 	defer func() { b.isParallel = false }()
-	return object{"parallel": b.steps(p)}
+	var documents []object
+	for _, step := range p {
+		documents = append(documents, step.document(b))
+	}
+	return object{"parallel": documents}
 }
 
 func (s Sleep) document(*sagaBuilder) object {
 	require(s.For > 0, "Sleep needs For")
-	return object{"sleep": duration(s.For)}.with(object{"name": s.Name, "when": s.When.document})
+	return object{"sleep": duration(s.For)}.with(object{"name": s.Name, "when": whenOf(s).document})
 }
 
 func (w WaitFor) document(b *sagaBuilder) object {
 	require(w.Signal != nil && w.Within > 0, "WaitFor needs Signal and Within")
 	return object{"wait": w.Signal.MessageType(), "within": duration(w.Within)}.with(object{
-		"name": w.Name, "refused_by": typeOf(w.RefusedBy), "when": w.When.document, "optional": w.Optional,
+		"name": w.Name, "refused_by": typeOf(w.RefusedBy), "when": whenOf(w).document, "optional": w.Optional,
 		"done": b.incoming(w.Signal, w.Done, false), "refused": b.incoming(w.RefusedBy, w.Refused, false),
 	})
 }
@@ -104,14 +155,15 @@ func (s Send) document(b *sagaBuilder) object {
 	require(s.By == "" || s.Each != "", "By needs Each")
 	s, isFunction := b.bindFunctions(s)
 	b.isPastPivot = b.isPastPivot || s.Pivot
-	forward := Undo{Command: s.Command, When: s.When, Fields: s.Fields, Key: s.Key, Done: s.Done, Refused: s.Refused, Within: s.Within, Retry: s.Retry}
+	forward := Undo{Command: s.Command, When: whenOf(s), Fields: s.Fields, Key: s.Key, Done: s.Done, Refused: s.Refused, Within: s.Within, Retry: s.Retry}
 	step := b.command(forward, s.Each != "")
 	var compensations []object
 	for _, undo := range s.Undo {
+		require(undo.When.function == nil, "the Undo of the step %q cannot take If; decide within its function, or compare a Path", s.members()[0].name)
 		compensations = append(compensations, b.command(undo, s.Each != ""))
 	}
 	return step.with(object{
-		"name": s.Name, "each": object{}.with(object{"in": string(s.Each), "by": s.By}), "stuck_on_failure": isFunction,
+		"name": s.Name, "each": b.each(s), "stuck_on_failure": isFunction,
 		"undo": compensations, "nothing_to_undo": s.NothingToUndo, "pivot": s.Pivot, "optional": s.Optional,
 	})
 }
@@ -121,10 +173,14 @@ func (b *sagaBuilder) command(c Undo, hasParts bool) object {
 	require(c.Command != nil, needsReplies)
 	command, replies := Message(c.Command), c.Command.Replies().orDerived(c.Command)
 	require(replies.Done != nil, needsReplies)
-	if f, ok := command.(function); ok {
+	f, isFunction := command.(function)
+	if isFunction {
 		command, c.Done = f.command, b.addFunction(f, c, hasParts)
 	}
 	fields := b.outgoing(command, c.Fields, c.Key)
+	if f.element != nil {
+		fields[elementField] = "part"
+	}
 	b.entry(command).with(object{"done": typeOf(replies.Done), "refused": typeOf(replies.Refused)})
 	b.entry(replies.Done)
 	if replies.Refused != nil {
@@ -136,7 +192,7 @@ func (b *sagaBuilder) command(c Undo, hasParts bool) object {
 	}
 	return step.with(object{
 		"when": c.When.document, "fields": fields, "within": duration(c.Within), "on_request": c.OnRequest,
-		"done": b.incoming(replies.Done, c.Done, hasParts), "refused": b.incoming(replies.Refused, c.Refused, hasParts || isDerived(replies.Refused)),
+		"done": b.incoming(replies.Done, c.Done, hasParts || f.role == asCondition), "refused": b.incoming(replies.Refused, c.Refused, hasParts || isDerived(replies.Refused)),
 	})
 }
 
@@ -158,8 +214,12 @@ func (b *sagaBuilder) outgoing(message Message, given Fields, key string) object
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if _, isInState := b.state[name]; isInState && values[name] == nil {
 			values[name] = optionalIf(fields[name].IsOptional && b.mayStartUnset(name), "state."+name)
-			require(b.hasValue[name] || b.uncopied[name] == nil, "%s would get the initial %s, not that of %s; add omitempty to the state's field, "+
-				`or keep the initial value with Fields{%[2]q: Path("state.%[2]s")}`, label(message), name, label(b.uncopied[name]))
+			otherwise := fmt.Sprintf(`keep the initial value with Fields{%q: Path("state.%[1]s")}`, name)
+			if b.functions[kind].role != asStep {
+				otherwise = "give them different names if they are unrelated"
+			}
+			require(b.hasValue[name] || b.uncopied[name] == nil, "%s would get the initial %s, not that of %s; add omitempty to the state's field, or %s",
+				label(message), name, label(b.uncopied[name]), otherwise)
 		}
 		if path, ok := values[name].(string); ok {
 			source := strings.TrimPrefix(path, "state.")

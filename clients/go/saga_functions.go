@@ -16,9 +16,11 @@ import (
 // changes, or the state. Without changes, it is [None] or the result of the driver's Exec.
 //
 // The error of [Refuse] refuses the step. Any other is retried, and then makes the saga stuck. All versions of a saga
-// run the function of the highest one.
+// run the function of the highest one, unless they have OwnFunctions.
 func Func[Tx, In, Out any](run func(ctx context.Context, tx Tx, input In) (Out, error)) SagaCommand {
-	return newFunction(reflect.TypeFor[Tx](), run)
+	return newFunction(reflect.TypeFor[Tx](), run, func(ctx context.Context, tx Tx, input In, _ None) (Out, error) {
+		return run(ctx, tx, input)
+	})
 }
 
 // EffectFunc is [Func] for an external call. It runs outside any transaction and may be repeated, always with the
@@ -26,19 +28,35 @@ func Func[Tx, In, Out any](run func(ctx context.Context, tx Tx, input In) (Out, 
 //
 // Its context is cancelled when the sidecar stops waiting. A success is recorded even after that.
 func EffectFunc[In, Out any](call func(ctx context.Context, input In, key string) (Out, error)) SagaCommand {
-	require(call != nil, "a step's function is nil")
-	return newFunction(nil, func(ctx context.Context, key string, input In) (Out, error) { return call(ctx, input, key) })
+	return newFunction(nil, call, func(ctx context.Context, key string, input In, _ None) (Out, error) {
+		return call(ctx, input, key)
+	})
 }
+
+// A role says what a function is to its saga.
+type role int
+
+const (
+	asStep role = iota // or as its compensation
+	asCondition
+	asEnd
+)
 
 type function struct {
 	tx            reflect.Type // nil for an effect
 	input, output any          // zero values
-	run           func(ctx context.Context, txOrKey, input any) (any, error)
+	extra         any          // the zero value of a struct with the payload's fields that are not in the input
+	element       reflect.Type // nil unless it takes one
+	run           func(ctx context.Context, txOrKey, input, extra any) (any, error)
+	code          uintptr // of the user's function
+	role          role
 	isEmpty       bool // the compensation of a step that states none
 
 	// The builder sets these.
 	saga     *sagaBuilder
 	command  Derived
+	step     string // its name in a scenario
+	renamed  string // the step's current name, if this is a former one
 	defaults object
 	mayKeep  []keptField
 }
@@ -66,8 +84,10 @@ func (f function) Replies() Replies {
 
 func (f function) returnsState() bool { return reflect.TypeOf(f.output) == f.saga.stateType }
 
-func newFunction[With, In, Out any](tx reflect.Type, run func(context.Context, With, In) (Out, error)) function {
-	require(run != nil, "a step's function is nil")
+// newFunction takes the user's function, and run, which calls it.
+func newFunction[With, In, Extra, Out any](tx reflect.Type, original any, run func(context.Context, With, In, Extra) (Out, error)) function {
+	code := reflect.ValueOf(original).Pointer()
+	require(code != 0, "a step's function is nil")
 	_, isFromDriver := reflect.TypeFor[Out]().MethodByName("RowsAffected")
 	changes := func(output Out) any {
 		if isFromDriver {
@@ -75,10 +95,12 @@ func newFunction[With, In, Out any](tx reflect.Type, run func(context.Context, W
 		}
 		return output
 	}
-	return function{tx: tx, input: *new(In), output: changes(*new(Out)), run: func(ctx context.Context, with, input any) (any, error) {
-		output, err := run(ctx, with.(With), input.(In))
+	f := function{tx: tx, input: *new(In), extra: *new(Extra), output: changes(*new(Out)), code: code}
+	f.run = func(ctx context.Context, with, input, extra any) (any, error) {
+		output, err := run(ctx, with.(With), input.(In), extra.(Extra))
 		return changes(output), err
-	}}
+	}
+	return f
 }
 
 func stepType(saga, step string) string { return strings.ReplaceAll(saga+"."+step, " ", "-") }
@@ -90,21 +112,24 @@ func (b *sagaBuilder) bindFunctions(s Send) (_ Send, isFunction bool) {
 		other, ok := undo.Command.(function)
 		require(ok == isFunction && (other.tx == nil) == (f.tx == nil),
 			"the step %q and its Undo must both be commands, both Func, or both EffectFunc", s.Name)
+		require((other.element == nil) == (f.element == nil),
+			"the step %q and its Undo must both take the element, with EachFunc or EachEffectFunc, or neither", s.Name)
 	}
+	require(isFunction || s.RenamedFrom == "", "the step %q sends a command, whose type does not depend on its name; remove RenamedFrom", s.Name)
 	if !isFunction {
 		return s, false
 	}
 	require(s.Name != "" && s.Name != "replies", `a step with a function needs a Name, other than "replies"`)
 	require(len(s.Undo) <= 1, "the step %q takes one Undo; decide within its function", s.Name)
-	require(s.Each == "" || len(s.Fields) > 0, "the step %q has Each, so Fields must pass the part to its function", s.Name)
-	topic := stepType(b.name, s.Name)
-	s.Command, s.Undo = b.bind(f, topic, topic), slices.Clone(s.Undo)
+	needsPart := s.Each != "" && f.element == nil
+	require(!needsPart || len(s.Fields) > 0, "the step %q has Each, so use EachFunc or EachEffectFunc, or let Fields pass the part to its function", s.Name)
+	s.Command, s.Undo = b.bind(f, s.Name, ""), slices.Clone(s.Undo)
 	if f.tx != nil && len(s.Undo) == 0 && !s.NothingToUndo && !s.Pivot && !b.isPastPivot {
 		s.Undo = []Undo{b.emptyUndo(f, s.Fields)}
 	}
 	for i, undo := range s.Undo {
-		require(s.Each == "" || len(undo.Fields) > 0, "the step %q has Each, so Fields must pass the part to its Undo too", s.Name)
-		s.Undo[i].Command = b.bind(undo.Command.(function), topic+".undo", topic)
+		require(!needsPart || len(undo.Fields) > 0, "the step %q has Each, so Fields must pass the part to its Undo too", s.Name)
+		s.Undo[i].Command = b.bind(undo.Command.(function), s.Name, ".undo")
 	}
 	return s, true
 }
@@ -124,13 +149,23 @@ func (b *sagaBuilder) emptyUndo(step function, given Fields) Undo {
 			fields[name] = Path(strings.TrimSuffix(string(path), "?") + "?")
 		}
 	}
-	return Undo{Command: function{tx: step.tx, input: step.input, output: None{}, isEmpty: true}, Fields: fields}
+	empty := function{tx: step.tx, input: step.input, extra: step.extra, element: step.element, output: None{}, isEmpty: true}
+	return Undo{Command: empty, Fields: fields}
 }
 
-func (b *sagaBuilder) bind(f function, kind, topic string) function {
-	for _, taken := range []string{kind, kind + ".done", kind + ".refused"} {
-		require(b.entries[taken] == nil, "two steps use the type %s; change the Name of one", taken)
+// named gives the function the types of that step. The suffix is ".undo" for its compensation.
+func (b *sagaBuilder) named(f function, step, suffix string) function {
+	topic := stepType(b.name, step)
+	f.saga, f.step, f.command = b, step+suffix, Derived{Type: topic + suffix, Topic: topic, Payload: f.input}
+	for _, taken := range []string{f.command.Type, f.command.Type + ".done", f.command.Type + ".refused"} {
+		require(b.entries[taken] == nil && b.sent[taken] == nil, "two steps use the type %s; change the Name of one", taken)
 	}
+	return f
+}
+
+func (b *sagaBuilder) bind(f function, step, suffix string) function {
+	f = b.named(f, step, suffix)
+	kind := f.command.Type
 	for _, value := range []any{f.input, f.output} {
 		t := reflect.TypeOf(value)
 		require(t != nil && t.Kind() == reflect.Struct, "the function of %s must take and return struct values, not %T", kind, value)
@@ -139,7 +174,9 @@ func (b *sagaBuilder) bind(f function, kind, topic string) function {
 			require(!isLost || t == b.stateType, "the function of %s would lose the field %s of %v; export it", kind, field.Name, t)
 		}
 	}
-	f.saga, f.command = b, Derived{Type: kind, Topic: topic, Payload: f.input}
+	for name := range fieldsOf(f.extra) {
+		require(fieldsOf(f.input)[name].Name == "", "the function of %s reads %s, which is reserved; rename that field", kind, name)
+	}
 	require(!f.returnsState() || !b.isParallel, "the function of %s would overwrite what parallel steps change; return only its changes", kind)
 	for _, field := range reflect.VisibleFields(reflect.TypeOf(f.output)) {
 		losesZero := strings.Contains(field.Tag.Get("json"), ",omit") && field.Type.Kind() != reflect.Pointer

@@ -5,62 +5,98 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
+	"maps"
 	"reflect"
+	"slices"
+
+	"malote.invalid/malote/internal/payload"
 )
 
-// serveFunction registers the function's handler. It returns false if a higher version of the saga has done so.
-func (s *Service[Tx]) serveFunction(f function) bool {
-	kind, replies, tx := f.command.Type, f.Replies(), reflect.TypeFor[Tx]()
-	require(f.tx == nil || tx.AssignableTo(f.tx), "the function of %s takes %v, but the service's transactions are %v", kind, f.tx, tx)
+// declareFunction makes the function the handler of its type, in place of a lower version's.
+func (s *Service[Tx]) declareFunction(f function) {
+	kind := f.command.Type
 	if h := s.handlers[kind]; h != nil && h.function != nil && h.function.saga.name == f.saga.name {
-		older, newer := h.function, &f
-		if older.saga.version > newer.saga.version {
-			older, newer = newer, older
-		}
-		require(older.isEmpty || !newer.isEmpty, "version %d needs %s; keep the step's Undo, or give the step a new Name", older.saga.version, kind)
-		if newer == h.function {
-			return false
-		}
 		delete(s.handlers, kind)
 		delete(s.emitted, kind)
 		delete(s.emitted, h.Done)
 	}
 	h := s.subscribe(f.command, nil)
-	h.function, h.Transactional = &f, f.tx != nil
-	s.declareReplies(h, replies)
-	if !h.Transactional {
+	if f.role != asEnd {
+		h.Transactional = f.tx != nil
+		s.declareReplies(h, f.Replies())
+	}
+	s.implement(h, f)
+	s.Emits(f.command)
+	extend(h.Schema, s.describe(withBody(f.command, f.extra), payload.Read).Schema)
+	extend(s.emitted[kind].Schema, s.describe(withBody(f.command, f.extra), payload.Written).Schema)
+	f.saga.allowOmitted(kind, s.emitted[kind].Schema)
+	if f.isEmpty {
+		f.saga.allowOmitted(kind, h.Schema)
+	}
+}
+
+// extend adds the fields of another struct's schema.
+func extend(schema, other map[string]any) {
+	maps.Copy(schema["properties"].(map[string]any), other["properties"].(map[string]any))
+	schema["required"] = append(schema["required"].([]string), other["required"].([]string)...)
+}
+
+// allowOmitted corrects a schema: where encoding/json writes null, the coordinator omits the field.
+func (b *sagaBuilder) allowOmitted(kind string, schema map[string]any) {
+	schema["required"] = slices.DeleteFunc(schema["required"].([]string), func(field string) bool {
+		return slices.Contains(b.omitted[kind], field)
+	})
+}
+
+// A functionResult is a function's successful reply. With OwnFunctions, its payload need not have the declared type.
+type functionResult struct{ Derived }
+
+func (f function) result(output any) Message {
+	return functionResult{withBody(f.Replies().Done, output).(Derived)}
+}
+
+func (s *Service[Tx]) implement(h *handler[Tx], f function) {
+	h.function = &f
+	if f.tx == nil {
 		h.effect = func(ctx context.Context, data []byte, key string) (Message, error) {
-			input, err := f.decode(data)
+			input, extra, err := f.decode(data)
 			if err != nil {
 				return nil, err
 			}
-			output, err := f.call(ctx, s.logger(), key, input)
-			return withBody(replies.Done, output), err
+			output, err := f.call(ctx, s.logger(), key, input, extra)
+			return f.result(output), err
 		}
-		return true
+		return
 	}
 	h.prepare = func(_ context.Context, data []byte, _ string) (step[Tx], error) {
 		if f.isEmpty {
-			return s.replying(h, replies.Done), nil
+			return s.replying(h, f.result(None{})), nil
 		}
-		input, err := f.decode(data)
+		input, extra, err := f.decode(data)
 		return func(ctx context.Context, tx Tx) error {
-			output, err := f.call(ctx, s.logger(), tx, input)
+			if f.role == asEnd { // nothing reads the state afterwards, so no change can be lost
+				_, err := f.run(ctx, tx, input, extra)
+				return err
+			}
+			output, err := f.call(ctx, s.logger(), tx, input, extra)
 			if err != nil {
 				return err
 			}
-			return s.reply(ctx, tx, &h.subscription, withBody(replies.Done, output))
+			return s.reply(ctx, tx, &h.subscription, f.result(output))
 		}, err
 	}
-	return true
 }
 
-func (f function) decode(data []byte) (input any, err error) {
+func (f function) decode(data []byte) (input, extra any, err error) {
 	command, err := decodeLike(f.command, string(f.withDefaults(data)))
-	if err != nil {
-		return nil, Reject("invalid payload: " + err.Error())
+	others := withBody(f.command, f.extra)
+	if _, isNone := f.extra.(None); err == nil && !isNone {
+		others, err = decodeLike(others, string(data))
 	}
-	return bodyOf(command), nil
+	if err != nil {
+		return nil, nil, Reject("invalid payload: " + err.Error())
+	}
+	return bodyOf(command), bodyOf(others), nil
 }
 
 // withDefaults adds the fields that an earlier version of the saga does not send.
@@ -79,9 +115,9 @@ func (f function) withDefaults(data []byte) []byte {
 }
 
 // call runs the function, and fails if one of its changes would not reach the state.
-func (f function) call(ctx context.Context, log *slog.Logger, txOrKey, input any) (any, error) {
+func (f function) call(ctx context.Context, log *slog.Logger, txOrKey, input, extra any) (any, error) {
 	before := membersOf(input)
-	output, err := f.run(ctx, txOrKey, input)
+	output, err := f.run(ctx, txOrKey, input, extra)
 	if err != nil {
 		return nil, err
 	}

@@ -37,6 +37,8 @@ type SagaInstance[S any] struct {
 	State     *S        `json:"-"`
 	StateJSON string    `json:"state"`
 	Waiting   []Waiting `json:"waiting"`
+	// Passed names the steps that are done, skipped or left out, in order. It is nil once the saga has turned back.
+	Passed []string `json:"passed,omitempty"`
 }
 
 // Waiting describes a step that waits.
@@ -53,6 +55,7 @@ type Sagas[Tx, S any] struct {
 	version      int
 	key          payload.Field
 	document     string
+	built        *sagaBuilder
 	checkedStart optionalFunction
 }
 
@@ -66,23 +69,14 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 	for _, warning := range built.warnings {
 		s.logger().Warn("malote: "+warning, "saga", name)
 	}
+	s.addVersion(built)
 	for kind, message := range built.sent {
-		if f, ok := built.functions[kind]; ok && !s.serveFunction(f) {
-			continue
-		}
-		s.Emits(message)
-		// where encoding/json writes null, the coordinator omits the field
-		schemas := []map[string]any{s.emitted[kind].Schema}
-		if built.functions[kind].isEmpty {
-			schemas = append(schemas, s.handlers[kind].Schema)
-		}
-		for _, schema := range schemas {
-			schema["required"] = slices.DeleteFunc(schema["required"].([]string), func(field string) bool {
-				return slices.Contains(built.omitted[kind], field)
-			})
+		if _, isFunction := built.functions[kind]; !isFunction {
+			s.Emits(message)
+			built.allowOmitted(kind, s.emitted[kind].Schema)
 		}
 	}
-	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document)}
+	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document), built: built}
 }
 
 // Start returns false if a saga with the state's key exists. It fails if the stored document of this version differs.
@@ -146,19 +140,56 @@ func (s *Sagas[Tx, S]) Cancel(ctx context.Context, tx Tx, key, reason string) (b
 	return s.call(ctx, tx, "malote.cancel_saga($1::text, $2::text, $3::text, $4::text)", key, nullIfEmpty(reason))
 }
 
+const readSaga = "malote.read_saga($1::text, $2::text, $3::text)"
+
 // Read returns nil for an unknown key.
 func (s *Sagas[Tx, S]) Read(ctx context.Context, tx Tx, key string) (instance *SagaInstance[S], err error) {
-	row, err := s.service.call(ctx, tx, asciiResult("malote.read_saga($1::text, $2::text, $3::text)"), s.service.name, s.name, key)
+	row, err := s.service.call(ctx, tx, asciiResult(readSaga), s.service.name, s.name, key)
 	if err == nil {
 		err = readResult(row, &instance)
 	}
-	if err != nil || instance == nil {
+	if err != nil {
 		return nil, err
+	}
+	return s.complete(instance), nil
+}
+
+// ReadMany is [Sagas.Read] for many keys, in one statement. Its result has the keys that exist, as they are given.
+func (s *Sagas[Tx, S]) ReadMany(ctx context.Context, tx Tx, keys []string) (map[string]*SagaInstance[S], error) {
+	const query = "SELECT json_agg(malote.read_saga($1::text, $2::text, k) ORDER BY n) " +
+		"FROM json_array_elements_text($3::text::json) WITH ORDINALITY AS keys (k, n)"
+	found := map[string]*SagaInstance[S]{}
+	if len(keys) == 0 {
+		return found, nil
+	}
+	var instances []*SagaInstance[S]
+	row, err := s.service.call(ctx, tx, asciiResult(query), s.service.name, s.name, jsonText(keys))
+	if err == nil {
+		err = readResult(row, &instances)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i, instance := range instances {
+		if instance != nil {
+			found[keys[i]] = s.complete(instance)
+		}
+	}
+	return found, nil
+}
+
+// complete turns a result of read_saga into that of Read.
+func (s *Sagas[Tx, S]) complete(instance *SagaInstance[S]) *SagaInstance[S] {
+	if instance == nil {
+		return nil
 	}
 	if state := new(S); unmarshal(instance.StateJSON, state) == nil {
 		instance.State = state
 	}
-	return instance, nil
+	if instance.Passed = slices.DeleteFunc(instance.Passed, s.built.isCondition); len(instance.Passed) == 0 {
+		instance.Passed = nil // so that it equals an instance that is written without this field
+	}
+	return instance
 }
 
 func (s *Sagas[Tx, S]) call(ctx context.Context, tx Tx, function string, args ...any) (bool, error) {

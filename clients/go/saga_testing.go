@@ -67,9 +67,14 @@ func (s Scenario[S]) ReplyTo(step string, reply Message) Scenario[S] {
 
 // Done answers a function, which does not run, with a value of its result type, or nil if it has no changes. The step
 // is "NAME", or "NAME.undo" for its compensation, followed by "#PART" if needed. A [Func] without an Undo has an empty
-// compensation, which needs no answer.
+// compensation, which needs no answer. An [If] is "NAME.when", and takes Fields{"holds": true}, or false.
 func (s Scenario[S]) Done(step string, result any) Scenario[S] {
 	f, step := s.function(step)
+	if f.role == asCondition {
+		var answer verdict
+		require(unmarshal(string(constant(result)), &answer) == nil, `the condition %s needs Fields{"holds": true}, or false`, f.step)
+		result = answer
+	}
 	result = cmp.Or[any](result, None{})
 	require(reflect.TypeOf(result) == reflect.TypeOf(f.output), "the function of %s returns %T, not %T", f.command.Type, f.output, result)
 	return s.ReplyTo(step, withBody(f.Replies().Done, result))
@@ -85,7 +90,7 @@ func (s Scenario[S]) Refuse(step, reason string) Scenario[S] {
 func (s Scenario[S]) function(step string) (function, string) {
 	name, part, hasPart := strings.Cut(step, "#")
 	f, ok := s.saga.build().functions[stepType(s.saga.Name, name)]
-	require(ok, "the saga %s has no function %q; use Reply for a command", s.saga.Name, name)
+	require(ok && f.role != asEnd && f.renamed == "", "the saga %s has no function %q; use Reply for a command", s.saga.Name, name)
 	if !hasPart {
 		return f, ""
 	}
@@ -124,7 +129,7 @@ func (s Scenario[S]) Run(ctx context.Context) (ScenarioResult[S], error) {
 	err = unmarshal(output.State, &result.State)
 	decode := func(rows []scenarioMessage) (messages []Message) {
 		for _, row := range rows {
-			if built.functions[row.Type].isEmpty {
+			if f := built.functions[row.Type]; f.isEmpty || f.role == asEnd {
 				continue
 			}
 			message, invalid := decodeLike(built.sent[row.Type], row.Payload)

@@ -13,7 +13,7 @@ import (
 func (b *sagaBuilder) zeroWarnings(steps []object) (warnings []string) {
 	state, _ := payload.For(b.stateType) // fieldsOf has checked it
 	for _, path := range comparedPaths(steps, "") {
-		segments := strings.FieldsFunc(path, func(r rune) bool { return strings.ContainsRune(".[]?", r) })
+		segments := segmentsOf(path)
 		if len(segments) < 2 || segments[0] != "state" || len(segments) == 2 && b.defaults[segments[1]] != nil {
 			continue
 		}
@@ -24,6 +24,10 @@ func (b *sagaBuilder) zeroWarnings(steps []object) (warnings []string) {
 	}
 	slices.Sort(warnings)
 	return slices.Compact(warnings)
+}
+
+func segmentsOf(path string) []string {
+	return strings.FieldsFunc(path, func(r rune) bool { return strings.ContainsRune(".[]?", r) })
 }
 
 // comparedPaths returns the paths in the steps' conditions. Those of a part begin with the path of its list's first element.

@@ -56,6 +56,8 @@ type Service[Tx any] struct {
 	handlers     map[string]*handler[Tx]
 	emitted      map[string]*emitted
 	sagas        map[string]json.RawMessage
+	definitions  map[string][]*sagaBuilder          // by name, from the highest version down
+	ownHandlers  map[string]map[string]*handler[Tx] // by type and version
 	declaration  func() (body []byte, hash string)
 	isDeclared   bool
 	checkedReply optionalFunction
@@ -108,6 +110,7 @@ func Logger(logger *slog.Logger) Option {
 func New[Tx any](name string, db Database[Tx], options ...Option) *Service[Tx] {
 	s := &Service[Tx]{name: name, db: db, handlers: map[string]*handler[Tx]{}, emitted: map[string]*emitted{}, sagas: map[string]json.RawMessage{}}
 	s.settings = settings{verifier: newVerifier(os.Getenv("MALOTE_WEBHOOK_SECRETS")), logger: slog.Default}
+	s.definitions, s.ownHandlers = map[string][]*sagaBuilder{}, map[string]map[string]*handler[Tx]{}
 	s.inspected = map[reflect.Type]bool{}
 	s.declaration = sync.OnceValues(s.declare)
 	for _, apply := range options {

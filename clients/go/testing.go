@@ -30,7 +30,8 @@ type Published struct {
 // handler's error. It commits, so use a test database. A repeated [ID] makes a duplicate, which publishes nothing.
 //
 // In an Undo, [EffectKey] returns the key of the effect's last delivery with that message key, or else a new one.
-// Header("maloteeffectkey", key) replaces it.
+// Header("maloteeffectkey", key) replaces it. Header("malotesagaversion", "1") addresses a saga's version that has
+// OwnFunctions.
 func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options ...PublishOption) ([]Published, error) {
 	event, err := s.testEvent(ctx, message, options)
 	if err == nil {
@@ -49,7 +50,11 @@ func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options 
 	published = slices.DeleteFunc(published, func(p Published) bool { return strings.HasSuffix(p.Type, ".saga-timer.v1") })
 	for i, p := range published {
 		if t := s.emitted[p.Type]; t != nil {
-			if published[i].Message, err = decodeLike(t.zero, p.Payload); err != nil {
+			like := t.zero
+			if h := s.handlerOf(event.Metadata); h.function != nil && p.Type == h.Done {
+				like = h.function.Replies().Done
+			}
+			if published[i].Message, err = decodeLike(like, p.Payload); err != nil {
 				return nil, err
 			}
 		}
@@ -76,7 +81,7 @@ func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []
 	if event.Data, err = codec.Encode(body); err != nil {
 		return event, err
 	}
-	h := s.handlers[event.Type]
+	h := s.handlerOf(event.Metadata)
 	err = s.queryJSON(ctx, &event, `
 		SELECT json_build_object('id', id, 'maloteattempt', malote.test_token($1::text, id, $3::text, $4::text, $5::boolean))::text
 		  FROM CAST(left(encode(sha256(convert_to($2::text, 'UTF8')), 'hex'), 32) AS uuid) AS id`,

@@ -1,6 +1,10 @@
 package payload
 
-import "slices"
+import (
+	"encoding"
+	"reflect"
+	"slices"
+)
 
 // A Field describes a struct's field to a saga.
 type Field struct {
@@ -49,4 +53,28 @@ func (c *Codec) OmitsZero(path []string) bool {
 		}
 	}
 	return false
+}
+
+// Parts describes the collection at that path: whether it is an "array" or an "object", and the type of its items or
+// keys. The kind is "any" if the type does not tell, and "" if there is no collection.
+func (c *Codec) Parts(path []string) (kind string, part reflect.Type) {
+	switch {
+	case c.kind == "":
+		return "any", nil
+	case c.kind == "pointer":
+		return c.elem.Parts(path)
+	case len(path) > 0 && c.elem != nil:
+		return c.elem.Parts(path[1:])
+	case len(path) > 0:
+		if i := slices.IndexFunc(c.fields, func(f field) bool { return f.name == path[0] }); i >= 0 {
+			return c.fields[i].codec.Parts(path[1:])
+		}
+	case c.kind == "array":
+		return "array", c.goType.Elem()
+	case c.kind == "map" && (c.goType.Key().Kind() == reflect.String || implements[encoding.TextUnmarshaler](c.goType.Key())):
+		return "object", c.goType.Key()
+	case c.kind == "map" || c.kind == "object":
+		return "object", reflect.TypeFor[string]()
+	}
+	return "", nil
 }
