@@ -19,11 +19,16 @@ func (s *Service[Tx]) declareFunction(f function) {
 		delete(s.handlers, kind)
 		delete(s.emitted, kind)
 		delete(s.emitted, h.Done)
+		delete(s.emitted, h.Refused)
 	}
 	h := s.subscribe(f.command, nil)
 	if f.role != asEnd {
 		h.Transactional = f.tx != nil
 		s.declareReplies(h, f.Replies())
+	}
+	if f.renamed != "" { // the versions that await these replies need not be registered
+		s.Emits(f.Replies().Done, Terminal())
+		s.Emits(f.Replies().Refused, Terminal())
 	}
 	s.implement(h, f)
 	s.Emits(f.command)

@@ -137,6 +137,9 @@ func TestARenamedStepAnswersItsFormerName(t *testing.T) {
 	expect(t, replyTo(t, s, "1", "trip.get-price", state), `trip.replies trip.get-price.done {"cents":2}`)
 	expect(t, replyTo(t, s, "1", "trip.get-price.undo", state), `trip.replies trip.get-price.undo.done {"cents":0}`)
 	expect(t, replyTo(t, s, "1", "trip.get-price.when", state), `trip.replies trip.get-price.when.done {"holds":true}`)
+	for i, want := range []string{`"trip.get-price" null`, `"trip.get-price.done" true`, `"trip.get-price.refused" true`} {
+		expect(t, jsonAt(s.Declaration(), "emits", i, "type")+" "+jsonAt(s.Declaration(), "emits", i, "terminal"), want)
+	}
 	expect(t, jsonAt(s.Declaration(), "answers", 1, "topic"), `"trip.get-price"`)
 	expect(t, jsonAt(s.Declaration(), "saga_options"), `{"trip":{"renamed":{"get price":"quote","get price.when":"quote.when"}}}`)
 	inEachOrder(db, []malote.Saga[trip]{old, renamed}, func(s *malote.Service[*sql.Tx], _ func() string) {
