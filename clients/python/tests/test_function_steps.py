@@ -257,7 +257,7 @@ def test_each_passes_parts_and_stores_results() -> None:
     with pytest.raises(UsageError, match="nothing stores"):
         tour().step(price, each=state.stays, fields={"nights": part})
     with pytest.raises(UsageError, match="own input type"):
-        tour().step(typed(Tour, None), each=state.stays)
+        tour().step(typed(Tour, None), each=state.stays, fields={"id": part})
 
 
 def test_a_failing_function_waits_for_its_fix_or_a_cancellation() -> None:

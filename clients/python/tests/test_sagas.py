@@ -99,7 +99,6 @@ class Renamed(BaseModel):
         (lambda _: state.ending in ("A", "B"), "no value in Python"),
         (lambda _: f"order {state.order}", "no value in Python"),
         (lambda saga: saga.step(Refund, when=state.approver is None), "needs a condition"),
-        (lambda saga: saga.step(Refund, when=lambda order: order.insured), "needs a condition"),
         (lambda saga: saga.step(Refund, when=state.lines[0].unit == 1), "Line has no field 'unit'"),
         (lambda saga: saga.step(Refund, when=state.price > Decimal("0.1234567890123456789")), "too many digits"),
         (lambda saga: saga.step(Refund, fields={"order": "state.order"}), "without quotes"),

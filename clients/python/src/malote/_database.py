@@ -4,8 +4,14 @@ The protocol is written as coroutines. Over a blocking driver they never suspend
 """
 
 import logging
-from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine
-from contextlib import AbstractAsyncContextManager, AbstractContextManager, asynccontextmanager, nullcontext
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterator
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    asynccontextmanager,
+    contextmanager,
+    nullcontext,
+)
 from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar, cast
 
@@ -90,6 +96,10 @@ class Hooks:
         """Resolves a scoped session in an ASGI request's task, because malote's task or thread would get another."""
         return None
 
+    def _apart(self) -> "AbstractContextManager[Hooks | None]":
+        """Encloses a transaction that must not join the application's, or keep its connection. May yield a copy."""
+        return nullcontext()
+
     async def _end_event(self, tx: Any) -> None:
         """Writes the pending changes of a batch's event, and forgets the rows that it has loaded."""
 
@@ -142,6 +152,12 @@ def for_request(database: AsyncAdapter[Tx], *, may_commit: bool) -> AsyncAdapter
 
 def on_session(database: AsyncAdapter[Tx], session: Tx) -> AsyncAdapter[Tx]:
     return _like(database, hooks_of(database)._on_session(session))
+
+
+@contextmanager
+def apart(database: AsyncAdapter[Tx]) -> Iterator[AsyncAdapter[Tx]]:
+    with hooks_of(database)._apart() as adapter:
+        yield database if adapter is None else _like(database, adapter)
 
 
 async def resolve_scope(database: AsyncAdapter[Tx], session: Tx | None) -> RequestScope[AsyncAdapter[Tx]]:

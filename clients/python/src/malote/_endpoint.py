@@ -92,7 +92,8 @@ def _route(service: BaseService[Any], request: Request) -> Response | list[Incom
 async def _deliver(service: BaseService[Any], events: list[Incoming], with_details: bool) -> Response:
     first = events[0]
     try:
-        is_admitted = await service._handler(first.delivery.type).handle(service._database, events)
+        handler = service._handler(first.delivery.type, first.delivery.attributes)
+        is_admitted = await handler.handle(service._database, events)
     except BatchLockTimeout:
         return Response(409, [("Malote-Error", "BatchLockTimeout")])
     except RefusalWithheld:

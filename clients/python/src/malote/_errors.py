@@ -1,5 +1,10 @@
 from datetime import timedelta
 
+WAITS_IN_TRANSACTION = (
+    "wait cannot run in a transaction, whose start of a saga would not have committed; "
+    "call it after the commit, outside handlers, steps, idempotent routes and atomic()"
+)
+
 
 class Reject(Exception):
     """Makes the event a dead letter without a retry. Operators see the reason, so keep personal data out of it."""

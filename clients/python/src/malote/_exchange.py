@@ -22,10 +22,10 @@ from typing import Any
 from ._asgi import App, Event, Reader, Scope, Send, headers_of, send_response, start
 from ._database import AsyncAdapter, T, Tx, hooks_of, resolve_scope
 from ._errors import UsageError
-from ._handler import is_unstarted, route_calls
+from ._handler import is_unstarted, route_calls, route_connections
 from ._http import Request, Response, buffer
 from ._idempotency import Caller, is_success, run_in_slot, warn_if_hidden
-from ._service import BaseService, Service, route_connections
+from ._service import BaseService, Service
 from ._slots import capacity_of, take_slot
 from ._threads import Workers, current_workers
 

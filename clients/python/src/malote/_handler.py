@@ -70,6 +70,11 @@ class Incoming:
 
 current: ContextVar[Incoming | None] = ContextVar("malote", default=None)
 route_calls: ContextVar[list[Coroutine[Any, Any, object]]] = ContextVar("malote.route_calls")
+route_connections: ContextVar[dict[str, object]] = ContextVar("malote.route_connections")
+"""The connection of the running idempotent route, by service; None if it stores no response, as for GET.
+
+A request's tasks and threads share the dictionary.
+"""
 
 
 def delivery() -> Delivery:
@@ -115,6 +120,8 @@ class Handler:
         try:
             return await self._run(database, events, outer)
         except Refuse as refuse:
+            if self.step and not self.step.is_step:
+                raise UsageError(f"{self.step.type} raised Refuse, but {self.step.kind} cannot refuse") from None
             if not (self.step or self._is_derived):
                 raise UsageError(
                     f"the handler of {self.model.__name__} raised Refuse, which only answers a Command or a function "
@@ -143,15 +150,15 @@ class Handler:
         first = events[0]
         if first.position and (self.call or self.replies):
             raise UsageError("commands and effects cannot be handled in batches")
-        model = self.step.reads if self.step else self.model
-        validated = self.step.validated(first.delivery.attributes, first.data) if self.step else None
-        messages: list[Any] = [decode(model, event.data, validated) for event in events]
-        before = messages[0].model_copy(deep=True) if self.step else None
+        step = self.step
+        validated = step.validated(first.delivery.attributes, first.data) if step else None
+        inputs = [step.arguments(it.data, validated) if step else [decode(self.model, it.data)] for it in events]
+        before = step.snapshot(inputs[0]) if step else []
         results = []
         if self.call:
             keys = [first.idempotency_key, *(self.step.further_keys(first.delivery.attributes) if self.step else ())]
             with _handling(first):
-                results.append(await _invoke(database, first, self.call, messages[0], *keys))
+                results.append(await _invoke(database, first, self.call, *inputs[0], *keys))
 
         async def work(tx: Tx) -> bool:
             admissions = await self.opening.admit(database, tx, [event.token for event in events], bool(first.position))
@@ -160,17 +167,18 @@ class Handler:
             held = None
             if len(admissions) > 1 and self.opening.may_hold and hasattr(tx, "_malote_held"):
                 held = tx._malote_held = HeldEvents(database, admissions, self.opening)
-            for event, message in zip(events, messages, strict=True):
+            for event, arguments in zip(events, inputs, strict=True):
                 with _handling(event, await database.connection(tx)):
-                    reply = await _invoke(database, event, self.function, message, *results, tx)
+                    given = tx if not step or step.takes_transaction else None
+                    reply = await _invoke(database, event, self.function, *arguments, *results, tx=given)
                     if event.position:
                         await hooks_of(database)._end_event(tx)
                 give_way_if_timed_out()
-                reply = self._as_reply(reply, before, message, validated)
+                reply = self._as_reply(reply, before, arguments, validated)
                 if type(reply) in self.replies:
                     await self._reply(database, tx, reply, self._encode(reply, before, validated))
                     return True
-                await self._end_without_reply(database, tx, message, reply)
+                await self._end_without_reply(database, tx, arguments[0], reply)
             if not (held and await held.finish(tx)):
                 await finish(database, tx, "SELECT malote.finish_handler()::text")
             return True
@@ -179,13 +187,13 @@ class Handler:
         # Only the reply is left, and must not queue behind handlers that hang.
         is_admitted = await _transact(database, events, outer, work, is_handler=not may_reply_late)
         if not is_admitted and may_reply_late:
-            reply = self._as_reply(results[0], before, messages[0], validated)
+            reply = self._as_reply(results[0], before, inputs[0], validated)
             if type(reply) is routing(self.model).done:
                 await _reply_late(database, first, reply, self._encode(reply, before, validated))
         return is_admitted
 
-    def _encode(self, reply: Message, before: Any, validated: Validated | None) -> str:
-        return encode(reply, self.step.passed_through(validated, before, values_of(reply)) if self.step else None)
+    def _encode(self, reply: Message, before: list[Any], validated: Validated | None) -> str:
+        return encode(reply, self.step.passed_through(validated, before[0], values_of(reply)) if self.step else None)
 
     async def _reply(self, database: AsyncAdapter[Tx], tx: Tx, reply: Message, payload: str) -> None:
         route = routing(type(reply))
@@ -196,16 +204,13 @@ class Handler:
                 raise RefusalWithheld from None
             raise
 
-    def _as_reply(self, returned: Any, before: Any, after: Any, validated: Validated | None) -> Any:
+    def _as_reply(self, returned: Any, before: list[Any], after: list[Any], validated: Validated | None) -> Any:
         if isinstance(returned, Refuse):
             raise UsageError(f"the handler of {self.model.__name__} returned Refuse; raise it instead")
-        if isinstance(returned, Pending) or type(returned) in self.replies:
-            if self.step:
-                self.step.check_input(before, after, {})
-            return returned
         if self.step:
             return self.step.reply(returned, before, after, validated)
-        return after.done(returned) if self._is_derived else returned
+        is_reply = isinstance(returned, Pending) or type(returned) in self.replies
+        return after[0].done(returned) if self._is_derived and not is_reply else returned
 
     async def _end_without_reply(self, database: AsyncAdapter[Tx], tx: Tx, command: Message, reply: Any) -> None:
         if isinstance(reply, Pending):
@@ -266,15 +271,17 @@ def _handling(event: Incoming, connection: object | None = None) -> Iterator[Non
         current.reset(previous)
 
 
-async def _invoke(database: object, event: Incoming, function: Callable[..., Any], *args: object) -> Any:
-    """In a transaction, that is the last argument."""
-    tx = None if event.connection is None else args[-1]
+async def _invoke(
+    database: object, event: Incoming, function: Callable[..., Any], *args: object, tx: object = None
+) -> Any:
+    """`tx` becomes the last argument."""
+    args = args if tx is None else (*args, tx)
     dropped: list[str] = []
     if isinstance(database, Blocking):
         result = function(*args)
     else:
         with watching(tx) as dropped:
-            result = await call_effect(function, *args) if tx is None else function(*args)
+            result = await call_effect(function, *args) if event.connection is None else function(*args)
             if inspect.isawaitable(result):
                 result = await result
     # each of these would commit the inbox row without the work

@@ -9,8 +9,9 @@ from uuid import UUID
 
 from ._database import AsyncAdapter, Tx, finish, for_request, hooks_of, on_session, transact
 from ._errors import UsageError
+from ._handler import route_connections
 from ._http import MAX_BODY_BYTES, Request, Response
-from ._service import Service, route_connections
+from ._service import Service
 from ._slots import capacity_of, take_slot
 
 Caller = str | int | UUID | None
@@ -107,7 +108,8 @@ async def run_in_slot(
     restore, has_succeeded = hooks_of(database)._remember(), False
     try:
         if is_safe:
-            has_succeeded = is_success(await transact(database, None, run_route, is_success))
+            with _in_route(service, None):
+                has_succeeded = is_success(await transact(database, None, run_route, is_success))
             return None
         try:
             answer = await attempt()

@@ -6,7 +6,6 @@ import json
 import os
 import warnings
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
-from contextvars import ContextVar
 from datetime import datetime, timedelta
 from typing import Any, Generic, Literal, TypedDict, TypeVar, cast, overload
 from uuid import UUID
@@ -19,7 +18,7 @@ from ._command import Command
 from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
 from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
 from ._fast_path import HeldEvents
-from ._handler import Handler, Incoming, Pending, current, must_await
+from ._handler import Handler, Incoming, Pending, current, must_await, route_connections
 from ._message import M, Message, encode, key_of, note_handled, routing, schema, warn_of_risks, without_defaults
 from ._signature import parse_secrets
 from ._transaction import run_transaction
@@ -27,14 +26,13 @@ from .saga._builder import S, Saga
 from .saga._functions import Function
 from .saga._instances import AsyncSagas, Sagas
 from .saga._registration import register
+from .saga._versions import Versions
 
 R = TypeVar("R")
 C = TypeVar("C", bound=Command)
 Reply = TypeVar("Reply", bound=Message | Pending | Awaitable[Message | Pending])
 ReplyOutcome = Literal["sent", "duplicate", "compensated"]
 
-route_connections: ContextVar[dict[str, object]] = ContextVar("malote.route_connections")
-"""The connection of the running idempotent route, by service. A request's tasks and threads share the dictionary."""
 _OUTSIDE_ROUTE = (
     "this is not the idempotent route's transaction, so its messages do not commit with the response; "
     "use the route's tx, or pass your session to idempotent() as session="
@@ -87,7 +85,10 @@ class BaseService(Generic[Tx]):
         self._handlers: dict[str, Handler] = {}
         self._emitted: dict[str, tuple[type[Message], dict[str, Any]]] = {}
         self._sagas: dict[tuple[str, int], dict[str, Any]] = {}
-        self._functions: dict[str, dict[int, Function]] = {}
+        self._versions: dict[str, Versions] = {}
+        self._own_handlers: dict[tuple[str, str], Handler] = {}
+        """By type and version, for the versions of sagas that run their own functions."""
+        self._warned: set[tuple[str, int]] = set()
         self._serialized: tuple[bytes, str] | None = None
 
     def emits(
@@ -162,12 +163,17 @@ class BaseService(Generic[Tx]):
     def _declaration_and_digest(self) -> tuple[bytes, str]:
         if self._serialized is None:
             handlers = [handler for _, handler in sorted(self._handlers.items())]
+            # only now are all versions known, whatever their order
+            for versions in self._versions.values():
+                versions.warn_of_unused_functions(self._warned)
+            options = {name: versions.options() for name, versions in sorted(self._versions.items())}
             declaration = without_defaults(
                 service=self.name,
                 consumes=[handler.declaration for handler in handlers if not handler.replies],
                 emits=[entry for _, (_, entry) in sorted(self._emitted.items())],
                 answers=[handler.declaration for handler in handlers if handler.replies],
                 sagas=[document for _, document in sorted(self._sagas.items())],
+                saga_options=without_defaults(**options),
             )
             body = json.dumps(declaration, indent=2).encode() + b"\n"
             self._serialized = body, hashlib.sha256(body).hexdigest()
@@ -205,12 +211,14 @@ class BaseService(Generic[Tx]):
             options = {"done": reply.type, "refused": refused and routing(refused).type, "reply_topic": reply.topic}
         replies = tuple(filter(None, (done, refused)))
         self.emits(*emits, *replies)
-        entry = _entry(model, schema=schema(model, "validation"), **options, transactional=step and not call)
+        entry = _entry(model, schema=schema(model, "validation"), **options, transactional=step and done and not call)
         note_handled(model)
         self._handlers[name] = Handler(model, function, call, replies, entry, step)
         return function
 
-    def _handler(self, name: str) -> Handler:
+    def _handler(self, name: str, attributes: Mapping[str, str] = {}) -> Handler:
+        if own := self._own_handlers.get((name, attributes.get("malotesagaversion", ""))):
+            return own
         if name not in self._handlers:
             raise NoHandler(f"{self.name} has no handler for {name!r}; check that the handler's module is imported")
         return self._handlers[name]
@@ -229,7 +237,8 @@ class BaseService(Generic[Tx]):
                 "pass an open transaction (in Django, call this inside atomic(), and not in on_commit)"
             )
         if event is None or event.connection is None:
-            if writes and route_connections.get({}).get(self.name, connection) is not connection:
+            route = route_connections.get({}).get(self.name)
+            if writes and route is not None and route is not connection:
                 warnings.warn(_OUTSIDE_ROUTE, stacklevel=1)
             return None
         if event.connection is not connection:
@@ -322,9 +331,12 @@ class Service(BaseService[Tx]):
         """Answers a pending command if `tx` commits. Raises NotFound for an unknown reference."""
         return run(self._send_reply(tx, reference, reply))
 
-    def saga(self, saga: Saga[S]) -> Sagas[Tx, S]:
-        """Declares a saga for the sidecar to coordinate, and returns the access to its instances."""
-        return Sagas(self, register(self, saga))
+    def saga(self, saga: Saga[S], *, own_functions: bool = False) -> Sagas[Tx, S]:
+        """Declares a saga for the sidecar to coordinate, and returns the access to its instances.
+
+        With `own_functions`, this version's instances run its functions instead of those of the highest version.
+        """
+        return Sagas(self, register(self, saga, own_functions))
 
 
 class AsyncService(BaseService[Tx]):
@@ -354,9 +366,12 @@ class AsyncService(BaseService[Tx]):
         """Answers a pending command if `tx` commits. Raises NotFound for an unknown reference."""
         return must_await(self._send_reply(tx, reference, reply))
 
-    def saga(self, saga: Saga[S]) -> AsyncSagas[Tx, S]:
-        """Declares a saga for the sidecar to coordinate, and returns the access to its instances."""
-        return AsyncSagas(self, register(self, saga))
+    def saga(self, saga: Saga[S], *, own_functions: bool = False) -> AsyncSagas[Tx, S]:
+        """Declares a saga for the sidecar to coordinate, and returns the access to its instances.
+
+        With `own_functions`, this version's instances run its functions instead of those of the highest version.
+        """
+        return AsyncSagas(self, register(self, saga, own_functions))
 
 
 def _entry(model: type[Message], **members: object) -> dict[str, Any]:

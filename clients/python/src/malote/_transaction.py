@@ -2,11 +2,21 @@
 
 import inspect
 from collections.abc import Callable
+from contextvars import ContextVar
 from typing import Any
 
 from ._database import AsyncAdapter, Blocking, Tx, transact
 from ._errors import UsageError
-from ._handler import current, is_unstarted, route_calls
+from ._handler import current, is_unstarted, route_calls, route_connections
+
+_open: ContextVar[list[object]] = ContextVar("malote.transactions")
+"""Emptied at the end, because a task can outlive the transaction in which it began."""
+
+
+def is_in_transaction() -> bool:
+    """Whether the caller is within a transaction that malote has begun."""
+    event = current.get()
+    return bool((event and event.connection is not None) or route_connections.get({}) or _open.get([]))
 
 
 async def run_transaction(database: AsyncAdapter[Tx], function: Callable[[Tx], Any]) -> Any:
@@ -25,8 +35,10 @@ async def run_transaction(database: AsyncAdapter[Tx], function: Callable[[Tx], A
         await database.query(tx, "SELECT ''")
         return result
 
-    calls = route_calls.set([])
+    calls, opened = route_calls.set([]), _open.set([function])
     try:
         return await transact(database, None, work)
     finally:
+        _open.get().clear()
+        _open.reset(opened)
         route_calls.reset(calls)

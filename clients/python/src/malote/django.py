@@ -18,7 +18,7 @@ from typing_extensions import override
 from ._database import Capacity, Hooks, as_text, run
 from ._django_views import call, read, render, replace
 from ._endpoint import respond
-from ._errors import UsageError
+from ._errors import WAITS_IN_TRANSACTION, UsageError
 from ._http import MAX_BODY_BYTES, Request, Response, form_body, is_same_path
 from ._idempotency import Caller, run_once
 from ._locks import LockWatch, lock_watch
@@ -54,6 +54,19 @@ class Database(Hooks):
     def connection(self, tx: Any) -> object | None:
         # `tx` may be the proxy django.db.connection
         return tx.connection if getattr(tx, "alias", None) == self._using and not tx.get_autocommit() else None
+
+    @override
+    @contextmanager
+    def _apart(self) -> Iterator[None]:
+        wrapper = connections[self._using]
+        # as for atomic(durable=True), a TestCase's own blocks do not count
+        if any(not getattr(block, "_from_testcase", False) for block in wrapper.atomic_blocks):
+            raise UsageError(WAITS_IN_TRANSACTION)
+        try:
+            yield
+        finally:
+            if getattr(wrapper, "pool", None) and not wrapper.in_atomic_block:
+                wrapper.close()
 
     @override
     def _capacity(self) -> Capacity | None:

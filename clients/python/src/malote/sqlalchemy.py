@@ -6,7 +6,7 @@ import asyncio
 import inspect
 import warnings
 from collections.abc import AsyncIterator, Callable, Iterator
-from contextlib import ExitStack, asynccontextmanager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, ExitStack, asynccontextmanager, contextmanager, nullcontext
 from copy import copy
 from dataclasses import replace
 from functools import cache, partial
@@ -113,12 +113,20 @@ class _Sessions(Hooks):
             raise wrong_session(ownership.session)
         return self._with_ownership(ownership)
 
-    @override
-    async def _resolve(self, given: Any) -> RequestScope[Self]:
+    def _unscoped(self) -> Self:
         separate = copy(self)
         if factory := getattr(self._sessions, "session_factory", None):
-            # malote's own tasks and threads must not take a scoped session
             separate._sessions, separate._ownership = factory, Private()
+        return separate
+
+    @override
+    def _apart(self) -> AbstractContextManager[Self]:
+        return nullcontext(self._unscoped())
+
+    @override
+    async def _resolve(self, given: Any) -> RequestScope[Self]:
+        # malote's own tasks and threads must not take a scoped session
+        separate = self._unscoped()
         proxy: Any = self._sessions if given is None else given
         if not hasattr(proxy, "session_factory"):
             return RequestScope(separate, None if given is None else separate._on_session(given))

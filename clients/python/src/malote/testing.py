@@ -59,26 +59,27 @@ def deliver(
 
     A second delivery with the same `id`, a UUID, is a duplicate. For an AsyncService, await the result.
     The undo of an effect gets `headers["maloteeffectkey"]` as that effect's key, or else a made-up one.
+    `headers["malotesagaversion"]` selects a version that has its own functions.
     """
     name, key, event_id = routing(type(message)).type, key_of(message), str(options.get("id") or uuid4())
     attributes = {"id": event_id, "type": name, "partitionkey": key, "source": "test", **options.get("headers", {})}
-    if (handler := service._handlers.get(name)) and handler.step and handler.step.takes_effect_key:
+    if name in service._handlers and (step := service._handler(name, attributes).step) and step.takes_effect_key:
         attributes.setdefault(EFFECT_KEY, f"effect-{event_id}")
     work = _deliver(service, Delivery(event_id, name, key, attributes), json.loads(dump(message)), tx)
     return run(work) if isinstance(service, Service) else work
 
 
 async def _deliver(service: BaseService[Tx], delivery: Delivery, data: object, outer: Tx | None) -> Outcome:
-    database, handler = service._database, service._handler(delivery.type)
+    database, handler = service._database, service._handler(delivery.type, delivery.attributes)
     query = partial(_query, service, outer)
     token = await query(_TOKEN, service.name, delivery.id, delivery.type, delivery.key, str(bool(handler.replies)))
     if not await handler.handle(database, [Incoming(delivery, data, token, delivery.attributes, delivery.id)], outer):
         return Outcome([], [], is_duplicate=True)
-    outcome = Outcome([], [])
+    outcome, replies = Outcome([], []), {routing(model).type: model for model in handler.replies}
     for row in json.loads(await query("SELECT malote.test_published(%s::text::uuid)::text", delivery.id) or "[]"):
         if row["type"].endswith(".saga-timer.v1"):
             continue  # a saga's start, signal or cancellation
-        message = service._model(row["type"]).model_validate_json(row["payload"])
+        message = (replies.get(row["type"]) or service._model(row["type"])).model_validate_json(row["payload"])
         if row["is_reply"]:
             outcome.reply = message
         elif row["due_at"]:

@@ -1,5 +1,6 @@
 """Defines sagas, which the sidecar coordinates."""
 
+from ._arguments import Ending
 from ._builder import Group, Saga
 from ._functions import StepMessages
 from ._instances import AsyncSagas, Instance, Sagas, Status, Waiting
@@ -9,6 +10,7 @@ from ._paths import Condition, Path, part, reply, state
 __all__ = [
     "AsyncSagas",
     "Condition",
+    "Ending",
     "Group",
     "Instance",
     "Path",

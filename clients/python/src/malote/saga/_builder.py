@@ -2,31 +2,33 @@
 
 import json
 from collections.abc import Callable, Sequence
-from typing import Any, Generic, Literal, TypeVar
+from typing import Any, Generic, TypeVar, cast, overload
 
 from pydantic import BaseModel
 from typing_extensions import Self, Unpack
 
 from .._errors import UsageError
 from .._message import Message, routing, without_defaults
+from ._arguments import Element, Ending, EndStatus
 from ._fields import member
-from ._functions import Function, StepMessages, do_nothing
+from ._functions import Function, StepMessages, derived_type, do_nothing, is_step_name
 from ._messages import Messages
 from ._options import (
     Action,
     CommandOptions,
     Duration,
-    EffectUndo,
-    StepFunction,
     StepOptions,
     Undo,
     Values,
     WaitOptions,
+    When,
     check_names,
     compact,
     duration,
+    is_condition_function,
 )
-from ._paths import Condition, Scope
+from ._paths import Scope, Stored
+from ._special import END, WHEN, ConditionFunction, EndFunction
 
 S = TypeVar("S", bound=BaseModel)
 
@@ -38,17 +40,25 @@ class Group:
         self._messages = messages
         self._scope = Scope(state=messages.state)
         self._steps: list[dict[str, Any]] = []
+        self._stages = self._steps
+        """The saga's own list, in which a condition's step precedes this group."""
         self._is_registered = False
         self._has_pivot = False
 
     def step(self, command: Action, **options: Unpack[StepOptions]) -> Self:
-        """Sends a command and waits for its reply, or runs `function(state, tx)` in a transaction of this service."""
+        """Sends a command and waits for its reply, or runs `function(state, tx)` in a transaction of this service.
+
+        With `each` and without `fields`, that is `function(state, element, tx)`, and likewise for its undo.
+        """
         return self._step(command, options, is_effect=False)
 
-    def effect(self, function: Callable[[Any, str], object], **options: Unpack[StepOptions]) -> Self:
+    def effect(
+        self, function: Callable[[Any, str], object] | Callable[[Any, Any, str], object], **options: Unpack[StepOptions]
+    ) -> Self:
         """Runs `function(state, idempotency_key)` outside a transaction. It may run again, with the same key.
 
-        Its undo gets a key of its own, and that of the effect if it has a third parameter without a default.
+        Its undo gets a key of its own, and that of the effect if it has a further parameter without a default.
+        With `each` and without `fields`, both get the element after the state.
         """
         if not _is_function(function):
             raise UsageError("effect needs a function; send a command with step")
@@ -57,32 +67,32 @@ class Group:
     def _step(self, action: Action, options: StepOptions, *, is_effect: bool) -> Self:
         self._check_unregistered()
         check_names(options, StepOptions)
-        scope, each = self._scope, None
-        if "each" in options:
-            path, items = scope.resolve(options["each"])
-            item = member(items, "0", "serialization")[1]
-            scope = Scope(**scope.roots, part=item)
-            each = {"in": path} | ({"by": member(item, options["by"], "serialization")[0]} if "by" in options else {})
-        elif "by" in options:
-            raise UsageError("by needs each")
-        self._has_pivot |= bool(options.get("pivot"))
         name, is_function, undos = options.get("name"), _is_function(action), _compensations(action, options)
+        scope, each, element = self._parts(options, is_function)
+        self._has_pivot |= bool(options.get("pivot"))
         if is_function:
             name = name or getattr(action, "__name__", "")
             if not (undos or is_effect or self._has_pivot or options.get("nothing_to_undo")):
                 undos = [Undo(do_nothing, fields=options.get("fields", {}))]
+        old_name = options.get("renamed_from")
+        if old_name is not None and not (is_function and isinstance(old_name, str) and is_step_name(old_name)):
+            raise UsageError("renamed_from needs a function step or an effect, and the name that it had")
 
         def send(sent: Any, own: CommandOptions, *, is_undo: bool) -> dict[str, Any]:
             messages = self._messages
             if not is_function:
                 return messages.command(sent, own, scope)
-            kind = {"is_effect": is_effect, "is_undo": is_undo}
+            kind: dict[str, Any] = {"argument": element, "is_effect": is_effect, "is_undo": is_undo}
             payload = messages.functions[forward["send"]].reads if sent is do_nothing else None
             function = Function(messages.saga, messages.state, name or "", sent, own.get("changes"), payload, **kind)
             if function.returns_state and not isinstance(self, Saga):
                 raise UsageError(f"{function.type} would overwrite what parallel steps change; return only its changes")
+            function.renamed_from = old_name
             return messages.function(function, own, scope)
 
+        if is_condition_function(options.get("when")):
+            step = name if is_function else name or routing(cast("type[Message]", action)).type
+            options = {**options, "when": self._condition(step or "", options["when"], old_name)}
         forward: dict[str, Any] = send(action, options, is_undo=False)
         return self._add(
             name=name,
@@ -96,6 +106,33 @@ class Group:
             ],
         )
 
+    def _parts(self, options: StepOptions, is_function: bool) -> tuple[Scope, object, Element | None]:
+        """Returns the step's scope, its `each`, and the element if its function gets one."""
+        if "each" not in options:
+            if "by" in options:
+                raise UsageError("by needs each")
+            return self._scope, None, None
+        path, items = self._scope.resolve(options["each"])
+        element = Element(self._messages.state, path, items) if is_function and not options.get("fields") else None
+        item = element.type if element else member(items, "0", "serialization")[1]
+        each: dict[str, object] = {"in": path}
+        if "by" in options:
+            each["by"] = member(item, options["by"], "serialization")[0]
+        elif element and not element.is_key:
+            each["by_position"] = True
+        return Scope(**self._scope.roots, part=item), each, element
+
+    def _condition(self, step: str, when: Any, old_name: str | None = None) -> Any:
+        """For a function, adds the step that calls it, and returns the comparison with its result."""
+        if not is_condition_function(when):
+            return when
+        self._check_unregistered()
+        function = ConditionFunction(self._messages.saga, self._messages.state, step, when)
+        function.renamed_from = old_name and old_name + WHEN
+        command = self._messages.condition(function, self._scope)
+        self._stages.append(compact(name=function.name, **command, stuck_on_failure=True, nothing_to_undo=True))
+        return Stored(function.field)
+
     def wait_for(self, signal: type[Message], *, within: Duration, **options: Unpack[WaitOptions]) -> Self:
         """Waits for a signal. A missed deadline counts as a refusal."""
         check_names(options, WaitOptions)
@@ -104,16 +141,19 @@ class Group:
             name=options.get("name"),
             wait=routing(signal).type,
             refused_by=refusal and routing(refusal).type,
-            when=self._scope.condition(options.get("when")),
+            when=self._scope.condition(
+                self._condition(options.get("name") or routing(signal).type, options.get("when"))
+            ),
             done=self._messages.incoming(signal, options.get("done", {}), self._scope),
             refused=self._messages.incoming(refusal, options.get("refused", {}), self._scope),
             within=duration(within),
             optional=options.get("optional"),
         )
 
-    def sleep(self, length: Duration, *, name: str | None = None, when: Condition | None = None) -> Self:
+    def sleep(self, length: Duration, *, name: str | None = None, when: When | None = None) -> Self:
         """Waits for a fixed time."""
-        return self._add(name=name, sleep=duration(length), when=self._scope.condition(when))
+        sleep = duration(length)
+        return self._add(name=name, sleep=sleep, when=self._scope.condition(self._condition(name or "sleep", when)))
 
     def _add(self, **step: object) -> Self:
         self._check_unregistered()
@@ -148,30 +188,44 @@ class Saga(Group, Generic[S]):
 
     def parallel(self, build: Callable[[Group], object]) -> Self:
         """Runs steps at the same time: `parallel(lambda group: group.step(A).step(B))`."""
+        self._check_unregistered()
         group = Group(self._messages)
-        group._has_pivot = self._has_pivot
+        group._has_pivot, group._stages = self._has_pivot, self._steps
         build(group)
         self._has_pivot = group._has_pivot
         return self._add(parallel=group._steps)
 
+    @overload
+    def on_end(self, function: Callable[[S, Ending, Any], object], /) -> Self: ...
+
+    @overload
     def on_end(
-        self,
-        status: Literal["completed", "compensated", "abandoned"],
-        event: type[Message],
-        *,
-        fields: Values | None = None,
-        key: str | None = None,
+        self, status: EndStatus, event: type[Message], *, fields: Values | None = None, key: str | None = None
+    ) -> Self: ...
+
+    def on_end(
+        self, status: Any, event: type[Message] | None = None, *, fields: Values | None = None, key: str | None = None
     ) -> Self:
-        """Publishes an event in the transaction that ends the saga with this status."""
+        """Publishes an event in the transaction that ends the saga with this status.
+
+        Or, after any end, runs `function(state, ending, tx)` in a transaction of this service, which commits once.
+        """
         self._check_unregistered()
+        if _is_function(status) and (event, fields, key) == (None, None, None):
+            if "function" in self._end_events:
+                raise UsageError(f"{self.name} already has a function at its end; let that one do both")
+            self._end_events["function"] = self._messages.end(EndFunction(self.name, self.state, status), self._scope)
+            return self
+        if event is None or _is_function(event) or _is_function(status):
+            raise UsageError("on_end needs a status and an event's class, or only a function of (state, ending, tx)")
         if status in self._end_events:
             raise UsageError(f"{self.name} already has an event for the status {status}")
         values = self._messages.outgoing(event, fields or {}, key, self._scope)
         self._end_events[status] = without_defaults(publish=routing(event).type, fields=values)
         return self
 
-    def messages(self, step: str | StepFunction | EffectUndo) -> StepMessages:
-        """Finds a function by itself, or by the name "STEP" or "STEP.undo"."""
+    def messages(self, step: str | Callable[..., object]) -> StepMessages:
+        """Finds a function by itself, or by the name "STEP", "STEP.undo", "STEP.when" or "on-end"."""
         functions = [each for each in self._messages.functions.values() if each.run is not do_nothing]
         found = [each for each in functions if step in (each.name, each.run)]
         if len(found) != 1:
@@ -181,20 +235,45 @@ class Saga(Group, Generic[S]):
 
     def document(self) -> dict[str, Any]:
         """Returns the content of NAME.saga.json."""
+        self._check_names()
         key, fields = self._business_key(), self._messages.state_fields
+        conditions = [it for it in self._messages.functions.values() if isinstance(it, ConditionFunction)]
         for function in self._messages.functions.values():
             function.set_business_key(key, fields[key].attribute)
         # `start` writes every default; in the document, one would also replace an explicit null
         defaults = {name: field.default for name, field in fields.items() if not field.is_nullable and name != key}
         document = {"saga": self.name, "version": self.version, "key": key} | without_defaults(
             unique_keys=self._has_unique_keys,
-            state={name: field.kind + "?" * field.is_nullable for name, field in fields.items()},
+            state={name: field.kind + "?" * field.is_nullable for name, field in fields.items()}
+            | {condition.field: "boolean?" for condition in conditions},
             defaults={name: default for name, default in defaults.items() if default is not None},
             messages=self._messages.entries(key),
             steps=[_keeping_key(step, key) for step in self._steps],
             on_end=self._end_events,
         )
         return dict(json.loads(json.dumps(document, allow_nan=False)))
+
+    def _step_names(self) -> list[str]:
+        """Without the steps of conditions."""
+        steps = [step for stage in self._steps for step in stage.get("parallel", [stage])]
+        functions = self._messages.functions
+        return [
+            step.get("name") or step.get("send") or step.get("wait") or "sleep"
+            for step in steps
+            if not isinstance(functions.get(step.get("send")), ConditionFunction)
+        ]
+
+    def _check_names(self) -> None:
+        functions = self._messages.functions
+        taken = {derived_type(self.name, name) for name in self._step_names()}
+        if "function" in self._end_events and derived_type(self.name, END) in taken:
+            raise UsageError(f"{END} is the name of the function at the end; give the step another name=...")
+        taken |= functions.keys()
+        for function in functions.values():
+            if function.renamed_from:
+                if (old := function.type_under(function.renamed_from)) in taken:
+                    raise UsageError(f"{function.step} cannot be renamed from {function.renamed_from}, which is in use")
+                taken.add(old)
 
     def _business_key(self) -> str:
         return self._key or self._messages.common_key()

@@ -1,28 +1,35 @@
-"""Starts, signals, cancels and reads sagas in the caller's transaction."""
+"""Starts, signals, cancels and reads sagas in the caller's transaction, and waits for them outside one."""
 
+import asyncio
 import json
 import re
-from collections.abc import Coroutine
-from dataclasses import dataclass
-from datetime import datetime
+import time
+from collections.abc import Awaitable, Callable, Coroutine, Iterable
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, Generic, Literal
+from typing import TYPE_CHECKING, Any, Generic, Literal, TypeVar, get_args
 from uuid import UUID
 
 from pydantic import TypeAdapter, ValidationError
 from pydantic_core import to_jsonable_python
 
-from .._database import OptionalFunction, Tx, run
-from .._errors import UsageError
+from .._database import OptionalFunction, Tx, apart, run, transact
+from .._errors import WAITS_IN_TRANSACTION, UsageError
 from .._handler import must_await
 from .._message import Message, dump, encode, routing, validate
+from .._transaction import is_in_transaction
 from .._validated import Validated
+from ._arguments import EndStatus
 from ._builder import S, Saga
+from ._options import Duration, milliseconds
+from ._special import CONDITION_PREFIX, WHEN
 
 if TYPE_CHECKING:
     from .._service import BaseService
 
 Key = str | int | UUID
+K = TypeVar("K", bound=Key)
 Status = Literal["running", "compensating", "completed", "compensated", "stuck", "abandoned"]
 
 
@@ -45,8 +52,13 @@ class Instance(Generic[S]):
     """None if no state is stored, or if it does not match the model, as that of another version may not."""
     state_json: str | None
     waiting: list[Waiting]
+    passed: list[str] = field(default_factory=list, compare=False)
+    """The steps that are done, skipped or left out, in order. Empty once the saga has turned back."""
 
 
+_READ_MANY = """SELECT json_agg(malote.read_saga(%s::text, %s::text, k) ORDER BY n)::text
+    FROM json_array_elements_text(%s::text::json) WITH ORDINALITY AS keys (k, n)"""
+_FIRST_PAUSE, _LONGEST_PAUSE = 0.01, 0.25
 _WAITING = TypeAdapter(list[Waiting])
 _UUID = "[0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U".replace("U", "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 
@@ -60,14 +72,25 @@ def encode_state(saga: Saga[S], state: S) -> str:
     return encode(state, is_handled=saga._messages.is_state_read)
 
 
-def decode_exactly(model: type[S], text: str, validated: Validated | None = None) -> S:
+def decode_exactly(model: type[S], text: str) -> S:
+    return validate(model, json.dumps(_load_exactly(text)))
+
+
+def decode_state(saga: Saga[S], text: str, validated: Validated | None = None) -> S:
+    """Omits the results of conditions, also those of another version."""
+    data, own = _load_exactly(text), saga._messages.state_fields
+    if isinstance(data, dict):
+        data = {name: data[name] for name in data if name in own or not name.startswith(CONDITION_PREFIX)}
+    return validate(saga.state, json.dumps(data), validated)
+
+
+def _load_exactly(text: str) -> object:
     """Pydantic would round a JSON number to a float on its way to a Decimal."""
 
     def parse_float(digits: str) -> float | str:
         return float(digits) if Decimal(repr(float(digits))) == Decimal(digits) else digits
 
-    exact = json.dumps(json.loads(text, parse_float=parse_float))
-    return validate(model, exact, validated)
+    return json.loads(text, parse_float=parse_float)
 
 
 def _text_of(key: Key) -> str:
@@ -90,6 +113,7 @@ class _Sagas(Generic[Tx, S]):
         self._service, self._saga = service, saga
         self._document = json.dumps(saga.document(), ensure_ascii=False, separators=(",", ":"))
         self._unstable = json.dumps(sorted(saga._messages.unstable), ensure_ascii=False)
+        self._steps = saga._step_names()
         consequence = f"saga {saga.name} starts without a comparison with its stored document"
         self._checked_start = OptionalFunction("start_checked_saga", consequence)
 
@@ -122,17 +146,64 @@ class _Sagas(Generic[Tx, S]):
         return await self._call(tx, "cancel_saga(%s, %s, %s, %s)", _text_of(key), reason) == "true"
 
     async def _read(self, tx: Tx, key: Key) -> Instance[S] | None:
-        if (text := await self._call(tx, "read_saga(%s, %s, %s)", _text_of(key))) is None:
-            return None
-        row = json.loads(text)
+        text = await self._call(tx, "read_saga(%s, %s, %s)", _text_of(key))
+        return None if text is None else self._instance(json.loads(text))
+
+    async def _read_many(self, tx: Tx, keys: Iterable[K]) -> dict[K, Instance[S]]:
+        if isinstance(keys, Key):
+            raise UsageError("read_many needs a list of keys; for one key, use read")
+        if not (keys := list(keys)):
+            return {}
+        service, texts = self._service, json.dumps([_text_of(key) for key in keys], ensure_ascii=False)
+        await service._check_transaction(tx, writes=False)
+        rows = json.loads(await service._database.query(tx, _READ_MANY, service.name, self._saga.name, texts) or "[]")
+        return {key: self._instance(row) for key, row in zip(keys, rows, strict=True) if row}
+
+    async def _wait(
+        self, key: Key, within: Duration, step: str | None, sleep: Callable[[float], Awaitable[None]]
+    ) -> Instance[S] | None:
+        # the rest of a request's time need not be positive, or whole
+        seconds = within.total_seconds() if isinstance(within, timedelta) else milliseconds(within) / 1000
+        text, names = _text_of(key), self._names_of(step)
+        if is_in_transaction():
+            raise UsageError(WAITS_IN_TRANSACTION)
+        deadline, pause = time.monotonic() + seconds, _FIRST_PAUSE
+        while True:
+            row = await self._poll(text)
+            if row and names and "passed" not in row:
+                raise UsageError("wait needs a newer schema for step=...; migrate the schema with `malote migrate`")
+            is_reached = row and (row["status"] in get_args(EndStatus) or names & set(row.get("passed", ())))
+            if is_reached or (left := deadline - time.monotonic()) <= 0:
+                return self._instance(row) if row else None
+            await sleep(min(pause, left))
+            pause = min(pause * 2, _LONGEST_PAUSE)
+
+    def _names_of(self, step: str | None) -> set[str]:
+        """An older instance has a renamed step's old name."""
+        if step is None:
+            return set()
+        if step not in self._steps:
+            raise UsageError(f"{self._saga.name} has no step {step!r}; it has {', '.join(self._steps)}")
+        functions = self._saga._messages.functions.values()
+        return {step, *(it.renamed_from for it in functions if it.step == step and it.renamed_from)}
+
+    async def _poll(self, key: str) -> Any:
+        args = "SELECT malote.read_saga(%s::text, %s::text, %s::text)::text", self._service.name, self._saga.name, key
+        with apart(self._service._database) as database:
+            text = await transact(database, None, lambda tx: database.query(tx, *args))
+        return json.loads(text or "null")
+
+    def _instance(self, row: dict[str, Any]) -> Instance[S]:
         messages = self._saga._messages
         validated = Validated(frozenset(messages.state_fields), True, messages.origins)
         try:
-            state = decode_exactly(self._saga.state, row["state"], validated) if row["state"] else None
+            state = decode_state(self._saga, row["state"], validated) if row["state"] else None
         except ValidationError:
             state = None
         waiting = _WAITING.validate_python(row["waiting"])
-        return Instance(UUID(row["id"]), row["version"], row["status"], row["reason"], state, row["state"], waiting)
+        passed = [name for name in row.get("passed", ()) if name in self._steps or not name.endswith(WHEN)]
+        summary = UUID(row["id"]), row["version"], row["status"], row["reason"]
+        return Instance(*summary, state, row["state"], waiting, passed)
 
 
 class Sagas(_Sagas[Tx, S]):
@@ -157,6 +228,21 @@ class Sagas(_Sagas[Tx, S]):
         """Returns None for an unknown key."""
         return run(self._read(tx, key))
 
+    def read_many(self, tx: Tx, keys: Iterable[K]) -> dict[K, Instance[S]]:
+        """Reads them with one statement, and omits unknown keys."""
+        return run(self._read_many(tx, keys))
+
+    def wait(self, key: Key, within: Duration, *, step: str | None = None) -> Instance[S] | None:
+        """Waits until the saga ends or passes `step`, at most for `within`. Then returns what `read` would.
+
+        Call it after the start has committed. It polls in transactions of its own.
+        """
+
+        async def sleep(seconds: float) -> None:
+            time.sleep(seconds)  # noqa: ASYNC251
+
+        return run(self._wait(key, within, step, sleep))
+
 
 class AsyncSagas(_Sagas[Tx, S]):
     """Like `Sagas`, for an AsyncService."""
@@ -172,3 +258,9 @@ class AsyncSagas(_Sagas[Tx, S]):
 
     def read(self, tx: Tx, key: Key) -> Coroutine[Any, Any, Instance[S] | None]:
         return must_await(self._read(tx, key))
+
+    def read_many(self, tx: Tx, keys: Iterable[K]) -> Coroutine[Any, Any, dict[K, Instance[S]]]:
+        return must_await(self._read_many(tx, keys))
+
+    def wait(self, key: Key, within: Duration, *, step: str | None = None) -> Coroutine[Any, Any, Instance[S] | None]:
+        return must_await(self._wait(key, within, step, asyncio.sleep))

@@ -9,11 +9,13 @@ from .._comparison import refuse_loss
 from .._errors import UsageError
 from .._message import Message, routing, without_defaults
 from .._sets import has_set
+from ._arguments import ELEMENT
 from ._fields import Field, fields_of, member
 from ._functions import Function, do_nothing
 from ._kinds import check_copy, kinds_of
 from ._options import CommandOptions, Values, compact, duration, policy
-from ._paths import Scope, reply
+from ._paths import Scope, part, reply
+from ._special import ConditionFunction, EndFunction
 
 
 class Messages:
@@ -57,16 +59,37 @@ class Messages:
         )
 
     def function(self, function: Function, options: CommandOptions, scope: Scope) -> dict[str, Any]:
-        if self.functions.setdefault(function.type, function) is not function:
-            raise UsageError(f"two steps have the type {function.type}; give one of them another name=...")
+        self._add_function(function)
         if "key" in options:
             raise UsageError(f"{function.type} has the saga's key; remove key=...")
-        function.share_origins(self.origins)
+        function.add_origins()
+        if function.argument:
+            options = {**options, "fields": {**options.get("fields", {}), ELEMENT: part}}
         command = self.command(function.model, options, scope)
         if function.run is do_nothing:
             self._tolerate_unset(function.model, command.get("fields", {}))
         function.check_mappings(options, command.get("done", {}), has_parts="part" in scope.roots)
         return command
+
+    def condition(self, function: ConditionFunction, scope: Scope) -> dict[str, Any]:
+        self._add_function(function)
+        route = routing(function.model)
+        assert route.done and route.refused  # noqa: PT018
+        fields = self.outgoing(function.model, {}, None, scope)
+        self._entries[route.type].update(done=self._add(route.done), refused=self._add(route.refused))
+        return {"send": route.type, "fields": fields, "done": {function.field: "reply.holds"}}
+
+    def end(self, function: EndFunction, scope: Scope) -> dict[str, Any]:
+        self._add_function(function)
+        # the coordinator adds the ending
+        added = dict.fromkeys(function.argument.fields if function.argument else ())
+        fields = self.outgoing(function.model, added, None, scope)
+        return {"publish": function.type, "fields": {name: fields[name] for name in fields if name not in added}}
+
+    def _add_function(self, function: Function) -> None:
+        if self.functions.setdefault(function.type, function) is not function:
+            raise UsageError(f"two steps have the type {function.type}; give one of them another name=...")
+        function.origins, self.omitted[function.model] = self.origins, function.omitted
 
     def outgoing(self, model: type[Message], given: Values, key: str | None, scope: Scope) -> dict[str, Any]:
         kind, explicit, values = self._add(model), scope.mapping(given, model), {}

@@ -1,7 +1,7 @@
 """The options of steps and compensations."""
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from datetime import timedelta
 from typing import Any, TypedDict
 
@@ -14,9 +14,12 @@ from ._paths import Condition, Path
 Duration = str | timedelta
 Values = Mapping[str, object]
 StepFunction = Callable[[Any, Any], object]
-Action = type[Message] | StepFunction
-EffectUndo = Callable[[Any, str, str], object]
+ElementFunction = Callable[[Any, Any, Any], object]
+"""Also takes an element of `each`."""
+Action = type[Message] | StepFunction | ElementFunction
+EffectUndo = Callable[[Any, str, str], object] | Callable[[Any, Any, str, str], object]
 """Also takes the idempotency key of the effect that it undoes."""
+When = Condition | Callable[[Any], bool | Awaitable[bool]]
 
 _TERM = r"(\d+)(ms|[smhd])"
 _MILLISECONDS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
@@ -36,7 +39,8 @@ class Retry(TypedDict, total=False):
 
 
 class ReplyOptions(TypedDict, total=False):
-    when: Condition
+    when: When
+    """A comparison of paths or, except on an undo, a function of the state."""
     done: Values
     """What to store in the state on success, in addition to the fields that are copied by name."""
     refused: Values
@@ -63,6 +67,8 @@ class Undo:
 
     def __init__(self, command: Action | EffectUndo, **options: Unpack[UndoOptions]) -> None:
         check_names(options, UndoOptions)
+        if is_condition_function(options.get("when")):
+            raise UsageError("an undo's when cannot be a function; compare paths, or decide in the undo's function")
         self.command, self.options = command, options
 
 
@@ -75,15 +81,22 @@ class StepOptions(CommandOptions, total=False):
     optional: bool
     """The saga continues after a refusal."""
     each: Path
-    """Sends one command for each `part` of this list."""
+    """Sends one command for each `part` of this list. A function without `fields` gets it after the state."""
     by: str
     """The field that identifies a part."""
+    renamed_from: str
+    """A function step's name in earlier versions, whose instances it also serves."""
 
 
 class WaitOptions(ReplyOptions, total=False):
     name: str
     refused_by: type[Message]
     optional: bool
+
+
+def is_condition_function(when: object) -> bool:
+    # a path is callable only to explain that it has no methods
+    return callable(when) and not isinstance(when, Condition | type)
 
 
 def compact(**step: object) -> dict[str, Any]:
@@ -100,6 +113,11 @@ def check_names(options: Mapping[str, object], known: type) -> None:
 
 def duration(length: Duration) -> str:
     """Uses the largest unit that divides it, so that all builders agree."""
+    total = milliseconds(length)
+    return next(f"{total // size}{unit}" for unit, size in _MILLISECONDS.items() if total % size == 0)
+
+
+def milliseconds(length: Duration) -> int:
     if isinstance(length, Path):
         raise UsageError(
             'a duration must be a constant, such as "2d"; to wait until a time in the state, '
@@ -110,7 +128,7 @@ def duration(length: Duration) -> str:
         total = sum(int(count) * _MILLISECONDS[unit] for count, unit in re.findall(_TERM, length))
     if total <= 0 or rest:
         raise UsageError(f'{length!r} is not a positive duration in whole milliseconds, such as "30s" or "2d"')
-    return next(f"{total // size}{unit}" for unit, size in _MILLISECONDS.items() if total % size == 0)
+    return total
 
 
 def policy(retry: Mapping[str, Any], known: type = Retry) -> dict[str, object]:

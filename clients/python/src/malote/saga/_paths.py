@@ -48,6 +48,13 @@ class _Junction(Condition):
     terms: list[Condition]
 
 
+@dataclass(eq=False)
+class Stored(Condition):
+    """The result of a condition's function, in a field that the state's model lacks."""
+
+    field: str
+
+
 def _join(operator: str, *sides: Condition) -> Condition:
     terms = (side.terms if isinstance(side, _Junction) and side.operator == operator else [side] for side in sides)
     return _Junction(operator, [term for side in terms for term in side])
@@ -180,12 +187,14 @@ class Scope:
         text, annotation = self.resolve(path)
         return text, kinds_of(annotation) - ({"None"} if path._is_optional else set())
 
-    def condition(self, condition: Condition | None) -> object:
+    def condition(self, condition: object) -> object:
         match condition:
             case None:
                 return None
             case Path():
                 return {"path": self.resolve(condition)[0], "eq": True}
+            case Stored(field):
+                return {"path": f"state.{field}", "eq": True}
             case _Comparison(path, operator, operand):
                 self._check_choices(path, operand if isinstance(operand, tuple) else (operand,))
                 return self._comparison(path, operator, operand)

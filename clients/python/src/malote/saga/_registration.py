@@ -1,55 +1,70 @@
 """Adds a saga's document, messages and functions to a service."""
 
-from collections.abc import Mapping
+import inspect
+from collections.abc import Collection
 from typing import TYPE_CHECKING, Any
 
+from .._database import Blocking
 from .._errors import UsageError
+from .._handler import Handler
 from .._message import routing, warn_of_risks
 from ._builder import S, Saga
 from ._functions import Function, do_nothing
+from ._versions import Versions
 
 if TYPE_CHECKING:
     from .._service import BaseService
 
 
-def register(service: "BaseService[Any]", saga: Saga[S]) -> Saga[S]:
+def register(service: "BaseService[Any]", saga: Saga[S], own_functions: bool) -> Saga[S]:
     if (saga.name, saga.version) in service._sagas:
         raise UsageError(f"{service.name} already has version {saga.version} of the saga {saga.name}")
-    service._sagas[saga.name, saga.version] = saga.document()
+    document, functions = saga.document(), saga._messages.functions
+    for name, function in functions.items():
+        if isinstance(service._database, Blocking) and inspect.iscoroutinefunction(function.run):
+            raise UsageError(f"the handler of {name} is async, so it needs an AsyncService")
+    before = service._versions.get(saga.name, Versions())
+    versions = Versions([*before.sagas, saga], [*before.own, *[saga.version] * bool(own_functions)])
+    service._sagas[saga.name, saga.version], service._versions[saga.name] = document, versions
     saga._is_registered = True
     # otherwise a function's command, which is a subclass, gets these warnings
     if not saga._messages.is_state_read:
         warn_of_risks(saga.state)
-    for name, function in saga._messages.functions.items():
-        service._functions.setdefault(name, {})[saga.version] = function
-        _add_function(service, service._functions[name])
+    for name, function in versions.running.items():
+        if function is not before.running.get(name):
+            _add_function(service, function, before.running.get(name))
+            # under a step's old name, only a stored version awaits the replies
+            if not any(name in each._messages.functions for each in versions.sagas):
+                service.emits(*service._handlers[name].replies, terminal=True)
+    for name, function in functions.items() if own_functions else ():
+        service._own_handlers[name, str(saga.version)] = _handler(function)
     for model, omitted in saga._messages.omitted.items():
-        if not (step := saga._messages.functions.get(routing(model).type)):
+        if routing(model).type not in functions:
             service.emits(model)
-        elif service._model(routing(model).type) is not model:
-            continue
-        # where Pydantic writes null, the coordinator omits the field
-        schemas = [service._emitted[routing(model).type][1]["schema"]]
-        if step and step.run is do_nothing:
-            schemas.append(service._handlers[step.type].declaration["schema"])
-        for schema in schemas:
-            schema["required"] = [name for name in schema.get("required", ()) if name not in omitted]
+            _make_optional(service._emitted[routing(model).type][1], omitted)
     service._serialized = None
     return saga
 
 
-def _add_function(service: "BaseService[Any]", versions: Mapping[int, Function]) -> None:
-    """The function of the highest version runs for all."""
-    step = versions[max(versions)]
-    if step.run is do_nothing and any(other.run is not do_nothing for other in versions.values()):
-        raise UsageError(f"an earlier version needs {step.type}; keep the step's undo, or give the step a new name")
-    if len(versions) > 1:
-        if service._handlers[step.type].step is step:
-            return
-        del service._handlers[step.type]
-        for name in step.types:
-            del service._emitted[name]
-    record, call = ((lambda _, result, tx: result), step.run) if step.is_effect else (step.run, None)
+def _handler(step: Function) -> Handler:
+    record, call = ((lambda *args: args[-2]), step.run) if step.is_effect else (step.run, None)
     route = routing(step.model)
-    service._register(step.model, record, call, done=route.done, refused=route.refused, step=step)
+    return Handler(step.model, record, call, tuple(filter(None, (route.done, route.refused))), {}, step)
+
+
+def _add_function(service: "BaseService[Any]", step: Function, replaced: Function | None) -> None:
+    if replaced:
+        del service._handlers[step.type]
+        for name in replaced.types:
+            del service._emitted[name]
+    handler, route = _handler(step), routing(step.model)
+    service._register(step.model, handler.function, handler.call, done=route.done, refused=route.refused, step=step)
     service.emits(step.model)
+    _make_optional(service._emitted[step.type][1], step.omitted)
+    if step.run is do_nothing:
+        _make_optional(service._handlers[step.type].declaration, step.omitted)
+
+
+def _make_optional(entry: dict[str, Any], omitted: Collection[str]) -> None:
+    """Where Pydantic writes null, the coordinator omits the field."""
+    entry["schema"]["required"] = [name for name in entry["schema"].get("required", ()) if name not in omitted]

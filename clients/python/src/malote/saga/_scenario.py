@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -12,8 +13,8 @@ from .._errors import UsageError
 from .._message import Message, dump, routing, without_defaults
 from ._builder import S, Saga
 from ._functions import Changes, without_empty_compensations
-from ._instances import Status, decode_exactly, encode_state
-from ._options import Duration, StepFunction, duration
+from ._instances import Status, decode_exactly, decode_state, encode_state
+from ._options import Duration, duration
 
 
 def check_saga(saga: Saga[Any]) -> None:
@@ -46,11 +47,11 @@ class Scenario(Generic[S]):
         kind = routing(type(reply)).type
         return self._then(reply=kind, payload=json.loads(dump(reply)), **without_defaults(step=step))
 
-    def done(self, step: str | StepFunction, changes: Changes = None) -> "Scenario[S]":
-        """Answers in place of a function, given as itself, as "STEP" or as "STEP.undo"."""
+    def done(self, step: str | Callable[..., object], changes: Changes = None) -> "Scenario[S]":
+        """Answers in place of a function, given as itself, or as "STEP", "STEP.undo" or "STEP.when"."""
         return self.reply(self.saga.messages(step).done(changes))
 
-    def refuse(self, step: str | StepFunction, reason: str) -> "Scenario[S]":
+    def refuse(self, step: str | Callable[..., object], reason: str) -> "Scenario[S]":
         return self.reply(self.saga.messages(step).refused(reason))
 
     def signal(self, signal: Message) -> "Scenario[S]":
@@ -75,8 +76,9 @@ class Scenario(Generic[S]):
             file = Path(folder, "test.saga.json")
             file.write_text(json.dumps(document))
             result = json.loads(_malote_saga("test", str(file), "-", "--json", stdin=scenario))
+        result["published"] = [row for row in result["published"] if row["type"] not in self.saga._messages.functions]
         sent, published = ([self._message(row) for row in result[name]] for name in ("sent", "published"))
-        state = decode_exactly(self.saga.state, result["state"])
+        state = decode_state(self.saga, result["state"])
         return ScenarioResult(result["status"], result["reason"], state, sent, published, result["waiting"])
 
     def _message(self, row: dict[str, str]) -> Message:

@@ -2,6 +2,7 @@
 
 import inspect
 from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from decimal import Decimal
 from enum import Enum
 from types import NoneType, SimpleNamespace, UnionType
@@ -14,6 +15,7 @@ from typing_extensions import NotRequired, ReadOnly, Required, get_type_hints, i
 from .._command import is_model
 from .._errors import UsageError
 from .._handler import Pending
+from ._arguments import Element
 from ._fields import fields_of
 
 _VALUES = (str, bytes, int, float, bool, Decimal, UUID, list, tuple, set)
@@ -29,20 +31,39 @@ def is_absent(value: object) -> bool:
     return value is _Absent.VALUE
 
 
+def check_parameters(name: str, function: Callable[..., object], *parameters: str) -> inspect.Signature:
+    try:
+        signature = inspect.signature(function)
+        signature.bind(*parameters)
+    except (TypeError, ValueError):
+        raise UsageError(f"{name} needs a function of ({', '.join(parameters)})") from None
+    return signature
+
+
 class Signature:
     def __init__(
-        self, name: str, function: Callable[..., object], state: type[BaseModel], is_effect: bool, is_undo: bool
+        self,
+        name: str,
+        function: Callable[..., object],
+        state: type[BaseModel],
+        element: Element | None,
+        is_effect: bool,
+        is_undo: bool,
     ) -> None:
         self._name, self._function, self._state = name, function, state
-        try:
-            self._signature = inspect.signature(function)
-            # a third parameter with a default is the function's own affair
-            required = [each for each in self._signature.parameters.values() if _is_required(each)]
-            self.takes_effect_key = is_effect and is_undo and len(required) == 3
-            self._signature.bind(*[None] * (2 + self.takes_effect_key))
-        except (TypeError, ValueError):
-            raise UsageError(f"{name} needs a function of (state, {'key' if is_effect else 'tx'})") from None
+        parameters = ["state", *["element"] * bool(element), "key" if is_effect else "tx"]
+        # a further parameter with a default is the function's own affair
+        self.takes_effect_key = is_effect and is_undo and _count_required(function) == len(parameters) + 1
+        self._signature = check_parameters(name, function, *parameters, *["effect_key"] * self.takes_effect_key)
         self._first, *others = (parameter.annotation for parameter in self._signature.parameters.values())
+        if element and others:
+            # the annotation decides nothing, so it may name a class that only the type checker sees
+            annotation, others = others[0], others[1:]
+            try:
+                annotation = self._resolve(annotation)
+            except UsageError:
+                annotation = Any
+            element.check_parameter(name, annotation)
         if not is_effect and others[:1] in ([str], ["str"]):
             raise UsageError(f"{name} takes a key instead of a transaction; add its step with effect()")
 
@@ -128,6 +149,12 @@ class Signature:
         config = self._state.model_config.copy()
         config["validate_default"] = False
         return create_model("Changes", __config__=config, **fields)
+
+
+def _count_required(function: Callable[..., object]) -> int:
+    with suppress(TypeError, ValueError):
+        return sum(map(_is_required, inspect.signature(function).parameters.values()))
+    return 0
 
 
 def _is_required(parameter: inspect.Parameter) -> bool:
