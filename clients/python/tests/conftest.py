@@ -1,6 +1,7 @@
 import os
 import subprocess
 from collections.abc import Iterator
+from pathlib import Path
 from uuid import uuid4
 
 import psycopg
@@ -39,6 +40,12 @@ def service(url: str, db: Tx) -> Iterator[Service[Tx]]:
         service = Service("shop", Database(pool), secrets=SECRET)
         service.emits(Confirmed)
         yield service
+
+
+@pytest.fixture
+def outside_the_repository(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    """The command would read its malote.toml."""
+    monkeypatch.chdir(tmp_path)
 
 
 @pytest.fixture

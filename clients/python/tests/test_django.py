@@ -1,6 +1,7 @@
 from base64 import b64encode
 from collections.abc import AsyncIterator, Iterator
 from contextlib import suppress
+from datetime import timedelta
 from typing import Any
 from uuid import uuid4
 
@@ -18,11 +19,11 @@ from django.views import View
 from psycopg.conninfo import conninfo_to_dict
 from shop import SECRET, Confirmed, Placed, Tx, deliver_batch, new_key, orders, sidecar_request
 
-from malote import Command, Refuse, Service, UsageError
+from malote import Command, Refuse, Saga, Service, UsageError
 from malote._database import run
 from malote._locks import BatchLockTimeout
 from malote.django import Database, idempotent, middleware
-from malote.testing import deliver
+from malote.testing import deliver, store_sagas
 
 settings.configure(
     SECRET_KEY=uuid4().hex,
@@ -120,6 +121,18 @@ def test_a_transaction_that_needs_a_rollback_is_never_a_success(db: Tx, order: s
         deliver(service, Placed(order=order))
     assert [post("/sync", order, new_key(), status=status).status_code for status in (201, 409)] == [500, 409]
     assert orders(db) == ["o1"]
+
+
+def test_a_saga_is_awaited_only_outside_atomic(db: Tx) -> None:
+    shop = Service("shop", Database())
+    sagas = shop.saga(Saga("django", 1, Placed, key="order").sleep("1s"))
+    store_sagas(shop)
+    with transaction.atomic():
+        sagas.start(connection, Placed())
+        instances = sagas.read_many(connection, ["o1", "o2"])
+        with pytest.raises(UsageError, match="after the commit"):
+            sagas.wait("o1", "3s")
+    assert instances == {"o1": sagas.wait("o1", timedelta())}
 
 
 def test_refuse_rolls_back(db: Tx) -> None:
