@@ -56,6 +56,9 @@ export function command<Data>(
   return withReplies(own, (word) => derive(type, word), topic, result && { schema: result });
 }
 
+/** The type that has created a reply, since the versions of a saga may have different results under one name. */
+export const replyTypes = new WeakMap<Message, MessageType>();
+
 const derive = (name: string, word: string) => name.replace(/(\.v\d+)?$/, `.${word}$1`);
 
 /** @internal */
@@ -73,7 +76,11 @@ export function withReplies(
   Object.assign(refused, { derived: "refusal" });
   return Object.assign(type, {
     replies: { done, refused },
-    done: (data: object | void) => done(data ?? {}),
+    done(data: object | void) {
+      const reply = done(data ?? {});
+      replyTypes.set(reply, done);
+      return reply;
+    },
     refused: (reason: string) => refused({ reason }),
   });
 }

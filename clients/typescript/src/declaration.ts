@@ -1,7 +1,9 @@
+import { replyTypes } from "./command.js";
 import { UsageError } from "./errors.js";
 import { parse } from "./json.js";
-import { isSameType, type JsonSchema, type MessageType } from "./message.js";
+import { isSameType, type JsonSchema, type Message, type MessageType } from "./message.js";
 import type { Saga } from "./saga/builder.js";
+import { Versions } from "./saga/versions.js";
 
 export interface EmitOptions {
   /** The type needs no consumer. */
@@ -51,14 +53,26 @@ export interface Declaration {
   answers?: (Entry & { done: string; refused?: string; reply_topic?: string; transactional?: boolean })[];
   /** Saga documents. An integer outside the safe range is a `bigint`. */
   sagas?: unknown[];
+  saga_options?: Record<string, { own_functions?: number[]; renamed?: Record<string, string> }>;
 }
 
 export interface Subscription {
   type: MessageType;
   options?: HandlerOptions;
   replies?: CommandOptions;
-  /** Set for a function step or its compensation. */
-  step?: { saga: string; version: number; isTransactional: boolean; isEmpty: boolean; isUndo: boolean };
+  /** Set for a function of a saga. */
+  step?: {
+    saga: string;
+    version: number;
+    name: string;
+    /** The application's function. */
+    run: unknown;
+    /** Set if `name` is an earlier name of this step. */
+    renamedTo?: string;
+    isTransactional: boolean;
+    isEmpty: boolean;
+    isUndo: boolean;
+  };
 }
 
 /** The types that a service handles and emits. */
@@ -67,6 +81,7 @@ export class Registry<Route extends Subscription> {
   readonly emitted = new Map<string, EmitOptions & { type: MessageType }>();
   /** The documents as text, which keeps their integers exact. */
   readonly sagas = new Map<string, string>();
+  readonly #versions = new Versions<Route>();
   #json: Buffer | undefined;
 
   constructor(private readonly service: string) {}
@@ -87,33 +102,40 @@ export class Registry<Route extends Subscription> {
     this.#json = undefined;
   }
 
-  addSaga<Input, State>(saga: Saga<Input, State, unknown>, functions: Route[]): void {
+  addSaga<Input, State>(saga: Saga<Input, State, unknown>, functions: Route[], hasOwnFunctions: boolean): void {
     const name = `${saga.name} version ${saga.version}`;
     if (this.sagas.has(name)) throw new UsageError(`${this.service} already has the saga ${name}`);
     for (const type of saga.messages.sent.values()) if (!functions.some((one) => one.type === type)) this.emit(type);
-    for (const route of functions) this.#addFunction(route);
+    for (const route of this.#versions.add(saga, functions, hasOwnFunctions)) this.#addFunction(route);
     this.sagas.set(name, saga.document());
     saga.isRegistered = true;
     this.#json = undefined;
   }
 
-  /** The versions of a saga share a step's handler and types, which are those of the highest version. */
+  /** The versions of a saga share a step's declared types, which are those of the highest version. */
   #addFunction(route: Route): void {
     const { type, replies, step } = route;
-    const known = this.routes.get(type.type)?.step;
-    if (step && known?.saga === step.saga) {
-      const [older, newer] = known.version < step.version ? [known, step] : [step, known];
-      if (newer.isEmpty && !older.isEmpty) {
-        throw new UsageError(
-          `version ${older.version} needs ${type.type}; give that step "undo" or "nothingToUndo" in version ${newer.version}`,
-        );
-      }
-      if (newer === known) return;
+    const answers = [replies?.done, replies?.refused].filter((one) => one !== undefined);
+    if (this.routes.get(type.type)?.step) {
       this.routes.delete(type.type);
-      for (const replaced of [type, replies?.done]) if (replaced) this.emitted.delete(replaced.type);
+      for (const replaced of [type, ...answers]) this.emitted.delete(replaced.type);
     }
     this.subscribe(route);
     this.emit(type);
+    // The versions that await the replies to an old name need not be declared.
+    if (step?.renamedTo) for (const reply of answers) this.emit(reply, { terminal: true });
+  }
+
+  route(type: string, sagaVersion: string | undefined): Route | undefined {
+    this.#versions.warnOfUnusedFunctions();
+    return this.#versions.own(type, sagaVersion) ?? this.routes.get(type);
+  }
+
+  /** A version with its own functions also has its own results. */
+  replyType(reply: Message): MessageType {
+    const own = replyTypes.get(reply);
+    const isOwn = own && this.#versions.ownRoutes().some(({ replies }) => replies?.done === own);
+    return isOwn ? own : this.emittedType(reply.type);
   }
 
   emittedType(name: string): MessageType {
@@ -124,6 +146,7 @@ export class Registry<Route extends Subscription> {
 
   json(): Buffer {
     if (this.#json) return this.#json;
+    this.#versions.warnOfUnusedFunctions();
     const sagas = this.sagas.size > 0 ? `,"sagas":[${sorted(this.sagas).join()}]` : "";
     return (this.#json = Buffer.from(`${JSON.stringify(this.#declaration()).slice(0, -1)}${sagas}}`));
   }
@@ -162,7 +185,7 @@ export class Registry<Route extends Subscription> {
       const must_lead_to = mustLeadTo && { types: mustLeadTo.types.map(nameOf), within: mustLeadTo.within };
       (declaration.emits ??= []).push({ ...entry(type), terminal, must_lead_to });
     }
-    return declaration;
+    return { ...declaration, saga_options: this.#versions.options() };
   }
 }
 

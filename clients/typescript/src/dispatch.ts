@@ -54,8 +54,11 @@ class NotAdmitted extends Error {}
 /** A batch has waited too long for a lock. The sidecar sends its events singly. */
 export class BatchLockTimeout extends Error {}
 
-export function routeOf<Tx extends object>(service: Service<Tx>, type: string): Route<Tx> {
-  const route = service.registry.routes.get(type);
+export function routeOf<Tx extends object>(
+  service: Service<Tx>,
+  { type, attributes }: Pick<Delivery, "type" | "attributes">,
+): Route<Tx> {
+  const route = service.registry.route(type, attributes.malotesagaversion);
   if (!route) throw new NoHandler(`${service.name} has no handler for ${type}`);
   return route;
 }
@@ -63,10 +66,10 @@ export function routeOf<Tx extends object>(service: Service<Tx>, type: string): 
 /** Handles the events in one transaction. Returns false if the inbox does not admit them. */
 export async function dispatch<Tx extends object>(service: Service<Tx>, work: Work): Promise<boolean> {
   try {
-    return await run(service, work, (type) => routeOf(service, type));
+    return await run(service, work, (event) => routeOf(service, event));
   } catch (error) {
     if (!(error instanceof Refuse)) throw error;
-    const { type, replies, step } = routeOf(service, work.attempts[0]!.event.type);
+    const { type, replies, step } = routeOf(service, work.attempts[0]!.event);
     if (!replies?.refused?.derived) {
       const fix = replies ? 'return a message of the type "refused"' : "throw Reject, or publish a failure event";
       throw new UsageError(`only a function step or a command with derived replies can throw Refuse; ${fix}`);
@@ -80,11 +83,11 @@ export async function dispatch<Tx extends object>(service: Service<Tx>, work: Wo
 async function run<Tx extends object>(
   service: Service<Tx>,
   { attempts, isBatch, overdueAt, onCall }: Work,
-  routeFor: (type: string) => Route<Tx>,
+  routeFor: (event: Delivery) => Route<Tx>,
 ): Promise<boolean> {
   const { transactions } = service;
   const steps: Awaited<ReturnType<typeof prepare<Tx>>>[] = [];
-  for (const attempt of attempts) steps.push(await prepare(service, routeFor(attempt.event.type), attempt, isBatch));
+  for (const attempt of attempts) steps.push(await prepare(service, routeFor(attempt.event), attempt, isBatch));
   const [first] = steps;
   const tokens = attempts.map(({ token }) => token);
   // A handler must not recover from a timeout that its event alone would not have had.

@@ -24,6 +24,7 @@ export {
 } from "./message.js";
 export { Pending } from "./replies.js";
 export { type Group, Saga, type SagaOptions } from "./saga/builder.js";
+export type { Ending } from "./saga/ending.js";
 export type { SagaInstance, Sagas, SagaStatus } from "./saga/instances.js";
 export type { Condition, Duration, Path, Retry, StepOptions, Undo, WaitOptions } from "./saga/options.js";
 export {

@@ -33,9 +33,12 @@ export function objectSchema<Data>(
 
 export const invalid = (message: string): StandardSchemaV1.FailureResult => ({ issues: [{ message }] });
 
+export const validateText = (value: unknown): Result =>
+  typeof value === "string" ? { value } : invalid("expected a string");
+
 export const NO_FIELDS = objectSchema<unknown>({}, {});
 
 export const REASON = objectSchema<{ reason: string }>(
-  { reason: (value) => (typeof value === "string" ? { value } : invalid("expected a string")) },
+  { reason: validateText },
   { properties: { reason: { type: "string" } }, required: ["reason"] },
 );

@@ -9,7 +9,7 @@ import {
 } from "./declaration.js";
 import type { Delivery, Route } from "./dispatch.js";
 import { redact } from "./driver-errors.js";
-import { type Log, UsageError } from "./errors.js";
+import { type Log, refuseUnknown, UsageError } from "./errors.js";
 import { holders } from "./fast-path.js";
 import { type CommandType, encode, type Message, type MessageType } from "./message.js";
 import type { Pending } from "./replies.js";
@@ -200,20 +200,26 @@ export class Service<Tx extends object> {
   }
 
   /** Answers a pending command if `tx` commits. Throws `NotFound` for an unknown reference. */
-  sendReply(tx: Tx, reference: string, { type, data }: Message): Promise<ReplyOutcome> {
+  sendReply(tx: Tx, reference: string, reply: Message): Promise<ReplyOutcome> {
     const outcome = (text: string) => text as ReplyOutcome;
     return this.transactions.call(tx, outcome, async () => {
-      const known = this.registry.emittedType(type);
+      const known = this.registry.replyType(reply);
       const sql = "malote.send_reply($1::text, $2::text, $3::text, $4::text, $5::text)";
-      return [sql, this.name, reference, type, (await encode(known, data)).payload, known.topic];
+      return [sql, this.name, reference, reply.type, (await encode(known, reply.data)).payload, known.topic];
     });
   }
 
-  /** Declares a saga for the sidecar to coordinate, and handles its function steps. Returns the access to its instances. */
-  saga<Input, State>(saga: Saga<Input, State, Tx>): Sagas<Tx, Input, State> {
+  /**
+   * Declares a saga for the sidecar to coordinate, and handles its function steps. Returns the access to its instances.
+   * Instances of all versions run the highest version's functions, unless theirs is declared with `ownFunctions`.
+   */
+  saga<Input, State>(saga: Saga<Input, State, Tx>, options?: { ownFunctions?: boolean }): Sagas<Tx, Input, State> {
+    const { ownFunctions = false, ...rest } = { ...options };
+    refuseUnknown(rest);
+    if (typeof ownFunctions !== "boolean") throw new UsageError('"ownFunctions" must be true or false');
     // A saga from an older copy of the package has no functions.
     const routes = Array.from(saga.functions?.entries.values() ?? [], ({ route }) => route);
-    this.registry.addSaga(saga, routes);
+    this.registry.addSaga(saga, routes, ownFunctions);
     return new Sagas(this, saga);
   }
 

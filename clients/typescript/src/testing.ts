@@ -36,7 +36,7 @@ export async function deliver<Tx extends object>(
   const select = async (sql: string, ...parameters: string[]) =>
     String(await transactions.run(({ tx }) => transactions.select(tx, sql, ...parameters)));
 
-  const route = routeOf(service, type);
+  const route = routeOf(service, { type, attributes: attributes ?? {} });
   const trusted = route.step ? trustedIn(data, attributes?.malotevalidated) : [];
   const { payload, key } = await encode(trusting(route.type, trusted), data);
   const sql = `malote.test_token($1::text, $2::text::uuid, $3::text, $4::text, ${route.replies !== undefined})`;
@@ -51,7 +51,7 @@ export async function deliver<Tx extends object>(
   const rows = all.filter((row) => !row.type.endsWith(".saga-timer.v1"));
   return Promise.all(
     rows.map(async ({ payload: text, due_at, is_reply, ...row }) => {
-      const known = registry.emitted.get(row.type)?.type;
+      const known = row.type === route.replies?.done.type ? route.replies.done : registry.emitted.get(row.type)?.type;
       const decoded = known
         ? await decode(trusting(known, is_reply && route.step ? "all" : []), parse(text))
         : parse(text);

@@ -63,6 +63,10 @@ export class Transactions<Tx extends object> {
     return this.#pool.enclosing.getStore()?.filter(({ guard }) => !guard.ended) ?? [];
   }
 
+  get isInTransaction(): boolean {
+    return this.#enclosing().length > 0;
+  }
+
   /** `work` must end with a statement: after a swallowed SQL error, COMMIT would roll back and report success. */
   run<Result>(
     work: (scope: Scope<Tx>) => Promise<Result>,

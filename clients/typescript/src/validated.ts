@@ -37,10 +37,13 @@ export function trusting<Type extends MessageType>(type: Type, trusted: Trusted)
 
 /** Reads the attribute `malotevalidated` of a function's command. */
 export function trustedIn(payload: unknown, attribute: string | undefined): Trusted {
-  const names = JSON.parse(attribute ?? "[]") as string[];
-  return names.length > 0 && Object.keys(Object(payload) as Fields).every((name) => names.includes(name))
-    ? "all"
-    : names;
+  return trustedAmong(payload, JSON.parse(attribute ?? "[]") as string[]);
+}
+
+/** A payload is trusted as a whole if each of its fields is. */
+export function trustedAmong(payload: unknown, names: Trusted): Trusted {
+  if (names === "all" || names.length === 0) return names;
+  return Object.keys(Object(payload) as Fields).every((name) => names.includes(name)) ? "all" : names;
 }
 
 /** The type of a function's result, which may pass on trusted values. `data` is the decoded `payload`. */

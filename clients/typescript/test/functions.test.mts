@@ -125,7 +125,7 @@ test("a mistake is found when the saga is built", () => {
   assert.throws(() => saga().step("a", never, { changes: z.object({ cents: text }) }), /cannot be copied/);
   assert.throws(() => saga().step("a", never, { changes: z.object({ tip: text }) }), /changes "tip"/);
   assert.throws(() => saga().step("a", never, { reads: z.object({ tip: text.optional() }) }), /reads "tip"/);
-  assert.throws(() => saga().step("a", never, { each: "state.ticket" }), /with "each"/);
+  assert.throws(() => saga().step("a", never, { each: "state.ticket", fields: {} }), /with "each" and "fields"/);
   assert.throws(() => saga().step("a b", never).step("a-b", never), /two functions/);
   // @ts-expect-error
   saga().step("a", (state) => state.cents, { reads: ["nights"] });

@@ -151,8 +151,6 @@ test("a mistake is found before the saga runs", () => {
   // @ts-expect-error
   assert.throws(() => saga().step(Refund, { when: false }), /needs a condition/);
   // @ts-expect-error
-  assert.throws(() => saga().step(Refund, { when: () => true }), /needs a condition/);
-  // @ts-expect-error
   assert.throws(() => saga().step(Refund, { fields: { total: "state.amount" } }), /no field "total"/);
   // @ts-expect-error
   assert.throws(() => checkSaga(saga().step(Refund, { pivot: true, fields: { order: "state.oder" } })), /oder/);

@@ -13,12 +13,22 @@ import {
   type MessageType,
 } from "../message.js";
 import { trusting } from "../validated.js";
+import { conditionOf, isConditionField } from "./conditions.js";
+import { type EndFunction, type Ending, isEnd } from "./ending.js";
 import { mayStartUnset } from "./fields.js";
-import type { FunctionOptions, InTransaction, Selection, StepFunction, WithKey } from "./function-options.js";
-import { Functions } from "./functions.js";
+import type {
+  Element,
+  FunctionOptions,
+  InTransaction,
+  Parts,
+  Selection,
+  StepFunction,
+  WithKey,
+} from "./function-options.js";
+import { Functions, isFunction } from "./functions.js";
 import { Messages } from "./messages.js";
 import { compact, condition, duration } from "./options.js";
-import type { AnyData, Condition, Duration, EventOptions, StepOptions, Undo, WaitOptions } from "./options.js";
+import type { AnyData, Condition, Duration, EventOptions, StepOptions, Undo, WaitOptions, When } from "./options.js";
 
 export interface SagaOptions<State, Tx = never> {
   /** The field that identifies an instance. */
@@ -37,9 +47,12 @@ export class Group<State, Tx = never> {
   /** @internal */ readonly functions: Functions;
   /** @internal */ readonly steps: AnyData[] = [];
   /** @internal */ isRegistered = false;
+  /** The saga's own steps, also in a parallel group. */
+  readonly #stages: AnyData[];
 
   /** @internal */
-  constructor(messages: Messages, functions: Functions) {
+  constructor(messages: Messages, functions: Functions, stages?: AnyData[]) {
+    this.#stages = stages ?? this.steps;
     this.messages = messages;
     this.functions = functions;
   }
@@ -50,17 +63,20 @@ export class Group<State, Tx = never> {
     const Changes extends Selection<State> = undefined,
     const UndoReads extends Selection<State> = undefined,
     const UndoChanges extends Selection<State> = undefined,
+    const Each extends Parts<State> = undefined,
+    Mapped = undefined,
   >(
     name: string,
-    run: NoInfer<StepFunction<State, InTransaction<Tx>, Reads, Changes>>,
-    options?: FunctionOptions<State, InTransaction<Tx>, Reads, Changes, UndoReads, UndoChanges>,
+    run: NoInfer<StepFunction<State, InTransaction<Tx>, Reads, Changes, Element<State, Each, Mapped>>>,
+    options?: FunctionOptions<State, InTransaction<Tx>, Reads, Changes, UndoReads, UndoChanges, Each, Mapped>,
   ): this;
   /** Sends a command, and waits for its reply. */
   step<Command extends CommandType>(command: Command, options?: NoInfer<StepOptions<State, Command>>): this;
   step(first: string | CommandType, second: object = {}, options?: object): this {
     if (typeof first === "string") return this.#run(first, second, options, false);
     if (!first.type) throw new UsageError('a function step needs a name: .step("name", fn)');
-    return this.#send(first, second);
+    const { name = first.type, when } = second as StepOptions<State>;
+    return this.add(this.#send(first, { ...second, when: this.#begin(name, when) }, "command"));
   }
 
   /** Runs a function outside a transaction, possibly several times. Its second argument is a stable idempotency key. */
@@ -69,22 +85,40 @@ export class Group<State, Tx = never> {
     const Changes extends Selection<State> = undefined,
     const UndoReads extends Selection<State> = undefined,
     const UndoChanges extends Selection<State> = undefined,
+    const Each extends Parts<State> = undefined,
+    Mapped = undefined,
   >(
     name: string,
-    run: NoInfer<StepFunction<State, WithKey, Reads, Changes>>,
-    options?: FunctionOptions<State, WithKey, Reads, Changes, UndoReads, UndoChanges>,
+    run: NoInfer<StepFunction<State, WithKey, Reads, Changes, Element<State, Each, Mapped>>>,
+    options?: FunctionOptions<State, WithKey, Reads, Changes, UndoReads, UndoChanges, Each, Mapped>,
   ): this {
     return this.#run(name, run, options, true);
   }
 
-  #run(name: string, run: unknown, options: object | undefined, isEffect: boolean): this {
-    this.checkUnregistered();
-    const { send, ...rest } = this.functions.add(name, run, { ...options }, isEffect, !(this instanceof Saga));
-    return this.#send(send as CommandType, rest, true);
+  #run(name: string, run: unknown, given: object | undefined, isEffect: boolean): this {
+    const options: AnyData & { renamedFrom?: string } = { ...given };
+    if (typeof name !== "string" || !name) throw new UsageError('a function step needs a name: .effect("name", fn)');
+    const when = this.#begin(name, options.when, options.renamedFrom);
+    const { send, ...rest } = this.functions.add(name, run, { ...options, when }, isEffect, !(this instanceof Saga));
+    return this.add(this.#send(send as CommandType, rest, "function"));
   }
 
-  #send(command: CommandType, options: StepOptions<State>, isFunction = false): this {
-    const { name, each, by, pivot, optional, nothingToUndo, undo = [], ...rest } = options;
+  /** Records a step's name, and returns its condition as data. A function becomes a stage before the step's own. */
+  #begin(name: string, when: unknown, renamedFrom?: string): Condition<State> | undefined {
+    this.checkUnregistered();
+    this.functions.addName(name, renamedFrom);
+    if (!isFunction(when)) return when as Condition<State> | undefined;
+    const { send, ...rest } = this.functions.addCondition(name, when, renamedFrom);
+    this.#stages.push(compact(this.#send(send as CommandType, rest, "condition")));
+    return { path: `state.${conditionOf(name).field}`, eq: true } as Condition<State>;
+  }
+
+  #send(
+    command: CommandType,
+    options: StepOptions<State> & { byPosition?: boolean },
+    kind: "command" | "function" | "condition",
+  ): AnyData {
+    const { name, each, by, byPosition, pivot, optional, nothingToUndo, undo = [], ...rest } = options;
     if (by && !each) throw new UsageError('"by" needs "each"');
     if (pivot) this.functions.isPastPivot = true;
     const compensation = (given: CommandType | Undo<State>) => {
@@ -92,16 +126,16 @@ export class Group<State, Tx = never> {
       if (!send?.type) throw new UsageError(`${command.type} is a command, so its "undo" must be a command too`);
       return compact({ ...this.messages.command(send, own, Boolean(each)), on_request: onRequest });
     };
-    return this.add({
+    return {
       name,
-      each: compact({ in: each, by }),
-      ...this.messages.command(command, rest, Boolean(each)),
-      stuck_on_failure: isFunction,
+      each: compact({ in: each, by, by_position: byPosition }),
+      ...this.messages.command(command, rest, Boolean(each) || kind === "condition"),
+      stuck_on_failure: kind !== "command",
       pivot,
       optional,
       nothing_to_undo: nothingToUndo,
       undo: (Array.isArray(undo) ? undo : [undo]).map(compensation),
-    });
+    };
   }
 
   /** Waits for a signal. A missed deadline counts as a refusal. */
@@ -114,7 +148,7 @@ export class Group<State, Tx = never> {
       name,
       wait: signal.type,
       refused_by: refusedBy?.type,
-      when: condition(when, this.messages.stateFields),
+      when: condition(this.#begin(name ?? signal.type, when), this.messages.stateFields),
       done: this.messages.incoming(signal, done),
       refused: this.messages.incoming(refusedBy, refused),
       within: duration(within),
@@ -123,9 +157,10 @@ export class Group<State, Tx = never> {
   }
 
   /** Waits for a fixed time. */
-  sleep(length: Duration, { name, when, ...rest }: { name?: string; when?: Condition<State> } = {}): this {
+  sleep(length: Duration, { name, when, ...rest }: { name?: string; when?: When<State> } = {}): this {
     refuseUnknown(rest);
-    return this.add({ name, sleep: duration(length), when: condition(when, this.messages.stateFields) });
+    const test = this.#begin(name ?? "sleep", when);
+    return this.add({ name, sleep: duration(length), when: condition(test, this.messages.stateFields) });
   }
 
   /** @internal */
@@ -163,18 +198,29 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
 
   /** Runs steps at the same time: `parallel((group) => group.step(A).step(B))`. */
   parallel(build: (group: Group<State, Tx>) => unknown): this {
-    const group = new Group<State, Tx>(this.messages, this.functions);
+    this.checkUnregistered();
+    const group = new Group<State, Tx>(this.messages, this.functions, this.steps);
     build(group);
     return this.add({ parallel: group.steps });
   }
 
+  /** Runs a function after each end, in a transaction of the service that commits once. */
+  onEnd(run: EndFunction<State, Tx>): this;
   /** Publishes an event in the transaction that ends the saga with this status. */
   onEnd<Event extends MessageType>(
-    status: "completed" | "compensated" | "abandoned",
+    status: Ending["status"],
     event: Event,
-    options: NoInfer<EventOptions<State, Event>> = {},
-  ): this {
+    options?: NoInfer<EventOptions<State, Event>>,
+  ): this;
+  onEnd(status: string | EndFunction<State, Tx>, event?: MessageType, options: object = {}): this {
     this.checkUnregistered();
+    if (isFunction(status) && event === undefined) {
+      this.#endEvents.function = this.functions.addEnd(status);
+      return this;
+    }
+    if (!isEnd(status) || !event?.type) {
+      throw new UsageError('write .onEnd((state, ending, tx) => …), or .onEnd("completed", Event)');
+    }
     if (this.#endEvents[status]) throw new UsageError(`${this.name} already has an event for the status ${status}`);
     this.#endEvents[status] = compact({ publish: event.type, fields: this.messages.outgoing(event, options) });
     return this;
@@ -197,7 +243,10 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
       version: this.version,
       key: this.state.keyField,
       unique_keys: this.#hasUniqueKeys,
-      state: Object.fromEntries(fields.map(([name, field]) => [name, field.kind + (mayStartUnset(field) ? "?" : "")])),
+      state: Object.fromEntries([
+        ...fields.map(([name, field]) => [name, field.kind + (mayStartUnset(field) ? "?" : "")]),
+        ...this.functions.conditionFields.map((name) => [name, "boolean?"]),
+      ]),
       defaults: Object.fromEntries(defaults.map(([name, field]) => [name, field.default])),
       messages: this.messages.entries(),
       steps: this.steps,
@@ -211,6 +260,10 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
     const state = parse(json) as AnyData | null;
     for (const [name, field] of this.messages.stateFields) {
       if (state?.[name] === null && !field.isNullable) Reflect.deleteProperty(state, name);
+    }
+    // also those of other versions
+    for (const name of Object.keys(state ?? {})) {
+      if (isConditionField(name) && !this.messages.stateFields.has(name)) Reflect.deleteProperty(state!, name);
     }
     return decode(trusting(this.state, "all"), state);
   }

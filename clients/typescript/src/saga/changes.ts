@@ -2,7 +2,7 @@
 
 import { inspect } from "node:util";
 import type { Delivery } from "../dispatch.js";
-import { UsageError } from "../errors.js";
+import { Refuse, UsageError } from "../errors.js";
 import { throwErrorIn } from "../failed-results.js";
 import { stringify } from "../json.js";
 import type { Key, MessageType } from "../message.js";
@@ -10,7 +10,7 @@ import { Pending } from "../replies.js";
 import { validate } from "../validated.js";
 import type { AnyData } from "./options.js";
 
-export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery, effectKey?: string) => unknown;
+export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery) => unknown;
 
 /** A field of the result whose null clears the state's `target`. */
 export interface Clearing {
@@ -76,6 +76,17 @@ export function checked(
     if (hasChanges && whole) await refuseSecondTransform(type, whole, before, returned);
     return result;
   };
+}
+
+/** For a function whose refusal would have no meaning. */
+export async function withoutRefusal(problem: string, run: () => unknown): Promise<unknown> {
+  try {
+    const result = await run();
+    if (result instanceof Refuse) throw result;
+    return result;
+  } catch (error) {
+    throw error instanceof Refuse ? new UsageError(problem) : error;
+  }
 }
 
 /** The function returns the state's output, which the next step reads as its input. */

@@ -31,6 +31,7 @@ export interface Schema {
   enum?: unknown[];
   allOf?: Schema[];
   properties?: Record<string, Schema>;
+  items?: Schema;
   required?: string[];
   anyOf?: Schema[];
   oneOf?: Schema[];
@@ -42,6 +43,21 @@ export const resolveIn = (root: Schema, { $ref, ...own }: Schema): Schema => ({
   ...($ref === "#" ? root : root.$defs?.[$ref?.replace("#/$defs/", "") ?? ""]),
   ...own,
 });
+
+/** A schema that adds fields to `base`, which knows more about the defaults than its JSON Schema shows. */
+export interface Extended extends StandardSchemaV1 {
+  base?: StandardSchemaV1;
+}
+
+const baseOf = ({ schema }: MessageType) =>
+  (schema["~standard"].vendor === "malote" && (schema as Extended).base) || schema;
+
+export function rootOf({ type, jsonSchema = {} }: MessageType): Schema {
+  const root = resolveIn(jsonSchema, jsonSchema);
+  if (!root.properties)
+    throw new UsageError(`a saga needs the fields of ${type}; use an object schema, or "jsonSchema"`);
+  return root;
+}
 
 /** Reads a type's fields from its JSON Schema. */
 export function fieldsOf(type: MessageType): Map<string, Field> {
@@ -56,9 +72,7 @@ export function fieldsOf(type: MessageType): Map<string, Field> {
     const [only, other] = resolve(schema).anyOf?.filter((choice) => choice.type !== "null") ?? [];
     return only && !other ? withoutNull(only) : resolve(schema);
   };
-  const { properties, required = [] } = resolve(root);
-  if (!properties)
-    throw new UsageError(`a saga needs the fields of ${type.type}; use an object schema, or "jsonSchema"`);
+  const { properties = {}, required = [] } = rootOf(type);
   // Zod omits some defaults, such as a bigint, but its output requires their fields.
   const filled = zodSchema(type, "output").required ?? [];
   const computed = computedDefaults(type);
@@ -98,7 +112,8 @@ export function mayFit(source: Field, target: Field): boolean {
   return from === to || from === "any" || to === "any";
 }
 
-function zodSchema({ schema }: MessageType, side: "input" | "output"): Schema {
+function zodSchema(type: MessageType, side: "input" | "output"): Schema {
+  const schema = baseOf(type);
   const root: Schema = (schema["~standard"].vendor === "zod" && toJsonSchema(schema, side)) || {};
   return root.$defs?.[root.$ref?.replace("#/$defs/", "") ?? ""] ?? root;
 }
@@ -121,9 +136,9 @@ function computedDefaults(type: MessageType): string[] {
 const LONG_AGO = ((403 * 24 + 1) * 3600 + 61) * 1000;
 
 /** Evaluates only this field with the clock set back, since a generator of IDs may not tolerate that. */
-function defaultFollowsClock({ schema }: MessageType, name: string): boolean {
+function defaultFollowsClock(type: MessageType, name: string): boolean {
   type Fields = { shape?: Record<string, StandardSchemaV1>; in?: Fields };
-  const { shape, in: beforeTransform } = schema as Fields;
+  const { shape, in: beforeTransform } = baseOf(type) as Fields;
   const field = (shape ?? beforeTransform?.shape)?.[name];
   if (field?.["~standard"].vendor !== "zod") return false;
   const evaluate = () => toJsonSchema(field)?.default;

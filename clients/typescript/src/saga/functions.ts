@@ -8,6 +8,10 @@ import { stringify } from "../json.js";
 import { isKey, message, type MessageType } from "../message.js";
 import { objectSchema } from "../schemas.js";
 import { type AnyFunction, checked, type Clearing } from "./changes.js";
+import { asCondition, conditionOf, HOLDS } from "./conditions.js";
+import { ELEMENT, type Element, elementOf } from "./element.js";
+import { asEndHandler, ON_END, withEnding } from "./ending.js";
+import { extended, type Input, stateIn } from "./extended.js";
 import { fieldsOf, mayStartUnset, resolveIn } from "./fields.js";
 import type { Messages } from "./messages.js";
 import type { AnyData } from "./options.js";
@@ -20,6 +24,8 @@ interface Options extends AnyData {
   reads?: Selection;
   changes?: Selection;
   fields?: object;
+  each?: string;
+  renamedFrom?: string;
 }
 
 interface Step {
@@ -27,34 +33,50 @@ interface Step {
   isEffect: boolean;
   isParallel: boolean;
   hasParts: boolean;
+  isCondition?: boolean;
+  element?: Element;
+  renamedFrom?: string;
 }
 
 interface Entry {
   run: unknown;
-  command: AnyDerivedCommand;
+  /** The function at the end has none. */
+  command?: AnyDerivedCommand;
   route: Route<unknown>;
 }
+
+type UserFunction = (...parameters: unknown[]) => unknown;
 
 const doNothing = () => {};
 
 const isNames = (selection: Selection): selection is readonly string[] => Array.isArray(selection);
-const isFunction = (value: unknown): value is AnyFunction => typeof value === "function" && !("schema" in value);
+export const isFunction = (value: unknown): value is UserFunction =>
+  typeof value === "function" && !("schema" in value);
 
-function withEffectKey(type: string, undo: AnyFunction): AnyFunction {
-  return (state, key, command) => {
+/** Passes the element, and to an effect's undo that effect's key. */
+function withArguments(type: string, run: UserFunction, hasElement: boolean, hasEffectKey: boolean): AnyFunction {
+  return (state, txOrKey, command) => {
+    const given = [state, ...(hasElement ? [(command.data as AnyData)[ELEMENT]] : []), txOrKey, command];
+    if (!hasEffectKey) return run(...given);
     const effectKey = command.attributes.maloteeffectkey;
-    if (effectKey === undefined && undo.length > 3) {
+    if (effectKey === undefined && run.length > given.length) {
       throw new UsageError(`${type} takes its effect's key, which this sidecar does not send; upgrade the sidecar`);
     }
-    return undo(state, key, command, effectKey);
+    return run(...given, effectKey);
   };
 }
 
-/** The function steps of one version of a saga. */
+/** The functions of one version of a saga. */
 export class Functions {
-  /** By the command's type. */
+  /** By the type that they handle. */
   readonly entries = new Map<string, Entry>();
+  /** The names of all steps, except those of conditions. */
+  readonly stepNames: string[] = [];
+  /** The fields that the document's state has for the results of conditions. */
+  readonly conditionFields: string[] = [];
   isPastPivot = false;
+  /** Why no step may have the name, by its type. */
+  readonly #reserved = new Map<string, string>();
   readonly #schemas: StateSchemas;
 
   constructor(
@@ -66,15 +88,17 @@ export class Functions {
   }
 
   /** Returns the equivalent command, as `send`, with the options of its step. */
-  add(name: string, run: unknown, { undo, ...options }: Options, isEffect: boolean, isParallel: boolean): AnyData {
-    if (typeof name !== "string" || !name) throw new UsageError('a function step needs a name: .effect("name", fn)');
+  add(name: string, run: unknown, given: Options, isEffect: boolean, isParallel: boolean): AnyData {
+    let { undo, renamedFrom, ...options } = given;
     if (name === "replies") throw new UsageError(`${this.#type(name)} is the topic of the replies; rename the step`);
     if ("name" in options) throw new UsageError(`the step "${name}" has a name already; remove the option "name"`);
-    const step = { name, isEffect, isParallel, hasParts: Boolean(options.each) };
-    const own = { ...this.#define(step, name, run, options), name };
+    const { each, fields, by } = options;
+    const element = each && !fields ? elementOf(this.messages.state, each) : undefined;
+    const step = { name, isEffect, isParallel, hasParts: Boolean(each), element, renamedFrom };
+    const own = { ...this.#define(step, name, run, options), name, byPosition: element?.isItem && !by };
     // An empty compensation keeps a function that is fixed later from running for a cancelled saga.
     if (!isEffect && !this.isPastPivot && !options.pivot && !options.nothingToUndo) {
-      undo ??= this.#emptyUndo(own.send, options.fields);
+      undo ??= this.#emptyUndo(own.send, own.fields);
     }
     if (undo === undefined) return own;
     const { run: compensate, ...rest } = (
@@ -86,12 +110,58 @@ export class Functions {
     return { ...own, undo: this.#define(step, `${name}.undo`, compensate, rest) };
   }
 
+  /** Like `add`, for the step that evaluates the condition of another. */
+  addCondition(of: string, test: UserFunction, renamedFrom?: string): AnyData {
+    const { name, field } = conditionOf(of);
+    const step = { name, isEffect: false, isParallel: false, hasParts: false, isCondition: true };
+    const options = { changes: HOLDS, done: { [field]: "reply.holds" }, nothingToUndo: true };
+    const own = this.#define({ ...step, renamedFrom: renamedFrom && `${renamedFrom}.when` }, name, test, options);
+    this.conditionFields.push(field);
+    return { ...own, name };
+  }
+
+  /** Returns the document's entry for the function at the end. */
+  addEnd(run: UserFunction): AnyData {
+    const [type, { saga, version }] = [this.#type(ON_END), this];
+    if (this.entries.has(type) && !this.entries.get(type)?.command) {
+      throw new UsageError(`${saga} already has a function at its end`);
+    }
+    this.#reserve(ON_END, `${type} is the event for the function at the end; rename the step "${ON_END}"`);
+    const state = this.#message(ON_END, ON_END, this.#schemas.whole());
+    // The coordinator adds the status and the reason, so only the state is mapped.
+    const fields = this.messages.outgoing(state, {});
+    const event = this.#message(ON_END, ON_END, withEnding(state));
+    this.messages.sent.set(type, event);
+    const step = { saga, version, name: ON_END, run, isTransactional: true, isEmpty: false, isUndo: false };
+    const handle = asEndHandler(type, run);
+    this.#enter({ run, route: { type: event, step, options: { cannotFail: true }, handle } });
+    return { publish: type, fields };
+  }
+
+  /** Records a step of any kind, so that no function of another name answers for it. */
+  addName(name: string, renamedFrom?: string): void {
+    const problem = this.#reserved.get(this.#type(name));
+    if (problem) throw new UsageError(problem);
+    this.stepNames.push(name);
+    if (renamedFrom === undefined) return;
+    if (typeof renamedFrom !== "string" || ["", "replies"].includes(renamedFrom)) {
+      throw new UsageError(`"renamedFrom" needs the name that the step "${name}" had`);
+    }
+    this.#reserve(renamedFrom, `"${renamedFrom}" is a step of this version, so "${name}" cannot be renamed from it`);
+  }
+
+  #reserve(name: string, problem: string): void {
+    if (this.stepNames.some((other) => this.#type(other) === this.#type(name))) throw new UsageError(problem);
+    this.#reserved.set(this.#type(name), problem);
+  }
+
   find(step: string | object): AnyDerivedCommand {
-    const [found, other] = [...this.entries.values()].filter(({ run, command }) =>
-      typeof step === "string" ? command.type === this.#type(step) : run === step,
+    const commands = [...this.entries.values()].filter(({ command }) => command);
+    const [found, other] = commands.filter(({ run, route }) =>
+      typeof step === "string" ? route.type.type === this.#type(step) : run === step && !route.step?.renamedTo,
     );
-    if (found && !other) return found.command;
-    const names = [...this.entries.keys()].map((type) => type.slice(this.saga.length + 1));
+    if (found && !other) return found.command!;
+    const names = commands.map(({ route }) => route.type.type.slice(this.saga.length + 1));
     throw new UsageError(`name one of the functions of ${this.saga}: ${names.join(", ") || "it has none"}`);
   }
 
@@ -114,24 +184,45 @@ export class Functions {
     return `${this.saga}.${name}`.replaceAll(" ", "-");
   }
 
-  #define(step: Step, name: string, run: unknown, { reads, changes, ...options }: Options): { send: MessageType } {
+  #message(name: string, topic: string, { schema, jsonSchema }: Input) {
+    const [type, keyField] = [this.#type(name), this.messages.state.keyField!];
+    // Only `deliver` asks for this key; the coordinator uses the business key.
+    const key = (data: unknown) => [(data as AnyData)[keyField]].find(isKey) ?? type;
+    return message(type, schema, { jsonSchema, key, topic: this.#type(topic) });
+  }
+
+  #enter(entry: Entry): void {
+    const { type } = entry.route.type;
+    if (this.entries.has(type)) throw new UsageError(`two functions have the type ${type}; rename a step`);
+    this.entries.set(type, entry);
+  }
+
+  #define(step: Step, name: string, run: unknown, { reads, changes, ...options }: Options) {
     const [type, keyField, isEmpty] = [this.#type(name), this.messages.state.keyField!, run === doNothing];
     if (!isFunction(run))
       throw new UsageError(`the step "${name}" needs a function; write a command as .step(Command)`);
     if ("key" in options) throw new UsageError(`${type} has the saga's key; remove "key"`);
-    if (this.entries.has(type)) throw new UsageError(`two functions have the type ${type}; rename a step`);
-    if (step.hasParts && !(reads && options.fields)) {
-      throw new UsageError(`with "each", ${type} needs a schema as "reads", and "fields" that take values of the part`);
+    if (step.hasParts && !step.element && !(reads && options.fields)) {
+      throw new UsageError(
+        `with "each" and "fields", ${type} needs a schema as "reads", and "fields" that take values of the part; ` +
+          'or remove "fields" from the step, and take the element as the second parameter',
+      );
     }
-    const { schema, ...json } = this.#schema(reads ?? this.messages.state.schema, "reads");
-    // Only `deliver` asks for this key; the coordinator uses the business key.
-    const key = (data: unknown) => [(data as AnyData)[keyField]].find(isKey) ?? type;
-    const command = withReplies(
-      message(type, schema, { ...json, key, topic: this.#type(step.name) }),
-      (word) => `${type}.${word}`,
-      this.#type("replies"),
-      changes && { ...this.#schema(changes, "changes"), derived: "changes" },
-    );
+    let input = this.#schema(reads ?? this.messages.state.schema, "reads");
+    // An empty compensation has its step's schema and fields, with the element.
+    const element = isEmpty ? undefined : step.element;
+    if (element) {
+      input = extended(this.#message(name, step.name, input), { [ELEMENT]: element });
+      options.fields = { ...options.fields, [ELEMENT]: "part" };
+    }
+    const isUndo = name !== step.name;
+    const commandAs = (stepName: string) => {
+      const own = isUndo ? `${stepName}.undo` : stepName;
+      const result = changes && { ...this.#schema(changes, "changes"), derived: "changes" as const };
+      const nameOf = (word: string) => this.#type(`${own}.${word}`);
+      return withReplies(this.#message(own, stepName, input), nameOf, this.#type("replies"), result);
+    };
+    const command = commandAs(step.name);
     this.#checkReads(command, options);
     const changed = changes && [...fieldsOf(command.replies.done).keys()];
     const isWhole = changes === this.messages.state.schema;
@@ -145,22 +236,24 @@ export class Functions {
       if (!isWhole || field !== keyField) this.#checkChange(step, type, field, options);
 
     const stateFields = [...this.messages.stateFields.keys()];
-    const isUndo = name !== step.name;
-    const own = isUndo && step.isEffect ? withEffectKey(type, run) : run;
-    const clearings = changes ? this.#clearings(step, command, options) : [];
-    const call = checked(type, own, stateFields, clearings, changed, isWhole ? this.messages.state : undefined);
-    const route = {
-      type: command,
-      replies: command.replies,
-      stateFields,
-      step: { saga: this.saga, version: this.version, isTransactional: !step.isEffect, isEmpty, isUndo },
-      ...(step.isEffect ? { call, handle: (result: unknown) => result } : { handle: call }),
+    const own = step.isCondition
+      ? asCondition(type, run)
+      : withArguments(type, run, Boolean(element), isUndo && step.isEffect);
+    const clearings = changes && !step.isCondition ? this.#clearings(step, command, options) : [];
+    const plain = checked(type, own, stateFields, clearings, changed, isWhole ? this.messages.state : undefined);
+    const call: AnyFunction = element ? (data, txOrKey, event) => plain(stateIn(data), txOrKey, event) : plain;
+    const about = { saga: this.saga, version: this.version, run, isTransactional: !step.isEffect, isEmpty, isUndo };
+    const serve = (served: AnyDerivedCommand, names: { name: string; renamedTo?: string }) => {
+      const work = step.isEffect ? { call, handle: (result: unknown) => result } : { handle: call };
+      const route = { type: served, replies: served.replies, stateFields, step: { ...about, ...names }, ...work };
+      this.#enter({ run, command: served, route });
     };
-    this.entries.set(type, { run, command, route });
+    serve(command, { name });
+    if (step.renamedFrom) serve(commandAs(step.renamedFrom), { name: step.renamedFrom, renamedTo: step.name });
     return { ...options, send: command };
   }
 
-  #schema(given: Selection, option: "reads" | "changes"): { schema: StandardSchemaV1 } {
+  #schema(given: Selection, option: "reads" | "changes"): Input {
     if (isNames(given)) return { schema: this.#schemas[option](given) };
     if (!given["~standard"]) throw new UsageError(`"${option}" needs an array of field names, or a schema`);
     return given === this.messages.state.schema ? this.#schemas.whole() : { schema: given };

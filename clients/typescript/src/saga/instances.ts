@@ -1,8 +1,11 @@
-import { InvalidMessage } from "../errors.js";
+import { setTimeout as sleep } from "node:timers/promises";
+import { InvalidMessage, refuseUnknown, UsageError } from "../errors.js";
 import { parse, stringify } from "../json.js";
 import { encodeState, isKey, type Key, type Message } from "../message.js";
 import type { Service } from "../service.js";
 import type { Saga } from "./builder.js";
+import { isEnd } from "./ending.js";
+import { type Duration, milliseconds } from "./options.js";
 
 export type SagaStatus = "running" | "compensating" | "completed" | "compensated" | "stuck" | "abandoned";
 
@@ -15,13 +18,22 @@ export interface SagaInstance<State> {
   state: State | undefined;
   stateJson: string | undefined;
   waiting: { step: string; since: Date | undefined; until: Date | undefined }[];
+  /**
+   * The steps that are done, skipped or left out, in order; empty once the saga has turned back.
+   * The library always sets it. It is not enumerable, so comparisons, copies and JSON omit it.
+   */
+  passed?: string[];
 }
 
-interface Row extends Pick<SagaInstance<unknown>, "id" | "version" | "status"> {
+type Found<State> = SagaInstance<State> & { passed: string[] };
+
+interface Row extends Pick<SagaInstance<unknown>, "id" | "version" | "status" | "passed"> {
   reason: string | null;
   state: string | null;
   waiting: { step: string; since: string | null; until: string | null }[];
 }
+
+const [FIRST_PAUSE, LONGEST_PAUSE] = [10, 250];
 
 const isTrue = (text: string) => text === "true";
 const dateOf = (text: string | null) => (text ? new Date(text) : undefined);
@@ -89,15 +101,75 @@ export class Sagas<Tx extends object, Input, State> {
 
   /** Returns undefined for an unknown key. */
   async read(tx: Tx, key: Key): Promise<SagaInstance<State> | undefined> {
+    const row = await this.#row(tx, key);
+    return row ? this.#instance(row) : undefined;
+  }
+
+  /** Reads with one statement. The result has each of the given keys that exists. */
+  async readMany<Given extends Key>(tx: Tx, keys: readonly Given[]): Promise<Map<Given, Found<State>>> {
+    if (!Array.isArray(keys as unknown)) throw new UsageError("readMany needs an array of keys");
+    const [given, found] = [[...keys], new Map<Given, Found<State>>()];
+    if (given.length === 0) return found;
+    const sql = `(SELECT json_agg(malote.read_saga($1::text, $2::text, k) ORDER BY n)
+      FROM json_array_elements_text($3::text::json) WITH ORDINALITY AS keys (k, n))`;
+    const rows = (await this.#call(tx, sql, parse, async () => [stringify(given.map(textOf))])) as (Row | null)[];
+    for (const [index, row] of rows.entries()) if (row) found.set(given[index]!, await this.#instance(row));
+    return found;
+  }
+
+  /**
+   * Waits until the saga has ended or has passed `step`, and holds no connection between its reads.
+   * Returns the last instance that it has read, also after the time limit; undefined if the key is still unknown.
+   */
+  async wait(
+    key: Key,
+    within: Duration,
+    { step, signal, ...rest }: { step?: string; signal?: AbortSignal } = {},
+  ): Promise<Found<State> | undefined> {
+    const { transactions } = this.service;
+    if (transactions.isInTransaction) {
+      throw new UsageError(
+        "wait cannot run in a transaction, whose start would not have committed; call it afterwards",
+      );
+    }
+    refuseUnknown(rest);
+    const stepNames = this.saga.functions?.stepNames ?? [];
+    if (step !== undefined && !stepNames.includes(step)) {
+      throw new UsageError(`${this.saga.name} has no step "${step}"; its steps are ${stepNames.join(", ")}`);
+    }
+    textOf(key);
+    const limit = performance.now() + milliseconds(within);
+    for (let pause = FIRST_PAUSE; ; pause = Math.min(pause * 2, LONGEST_PAUSE)) {
+      signal?.throwIfAborted();
+      const isLast = performance.now() >= limit;
+      const row = await transactions.run(({ tx }) => this.#row(tx, key));
+      if (row && step && !row.passed) {
+        throw new UsageError('to wait for a "step", migrate the schema: upgrade malote, and run `malote migrate`');
+      }
+      if (isLast || isEnd(row?.status) || (step && row?.passed?.includes(step))) {
+        return row ? this.#instance(row) : undefined;
+      }
+      const left = Math.max(Math.ceil(limit - performance.now()), 0);
+      // After an abort, the next round throws the signal's own reason.
+      await sleep(Math.min(pause, left), undefined, { signal }).catch(() => {});
+    }
+  }
+
+  #row(tx: Tx, key: Key): Promise<Row | null> {
     const sql = "coalesce(malote.read_saga($1::text, $2::text, $3::text)::text, 'null')";
-    const row = (await this.#call(tx, sql, parse, async () => [textOf(key)])) as Row | null;
-    if (!row) return undefined;
+    return this.#call(tx, sql, parse, async () => [textOf(key)]) as Promise<Row | null>;
+  }
+
+  async #instance({ passed = [], ...row }: Row): Promise<Found<State>> {
     const state = await this.saga.stateOf(row.state ?? "null").catch((error: unknown) => {
       if (error instanceof InvalidMessage) return undefined;
       throw error;
     });
     const waiting = row.waiting.map(({ step, since, until }) => ({ step, since: dateOf(since), until: dateOf(until) }));
-    return { ...row, reason: row.reason ?? undefined, state, stateJson: row.state ?? undefined, waiting };
+    const instance = { ...row, reason: row.reason ?? undefined, state, stateJson: row.state ?? undefined, waiting };
+    // Another version may have other conditions.
+    const value = passed.filter((name) => !name.endsWith(".when") || this.saga.functions?.stepNames?.includes(name));
+    return Object.defineProperty(instance, "passed", { value, writable: true, configurable: true }) as Found<State>;
   }
 
   #checkKey(key: string, type: string, payload: string): void {

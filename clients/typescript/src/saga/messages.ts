@@ -27,7 +27,7 @@ export class Messages {
     this.stateFields = this.#writtenFields(state);
   }
 
-  command(type: CommandType, { when, done, refused, within, retry, ...rest }: Options, hasParts: boolean): AnyData {
+  command(type: CommandType, { when, done, refused, within, retry, ...rest }: Options, onlyGiven: boolean): AnyData {
     const { replies } = type;
     if (!replies) throw new UsageError(`${type.type} is sent as a command, so define it with command()`);
     const fields = this.outgoing(type, rest);
@@ -37,8 +37,8 @@ export class Messages {
       send: type.type,
       when: condition(when, this.stateFields),
       fields,
-      done: this.incoming(replies.done, done, hasParts),
-      refused: this.incoming(replies.refused, refused, hasParts),
+      done: this.incoming(replies.done, done, onlyGiven),
+      refused: this.incoming(replies.refused, refused, onlyGiven),
       within: within === undefined ? undefined : duration(within),
       retry: retry === undefined ? undefined : policy(retry),
     };
@@ -66,7 +66,8 @@ export class Messages {
     return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
   }
 
-  incoming(type: MessageType | undefined, given?: object, hasParts = false): AnyData {
+  /** With `onlyGiven`, as for a part or a condition, nothing is copied by name. */
+  incoming(type: MessageType | undefined, given?: object, onlyGiven = false): AnyData {
     if (!type && given) throw new UsageError('"refused" needs a type of refusal, in command() or as "refusedBy"');
     if (!type) return {};
     this.received.set(type.type, type);
@@ -78,9 +79,9 @@ export class Messages {
     };
     const isClearable = (name: string) => this.stateFields.get(name)?.isClearable;
     // The reply to a part need not be an object.
-    const fields = hasParts && !type.jsonSchema?.properties ? [] : [...fieldsOf(type)];
+    const fields = onlyGiven && !type.jsonSchema?.properties ? [] : [...fieldsOf(type)];
     const values: AnyData = {};
-    for (const [name, { mayBeUnset }] of fields.filter(([each]) => !hasParts && isTarget(each))) {
+    for (const [name, { mayBeUnset }] of fields.filter(([each]) => !onlyGiven && isTarget(each))) {
       const path = `reply.${name}`;
       values[name] = mayBeUnset && isClearable(name) ? { nullable: path } : path + (mayBeUnset ? "?" : "");
     }

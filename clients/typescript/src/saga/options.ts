@@ -27,7 +27,7 @@ export type Assignments<State, Reply> = { [Field in Name<State>]?: Value<Path<St
   [Field in Name<State> as `${Field}[part]`]?: Value<Path<State, Reply>>;
 };
 
-type Source<State> = `${Path<State>}${"" | "?"}`;
+export type Source<State> = `${Path<State>}${"" | "?"}`;
 type Scalar = string | number | bigint | boolean | Date;
 type Operator = "eq" | "ne" | "lt" | "lte" | "gt" | "gte";
 type Comparison<State> = { [One in Operator]: Record<One, Scalar | { path: Source<State> }> }[Operator];
@@ -40,6 +40,9 @@ export type Condition<State> =
     } & (Comparison<State> | { in: readonly Scalar[] } | { set: boolean }))
   | { all: readonly Condition<State>[] }
   | { any: readonly Condition<State>[] };
+
+/** A step's condition: data, or a function that runs in the service. */
+export type When<State> = Condition<State> | ((state: Readonly<State>) => boolean | PromiseLike<boolean>);
 
 /** How often, and for how long, a command is repeated. */
 export interface Retry {
@@ -59,7 +62,6 @@ export interface EventOptions<State, Type> {
 }
 
 export interface ReplyOptions<State, Done, Refused> {
-  when?: Condition<State>;
   done?: Assignments<State, DataOf<Done>>;
   refused?: Assignments<State, DataOf<Refused>>;
 }
@@ -73,12 +75,14 @@ export interface SendOptions<State, Command extends CommandType = CommandType>
 /** A compensation with options. It inherits none from its step. */
 export interface Undo<State> extends SendOptions<State> {
   send: CommandType;
+  when?: Condition<State>;
   /** It runs only when an operator compensates a saga that is past its pivot. */
   onRequest?: boolean;
 }
 
 export interface StepOptions<State, Command extends CommandType = CommandType> extends SendOptions<State, Command> {
   name?: string;
+  when?: When<State>;
   /** Of several compensations, the first that applies runs. */
   undo?: CommandType | Undo<State> | (CommandType | Undo<State>)[];
   nothingToUndo?: boolean;
@@ -94,18 +98,27 @@ export interface StepOptions<State, Command extends CommandType = CommandType> e
 export interface WaitOptions<State, Signal, Refusal> extends ReplyOptions<State, Signal, NoInfer<Refusal>> {
   within: Duration;
   name?: string;
+  when?: When<State>;
   refusedBy?: Refusal;
   optional?: boolean;
 }
 
+/** Zero is allowed, as a time limit. */
+export function milliseconds(length: Duration): number {
+  const terms = /^(\d+(ms|[smhd]))+$/.test(length) ? [...length.matchAll(/(\d+)(\D+)/g)] : [];
+  if (terms.length === 0) throw notPositive(length);
+  return terms.reduce((sum, [, count, unit]) => sum + Number(count) * MILLISECONDS[unit as Unit], 0);
+}
+
+const notPositive = (length: string) => new UsageError(`${length} is not a positive duration, such as "30s" or "2d"`);
+
 /** Uses the largest unit that divides it, so that all builders agree. */
 export function duration(length: Duration): string {
-  const terms = /^(\d+(ms|[smhd]))+$/.test(length) ? [...length.matchAll(/(\d+)(\D+)/g)] : [];
-  const total = terms.reduce((sum, [, count, unit]) => sum + Number(count) * MILLISECONDS[unit as Unit], 0);
+  const total = milliseconds(length);
   for (const [unit, size] of Object.entries(MILLISECONDS)) {
     if (total > 0 && total % size === 0) return `${total / size}${unit}`;
   }
-  throw new UsageError(`${length} is not a positive duration, such as "30s" or "2d"`);
+  throw notPositive(length);
 }
 
 export function policy(retry: Retry): AnyData {
@@ -150,6 +163,12 @@ function checkTimes(path: string, operand: unknown, state: Map<string, StateFiel
 
 export function condition(when: unknown, state: Map<string, StateField>): unknown {
   if (when === undefined) return when;
+  if (typeof when === "function") {
+    throw new UsageError(
+      'a function can only be the whole "when" of a step; in an undo, "all" or "any", write the condition as data, ' +
+        "or test it inside the function that runs",
+    );
+  }
   const { decimal, ...written }: AnyData = typeof when === "object" ? { ...when } : {};
   const { path, all, any, ...operands } = written;
   for (const [name, terms] of Object.entries({ all, any })) {
@@ -167,7 +186,9 @@ export function condition(when: unknown, state: Map<string, StateField>): unknow
   for (const operand of Object.values({ ...operands, set: [] }).flat()) checkTimes(String(path), operand, state);
   if (decimal) return byValue(written);
   if (path || all || any) return written;
-  throw new UsageError('"when" needs a condition as data, such as { path: "state.amount", gt: 100 }');
+  throw new UsageError(
+    '"when" needs a condition: a function of the state, or data such as { path: "state.amount", gt: 100 }',
+  );
 }
 
 /** `eq`, `ne` and `in` compare two strings by text, but the other operators by value. */

@@ -104,7 +104,8 @@ export class Scenario<Input, State> {
       reason: output.reason ?? undefined,
       state: await saga.stateOf(output.state),
       sent: await Promise.all(output.sent.map(read)),
-      published: await Promise.all(output.published.map(read)),
+      // The event for the function at the end is the library's own.
+      published: await Promise.all(output.published.filter(({ type }) => !saga.functions?.entries.has(type)).map(read)),
     };
   }
 
