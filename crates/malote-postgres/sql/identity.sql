@@ -40,7 +40,8 @@ UPDATE malote.lane SET due_at = malote.clock() WHERE consumer = $1 AND topic = $
 -- The history of consumer $1 and of all others. A standalone relay's lease says nothing about the consumer of its name.
 -- Earlier releases do not register, so their lease shows their activity.
 SELECT c.name, n.original, lease.name IS NOT NULL AS has_lease,
-       to_json(ARRAY(SELECT DISTINCT unnest(types) FROM malote.release WHERE consumer = c.name ORDER BY 1))::text AS types,
+       to_json(ARRAY(SELECT DISTINCT each.value FROM malote.release, unnest(types) AS each (value)
+                      WHERE consumer = c.name AND strpos(each.value, '.saga-version.') = 0 ORDER BY 1))::text AS types,
        EXISTS (SELECT FROM malote.consumer_offset WHERE consumer = c.name AND next_offset > 0)
            OR EXISTS (SELECT FROM malote.inbox WHERE consumer = c.name) AS has_handled,
        coalesce(extract(epoch FROM greatest(c.seen_at, coalesce(r.seen_at, lease.expires_at))) * 1000, 0)::int8 AS activity,

@@ -160,20 +160,12 @@ impl<'a> Releases<'a> {
         self.iter().flat_map(|of| of.given_up.keys()).filter(is_skipped)
     }
 
-    /// Decides about a function's message, `age` old, of a higher version than this process has. `None` if its own function is to run.
-    pub fn fate_of_version(self, (saga, version): (&str, u32), age: Duration, is_compatible: bool) -> Option<Fate> {
-        // an upgrade or a rollback should soon take effect, but an old backlog must not be retried all the time
-        let park = Some(Fate::Park((age / 4).clamp(Duration::from_secs(2), MAX_RECHECK)));
-        let absence = match self.last(|of| of.has_version(saga, version)) {
-            Some(last) if last.release.silent < Release::AT_WORK => return park,
-            Some(last) => self.ran_without(last),
-            None if age < ANNOUNCEMENT_DELAY => return park,
-            None => age,
-        };
-        match () {
-            () if is_compatible => None,
-            () if absence < HANDLER_PATIENCE => park,
-            () => Some(Fate::DeadLetter),
+    /// How long the consumer has run without the functions of this version of a saga. `None` if they run, or are about to: a message
+    /// for them is only `age` old.
+    pub fn absence_of_version(self, saga: &str, version: u32, age: Duration) -> Option<Duration> {
+        match self.last(|of| of.has_version(saga, version)) {
+            Some(last) => (last.release.silent >= Release::AT_WORK).then(|| self.ran_without(last)),
+            None => (age >= ANNOUNCEMENT_DELAY).then_some(age),
         }
     }
 

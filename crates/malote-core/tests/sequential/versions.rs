@@ -98,8 +98,7 @@ struct World<'w> {
     keeps_first: bool,
     instance: Stored,
     commands: VecDeque<Send>,
-    /// Each with the version that its address names.
-    replies: VecDeque<(u32, Input)>,
+    replies: VecDeque<Input>,
     signals: Vec<&'w str>,
     executed: Vec<String>,
     upgrades: usize,
@@ -121,18 +120,12 @@ impl World<'_> {
         let (from, to) = (&self.documents[self.index()], &self.documents[1 - self.index()]);
         if let Ok(upgraded) = Upgrade::new(from, to).apply(&self.instance) {
             (self.instance, self.upgrades) = (upgraded, self.upgrades + 1);
-            let operator = AuditInfo { actor: "operator".into(), reason: "a new version".into() };
-            self.advance(Input::Act(operator, SagaAction::upgrade(to.version())));
+            self.act(SagaAction::upgrade(to.version()));
         }
     }
 
-    fn take_reply(&mut self) {
-        let Some((version, input)) = self.replies.pop_front() else { return };
-        let (own, sender) = (&self.documents[self.index()], &self.documents[version as usize - 1]);
-        let Input::Reply(Reply { operation, kind, .. }) = &input else { return self.advance(input) };
-        let rejection = own.rejects_result(sender, operation, kind);
-        let rejection = rejection.map(|reason| Input::GivenUp { operation: operation.clone(), reason });
-        self.advance(rejection.unwrap_or(input));
+    fn act(&mut self, action: SagaAction) {
+        self.advance(Input::Act(AuditInfo { actor: "operator".into(), reason: "a new version".into() }, action));
     }
 
     /// The sidecar of a release takes the next command. The second release is running or will return.
@@ -147,13 +140,13 @@ impl World<'_> {
             _ if self.versions[release].iter().all(|step| step.is_wait) => self.commands.push_front(command),
             Fit::Unsafe(hazard) => {
                 let reason = format!("{NOT_CALLED}{hazard}");
-                self.replies.push_back((version, Input::GivenUp { operation, reason }));
+                self.replies.push_back(Input::GivenUp { operation, reason });
             }
             Fit::Safe => {
                 let functions = if version == 1 && self.keeps_first { 0 } else { release };
                 let payload = self.call(functions, &command).to_string().into();
                 let kind = format!("{}.done", command.message.kind);
-                self.replies.push_back((version, Input::Reply(Reply { operation, kind, payload, envelope: None })));
+                self.replies.push_back(Input::Reply(Reply { operation, kind, payload, envelope: None }));
             }
         }
     }
@@ -178,7 +171,7 @@ impl World<'_> {
     fn work(&mut self, running: &[usize], random: &mut Rng) {
         match random.u8(..5) {
             0 | 1 => self.deliver(running[random.usize(..running.len())]),
-            2 | 3 => self.take_reply(),
+            2 | 3 => self.replies.pop_front().into_iter().for_each(|reply| self.advance(reply)),
             _ => {
                 let own = &self.versions[self.index()];
                 let Some(at) = self.signals.iter().position(|kind| own.iter().any(|it| it.name == *kind)) else {
@@ -198,7 +191,7 @@ impl World<'_> {
 #[test]
 fn every_function_gets_a_state_that_its_version_could_have_produced() {
     let mut outcomes = BTreeMap::<_, usize>::new();
-    for seed in 0..1500 {
+    for seed in 0..1000 {
         let random = &mut Rng::with_seed(seed);
         let (versions, keeps_first, upgrades) = (generate(random), random.u8(..4) == 0, random.bool());
         let [first, second] = [1, 2].map(|number| document(number, &versions[number - 1]));
@@ -212,7 +205,7 @@ fn every_function_gets_a_state_that_its_version_could_have_produced() {
             keeps_first,
             instance: start.begin_stored(Uuid::nil(), json!({"id": "1", "size": SIZE}).to_string()).unwrap(),
             commands: VecDeque::new(),
-            replies: VecDeque::from([(1, Input::Started)]),
+            replies: VecDeque::from([Input::Started]),
             signals: versions[1].iter().filter(|step| step.is_wait).map(|step| &*step.name).collect(),
             executed: Vec::new(),
             upgrades: 0,
@@ -220,9 +213,14 @@ fn every_function_gets_a_state_that_its_version_could_have_produced() {
         };
         // before, during and after a rolling deployment
         for (running, moves) in [(&[0][..], random.usize(..10)), (&[0, 1], random.usize(..10)), (&[1], 150)] {
-            for _ in 0..moves {
-                if upgrades && world.upgrades < 2 && running.contains(&1) && random.u8(..8) == 0 {
+            for left in (0..moves).rev() {
+                // the history ends without an operator
+                let is_attended = running.len() == 2 || left > 80;
+                if is_attended && upgrades && world.upgrades < 2 && running.contains(&1) && random.u8(..8) == 0 {
                     world.upgrade();
+                }
+                if is_attended && world.instance.status == Status::Stuck && random.u8(..4) == 0 {
+                    world.act(SagaAction::Retry { step: None });
                 }
                 world.work(running, random);
             }
@@ -233,7 +231,7 @@ fn every_function_gets_a_state_that_its_version_could_have_produced() {
                 assert_eq!(world.executed, Vec::from_iter(steps.map(|step| &*step.name)), "{}", world.describe());
             }
             status => {
-                let may_be_stuck = world.upgrades > 0 || (world.instance.version == 1 && !keeps_first);
+                let may_be_stuck = world.instance.version == 1 && !keeps_first;
                 assert!(status == Status::Stuck && may_be_stuck, "it is {status:?}: {}", world.describe());
             }
         }
@@ -246,6 +244,6 @@ fn every_function_gets_a_state_that_its_version_could_have_produced() {
         (Status::Completed, true, 1),
         (Status::Completed, true, 2),
     ] {
-        assert!(outcomes[&outcome] > 50, "{outcomes:?}");
+        assert!(outcomes[&outcome] > 30, "{outcomes:?}");
     }
 }

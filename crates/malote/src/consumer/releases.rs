@@ -242,13 +242,9 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// The failure of a message that calls a function of a higher saga version than this process has.
-    pub(super) fn lacks_version(&self, kind: &str, version: u32, fate: Fate) -> HandlerError {
+    pub(super) fn lacks_version(&self, kind: &str, version: u32, wait: Duration) -> HandlerError {
         self.releases.known().outdated.insert(kind.to_owned());
-        let function = format!("{kind} in version {version} of its saga");
-        match fate {
-            Fate::Park(wait) => HandlerError::unhandled(&function, wait),
-            Fate::DeadLetter | Fate::Skip => HandlerError::no_handler(&self.service.name, &function),
-        }
+        HandlerError::unhandled(&format!("{kind} in version {version} of its saga"), wait)
     }
 
     /// Whether a claim would find nothing to retry, and have nothing to announce.

@@ -38,8 +38,7 @@ impl<S: ServiceStore> Coordinator<S> {
             let next = self.recover(tx, (message.saga, &loaded), &mut facts, Trigger::Message(&message)).await?;
             match (next, facts.code, loaded) {
                 (Next::Advance, Some(code), Loaded::Present(instance)) => {
-                    let input = self.input_after_upgrade(&instance, &message);
-                    let mut turn = self.run_turn(tx, code, instance, input, locals).await?;
+                    let mut turn = self.run_turn(tx, code, instance, message.input.clone(), locals).await?;
                     turn.attribute_to(&message)?;
                     unit.save_at_flush(turn.change);
                     published.extend(turn.messages);

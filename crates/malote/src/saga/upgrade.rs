@@ -1,11 +1,10 @@
-//! Moves the instances of a document to another version, and checks the replies that were in flight meanwhile.
+//! Moves the instances of a document to another version.
 
 use super::{coordinator::Coordinator, notes::execute};
 use malote_core::{
     Outcome, ServiceStore,
     inspect::AuditInfo,
     internal::{
-        coordinator::Incoming,
         document::{Document, Upgrade},
         operator::Query,
     },
@@ -54,18 +53,5 @@ impl<S: ServiceStore> Coordinator<S> {
         execute(store, tx, "upgrading a saga", save).await?;
         let reason = format!("from version {from} to {to}: {}", act.reason);
         Ok(Ok(Input::Act(AuditInfo { reason, ..act.clone() }, SagaAction::upgrade(to))))
-    }
-
-    /// The input of a message. A result that the instance's version cannot take makes it stuck.
-    pub(super) fn input_after_upgrade(&self, instance: &Stored, message: &Incoming<'_>) -> Input {
-        let rejection = || {
-            let Input::Reply(reply) = &message.input else { return None };
-            let version = Some(message.version).filter(|version| *version != instance.version)?;
-            let sender = self.document(&instance.definition, version)?;
-            let own = self.document(&instance.definition, instance.version)?;
-            let reason = own.rejects_result(sender, &reply.operation, &reply.kind)?;
-            Some(Input::GivenUp { operation: reply.operation.clone(), reason })
-        };
-        rejection().unwrap_or_else(|| message.input.clone())
     }
 }

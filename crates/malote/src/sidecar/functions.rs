@@ -11,12 +11,11 @@ use malote_core::{
     internal::{
         document::{Deployed, Function},
         functions::{NOT_CALLED, VALIDATED, attribute, own_key},
-        routing::Fate,
     },
     saga::{Address, OperationId, OperationState, SagaStore},
 };
 use malote_postgres::Postgres;
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// On the compensation of an effect: that effect's idempotency key.
 const EFFECT_KEY: &str = "maloteeffectkey";
@@ -38,11 +37,11 @@ pub(super) enum FunctionCall {
         withheld: Option<String>,
     },
     /// Stores this reply instead of calling it.
-    CalledOff(Message),
+    CalledOff(Box<Address>, Message),
     /// It would run on a wrong state. The reason is for its saga.
     Unsafe(String),
-    /// It belongs to this version, which is higher than any of this release.
-    Lacking(u32, Fate),
+    /// It waits for a release with this higher version, and is judged again after this time.
+    Lacking(u32, Duration),
 }
 
 impl FunctionCall {
@@ -65,12 +64,12 @@ impl Functions {
         });
         // a transaction holds its operation's lock until it ends
         let may_overlap = push.may_overlap && !push.is_transactional;
-        if let Some((function, Address { operation: OperationId { saga, leg, .. }, .. })) = function
+        if let Some((function, address @ Address { operation: OperationId { saga, leg, .. }, .. })) = function
             && function.may_be_called_off(push.is_transactional)
             && let Some(saga) = self.outbox.store().saga(*saga).await?
             && let Some(refusal) = function.called_off(&saga, leg, &push.event.key, may_overlap)
         {
-            return Ok(FunctionCall::CalledOff(refusal));
+            return Ok(FunctionCall::CalledOff(Box::new(address.clone()), refusal));
         }
         let event = match self.versions.judge(push.event, address).await? {
             Verdict::Run(event) => event,
@@ -80,7 +79,7 @@ impl Functions {
             Verdict::Unsafe(why) => {
                 return Ok(FunctionCall::Unsafe(format!("its function is not called again: {why}")));
             }
-            Verdict::Lacking(version, fate) => return Ok(FunctionCall::Lacking(version, fate)),
+            Verdict::Lacking(version, wait) => return Ok(FunctionCall::Lacking(version, wait)),
         };
         let Some((function, address)) = function else { return Ok(FunctionCall::Request { event, withheld: None }) };
         let mut event = event.unwrap_or_else(|| Box::new(push.event.clone()));

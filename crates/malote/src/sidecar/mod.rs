@@ -36,7 +36,7 @@ pub use mount::{
 use crate::any_handler::CallResult;
 use malote_core::{
     Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext,
-    internal::{delivery::Load, failure_details::Exception, routing::Fate},
+    internal::{delivery::Load, failure_details::Exception},
 };
 use std::{sync::Arc, time::Duration};
 
@@ -158,8 +158,8 @@ pub(crate) struct PushReport {
     pub(crate) is_unanswered: bool,
     /// Whether the application has exited during the request.
     pub(crate) has_crashed: bool,
-    /// Set instead of a request if the event calls a function of this higher saga version.
-    pub(crate) lacking: Option<(u32, Fate)>,
+    /// Set instead of a request if the event calls a function of this higher saga version, with the time until it is judged again.
+    pub(crate) lacking: Option<(u32, Duration)>,
     pub(crate) load: Option<Load>,
     pub(crate) exception: Option<Arc<Exception>>,
 }

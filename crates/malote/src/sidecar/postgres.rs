@@ -119,25 +119,21 @@ impl PostgresApplication {
             true => timeout_at(deadline, Box::pin(self.functions.prepare(push, address))).await,
             false => Ok(Ok(FunctionCall::UNCHANGED)),
         };
-        let (completed, withheld) = match (call, address) {
-            (Ok(Ok(FunctionCall::Request { event, withheld })), _) => (event, withheld),
-            (Ok(Ok(FunctionCall::CalledOff(refusal))), Some(address)) => {
-                let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, address), refusal));
+        let (completed, withheld) = match call {
+            Ok(Ok(FunctionCall::Request { event, withheld })) => (event, withheld),
+            Ok(Ok(FunctionCall::CalledOff(address, refusal))) => {
+                let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, &address), refusal));
                 let Ok(answered) = timeout_at(deadline, answered).await else { return Ok(Err(STORE_TIMED_OUT.into())) };
                 return Ok(Ok(CallResult::Settled(answered?)));
             }
-            (Ok(Ok(FunctionCall::CalledOff(_))), None) => (None, None),
-            (Ok(Ok(FunctionCall::Unsafe(why))), _) => return notify_saga(event, why).map(Ok),
-            (Ok(Ok(FunctionCall::Lacking(version, fate))), _) => {
-                report.lacking = Some((version, fate));
+            Ok(Ok(FunctionCall::Unsafe(why))) => return notify_saga(event, why).map(Ok),
+            Ok(Ok(FunctionCall::Lacking(version, wait))) => {
+                report.lacking = Some((version, wait));
                 return Err(Failure::retry("this release lacks the function"));
             }
-            (Ok(Err(error)), _) => return Ok(Err(chain(&error))),
-            (Err(_), _) => return Ok(Err(STORE_TIMED_OUT.into())),
+            Ok(Err(error)) => return Ok(Err(chain(&error))),
+            Err(_) => return Ok(Err(STORE_TIMED_OUT.into())),
         };
-        // the reply names the version whose function has run
-        let readdressed = completed.as_deref().filter(|_| is_command).and_then(|it| Address::of(it).ok()?);
-        let address = readdressed.as_ref().or(address);
         let (trace, request, withheld) = (cause.trace.clone(), fastrand::i64(..), withheld.as_deref());
         let attempt =
             Attempt { consumer, request, event, lane, parked: None, cause, is_command, address, withheld, timeout };

@@ -43,7 +43,7 @@ impl Scene {
         self.ask(&format!("signal_saga('app', 'job', '{n}', '{kind}', '{{}}')")).await
     }
 
-    async fn pass_deadlines(&self) {
+    pub async fn pass_deadlines(&self) {
         self.execute("UPDATE malote.scheduled SET due_at = now()").await;
     }
 

@@ -112,21 +112,29 @@ async fn a_function_of_a_higher_version_waits_for_its_release_unless_it_is_the_s
     scene.execute("UPDATE malote.release SET seen_at = seen_at - interval '6 minutes' WHERE 'malote.saga-version.3.job' = ANY (types)").await;
     assert_eq!(scene.run_function("charge", "{}").await, json!(["3", {"n": 3}]));
     scene.until_rows("SELECT key FROM malote.parked WHERE error LIKE '%tax in version 2%'", 1).await;
-    scene.release(&[order(2)], &[], "").await;
-    scene.run_function("tax", r#"{"tax": 20}"#).await;
+
+    scene.pass_deadlines().await;
+    scene.until_saga("key = '2' AND reason LIKE '%the handler of version 2 is missing%'").await;
+    assert_eq!(scene.upgrade("--to 1").0, 0);
+    assert_eq!(scene.run_function("charge", "{}").await, json!(["1", {"n": 2}]));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_result_that_an_upgrade_has_overtaken_makes_the_saga_stuck() {
-    let mut next = order(1);
-    (next["version"], next["state"]["fee"], next["steps"][1]["done"]) = (2.into(), "integer?".into(), json!(["fee?"]));
+async fn a_command_in_flight_gets_new_defaults_and_a_lost_upgrade_is_reported() {
+    let mut next = order(2);
+    next["steps"].as_array_mut().unwrap().remove(1);
+    next["messages"].as_object_mut().unwrap().remove("tax");
     let Some(mut scene) = Scene::of_versions(&[order(1), next]).await else { return };
     scene.execute(r#"SELECT malote.start_saga('app', 'job', '{"n": 1}', 1)"#).await;
     scene.approve(1).await;
-    let running = scene.next().await;
+    let failing = scene.next().await;
+    let key = failing.header("idempotency-key").to_owned();
     assert_eq!(scene.upgrade("--to 2").0, 0);
-    scene.reply_with(running, "charge.done", "{}").await;
-    scene.until_saga("status = 'stuck' AND reason LIKE '%during the upgrade%'").await;
+    failing.answer(500, &[("malote-reject", "a bug")]);
+    scene.until_saga("status = 'stuck'").await;
+    assert_eq!(scene.operate("saga retry --stuck --actor test --reason fixed --yes").0, 0);
+    let resent = scene.next().await;
+    assert_eq!((&resent.event()["data"], resent.header("idempotency-key")), (&json!({"n": 1, "tax": 3}), &*key));
 
     // a restore takes the upgrade back, and its record is read again
     scene.execute("UPDATE malote.saga SET version = 1").await;

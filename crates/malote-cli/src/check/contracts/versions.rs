@@ -11,15 +11,18 @@ pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document
     let finding = |problem, message, advice| Finding::error(problem, Subject::new(saga, "", ""), message, advice);
     let (mut findings, mut fields) = (Vec::new(), BTreeSet::new());
     for hazard in deployed.hazards(document, stored).into_iter().filter(|it| fields.insert(it.field.clone())) {
-        let advice = format!("{}. If the default is right for these sagas, waive this.", document.remedies(&hazard));
+        let advice = hazard.remedies(document, false) + ".";
         let severity = if hazard.is_tolerated { Severity::Note } else { Severity::Error };
         let message = hazard.to_string();
         findings.push(Finding { severity, field: hazard.field, ..finding(DEFAULT_WAIVER, message, advice) });
     }
-    let is_reported = |written: &[&str]| written.iter().any(|field| fields.contains(*field));
-    for (step, _) in deployed.added_steps(document).into_iter().filter(|(_, written)| !is_reported(written)) {
-        let message = format!("they will not run the new step {step:?}, unless you upgrade them");
+    for message in deployed.warnings(document, &fields) {
         findings.push(Finding { severity: Severity::Note, ..finding("unfinished", message, String::new()) });
+    }
+    if document.end_function().is_some_and(|kind| deployed.highest(saga).is_some() && deployed.ended_by(kind).is_none())
+    {
+        let advice = "Keep the end function until these sagas have ended.".to_owned();
+        findings.push(finding("unfinished", "its end function is no longer declared".into(), advice));
     }
     let is_missing = |kind: &&str| matches!(deployed.fit(document, kind, stored), Fit::Ahead { is_compatible: false });
     let missing = Vec::from_iter(document.function_types().filter(is_missing));

@@ -2,7 +2,7 @@
 
 use super::{
     model::{Action, End, Model, Request, Step},
-    path::Path,
+    path::{Path, Root},
     value::{Mapping, split_target},
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -64,11 +64,12 @@ impl Model {
         self.call(old.kind).or(renamed)
     }
 
-    /// Its step that corresponds to `new`, a step of a later version.
-    pub fn predecessor(&self, new: &Step, renames: &Renames) -> Option<Placed<'_>> {
+    /// Its step that corresponds to `new`, a step of the version `later`.
+    pub fn predecessor(&self, later: &Self, new: &Step, renames: &Renames) -> Option<Placed<'_>> {
         let renamed = || self.placed_steps().find(|(_, old)| renames.get(&old.name) == Some(&new.name));
         let alike = || {
-            let mut alike = self.placed_steps().filter(|(_, old)| old.request.subject() == new.request.subject());
+            let former = self.placed_steps().filter(|(_, old)| later.find(&old.name).is_none());
+            let mut alike = former.filter(|(_, old)| old.request.subject() == new.request.subject());
             // a command that two steps send identifies neither
             alike.next().filter(|_| new.request.subject().is_some() && alike.next().is_none())
         };
@@ -93,7 +94,14 @@ impl<'d> Call<'d> {
 
     /// The fields of the state that it gets.
     pub fn reads(self) -> BTreeSet<&'d str> {
-        self.inputs.paths().into_iter().filter_map(Path::field).collect()
+        self.inputs.paths().into_iter().filter_map(|path| self.source(path)).collect()
+    }
+
+    pub fn source(self, path: &'d Path) -> Option<&'d str> {
+        match self.role {
+            Role::Step((_, step)) | Role::Undo((_, step)) => step.source(path),
+            Role::End => path.field(),
+        }
     }
 
     /// The fields of the state that it sets.
@@ -131,6 +139,16 @@ impl Step {
     pub fn entry_reads(&self) -> impl Iterator<Item = &str> {
         let compared = self.request.when.iter().flat_map(|when| when.comparisons()).flat_map(|one| one.paths());
         compared.chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)
+    }
+
+    /// Whether the reply to one of its compensations sets a field.
+    pub fn undo_writes(&self, field: &str) -> bool {
+        self.undo.iter().flat_map(Request::updates).any(|update| update.writes(field))
+    }
+
+    /// The field of the state from which a value in its mappings comes, also by way of `part`.
+    pub fn source<'d>(&'d self, path: &'d Path) -> Option<&'d str> {
+        if path.root == Root::Part { self.each.as_ref()?.source.field() } else { path.field() }
     }
 
     pub fn reads(&self, field: &str) -> bool {

@@ -9,7 +9,6 @@ use super::{
     path::Scope,
 };
 use serde::Serialize;
-use serde_json::value::RawValue;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What a service's declaration says about a version, besides its document.
@@ -106,7 +105,11 @@ impl Deployed {
             let Some((today, own)) = self.answer(document, call) else { continue };
             let (old, new) = ((&*document.model, call), (&*today.model, own));
             let is_tolerated = have_run_together(document, today, stored);
-            for mut hazard in (Pair { old, new, renames: today.renames() }).hazards() {
+            let is_between = |it: &&Document| {
+                it.name() == today.name() && (document.version() + 1..today.version()).contains(&it.version())
+            };
+            let between = &Vec::from_iter(stored.iter().filter(is_between).map(|it| &*it.model));
+            for mut hazard in (Pair { old, new, renames: today.renames(), between }).hazards() {
                 hazard.is_tolerated = is_tolerated;
                 all.push(hazard);
             }
@@ -114,31 +117,54 @@ impl Deployed {
         all
     }
 
-    /// The steps of the highest version that a lower one lacks, each with the fields that it sets. None if that version is kept.
-    pub fn added_steps(&self, document: &Document) -> Vec<(&str, Vec<&str>)> {
+    /// The differences from the highest version that may be harmless, unless a version's own functions run. Hazards have named
+    /// the fields `reported`.
+    pub fn warnings(&self, document: &Document, reported: &BTreeSet<String>) -> Vec<String> {
         let is_newer = |it: &&Document| it.version() > document.version() && !self.has(it.name(), document.version());
         let Some(today) = self.of(document.name()).next().filter(is_newer) else { return Vec::new() };
-        let added = today.model.steps().filter(|step| document.model.predecessor(step, today.renames()).is_none());
-        let fields = || today.model.state.keys().map(String::as_str);
-        added.map(|step| (step.name.as_str(), fields().filter(|field| step.writes(field)).collect())).collect()
+        let (old, new) = (&*document.model, &*today.model);
+        let predecessor = |step| old.predecessor(new, step, today.renames()).map(|(_, own)| &own.name);
+        let added =
+            new.steps().filter(|step| predecessor(step).is_none() && !reported.iter().any(|it| step.writes(it)));
+        let added = added.map(|step| format!("the new step {:?}", step.name));
+        let end =
+            today.end_function().filter(|_| document.end_function().is_none()).map(|_| "the new end function".into());
+        let added = added.chain(end).map(|what| format!("they will not run {what}, unless you upgrade them"));
+        let kept = BTreeSet::from_iter(new.steps().filter_map(predecessor));
+        let removed = old.steps().filter(|step| !kept.contains(&step.name)).filter_map(|step| {
+            let field = new.calls().flat_map(Call::reads).find(|field| step.writes(field))?;
+            Some(format!(
+                "they still run the removed step {:?}, which changes `{field}` for today's functions",
+                step.name
+            ))
+        });
+        added.chain(removed).collect()
     }
 
-    /// Adds the defaults of the inputs that a message lacks, so that all functions get the same, whatever their input types say.
-    pub fn with_defaults(&self, sender: &Document, kind: &str, payload: &[u8], stored: &[Document]) -> Option<Vec<u8>> {
-        let call = sender.model.call(kind)?;
-        let (today, own) = self.answer(sender, call).filter(|(it, _)| !have_run_together(sender, it, stored))?;
-        let defaults = State::new(&json::encode(&today.model.defaults).ok()?);
-        let lacking = own.inputs.0.keys().filter(|name| !call.inputs.0.contains_key(*name));
-        let value = |name: &String| {
-            let value: Json =
-                own.inputs.select(|other, _| other == name).evaluate(Scope::of(&defaults)).ok()?.pop_first()?.1;
-            json::is_set(&value).then(|| (name.clone(), value))
+    /// Adds the defaults of the inputs that a message for an instance of `document` lacks, because an earlier version has sent it. So all
+    /// functions get the same, whatever their input types say.
+    pub fn with_defaults(
+        &self,
+        document: &Document,
+        kind: &str,
+        payload: &[u8],
+        stored: &[Document],
+    ) -> Option<Vec<u8>> {
+        let call = document.model.call(kind)?;
+        let (today, own) = match self.answer(document, call) {
+            Some((today, _)) if have_run_together(document, today, stored) => return None,
+            answer => answer.unwrap_or((document, call)),
         };
-        let added = Vec::from_iter(lacking.filter_map(value));
-        let mut members: BTreeMap<String, &RawValue> =
-            serde_json::from_slice(payload).ok().filter(|_| !added.is_empty())?;
-        members.extend(added.iter().map(|(name, value)| (name.clone(), &**value)));
-        Some(json::encode(&members).ok()?.get().into())
+        let defaults = State::new(&json::encode(&today.model.defaults).ok()?);
+        let mut members: BTreeMap<String, Json> = serde_json::from_slice(payload).ok()?;
+        let count = members.len();
+        for name in own.inputs.0.keys() {
+            let input = own.inputs.select(|other, _| other == name && !members.contains_key(name));
+            let values = input.evaluate(Scope::of(&defaults)).into_iter().flatten();
+            let values = values.filter(|(_, value)| json::is_set(value)).map(|(name, value)| (name.to_owned(), value));
+            members.extend(values);
+        }
+        (members.len() > count).then(|| json::encode(&members).ok()).flatten().map(|json| json.get().into())
     }
 
     fn of(&self, saga: &str) -> impl Iterator<Item = &Document> {
@@ -195,15 +221,5 @@ impl Document {
     fn renames(&self) -> &Renames {
         const NONE: &Renames = &Renames::new();
         self.options.as_ref().map_or(NONE, |options| &options.renamed)
-    }
-
-    /// What to do about a hazard for its instances.
-    pub fn remedies(&self, hazard: &Hazard) -> String {
-        format!(
-            "Keep version {0} with its own functions, or run `malote saga upgrade --definition {1:?} --version {0} --to {2}`",
-            self.version(),
-            self.name(),
-            hazard.version
-        )
     }
 }

@@ -1,9 +1,9 @@
 //! Finds the fields that make a later version's function unsafe for the instances of an earlier one.
 
 use super::{
-    calls::{Call, Renames, Role},
+    Document,
+    calls::{Call, Placed, Renames, Role, are_same},
     model::{Model, Step},
-    path::Path,
 };
 use std::fmt;
 
@@ -17,11 +17,11 @@ pub struct Hazard {
     pub is_tolerated: bool,
     /// Names that function.
     function: String,
-    /// The type of the message that calls it.
-    kind: String,
     cause: Cause,
-    /// The last stage whose functions must not run either: each would take the instance further from an upgrade.
-    until: Option<usize>,
+    /// The type of the message that calls it, unless it may run.
+    kind: Option<String>,
+    /// The number of stages whose functions must not run either: each would take the instance further from an upgrade.
+    stages: usize,
 }
 
 #[derive(Clone, Debug)]
@@ -35,6 +35,8 @@ enum Cause {
     ReturnsDiscardedResult(String),
     NotPassed,
     NoConstantDefault,
+    /// This version in between has another default.
+    ChangedDefault(u32),
     /// The function no longer reads this field.
     Replaces(String),
 }
@@ -44,47 +46,85 @@ pub(super) struct Pair<'d> {
     pub old: (&'d Model, Call<'d>),
     pub new: (&'d Model, Call<'d>),
     pub renames: &'d Renames,
+    /// The stored versions between the two.
+    pub between: &'d [&'d Model],
 }
 
 impl Pair<'_> {
     pub fn hazards(&self) -> Vec<Hazard> {
         let (_, call) = self.new;
-        let of_reads = call.reads().into_iter().filter_map(|field| self.read(field).or_else(|| self.default(field)));
-        of_reads.chain(call.changes().filter_map(|field| self.change(field))).collect()
+        let of_read = |field| self.read(field).or_else(|| self.read_later(field)).or_else(|| self.default(field));
+        call.reads()
+            .into_iter()
+            .filter_map(of_read)
+            .chain(call.changes().filter_map(|field| self.change(field)))
+            .collect()
+    }
+
+    fn predecessor(&self, step: &Step) -> Option<Placed<'_>> {
+        self.old.0.predecessor(self.new.0, step, self.renames)
     }
 
     /// The function must get every earlier step's result.
     fn read(&self, field: &str) -> Option<Hazard> {
-        let ((old, old_call), (new, call)) = (self.old, self.new);
+        let ((_, old_call), (new, call)) = (self.old, self.new);
         let mut writers = new.placed_steps().filter(|(stage, step)| call.follows(*stage) && step.writes(field));
-        writers.find_map(|(_, writer)| match old.predecessor(writer, self.renames) {
-            Some((stage, own)) if old_call.follows(stage) => (!own.writes(field)).then(|| {
-                let hazard = self.hazard(field, Cause::ReadsDiscardedResult(own.name.clone()));
-                Hazard { until: hazard.until.max(Some(stage)), ..hazard }
-            }),
+        writers.find_map(|(_, writer)| match self.predecessor(writer) {
+            Some((stage, own)) if old_call.follows(stage) => {
+                (!own.writes(field)).then(|| self.discarded(field, (stage, own)))
+            }
             _ => Some(self.hazard(field, Cause::ReadsAddedResult(writer.name.clone()))),
         })
+    }
+
+    /// An undo also gets the results of the later steps that have run, and it and the end function those of their undos.
+    fn read_later(&self, field: &str) -> Option<Hazard> {
+        let (new, call) = self.new;
+        let first = match call.role {
+            Role::Step(_) => return None,
+            Role::Undo((stage, _)) => stage + 1,
+            Role::End => 0,
+        };
+        new.placed_steps().filter(|(stage, _)| *stage >= first).find_map(|(_, writer)| {
+            let (stage, own) = self.predecessor(writer)?;
+            if writer.undo_writes(field) && !own.undo_writes(field) {
+                return Some(self.hazard(field, Cause::ReadsDiscardedResult(own.name.clone())));
+            }
+            // it suffices to stop that step, since the undo must cope without it anyway
+            (writer.writes(field) && !own.writes(field))
+                .then(|| Hazard { kind: None, ..self.discarded(field, (stage, own)) })
+        })
+    }
+
+    fn discarded(&self, field: &str, (stage, step): Placed<'_>) -> Hazard {
+        let hazard = self.hazard(field, Cause::ReadsDiscardedResult(step.name.clone()));
+        Hazard { stages: hazard.stages.max(stage + 1), ..hazard }
     }
 
     /// A field that the command lacks must be a new one, whose default is the same for every call.
     fn default(&self, field: &str) -> Option<Hazard> {
         let ((old, old_call), (new, call)) = (self.old, self.new);
-        call.inputs.0.iter().find(|(name, value)| value.reads(field) && !old_call.inputs.0.contains_key(*name))?;
-        let is_computed = new.state.get(field).is_some_and(|it| !it.is_optional) && !new.defaults.contains_key(field);
-        let mut dropped = old_call.inputs.paths().into_iter().filter_map(Path::field);
-        let cause = match dropped.find(|read| !new.state.contains_key(*read)) {
+        let lacking = call.inputs.0.iter().filter(|(name, _)| !old_call.inputs.0.contains_key(*name));
+        lacking.flat_map(|(_, value)| value.paths()).find(|path| call.source(path) == Some(field))?;
+        let default = new.defaults.get(field);
+        let differs =
+            |other: &&&Model| other.state.contains_key(field) && !are_same(&other.defaults.get(field), &default);
+        let cause = match old_call.reads().into_iter().find(|read| !new.state.contains_key(*read)) {
             _ if old.state.contains_key(field) => Cause::NotPassed,
             Some(former) => Cause::Replaces(former.to_owned()),
-            None => is_computed.then_some(Cause::NoConstantDefault)?,
+            None if default.is_none() && new.state.get(field).is_some_and(|it| !it.is_optional) => {
+                Cause::NoConstantDefault
+            }
+            None => Cause::ChangedDefault(self.between.iter().find(differs)?.version),
         };
         Some(self.hazard(field, cause))
     }
 
     /// Its result must not count on what the instance will not do with it.
     fn change(&self, field: &str) -> Option<Hazard> {
-        let ((old, old_call), (new, call)) = (self.old, self.new);
+        let ((_, old_call), (new, call)) = (self.old, self.new);
         let Role::Step((stage, _)) = call.role else { return None };
-        let is_added = |step: &Step| old.predecessor(step, self.renames).is_none();
+        let is_added = |step: &Step| self.predecessor(step).is_none();
         if let Some(added) = new.steps().find(|step| step.writes(field) && is_added(step)) {
             return Some(self.hazard(field, Cause::SharesAddedResult(added.name.clone())));
         }
@@ -95,21 +135,32 @@ impl Pair<'_> {
     }
 
     fn hazard(&self, field: &str, cause: Cause) -> Hazard {
-        let ((_, call), (new, _)) = (self.old, self.new);
-        let until = match call.role {
-            Role::Step((stage, _)) => Some(stage),
-            Role::Undo(_) => None,
-            Role::End => Some(usize::MAX),
+        let ((old, call), (new, _)) = (self.old, self.new);
+        let stages = match call.role {
+            Role::Step((stage, _)) => stage + 1,
+            Role::Undo(_) => 0,
+            Role::End => old.stages.len(),
         };
-        let (field, function, kind) = (field.to_owned(), call.name(), call.kind.to_owned());
-        Hazard { field, version: new.version, is_tolerated: false, function, kind, cause, until }
+        let (field, function, kind) = (field.to_owned(), call.name(), Some(call.kind.to_owned()));
+        Hazard { field, version: new.version, is_tolerated: false, function, cause, kind, stages }
     }
 }
 
 impl Hazard {
     /// Whether it forbids a call of the earlier version.
     pub(super) fn forbids(&self, call: Call<'_>) -> bool {
-        self.kind == call.kind || matches!(call.role, Role::Step((stage, _)) if Some(stage) <= self.until)
+        self.kind.as_deref() == Some(call.kind) || matches!(call.role, Role::Step((stage, _)) if stage < self.stages)
+    }
+
+    /// What to do about it. An upgrade helps neither an instance that `has_ended`, nor one that lacks a value.
+    pub fn remedies(&self, document: &Document, has_ended: bool) -> String {
+        let (saga, from, to) = (document.name(), document.version(), self.version);
+        let upgrade = match self.cause {
+            _ if has_ended => String::new(),
+            Cause::NoConstantDefault | Cause::Replaces(_) => String::new(),
+            _ => format!(", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}`"),
+        };
+        format!("Keep version {from} with its own functions{upgrade}. If the default is right for it, add a waiver")
     }
 }
 
@@ -134,6 +185,9 @@ impl fmt::Display for Hazard {
                 write!(f, "reads `{field}`, but would get its default, since this version does not pass it")
             }
             Cause::NoConstantDefault => write!(f, "reads the new field `{field}`, which has no constant default"),
+            Cause::ChangedDefault(other) => {
+                write!(f, "reads the new field `{field}`, which has another default in version {other}")
+            }
             Cause::Replaces(former) => write!(f, "reads `{field}` instead of `{former}`, and would get its default"),
         }
     }

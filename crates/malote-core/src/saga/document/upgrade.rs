@@ -7,7 +7,7 @@ use super::{
     model::{Model, Request, Step},
     value::split_target,
 };
-use crate::saga::{Answered, Direction, Instance, Leg, OperationId, Saga, StepState, Stored, restore::Hold};
+use crate::saga::{Answered, Direction, Instance, Leg, Saga, StepState, Stored, restore::Hold};
 use std::collections::BTreeSet;
 
 /// A refusal names steps and fields, but no values, so that equal causes can be grouped.
@@ -40,6 +40,7 @@ impl<'d> Upgrade<'d> {
         self.leave_unbegun_stage(&mut instance);
         self.check_position(&instance)?;
         self.check_dropped_fields(&instance.state)?;
+        self.check_new_fields(&instance.state)?;
         instance.state.prepare(self.to).map_err(|why| format!("its state does not fit version {version}: {why}"))?;
         for ((_, old), (stage, new)) in
             self.reached(&instance).filter_map(|it| self.from.find(it).zip(self.to.find(it)))
@@ -128,6 +129,17 @@ impl<'d> Upgrade<'d> {
         }
     }
 
+    /// A library leaves the default of a nullable field to the start. If that is not null, it asks for null in place of an unset value.
+    fn check_new_fields(&self, state: &State) -> Check {
+        let inputs = self.to.calls().flat_map(|call| call.inputs.0.values()).filter(|value| value.is_nullable());
+        let is_new = |field: &&str| !self.from.state.contains_key(*field) && state.get(field).is_none();
+        let mut fields = inputs.flat_map(|value| value.paths()).filter_map(|path| path.whole_field()).filter(is_new);
+        fields.find(|field| !self.to.steps().any(|step| step.writes(field))).map_or(Ok(()), |field| {
+            let version = self.to.version;
+            Err(format!("the new field `{field}` would be null, since version {version} states no default; make it optional or not nullable"))
+        })
+    }
+
     /// The target's condition and parts must have given a reached step the same legs.
     fn check_entry(
         &self,
@@ -168,43 +180,48 @@ impl<'d> Upgrade<'d> {
         if may_be_done && !old.undo.is_empty() && new.undo.is_empty() {
             return Err(format!("it has run the step {name:?}, which has no compensation in version {version}"));
         }
-        self.check_request(name, (&old.request, &new.request), leg, Direction::Do)?;
+        self.check_request(new, (&old.request, &new.request), leg, Direction::Do)?;
         let sent = leg.undoing.as_ref().and_then(|undo| undo.sent.as_ref()).map(|sent| &*sent.kind);
-        let [old, new] = [old, new].map(|step| step.undo.iter().find(|undo| sent.is_some() && undo.command() == sent));
-        match old.zip(new) {
+        let undos = [old, new].map(|step| step.undo.iter().find(|undo| sent.is_some() && undo.command() == sent));
+        match undos[0].zip(undos[1]) {
             Some((old, new)) if !self.has_same_messages(old, new) => {
                 Err(format!("the compensation of {name:?} has other replies in version {version}"))
             }
-            undo => undo.map_or(Ok(()), |undo| self.check_request(name, undo, leg, Direction::Undo)),
+            undo => undo.map_or(Ok(()), |undo| self.check_request(new, undo, leg, Direction::Undo)),
         }
     }
 
-    /// A reply must have set what the target takes from it, and a command in flight must have what the target's function reads.
-    fn check_request(&self, name: &str, (old, new): (&Request, &Request), leg: &Leg, direction: Direction) -> Check {
-        let (version, Some(request)) = (self.to.version, leg.asking(direction)) else { return Ok(()) };
+    /// A reply must have set what the target takes from it. `step` is the target's.
+    fn check_request(&self, step: &Step, (old, new): (&Request, &Request), leg: &Leg, direction: Direction) -> Check {
+        let (name, version, Some(request)) = (&step.name, self.to.version, leg.asking(direction)) else {
+            return Ok(());
+        };
         let (old_update, update) = match request.answer {
             Some(Answered::Done) => (&old.done, &new.done),
             Some(Answered::Refused) => (&old.refused, &new.refused),
-            None if request.sent.is_none() => return Ok(()),
-            None => {
-                let lacking = new.fields.0.iter().filter(|(input, _)| !old.fields.0.contains_key(*input));
-                let mut fields = lacking.flat_map(|(_, value)| value.paths()).filter_map(|path| path.field());
-                return fields.find(|field| self.from.state.contains_key(*field)).map_or(Ok(()), |field| {
-                    Err(format!("it has sent the step {name:?} without `{field}`, which version {version} sends"))
-                });
-            }
+            None if request.sent.is_some() => return self.check_in_flight(step, (old, new)),
+            None => return Ok(()),
         };
-        let differing = update.0.iter().filter(|(target, value)| !are_same(&old_update.0.get(*target), &Some(*value)));
-        let is_read = |field: &&str| {
-            let at_end = self.to.on_end.values().flat_map(|end| end.fields.0.values());
-            self.to.steps().any(|step| step.reads(field)) || at_end.into_iter().any(|value| value.reads(field))
-        };
-        match differing.map(|(target, _)| split_target(target).0).find(is_read) {
-            Some(field) => {
-                Err(format!("it has passed the step {name:?}, from which version {version} takes `{field}`"))
-            }
+        match update.0.iter().find(|(target, value)| !are_same(&old_update.0.get(*target), &Some(*value))) {
+            Some((target, _)) => Err(format!(
+                "it has passed the step {name:?}, from which version {version} takes `{}`",
+                split_target(target).0
+            )),
             None => Ok(()),
         }
+    }
+
+    /// A command is resent unchanged, and either version's function may answer it.
+    fn check_in_flight(&self, step: &Step, (old, new): (&Request, &Request)) -> Check {
+        let (name, version) = (&step.name, self.to.version);
+        if step.stuck_on_failure && !are_same(&old.done, &new.done) {
+            return Err(format!("it awaits the function of {name:?}, which has other results in version {version}"));
+        }
+        let lacking = new.fields.0.iter().filter(|(input, _)| !old.fields.0.contains_key(*input));
+        let mut fields = lacking.flat_map(|(_, value)| value.paths()).filter_map(|path| step.source(path));
+        fields.find(|field| self.from.state.contains_key(*field)).map_or(Ok(()), |field| {
+            Err(format!("it has sent the step {name:?} without `{field}`, which version {version} sends"))
+        })
     }
 
     fn check_kept_signals(&self, instance: &Instance<State>) -> Check {
@@ -223,20 +240,4 @@ impl<'d> Upgrade<'d> {
 
 fn side_of_pivot(model: &Model, stage: usize) -> std::cmp::Ordering {
     stage.cmp(&model.placed_steps().find(|(_, step)| step.pivot).map_or(usize::MAX, |(pivot, _)| pivot))
-}
-
-impl Document {
-    /// Why its instance cannot take a success that the function of `sender` has returned before an upgrade, if it cannot.
-    pub fn rejects_result(&self, sender: &Self, operation: &OperationId, reply: &str) -> Option<String> {
-        let ((_, old), (_, new)) = sender.model.find(&operation.leg.step).zip(self.model.find(&operation.leg.step))?;
-        let is_result = operation.direction == Direction::Do && sender.model.replies(&old.request).first()?.0 == reply;
-        (is_result && new.stuck_on_failure && !are_same(&old.request.done, &new.request.done)).then(|| {
-            format!(
-                "the function of version {} has run during the upgrade, and version {} takes other results; \
-                 skip this step with the right result",
-                sender.version(),
-                self.version()
-            )
-        })
-    }
 }

@@ -12,7 +12,7 @@ use crate::{
     consumer::schedule::CallSlot,
 };
 use malote_core::{
-    Envelope, ServiceStore,
+    Class, Envelope, ServiceStore,
     internal::{CallCheck, InternalStore, PendingCall, delivery::State},
 };
 use std::{
@@ -84,8 +84,7 @@ impl<S: ServiceStore> Consumer<S> {
             slot.ended(begun, called.as_ref().err());
         }
         slot.take_if(|_| route.traits.is_idempotent);
-        if matches!(&called, Err(ExecutionError::Handler(error)) if error.fault.class == malote_core::Class::Unhandled)
-        {
+        if matches!(&called, Err(ExecutionError::Handler(error)) if error.fault.class == Class::Unhandled) {
             message.was_called.store(was_called, Relaxed);
         }
         *message.state() = match called {

@@ -71,8 +71,8 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
             if let Some(load) = report.load {
                 consumer.engine.calls.report(&consumer.service.name, begun, load);
             }
-            if let Some((version, fate)) = report.lacking {
-                return Err(ExecutionError::Handler(consumer.lacks_version(&event.kind, version, fate)));
+            if let Some((version, wait)) = report.lacking {
+                return Err(ExecutionError::Handler(consumer.lacks_version(&event.kind, version, wait)));
             }
             match pushed {
                 Ok(Ok(result)) => Ok(result),

@@ -62,7 +62,7 @@ fn forbidden(deployed: &Deployed, stored: &[Document]) -> Vec<&'static str> {
 
 #[test]
 fn a_hazard_names_its_field_and_stops_the_functions_up_to_its_own() {
-    let cases: [(Change, &str, &[&str]); 7] = [
+    let cases: [(Change, &str, &[&str]); 9] = [
         (charge_reads_new, "", &[]),
         (add_tax, "reads `new` from the step \"tax\"", &["hold", "charge"]),
         (
@@ -93,6 +93,19 @@ fn a_hazard_names_its_field_and_stops_the_functions_up_to_its_own() {
             "returns `new` for the step \"yes\"",
             &["hold"],
         ),
+        (
+            |it| (it["steps"][1]["done"], it["steps"][0]["undo"][0]["fields"]) = (json!(["new"]), json!(["id", "new"])),
+            "the undo of \"hold\" reads `new` from the step \"yes\"",
+            &["hold"],
+        ),
+        (
+            |it| {
+                add_tax(it);
+                it["steps"][2] = json!({"name": "again", "send": "hold", "done": ["new"], "nothing_to_undo": true});
+            },
+            "from the step \"again\", which this version does not run",
+            &["hold", "charge"],
+        ),
     ];
     for (change, expected, functions) in cases {
         let (deployed, stored) = (deploy(&second(change), &json!({}), &[]), [parse(&first())]);
@@ -112,6 +125,19 @@ fn a_hazard_follows_a_rename_and_ends_with_a_waiver_or_for_versions_that_have_ru
     assert_eq!(forbidden(&deploy(&renamed, &options, &["other"]), &stored([true, false])), ["hold", "charge"]);
     assert!(forbidden(&deploy(&renamed, &options, &["new"]), &stored([true, false])).is_empty());
     assert!(forbidden(&deploy(&renamed, &options, &[]), &stored([true, true])).is_empty());
+}
+
+#[test]
+fn a_further_field_of_an_element_and_a_changed_default_are_hazards() {
+    let (mut old, mut between) = (first(), second(charge_reads_new));
+    (old["state"]["lines"], old["steps"][0]["each"]) = ("array".into(), json!({"in": "state.lines", "by": "sku"}));
+    (between["state"]["lines"], between["steps"][0]) = ("array".into(), old["steps"][0].clone());
+    let mut new = between.clone();
+    (new["version"], new["defaults"]["new"], new["steps"][0]["fields"]) =
+        (3.into(), 9.into(), json!({"qty": "part.qty"}));
+    let stored = [&old, &between].map(parse);
+    let hazards = deploy(&new, &json!({}), &[]).hazards(&stored[0], &stored);
+    assert_eq!(Vec::from_iter(hazards.iter().map(|hazard| &hazard.field)), ["lines", "new"]);
 }
 
 #[test]
@@ -154,7 +180,14 @@ fn after(inputs: &[&str]) -> Stored {
 
 #[test]
 fn an_upgrade_names_the_cause_of_its_refusal() {
-    let cases: [(&[&str], Change, &str); 9] = [
+    let cases: [(&[&str], Change, &str); 12] = [
+        (&[], |it| it["steps"][0]["done"] = json!(["new"]), "has other results"),
+        (&["held"], |it| it["steps"][0]["done"] = json!(["new"]), "takes `new`"),
+        (
+            &["held"],
+            |it| (it["state"]["x"], it["steps"][2]["fields"]) = ("any?".into(), json!({"x": {"nullable": "state.x"}})),
+            "`x` would be null",
+        ),
         (&["held", "yes"], add_tax, "passed the place of the step \"tax\""),
         (&["held"], |it| it["steps"][0]["name"] = "other".into(), "\"hold\", which version 2 lacks"),
         (&["held"], |it| it["steps"][1]["wait"] = "yes".into(), ""),
