@@ -143,6 +143,7 @@ def test_the_check_compares_functions_with_unfinished_versions(trips: Deployment
     check = ["check", "--store", trips.url, *APPLICATION]
     assert "1 unfinished saga version" in trips.run(0, *check, VERSION="2")
     report = " ".join(trips.run(1, *check, VERSION="2", PRICE_FIELD="amount").split())
+    assert "booking.confirm reads `amount`, which this version does not pass" in report
     assert "reads `amount` instead of `cents`, and would get its default" in report
     assert not trips.is_listening()
 

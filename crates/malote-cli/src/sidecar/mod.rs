@@ -9,6 +9,7 @@ pub mod application;
 pub mod child;
 mod cloud_event;
 pub mod declaration;
+mod end_functions;
 mod endpoint;
 mod rename;
 mod service;

@@ -1,6 +1,7 @@
 //! Starts a sidecar: checks the settings, waits for transport and database, and runs the service.
 
 use super::{
+    end_functions,
     endpoint::{HttpEndpoint, Parent},
     rename,
 };
@@ -102,6 +103,7 @@ impl<'a> Sidecar<'a> {
             // not ready until the runtime has registered its tasks
             health.set(&retry::database(name), State::Starting);
             declaration.warnings.extend(rename::check(file, name, &store, &subscriptions).await?);
+            declaration.warnings.extend(Box::pin(end_functions::check(name, &store, &subscriptions.deployed)).await?);
             Ok(Service::new(name, store, transport.transport.clone()))
         };
         if let Some(service) = stop.run_until_cancelled(Box::pin(opening)).await.transpose()? {

@@ -209,7 +209,7 @@ fn not_here(visit: &Visit, params: &Params, is_stop: bool) -> Response {
 async fn settle(console: &Console, run: &RunStatus) -> Result<Vec<Outcome>, String> {
     let store = live::service(console, &run.request.service)?.store().await?;
     let mut watched = (*run.watched).clone();
-    if run.request.action == Action::SagaSignal {
+    if matches!(run.request.action, Action::SagaSignal | Action::SagaUpgrade) {
         // the saga may go on to wait for days
         watched.await_saga_actions(store, timeout(console), |_| {}).await.map_err(|error| chain(&error))?;
         let mut outcomes = watched.executions();

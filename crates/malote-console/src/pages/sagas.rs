@@ -81,7 +81,7 @@ pub(super) async fn page(visit: Visit, Query(Params { state, name, most }): Quer
             p.facts.note { "To act on many stuck sagas at once, open " a href="/failures" { "their failure group" } "." }
         }
         @if !upgrades.is_empty() && visit.may(Action::SagaUpgrade.needs()) {
-            details { summary { "Upgrade to another version" }
+            details.note { summary { "Upgrade to another version" }
                 p.choice { @for (label, request) in &upgrades { a.button href=(target::link(request)) { (plain(label)) } } }
             }
         }

@@ -459,7 +459,8 @@ LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp A
            'passed', ARRAY(
                SELECT step FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n), split_part(leg ->> 'id', '#', 1) AS step
                 WHERE s.heading = 'do' AND NOT starts_with(step, '@')
-                GROUP BY step HAVING bool_and(leg #>> '{state,is}' IN ('done', 'skipped', 'left_out')) ORDER BY min(n)))
+                GROUP BY step HAVING bool_and(leg #>> '{state,is}' IN ('done', 'skipped', 'left_out') AND leg #>> '{doing,answer}' IS DISTINCT FROM 'refused')
+                ORDER BY min(n)))
       FROM malote.saga_by_key($1, $2, $3) AS s WHERE s.id IS NOT NULL
 $$;
 

@@ -169,4 +169,10 @@ async fn the_end_function_gets_the_status_and_the_reason() {
     assert!(scene.ask("cancel_saga('app', 'job', '2', 'too dear')").await);
     let reason = "app asked for it: too dear";
     assert_eq!(ending(&mut scene).await, json!({"n": 2, "malote_status": "compensated", "malote_reason": reason}));
+
+    scene.start_job(3).await;
+    let mut next = order(1);
+    next["version"] = 2.into();
+    scene.release(&[next], &[], "").await;
+    assert!(scene.fleet.logs().contains("have an end function that this release lacks"));
 }

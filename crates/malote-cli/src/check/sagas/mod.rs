@@ -65,7 +65,7 @@ impl Report {
 
     /// Only the comparison with the participants. Also returns the commands that none handles.
     ///
-    /// If a declaration has the saga's functions, their documents are compared instead of their schemas, as far as a sidecar enforces that.
+    /// If a declaration has the saga's functions, comparing the documents replaces the warnings about them.
     #[cfg(feature = "contracts")]
     pub fn of_participants(
         document: &Document,
@@ -76,10 +76,7 @@ impl Report {
         let mut report = Self::default();
         let unhandled = participants::check(document, topics, map, &mut report);
         report.schemas(document, map);
-        let is_kept = document.options().is_some_and(|options| options.own_functions);
-        if !is_declared || (document.is_unguarded() && !is_kept) {
-            functions::check(document, map, !is_declared, &mut report);
-        }
+        functions::check(document, map, !is_declared, &mut report);
         (report, unhandled)
     }
 

@@ -138,7 +138,17 @@ impl Deployed {
                 step.name
             ))
         });
-        added.chain(removed).collect()
+        let conditions = new.steps().filter_map(|step| {
+            let (_, own) = old.find(predecessor(step)?).filter(|_| step.stuck_on_failure)?;
+            let differs = !are_same(&own.request.when, &step.request.when) && own.name == step.name;
+            differs.then(|| {
+                format!(
+                    "they run today's function of {:?} under their own condition, unless you upgrade them",
+                    step.name
+                )
+            })
+        });
+        added.chain(removed).chain(conditions).collect()
     }
 
     /// Adds the defaults of the inputs that a message for an instance of `document` lacks, because an earlier version has sent it. So all
@@ -203,10 +213,6 @@ impl Document {
     /// Marks it as stored by a release before 0.6.0, which ran any version's functions for any other.
     pub fn stored_unguarded(self, is_unguarded: bool) -> Self {
         Self { is_unguarded, ..self }
-    }
-
-    pub fn is_unguarded(&self) -> bool {
-        self.is_unguarded
     }
 
     /// The types of the messages that call its functions.

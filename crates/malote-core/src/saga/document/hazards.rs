@@ -33,6 +33,10 @@ enum Cause {
     ReadsDiscardedResult(String),
     /// This command or wait reads the function's result.
     ReturnsDiscardedResult(String),
+    /// The instance may leave out this step, which always runs in the later version.
+    ReadsUncertainResult(String),
+    /// It is called for other parts; the field is the list of either version.
+    OtherParts,
     NotPassed,
     NoConstantDefault,
     /// This version in between has another default.
@@ -54,11 +58,18 @@ impl Pair<'_> {
     pub fn hazards(&self) -> Vec<Hazard> {
         let (_, call) = self.new;
         let of_read = |field| self.read(field).or_else(|| self.read_later(field)).or_else(|| self.default(field));
-        call.reads()
-            .into_iter()
-            .filter_map(of_read)
-            .chain(call.changes().filter_map(|field| self.change(field)))
-            .collect()
+        let of_changes = call.changes().filter_map(|field| self.change(field));
+        self.parts().into_iter().chain(call.reads().into_iter().filter_map(of_read)).chain(of_changes).collect()
+    }
+
+    /// A function for a whole list must not be called for each element, nor for those of another list.
+    fn parts(&self) -> Option<Hazard> {
+        let [old, new] = [self.old.1, self.new.1].map(|call| match call.role {
+            Role::Step((_, step)) | Role::Undo((_, step)) => step.each.as_ref().map(|each| &each.source),
+            Role::End => None,
+        });
+        let is_same = old.map(|path| (&path.root, &path.segments)) == new.map(|path| (&path.root, &path.segments));
+        Some(self.hazard(new.or(old).filter(|_| !is_same)?.field()?, Cause::OtherParts))
     }
 
     fn predecessor(&self, step: &Step) -> Option<Placed<'_>> {
@@ -70,8 +81,13 @@ impl Pair<'_> {
         let ((_, old_call), (new, call)) = (self.old, self.new);
         let mut writers = new.placed_steps().filter(|(stage, step)| call.follows(*stage) && step.writes(field));
         writers.find_map(|(_, writer)| match self.predecessor(writer) {
+            Some((stage, own)) if old_call.follows(stage) && !own.writes(field) => {
+                Some(self.discarded(field, (stage, own)))
+            }
             Some((stage, own)) if old_call.follows(stage) => {
-                (!own.writes(field)).then(|| self.discarded(field, (stage, own)))
+                let is_certain = |step: &Step| step.request.when.is_none() && !step.optional;
+                (is_certain(writer) && !is_certain(own))
+                    .then(|| self.hazard(field, Cause::ReadsUncertainResult(own.name.clone())))
             }
             _ => Some(self.hazard(field, Cause::ReadsAddedResult(writer.name.clone()))),
         })
@@ -180,6 +196,12 @@ impl fmt::Display for Hazard {
             }
             Cause::ReturnsDiscardedResult(step) => {
                 write!(f, "returns `{field}` for the step {step:?}, but this version discards it")
+            }
+            Cause::ReadsUncertainResult(step) => {
+                write!(f, "reads `{field}` from the step {step:?}, which this version may leave out")
+            }
+            Cause::OtherParts => {
+                write!(f, "has another `each` than in this version, so it would get other parts of `{field}`")
             }
             Cause::NotPassed => {
                 write!(f, "reads `{field}`, but would get its default, since this version does not pass it")

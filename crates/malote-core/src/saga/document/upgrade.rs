@@ -89,8 +89,9 @@ impl<'d> Upgrade<'d> {
     fn check_position(&self, instance: &Instance<State>) -> Check {
         let (version, mut last) = (self.to.version, None);
         for name in self.reached(instance) {
-            let ((old_stage, old), (stage, new)) = (self.from.find(name).zip(self.to.find(name)))
-                .ok_or_else(|| format!("it has reached the step {name:?}, which version {version} lacks"))?;
+            let ((old_stage, old), (stage, new)) = (self.from.find(name).zip(self.to.find(name))).ok_or_else(|| {
+                format!("it has reached the step {name:?}, which version {version} lacks or has renamed")
+            })?;
             if !self.has_same_messages(&old.request, &new.request) || old.stuck_on_failure != new.stuck_on_failure {
                 return Err(format!("it has reached the step {name:?}, which has other messages in version {version}"));
             }
@@ -197,6 +198,9 @@ impl<'d> Upgrade<'d> {
             return Ok(());
         };
         let (old_update, update) = match request.answer {
+            Some(Answered::Done) if step.stuck_on_failure => {
+                self.check_inputs(step, (old, new)).map(|()| (&old.done, &new.done))?
+            }
             Some(Answered::Done) => (&old.done, &new.done),
             Some(Answered::Refused) => (&old.refused, &new.refused),
             None if request.sent.is_some() => return self.check_in_flight(step, (old, new)),
@@ -217,6 +221,12 @@ impl<'d> Upgrade<'d> {
         if step.stuck_on_failure && !are_same(&old.done, &new.done) {
             return Err(format!("it awaits the function of {name:?}, which has other results in version {version}"));
         }
+        self.check_inputs(step, (old, new))
+    }
+
+    /// The target's step must not depend on a value that the instance had, and did not send.
+    fn check_inputs(&self, step: &Step, (old, new): (&Request, &Request)) -> Check {
+        let (name, version) = (&step.name, self.to.version);
         let lacking = new.fields.0.iter().filter(|(input, _)| !old.fields.0.contains_key(*input));
         let mut fields = lacking.flat_map(|(_, value)| value.paths()).filter_map(|path| step.source(path));
         fields.find(|field| self.from.state.contains_key(*field)).map_or(Ok(()), |field| {

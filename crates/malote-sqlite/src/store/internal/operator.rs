@@ -91,9 +91,11 @@ const UNNEEDED: &[&str] = &[
     "check_unproven_cancellations",
     "yield_to_signal",
     // there are no sidecars
+    "check_earlier_sidecars",
     "list_failure_details",
     "save_failure_detail",
     "save_saga_seed",
+    "save_saga_version",
     // there are no adopted tables
     "list_skipped_letters",
     "remove_skipped_rows",

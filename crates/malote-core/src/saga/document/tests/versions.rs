@@ -141,6 +141,22 @@ fn a_further_field_of_an_element_and_a_changed_default_are_hazards() {
 }
 
 #[test]
+fn a_step_that_runs_more_or_less_often_than_in_the_later_version_is_a_hazard() {
+    let cases: [(Change, &str); 3] = [
+        (|it| it["steps"][2]["when"] = json!({"path": "state.cents", "gt": 5}), "may leave out"),
+        (|it| it["steps"][2]["optional"] = true.into(), "may leave out"),
+        (|it| it["steps"][0]["each"] = json!({"in": "state.coupon"}), "another `each`"),
+    ];
+    for (change, expected) in cases {
+        let mut old = second(add_tax);
+        old["version"] = 1.into();
+        change(&mut old);
+        let hazards = deploy(&second(add_tax), &json!({}), &[]).hazards(&parse(&old), &[]);
+        assert!(hazards.first().is_some_and(|hazard| hazard.to_string().contains(expected)), "{expected}: {hazards:?}");
+    }
+}
+
+#[test]
 fn an_older_command_gets_the_default_of_a_new_field() {
     let (deployed, stored) = (deploy(&second(charge_reads_new), &json!({}), &[]), [parse(&first())]);
     let payload = deployed.with_defaults(&stored[0], "charge", br#"{"cents":1.50}"#, &stored);
@@ -180,7 +196,7 @@ fn after(inputs: &[&str]) -> Stored {
 
 #[test]
 fn an_upgrade_names_the_cause_of_its_refusal() {
-    let cases: [(&[&str], Change, &str); 12] = [
+    let cases: [(&[&str], Change, &str); 13] = [
         (&[], |it| it["steps"][0]["done"] = json!(["new"]), "has other results"),
         (&["held"], |it| it["steps"][0]["done"] = json!(["new"]), "takes `new`"),
         (
@@ -188,6 +204,7 @@ fn an_upgrade_names_the_cause_of_its_refusal() {
             |it| (it["state"]["x"], it["steps"][2]["fields"]) = ("any?".into(), json!({"x": {"nullable": "state.x"}})),
             "`x` would be null",
         ),
+        (&["held"], |it| it["steps"][0]["fields"] = json!(["id", "cents"]), "without `cents`"),
         (&["held", "yes"], add_tax, "passed the place of the step \"tax\""),
         (&["held"], |it| it["steps"][0]["name"] = "other".into(), "\"hold\", which version 2 lacks"),
         (&["held"], |it| it["steps"][1]["wait"] = "yes".into(), ""),
