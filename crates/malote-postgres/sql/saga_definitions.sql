@@ -24,8 +24,9 @@ ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key 
 SELECT outline FROM malote.saga_definition ORDER BY definition, version
 
 -- name: list_saga_documents
--- The stored documents, except those of test_saga(). `malote check` also reads the tables of 0.5.0, which lack a column.
-SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded
+-- The stored documents, except those of test_saga(). `malote check` also reads the tables of 0.5.0, which lack two columns.
+SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded,
+       coalesce(to_jsonb(d) ->> 'members', '{}') AS members
   FROM malote.saga_document d JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
 
 -- name: list_saga_timer_types
@@ -50,6 +51,14 @@ SELECT FROM malote.declaration d JOIN malote.release r ON r.consumer = d.service
 -- name: lock_saga_documents
 -- Admits one writer of documents at a time. Readers do not wait.
 SELECT pg_advisory_xact_lock(hashtextextended('malote saga documents malote.', 0))
+
+-- name: check_unfinished_sagas
+-- Returns a row if a saga of definition $1 and version $2 has one of the statuses $3.
+SELECT FROM malote.saga WHERE NOT removed AND definition = $1 AND version = $2 AND status = ANY ($3) LIMIT 1
+
+-- name: save_saga_members
+-- Sets the members $3 of version $2 of saga $1.
+UPDATE malote.saga_document SET members = $3 WHERE definition = $1 AND version = $2
 
 -- name: save_saga_topics
 -- Adds the default topics $3 to version $2 of saga $1. Others stay, since this writer may lack the files that name them.

@@ -156,6 +156,7 @@ fn page(visit: &Visit, request: &Request, preview: &Preview, form: &ActForm, err
         @if let Some(step) = &request.step { p { "Step: " strong { (sanitize(step)) } } }
         @if let Some(signal) = &request.signal { p { "Signal: " strong { (plain(signal)) } } }
         @if let Some(version) = request.to_version { p { "To version: " strong { (version) } } }
+        @for step in &request.keep_conditions { p { "The condition of " strong { (plain(step)) } " keeps its result." } }
         @if request.force_stale { p.notice { "Includes dead letters whose key has had a newer message handled, or an older one fail again." } }
         (overtaking(report))
         (excluded(report))
@@ -255,6 +256,11 @@ pub(super) fn refusals(request: &Request, report: &Report, visit: &Visit) -> Mar
                     ul.plain { @for (cause, sagas) in &report.refused_by_cause {
                         li { strong { (count(*sagas, "saga")) } p.why { (layout::prose(cause)) } }
                     } }
+                }
+                @for step in report.unconfirmed_conditions.iter().filter(|_| visit.may(request.action.needs())) {
+                    @let keep_conditions = [&request.keep_conditions[..], std::slice::from_ref(step)].concat();
+                    @let keeping = Request { keep_conditions, continuation: None, ..request.clone() };
+                    p { a.button href=(target::link(&keeping)) { "Keep the result of the condition of " (plain(step)) } }
                 }
                 @if visit.may(request.action.needs()) && report.refused.iter().any(|one| one.stale) {
                     @let forced = Request { force_stale: true, ..request.clone() };

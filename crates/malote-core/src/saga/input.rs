@@ -74,15 +74,24 @@ const UPGRADE: &str = "@version ";
 impl SagaAction {
     /// Moves an instance of a saga document to another version.
     #[doc(hidden)]
-    pub fn upgrade(version: u32) -> Self {
-        Self::Retry { step: Some(format!("{UPGRADE}{version}")) }
+    pub fn upgrade(version: u32, kept_conditions: &[String]) -> Self {
+        // a step's name has no control characters
+        let lines = kept_conditions.iter().fold(format!("{UPGRADE}{version}"), |lines, step| lines + "\n" + step);
+        Self::Retry { step: Some(lines) }
+    }
+
+    /// The steps whose conditions keep their results in an upgrade.
+    #[doc(hidden)]
+    pub fn kept_conditions(&self) -> Vec<String> {
+        let Self::Retry { step: Some(step) } = self else { return Vec::new() };
+        step.lines().skip(1).map(str::to_owned).collect()
     }
 
     /// The version to which it moves the instance.
     #[doc(hidden)]
     pub fn upgrade_target(&self) -> Option<u32> {
         let Self::Retry { step: Some(step) } = self else { return None };
-        step.strip_prefix(UPGRADE)?.parse().ok()
+        step.strip_prefix(UPGRADE)?.lines().next()?.parse().ok()
     }
 
     /// The step that it names.

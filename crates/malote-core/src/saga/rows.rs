@@ -101,7 +101,11 @@ impl RequestedAction {
     pub fn target(&self) -> String {
         match (self.deed.step(), self.deed.upgrade_target()) {
             (Some(step), _) => format!("saga {}, step {step}", self.saga),
-            (_, Some(version)) => format!("saga {}, to version {version}", self.saga),
+            (_, Some(version)) => {
+                let kept =
+                    self.deed.kept_conditions().into_iter().map(|step| format!(", keeping the condition of {step}"));
+                format!("saga {}, to version {version}{}", self.saga, String::from_iter(kept))
+            }
             _ => format!("saga {}", self.saga),
         }
     }

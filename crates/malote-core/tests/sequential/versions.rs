@@ -120,7 +120,7 @@ impl World<'_> {
         let (from, to) = (&self.documents[self.index()], &self.documents[1 - self.index()]);
         if let Ok(upgraded) = Upgrade::new(from, to).apply(&self.instance) {
             (self.instance, self.upgrades) = (upgraded, self.upgrades + 1);
-            self.act(SagaAction::upgrade(to.version()));
+            self.act(SagaAction::upgrade(to.version(), &[]));
         }
     }
 

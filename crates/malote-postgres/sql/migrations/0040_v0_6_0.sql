@@ -10,7 +10,7 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 
 -- Changes to tables and indexes, and dropped functions.
 ALTER TABLE malote.saga ADD COLUMN seed text, ADD COLUMN is_validated boolean;
-ALTER TABLE malote.saga_document ADD COLUMN is_guarded boolean;
+ALTER TABLE malote.saga_document ADD COLUMN is_guarded boolean, ADD COLUMN members text;
 CREATE TABLE malote.saga_signal (
     saga       uuid    NOT NULL,
     step       text    NOT NULL,

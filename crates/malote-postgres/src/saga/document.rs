@@ -1,7 +1,11 @@
 //! Stores saga documents. A stored version never changes, so every process coordinates its sagas alike.
 
 use crate::{Postgres, error::unwritable};
-use malote_core::{Class, StoreError, internal::document::Document, saga::Status};
+use malote_core::{
+    Class, StoreError,
+    internal::document::{Document, Members},
+    saga::Status,
+};
 use sqlx::{FromRow, PgConnection, postgres::PgRow};
 
 /// A row of `list_saga_documents`.
@@ -12,6 +16,16 @@ struct StoredDocument {
     text: String,
     topics: String,
     is_unguarded: bool,
+    members: String,
+}
+
+impl StoredDocument {
+    fn parse(&self) -> Result<Document, String> {
+        let topics = serde_json::from_str(&self.topics).map_err(|error| error.to_string())?;
+        let members = serde_json::from_str(&self.members).map_err(|error| error.to_string())?;
+        let document = Document::parse(&self.text)?.with_default_topics(topics).with_members(members);
+        Ok(document.stored_unguarded(self.is_unguarded))
+    }
 }
 
 #[doc(hidden)]
@@ -35,16 +49,11 @@ impl Postgres {
     pub async fn saga_documents_of(&self, service: Option<&str>) -> Result<Vec<(String, Document)>, StoreError> {
         let stored = self.inner.fetch_all(self.inner.sql.list_saga_documents.query()).await.and_then(decode);
         let stored = stored.map_err(|error| self.inner.failed("reading saga documents", error))?;
-        let parse = |StoredDocument { name, version, text, topics, is_unguarded, .. }: &StoredDocument| {
-            let topics = serde_json::from_str(topics).map_err(|error| error.to_string());
-            topics
-                .and_then(|topics| {
-                    Ok(Document::parse(text)?.with_default_topics(topics).stored_unguarded(*is_unguarded))
-                })
-                .map_err(|why| {
-                    let doing = format!("reading the stored version {version} of saga {name:?}");
-                    refusal(doing, format!("{why}; a newer release may have stored it"))
-                })
+        let parse = |stored: &StoredDocument| {
+            stored.parse().map_err(|why| {
+                let doing = format!("reading the stored version {} of saga {:?}", stored.version, stored.name);
+                refusal(doing, format!("{why}; a newer release may have stored it"))
+            })
         };
         let selected = stored.iter().filter(|stored| service.is_none_or(|service| stored.service == service));
         selected.map(|stored| Ok((stored.service.clone(), parse(stored)?))).collect()
@@ -97,8 +106,10 @@ impl Postgres {
         }
         let stored = versions.iter().find(|stored| stored.version == version);
         // parsed again, since the canonical form may differ between releases
-        if stored.is_some_and(|stored| Document::parse(&stored.text).is_ok_and(|stored| stored == *document)) {
-            return Ok(Ok(()));
+        let next = versions.iter().map(|stored| stored.version).fold(version, i64::max) + 1;
+        let needs_version = |why: &str| format!("{why}; give it a new version, such as {next}");
+        if let Some(stored) = stored.and_then(|stored| stored.parse().ok()).filter(|stored| stored == document) {
+            return Ok(self.write_members(tx, &stored, document).await?.map_err(|why| needs_version(&why)));
         }
         if let Some(key) = document.recent_key()
             && self.inner.sql.check_earlier_sidecars.query().bind(service).fetch_optional(&mut *tx).await?.is_some()
@@ -112,29 +123,56 @@ impl Postgres {
         let insert = self.inner.sql.insert_saga_document.query().bind(name).bind(version).bind(outline);
         let insert = insert.bind(service).bind(document.key()).bind(text);
         let insert = insert.bind(replaces && stored.is_some()).bind(Status::names(false));
-        if insert.execute(tx).await?.rows_affected() == 1 {
-            return Ok(Ok(()));
+        if insert.execute(&mut *tx).await?.rows_affected() == 1 {
+            return self.save_members(tx, document, document.members()).await.map(Ok);
         }
         let why = match (stored, replaces) {
             (None, _) => "a Rust definition has this name and version",
             (Some(_), false) => "it differs from the stored document of this version",
             (Some(_), true) => "it differs from the stored document of this version, which has unfinished sagas",
         };
-        let next = versions.iter().map(|stored| stored.version).fold(version, i64::max) + 1;
-        Ok(Err(format!("{why}; give it a new version, such as {next}")))
+        Ok(Err(needs_version(why)))
+    }
+
+    /// The members are not part of a document, so they may change under one version, unless that is unsafe for its sagas.
+    async fn write_members(
+        &self,
+        tx: &mut PgConnection,
+        stored: &Document,
+        declared: &Document,
+    ) -> Result<Result<(), String>, sqlx::Error> {
+        if [stored.members(), &Members::default()].contains(&declared.members()) {
+            return Ok(Ok(()));
+        }
+        let check = self.inner.sql.check_unfinished_sagas.query().bind(stored.name()).bind(i64::from(stored.version()));
+        let mut members = Members::default();
+        if check.bind(Status::names(false)).fetch_optional(&mut *tx).await?.is_some() {
+            if let Some(why) = stored.needs_new_version(declared) {
+                return Ok(Err(format!("it has unfinished sagas, and {why}")));
+            }
+            members.extend(stored.members());
+        }
+        members.extend(declared.members());
+        self.save_members(tx, stored, &members).await.map(Ok)
+    }
+
+    async fn save_members(&self, tx: &mut PgConnection, of: &Document, members: &Members) -> Result<(), sqlx::Error> {
+        let save = self.inner.sql.save_saga_members.query().bind(of.name()).bind(i64::from(of.version()));
+        save.bind(serde_json::to_string(members).map_err(unwritable)?).execute(tx).await.map(drop)
     }
 }
 
 fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
-    let rows = rows.iter().map(<(String, i64, String, String, String, bool)>::from_row);
+    let rows = rows.iter().map(<(String, i64, String, String, String, bool, String)>::from_row);
     rows.map(|row| {
-        row.map(|(name, version, service, text, topics, is_unguarded)| StoredDocument {
+        row.map(|(name, version, service, text, topics, is_unguarded, members)| StoredDocument {
             name,
             version,
             service,
             text,
             topics,
             is_unguarded,
+            members,
         })
     })
     .collect()

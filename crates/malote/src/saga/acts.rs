@@ -124,7 +124,7 @@ impl<S: ServiceStore> Coordinator<S> {
         let (mut input, mut former) = (Input::Act(request.act.clone(), request.deed.clone()), None);
         if let (Some(to), Loaded::Present(instance)) = (request.deed.upgrade_target(), &mut loaded) {
             former = Some(instance.version);
-            input = match Box::pin(self.upgrade(tx, instance, to, &request.act)).await? {
+            input = match Box::pin(self.upgrade(tx, instance, to, request)).await? {
                 Ok(input) => input,
                 Err(Obstacle::Denied(why)) => return Ok(Execution::Denied(why)),
                 Err(Obstacle::NotLoaded) => return Ok(Execution::Postponed),

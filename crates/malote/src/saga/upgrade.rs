@@ -8,7 +8,7 @@ use malote_core::{
         document::{Document, Upgrade},
         operator::Query,
     },
-    saga::{Input, SagaAction, Stored},
+    saga::{Input, RequestedAction, Stored},
 };
 
 /// Why an upgrade is not executed.
@@ -29,7 +29,7 @@ impl<S: ServiceStore> Coordinator<S> {
         tx: &mut S::Tx,
         instance: &mut Stored,
         to: u32,
-        act: &AuditInfo,
+        request: &RequestedAction,
     ) -> Outcome<Result<Input, Obstacle>> {
         let (name, from, store) = (&instance.definition, instance.version, self.store());
         let (source, target) = match (self.document(name, from), self.document(name, to)) {
@@ -45,13 +45,13 @@ impl<S: ServiceStore> Coordinator<S> {
                 "a sidecar from before release 0.6.0 has run within the last two minutes; try again once none runs";
             return Ok(Err(Obstacle::Denied(why.into())));
         }
-        match Upgrade::new(source, target).apply(instance) {
+        match Upgrade::new(source, target).keeping(&request.deed.kept_conditions()).apply(instance) {
             Ok(upgraded) => *instance = upgraded,
             Err(why) => return Ok(Err(Obstacle::Denied(why))),
         }
         let save = Query::new("save_saga_version").bind(instance.id).bind(i64::from(to));
         execute(store, tx, "upgrading a saga", save).await?;
-        let reason = format!("from version {from} to {to}: {}", act.reason);
-        Ok(Ok(Input::Act(AuditInfo { reason, ..act.clone() }, SagaAction::upgrade(to))))
+        let reason = format!("from version {from} to {to}: {}", request.act.reason);
+        Ok(Ok(Input::Act(AuditInfo { reason, ..request.act.clone() }, request.deed.clone())))
     }
 }

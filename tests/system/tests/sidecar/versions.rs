@@ -147,6 +147,57 @@ async fn a_command_in_flight_gets_new_defaults_and_a_lost_upgrade_is_reported() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_renamed_member_is_found_by_the_stored_schemas() {
+    let Some(mut scene) = Scene::start(&["--command", "charge"]).await else { return };
+    let declare = |scene: &mut Scene, version: u32, member: &str| {
+        let mut document = order(1);
+        (document["version"], document["state"]["line"]) = (version.into(), "object".into());
+        document["steps"][1]["fields"] = json!(["line"]);
+        let schema = json!({"properties": {"line": {"properties": {member: {"default": 0}}}}});
+        let answers = [json!({"type": "charge", "done": "charge.done", "schema": schema})];
+        scene.declare("declaration = 'job.json'", &json!({"service": "app", "answers": answers, "sagas": [document]}));
+    };
+    let deploy = async |scene: &mut Scene, version, member| {
+        scene.terminate().await;
+        declare(scene, version, member);
+        scene.fleet.restart(0);
+        scene.fleet.ready(0).await;
+    };
+    deploy(&mut scene, 1, "price").await;
+    scene.execute(r#"SELECT malote.start_saga('app', 'job', '{"n": 1, "line": {"price": 5}}')"#).await;
+
+    declare(&mut scene, 1, "amount");
+    let (code, text) = scene.operate(&format!("check --store {}", scene.url));
+    assert!(code == 1 && text.contains("the state's type has changed"), "{code}: {text}");
+
+    deploy(&mut scene, 2, "amount").await;
+    scene.approve(1).await;
+    scene.until_saga("status = 'stuck' AND reason LIKE '%`line.amount` instead of `line.price`%'").await;
+    assert!(scene.upgrade("--to 2").1.contains("a value in `line.price`"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_upgrade_keeps_the_result_of_a_condition_function_only_on_request() {
+    let sagas = [1, 2].map(|version| {
+        let mut document = order(1);
+        (document["version"], document["state"]["when:charge"]) = (version.into(), "boolean?".into());
+        document["messages"]["tax"] = json!({"done": "tax.done"});
+        let (name, done) = ("charge.when", json!({"when:charge": "reply.holds"}));
+        let condition =
+            json!({"name": name, "send": "tax", "stuck_on_failure": true, "done": done, "nothing_to_undo": true});
+        document["steps"].as_array_mut().unwrap().insert(0, condition);
+        document
+    });
+    let Some(mut scene) = Scene::of_versions(&sagas).await else { return };
+    scene.execute(r#"SELECT malote.start_saga('app', 'job', '{"n": 1}', 1)"#).await;
+    scene.run_function("tax", r#"{"holds": false}"#).await;
+    let (code, text) = scene.upgrade("--to 2");
+    assert!(code == 3 && text.contains("--keep-condition \"charge\""), "{code}: {text}");
+    assert_eq!(scene.upgrade("--to 2 --keep-condition charge").0, 0);
+    assert!(scene.operate("audit").1.contains("keeping the condition of charge"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_end_function_gets_the_status_and_the_reason() {
     let mut document = order(1);
     document["on_end"] = json!({"function": {"publish": "end", "fields": ["n"]}});

@@ -125,9 +125,9 @@ impl SagaActionArgs {
     }
 
     /// Even one saga gets the report of many, since its preview has the checks.
-    pub async fn upgrade(&self, version: u32) -> Result<Exit, CommandError> {
+    pub async fn upgrade(&self, version: u32, keep_conditions: Vec<String>) -> Result<Exit, CommandError> {
         let request = self.batch.request(Action::SagaUpgrade, Selection::default());
-        self.run_on_selection(Request { to_version: Some(version), ..request }).await
+        self.run_on_selection(Request { to_version: Some(version), keep_conditions, ..request }).await
     }
 
     async fn run_on_selection(&self, request: Request) -> Result<Exit, CommandError> {

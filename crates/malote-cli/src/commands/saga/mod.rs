@@ -86,6 +86,9 @@ enum Command {
         /// Target version, which may be a lower one
         #[arg(long, value_name = "VERSION")]
         to: u32,
+        /// Also move sagas that have passed this step's condition, a function; it keeps its result. May be repeated
+        #[arg(long, value_name = "STEP")]
+        keep_condition: Vec<String>,
         #[command(flatten)]
         options: SagaActionArgs,
     },
@@ -181,6 +184,6 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         }
         Command::Compensate { options } => options.run(SagaAction::Compensate).await,
         Command::Abandon { options } => options.run(SagaAction::Abandon).await,
-        Command::Upgrade { to, options } => options.upgrade(*to).await,
+        Command::Upgrade { to, keep_condition, options } => options.upgrade(*to, keep_condition.clone()).await,
     }
 }

@@ -120,7 +120,7 @@ impl Action {
             Step => matches!(self, Self::SagaRetry | Self::SagaSkip),
             Reply => self == Self::SagaSkip,
             Signal | Payload => self == Self::SagaSignal,
-            ToVersion => self == Self::SagaUpgrade,
+            ToVersion | KeepCondition => self == Self::SagaUpgrade,
             // an erasure is one transaction, for one key
             All | Rate | Limit | Continue => self != Self::Erase,
         }
@@ -154,6 +154,7 @@ pub(super) enum Parameter {
     Reply,
     Payload,
     ToVersion,
+    KeepCondition,
     Rate,
     Limit,
     Continue,
@@ -187,6 +188,7 @@ impl Parameter {
             Self::Reply => "reply",
             Self::Payload => "payload",
             Self::ToVersion => "to",
+            Self::KeepCondition => "keep-condition",
             Self::Rate => "rate",
             Self::Limit => "limit",
             Self::Continue => "continue",

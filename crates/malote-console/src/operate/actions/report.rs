@@ -4,7 +4,10 @@ use super::{Continuation, Id, Request};
 use crate::operate::{keys::key_of_lane, story::event_label, text::count};
 use malote_core::internal::{LaneKey, operator::LaneId};
 use serde::Serialize;
-use std::{collections::BTreeMap, fmt};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
 /// What a run has done so far. The command and the API print it as JSON.
 #[derive(Clone, Debug, Serialize)]
@@ -30,6 +33,9 @@ pub struct Report {
     /// The number of sagas that an upgrade refuses for each cause.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub refused_by_cause: BTreeMap<String, u64>,
+    /// The steps whose conditions refused sagas have passed, and that the request could keep.
+    #[serde(skip)]
+    pub unconfirmed_conditions: BTreeSet<String>,
     /// The number of rows that needed no action when the run reached them.
     pub skipped: u64,
     /// The number of rows that the run has not reached.
@@ -54,6 +60,7 @@ impl Report {
             refused: Vec::new(),
             refused_total: 0,
             refused_by_cause: BTreeMap::new(),
+            unconfirmed_conditions: BTreeSet::new(),
             skipped: 0,
             remaining: 0,
             continuation: request.continuation.clone(),

@@ -205,6 +205,9 @@ pub struct Request {
     /// The version to which sagas are upgraded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to_version: Option<u32>,
+    /// The steps whose conditions are functions, and keep their results in an upgrade.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub keep_conditions: Vec<String>,
 }
 
 impl Request {
@@ -225,6 +228,7 @@ impl Request {
             reply: None,
             signal: None,
             to_version: None,
+            keep_conditions: Vec::new(),
         }
     }
 
@@ -346,7 +350,8 @@ impl Request {
         ];
         let flags = flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| (flag, None));
         let statuses = select.status.iter().map(|status| (Parameter::Status, Some(status.as_str().to_owned())));
-        flags.chain(statuses).chain(values.into_iter().filter(|(_, value)| value.is_some())).collect()
+        let kept = self.keep_conditions.iter().map(|step| (Parameter::KeepCondition, Some(step.clone())));
+        flags.chain(statuses).chain(values.into_iter().filter(|(_, value)| value.is_some())).chain(kept).collect()
     }
 
     /// What operators call the field `reply`.

@@ -17,15 +17,18 @@ impl Run<'_> {
         };
         let (to, mut upgrades, mut requests) = (request.to_version.unwrap_or_default(), BTreeMap::new(), Vec::new());
         for saga in sagas.iter().filter(|saga| saga.version != to) {
-            let upgrade =
-                upgrades.entry((&saga.definition, saga.version)).or_insert_with(|| plan(&documents, saga, to));
+            let upgrade: &mut Result<_, String> = upgrades
+                .entry((&saga.definition, saga.version))
+                .or_insert_with(|| Ok(plan(&documents, saga, to)?.keeping(&request.keep_conditions)));
             match upgrade.as_ref().map_err(String::clone).and_then(|it| Ok(it.next_commands(&it.apply(saga)?))) {
                 Ok(commands) => {
                     let commands = commands.into_iter().map(|(kind, is_certain)| marked(kind, !is_certain)).collect();
                     self.sample.add(Item { commands, ..Item::from(saga) });
-                    requests.push((saga.id, SagaAction::upgrade(to)));
+                    requests.push((saga.id, SagaAction::upgrade(to, &request.keep_conditions)));
                 }
                 Err(why) => {
+                    let conditions = upgrade.iter().flat_map(|it| it.unconfirmed_conditions(&saga.legs, saga.heading));
+                    self.report.unconfirmed_conditions.extend(conditions.map(str::to_owned));
                     *self.report.refused_by_cause.entry(why.clone()).or_default() += 1;
                     self.refuse(Id::Uuid(saga.id), why, false);
                 }

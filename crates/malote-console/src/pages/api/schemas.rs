@@ -98,6 +98,10 @@ fn action(required: &[&str]) -> Value {
         "signal": field(Format::Text, "The type of the signal to send"),
         "payload": field(Format::Text, "The payload of the signal, as JSON text; `{}` by default"),
         "to_version": field(Format::Integer(1, u32::MAX), "The version to which `saga_upgrade` moves the sagas"),
+        "keep_conditions": {
+            "type": "array", "items": Format::Text.schema(),
+            "description": "The steps whose conditions are functions, and keep their results in `saga_upgrade`",
+        },
     });
     closed(&properties, required)
 }

@@ -10,6 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The new name of each renamed step.
 pub(super) type Renames = BTreeMap<String, String>;
 
+/// Begins the field in which a library keeps the result of a function that is a condition.
+pub(super) const CONDITION_FIELD: &str = "when:";
+
 /// A step with its stage.
 pub(super) type Placed<'d> = (usize, &'d Step);
 
@@ -98,9 +101,14 @@ impl<'d> Call<'d> {
     }
 
     pub fn source(self, path: &'d Path) -> Option<&'d str> {
+        self.step().map_or(path.field(), |step| step.source(path))
+    }
+
+    /// `None` for the end function.
+    pub fn step(self) -> Option<&'d Step> {
         match self.role {
-            Role::Step((_, step)) | Role::Undo((_, step)) => step.source(path),
-            Role::End => path.field(),
+            Role::Step((_, step)) | Role::Undo((_, step)) => Some(step),
+            Role::End => None,
         }
     }
 
@@ -135,10 +143,21 @@ impl Step {
         self.request.updates().iter().any(|update| update.writes(field))
     }
 
+    /// The fields that its condition compares.
+    pub fn compares(&self) -> impl Iterator<Item = &str> {
+        let comparisons = self.request.when.iter().flat_map(|when| when.comparisons());
+        comparisons.flat_map(|one| one.paths()).filter_map(Path::field)
+    }
+
     /// The fields on which its condition and its parts depend.
     pub fn entry_reads(&self) -> impl Iterator<Item = &str> {
-        let compared = self.request.when.iter().flat_map(|when| when.comparisons()).flat_map(|one| one.paths());
-        compared.chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)
+        self.compares().chain(self.each.iter().filter_map(|each| each.source.field()))
+    }
+
+    /// The step whose condition its function is.
+    pub fn decides(&self) -> Option<&str> {
+        let is_condition = self.request.done.0.keys().any(|target| target.starts_with(CONDITION_FIELD));
+        self.name.strip_suffix(".when").filter(|_| is_condition)
     }
 
     /// Whether the reply to one of its compensations sets a field.

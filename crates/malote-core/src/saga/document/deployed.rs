@@ -5,6 +5,7 @@ use super::{
     calls::{Call, Renames, are_same},
     hazards::Pair,
     json::{self, Json},
+    members::field_of,
     node::Node,
     path::Scope,
 };
@@ -85,8 +86,13 @@ impl Deployed {
     pub fn fit(&self, document: &Document, kind: &str, stored: &[Document]) -> Fit {
         let Some(call) = document.model.call(kind) else { return Fit::Safe };
         if self.is_behind(document) {
-            let is_same = |(_, own): (&Document, Call<'_>)| {
-                are_same(own.inputs, call.inputs) && are_same(&own.results, &call.results)
+            let is_same = |(lower, own): (&Document, Call<'_>)| {
+                let (members, own_members) = (&document.members, &lower.members);
+                let mut different = members.missing_in(own_members).chain(own_members.missing_in(members));
+                let used = BTreeSet::from_iter(call.reads().into_iter().chain(call.changes()));
+                are_same(own.inputs, call.inputs)
+                    && are_same(&own.results, &call.results)
+                    && !different.any(|member| used.contains(field_of(member)))
             };
             return Fit::Ahead {
                 is_compatible: document.is_unguarded || self.answer(document, call).is_some_and(is_same),
@@ -108,8 +114,9 @@ impl Deployed {
             let is_between = |it: &&Document| {
                 it.name() == today.name() && (document.version() + 1..today.version()).contains(&it.version())
             };
-            let between = &Vec::from_iter(stored.iter().filter(is_between).map(|it| &*it.model));
-            for mut hazard in (Pair { old, new, renames: today.renames(), between }).hazards() {
+            let between = &Vec::from_iter(stored.iter().filter(is_between));
+            let members = [&*document.members, &*today.members];
+            for mut hazard in (Pair { old, new, members, renames: today.renames(), between }).hazards() {
                 hazard.is_tolerated = is_tolerated;
                 all.push(hazard);
             }
@@ -140,7 +147,8 @@ impl Deployed {
         });
         let conditions = new.steps().filter_map(|step| {
             let (_, own) = old.find(predecessor(step)?).filter(|_| step.stuck_on_failure)?;
-            let differs = !are_same(&own.request.when, &step.request.when) && own.name == step.name;
+            let is_reported = step.compares().any(|field| reported.contains(field));
+            let differs = !are_same(&own.request.when, &step.request.when) && own.name == step.name && !is_reported;
             differs.then(|| {
                 format!(
                     "they run today's function of {:?} under their own condition, unless you upgrade them",
@@ -203,6 +211,16 @@ impl Document {
     /// `None` unless it is from a service's declaration.
     pub fn options(&self) -> Option<&Options> {
         self.options.as_ref()
+    }
+
+    /// Why the functions of `declared`, an equal document, are unsafe for the instances of this stored one.
+    pub fn needs_new_version(&self, declared: &Self) -> Option<String> {
+        let (members, renames) = ([&*self.members, &*declared.members], self.renames());
+        let hazard = self.model.calls().find_map(|call| {
+            let own = (&*self.model, call);
+            Pair { old: own, new: own, members, renames, between: &[] }.of_members().next()
+        })?;
+        Some(format!("the state's type has changed: {hazard}"))
     }
 
     /// Takes the options of its declared copy.

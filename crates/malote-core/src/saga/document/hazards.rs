@@ -2,7 +2,8 @@
 
 use super::{
     Document,
-    calls::{Call, Placed, Renames, Role, are_same},
+    calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same},
+    members::{Members, field_of},
     model::{Model, Step},
 };
 use std::fmt;
@@ -37,6 +38,10 @@ enum Cause {
     ReadsUncertainResult(String),
     /// It is called for other parts; the field is the list of either version.
     OtherParts,
+    /// Its condition compares the field, and the instance's does not, so it may have left that test to the condition.
+    UntestedCondition,
+    /// The field is a new member of one that this step sets.
+    ReadsNewMember(String),
     NotPassed,
     NoConstantDefault,
     /// This version in between has another default.
@@ -49,9 +54,11 @@ enum Cause {
 pub(super) struct Pair<'d> {
     pub old: (&'d Model, Call<'d>),
     pub new: (&'d Model, Call<'d>),
+    /// Those of the earlier version, and of the later one.
+    pub members: [&'d Members; 2],
     pub renames: &'d Renames,
     /// The stored versions between the two.
-    pub between: &'d [&'d Model],
+    pub between: &'d [&'d Document],
 }
 
 impl Pair<'_> {
@@ -59,15 +66,53 @@ impl Pair<'_> {
         let (_, call) = self.new;
         let of_read = |field| self.read(field).or_else(|| self.read_later(field)).or_else(|| self.default(field));
         let of_changes = call.changes().filter_map(|field| self.change(field));
-        self.parts().into_iter().chain(call.reads().into_iter().filter_map(of_read)).chain(of_changes).collect()
+        let of_entry = self.parts().into_iter().chain(self.condition());
+        of_entry
+            .chain(call.reads().into_iter().filter_map(of_read))
+            .chain(of_changes)
+            .chain(self.of_members())
+            .collect()
+    }
+
+    /// A new member gets its default, which must stand in neither for a removed field nor for a step's result.
+    pub fn of_members(&self) -> impl Iterator<Item = Hazard> {
+        let ((new, call), [old_members, members]) = (self.new, self.members);
+        let reads = call.reads();
+        members.missing_in(old_members).filter(move |it| reads.contains(field_of(it))).filter_map(move |member| {
+            let may_precede = |stage| call.follows(stage) || matches!(call.role, Role::Undo(_));
+            let writer = new.placed_steps().find(|(stage, step)| may_precede(*stage) && step.writes(field_of(member)));
+            let differs = |other: &&&Document| {
+                other.members.default_of(member).is_some_and(|it| Some(it) != members.default_of(member))
+            };
+            let cause = match (self.removed_input(), writer) {
+                (Some(former), _) => Cause::Replaces(former.to_owned()),
+                (None, Some((_, writer))) => Cause::ReadsNewMember(writer.name.clone()),
+                (None, None) => Cause::ChangedDefault(self.between.iter().find(differs)?.version()),
+            };
+            Some(self.hazard(member, cause))
+        })
+    }
+
+    /// A field or a member that the earlier function reads, and the later version lacks.
+    fn removed_input(&self) -> Option<&str> {
+        let (reads, [old_members, members]) = (self.old.1.reads(), self.members);
+        let field = reads.iter().copied().find(|read| !self.new.0.state.contains_key(*read));
+        field.or_else(|| old_members.missing_in(members).find(|member| reads.contains(field_of(member))))
+    }
+
+    /// Only that function is stopped: an upgrade remains possible until it has run.
+    fn condition(&self) -> Option<Hazard> {
+        let (Role::Step((_, old)), Role::Step((_, new))) = (self.old.1.role, self.new.1.role) else { return None };
+        // the field of a function's result is named after its step, which may be renamed
+        let is_same =
+            |one: &str, other: &str| one == other || [one, other].iter().all(|it| it.starts_with(CONDITION_FIELD));
+        let field = new.compares().find(|field| !old.compares().any(|own| is_same(own, field)))?;
+        Some(Hazard { stages: 0, ..self.hazard(field, Cause::UntestedCondition) })
     }
 
     /// A function for a whole list must not be called for each element, nor for those of another list.
     fn parts(&self) -> Option<Hazard> {
-        let [old, new] = [self.old.1, self.new.1].map(|call| match call.role {
-            Role::Step((_, step)) | Role::Undo((_, step)) => step.each.as_ref().map(|each| &each.source),
-            Role::End => None,
-        });
+        let [old, new] = [self.old.1, self.new.1].map(|call| Some(&call.step()?.each.as_ref()?.source));
         let is_same = old.map(|path| (&path.root, &path.segments)) == new.map(|path| (&path.root, &path.segments));
         Some(self.hazard(new.or(old).filter(|_| !is_same)?.field()?, Cause::OtherParts))
     }
@@ -124,14 +169,14 @@ impl Pair<'_> {
         lacking.flat_map(|(_, value)| value.paths()).find(|path| call.source(path) == Some(field))?;
         let default = new.defaults.get(field);
         let differs =
-            |other: &&&Model| other.state.contains_key(field) && !are_same(&other.defaults.get(field), &default);
-        let cause = match old_call.reads().into_iter().find(|read| !new.state.contains_key(*read)) {
+            |other: &&Model| other.state.contains_key(field) && !are_same(&other.defaults.get(field), &default);
+        let cause = match self.removed_input() {
             _ if old.state.contains_key(field) => Cause::NotPassed,
             Some(former) => Cause::Replaces(former.to_owned()),
             None if default.is_none() && new.state.get(field).is_some_and(|it| !it.is_optional) => {
                 Cause::NoConstantDefault
             }
-            None => Cause::ChangedDefault(self.between.iter().find(differs)?.version),
+            None => Cause::ChangedDefault(self.between.iter().map(|it| &*it.model).find(differs)?.version),
         };
         Some(self.hazard(field, cause))
     }
@@ -176,7 +221,11 @@ impl Hazard {
             Cause::NoConstantDefault | Cause::Replaces(_) => String::new(),
             _ => format!(", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}`"),
         };
-        format!("Keep version {from} with its own functions{upgrade}. If the default is right for it, add a waiver")
+        let waived = match self.cause {
+            Cause::UntestedCondition => "the function is right without that test",
+            _ => "the default is right for it",
+        };
+        format!("Keep version {from} with its own functions{upgrade}. If {waived}, add a waiver for `{}`", self.field)
     }
 }
 
@@ -202,6 +251,15 @@ impl fmt::Display for Hazard {
             }
             Cause::OtherParts => {
                 write!(f, "has another `each` than in this version, so it would get other parts of `{field}`")
+            }
+            Cause::UntestedCondition if field.starts_with(CONDITION_FIELD) => {
+                write!(f, "runs only if a function as its condition holds, which this version does not call")
+            }
+            Cause::UntestedCondition => {
+                write!(f, "runs only if a condition on `{field}` holds, which this version does not test")
+            }
+            Cause::ReadsNewMember(step) => {
+                write!(f, "reads the new field `{field}`, which the step {step:?} may set, but has not for older sagas")
             }
             Cause::NotPassed => {
                 write!(f, "reads `{field}`, but would get its default, since this version does not pass it")

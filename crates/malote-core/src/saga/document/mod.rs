@@ -4,7 +4,7 @@
 //!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
 //!           positions                        ├─▶ check.rs, flow.rs: problems; warnings.rs
 //!                                            ├─▶ functions.rs: for the sidecar that runs them
-//!                                            ├─▶ calls.rs, hazards.rs, deployed.rs, upgrade.rs: between two versions
+//!                                            ├─▶ calls.rs, members.rs, hazards.rs, deployed.rs, upgrade.rs: between two versions
 //!                                            └─▶ interface.rs, samples.rs: for `malote saga check`
 //! ```
 //!
@@ -23,6 +23,7 @@ mod hazards;
 mod interface;
 mod json;
 mod lost_updates;
+mod members;
 mod model;
 mod node;
 mod parse;
@@ -43,6 +44,7 @@ pub use functions::Function;
 pub use hazards::Hazard;
 pub use interface::{Field, Payload};
 pub use json::Type;
+pub use members::Members;
 pub use samples::Samples;
 pub use scenario::{Scenario, ScenarioInput};
 pub use state::State;
@@ -68,6 +70,7 @@ pub struct Document {
     canonical: Arc<str>,
     default_topics: BTreeMap<String, String>,
     options: Option<Options>,
+    members: Arc<Members>,
     is_unguarded: bool,
 }
 
@@ -83,11 +86,21 @@ impl Document {
         let root = Node::root(text)?;
         let members = root.members()?;
         match members.get("sagas") {
-            Some(sagas) => sagas.list(|saga| {
-                let document = Self::from_node(&saga.with_depth_reset())?;
-                let options = Options::parse(members.get("saga_options"), document.name(), document.version())?;
-                Ok(Self { options: Some(options), ..document })
-            }),
+            Some(sagas) => {
+                let documents = sagas.list(|saga| Self::from_node(&saga.with_depth_reset()))?;
+                let declaration = serde_json::from_str(root.raw.get()).unwrap_or_default();
+                let declared = |document: &Self| {
+                    let (name, version) = (document.name(), document.version());
+                    let options = Some(Options::parse(members.get("saga_options"), name, version)?);
+                    let document = Self { options, ..document.clone() };
+                    // the declared schemas are those of the highest version
+                    Ok(match documents.iter().any(|other| other.name() == name && other.version() > version) {
+                        true => document,
+                        false => document.clone().with_members(Members::declared(&document.model, &declaration)),
+                    })
+                };
+                documents.iter().map(declared).collect()
+            }
             None if members.contains_key("service") && !members.contains_key("saga") => Ok(Vec::new()),
             None => Ok(vec![Self::from_node(&root)?]),
         }
@@ -99,7 +112,14 @@ impl Document {
         let canonical = serde_json::to_string(&model).map_err(|error| error.to_string())?;
         check_size(&canonical, " with its lists of fields expanded")?;
         let (model, canonical) = (Arc::new(model), canonical.into());
-        Ok(Self { model, canonical, default_topics: BTreeMap::new(), options: None, is_unguarded: false })
+        Ok(Self {
+            model,
+            canonical,
+            default_topics: BTreeMap::new(),
+            options: None,
+            members: Arc::default(),
+            is_unguarded: false,
+        })
     }
 
     pub fn name(&self) -> &str {

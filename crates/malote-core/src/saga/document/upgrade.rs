@@ -4,6 +4,7 @@ use super::{
     Document, State,
     calls::are_same,
     json,
+    members::{Members, field_of},
     model::{Model, Request, Step},
     value::split_target,
 };
@@ -17,12 +18,29 @@ type Check = Result<(), String>;
 pub struct Upgrade<'d> {
     from: &'d Model,
     to: &'d Model,
+    /// Those of the two versions.
+    members: [&'d Members; 2],
     saga: Saga<State>,
+    kept_conditions: &'d [String],
 }
 
 impl<'d> Upgrade<'d> {
     pub fn new(from: &'d Document, to: &'d Document) -> Self {
-        Self { from: &from.model, to: &to.model, saga: to.saga() }
+        let members = [from.members(), to.members()];
+        Self { from: &from.model, to: &to.model, members, saga: to.saga(), kept_conditions: &[] }
+    }
+
+    /// Accepts the results that the conditions of these steps have had, although they are functions.
+    pub fn keeping(self, kept_conditions: &'d [String]) -> Self {
+        Self { kept_conditions, ..self }
+    }
+
+    /// The steps whose conditions are functions that may have run for an instance, and are not kept. The documents cannot tell
+    /// whether the target's function would decide otherwise.
+    pub fn unconfirmed_conditions(&self, legs: &[Leg], heading: Direction) -> impl Iterator<Item = &'d str> {
+        let has_run = move |step: &&Step| legs.iter().any(|leg| leg.id.step == step.name && leg.doing.asks > 0);
+        let conditions = self.to.steps().filter(move |_| heading == Direction::Do).filter(has_run);
+        conditions.filter_map(Step::decides).filter(|step| !self.kept_conditions.iter().any(|kept| kept == step))
     }
 
     /// Returns the instance in the target version. The upgrade's action then lets it proceed.
@@ -49,8 +67,15 @@ impl<'d> Upgrade<'d> {
             self.check_entry((old, new), stage, &legs, &instance)?;
             legs.into_iter().try_for_each(|leg| self.check_leg((old, new), leg))?;
         }
+        self.check_new_members(&instance)?;
         self.check_kept_signals(&instance)?;
         self.saga.fits(&instance).map_err(|why| format!("it does not fit version {version}: {why}"))?;
+        if let Some(step) = self.unconfirmed_conditions(&instance.legs, instance.heading).next() {
+            return Err(format!(
+                "it has passed the condition of {step:?}, a function that may decide otherwise in version {version}. \
+                 If its result is still right, add `--keep-condition {step:?}`"
+            ));
+        }
         instance.into_stored().map_err(|error| error.to_string())
     }
 
@@ -118,13 +143,17 @@ impl<'d> Upgrade<'d> {
 
     /// A value must not be lost with its field: a lower version would ignore it, and a new field may be its new name.
     fn check_dropped_fields(&self, state: &State) -> Check {
-        let (from, to) = (self.from, self.to);
-        let may_matter = to.version < from.version || to.state.keys().any(|field| !from.state.contains_key(field));
+        let (from, to, [old_members, members]) = (self.from, self.to, self.members);
+        let may_matter = to.version < from.version
+            || to.state.keys().any(|field| !from.state.contains_key(field))
+            || members.missing_in(old_members).next().is_some();
         let has_value = |field: &&String| {
             let default = from.defaults.get(*field).map(|value| value.get());
             state.get(field).is_some_and(|value| Some(value.get()) != default && json::is_set(value))
         };
-        match from.state.keys().filter(|field| may_matter && !to.state.contains_key(*field)).find(has_value) {
+        let fields = from.state.keys().filter(|field| !to.state.contains_key(*field)).filter(has_value);
+        let members = old_members.missing_in(members).filter(|member| old_members.has_value(member, state));
+        match may_matter.then(|| fields.map(String::as_str).chain(members).next()).flatten() {
             Some(field) => Err(format!("it has a value in `{field}`, which version {} lacks", to.version)),
             None => Ok(()),
         }
@@ -139,6 +168,24 @@ impl<'d> Upgrade<'d> {
             let version = self.to.version;
             Err(format!("the new field `{field}` would be null, since version {version} states no default; make it optional or not nullable"))
         })
+    }
+
+    /// A default must not stand in for a member that a step may set in the target.
+    fn check_new_members(&self, instance: &Instance<State>) -> Check {
+        let [old_members, members] = self.members;
+        for member in members.missing_in(old_members).filter(|member| !members.has_value(member, &instance.state)) {
+            // a signal is read by the target's mapping, but a function in flight may be either version's
+            let has_run = |step: &Step, leg: &Leg| {
+                leg.id.step == step.name
+                    && (leg.doing.answer.is_some() || (step.stuck_on_failure && leg.doing.asks > 0))
+            };
+            let mut writers = self.to.steps().filter(|step| step.writes(field_of(member)));
+            if let Some(step) = writers.find(|step| instance.legs.iter().any(|leg| has_run(step, leg))) {
+                let (name, version) = (&step.name, self.to.version);
+                return Err(format!("it has run the step {name:?}, which may set `{member}` in version {version}"));
+            }
+        }
+        Ok(())
     }
 
     /// The target's condition and parts must have given a reached step the same legs.

@@ -170,13 +170,126 @@ fn a_lower_release_stands_in_only_for_a_function_with_the_same_fields() {
     assert_eq!([stands_in("hold"), stands_in("charge")], [true, false]);
 }
 
+fn add_condition_function(document: &mut Value) {
+    (document["state"]["when:charge"], document["messages"]["charge.when"]) =
+        ("boolean?".into(), json!({"done": "decided"}));
+    document["steps"][2]["when"] = json!({"path": "state.when:charge", "eq": true});
+    let done = json!({"when:charge": "reply.holds"});
+    let condition = json!({"send": "charge.when", "stuck_on_failure": true, "done": done, "nothing_to_undo": true});
+    document["steps"].as_array_mut().unwrap().insert(2, condition);
+}
+
+#[test]
+fn a_function_is_withheld_if_its_condition_tests_a_further_field() {
+    let above = |limit| json!({"path": "state.cents", "gt": limit});
+    let cases: [(Value, Change, &[&str]); 4] = [
+        (Value::Null, |it| it["steps"][2]["when"] = json!({"path": "state.cents", "gt": 9}), &["charge"]),
+        (above(5), |it| it["steps"][2]["when"] = json!({"path": "state.cents", "gt": 9}), &[]),
+        (above(5), add_condition_function, &["charge"]),
+        (above(5), |_| (), &[]),
+    ];
+    for (condition, change, functions) in cases {
+        let mut old = first();
+        old["steps"][2]["when"] = condition;
+        assert_eq!(forbidden(&deploy(&second(change), &json!({}), &[]), &[parse(&old)]), functions, "{old}");
+    }
+}
+
+/// A version whose `charge` reads a list with these members, each with the default 0.
+fn with_lines(version: u32, members: &[&str], change: Change) -> Document {
+    let mut document = first();
+    (document["version"], document["state"]["lines"]) = (version.into(), "array?".into());
+    document["steps"][2]["fields"] = json!(["lines?"]);
+    change(&mut document);
+    let properties = Value::from_iter(members.iter().map(|name| (*name, json!({"default": 0}))));
+    let lines = json!({"anyOf": [{"items": {"$ref": "#/$defs/Line"}}, {"type": "null"}]});
+    let schema = json!({"properties": {"lines": lines}, "$defs": {"Line": {"properties": properties}}});
+    let declaration = json!({"answers": [{"type": "charge", "schema": schema}], "sagas": [document]});
+    Document::parse_all(&declaration.to_string()).unwrap().remove(0)
+}
+
+#[test]
+fn a_new_member_must_neither_replace_another_nor_be_a_result() {
+    let hold_sets_lines: Change = |it| it["steps"][0]["done"] = json!(["lines?"]);
+    let cases: [(&[&str], Change, &str, &str); 5] = [
+        (&["sku", "price", "note"], |_| (), "", ""),
+        (&["sku"], |_| (), "", ""),
+        (&["sku", "amount"], |_| (), "`lines[].amount` instead of `lines[].price`", "a value in `lines[].price`"),
+        (
+            &["sku", "price", "tax"],
+            hold_sets_lines,
+            "`lines[].tax`, which the step \"hold\" may set",
+            "may set `lines[].tax`",
+        ),
+        (&["sku", "price"], hold_sets_lines, "", ""),
+    ];
+    let matches = |found: Option<String>, expected: &str| {
+        let found = found.unwrap_or_default();
+        assert!(found.contains(expected) && found.is_empty() == expected.is_empty(), "{expected}: {found}");
+    };
+    for (members, change, hazard, refusal) in cases {
+        let (old, new) = (with_lines(1, &["sku", "price"], change), with_lines(2, members, change));
+        let hazards = Deployed::new(std::slice::from_ref(&new), []).hazards(&old, &[]);
+        matches(hazards.first().map(ToString::to_string), hazard);
+        matches(old.needs_new_version(&with_lines(1, members, change)), hazard);
+        let instance =
+            Stored { state: r#"{"id":"1","cents":5,"lines":[{"price":0},{"price":5}]}"#.into(), ..after(&["held"]) };
+        matches(Upgrade::new(&old, &new).apply(&instance).err(), refusal);
+        let stands_in = Deployed::new(&[old], []).fit(&new, "charge", &[]);
+        assert_eq!(matches!(stands_in, Fit::Ahead { is_compatible: true }), members == ["sku", "price"]);
+    }
+}
+
+#[test]
+fn any_schema_is_read_in_bounded_time() {
+    fn schema(random: &mut fastrand::Rng, depth: u8) -> Value {
+        let mut inner = || schema(random, depth + 1);
+        let children = if depth < 4 { vec![inner(), inner()] } else { vec![Value::Null, 1.into()] };
+        match random.u8(..6) {
+            0 => json!({"$ref": format!("#/$defs/{}", random.u8(..20))}),
+            1 => json!({"$ref": random.choice(["#", "", "#/none", "é"]), "items": children}),
+            2 => json!({"anyOf": children, "properties": 3}),
+            3 => json!({"additionalProperties": children[0], "prefixItems": children[1]}),
+            _ => json!({"properties": {"a": children[0], "é.[": children[1]}}),
+        }
+    }
+    for seed in 0..40 {
+        let random = &mut fastrand::Rng::with_seed(seed);
+        let definitions = Vec::from_iter((0..20).map(|_| schema(random, 0)));
+        let schema = json!({"properties": {"cents": schema(random, 0)}, "$defs": definitions});
+        let declaration = json!({"answers": [{"type": "charge", "schema": schema}], "sagas": [first()]});
+        let document = Document::parse_all(&declaration.to_string()).unwrap().remove(0);
+        let members = serde_json::to_value(document.members()).unwrap();
+        assert!(members.as_object().unwrap().keys().all(|member| member.starts_with("cents")));
+        assert_eq!(document.needs_new_version(&document), None);
+    }
+}
+
+#[test]
+fn an_upgrade_past_a_condition_function_needs_its_confirmation() {
+    let [from, to] = [1, 2].map(|version| {
+        let mut document = second(add_condition_function);
+        document["version"] = version.into();
+        parse(&document)
+    });
+    let refusal =
+        |inputs: &[&str], kept: &[String]| Upgrade::new(&from, &to).keeping(kept).apply(&run(&from, inputs)).err();
+    assert_eq!(refusal(&["held"], &[]), None);
+    assert!(refusal(&["held", "yes"], &["hold".into()]).unwrap().contains("--keep-condition \"charge\""));
+    assert_eq!(refusal(&["held", "yes"], &["charge".into()]), None);
+}
+
 fn operation(step: &str) -> OperationId {
     OperationId { saga: uuid::Uuid::nil(), leg: step.to_owned().into(), direction: Direction::Do, attempt: 1 }
 }
 
 /// Runs the first version with so many of its inputs.
 fn after(inputs: &[&str]) -> Stored {
-    let saga = parse(&first()).saga();
+    run(&parse(&first()), inputs)
+}
+
+fn run(document: &Document, inputs: &[&str]) -> Stored {
+    let saga = document.saga();
     let mut instance = saga.begin_stored(uuid::Uuid::nil(), r#"{"id":"1","cents":5,"coupon":"x"}"#.into()).unwrap();
     let inputs = inputs.iter().map(|input| match *input {
         "held" => Input::Reply(Reply {
@@ -234,7 +347,7 @@ fn an_upgrade_keeps_a_deadline_and_inserts_a_step_before_a_function_that_was_not
         let mut instance = upgrade.apply(&after(inputs)).unwrap();
         assert_eq!(upgrade.next_commands(&instance), [("tax", true), ("charge", true)]);
         let act = AuditInfo { actor: "a".into(), reason: "r".into() };
-        let decision = to.saga().advance_stored(&mut instance, Input::Act(act, SagaAction::upgrade(2))).unwrap();
+        let decision = to.saga().advance_stored(&mut instance, Input::Act(act, SagaAction::upgrade(2, &[]))).unwrap();
         assert_eq!(Vec::from_iter(decision.sends.iter().map(|send| &send.message.kind)), sent);
         assert_eq!((instance.status, decision.timers.len()), (Status::Running, sent.len()));
     }
