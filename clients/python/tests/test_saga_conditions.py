@@ -49,6 +49,15 @@ def test_a_condition_is_a_step_before_its_stage() -> None:
     check_saga(saga)
 
 
+def test_it_has_the_limits_of_a_function_step_only() -> None:
+    limits: dict[str, Any] = {"when": has_lines, "within": "5s", "retry": {"attempts": 2}, "nothing_to_undo": True}
+    saga = new().step(pay, **limits).effect(lambda cart, key: None, name="call", **limits).step(Ship, **limits)
+    saga.wait_for(Placed, within="1h", when=has_lines)
+    found = [(step.get("within"), step.get("retry")) for step in saga.document()["steps"][::2]]
+    assert found == [("5s", {"attempts": 2})] * 2 + [(None, None)] * 2
+    check_saga(saga)
+
+
 @pytest.mark.parametrize(("cart", "waiting"), [(CART, ["pay"]), (Cart(id="c2"), [])])
 def test_its_result_decides_and_stays_out_of_the_state(service: Service[Tx], cart: Cart, waiting: list[str]) -> None:
     service.saga(saga := new().step(pay, when=has_lines))

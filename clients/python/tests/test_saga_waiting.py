@@ -23,7 +23,7 @@ from malote.saga import Instance, Sagas
 from malote.sqlalchemy import Database
 from malote.testing import deliver, store_sagas
 
-SAGA = new().step(pay, when=lambda cart: True, renamed_from="charge").sleep("1s")
+SAGA = new().step(pay, when=lambda cart: True).sleep("1s")
 STATE = json.dumps(CART_JSON | {"when:pay": True})
 ROW = {"id": str(uuid4()), "version": 1, "status": "running", "reason": None, "state": STATE, "waiting": []}
 
@@ -76,13 +76,23 @@ def test_an_end_stops_the_wait(script: Script, status: str, step: str | None) ->
     assert (instance.status, instance.state) == (status, CART)
 
 
-@pytest.mark.parametrize("name", ["pay", "charge"])
-def test_a_passed_step_stops_the_wait(script: Script, name: str) -> None:
-    rows = [ROW | {"passed": passed} for passed in ([f"{name}.when"], [f"{name}.when", name])]
+def test_a_passed_step_stops_the_wait(script: Script) -> None:
+    rows = [ROW | {"passed": passed} for passed in (["pay.when"], ["pay.when", "pay"])]
     instance = reading(script, *rows).wait("c1", "3s", step="pay")
     assert instance
-    assert instance.passed == [name]
+    assert instance.passed == ["pay"]
     assert instance == Instance(instance.id, 1, "running", None, CART, STATE, [])
+
+
+@pytest.mark.parametrize(("version", "name", "today"), [(1, "a", "c"), (2, "b", "c"), (3, "a", "a"), (4, "b", "b")])
+def test_a_renamed_step_is_passed_under_its_new_name(script: Script, version: int, name: str, today: str) -> None:
+    service = Service("shop", script)
+    carts = service.saga(new(3).step(pay, name="c", renamed_from="b").sleep("1s", name="a"))
+    service.saga(new(2).step(pay, name="b", renamed_from="a"))
+    script.rows = [ROW | {"version": version, "passed": [f"{name}.when", name]}] * 2
+    instance = carts.wait("c1", "10ms", step="c")
+    assert instance
+    assert (instance.passed, len(script.pauses)) == ([today], 0 if today == "c" else 1)
 
 
 def test_the_last_read_is_at_the_limit(script: Script) -> None:

@@ -1,7 +1,7 @@
 """Builds a saga's document."""
 
 import json
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Generic, TypeVar, cast, overload
 
 from pydantic import BaseModel
@@ -26,6 +26,7 @@ from ._options import (
     compact,
     duration,
     is_condition_function,
+    limits,
 )
 from ._paths import Scope, Stored
 from ._special import END, WHEN, ConditionFunction, EndFunction
@@ -92,7 +93,8 @@ class Group:
 
         if is_condition_function(options.get("when")):
             step = name if is_function else name or routing(cast("type[Message]", action)).type
-            options = {**options, "when": self._condition(step or "", options["when"], old_name)}
+            when = self._condition(step or "", options["when"], options if is_function else {})
+            options = {**options, "when": when}
         forward: dict[str, Any] = send(action, options, is_undo=False)
         return self._add(
             name=name,
@@ -122,14 +124,17 @@ class Group:
             each["by_position"] = True
         return Scope(**self._scope.roots, part=item), each, element
 
-    def _condition(self, step: str, when: Any, old_name: str | None = None) -> Any:
-        """For a function, adds the step that calls it, and returns the comparison with its result."""
+    def _condition(self, step: str, when: Any, options: Mapping[str, Any] = {}) -> Any:
+        """For a function, adds the step that calls it, and returns the comparison with its result.
+
+        `options` are those of a function step. The limits of a command or a wait concern another party.
+        """
         if not is_condition_function(when):
             return when
         self._check_unregistered()
         function = ConditionFunction(self._messages.saga, self._messages.state, step, when)
-        function.renamed_from = old_name and old_name + WHEN
-        command = self._messages.condition(function, self._scope)
+        function.renamed_from = (old_name := options.get("renamed_from")) and old_name + WHEN
+        command = self._messages.condition(function, self._scope) | limits(options)
         self._stages.append(compact(name=function.name, **command, stuck_on_failure=True, nothing_to_undo=True))
         return Stored(function.field)
 

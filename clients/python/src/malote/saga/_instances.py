@@ -53,7 +53,10 @@ class Instance(Generic[S]):
     state_json: str | None
     waiting: list[Waiting]
     passed: list[str] = field(default_factory=list, compare=False)
-    """The steps that are done, skipped or left out, in order. Empty once the saga has turned back."""
+    """The steps that are done, skipped or left out, in order, but no refused optional step.
+
+    A renamed step has its new name. Empty once the saga has turned back.
+    """
 
 
 _READ_MANY = """SELECT json_agg(malote.read_saga(%s::text, %s::text, k) ORDER BY n)::text
@@ -164,28 +167,27 @@ class _Sagas(Generic[Tx, S]):
     ) -> Instance[S] | None:
         # the rest of a request's time need not be positive, or whole
         seconds = within.total_seconds() if isinstance(within, timedelta) else milliseconds(within) / 1000
-        text, names = _text_of(key), self._names_of(step)
+        text = _text_of(key)
+        if step is not None and step not in self._steps:
+            raise UsageError(f"{self._saga.name} has no step {step!r}; it has {', '.join(self._steps)}")
         if is_in_transaction():
             raise UsageError(WAITS_IN_TRANSACTION)
         deadline, pause = time.monotonic() + seconds, _FIRST_PAUSE
         while True:
             row = await self._poll(text)
-            if row and names and "passed" not in row:
+            if row and step and "passed" not in row:
                 raise UsageError("wait needs a newer schema for step=...; migrate the schema with `malote migrate`")
-            is_reached = row and (row["status"] in get_args(EndStatus) or names & set(row.get("passed", ())))
+            is_reached = row and (row["status"] in get_args(EndStatus) or step in self._passed(row))
             if is_reached or (left := deadline - time.monotonic()) <= 0:
                 return self._instance(row) if row else None
             await sleep(min(pause, left))
             pause = min(pause * 2, _LONGEST_PAUSE)
 
-    def _names_of(self, step: str | None) -> set[str]:
-        """An older instance has a renamed step's old name."""
-        if step is None:
-            return set()
-        if step not in self._steps:
-            raise UsageError(f"{self._saga.name} has no step {step!r}; it has {', '.join(self._steps)}")
-        functions = self._saga._messages.functions.values()
-        return {step, *(it.renamed_from for it in functions if it.step == step and it.renamed_from)}
+    def _passed(self, row: dict[str, Any]) -> list[str]:
+        """Under this version's names, and without the steps of conditions, also those of another version."""
+        versions = self._service._versions[self._saga.name]
+        names = versions.renamed(row.get("passed", []), row["version"], self._saga.version)
+        return [name for name in names if name in self._steps or not name.endswith(WHEN)]
 
     async def _poll(self, key: str) -> Any:
         args = "SELECT malote.read_saga(%s::text, %s::text, %s::text)::text", self._service.name, self._saga.name, key
@@ -201,9 +203,8 @@ class _Sagas(Generic[Tx, S]):
         except ValidationError:
             state = None
         waiting = _WAITING.validate_python(row["waiting"])
-        passed = [name for name in row.get("passed", ()) if name in self._steps or not name.endswith(WHEN)]
         summary = UUID(row["id"]), row["version"], row["status"], row["reason"]
-        return Instance(*summary, state, row["state"], waiting, passed)
+        return Instance(*summary, state, row["state"], waiting, self._passed(row))
 
 
 class Sagas(_Sagas[Tx, S]):

@@ -13,7 +13,7 @@ from ._arguments import ELEMENT
 from ._fields import Field, fields_of, member
 from ._functions import Function, do_nothing
 from ._kinds import check_copy, kinds_of
-from ._options import CommandOptions, Values, compact, duration, policy
+from ._options import CommandOptions, Values, compact, limits
 from ._paths import Scope, part, reply
 from ._special import ConditionFunction, EndFunction
 
@@ -54,8 +54,7 @@ class Messages:
             fields=fields,
             done=self.incoming(route.done, options.get("done", {}), scope, copies_all=is_function),
             refused=self.incoming(route.refused, options.get("refused", {}), scope),
-            within="within" in options and duration(options["within"]),
-            retry="retry" in options and policy(options["retry"]),
+            **limits(options),
         )
 
     def function(self, function: Function, options: CommandOptions, scope: Scope) -> dict[str, Any]:

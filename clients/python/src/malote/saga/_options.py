@@ -131,6 +131,10 @@ def milliseconds(length: Duration) -> int:
     return total
 
 
+def limits(options: Mapping[str, Any]) -> dict[str, object]:
+    return {name: write(options[name]) for name, write in (("within", duration), ("retry", policy)) if name in options}
+
+
 def policy(retry: Mapping[str, Any], known: type = Retry) -> dict[str, object]:
     check_names(retry, known)
     return {

@@ -56,6 +56,14 @@ class Versions:
                             "give the step a new name"
                         )
 
+    def renamed(self, steps: list[str], old: int, new: int) -> list[str]:
+        """Returns the names that steps of the version `old` have in `new`."""
+        for saga in self.sagas:
+            if old < saga.version <= new:
+                names = {it.renamed_from: it.step for it in saga._messages.functions.values()}
+                steps = [names.get(step, step) for step in steps]
+        return steps
+
     def options(self) -> dict[str, object]:
         """Returns this saga's entry in the declaration's `saga_options`."""
         options = {"own_functions": self.own, "renamed": dict(sorted(self._renamed.items()))}
