@@ -112,6 +112,10 @@ export class Registry<Route extends Subscription> {
     this.#json = undefined;
   }
 
+  renamedSteps(steps: string[], from: number, to: { name: string; version: number }): string[] {
+    return this.#versions.renamed(steps, from, to);
+  }
+
   /** The versions of a saga share a step's declared types, which are those of the highest version. */
   #addFunction(route: Route): void {
     const { type, replies, step } = route;

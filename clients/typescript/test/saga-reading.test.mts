@@ -65,11 +65,22 @@ test("wait returns once its step is passed, without the steps of conditions", as
   assert.deepEqual([found?.passed, found?.state], [["paid", "say.when"], { id: 1 }]);
 });
 
-test("on an older schema, `passed` is empty, and an instance equals one without it", async (t) => {
+test("a renamed step is passed under its new name", async (t) => {
+  const [shop, nothing] = [new Service("shop", adapter), () => {}];
+  const version = (number: number) => new Saga("order", number, z.object({ id: z.int() }), { key: "id" });
+  const current = shop.saga(version(3).step("c", nothing, { renamedFrom: "b" }).sleep("1s", { name: "a" }));
+  shop.saga(version(2).step("b", nothing, { renamedFrom: "a" }));
+  const rows = ["a", "b", "a", "b"].map((name, index) => ({ version: index + 1, passed: [`${name}.when`, name] }));
+  script(t, ...rows);
+  for (const today of ["c", "c", "a", "b"]) {
+    assert.deepEqual((await current.wait(1, today === "c" ? "1h" : "0s", { step: "c" }))?.passed, [today]);
+  }
+});
+
+test("`passed` is an ordinary member, and is empty on an older schema", async (t) => {
   script(t, { status: "completed" }, {});
   const [stateJson, found] = ['{"id":1}', await orders.wait(1, "1h")];
-  const rest = { reason: undefined, state: { id: 1 }, stateJson, waiting: [] };
-  assert.deepEqual(found?.passed, []);
+  const rest = { reason: undefined, state: { id: 1 }, stateJson, waiting: [], passed: [] };
   assert.deepEqual(found, { id: "s1", version: 1, status: "completed", ...rest } satisfies SagaInstance<object>);
   await assert.rejects(orders.wait(1, "1h", { step: "paid" }), /migrate the schema/);
 });

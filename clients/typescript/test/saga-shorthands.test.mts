@@ -146,6 +146,15 @@ test("a condition is a step before its step's stage", () => {
   assert.deepEqual([steps[6].when, state["when:ship:v1"]], [{ path: "state.when:ship:v1", eq: true }, "boolean?"]);
 });
 
+test("a condition has the limits of a function step only", () => {
+  const limits = { when: () => true, within: "5s", retry: { attempts: 2 }, nothingToUndo: true } as const;
+  const built = saga().step("a", nothing, limits).effect("b", nothing, limits).step(Ship, limits);
+  checkSaga(built.waitFor(Paid, { within: "1h", when: limits.when }));
+  const { steps } = documentOf(built);
+  for (const at of [0, 2]) assert.deepEqual([steps[at].within, steps[at].retry], ["5s", { attempts: 2 }]);
+  for (const at of [4, 6]) assert.deepEqual([steps[at].within, steps[at].retry], [undefined, undefined]);
+});
+
 test("a scenario answers a condition, whose field stays out of the state", async () => {
   const built = saga().step("ship", nothing, { when: ({ lines }) => lines.length > 0 });
   const answered = (holds: boolean) => new Scenario(built, order).done("ship.when", { holds }).run();
@@ -221,6 +230,7 @@ test("the function at the end is an event of the document, but not of a scenario
   service.saga(built);
   const { consumes: [consumed] = [], emits } = service.declaration();
   assert.deepEqual([consumed?.type, consumed?.batch, emits?.[0]?.type], ["order.on-end", undefined, "order.on-end"]);
+  assert.equal(consumed?.cannot_fail, undefined);
   assert.deepEqual((await new Scenario(built, order).advance("1s").run()).published, [Paid({ id: "o1" })]);
 });
 

@@ -98,17 +98,20 @@ export class Group<State, Tx = never> {
   #run(name: string, run: unknown, given: object | undefined, isEffect: boolean): this {
     const options: AnyData & { renamedFrom?: string } = { ...given };
     if (typeof name !== "string" || !name) throw new UsageError('a function step needs a name: .effect("name", fn)');
-    const when = this.#begin(name, options.when, options.renamedFrom);
+    const when = this.#begin(name, options.when, options);
     const { send, ...rest } = this.functions.add(name, run, { ...options, when }, isEffect, !(this instanceof Saga));
     return this.add(this.#send(send as CommandType, rest, "function"));
   }
 
-  /** Records a step's name, and returns its condition as data. A function becomes a stage before the step's own. */
-  #begin(name: string, when: unknown, renamedFrom?: string): Condition<State> | undefined {
+  /**
+   * Records a step's name, and returns its condition as data. A function becomes a stage before the step's own.
+   * `options` are those of a function step. The limits of a command or a wait concern another party.
+   */
+  #begin(name: string, when: unknown, options: AnyData & { renamedFrom?: string } = {}): Condition<State> | undefined {
     this.checkUnregistered();
-    this.functions.addName(name, renamedFrom);
+    this.functions.addName(name, options.renamedFrom);
     if (!isFunction(when)) return when as Condition<State> | undefined;
-    const { send, ...rest } = this.functions.addCondition(name, when, renamedFrom);
+    const { send, ...rest } = this.functions.addCondition(name, when, options);
     this.#stages.push(compact(this.#send(send as CommandType, rest, "condition")));
     return { path: `state.${conditionOf(name).field}`, eq: true } as Condition<State>;
   }

@@ -110,11 +110,11 @@ export class Functions {
     return { ...own, undo: this.#define(step, `${name}.undo`, compensate, rest) };
   }
 
-  /** Like `add`, for the step that evaluates the condition of another. */
-  addCondition(of: string, test: UserFunction, renamedFrom?: string): AnyData {
+  /** Like `add`, for the step that evaluates the condition of another, and has that one's limits. */
+  addCondition(of: string, test: UserFunction, { renamedFrom, within, retry }: Options): AnyData {
     const { name, field } = conditionOf(of);
     const step = { name, isEffect: false, isParallel: false, hasParts: false, isCondition: true };
-    const options = { changes: HOLDS, done: { [field]: "reply.holds" }, nothingToUndo: true };
+    const options = { changes: HOLDS, done: { [field]: "reply.holds" }, nothingToUndo: true, within, retry };
     const own = this.#define({ ...step, renamedFrom: renamedFrom && `${renamedFrom}.when` }, name, test, options);
     this.conditionFields.push(field);
     return { ...own, name };
@@ -134,7 +134,7 @@ export class Functions {
     this.messages.sent.set(type, event);
     const step = { saga, version, name: ON_END, run, isTransactional: true, isEmpty: false, isUndo: false };
     const handle = asEndHandler(type, run);
-    this.#enter({ run, route: { type: event, step, options: { cannotFail: true }, handle } });
+    this.#enter({ run, route: { type: event, step, handle } });
     return { publish: type, fields };
   }
 

@@ -19,8 +19,8 @@ export interface SagaInstance<State> {
   stateJson: string | undefined;
   waiting: { step: string; since: Date | undefined; until: Date | undefined }[];
   /**
-   * The steps that are done, skipped or left out, in order; empty once the saga has turned back.
-   * The library always sets it. It is not enumerable, so comparisons, copies and JSON omit it.
+   * The steps that are done, skipped or left out, in order, but no refused optional step. A renamed step has its new
+   * name. Empty once the saga has turned back. The library always sets it.
    */
   passed?: string[];
 }
@@ -146,7 +146,7 @@ export class Sagas<Tx extends object, Input, State> {
       if (row && step && !row.passed) {
         throw new UsageError('to wait for a "step", migrate the schema: upgrade malote, and run `malote migrate`');
       }
-      if (isLast || isEnd(row?.status) || (step && row?.passed?.includes(step))) {
+      if (isLast || isEnd(row?.status) || (step && row && this.#passed(row).includes(step))) {
         return row ? this.#instance(row) : undefined;
       }
       const left = Math.max(Math.ceil(limit - performance.now()), 0);
@@ -160,16 +160,21 @@ export class Sagas<Tx extends object, Input, State> {
     return this.#call(tx, sql, parse, async () => [textOf(key)]) as Promise<Row | null>;
   }
 
-  async #instance({ passed = [], ...row }: Row): Promise<Found<State>> {
+  async #instance(row: Row): Promise<Found<State>> {
     const state = await this.saga.stateOf(row.state ?? "null").catch((error: unknown) => {
       if (error instanceof InvalidMessage) return undefined;
       throw error;
     });
     const waiting = row.waiting.map(({ step, since, until }) => ({ step, since: dateOf(since), until: dateOf(until) }));
-    const instance = { ...row, reason: row.reason ?? undefined, state, stateJson: row.state ?? undefined, waiting };
-    // Another version may have other conditions.
-    const value = passed.filter((name) => !name.endsWith(".when") || this.saga.functions?.stepNames?.includes(name));
-    return Object.defineProperty(instance, "passed", { value, writable: true, configurable: true }) as Found<State>;
+    const passed = this.#passed(row);
+    return { ...row, reason: row.reason ?? undefined, state, stateJson: row.state ?? undefined, waiting, passed };
+  }
+
+  /** Under this version's names, and without the steps of conditions, also those of another version. */
+  #passed({ passed = [], version }: Row): string[] {
+    const { saga, service } = this;
+    const names = service.registry.renamedSteps(passed, version, saga);
+    return names.filter((name) => !name.endsWith(".when") || saga.functions?.stepNames?.includes(name));
   }
 
   #checkKey(key: string, type: string, payload: string): void {

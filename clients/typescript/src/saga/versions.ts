@@ -48,6 +48,17 @@ export class Versions<Route extends Subscription> {
     return [...this.#candidates.values()].flat().flatMap(({ isOwn, route }) => (isOwn ? [route] : []));
   }
 
+  /** Returns the names that steps of the version `from` have in `to`. */
+  renamed(steps: string[], from: number, to: { name: string; version: number }): string[] {
+    const renames = [...this.#candidates.values()]
+      .flat()
+      .filter(
+        ({ saga, version, renamedTo }) => renamedTo && saga === to.name && from < version && version <= to.version,
+      )
+      .sort((a, b) => a.version - b.version);
+    return steps.map((step) => renames.reduce((name, one) => (one.name === name ? one.renamedTo! : name), step));
+  }
+
   /** Runs at the service's first use, when all versions are known. */
   warnOfUnusedFunctions(): void {
     if (this.#isCompared) return;
