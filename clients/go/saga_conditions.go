@@ -7,7 +7,7 @@ import (
 )
 
 // If makes a function of the state the When of a step. It runs as a step of its own, NAME.when, directly before that
-// step or its [Parallel] group.
+// step or its [Parallel] group. If that step is a function, the condition has its Within and Retry.
 func If[S any](holds func(state S) bool) Condition {
 	f := newFunction(reflect.TypeFor[any](), holds, func(_ context.Context, _ any, state S, _ None) (verdict, error) {
 		return verdict{holds(state)}, nil
@@ -34,7 +34,7 @@ func (b *sagaBuilder) conditionStep(m member) object {
 	require(reflect.TypeOf(f.input) == b.stateType, "the condition of the step %q must take the state, %v, not %T", m.name, b.stateType, f.input)
 	require(!b.hasStep(name), "the condition of the step %q is the step %q; change the Name of the other one", m.name, name)
 	require(b.state[field].Name == "", "the condition of the step %q needs the state's field %s; rename that field", m.name, field)
-	return Send{Name: name, Command: f, NothingToUndo: true, Done: Fields{field: Path("reply.holds")}}.document(b)
+	return Send{Name: name, Command: f, NothingToUndo: true, Within: m.within, Retry: m.retry, Done: Fields{field: Path("reply.holds")}}.document(b)
 }
 
 // whenOf returns the step's condition, with a function replaced by a test of its result.

@@ -28,6 +28,18 @@ func TestAConditionIsAStepBeforeItsStage(t *testing.T) {
 	expect(t, saga.Check(t.Context()), nil)
 }
 
+func TestAConditionHasTheLimitsOfAFunctionStepOnly(t *testing.T) {
+	limited := func(name string, command malote.SagaCommand) malote.Step {
+		return malote.Send{Name: name, Command: command, When: isLong, Within: 5 * time.Second, Retry: &malote.Retry{Attempts: 2}, NothingToUndo: true}
+	}
+	saga := tripWith(limited("a", stub[trip, none]()), limited("b", external), limited("c", notify{}),
+		malote.WaitFor{Signal: approved{}, Within: time.Hour, When: isLong})
+	for i, want := range []string{`"5s" {"attempts":2}`, `"5s" {"attempts":2}`, "null null", "null null"} {
+		expect(t, jsonAt(saga.Document(), "steps", 2*i, "within")+" "+jsonAt(saga.Document(), "steps", 2*i, "retry"), want)
+	}
+	expect(t, saga.Check(t.Context()), nil)
+}
+
 func TestAConditionLeavesTheStatesOwnFields(t *testing.T) {
 	type state struct {
 		keyed

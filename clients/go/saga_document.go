@@ -92,10 +92,17 @@ type member struct {
 	name        string // also a default one
 	when        Condition
 	renamedFrom string
+	// The limits of a function, which its condition shares. Those of a command or a wait concern another party.
+	within time.Duration
+	retry  *Retry
 }
 
 func (s Send) members() []member {
-	return []member{{cmp.Or(s.Name, typeOf(s.Command)), s.When, s.RenamedFrom}}
+	m := member{name: cmp.Or(s.Name, typeOf(s.Command)), when: s.When, renamedFrom: s.RenamedFrom}
+	if _, isFunction := s.Command.(function); isFunction {
+		m.within, m.retry = s.Within, s.Retry
+	}
+	return []member{m}
 }
 
 func (w WaitFor) members() []member {

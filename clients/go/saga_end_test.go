@@ -31,6 +31,7 @@ func TestAnEndFunctionIsAnEventOfTheService(t *testing.T) {
 		expect(t, jsonAt(s.Declaration(), list, 0, "topic"), `"long-trip.on-end"`)
 		expect(t, jsonAt(s.Declaration(), list, 0, "schema", "properties", "malote_reason"), `{"type":["string","null"]}`)
 		expect(t, jsonAt(s.Declaration(), list, 0, "batch"), "null")
+		expect(t, jsonAt(s.Declaration(), list, 0, "cannot_fail"), "null")
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"math/big"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -37,7 +36,8 @@ type SagaInstance[S any] struct {
 	State     *S        `json:"-"`
 	StateJSON string    `json:"state"`
 	Waiting   []Waiting `json:"waiting"`
-	// Passed names the steps that are done, skipped or left out, in order. It is nil once the saga has turned back.
+	// Passed names the steps that are done, skipped or left out, in order, but no refused optional step.
+	// A renamed step has its new name. It is nil once the saga has turned back.
 	Passed []string `json:"passed,omitempty"`
 }
 
@@ -186,10 +186,18 @@ func (s *Sagas[Tx, S]) complete(instance *SagaInstance[S]) *SagaInstance[S] {
 	if state := new(S); unmarshal(instance.StateJSON, state) == nil {
 		instance.State = state
 	}
-	if instance.Passed = slices.DeleteFunc(instance.Passed, s.built.isCondition); len(instance.Passed) == 0 {
-		instance.Passed = nil // so that it equals an instance that is written without this field
-	}
+	instance.Passed = s.passed(instance)
 	return instance
+}
+
+// passed uses this version's names, and omits conditions. It is nil if empty, as in an instance that is written without it.
+func (s *Sagas[Tx, S]) passed(instance *SagaInstance[S]) (steps []string) {
+	for _, step := range instance.Passed {
+		if step = s.service.renamed(step, instance.Version, s.built); !s.built.isCondition(step) {
+			steps = append(steps, step)
+		}
+	}
+	return steps
 }
 
 func (s *Sagas[Tx, S]) call(ctx context.Context, tx Tx, function string, args ...any) (bool, error) {

@@ -35,6 +35,18 @@ func (b *sagaBuilder) addFormerName(m member) {
 	}
 }
 
+// renamed returns the name that a step of the version from has in to.
+func (s *Service[Tx]) renamed(step string, from int, to *sagaBuilder) string {
+	for _, definition := range slices.Backward(s.definitions[to.name]) {
+		for _, m := range definition.members {
+			if m.renamedFrom == step && from < definition.version && definition.version <= to.version {
+				step = m.name
+			}
+		}
+	}
+	return step
+}
+
 // addVersion registers a definition's functions. Each type is declared by the highest version that has it.
 func (s *Service[Tx]) addVersion(added *sagaBuilder) {
 	definitions := append(s.definitions[added.name], added)

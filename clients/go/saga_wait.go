@@ -48,7 +48,7 @@ func (s *Sagas[Tx, S]) Wait(ctx context.Context, key string, limit time.Duration
 		if instance != nil && until.step != nil && instance.Passed == nil {
 			return nil, fail("OutdatedSchema", "UntilStep needs a newer database; upgrade malote, and migrate the schema with `malote migrate`")
 		}
-		if isLast || instance != nil && until.isOver(instance.Status, instance.Passed) {
+		if isLast || instance != nil && until.isOver(instance.Status, s.passed(instance)) {
 			return s.complete(instance), nil
 		}
 		select {

@@ -54,6 +54,22 @@ func TestWaitEndsWithTheSagaOrTheStep(t *testing.T) {
 	})
 }
 
+func TestARenamedStepIsPassedUnderItsNewName(t *testing.T) {
+	renamed := func(name, former string) malote.Step {
+		return malote.Send{Name: name, RenamedFrom: former, Command: external, NothingToUndo: true}
+	}
+	synctest.Test(t, func(t *testing.T) {
+		for i, c := range []struct{ name, today string }{{"a", "c"}, {"b", "c"}, {"a", "a"}, {"b", "b"}} {
+			db := &scriptedReads{results: []string{fmt.Sprintf(`{"version":%d,"passed":["%s.when",%[2]q]}`, i+1, c.name)}}
+			s := malote.New[any]("shop", db)
+			trips := malote.AddSaga(s, versionOf(3, false, renamed("c", "b"), malote.Sleep{Name: "a", For: time.Hour}))
+			malote.AddSaga(s, versionOf(2, false, renamed("b", "a")))
+			instance := must(trips.Wait(t.Context(), "t1", time.Second, malote.UntilStep("c")))
+			expect(t, []any{instance.Passed, len(db.times) == 1}, []any{[]string{c.today}, c.today == "c"})
+		}
+	})
+}
+
 func TestWaitReadsOnceMoreAtItsLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		trips, db := scriptedSagas(readAs("running", ""))
