@@ -25,10 +25,12 @@ function findBinary() {
 }
 
 const child = spawn(findBinary(), process.argv.slice(2), { stdio: "inherit" });
-for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
+// A terminal sends these to the child too, and a second one would abort its shutdown.
+const FROM_KEYS = ["SIGINT", "SIGQUIT"];
+// Without a listener, SIGUSR1 would open Node's debugger.
+for (const signal of /** @type {const} */ (["SIGINT", "SIGQUIT", "SIGTERM", "SIGHUP", "SIGUSR1", "SIGUSR2"])) {
   process.on(signal, () => {
-    // A terminal sends Ctrl-C to the child too, and a second one would abort its shutdown.
-    if (signal !== "SIGINT" || !process.stdin.isTTY) child.kill(signal);
+    if (!(FROM_KEYS.includes(signal) && process.stdin.isTTY)) child.kill(signal);
   });
 }
 child.on("error", (error) => fail(`cannot start the binary: ${error.message}`));

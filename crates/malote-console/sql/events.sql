@@ -15,6 +15,10 @@ SELECT 1 FROM event
    AND (+at, +n) > (?4, ?5) AND +at < ?6
  LIMIT 1
 
+-- name: check_restore
+-- A row if the lost sagas of the restore that service ?1 has noticed at ?2 are reported.
+SELECT 1 FROM restore WHERE service = ?1 AND at = ?2
+
 -- name: event
 -- The event with id ?1, or one of the saga with that id.
 SELECT * FROM event WHERE id = ?1 UNION ALL SELECT * FROM event WHERE saga = ?1 LIMIT 1
@@ -41,6 +45,15 @@ SELECT coalesce(e.correlation, e.saga, e.key), latest.at, latest.n
                            (SELECT max(n) FROM event WHERE saga = e.saga),
                            (SELECT max(n) FROM event WHERE key = e.key))
  WHERE e.n = (SELECT n FROM event WHERE id = ?1 UNION ALL SELECT n FROM event WHERE saga = ?1 LIMIT 1)
+
+-- name: list_coordinated_sagas
+-- The latest ?4 sagas with events from ?2 to ?3 whose first event is from the source ?1, each with the types of its commands.
+SELECT saga, (SELECT group_concat(type, ', ') FROM (
+                  SELECT type FROM event c WHERE c.saga = e.saga AND c.source = ?1 AND c.at < ?3
+                     AND c.type NOT LIKE '%.done' AND c.type NOT LIKE '%.refused' GROUP BY type ORDER BY min(at), min(n)))
+  FROM event e WHERE at >= ?2 AND at < ?3 AND saga IS NOT NULL GROUP BY saga
+HAVING (SELECT source FROM event f WHERE f.saga = e.saga ORDER BY at, n LIMIT 1) = ?1
+ ORDER BY max(at) DESC LIMIT +?4
 
 -- name: list_events_by_name
 -- The events that one name stands for and that were read last. Each index has them in this order, so SQLite
@@ -109,6 +122,13 @@ UNION ALL SELECT at / 60000, source, type, count(*) FROM event INDEXED BY event_
 -- name: rate_untallied
 -- As `rate`, for an index without a tally.
 SELECT at / 60000, source, type, count(*) FROM event WHERE at >= ?1 GROUP BY 1, 2, 3
+
+-- name: restore
+-- The restores of services' databases whose lost sagas are reported.
+CREATE TABLE IF NOT EXISTS restore (service TEXT NOT NULL, at INTEGER NOT NULL, PRIMARY KEY (service, at)) WITHOUT ROWID
+
+-- name: save_restore
+INSERT OR IGNORE INTO restore (service, at) VALUES (?1, ?2)
 
 -- name: save_position
 -- A position may go back, as on a new transport.

@@ -52,10 +52,6 @@ SELECT FROM malote.declaration d JOIN malote.release r ON r.consumer = d.service
 -- Admits one writer of documents at a time. Readers do not wait.
 SELECT pg_advisory_xact_lock(hashtextextended('malote saga documents malote.', 0))
 
--- name: check_unfinished_sagas
--- Returns a row if a saga of definition $1 and version $2 has one of the statuses $3.
-SELECT FROM malote.saga WHERE NOT removed AND definition = $1 AND version = $2 AND status = ANY ($3) LIMIT 1
-
 -- name: save_saga_members
 -- Sets the members $3 of version $2 of saga $1.
 UPDATE malote.saga_document SET members = $3 WHERE definition = $1 AND version = $2

@@ -141,26 +141,29 @@ fn statement(selection: &Selection<'_>) -> crate::sql::Query {
         _ => format!("c{index}::text"),
     };
     let list = Vec::from_iter([0].iter().chain(values).map(|index| text(*index))).join(", ");
-    let select = |filter: &str| {
-        let sql = format!("SELECT {list} FROM ({query}\n) AS q ({}) WHERE {filter}", selection.aliases());
-        sqlx::query(AssertSqlSafe(sql))
-    };
-    match (selection.keys, selection.period) {
-        // in the column's own type, so that its index applies
-        (Some(keys), _) => match &*columns[0].kind {
-            "UUID" => select("c0 = ANY ($1)").bind(Vec::from_iter(keys.iter().flat_map(|key| key.parse::<Uuid>()))),
-            "INT2" | "INT4" | "INT8" => {
-                select("c0 = ANY ($1)").bind(Vec::from_iter(keys.iter().flat_map(|key| key.parse::<i64>())))
-            }
-            _ => select(&format!("{} = ANY ($1)", text(0))).bind(keys.to_vec()),
-        },
-        (None, Some((at, period))) => {
+    let (period, key) = match selection.period {
+        Some((at, _)) => {
             let since = if columns[at].kind == "DATE" { "$1::date" } else { "$1" };
-            select(&format!("c{at} IS NULL OR ($1 IS NULL OR c{at} >= {since}) AND ($2 IS NULL OR c{at} < $2)"))
-                .bind(period.since)
-                .bind(period.until)
+            (format!("c{at} IS NULL OR ($1 IS NULL OR c{at} >= {since}) AND ($2 IS NULL OR c{at} < $2)"), "$3")
         }
-        (None, None) => select("true"),
+        None => ("true".to_owned(), "$1"),
+    };
+    let select = |filter: &str| {
+        let sql = format!(
+            "SELECT {list} FROM ({query}
+) AS q ({}) WHERE ({period}) AND {filter}",
+            selection.aliases()
+        );
+        let query = sqlx::query(AssertSqlSafe(sql));
+        selection.period.into_iter().fold(query, |query, (_, period)| query.bind(period.since).bind(period.until))
+    };
+    let (Some(keys), is_listed) = (selection.keys, format!("c0 = ANY ({key})")) else { return select("true") };
+    // in the column's own type, so that its index applies, or else a hash of the list
+    match &*columns[0].kind {
+        "UUID" => select(&is_listed).bind(Vec::from_iter(keys.iter().flat_map(|key| key.parse::<Uuid>()))),
+        "INT4" => select(&is_listed).bind(Vec::from_iter(keys.iter().flat_map(|key| key.parse::<i32>()))),
+        "INT2" | "INT8" => select(&is_listed).bind(Vec::from_iter(keys.iter().flat_map(|key| key.parse::<i64>()))),
+        _ => select(&format!("{} = ANY ({key})", text(0))).bind(keys.to_vec()),
     }
 }
 

@@ -359,7 +359,6 @@ statements!(Statements in STORE:
     save_release_commands,
     save_replay_limit,
     save_saga,
-    check_unfinished_sagas,
     save_saga_members,
     save_saga_topics,
     save_settings,

@@ -60,7 +60,7 @@ impl Tls {
         warnings: &mut Vec<String>,
     ) -> Result<Self, Problem> {
         let inherited = VARIABLES.iter().filter_map(|(key, name)| Some(((*key).to_owned(), variable(name)?)));
-        let all: Vec<_> = inherited.chain(parameters.iter().cloned()).collect();
+        let all = Vec::from_iter(inherited.chain(in_libpq_terms(parameters)));
         let get = |key: &str| last(&all, &[key]);
         if let Some((key, _)) = all.iter().find(|(key, _)| get(key).is_some_and(|value| !is_supported(key, value))) {
             return Err(invalid(format!(
@@ -68,7 +68,10 @@ impl Tls {
             )));
         }
         let is_on = |key| matches!(get(key), Some("true" | "1" | "require"));
-        let mode = get("sslmode").map(str::parse).transpose();
+        if get("sslmode") == Some(NO_VERIFY) && !is_on("channelbinding") {
+            return Ok(Self { mode: PgSslMode::Require, ..Self::default() });
+        }
+        let mode = get("sslmode").map(|mode| mode.replace(NO_VERIFY, "require").parse()).transpose();
         let mode =
             mode.map_err(|_| invalid("sslmode must be disable, allow, prefer, require, verify-ca or verify-full"))?;
         let mode = mode.or((is_on("ssl") || is_on("requiressl")).then_some(PgSslMode::Require));
@@ -127,6 +130,29 @@ impl Tls {
     }
 }
 
+/// node-postgres's mode that encrypts, and verifies nothing even if there is a root file.
+const NO_VERIFY: &str = "no-verify";
+
+/// Translates the modes that asyncpg and node-postgres take in `ssl`, and Prisma's `sslaccept`. An explicit `sslmode` must
+/// not weaken them, nor they it.
+fn in_libpq_terms(parameters: &[(String, String)]) -> Vec<(String, String)> {
+    const BY_STRENGTH: [&str; 7] = ["disable", "allow", "prefer", NO_VERIFY, "require", "verify-ca", "verify-full"];
+    let strength = |mode: &str| BY_STRENGTH.iter().position(|known| mode.eq_ignore_ascii_case(known));
+    let (mut translated, mut implied) = (Vec::new(), None);
+    for (key, value) in parameters {
+        match key.as_str() {
+            "ssl" if strength(value).is_some() && value != "require" => implied = implied.max(strength(value)),
+            "sslaccept" if value == "strict" => implied = strength("verify-full"),
+            // Python spells `True` with a capital
+            "ssl" => translated.push((key.clone(), value.to_ascii_lowercase())),
+            _ => translated.push((key.clone(), value.clone())),
+        }
+    }
+    let stated = last(&translated, &["sslmode"]).map(|mode| strength(mode).unwrap_or(usize::MAX));
+    translated.extend(implied.filter(|_| implied > stated).map(|mode| ("sslmode".into(), BY_STRENGTH[mode].into())));
+    translated
+}
+
 /// The names of the root file; the second is the driver's `ssl-ca`.
 const ROOT: [&str; 2] = ["sslrootcert", "sslca"];
 
@@ -178,6 +204,15 @@ mod tests {
             ("PGSSLMODE", "verify-full", "", Some("VerifyFull")),
             ("PGSSLMODE", "verify-full", "sslmode=disable", Some("Disable")),
             ("PGSSLMODE", "verify", "", None),
+            ("PGSSLMODE", "no-verify", "", Some("Require")),
+            ("HOME", home, "sslmode=no-verify", Some("Require")),
+            ("", "", "ssl=disable", Some("Disable")),
+            ("", "", "ssl=prefer", Some("Prefer")),
+            ("", "", "ssl=True", Some("Require")),
+            ("", "", "ssl=verify-full&sslmode=require", Some("VerifyFull")),
+            ("", "", "sslmode=verify-full&ssl=disable", Some("VerifyFull")),
+            ("", "", "sslmode=require&sslaccept=strict", Some("VerifyFull")),
+            ("", "", "ssl=maybe", None),
             ("PGCHANNELBINDING", "require", "", Some("VerifyFull")),
             ("PGSSLCRL", "revoked.pem", "", None),
             ("PGGSSENCMODE", "disable", "ssl=true", Some("Require")),

@@ -178,7 +178,7 @@ async fn listen(control: Arc<Control>, channel: String, wake: impl Fn(), state: 
         // told once, not with each attempt to come back
         if state.swap(LOST, Ordering::Relaxed) != LOST {
             attempt = 0;
-            tracing::warn!(%error, "commits of other processes are not heard any more; polling goes on until they are");
+            tracing::warn!(%error, "the connection for commit notifications is lost; polling until it is back");
         }
         attempt += 1;
         tokio::time::sleep(RECONNECT.wait(attempt, fastrand::f64())).await;

@@ -3,6 +3,7 @@
 import os
 import signal
 import socket
+import sys
 import threading
 from collections.abc import Iterator
 from contextlib import ExitStack
@@ -14,6 +15,7 @@ from deployment import APPLICATION, Deployment, wait_for
 from psycopg.errors import InvalidParameterValue
 
 FILE = '[services.trips]\ndeclaration = "trips.json"\n'
+PLAIN = [sys.executable, str(Path(__file__).with_name("plain.py"))]
 
 
 @pytest.fixture
@@ -198,6 +200,51 @@ def test_signals_are_forwarded_orphans_reaped_and_exit_codes_returned(trips: Dep
     orphan = Path("/proc", trips.logs(r"orphan (\d+)")[1])
     wait_for(lambda: not orphan.exists())
     assert "is in use" in trips.run(2, "sidecar", *APPLICATION)
+
+
+@pytest.mark.parametrize("wrapper", ["", "dies", "waits"])
+def test_only_the_command_is_signalled_unless_it_is_a_shell(trips: Deployment, wrapper: str) -> None:
+    script = {"": 'exec "$@"', "dies": '"$@"; true', "waits": 'trap true TERM; "$@"; true'}[wrapper]
+    process = trips.spawn("sidecar", "--service=shop", "--type=placed.v1", "--", "sh", "-c", script, "-", *PLAIN)
+    wait_for(trips.is_ready)
+    process.terminate()
+    process.wait(120)
+    assert ("its subprocess is running" in trips.log()) == (wrapper == ""), trips.log()
+    assert trips.log().count("got SIGTERM") == 1
+
+
+def test_the_application_is_signalled_while_the_database_hangs(trips: Deployment) -> None:
+    process = trips.spawn("sidecar", "--service=shop", "--type=placed.v1", "--", *PLAIN)
+    wait_for(trips.is_ready)
+    trips.until("SELECT count(*) FROM malote.relay")
+    with trips.db.transaction():
+        trips.db.execute("LOCK malote.relay")
+        process.terminate()
+        assert process.wait(120) == 0
+    assert "the application has ended, but delivery has not" in trips.log()
+
+
+def test_a_child_is_found_on_another_address_and_its_events_are_published_meanwhile(trips: Deployment) -> None:
+    gate = trips.folder / "gate"
+    os.mkfifo(gate)
+    command = ["sh", "-c", f'read -r _ <{gate}; exec "$@"', "-", *PLAIN]
+    trips.spawn("sidecar", "--service=shop", "--type=placed.v1", "--at-least-once", "--", *command, HOST="127.0.0.2")
+    trips.logs("publishes the outbox until the application listens")
+    trips.db.execute("SELECT malote.publish('placed.v1', '{}')")
+    trips.until("SELECT count(*) FROM malote.relay WHERE high > 0")
+    gate.write_text("\n")
+    trips.logs("got an event")
+
+
+def test_the_platforms_url_is_all_that_the_container_and_the_commands_need(trips: Deployment) -> None:
+    trips.variables["DATABASE_URL"] = trips.url.replace("postgres", "postgis", 1) + "?pool_max_conns=9&ssl=prefer"
+    trips.spawn("sidecar", "--service=shop", "--type=placed.v1", "--", *PLAIN)
+    wait_for(trips.is_ready)
+    assert "pool_max_conns" not in trips.log()
+    for selection in [], ["--service=shop"], [f"--service={trips.name}"]:
+        assert trips.run(0, "migrate", *selection).startswith("shop: ")
+    assert 'the database of "shop"' in trips.run(2, "status", "--service=other")
+    assert "useSSL" in trips.run(2, "sidecar", "--", "true", DATABASE_URL=trips.url + "?useSSL=true")
 
 
 class Receiver(BaseHTTPRequestHandler):

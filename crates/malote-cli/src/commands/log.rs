@@ -96,9 +96,10 @@ impl Args {
             )?;
             return Ok(Exit::Fine);
         }
-        let builder = Log::builder(transport::log_url(self.transport.as_deref())?).at_once(true);
+        let url = transport::log_url(self.transport.as_deref())?;
         let log =
-            schema.into_iter().fold(builder, |builder, name| builder.schema(name)).connect().await.map_err(failed)?;
+            transport::connect_log(&url, |builder| schema.iter().fold(builder, |builder, name| builder.schema(name)));
+        let log = log.await.map_err(failed)?;
         let done = match &self.command {
             None => return self.show(&log.status().await.map_err(failed)?),
             Some(Command::Forget { group, topic: Some(topic), force }) => {

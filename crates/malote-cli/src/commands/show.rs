@@ -179,7 +179,7 @@ fn outlook(story: &Story, timeline: &Timeline<'_>, sagas: &[FlowSaga]) -> String
         _ => rendered += &format!("\nPending now:\n{}", lines(timeline.pending.iter().flat_map(pending))),
     }
     rendered += &waiting;
-    let expected = story.expected.iter().map(|expected| expected.says());
+    let expected = timeline.expected.iter().cloned();
     let deadlines = story.deadlines.iter().map(|Deadline { at, service, event }| {
         format!("{event} is sent to {service} at {}, unless it is cancelled", time(*at))
     });

@@ -17,8 +17,8 @@ const MAGIC: &[u8; 16] = b"SQLite format 3\0";
 
 /// The services of the demo in `./data`, when nothing names a database. The error assumes that no demo was meant.
 pub async fn fallback() -> Result<Vec<(String, Url)>, CommandError> {
-    let advice = "run this in a project whose malote.toml lists services, or set --store (or MALOTE_STORE). For a demo that is \
-                  not in ./data, set MALOTE_DATA";
+    let advice = "run this in a project whose malote.toml lists services, or set --store, MALOTE_STORE or DATABASE_URL. For a \
+                  demo that is not in ./data, set MALOTE_DATA";
     let folder = usual();
     match fs::read_dir(&folder) {
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => services(&folder).await,

@@ -28,7 +28,12 @@ pub async fn reconciler(
 ) -> Result<(Reconciler, Opened), CommandError> {
     let (all, selected) = database.unfiltered().await?;
     let (services, mut rules) = (all.services().await?, Vec::new());
-    for (name, of) in configured(&all).await? {
+    for (name, mut of) in configured(&all).await? {
+        // a rule may call the service of a single database by that database's name
+        if let [(service, url)] = &services[..] {
+            let named = [&mut of.left.service, &mut of.right.service].into_iter().chain(&mut of.via);
+            named.filter(|name| **name == url.name()).for_each(|name| name.clone_from(service));
+        }
         if selected.as_ref().is_none_or(|service| [&of.left.service, &of.right.service].contains(&service)) {
             rules.push(rule(&name, of.clone(), &services).unwrap_or_else(|error| unusable(&name, of, error)));
         }
@@ -74,7 +79,12 @@ fn rule(name: &str, of: reconcile::Rule, services: &[(String, Url)]) -> Result<R
     };
     let rule = Rule::new(name, side("left", of.left)?, side("right", of.right)?);
     let (grace, timeout) = (of.grace.unwrap_or(rule.grace), of.timeout.unwrap_or(rule.timeout));
-    Ok(Rule { keys, equal: of.equal, via: of.via, max_age: of.max_age, grace, timeout, ..rule })
+    if of.min_age.is_some() && rule.sides.iter().any(|side| side.time.is_none()) {
+        let why = "min_age needs left.time and right.time, each a column of its query";
+        return Err(CommandError::new(format!("{FILE}: reconcile.{name}"), why));
+    }
+    let reconcile::Rule { equal, via, max_age, min_age, requires_pairs, .. } = of;
+    Ok(Rule { keys, equal, via, max_age, min_age, requires_pairs, grace, timeout, ..rule })
 }
 
 fn source(url: Url) -> Result<Arc<dyn Source>, CommandError> {

@@ -1,6 +1,10 @@
 //! A service's database, of either kind.
 
-use crate::{connect::demo, input::clock, output::say};
+use crate::{
+    connect::{demo, parameters},
+    input::clock,
+    output::say,
+};
 #[cfg(not(files_only))]
 use malote::postgres::{Builder, Postgres, Problem};
 use malote::{
@@ -40,7 +44,7 @@ pub struct Server {
 impl Url {
     /// Parses a path, a URL or a connection string.
     pub fn new(store: &str, schema: Option<&str>) -> Result<Self, UnreadableUrl> {
-        Ok(match store.parse::<StoreUrl>()? {
+        Ok(match parameters::for_malote(store).parse::<StoreUrl>()? {
             StoreUrl::Postgres(url) => {
                 let schema = schema.map(|schema| bare(schema).to_owned());
                 Self::Postgres(Server { url, encoded_url: None, schema, budget: None })
@@ -80,7 +84,7 @@ impl Url {
         }
     }
 
-    /// The default service name: that of the database or the file.
+    /// The name of the database or the file.
     pub fn name(&self) -> String {
         let name = match self {
             Self::Sqlite(path) => Sqlite::path_of(path).file_stem().map(|name| name.to_string_lossy().into_owned()),

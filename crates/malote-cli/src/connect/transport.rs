@@ -1,6 +1,9 @@
 //! Opens the transport that a URL names.
 
-use super::retry::{OpenError, open_with_retry};
+use super::{
+    parameters,
+    retry::{OpenError, open_with_retry},
+};
 use crate::{output::CommandError, settings};
 use malote::{Health, Transport, TransportError, TransportUrl, chain};
 use std::{path::Path, sync::Arc};
@@ -32,7 +35,7 @@ fn parse(url: &str) -> Result<TransportUrl<'_>, CommandError> {
 async fn connect(url: TransportUrl<'_>) -> Result<OpenTransport, TransportError> {
     #[cfg(not(files_only))]
     if let TransportUrl::Log(url) = url {
-        let log = malote::postgres::Log::builder(url).at_once(true).connect().await?;
+        let log = connect_log(url, |builder| builder).await?;
         return Ok(OpenTransport { transport: Arc::new(log.clone()), log: Some(log) });
     }
     Ok(OpenTransport {
@@ -40,6 +43,27 @@ async fn connect(url: TransportUrl<'_>) -> Result<OpenTransport, TransportError>
         #[cfg(not(files_only))]
         log: None,
     })
+}
+
+/// Reconnects in pooler mode if it detects a pooler, as a store does.
+#[cfg(not(files_only))]
+pub async fn connect_log(
+    url: &str,
+    settings: impl Fn(malote::postgres::LogBuilder) -> malote::postgres::LogBuilder,
+) -> Result<malote::postgres::Log, TransportError> {
+    use malote::{
+        postgres::{Log, Problem},
+        store_url::StoreUrl,
+    };
+
+    let connect = |url: String| Box::pin(settings(Log::builder(url).at_once(true)).connect());
+    let url = parameters::for_malote(url);
+    match (connect(url.clone()).await, url.parse()) {
+        (Err(error), Ok(StoreUrl::Postgres(url))) if matches!(error.source.downcast_ref(), Some(Problem::Pooler)) => {
+            connect(format!("{url}{}pooler=transaction", if url.contains('?') { '&' } else { '?' })).await
+        }
+        (connected, _) => connected,
+    }
 }
 
 fn invalid(error: TransportError) -> CommandError {
@@ -72,9 +96,9 @@ pub fn log_url(option: Option<&str>) -> Result<String, CommandError> {
 
 /// Opens the transport to publish to, and waits until it answers. Creates the tables of a PostgreSQL log.
 pub async fn reach(url: Option<&str>, health: &Health) -> Result<OpenTransport, CommandError> {
-    let url = parse(url.ok_or_else(|| CommandError::new(OPTION, format!("no broker is set; {EXPECTED}")))?)?;
+    let url = parse(url.ok_or_else(|| CommandError::new(OPTION, format!("no transport is set; {EXPECTED}")))?)?;
     if let TransportUrl::Log(text) = url {
-        super::parameters::check("the log", text)?;
+        parameters::check("the log", &parameters::for_malote(text))?;
         return open_with_retry("the log", health, || async {
             let open = Box::pin(connect(url)).await?;
             #[cfg(not(files_only))]
@@ -98,6 +122,7 @@ pub async fn reach_shared(mut url: Option<String>, services: usize) -> Result<Op
     if let Some(TransportUrl::Log(log)) = url.as_deref().and_then(TransportUrl::parse)
         && !log.contains("connections=")
     {
+        let log = parameters::for_malote(log);
         // a log takes a fifth of its budget, including its control connection
         let (separator, budget) =
             (if log.contains('?') { '&' } else { '?' }, 5 * (1 + services.div_ceil(2).min(MAX_POOL)));

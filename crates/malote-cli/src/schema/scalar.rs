@@ -72,14 +72,27 @@ pub fn implies(writer: &Value, reader: &Value) -> bool {
         [Some(low), Some(high)] => low <= high,
         _ => low == high || low.as_f64() < high.as_f64(),
     };
+    // between integers, `below 5` is `at most 4`
+    let is_integer = parts(writer).any(|part| part.get("type").is_some_and(|kind| kind == "integer"));
+    let is_adjacent = |keyword: &str, limit: &Value| {
+        let (exclusive, step) = match keyword {
+            "minimum" => ("exclusiveMinimum", -1),
+            "maximum" => ("exclusiveMaximum", 1),
+            _ => return false,
+        };
+        let integer = |value: &Value| value.as_number()?.as_i128();
+        let mut own = parts(writer).filter_map(|part| integer(part.get(exclusive)?));
+        is_integer && integer(limit).is_some_and(|limit| own.any(|own| (own - limit) * step <= 1))
+    };
     let is_implied = |(keyword, limit): (&String, &Value)| {
-        parts(writer).filter_map(|part| part.get(keyword)).any(|own| match keyword.as_str() {
-            "minimum" | "exclusiveMinimum" | "minLength" => is_ordered(limit, own),
-            "maximum" | "exclusiveMaximum" | "maxLength" => is_ordered(own, limit),
-            "type" => own == limit || own == "integer",
-            "if" => false,
-            _ => own == limit,
-        })
+        is_adjacent(keyword, limit)
+            || parts(writer).filter_map(|part| part.get(keyword)).any(|own| match keyword.as_str() {
+                "minimum" | "exclusiveMinimum" | "minLength" => is_ordered(limit, own),
+                "maximum" | "exclusiveMaximum" | "maxLength" => is_ordered(own, limit),
+                "type" => own == limit || own == "integer",
+                "if" => false,
+                _ => own == limit,
+            })
     };
     !has_reference(reader)
         && reader.get("not").is_none()
@@ -172,4 +185,24 @@ pub fn is_precision_unknown(writer: &Shape<'_>, reader: &Shape<'_>) -> bool {
 pub fn overflows(writer: &Shape<'_>, reader: &Shape<'_>) -> bool {
     writer.keyword("format").any(|format| format == "uint128")
         && reader.keyword("format").any(|format| format == "int128")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_exclusive_limit_of_integers_implies_the_adjacent_inclusive_one() {
+        let schema = |kind: &str, keyword: &str, limit: Value| json!({"allOf": [{"type": kind}, {keyword: limit}]});
+        for (kind, exclusive, own, inclusive, limit, is_implied) in [
+            ("integer", "exclusiveMaximum", json!(1_u64 << 63), "maximum", i64::MAX, true),
+            ("integer", "exclusiveMaximum", json!((1_u64 << 63) + 1), "maximum", i64::MAX, false),
+            ("integer", "exclusiveMinimum", json!(-1), "minimum", 0, true),
+            ("integer", "exclusiveMinimum", json!(-2), "minimum", 0, false),
+            ("number", "exclusiveMaximum", json!(5), "maximum", 4, false),
+        ] {
+            let (writer, reader) = (schema(kind, exclusive, own), schema(kind, inclusive, limit.into()));
+            assert_eq!(implies(&writer, &reader), is_implied, "{writer}");
+        }
+    }
 }

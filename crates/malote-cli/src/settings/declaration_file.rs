@@ -15,6 +15,9 @@ use std::{
     io::ErrorKind,
 };
 
+/// The key of a saga's nested fields in a comparison. Earlier files and libraries lack them, which is no change.
+const NESTED: &str = "nested fields";
+
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Document {
@@ -29,6 +32,8 @@ struct Document {
     _sagas: Vec<serde::de::IgnoredAny>,
     #[serde(default, rename = "saga_options")]
     _saga_options: serde::de::IgnoredAny,
+    #[serde(default, rename = "saga_states")]
+    _saga_states: serde::de::IgnoredAny,
 }
 
 impl Declared {
@@ -71,10 +76,12 @@ impl Declared {
         let sagas = if json.get("sagas").is_some() { document::Document::parse_all(text)? } else { Vec::new() };
         if !sagas.is_empty() {
             // as entries that `changes` can compare exactly
-            json["sagas"] = sagas
-                .iter()
-                .map(|of| json!({ "type": sagas::label(of), "document": of.comparable(), "options": of.options() }))
-                .collect();
+            let entry = |of: &document::Document| {
+                let (label, nested) = (sagas::label(of), of.members().paths().collect::<Vec<_>>().join(" "));
+                let nested = Some(nested).filter(|paths| !paths.is_empty());
+                json!({ "type": label, "document": of.comparable(), "options": of.options(), NESTED: nested })
+            };
+            json["sagas"] = sagas.iter().map(entry).collect();
         }
         Ok(Self { json, consumes, emits, answers, sagas, ..self.clone() })
     }
@@ -116,10 +123,11 @@ pub fn changes(old: &Value, new: &Value) -> Vec<Change> {
         let kind = match (old.get(entry), new.get(entry)) {
             (None, _) => Kind::Added,
             (_, None) => Kind::Removed,
-            (Some(old), Some(new)) if old == new => return None,
             (Some(old), Some(new)) => {
                 let keys = BTreeSet::from_iter(old.keys().chain(new.keys())).into_iter();
-                Kind::Keys(keys.filter(|key| old.get(*key) != new.get(*key)).cloned().collect())
+                let keys = keys.filter(|key| *key != NESTED || (old.contains_key(NESTED) && new.contains_key(NESTED)));
+                let keys = Vec::from_iter(keys.filter(|key| old.get(*key) != new.get(*key)).cloned());
+                Kind::Keys(Some(keys).filter(|keys| !keys.is_empty())?)
             }
         };
         Some(Change { entry: entry.clone(), kind })

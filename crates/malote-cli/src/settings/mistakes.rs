@@ -82,7 +82,7 @@ pub fn check_relay(settings: &Settings, name: &str, relay: &relay::Settings) -> 
         let set = [("keep", relay.keep.is_some()), ("buffer_mib", relay.buffer_mib.is_some())];
         return no_effect(&place, &set, "with `table`");
     }
-    // with --store, the service is named after its database
+    // with --store, the database may be named after another service
     if !settings.services.contains_key(name)
         && let Some((other, _)) = settings.services.iter().find(|(_, service)| service.relay.is_some())
     {

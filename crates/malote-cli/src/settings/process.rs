@@ -34,7 +34,7 @@ impl Settings {
 
     /// The effective HTTP address. `own` is that of a sidecar's section.
     pub fn http<'a>(&'a self, option: Option<&'a str>, own: Option<&'a str>) -> &'a str {
-        non_empty(option).or(non_empty(own)).or(self.relay.http.as_deref()).unwrap_or(HTTP)
+        non_empty(option).or(non_empty(own)).or(self.relay.http.as_deref()).unwrap_or(HTTP).trim()
     }
 }
 

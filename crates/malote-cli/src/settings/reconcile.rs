@@ -26,6 +26,12 @@ pub struct Rule {
     /// `malote status --check` fails if the latest complete run is older than this [default: no limit]
     #[serde(default, deserialize_with = "age")]
     pub max_age: Option<Duration>,
+    /// Leave out the keys that have a younger row, by `left.time` and `right.time` [default: none]
+    #[serde(default, deserialize_with = "age")]
+    pub min_age: Option<Duration>,
+    /// Fail as undecided if no key is on both sides, instead of only warning.
+    #[serde(default)]
+    pub requires_pairs: bool,
     /// Time limit of each query [default: 60s]
     #[serde(default, deserialize_with = "age")]
     pub timeout: Option<Duration>,
@@ -39,7 +45,7 @@ pub struct Side {
     pub service: String,
     /// A SELECT with one row for each key. Its first column is the ordering key, or a saga's business key.
     pub query: String,
-    /// The column to which `--since` and `--until` apply.
+    /// The column to which `min_age`, `--since` and `--until` apply.
     pub time: Option<String>,
     /// The URL for the query, if it needs another role or search path than the service's `store`.
     pub store: Option<String>,

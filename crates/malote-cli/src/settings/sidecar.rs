@@ -66,7 +66,7 @@ pub struct Settings {
     pub buffer_mib: Option<NonZeroU16>,
     /// Time limit of a shutdown [default: until running requests end, plus 5s; with a child process, 20s]
     ///
-    /// Requests get all but 5s of it, and at least half.
+    /// Requests get all but 5s of it, and at least half. A child process gets its signal after them; by default, after at most 4s.
     #[arg(long, value_name = "AGE", value_parser = when::age)]
     #[serde(deserialize_with = "age")]
     pub grace: Option<Duration>,

@@ -28,7 +28,7 @@ impl Consumer<'_> {
 
     pub fn groups(&self) -> Result<&dyn GroupAdmin, CommandError> {
         let groups = self.transport.and_then(|transport| transport.groups());
-        groups.ok_or_else(|| CommandError::new("--transport (or MALOTE_TRANSPORT)", "this command needs the broker"))
+        groups.ok_or_else(|| CommandError::new("--transport (or MALOTE_TRANSPORT)", "this command needs the transport"))
     }
 
     /// Includes a consumer that was retired or renamed, so that an interrupted command can be repeated.

@@ -11,6 +11,8 @@ mod cloud_event;
 pub mod declaration;
 mod end_functions;
 mod endpoint;
+#[cfg(unix)]
+pub mod interim_relay;
 mod rename;
 mod service;
 

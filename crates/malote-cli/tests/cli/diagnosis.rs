@@ -27,7 +27,7 @@ fn kinds(status: &Value) -> Vec<String> {
 }
 
 async fn an_incident_fails_the_check_until_it_is_resolved<S: TestStore>(cli: Cli, ledger: Ledger<S>) {
-    cli.prints(0, "status --check", &["the broker was not checked", "Nothing needs attention in what was checked."]);
+    cli.prints(0, "status --check", &["the transport was not checked", "Nothing needs attention in what was checked."]);
     record(&ledger.store, IncidentKind::RecordsLost.as_str()).await;
     let (out, err) = cli.ends(1, "status --check --max-dead 9 --max-stuck 9");
     assert!(out.contains("\n  malote verify\n") && out.contains("\n  malote resolve 1 --reason TEXT\n"), "{out}");
@@ -129,7 +129,7 @@ fn an_unreachable_broker_fails_the_check() {
     let cli = Cli::on_file();
     cli.write("malote.toml", "relay.transport = 'embedded:log.db'");
     let (out, err) = cli.ends(1, "status --check");
-    assert!(err.contains("the broker is unreachable") && !out.contains("Nothing needs attention"), "{out}{err}");
+    assert!(err.contains("the transport is unreachable") && !out.contains("Nothing needs attention"), "{out}{err}");
 }
 
 async fn an_explicit_age_limits_retries_but_not_deferrals_or_pauses<S: TestStore>(cli: Cli, ledger: Ledger<S>) {

@@ -17,6 +17,8 @@ on_each_store!(
     a_period_finds_counterparts_outside_it,
     a_period_ends_only_the_differences_that_are_repaired,
     an_acceptance_covers_neither_unseen_rows_nor_a_recurrence,
+    only_compared_pairs_agree,
+    a_minimum_age_leaves_out_the_keys_with_a_recent_row,
     a_rule_is_overdue_until_it_completes_or_is_forgotten,
     a_rule_that_cannot_run_is_undecided_and_changes_nothing,
 );
@@ -91,6 +93,33 @@ async fn an_acceptance_covers_neither_unseen_rows_nor_a_recurrence<S: TestStore>
     cli.ends(0, "status --check");
 }
 
+async fn only_compared_pairs_agree<S: TestStore>(cli: Cli, _: S) {
+    let with = |right: &str, more: &str| {
+        with_rule(&cli, &rows_of("('a', 1)"), &rows_of(right), &format!("keys = 'any'\n{more}"))
+    };
+    with("('a', 1), ('b', 1)", "requires_pairs = true").prints(0, "reconcile", &["1 key agrees, 1 on one side only."]);
+    with("('A', 1)", "").prints(0, "reconcile", &["No key was compared, 2 on one side only.", "Warning"]);
+    with("('A', 1)", "requires_pairs = true").prints(4, "reconcile", &["requires pairs"]);
+    cli.prints(0, "status", &["no key is on both sides"]);
+}
+
+async fn a_minimum_age_leaves_out_the_keys_with_a_recent_row<S: TestStore>(cli: Cli, _: S) {
+    let at = if cli.store().starts_with("postgres") { "column3::timestamptz" } else { "column3" };
+    let query = |tuples: &str| {
+        let tuples = tuples.replace("old", "'2001-01-01 00:00:00'").replace("new", "'3027-01-01 00:00:00'");
+        format!("SELECT column1 AS key, column2 AS n, {at} AS at FROM (VALUES {tuples}) AS v")
+    };
+    let left = query(
+        "('straddles', 1, old), ('changing', 2, new), ('young', 1, new), ('wrong', 1, old), ('timeless', 1, NULL)",
+    );
+    let right = query("('straddles', 1, new), ('changing', 1, old), ('wrong', 2, old)");
+    let report =
+        reconcile(&with_rule(&cli, &left, &right, "min_age = '1h'\nleft.time = 'at'\nright.time = 'at'"), 1, "");
+    assert_eq!(column(&report["differences"], "key"), ["timeless", "wrong"]);
+    assert_eq!(report["counts"]["in_flight"], 1);
+    with_rule(&cli, &left, &right, "min_age = '1h'").prints(4, "reconcile", &["min_age needs left.time"]);
+}
+
 async fn a_rule_is_overdue_until_it_completes_or_is_forgotten<S: TestStore>(cli: Cli, store: S) {
     let with = |right: &str| with_rule(&cli, "SELECT 1", right, "max_age = '1h'");
     let wait = dialect(&cli, "UPDATE malote.finding SET found_at = 'epoch'");
@@ -144,7 +173,10 @@ async fn a_key_is_in_flight_until_its_events_are_final<S: TestStore>(cli: Cli, l
     assert_eq!(column(&report["differences"], "key"), ["dead"]);
     assert_eq!(column(&report["undecided"], "key"), ["backlog", "parked", "unpublished"]);
     let report = reconcile(&with_rule(&cli, &left, "SELECT key, n FROM booked", "grace = '1h'"), 1, "");
-    assert_eq!(report["counts"], json!({"keys": 4, "different": 1, "accepted": 0, "in_flight": 3, "undecided": 0}));
+    assert_eq!(
+        report["counts"],
+        json!({"keys": 4, "unmatched": 0, "different": 1, "accepted": 0, "in_flight": 3, "undecided": 0})
+    );
     let patient = with_rule(&cli, &left, "SELECT key, n FROM booked", "grace = '1h'");
     assert_eq!(reconcile(&patient, 4, "--key parked --accept --reason x")["counts"]["accepted"], 0);
 

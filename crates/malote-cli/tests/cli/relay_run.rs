@@ -84,7 +84,7 @@ async fn what_waiting_does_not_mend_ends_it() {
     let (cli, closed) = (Cli::new(&[]), ClosedPort::new());
     let log = "--transport embedded:log.db";
     for (arguments, expected) in [
-        ("", "no broker is set; expected postgres://"),
+        ("", "no transport is set; expected postgres://"),
         (&closed.fill("--transport amqp://u:canary@ADDRESS"), "kafka://host:port"),
         (&format!("{log} --table outbox"), "has no column event_type"),
         (&format!("{log} --table outbox"), "it has id, kind, payload, created_at"),

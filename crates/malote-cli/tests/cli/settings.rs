@@ -5,7 +5,7 @@ use crate::common::*;
 /// Without a transport, both commands end after they have checked their settings, and connect to nothing.
 const RELAY: &str = "relay run --http none";
 const SIDECAR: &str = "sidecar --http none --service";
-const ACCEPTED: &str = "no broker is set";
+const ACCEPTED: &str = "no transport is set";
 
 /// A project whose `malote.toml` has the service `ledger`, between these lines.
 fn project(port: &ClosedPort, top: &str, service: &str) -> Cli {

@@ -254,8 +254,14 @@ pub(super) fn refusals(request: &Request, report: &Report, visit: &Visit) -> Mar
                     @if unlisted > 0 { p.facts { "And " (unlisted) " more." } }
                 } @else {
                     ul.plain { @for (cause, sagas) in &report.refused_by_cause {
-                        li { strong { (count(*sagas, "saga")) } p.why { (layout::prose(cause)) } }
+                        @let example = report.refused.iter().find(|one| one.why == *cause).map(|one| one.id.to_string());
+                        li {
+                            strong { (count(*sagas, "saga")) }
+                            @if let Some(id) = &example { ", such as " (key_link(id, id)) }
+                            p.why { (layout::prose(cause)) }
+                        }
                     } }
+                    p.facts { (Report::REFUSED_UPGRADES) }
                 }
                 @for step in report.unconfirmed_conditions.iter().filter(|_| visit.may(request.action.needs())) {
                     @let keep_conditions = [&request.keep_conditions[..], std::slice::from_ref(step)].concat();

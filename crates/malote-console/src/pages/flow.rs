@@ -120,7 +120,7 @@ fn render(
                 (failure_detail::render(&visit.console, &failure.detail))
             }
         }
-        (to_come(story))
+        (to_come(story, &grouped.expected))
         section.panel { div.titled { h2 { "Timeline" } (links(story, visit)) } (timeline::render(grouped, visit)) }
         @for note in &story.notes { p.notice { (layout::prose(note)) } }
         @if visit.may(Permission::Administer) { (erase(story, grouped.key, visit)) }
@@ -137,7 +137,7 @@ fn saga_panel(of: &SagaFacts, context: &Context, visit: &Visit) -> Markup {
                 @if let Some(key) = saga.and_then(|saga| saga.details.key.as_ref()) { "Key " span.id { (plain(key)) } ", " }
                 "ID " span.id { (of.saga.id) } ", version " (of.saga.version)
             }
-            (sagas::steps(&of.saga, of.outline.as_ref()))
+            (sagas::steps(&of.saga, of.outline.as_ref(), context))
             @if !visit.may(Permission::ViewPayload) {
                 p.facts.note { "Viewing its state, commands and replies needs the right " code { "payload" } "." }
             } @else if !of.saga.state.is_empty() {
@@ -173,13 +173,13 @@ fn state(story: &Story, grouped: &Timeline<'_>) -> Markup {
     }
 }
 
-fn to_come(story: &Story) -> Markup {
+fn to_come(story: &Story, expected: &[String]) -> Markup {
     html! {
-        @if !story.expected.is_empty() || !story.deadlines.is_empty() {
+        @if !expected.is_empty() || !story.deadlines.is_empty() {
             section.panel {
                 h2 { "Next steps" }
                 ul.plain {
-                    @for expected in &story.expected { li { (sanitize(&expected.says())) } }
+                    @for sentence in expected { li { (sanitize(sentence)) } }
                     @for due in &story.deadlines {
                         li { (plain(&due.event)) " is scheduled for " (sanitize(&due.service)) " at " (time(due.at)) ", unless it is cancelled" }
                     }

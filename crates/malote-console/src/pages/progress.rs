@@ -17,7 +17,7 @@ use malote::{
     inspect::{Filter, Inspect},
     saga::{Status, Stored},
     snapshot::read_processes,
-    topology::{Route, Topology},
+    topology::{Reaction, Route, Topology},
 };
 use maud::Markup;
 use serde::{Serialize, Serializer};
@@ -185,6 +185,7 @@ impl<'a> States<'a> {
                 State::Flow(FlowState::NeedsPerson)
             }
             _ if has(&self.parked) => State::Flow(FlowState::Retrying),
+            _ if self.is_lost(line) && waits.iter().any(Option::is_some) => State::Flow(FlowState::Unknown),
             Some(service) => State::WaitsFor((*service).to_owned()),
             None if has(&self.late) => State::Overdue,
             None if waits.iter().any(Option::is_some) || self.is_open(line) => State::Flow(FlowState::UnderWay),
@@ -226,6 +227,16 @@ impl<'a> States<'a> {
         // in the order of their events; a saga that has sent no command is known only by its start
         let ids = line.events.iter().filter_map(|event| event.saga).chain(sagas_of(line));
         ids.map(|id| self.saga(id).map(|saga| saga.status)).collect()
+    }
+
+    /// Whether a coordinator that was read lacks the saga for which it has sent a message, as after a restore.
+    fn is_lost(&self, line: &Line) -> bool {
+        let is_coordinator = |name: &str| {
+            let routes = self.topology.services.iter().filter(|of| of.name == name).flat_map(|of| &of.routes);
+            self.services.contains_key(name) && routes.into_iter().any(|route| route.by == Reaction::Saga)
+        };
+        let first = line.events.iter().find_map(|event| Some((event.saga?, &event.source)));
+        first.is_some_and(|(saga, source)| self.saga(saga).is_none() && is_coordinator(source))
     }
 
     fn is_open(&self, line: &Line) -> bool {

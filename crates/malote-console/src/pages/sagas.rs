@@ -11,6 +11,7 @@ use super::{
 use crate::operate::{
     actions::{Action, Id, Request, Selection},
     documents::SagaEntry,
+    facts::Context,
     story::{state_of, steps_to_come},
     text::plain,
 };
@@ -158,15 +159,27 @@ fn upgrades_of(listed: &[Saga], documents: &[(String, u32)]) -> Vec<(String, Req
     upgrades.collect()
 }
 
+/// More concurrent steps, as for the elements of a long list, are drawn in a row.
+const MAX_STACKED: usize = 6;
+
 /// Those that were reached, and those still to come while it goes forward.
-pub(super) fn steps(saga: &Stored, outline: Option<&Outline>) -> Markup {
+pub(super) fn steps(saga: &Stored, outline: Option<&Outline>, context: &Context) -> Markup {
     let step_of = |leg: &Leg| outline?.steps.iter().find(|step| step.name == leg.id.step);
+    let reached = saga.legs.iter().filter(|leg| leg.is_step()).map(|leg| {
+        let drawn = step(&leg.id.to_string(), Some(&leg.state), state_of(leg, step_of(leg)));
+        (step_of(leg).map(|step| step.stage), drawn)
+    });
+    let to_come = steps_to_come(saga, outline).map(|it| match context.is_left_out(saga.id, &it.name) {
+        true => (Some(it.stage), step(&it.name, Some(&StepState::LeftOut), StepState::LeftOut.as_str())),
+        false => (Some(it.stage), step(&it.name, None, "not started")),
+    });
+    let all = Vec::from_iter(reached.chain(to_come));
     html! {
         ol.steps {
-            @for leg in saga.legs.iter().filter(|leg| leg.is_step()) {
-                (step(&leg.id.to_string(), Some(&leg.state), state_of(leg, step_of(leg))))
+            @for stage in all.chunk_by(|one, other| one.0.is_some() && one.0 == other.0) {
+                @let items = html! { @for (_, drawn) in stage { (drawn) } };
+                @if (2..=MAX_STACKED).contains(&stage.len()) { li.parallel { ul aria-label="In parallel" { (items) } } } @else { (items) }
             }
-            @for to_come in steps_to_come(saga, outline) { (step(&to_come.name, None, "not started")) }
         }
     }
 }

@@ -64,8 +64,8 @@ async fn the_overview_knows_the_broker_and_the_owners_of_partitions() {
         Browser::new(&router(console(vec![shop.service()], None, topology(), Access::open()).with_transport(transport)))
     };
     for (broker, says, is_clear) in [
-        (None, "the broker was not checked", true),
-        (Some(Broker(None)), "the broker is unreachable", false),
+        (None, "the transport was not checked", true),
+        (Some(Broker(None)), "the transport is unreachable", false),
         (Some(Broker(Some([Some("web-1"), None]))), "no consumer owns 1 of 2 partitions", false),
         (Some(Broker(Some([Some("web-1"); 2]))), "consumer lag not checked", true),
     ] {

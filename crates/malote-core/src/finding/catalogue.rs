@@ -64,7 +64,7 @@ catalogue! {
     /// The broker has not responded within 5 seconds.
     BrokerUnreachable = "broker_unreachable", Critical,
         advice: "Events stay in the outboxes until it is back. Consumer backlogs are unknown.",
-        remedy: "Repair the broker or the network.";
+        remedy: "Repair the transport or the network.";
     /// The service is held back, because another database uses its identity.
     IdentityConflict = "identity_conflict", Critical,
         advice: "After an overlap of 15 s, it does not start even if the other database's processes stop. To replace \
@@ -105,7 +105,7 @@ catalogue! {
         advice: "Pause the new participant, and follow \"Move a command to another service\" in the manual. Then verify.";
     /// An event has been unpublished for over a minute.
     OutboxLag = "outbox_lag", Critical,
-        remedy: "Check that a relay runs and reaches the broker. Its log names any error.";
+        remedy: "Check that a relay runs and reaches the transport. Its log names any error.";
     /// A scheduled message is over a minute late.
     ScheduledLate = "scheduled_late", Critical, advice: "Check that the service runs and is ready.";
     /// A handler fails for nearly all keys, so its circuit breaker has suspended its messages. Only a warning in the first
@@ -282,6 +282,11 @@ catalogue! {
         advice: "Advance the sequence that assigns their keys. Compensate each stuck saga, or skip its step @origin if \
                  it is the lost one with the same ID. Reconcile the lost sagas, then resolve the incident.",
         remedy: "See [a key that is used again](../operating/recovery.md#a-key-that-is-used-again).";
+    /// A database with an open `database-restored` lacks a saga that the console's index has. The console records this.
+    SagaLost = "saga-lost", Critical,
+        advice: "What these sagas did in other systems remains. `malote show ID` has each one's key and messages. Refund or \
+                 repeat the order, then resolve the incident.",
+        remedy: "See [function steps after a restore](../function-steps.md#after-a-restore).";
     /// A restored saga cannot catch up with what it had done before the restore. It is kept from contradicting those effects.
     SagaRewound = "saga-rewound", Critical,
         advice: "Compare `malote saga show ID` with the participants' data, then resolve the incident.",

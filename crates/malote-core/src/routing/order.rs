@@ -6,13 +6,14 @@ use super::topology::{Map, ServiceTopology, remote_commands};
 use crate::event::{EventType, Reaction, Route, pattern};
 use std::{collections::BTreeSet, fmt};
 
-/// Two types of one publisher that a service consumes from different topics.
+/// The types of one publisher that a service consumes from different topics.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnorderedTypes<'m> {
     /// The consuming service.
     pub consumer: &'m str,
     publisher: &'m str,
-    types: [&'m str; 2],
+    /// At least two.
+    types: Vec<&'m str>,
 }
 
 /// A consumer's statement that it accepts a type in any order.
@@ -31,17 +32,20 @@ impl OrderWaiver {
 
 impl fmt::Display for UnorderedTypes<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { consumer, publisher, types: [one, other] } = self;
+        let Self { consumer, publisher, types } = self;
+        let (last, others) = types.split_last().unwrap_or((&"", &[]));
+        let risk = if others.len() > 1 { "they can overtake each other" } else { "either can overtake the other" };
         write!(
             f,
-            "{consumer} consumes {one} and {other} of {publisher} from different topics, so either can overtake the other; \
+            "{consumer} consumes {} and {last} of {publisher} from different topics, so {risk}; \
              give them a shared topic, or add a waiver for `{}` to malote.toml if any order is safe",
+            others.join(", "),
             OrderWaiver::PROBLEM
         )
     }
 }
 
-/// Returns enough pairs to name each affected type once.
+/// Returns one entry for each consumer and publisher.
 pub fn unordered_types<'m>(map: &'m Map, waivers: &[OrderWaiver]) -> Vec<UnorderedTypes<'m>> {
     let (sagas, mut found) = (SagaTypes::of(map), Vec::new());
     for consumer in &map.flow.services {
@@ -49,7 +53,9 @@ pub fn unordered_types<'m>(map: &'m Map, waivers: &[OrderWaiver]) -> Vec<Unorder
             |kind: &str| waivers.iter().any(|of| of.consumer == consumer.name && pattern::matches(&of.event, kind));
         for publisher in &map.flow.services {
             let mut types = consumed(consumer, publisher);
-            types.retain(|(kind, _)| !sagas.replies.contains(kind) && !is_waived(kind));
+            // a saga orders its own functions, and promises no order with anything else
+            let is_function = |kind: &str| functions(consumer).any(|function| function.name == kind);
+            types.retain(|(kind, _)| !sagas.replies.contains(kind) && !is_waived(kind) && !is_function(kind));
             let key = |kind: &str| {
                 [publisher, consumer].iter().find_map(|of| map.contracts.get(&of.name)?.get(kind)?.key.as_ref())
             };
@@ -59,12 +65,12 @@ pub fn unordered_types<'m>(map: &'m Map, waivers: &[OrderWaiver]) -> Vec<Unorder
                     let is_exempt = sagas.are_ordered([one, other])
                         || are_alternatives(publisher, [one, other])
                         || key(one).zip(key(other)).is_some_and(|(key, other)| key != other);
-                    if !(is_exempt || named.contains(one) && named.contains(other)) {
-                        named.extend([*one, *other]);
-                        let (consumer, publisher) = (&*consumer.name, &*publisher.name);
-                        found.push(UnorderedTypes { consumer, publisher, types: [one, other] });
-                    }
+                    named.extend([*one, *other].into_iter().filter(|_| !is_exempt));
                 }
+            }
+            let types = Vec::from_iter(types.iter().map(|(kind, _)| *kind).filter(|kind| named.contains(kind)));
+            if !types.is_empty() {
+                found.push(UnorderedTypes { consumer: &consumer.name, publisher: &publisher.name, types });
             }
         }
     }
@@ -96,11 +102,15 @@ fn are_alternatives(publisher: &ServiceTopology, types: [&str; 2]) -> bool {
     handlers(publisher).any(|route| types.iter().all(|kind| route.emits.iter().any(|event| event.name == *kind)))
 }
 
-/// The commands of a service's function steps, by their derived types. No declared version sends that of a renamed step's former name.
+/// The types that call a service's functions, by their derived names. No declared version sends that of a renamed step's former name.
 fn functions(service: &ServiceTopology) -> impl Iterator<Item = &EventType> {
     let is_function = |Route { consumes, emits, .. }: &&Route| {
-        service.sagas.iter().any(|saga| consumes.name.starts_with(&format!("{}.", saga.saga.replace(' ', "-"))))
-            && emits.iter().any(|reply| reply.name.strip_suffix(".done") == Some(&consumes.name))
+        let mut steps = service
+            .sagas
+            .iter()
+            .filter_map(|saga| consumes.name.strip_prefix(&saga.saga.replace(' ', "-"))?.strip_prefix('.'));
+        let has_reply = emits.iter().any(|reply| reply.name.strip_suffix(".done") == Some(&consumes.name));
+        steps.any(|step| has_reply || step == "on-end")
     };
     handlers(service).filter(is_function).map(|route| &route.consumes)
 }

@@ -1,11 +1,7 @@
 //! Stores saga documents. A stored version never changes, so every process coordinates its sagas alike.
 
 use crate::{Postgres, error::unwritable};
-use malote_core::{
-    Class, StoreError,
-    internal::document::{Document, Members},
-    saga::Status,
-};
+use malote_core::{Class, StoreError, internal::document::Document, saga::Status};
 use sqlx::{FromRow, PgConnection, postgres::PgRow};
 
 /// A row of `list_saga_documents`.
@@ -67,7 +63,10 @@ impl Postgres {
         let mut tx = self.inner.begin().await.map_err(failed)?;
         self.inner.sql.lock_saga_documents.query().execute(&mut *tx).await.map_err(failed)?;
         for document in documents {
-            if let Err(why) = self.write_document(&mut tx, service, document, replaces).await.map_err(failed)? {
+            let is_highest =
+                documents.iter().all(|it| it.name() != document.name() || it.version() <= document.version());
+            let written = self.write_document(&mut tx, service, (document, is_highest), replaces).await;
+            if let Err(why) = written.map_err(failed)? {
                 tx.rollback().await.map_err(failed)?;
                 return Err(refusal(
                     format!("storing version {} of saga {:?}", document.version(), document.name()),
@@ -90,7 +89,7 @@ impl Postgres {
         &self,
         tx: &mut PgConnection,
         service: &str,
-        document: &Document,
+        (document, is_highest): (&Document, bool),
         replaces: bool,
     ) -> Result<Result<(), String>, sqlx::Error> {
         let (name, version, text) = (document.name(), i64::from(document.version()), document.canonical());
@@ -106,10 +105,15 @@ impl Postgres {
         }
         let stored = versions.iter().find(|stored| stored.version == version);
         // parsed again, since the canonical form may differ between releases
-        let next = versions.iter().map(|stored| stored.version).fold(version, i64::max) + 1;
-        let needs_version = |why: &str| format!("{why}; give it a new version, such as {next}");
-        if let Some(stored) = stored.and_then(|stored| stored.parse().ok()).filter(|stored| stored == document) {
-            return Ok(self.write_members(tx, &stored, document).await?.map_err(|why| needs_version(&why)));
+        let same = stored.and_then(|stored| stored.parse().ok()).filter(|stored| stored == document);
+        // a lower version may share its nested types with the highest, and is compared before each call instead
+        let changed = same.as_ref().and_then(|stored| stored.members().difference(document.members()));
+        let changed = changed.filter(|_| is_highest);
+        if let (Some(stored), None) = (&same, changed) {
+            if is_highest && stored.members().is_empty() && !document.members().is_empty() {
+                self.save_members(tx, document).await?;
+            }
+            return Ok(Ok(()));
         }
         if let Some(key) = document.recent_key()
             && self.inner.sql.check_earlier_sidecars.query().bind(service).fetch_optional(&mut *tx).await?.is_some()
@@ -124,41 +128,21 @@ impl Postgres {
         let insert = insert.bind(service).bind(document.key()).bind(text);
         let insert = insert.bind(replaces && stored.is_some()).bind(Status::names(false));
         if insert.execute(&mut *tx).await?.rows_affected() == 1 {
-            return self.save_members(tx, document, document.members()).await.map(Ok);
+            return self.save_members(tx, document).await.map(Ok);
         }
         let why = match (stored, replaces) {
             (None, _) => "a Rust definition has this name and version",
             (Some(_), false) => "it differs from the stored document of this version",
             (Some(_), true) => "it differs from the stored document of this version, which has unfinished sagas",
         };
-        Ok(Err(needs_version(why)))
+        let member = changed.map(|member| format!(" (in the nested field `{member}`)")).unwrap_or_default();
+        let next = versions.iter().map(|stored| stored.version).fold(version, i64::max) + 1;
+        Ok(Err(format!("{why}{member}; give it a new version, such as {next}")))
     }
 
-    /// The members are not part of a document, so they may change under one version, unless that is unsafe for its sagas.
-    async fn write_members(
-        &self,
-        tx: &mut PgConnection,
-        stored: &Document,
-        declared: &Document,
-    ) -> Result<Result<(), String>, sqlx::Error> {
-        if [stored.members(), &Members::default()].contains(&declared.members()) {
-            return Ok(Ok(()));
-        }
-        let check = self.inner.sql.check_unfinished_sagas.query().bind(stored.name()).bind(i64::from(stored.version()));
-        let mut members = Members::default();
-        if check.bind(Status::names(false)).fetch_optional(&mut *tx).await?.is_some() {
-            if let Some(why) = stored.needs_new_version(declared) {
-                return Ok(Err(format!("it has unfinished sagas, and {why}")));
-            }
-            members.extend(stored.members());
-        }
-        members.extend(declared.members());
-        self.save_members(tx, stored, &members).await.map(Ok)
-    }
-
-    async fn save_members(&self, tx: &mut PgConnection, of: &Document, members: &Members) -> Result<(), sqlx::Error> {
+    async fn save_members(&self, tx: &mut PgConnection, of: &Document) -> Result<(), sqlx::Error> {
         let save = self.inner.sql.save_saga_members.query().bind(of.name()).bind(i64::from(of.version()));
-        save.bind(serde_json::to_string(members).map_err(unwritable)?).execute(tx).await.map(drop)
+        save.bind(serde_json::to_string(of.members()).map_err(unwritable)?).execute(tx).await.map(drop)
     }
 }
 

@@ -45,13 +45,14 @@ impl<S: ServiceStore> Coordinator<S> {
                 "a sidecar from before release 0.6.0 has run within the last two minutes; try again once none runs";
             return Ok(Err(Obstacle::Denied(why.into())));
         }
-        match Upgrade::new(source, target).keeping(&request.deed.kept_conditions()).apply(instance) {
+        match Upgrade::new(source, target).keeping(&request.deed.kept_conditions()).and_then(|it| it.apply(instance)) {
             Ok(upgraded) => *instance = upgraded,
             Err(why) => return Ok(Err(Obstacle::Denied(why))),
         }
         let save = Query::new("save_saga_version").bind(instance.id).bind(i64::from(to));
         execute(store, tx, "upgrading a saga", save).await?;
-        let reason = format!("from version {from} to {to}: {}", request.act.reason);
+        let kept = request.deed.kept_conditions().into_iter().map(|step| format!(", keeping the condition of {step}"));
+        let reason = format!("from version {from} to {to}{}: {}", String::from_iter(kept), request.act.reason);
         Ok(Ok(Input::Act(AuditInfo { reason, ..request.act.clone() }, request.deed.clone())))
     }
 }

@@ -154,8 +154,10 @@ async fn a_renamed_member_is_found_by_the_stored_schemas() {
         (document["version"], document["state"]["line"]) = (version.into(), "object".into());
         document["steps"][1]["fields"] = json!(["line"]);
         let schema = json!({"properties": {"line": {"properties": {member: {"default": 0}}}}});
-        let answers = [json!({"type": "charge", "done": "charge.done", "schema": schema})];
-        scene.declare("declaration = 'job.json'", &json!({"service": "app", "answers": answers, "sagas": [document]}));
+        let (answers, states) =
+            ([json!({"type": "charge", "done": "charge.done"})], json!({"job": {version.to_string(): schema}}));
+        let declaration = json!({"service": "app", "answers": answers, "sagas": [document], "saga_states": states});
+        scene.declare("declaration = 'job.json'", &declaration);
     };
     let deploy = async |scene: &mut Scene, version, member| {
         scene.terminate().await;
@@ -168,7 +170,9 @@ async fn a_renamed_member_is_found_by_the_stored_schemas() {
 
     declare(&mut scene, 1, "amount");
     let (code, text) = scene.operate(&format!("check --store {}", scene.url));
-    assert!(code == 1 && text.contains("the state's type has changed"), "{code}: {text}");
+    assert!(code == 1 && text.contains("`line.price`"), "{code}: {text}");
+    let (code, text) = scene.operate(&format!("migrate --store {}", scene.url));
+    assert!(code == 2 && text.contains("nested field `line.price`"), "{code}: {text}");
 
     deploy(&mut scene, 2, "amount").await;
     scene.approve(1).await;

@@ -131,9 +131,6 @@ impl Version<'_> {
     /// The sidecar runs the stored document, whatever the files have.
     fn check_document(&mut self, coordinator: &str, document: &Document, declared: &[Document]) {
         let own = declared.iter().find(|it| (it.name(), it.version()) == (self.saga, self.number));
-        if let Some(why) = own.filter(|_| self.instances > 0).and_then(|own| document.needs_new_version(own)) {
-            self.report(Severity::Error, Subject::new(self.saga, "", ""), &why, KEEP_DEFINITION);
-        }
         let document = &own.into_iter().fold(document.clone(), Document::declared_as);
         let has_functions = Deployed::new(declared, []).highest(self.saga).is_some();
         let advice = |kind: &str| {

@@ -34,9 +34,15 @@ pub fn in_rust<'m>(map: &'m Map, declared: &'m [Document]) -> impl Iterator<Item
 
 /// An error for each declared document that differs from an existing one of its version. `place` says where that is.
 pub fn changed<'d>(declared: &[Document], existing: impl Iterator<Item = &'d Document>, place: &str) -> Vec<String> {
-    let differs = |old: &&Document| declared.iter().any(|new| label(new) == label(old) && new != *old);
-    let error = |old| format!("{}: it differs from the document {place}; give it a new version", label(old));
-    existing.filter(differs).map(error).collect()
+    let error = |old: &Document| {
+        let new = declared.iter().find(|new| label(new) == label(old))?;
+        let is_highest = declared.iter().all(|it| it.name() != new.name() || it.version() <= new.version());
+        let member = old.members().difference(new.members()).filter(|_| is_highest);
+        let detail = member.map(|member| format!(" (in the nested field `{member}`)")).unwrap_or_default();
+        (new != old || member.is_some())
+            .then(|| format!("{}: it differs from the document {place}{detail}; give it a new version", label(old)))
+    };
+    existing.filter_map(error).collect()
 }
 
 /// Advises `unique_keys` for the newest version of each saga with effects.

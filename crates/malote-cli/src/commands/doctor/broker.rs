@@ -34,7 +34,7 @@ pub async fn check(url: Option<&str>, services: &[String], topics: &[String]) ->
     let transport = match transport::open_existing(url).await {
         Ok(Some(transport)) => transport,
         Ok(None) => {
-            say("malote: the broker was not checked: set --transport or MALOTE_TRANSPORT");
+            say("malote: the transport was not checked: set --transport or MALOTE_TRANSPORT");
             return Vec::new();
         }
         Err(error) => return for_all(finding(Severity::Fault, "broker", error.to_string())),

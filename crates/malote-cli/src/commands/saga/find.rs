@@ -31,13 +31,19 @@ pub struct IdPrefix {
     range: Option<(Uuid, Uuid)>,
     /// Whether it was given as `--key`.
     is_key: bool,
+    /// Tells sagas with the same key apart.
+    definition: Option<String>,
 }
 
 /// Reads it; hyphens in an id do not count.
 pub fn parse_prefix(text: &str) -> Result<IdPrefix, String> {
     let (typed, text) = (text.to_owned(), bare(text));
     let range = saga_of_lane(text).map(|id| (id, id)).or_else(|| id_range(text));
-    if text.is_empty() { Err(expected()) } else { Ok(IdPrefix { text: text.to_owned(), typed, range, is_key: false }) }
+    if text.is_empty() {
+        Err(expected())
+    } else {
+        Ok(IdPrefix { text: text.to_owned(), typed, range, is_key: false, definition: None })
+    }
 }
 
 /// The same without prefixes, so that an unknown key cannot select another saga.
@@ -59,6 +65,10 @@ pub struct FoundSaga {
 }
 
 impl IdPrefix {
+    pub fn of_definition(&self, definition: Option<&String>) -> Self {
+        Self { definition: definition.cloned(), ..self.clone() }
+    }
+
     /// The one saga that is meant, in all services together; none where there is none.
     pub async fn find(&self, database: &DatabaseArgs) -> Result<Option<FoundSaga>, CommandError> {
         let mut found: Vec<(Service, Uuid)> = Vec::new();
@@ -78,12 +88,8 @@ impl IdPrefix {
             Vec::from_iter(candidates.iter().filter(|(.., is_coordinator)| *is_coordinator).map(|(id, ..)| *id));
         candidates.retain(|(id, _, is_coordinator)| *is_coordinator || !owned.contains(id));
         found.retain(|(service, _)| candidates.iter().any(|(_, name, _)| *name == service.name));
-        let names = Vec::from_iter(candidates.iter().map(|(id, name, _)| format!("{id} of {}", plain(name))));
-        if names.len() > 1 {
-            let or = if found.len() > 1 { ", or add --service" } else { "" };
-            let (what, fix) = if self.range.is_some() { ("prefix", "a longer prefix") } else { ("key", "an ID") };
-            let why = format!("ambiguous {what}; it matches {}. Use {fix}{or}", names.join(", "));
-            return Err(CommandError::new(&self.text, why));
+        if candidates.len() > 1 {
+            return Err(Box::pin(self.ambiguous(&candidates, &found)).await);
         }
         if found.is_empty() && self.range.is_none() && !self.is_key {
             return Err(CommandError::new(plain(&self.text), format!("no such saga; {}", expected())));
@@ -97,8 +103,39 @@ impl IdPrefix {
         Ok(Some(FoundSaga { service, saga, outline }))
     }
 
-    /// A whole ID takes precedence over a key, and a key over a prefix.
+    async fn ambiguous(&self, candidates: &[(Uuid, String, bool)], found: &[(Service, Uuid)]) -> CommandError {
+        let mut names = Vec::new();
+        for (id, name, _) in candidates {
+            let service = found.iter().find(|(service, _)| service.name == *name);
+            let saga = if let Some((service, _)) = service {
+                service.store.inspect().saga(*id).await.ok().flatten()
+            } else {
+                None
+            };
+            let definition = saga.map(|saga| format!(" ({})", plain(&saga.definition))).unwrap_or_default();
+            names.push(format!("{id} of {}{definition}", plain(name)));
+        }
+        let is_prefix = |(first, last)| candidates.iter().all(|(id, ..)| (first..=last).contains(id));
+        let (what, fix) = match self.range.is_some_and(is_prefix) {
+            true => ("prefix", "a longer prefix"),
+            false => ("key", "an ID, or in an action --definition"),
+        };
+        let or = if found.len() > 1 { ", or add --service" } else { "" };
+        CommandError::new(&self.text, format!("ambiguous {what}; it matches {}. Use {fix}{or}", names.join(", ")))
+    }
+
     async fn matches(&self, store: &dyn Inspect) -> Result<Vec<Uuid>, StoreError> {
+        let ids = self.named(store).await?;
+        let Some(definition) = self.definition.as_ref().filter(|_| ids.len() > 1) else { return Ok(ids) };
+        let mut own = Vec::new();
+        for id in ids {
+            own.extend(store.saga(id).await?.filter(|saga| saga.definition == *definition).map(|saga| saga.id));
+        }
+        Ok(own)
+    }
+
+    /// A whole ID takes precedence over a key, and a key over a prefix.
+    async fn named(&self, store: &dyn Inspect) -> Result<Vec<Uuid>, StoreError> {
         let ids = match self.range {
             Some((first, last)) => store.saga_ids(first, last, MAX_LISTED).await?,
             None => Vec::new(),

@@ -54,7 +54,9 @@ impl SagaSelection {
         let mut select = self.filters();
         let services = if self.named().is_empty() { Vec::new() } else { database.open().await? };
         for prefix in self.named() {
-            select.ids.push(Id::Uuid(prefix.expand(database, &services).await?));
+            select
+                .ids
+                .push(Id::Uuid(prefix.of_definition(self.definition.as_ref()).expand(database, &services).await?));
         }
         for service in services {
             service.store.close().await;

@@ -1,7 +1,7 @@
 //! `malote sidecar -- COMMAND`: the application runs as the sidecar's child, and the two end together.
 //!
 //! ```text
-//!   migrate ─▶ store a file's declaration ─▶ start the child ─▶ compare or store the child's ─▶ deliver
+//!   migrate ─▶ store a file's declaration ─▶ start and find the child ─▶ compare or store its declaration ─▶ deliver
 //!   SIGTERM ─▶ stop delivery ─▶ signal the child ─▶ exit with its code
 //! ```
 
@@ -16,8 +16,10 @@ use crate::{
     shared::process,
     sidecar::{
         Parent, Sidecar,
+        application::Application,
         child::{self, Child, Endpoint, Signals},
         declaration::pending,
+        interim_relay,
     },
     topology::delivery::Delivery,
 };
@@ -29,12 +31,15 @@ use tokio_util::sync::CancellationToken;
 const DECLARATION: &str = "declaration";
 /// Leaves the application a part of the 30 s that most platforms allow for a shutdown.
 const GRACE: Duration = Duration::from_secs(20);
+/// Docker kills after 10 s. The application drains the remaining deliveries together with its other requests.
+const LEAD: Duration = Duration::from_secs(4);
 
 struct Container<'a> {
     /// `None` if only the application knows it.
     name: Option<&'a str>,
     /// The options, with the child's endpoint and secret.
     options: sidecar::Settings,
+    endpoint: Endpoint,
     server: Server,
     transport: Option<String>,
     health: Health,
@@ -46,13 +51,14 @@ pub async fn run(args: &Args) -> Result<i32, CommandError> {
     // the databases of a running `malote dev` are not this application's
     let file = settings::replace(settings::load_file()?);
     let name = name(args, file)?;
-    let store = store(args, file, name)?;
+    let store = store(args, name)?;
     let _telemetry = telemetry::init(&name.map_or_else(|| store.name(), str::to_owned));
     let configured = file.unchecked_sidecar_of(name.unwrap_or_default(), &args.settings)?;
     let endpoint = Endpoint::new(&configured)?;
     let container = Container {
         name,
         options: endpoint.over(sidecar::Settings { grace: configured.grace.or(Some(GRACE)), ..args.settings.clone() }),
+        endpoint,
         server: postgres(store)?,
         transport: file.transport(args.process.transport.as_deref())?,
         health: Health::default(),
@@ -69,15 +75,15 @@ pub async fn run(args: &Args) -> Result<i32, CommandError> {
         return Err(CommandError::new("--service", "with --type or --command, the service's name is required"));
     }
     let declared = name.filter(|name| lists_types || file.has_declaration(name));
-    let sidecar = declared.map(|name| container.sidecar(file, name)).transpose()?;
-    let delivery = sidecar.map(|sidecar| sidecar.delivery);
+    let delivery = declared.map(|name| sidecar(file, name, &container.options)).transpose()?.map(|it| it.delivery);
     tokio::select! {
         prepared = Box::pin(container.prepare(delivery.as_ref())) => prepared?,
         () = signals.stop() => return Ok(0),
     }
-    let child = Child::spawn(endpoint.command(&args.application)?)?;
+    let child = Child::spawn(container.endpoint.command(&args.application)?)?;
     let parent = Parent { crash: child.crash(), health: container.health.clone() };
-    child.supervise(&mut signals, &container.stop, Box::pin(container.deliver(declared, parent))).await
+    let lead = configured.grace.is_none().then_some(LEAD);
+    child.supervise(&mut signals, &container.stop, lead, Box::pin(container.deliver(declared, parent))).await
 }
 
 fn name<'a>(args: &'a Args, file: &'a Settings) -> Result<Option<&'a str>, CommandError> {
@@ -90,34 +96,36 @@ fn name<'a>(args: &'a Args, file: &'a Settings) -> Result<Option<&'a str>, Comma
     }
 }
 
-fn store(args: &Args, file: &Settings, name: Option<&str>) -> Result<Url, CommandError> {
-    let service = file.service(name.unwrap_or_default());
+fn store(args: &Args, name: Option<&str>) -> Result<Url, CommandError> {
     let url = match args.database.url_of(name.unwrap_or_default())? {
         Some(_) if name.is_none() && !args.database.is_one_database() => {
             return Err(CommandError::new("--service", "with {service} in the URL, the service's name is required"));
         }
         Some(url) => url,
-        None => {
-            let text = env::var("DATABASE_URL").unwrap_or_default();
-            match Url::new(&text, args.database.schema.as_deref().or(service.schema.as_deref())) {
-                Ok(url @ Url::Postgres(_)) => url,
-                Err(why) if !text.is_empty() => return Err(CommandError::new("DATABASE_URL", why)),
-                _ => {
-                    return Err(CommandError::new(
-                        "DATABASE_URL",
-                        "set it to the application's database, as postgres://user:password@host/database",
-                    ));
-                }
-            }
-        }
+        None => args.database.application_database(name)?.ok_or_else(|| {
+            CommandError::new(
+                "DATABASE_URL",
+                "set it to the application's database, as postgres://user:password@host/database",
+            )
+        })?,
     };
     args.database.check(name.unwrap_or("the application"), &url)?;
     Ok(url)
 }
 
+fn sidecar<'a>(file: &'a Settings, name: &'a str, options: &sidecar::Settings) -> Result<Sidecar<'a>, CommandError> {
+    let (mut settings, service) = (file.sidecar_of(name, options)?, file.service(name));
+    // the endpoint is not the user's choice here, so it is no mistake that a publisher has nothing to deliver
+    let lists_consumed = !(service.consumes.is_empty() && service.answers.is_empty() && settings.types.is_empty());
+    if service.lists_types() && !lists_consumed && settings.commands.is_empty() && service.declaration.is_none() {
+        settings.to = None;
+    }
+    Sidecar::new(file, name, settings)
+}
+
 impl Container<'_> {
-    fn sidecar<'a>(&self, file: &'a Settings, name: &'a str) -> Result<Sidecar<'a>, CommandError> {
-        Sidecar::new(file, name, file.sidecar_of(name, &self.options)?)
+    fn transport(&self) -> &str {
+        self.transport.as_deref().unwrap_or(self.server.log_url())
     }
 
     async fn prepare(&self, delivery: Option<&Delivery>) -> Result<(), CommandError> {
@@ -138,16 +146,20 @@ impl Container<'_> {
     /// Runs until `stop`. `declared` is the service, if its settings have its declaration.
     async fn deliver(&self, declared: Option<&str>, parent: Parent) -> Result<(), CommandError> {
         let starting = async {
-            match declared {
-                Some(name) => Box::pin(self.sidecar_of_file(name)).await,
-                None => Box::pin(self.sidecar_of_child()).await,
-            }
+            let Some((options, application)) = Box::pin(self.reach()).await? else { return Ok(None) };
+            let sidecar = async {
+                match declared {
+                    Some(name) => Box::pin(self.sidecar_of_file(name, &options, &application)).await,
+                    None => Box::pin(self.sidecar_of_child(&options, &application)).await,
+                }
+            };
+            self.stop.run_until_cancelled(sidecar).await.transpose()
         };
-        let mut sidecar = tokio::select! {
+        let started = tokio::select! {
             sidecar = starting => sidecar?,
             never = pending::renew(&self.server), if declared.is_none() => match never {},
-            () = self.stop.cancelled() => return Ok(()),
         };
+        let Some(mut sidecar) = started else { return Ok(()) };
         sidecar.parent = Some(parent);
         if self.transport.is_none() {
             tracing::info!("no transport is set, so the log is in this service's database, in the schema malote_log");
@@ -157,18 +169,39 @@ impl Container<'_> {
         }
         self.health.set(&retry::database(&sidecar.delivery.source.name), State::Starting);
         self.health.set(DECLARATION, State::Working);
-        let url = self.transport.as_deref().unwrap_or(self.server.log_url());
-        Box::pin(sidecar.run(&self.server, Some(url), &self.health, &self.stop)).await
+        Box::pin(sidecar.run(&self.server, Some(self.transport()), &self.health, &self.stop)).await
+    }
+
+    /// Waits until the child listens, and returns the options with its endpoint. `None` after `stop`.
+    async fn reach(&self) -> Result<Option<(sidecar::Settings, Application)>, CommandError> {
+        let options = settings::get()?.unchecked_sidecar_of(self.name.unwrap_or_default(), &self.options)?;
+        let (reached, keep) = (self.stop.child_token(), options.keep);
+        let reaching = async {
+            let _ends_relay = reached.drop_guard_ref();
+            self.stop.run_until_cancelled(self.endpoint.reach(options)).await.transpose()
+        };
+        let relaying = async {
+            // a relay needs its service's name
+            if let Some(name) = self.name {
+                Box::pin(interim_relay::run(name, &self.server, self.transport(), keep, &reached)).await;
+            }
+        };
+        let (found, ()) = tokio::join!(reaching, relaying);
+        Ok(found?.map(|(found, application)| (sidecar::Settings { to: found.to, ..self.options.clone() }, application)))
     }
 
     /// File and application are deployed together, so a difference is no phase of a rollout: its new sagas could never start.
-    async fn sidecar_of_file<'a>(&self, name: &'a str) -> Result<Sidecar<'a>, CommandError> {
+    async fn sidecar_of_file<'a>(
+        &self,
+        name: &'a str,
+        options: &sidecar::Settings,
+        application: &Application,
+    ) -> Result<Sidecar<'a>, CommandError> {
         let file = settings::get()?;
-        let (sidecar, application) =
-            (self.sidecar(file, name)?, child::reach(&file.sidecar_of(name, &self.options)?).await?);
+        let sidecar = sidecar(file, name, options)?;
         let serves_declaration = application.declaration_changes().borrow().is_some();
         if let Some(path) = sidecar.delivery.source.file.as_ref().filter(|_| serves_declaration) {
-            let (served, _) = child::declaration(file, Some(name), &application).await?;
+            let (served, _) = child::declaration(file, Some(name), application).await?;
             if let Some(change) =
                 changes(&sidecar.delivery.source.json, &served.json).iter().find(|it| it.affects_sidecar())
             {
@@ -177,17 +210,24 @@ impl Container<'_> {
                 );
                 return Err(CommandError::new(path.display(), why));
             }
+            // a file that an earlier release has written lacks the nested fields, which the next version is compared with
+            if served.json.get("saga_states").is_some() && sidecar.delivery.source.json.get("saga_states").is_none() {
+                self.with_store(async |store| Ok(store.store_saga_documents(name, &served.sagas).await?)).await?;
+            }
         }
         Ok(sidecar)
     }
 
-    async fn sidecar_of_child(&self) -> Result<Sidecar<'static>, CommandError> {
+    async fn sidecar_of_child(
+        &self,
+        options: &sidecar::Settings,
+        application: &Application,
+    ) -> Result<Sidecar<'static>, CommandError> {
         let file = settings::load_file()?;
-        let options = file.unchecked_sidecar_of(self.name.unwrap_or_default(), &self.options)?;
-        let (served, _) = child::declaration(&file, self.name, &child::reach(&options).await?).await?;
+        let (served, _) = child::declaration(&file, self.name, application).await?;
         let name = &*served.name.clone().leak();
         tracing::info!(service = name, "there is no declaration file, so the application's declaration applies");
-        let sidecar = self.sidecar(settings::replace(file.with_served(served)), name)?;
+        let sidecar = sidecar(settings::replace(file.with_served(served)), name, options)?;
         self.with_store(async |store| declare(store, &sidecar.delivery).await).await?;
         Ok(sidecar)
     }

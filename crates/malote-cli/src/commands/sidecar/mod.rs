@@ -28,7 +28,7 @@ use tokio_util::sync::CancellationToken;
 /// the application is down. Creates or updates malote's tables. Runs until SIGTERM or Ctrl-C.
 #[derive(clap::Args)]
 #[command(
-    mut_arg("service", |arg| arg.help("The service's name, which is also its consumer group")),
+    mut_arg("service", |arg| arg.help("The service's name, which is also its consumer group [default: the only one in malote.toml]")),
     mut_arg("store", |arg| arg.long_help(None).help("The application's database: postgres://user:password@host:port/database"))
 )]
 pub struct Args {

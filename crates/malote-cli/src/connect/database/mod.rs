@@ -4,16 +4,17 @@
 //!   --store, MALOTE_STORE ─▶ one database, or one for each service by {service}
 //!   MALOTE_DATA ───────────▶ a demonstration: the SQLite files in it
 //!   malote.toml ───────────▶ [services.NAME] store = "…"
-//!   none of these ─────────▶ a demonstration in ./data
+//!   none of these ─────────▶ a demonstration in ./data, or else DATABASE_URL
 //! ```
 
 mod advice;
 mod configured;
+mod name;
 mod unfiltered;
 
 use crate::{
     connect::{
-        demo,
+        demo, parameters,
         store::{Store, Url},
     },
     input::files::Current,
@@ -42,7 +43,7 @@ pub struct DatabaseArgs {
     ///
     /// {service} is replaced by the value of --service, or by each service name in the flow documents listed in malote.toml.
     /// Without a URL, the first of these is used: the demo in MALOTE_DATA, the services in the nearest malote.toml, the demo in
-    /// ./data. The command applies to all services found.
+    /// ./data, DATABASE_URL. The command applies to all services found.
     #[arg(long, value_name = "URL", env = "MALOTE_STORE", hide_env_values = true)]
     store: Option<String>,
     /// Only this service
@@ -167,18 +168,12 @@ impl DatabaseArgs {
         let mut found = self.all_services().await?;
         let Some(name) = self.service.as_deref().map(bare) else { return Ok(found) };
         let names = found.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
-        found.retain(|(found, _)| found == name);
-        if !found.is_empty() {
-            return Ok(found);
+        // the name of a single database has taken the option into account
+        found.retain(|(found, url)| found == name || (names == *found && url.name() == name));
+        if found.is_empty() {
+            return Err(CommandError::new("--service", format!("unknown service {name:?}; available: {names}")));
         }
-        let why = match self.store {
-            Some(_) => format!(
-                "--store (or MALOTE_STORE) is the database of {names:?}, not of {name:?}; omit --service, or use {NAME} in the \
-                 URL"
-            ),
-            None => format!("unknown service {name:?}; available: {names}"),
-        };
-        Err(CommandError::new("--service", why))
+        Ok(found)
     }
 
     /// The value of `--service`.
@@ -196,14 +191,29 @@ impl DatabaseArgs {
         let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) else {
             return self.configured_url(name);
         };
-        let one = Self { store: None, service: Some(name.to_owned()), schema: self.schema.clone() };
-        Ok(one.named(store)?.pop().map(|(_, url)| url))
+        self.parse(store, name).map(Some)
     }
 
-    /// The one service that `--service` names. With `--store`, the name need not be that of the database.
+    /// The database in `DATABASE_URL`, with the schema that `malote.toml` gives the service or its only one.
+    pub fn application_database(&self, name: Option<&str>) -> Result<Option<Url>, CommandError> {
+        let Some(text) = parameters::application_url() else { return Ok(None) };
+        let file = settings::get()?;
+        let only = file.services.keys().next().filter(|_| file.services.len() == 1);
+        let service = file.service(name.or(only.map(String::as_str)).unwrap_or_default());
+        let url = Url::new(&text, self.schema.as_deref().or(service.schema.as_deref()));
+        let url = url.map_err(|why| CommandError::new("DATABASE_URL", why))?.with_budget(service.connections);
+        // a driver's path is relative to its own folder
+        Ok(Some(url).filter(|url| matches!(url, Url::Postgres(_))))
+    }
+
+    /// The one service that `--service` or `malote.toml` names. With `--store`, the name need not be that of the database.
     pub async fn named_service(&self) -> Result<(String, Url), CommandError> {
-        let name = self.service().ok_or_else(|| CommandError::new("--service", "the service's name is missing"))?;
-        Ok((name.to_owned(), self.checked_url(name)?))
+        let names = Vec::from_iter(settings::get()?.services.keys().map(String::as_str));
+        let name = self.service().or(names.first().copied().filter(|_| names.len() == 1));
+        let name = name.ok_or_else(|| CommandError::new("--service", "the service's name is missing"))?;
+        let fallback = if self.url_of(name)?.is_none() { self.application_database(Some(name))? } else { None };
+        let url = fallback.map_or_else(|| self.checked_url(name), |url| self.check(name, &url).map(|()| url))?;
+        Ok((name.to_owned(), url))
     }
 
     /// Like [`url_of`](Self::url_of), for a process that needs it.
@@ -220,29 +230,40 @@ impl DatabaseArgs {
 
     pub async fn all_services(&self) -> Result<Vec<(String, Url)>, CommandError> {
         if let Some(store) = self.store.as_deref().filter(|store| !bare(store).is_empty()) {
-            return self.named(store);
+            return Box::pin(self.named(store)).await;
         }
         if let Some(folder) = settings::demo::told() {
             return demo::services(&folder).await;
         }
         let services = self.configured()?;
-        if services.is_empty() && settings::get()?.services.values().any(|service| service.run.is_some()) {
-            return Err(CommandError::new(
-                settings::FILE,
-                "no service has a `store`; start `malote dev`, or pass --store",
-            ));
+        if !services.is_empty() {
+            return Ok(services);
         }
-        if services.is_empty() { demo::fallback().await } else { Ok(services) }
+        let missing = match settings::get()?.services.values().any(|service| service.run.is_some()) {
+            true => CommandError::new(settings::FILE, "no service has a `store`; start `malote dev`, or pass --store"),
+            false => match demo::fallback().await {
+                Ok(services) => return Ok(services),
+                Err(error) => error,
+            },
+        };
+        Box::pin(self.only(self.application_database(self.service())?.ok_or(missing)?)).await
+    }
+
+    async fn only(&self, url: Url) -> Result<Vec<(String, Url)>, CommandError> {
+        let name = name::Candidates::of(&url).await.choose(self.service(), matches!(url, Url::Postgres(_)))?;
+        Ok(vec![(name, url)])
+    }
+
+    /// A service's database in the value of `--store`.
+    fn parse(&self, store: &str, name: &str) -> Result<Url, CommandError> {
+        Url::new(&store.replace(NAME, name), self.schema.as_deref())
+            .map_err(|why| CommandError::new(origin(store), why))
     }
 
     /// The services of `--store`.
-    fn named(&self, store: &str) -> Result<Vec<(String, Url)>, CommandError> {
-        let told = if env::var("MALOTE_STORE").is_ok_and(|told| told == store) { "MALOTE_STORE" } else { "--store" };
-        let url = |store: &str| Url::new(store, self.schema.as_deref()).map_err(|why| CommandError::new(told, why));
+    async fn named(&self, store: &str) -> Result<Vec<(String, Url)>, CommandError> {
         if !store.contains(NAME) {
-            let url = url(store)?;
-            // `--service` picks one of those there are, here as everywhere
-            return Ok(vec![(url.name(), url)]);
+            return self.only(self.parse(store, "")?).await;
         }
         let names = match &self.service {
             Some(name) => vec![bare(name).to_owned()],
@@ -253,10 +274,15 @@ impl DatabaseArgs {
         };
         if names.is_empty() {
             let why = format!("{NAME} needs a service name from --service or a flow document");
-            return Err(CommandError::new(told, why));
+            return Err(CommandError::new(origin(store), why));
         }
-        names.into_iter().map(|name| Ok((name.clone(), url(&store.replace(NAME, &name))?))).collect()
+        names.into_iter().map(|name| Ok((name.clone(), self.parse(store, &name)?))).collect()
     }
+}
+
+/// The setting that a store's URL has come from.
+fn origin(store: &str) -> &'static str {
+    if env::var("MALOTE_STORE").is_ok_and(|value| value == store) { "MALOTE_STORE" } else { "--store" }
 }
 
 async fn open_and_query<T>(url: &Url, fetch: &impl AsyncFn(&Store) -> Result<T, StoreError>) -> Result<T, String> {

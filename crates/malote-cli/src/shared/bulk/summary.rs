@@ -178,7 +178,7 @@ fn refusals_text(refused: &[Refusal], total: u64, by_cause: &BTreeMap<String, u6
             let example = refused.iter().find(|refusal| refusal.why == *cause).map(|refusal| refusal.id.to_string());
             vec![Cell::new(sagas), Cell::new(example.unwrap_or_default()), Cell::new(plain(cause))]
         });
-        return output::table(&["sagas", "such as", "refused because"], rows);
+        return output::table(&["sagas", "such as", "refused because"], rows) + Report::REFUSED_UPGRADES + "\n";
     }
     if refused.is_empty() {
         return String::new();

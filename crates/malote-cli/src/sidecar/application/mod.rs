@@ -126,6 +126,8 @@ impl Application {
     pub async fn declaration(&self) -> Result<Fetched, String> {
         let (origin, failed) = (self.origin(), |error| self.describe(error, self.timeout));
         let request = self.signed(Method::GET, &Uuid::now_v7().to_string(), Vec::new());
+        // on request only, because release 0.5.0 refuses unknown keys
+        let request = request.header("malote-saga-states", "1");
         let mut response = self.send(request).await.map_err(|error| {
             let advice = if error.is_connect() { "; check `sidecar.to`, and that the application runs" } else { "" };
             self.describe(error, self.timeout) + advice

@@ -1,5 +1,6 @@
 //! An application that runs as a child process, for the `-- COMMAND` of `sidecar`, `check` and `declaration`.
 
+mod listeners;
 mod process;
 
 pub use process::{Child, Signals};
@@ -11,9 +12,10 @@ use crate::{
     shared::webhook::random_secret,
 };
 use std::{
+    collections::BTreeSet,
     env,
     ffi::OsString,
-    net::{Ipv4Addr, TcpStream},
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream},
     process::Command,
     time::Duration,
 };
@@ -24,15 +26,19 @@ use url::{Position, Url};
 const DEFAULT: &str = "http://127.0.0.1:8000/events";
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(50);
+/// How often it looks for the child on other addresses.
+const SEARCH: Duration = Duration::from_millis(500);
 const REMINDER: Duration = Duration::from_secs(15);
 /// The command may have to compile the application.
 const STARTUP: Duration = Duration::from_secs(300);
 
 /// Where the child listens. Not `Debug`: it holds secrets.
 pub struct Endpoint {
-    to: String,
+    to: Url,
     port: u16,
     secrets: String,
+    /// The listeners that were there before the child.
+    others: BTreeSet<SocketAddr>,
 }
 
 impl Endpoint {
@@ -52,11 +58,13 @@ impl Endpoint {
             Some(secrets) => secrets,
             None => format!("whsec_{}", random_secret()?),
         };
-        Ok(Self { to: to.into(), port, secrets })
+        let (mut others, loopback) = (listeners::all(), SocketAddr::from((Ipv6Addr::LOCALHOST, port)));
+        others.extend(TcpStream::connect(loopback).is_ok().then_some(loopback));
+        Ok(Self { to, port, secrets, others })
     }
 
     pub fn over(&self, settings: sidecar::Settings) -> sidecar::Settings {
-        sidecar::Settings { to: Some(self.to.clone()), secrets: Some(self.secrets.clone()), ..settings }
+        sidecar::Settings { to: Some(self.to.to_string()), secrets: Some(self.secrets.clone()), ..settings }
     }
 
     /// The child's command line and environment. Fails if another process would get its requests.
@@ -69,20 +77,60 @@ impl Endpoint {
         command.env("PORT", self.port.to_string()).env("MALOTE_WEBHOOK_SECRETS", &self.secrets);
         Ok(command)
     }
-}
 
-/// Waits until the application listens.
-pub async fn reach(options: &sidecar::Settings) -> Result<Application, CommandError> {
-    let application = Application::new(options, REQUEST_TIMEOUT)?;
-    let mut reminded = Instant::now();
-    while let Err(why) = application.declaration_hash().await {
-        if reminded.elapsed() > REMINDER {
-            say(&format!("malote: waiting for the application to listen on $PORT: {why}"));
-            reminded = Instant::now();
+    /// Waits until the child listens on its port, on whichever address. Returns `options` with that endpoint, and its client.
+    pub async fn reach(&self, options: sidecar::Settings) -> Result<(sidecar::Settings, Application), CommandError> {
+        let options = self.over(options);
+        let expected = Application::new(&options, REQUEST_TIMEOUT)?;
+        let (mut searched, mut reminded) = (Instant::now(), Instant::now());
+        let mut elsewhere = None;
+        // a child that was found elsewhere may have begun to listen on all addresses since the last request
+        while let Err(why) = expected.declaration_hash().await {
+            if let Some((options, application)) = elsewhere {
+                return Ok((options, application));
+            }
+            if searched.elapsed() > SEARCH {
+                (elsewhere, searched) = (self.search(&options).await?, Instant::now());
+            }
+            if reminded.elapsed() > REMINDER {
+                say(&format!("malote: waiting for the application to listen on $PORT: {why}{}", self.hint()));
+                reminded = Instant::now();
+            }
+            sleep(POLL).await;
         }
-        sleep(POLL).await;
+        Ok((options, expected))
     }
-    Ok(application)
+
+    /// Tries the addresses that have got a listener on the port since the child has started.
+    async fn search(
+        &self,
+        options: &sidecar::Settings,
+    ) -> Result<Option<(sidecar::Settings, Application)>, CommandError> {
+        let loopback = SocketAddr::from((Ipv6Addr::LOCALHOST, self.port));
+        let found = listeners::all().into_iter().chain([loopback]).filter(|at| at.port() == self.port);
+        let found = found.filter(|at| !self.others.contains(at)).map(|at| listeners::reachable(at.ip()));
+        for address in BTreeSet::<IpAddr>::from_iter(found) {
+            let mut to = self.to.clone();
+            let _ = to.set_ip_host(address);
+            let options = sidecar::Settings { to: Some(to.into()), ..options.clone() };
+            let application = Application::new(&options, REQUEST_TIMEOUT)?;
+            if application.declaration_hash().await.is_ok() {
+                return Ok(Some((options, application)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Names the listeners that may be the child's, on other ports.
+    fn hint(&self) -> String {
+        let found = listeners::all().into_iter().filter(|at| at.port() != self.port && !self.others.contains(at));
+        match Vec::from_iter(found.take(3).map(|at| at.to_string())).join(", ") {
+            found if found.is_empty() => found,
+            found => {
+                format!(". Something has begun to listen on {found}; if that is the application, set PORT to its port")
+            }
+        }
+    }
 }
 
 /// Returns its declaration, also as text. `name` is the expected service, if one is known.
@@ -111,15 +159,17 @@ pub async fn run_for_declaration(
     let mut command = endpoint.command(words)?;
     // standard output is for the report
     command.stdout(std::io::stderr());
-    let (options, stop, mut served) = (endpoint.over(options), CancellationToken::new(), None);
+    let (stop, mut served) = (CancellationToken::new(), None);
     let read = Box::pin(async {
         let late = |_| CommandError(format!("the application has not listened on $PORT within {STARTUP:?}"));
-        let read = async { declaration(&file, name, &timeout(STARTUP, reach(&options)).await.map_err(late)??).await };
+        let read = async {
+            declaration(&file, name, &timeout(STARTUP, endpoint.reach(options)).await.map_err(late)??.1).await
+        };
         served = stop.run_until_cancelled(read).await.transpose()?;
         Ok(())
     });
     let mut signals = Signals::listen()?;
-    let code = Child::spawn(command)?.supervise(&mut signals, &stop, read).await?;
+    let code = Child::spawn(command)?.supervise(&mut signals, &stop, None, read).await?;
     // tokio never restores a signal's default action
     tokio::spawn(async move {
         signals.stop().await;

@@ -1,13 +1,16 @@
 //! The duties of a container's first process: forwarding signals, reaping orphans, and leaving nothing behind.
 //!
-//! The child has a process group of its own, so that Ctrl-C reaches it only after delivery has stopped.
+//! The child has a process group of its own, so that Ctrl-C reaches it only after delivery has stopped. As in a container without
+//! a sidecar, only the command gets the signal: it may forward it, and its subprocesses may serve running requests.
 
 use crate::output::CommandError;
 use futures::future::select_all;
 use rustix::process::{self as os, Pid, Signal, WaitOptions};
 use std::{
+    fs,
     io::{self, IsTerminal as _},
     os::unix::process::CommandExt as _,
+    path::PathBuf,
     process::{self, Command, Stdio},
     time::Duration,
 };
@@ -22,6 +25,11 @@ const STOPPING: [Signal; 3] = [Signal::TERM, Signal::INT, Signal::QUIT];
 const OTHERS: [Signal; 4] = [Signal::CHILD, Signal::HUP, Signal::USR1, Signal::USR2];
 /// The time between SIGTERM and SIGKILL, unless a signal has begun the stop: its sender has its own limit.
 const GRACE: Duration = Duration::from_secs(10);
+/// A shell that has not exited after this time is waiting for its command, and has not forwarded the signal.
+const SHELL_DELAY: Duration = Duration::from_secs(1);
+const SHELLS: [&str; 7] = ["sh", "ash", "bash", "busybox", "dash", "ksh", "zsh"];
+/// With a lead, how long the work may outlast the child. It then only releases its leases, unless the database is down.
+const FINISH: Duration = Duration::from_secs(2);
 const POLL: Duration = Duration::from_millis(20);
 /// Kills the group when its standard input closes, which also happens after a SIGKILL of this process.
 const WATCHDOG: &str = r#"trap '' HUP INT TERM; read -r _; kill -s KILL -- "-$1""#;
@@ -50,7 +58,11 @@ impl Signals {
 pub struct Child {
     /// Also the ID of its group.
     pid: Pid,
+    program: PathBuf,
     code: Option<i32>,
+    /// The first stopping signal that it has got, and when.
+    signalled: Option<(Signal, Instant)>,
+    is_group_signalled: bool,
     watchdog: Option<process::Child>,
     crash: watch::Sender<Option<i32>>,
 }
@@ -79,7 +91,15 @@ impl Child {
             .stderr(Stdio::null())
             .process_group(0)
             .spawn();
-        Ok(Self { pid: Pid::from_child(&child), code: None, watchdog: watchdog.ok(), crash: watch::Sender::default() })
+        Ok(Self {
+            pid: Pid::from_child(&child),
+            program: command.get_program().into(),
+            code: None,
+            signalled: None,
+            is_group_signalled: false,
+            watchdog: watchdog.ok(),
+            crash: watch::Sender::default(),
+        })
     }
 
     /// Gets the exit code if the child exits before a stop has begun.
@@ -87,22 +107,24 @@ impl Child {
         self.crash.subscribe()
     }
 
-    /// Runs `work`, which must end after `stop`, and then ends the child. A signal or the child's exit cancels `stop`.
-    /// Returns the child's exit code.
+    /// Runs `work`, which must end after `stop`, and then ends the child. A signal or the child's exit cancels `stop`. With a
+    /// `lead`, the child gets a signal after that time, even if `work` has not ended. Returns the child's exit code.
     pub async fn supervise(
         mut self,
         signals: &mut Signals,
         stop: &CancellationToken,
+        lead: Option<Duration>,
         mut work: impl Future<Output = Result<(), CommandError>> + Unpin,
     ) -> Result<i32, CommandError> {
-        let mut requested = None;
+        let (mut requested, mut gone) = (None::<(Signal, Instant)>, None);
         let result = loop {
             tokio::select! {
                 result = &mut work => break result,
                 signal = signals.next() => match requested {
-                    None if STOPPING.contains(&signal) => requested = Some(signal),
+                    None if STOPPING.contains(&signal) => requested = Some((signal, Instant::now())),
                     _ => self.handle(signal),
                 },
+                () = sleep(POLL), if requested.is_some() => {}
             }
             if !stop.is_cancelled() && (requested.is_some() || self.code.is_some()) {
                 match self.code {
@@ -112,11 +134,23 @@ impl Child {
                 self.crash.send_replace(self.code.filter(|_| requested.is_none()));
                 stop.cancel();
             }
+            if let Some(((signal, since), lead)) = requested.zip(lead) {
+                if since.elapsed() > lead {
+                    self.end(signal);
+                }
+                gone = gone.or((!self.has_processes()).then(Instant::now));
+                if gone.is_some_and(|gone: Instant| gone.elapsed() > FINISH) {
+                    tracing::warn!(
+                        "the application has ended, but delivery has not; the next start repeats unfinished work"
+                    );
+                    break Ok(());
+                }
+            }
         };
-        self.handle(requested.unwrap_or(Signal::TERM));
         let mut since = requested.is_none().then(Instant::now);
         // a shell or npm may exit while its server still drains
-        while self.code.is_none() || os::test_kill_process_group(self.pid).is_ok() {
+        while self.has_processes() {
+            self.end(requested.map_or(Signal::TERM, |(signal, _)| signal));
             tokio::select! {
                 signal = signals.next() => self.handle(signal),
                 () = sleep(POLL) => {}
@@ -134,11 +168,35 @@ impl Child {
         result.map(|()| self.code.unwrap_or(128 + Signal::KILL.as_raw()))
     }
 
+    fn has_processes(&self) -> bool {
+        self.code.is_none() || os::test_kill_process_group(self.pid).is_ok()
+    }
+
+    /// Signals the command once, and the rest of its group once nothing else will. It is called repeatedly.
+    fn end(&mut self, signal: Signal) {
+        if self.signalled.is_none() {
+            self.handle(signal);
+        }
+        let Some((signal, since)) = self.signalled.filter(|_| !self.is_group_signalled) else { return };
+        if self.code.is_some() || (since.elapsed() > SHELL_DELAY && self.is_shell()) {
+            self.is_group_signalled = true;
+            self.handle(signal);
+        }
+    }
+
+    /// A shell may have replaced itself by the server since it was started.
+    fn is_shell(&self) -> bool {
+        let program = fs::read_link(format!("/proc/{}/exe", self.pid.as_raw_nonzero()));
+        let name = program.as_ref().unwrap_or(&self.program).file_name().and_then(|name| name.to_str());
+        name.is_some_and(|name| SHELLS.contains(&name))
+    }
+
     fn handle(&mut self, signal: Signal) {
+        let is_stopping = STOPPING.contains(&signal);
+        self.signalled = self.signalled.or(is_stopping.then(|| (signal, Instant::now())));
         if signal == Signal::CHILD {
             self.reap();
-        } else if STOPPING.contains(&signal) {
-            // the whole group, because a shell does not forward it
+        } else if is_stopping && self.is_group_signalled {
             let _ = os::kill_process_group(self.pid, signal);
         } else if self.code.is_none() {
             let _ = os::kill_process(self.pid, signal);

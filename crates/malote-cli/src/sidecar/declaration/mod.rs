@@ -25,6 +25,8 @@ pub struct Comparison {
     /// Short phrases; none if the file is current.
     pub changes: Vec<String>,
     text: String,
+    /// Whether only the application has its sagas' nested fields, as after an upgrade of its library.
+    lacks_states: bool,
 }
 
 impl Comparison {
@@ -39,19 +41,22 @@ impl Comparison {
     /// `text` is the response that `live` was read from.
     pub fn new(settings: &Settings, live: &Declared, text: &str) -> Result<Self, CommandError> {
         let (own, file) = (settings.declared(&live.name), file_of(settings, &live.name)?);
-        let changes = match own.read_declaration(&Current) {
+        let (stored, has_states) =
+            (own.read_declaration(&Current), |of: &Declared| of.json.get("saga_states").is_some());
+        let lacks_states = has_states(live) && !stored.iter().flatten().any(has_states);
+        let changes = match stored {
             Ok(Some(stored)) => changes(&stored.json, &live.json).iter().map(ToString::to_string).collect(),
             _ if file.exists() => vec!["the file was invalid".to_owned()],
             _ => vec!["the file was missing".to_owned()],
         };
         // the application's own layout, unless that would give unreadable diffs
         let text = if text.trim().contains('\n') { format!("{}\n", text.trim()) } else { indented(live, text) };
-        Ok(Self { file, changes, text })
+        Ok(Self { file, changes, text, lacks_states })
     }
 
     /// Writes the file, unless it is current.
     pub fn write(&self) -> Result<(), CommandError> {
-        if self.changes.is_empty() {
+        if self.changes.is_empty() && !self.lacks_states {
             return Ok(());
         }
         replace(&files::canonical(&self.file), &self.text)

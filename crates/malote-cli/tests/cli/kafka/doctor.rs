@@ -37,7 +37,7 @@ async fn the_doctor_checks_the_broker() {
         json!({ "services": [{ "name": "a", "routes": [route], "emits": [{ "type": "u", "topic": compacted }] }] });
     let cli = Cli::on_file();
     let doctor = |code, url: &str| cli.json_of(code, &format!("doctor --transport kafka://{url}"));
-    assert!(cli.both(0, "doctor").contains("the broker was not checked"));
+    assert!(cli.both(0, "doctor").contains("the transport was not checked"));
     assert_finding(&doctor(0, &bootstrap), "warning", "topics", "unknown");
 
     cli.write("flow.json", flow.to_string());

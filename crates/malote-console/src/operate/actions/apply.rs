@@ -5,7 +5,7 @@ use crate::operate::acts::{Watched, is_possible};
 use malote::{
     StoreError,
     inspect::{Acted, DeadRow, Filter, ParkedRow, Redrive, Refused},
-    saga::{SagaAction, Stored},
+    saga::{Direction, SagaAction, Stored},
 };
 use malote_core::internal::{
     IncidentRow,
@@ -130,6 +130,9 @@ impl Run<'_> {
                 if is_checked && !is_possible(outline, &saga, &action) {
                     let why = match reply_type.filter(|_| request.reply.is_none()) {
                         Some(kind) => format!("later steps need the reply; provide it as JSON of {kind}"),
+                        None if action == SagaAction::Compensate && saga.heading == Direction::Do && !saga.status.is_final() => {
+                            "this action is not possible now: the saga is past its pivot, and a step has no compensation".into()
+                        }
                         None => format!("this action is not possible now: the saga is {}", saga.status.as_str()),
                     };
                     refused.push((saga.id, why));

@@ -47,6 +47,10 @@ pub struct Report {
 }
 
 impl Report {
+    /// What to do about the sagas that an upgrade refuses.
+    pub const REFUSED_UPGRADES: &str =
+        "Refused sagas stay in their version. If today's functions are unsafe for it, keep it with its own functions.";
+
     /// The report of a run that has not started.
     pub fn new(request: &Request, dry_run: bool) -> Self {
         Self {

@@ -17,9 +17,9 @@ impl Run<'_> {
         };
         let (to, mut upgrades, mut requests) = (request.to_version.unwrap_or_default(), BTreeMap::new(), Vec::new());
         for saga in sagas.iter().filter(|saga| saga.version != to) {
-            let upgrade: &mut Result<_, String> = upgrades
+            let upgrade = upgrades
                 .entry((&saga.definition, saga.version))
-                .or_insert_with(|| Ok(plan(&documents, saga, to)?.keeping(&request.keep_conditions)));
+                .or_insert_with(|| plan(&documents, saga, to)?.keeping(&request.keep_conditions));
             match upgrade.as_ref().map_err(String::clone).and_then(|it| Ok(it.next_commands(&it.apply(saga)?))) {
                 Ok(commands) => {
                     let commands = commands.into_iter().map(|(kind, is_certain)| marked(kind, !is_certain)).collect();

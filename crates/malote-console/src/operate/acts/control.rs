@@ -46,7 +46,7 @@ impl Switch {
         match self {
             Self::Pause => {
                 "Within a few seconds, all its processes stop fetching and retrying messages, and its deadlines are postponed. \
-                 The broker keeps the backlog only as long as its retention allows."
+                 The transport keeps the backlog only as long as its retention allows."
             }
             Self::Resume => "Within a few seconds, its processes continue where they stopped.",
         }

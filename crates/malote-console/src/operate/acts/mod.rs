@@ -153,7 +153,7 @@ impl Verb {
             Self::Discard => "The messages are discarded permanently. Messages held behind them continue.",
             Self::Erase => {
                 "Payload, headers, key and errors are deleted. Erased messages cannot be handled or redriven. Each \
-                 console erases the key from its index. Copies in the outbox, in sagas and on the broker remain."
+                 console erases the key from its index. Copies in the outbox, in sagas and on the transport remain."
             }
             Self::SagaRetry => {
                 "The command of the waiting or stuck step is sent again. Fix the cause first. A wait or a sleep restarts its timer."

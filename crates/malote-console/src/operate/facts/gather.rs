@@ -20,11 +20,11 @@ use malote::{
 };
 use malote_core::{
     cut_reason,
-    internal::operator::Operator,
+    internal::{document::Upcoming, operator::Operator},
     saga::{EntryKind, id_for_key},
 };
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use uuid::Uuid;
 
 /// Rows of one kind that a service is asked for.
@@ -307,6 +307,7 @@ async fn read_services(sources: &[Source<'_>], aliases: &[String], facts: &mut F
     context.open_flows.sort_by_key(|flow| flow.due_at);
     context.open_flows_unknown = read.iter().flat_map(|(_, own)| own.open_flows_unknown.clone()).collect();
     context.sagas = read.iter().flat_map(|(_, own)| own.sagas.clone()).collect();
+    context.upcoming = read.iter().flat_map(|(_, own)| own.upcoming.clone()).collect();
     context.paused = read.iter().flat_map(|(_, own)| own.paused.clone()).collect();
     context.notes = read.iter().flat_map(|(_, own)| own.notes.clone()).collect();
     facts.services = read.into_iter().map(|(facts, _)| facts).collect();
@@ -336,8 +337,28 @@ async fn service_facts(source: &Source<'_>, about: &FlowIds, events: &[Event]) -
             context.sagas.push(FlowSaga { service, id: saga.id, definition, argument, details });
         }
     }
+    if let Some(store) = source.store() {
+        // a viewer's role may lack the privilege; the outline then tells which steps have conditions
+        context.upcoming = Box::pin(upcoming(store, &facts.sagas)).await.unwrap_or_default();
+    }
     facts.silent = source.error();
     (facts, context)
+}
+
+async fn upcoming(store: &dyn Inspect, sagas: &[SagaFacts]) -> Result<HashMap<(Uuid, String), Upcoming>, StoreError> {
+    let (mut all, unfinished) = (HashMap::new(), Vec::from_iter(sagas.iter().filter(|of| !of.saga.status.is_final())));
+    let Some(internal) = store.internal().filter(|_| !unfinished.is_empty()) else { return Ok(all) };
+    let documents = internal.documents().await?;
+    for SagaFacts { saga, .. } in unfinished {
+        let document = documents.iter().find(|it| (it.name(), it.version()) == (&saga.definition, saga.version));
+        // again, because the facts omit the state
+        if let Some(document) = document
+            && let Some(saga) = store.saga(saga.id).await?
+        {
+            all.extend(document.forecast(&saga).into_iter().map(|step| ((saga.id, step.step.clone()), step)));
+        }
+    }
+    Ok(all)
 }
 
 /// Reads what a restricted role may lack the rights for. What is missing becomes a note.

@@ -36,7 +36,10 @@ use malote::{
     saga::{LogRow, Outline, Stored},
     topology::Topology,
 };
-use malote_core::{BoxFuture, internal::LaneKey};
+use malote_core::{
+    BoxFuture,
+    internal::{LaneKey, document::Upcoming},
+};
 use std::{collections::HashMap, sync::Arc};
 use tokio::sync::OnceCell;
 use uuid::Uuid;
@@ -158,6 +161,8 @@ pub struct Context {
     pub sagas: Vec<FlowSaga>,
     /// By consumer and operation ID: whether a command without a reply was executed, or else skipped.
     pub executed: HashMap<(String, String), bool>,
+    /// By saga and step: the steps to come of those sagas whose documents could be read.
+    pub upcoming: HashMap<(Uuid, String), Upcoming>,
     /// The paused consumers.
     pub paused: Vec<String>,
     /// Whether an index was read, which the next two fields describe.
@@ -168,6 +173,13 @@ pub struct Context {
     pub is_index_stale: bool,
     /// Details that could not be read.
     pub notes: Vec<String>,
+}
+
+impl Context {
+    /// Whether a step that a saga has not reached is known to be left out.
+    pub fn is_left_out(&self, saga: Uuid, step: &str) -> bool {
+        self.upcoming.get(&(saga, step.to_owned())).is_some_and(|step| step.runs == Some(false))
+    }
 }
 
 /// Describes how far an index reaches, given the time of its newest event.

@@ -8,6 +8,7 @@ mod erasures;
 mod fields;
 mod flows;
 mod gaps;
+mod lost;
 mod positions;
 mod rates;
 mod read;

@@ -1,4 +1,4 @@
-//! Reads what the topics lack from the services' databases: erasures, and the states of sagas.
+//! Reads what the topics lack from the services' databases: erasures, the states of sagas, and restores.
 
 use super::{Index, erasures};
 use crate::operate::{facts::Service, secrets::redacted};
@@ -19,6 +19,8 @@ use tokio_util::sync::CancellationToken;
 
 const INTERVAL: Duration = Duration::from_secs(10);
 const TIMEOUT: Duration = Duration::from_secs(30);
+/// A restore may have lost thousands of sagas.
+const RESTORE_TIMEOUT: Duration = Duration::from_secs(120);
 /// How much of an audit log is read again: an entry commits after its time, which is by another clock.
 const OVERLAP: TimeDelta = TimeDelta::hours(1);
 /// An audit log that has not been read for so long is reported.
@@ -45,8 +47,13 @@ impl Index {
     pub(crate) async fn keep_in_sync(&self, services: &[Service]) {
         let mut failures = 0_u64;
         loop {
-            let notes = self.sync(services, TIMEOUT).await;
+            let mut notes = self.sync(services, TIMEOUT).await;
             self.0.progress.first_sync.cancel();
+            for service in services {
+                let report = async { self.report_lost_sagas(service.store().await.ok()?.internal()?).await.err() };
+                let why = timeout(RESTORE_TIMEOUT, report).await.unwrap_or_else(|_| Some("it has not finished".into()));
+                notes.extend(why.map(|why| format!("Reporting the lost sagas of {} failed: {why}.", service.name)));
+            }
             failures = if notes.is_empty() { 0 } else { failures + 1 };
             // not at the first failure, because a database may be starting; then about every ten minutes
             if failures % 60 == 2 {

@@ -8,7 +8,7 @@ use malote_core::{
     internal::reconcile::{Join, Layout, Rows, Selection},
 };
 use std::{
-    collections::HashMap,
+    collections::{HashMap, HashSet},
     sync::{Mutex, PoisonError},
     time::Duration,
 };
@@ -111,7 +111,7 @@ impl<'q> Queries<'q> {
 
     /// Reads keys on the primaries, and returns those that agree or differ. No period applies: a counterpart may lie outside it.
     pub async fn compare(&self, keys: &[String]) -> Result<HashMap<String, Option<Difference>>, String> {
-        let (mut left, mut right) = try_join(self.rows(0, keys), self.rows(1, keys)).await?;
+        let (mut left, mut right) = try_join(self.rows(0, keys, None), self.rows(1, keys, None)).await?;
         let found = keys.iter().filter_map(|key| {
             let rows = [left.remove(key), right.remove(key)];
             let has_both = rows.iter().all(Option::is_some);
@@ -121,14 +121,34 @@ impl<'q> Queries<'q> {
         Ok(found.collect())
     }
 
-    async fn rows(&self, index: usize, keys: &[String]) -> Result<HashMap<String, Rows>, String> {
+    /// The keys that have a row outside the period, on either side.
+    pub async fn outside(&self, keys: &[String], period: Period) -> Result<HashSet<String>, String> {
+        let side = async |index| {
+            // in this order, a row that changes in between counts as outside
+            let (all, inside) = (self.rows(index, keys, None).await?, self.rows(index, keys, Some(period)).await?);
+            let outside =
+                all.into_iter().filter(|(key, rows)| inside.get(key).is_none_or(|it| it.count() < rows.count()));
+            Ok::<_, String>(Vec::from_iter(outside.map(|(key, _)| key)))
+        };
+        let (left, right) = try_join(side(0), side(1)).await?;
+        Ok(left.into_iter().chain(right).collect())
+    }
+
+    async fn rows(
+        &self,
+        index: usize,
+        keys: &[String],
+        period: Option<Period>,
+    ) -> Result<HashMap<String, Rows>, String> {
         let mut found = HashMap::<String, Rows>::new();
         let mut add = |key: Option<&str>, values: &[Option<&str>]| {
             found.entry(key.unwrap_or_default().to_owned()).or_default().add(&self.layout, values);
             Ok(())
         };
-        let read =
-            self.rule.sides[index].primary.read(Selection { keys: Some(keys), ..self.selection(index) }, &mut add);
+        let read = self.rule.sides[index].primary.read(
+            Selection { keys: Some(keys), period: self.layout.times[index].zip(period), ..self.selection(index) },
+            &mut add,
+        );
         within(self.rule, index, Server::Primary, read).await?;
         Ok(found)
     }

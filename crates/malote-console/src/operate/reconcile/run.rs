@@ -2,8 +2,13 @@
 
 use super::{Reconciler, Report, Rule, Step, Undecided, queries::Queries};
 use crate::operate::{text::count, verify::Period};
-use malote_core::internal::reconcile::{Candidate, Changes, Join};
-use std::{collections::BTreeSet, time::Duration};
+use chrono::{DateTime, TimeDelta, Utc};
+use malote::{Clock as _, SystemClock};
+use malote_core::internal::reconcile::{Candidate, Changes, Difference, Join};
+use std::{
+    collections::{BTreeSet, HashMap},
+    time::Duration,
+};
 use tokio::time::{Instant, sleep};
 
 /// Candidates per batch. Once as many are different or undecided, the rest are only counted, because each batch scans the outboxes.
@@ -11,6 +16,7 @@ pub(super) const BATCH: usize = 5_000;
 const ROWS_PER_STEP: u64 = 10_000;
 /// The first pause, in which most keys in flight settle. It doubles.
 const PAUSE: Duration = Duration::from_millis(500);
+const NO_PAIRS: &str = "No key is on both sides; check the queries' filters, and the spelling of their keys.";
 
 struct Run<'r> {
     reconciler: &'r Reconciler,
@@ -19,6 +25,8 @@ struct Run<'r> {
     on_step: &'r (dyn Fn(Step) + Sync),
     report: &'r mut Report,
     changes: &'r mut Changes,
+    /// The end of the period that the rule's minimum age leaves.
+    cutoff: Option<DateTime<Utc>>,
     /// When the first read ended.
     read_at: Instant,
     /// The number of candidates that a later read did not return.
@@ -46,6 +54,10 @@ pub(super) async fn run(
         on_step,
         report,
         changes,
+        cutoff: rule.min_age.filter(|_| keys.is_empty()).map(|age| {
+            let age = TimeDelta::from_std(age).unwrap_or(TimeDelta::MAX);
+            SystemClock.now().checked_sub_signed(age).unwrap_or(DateTime::UNIX_EPOCH).max(DateTime::UNIX_EPOCH)
+        }),
         read_at: Instant::now(),
         vanished: 0,
         exceeds_grace: false,
@@ -83,7 +95,7 @@ impl Run<'_> {
             self.report.notes = vec!["The primaries were read, because a replica's lag is unknown.".into()];
         }
         self.queries.uses_replicas = uses_replicas;
-        if self.reconciler.verifier.period != Period::default() && self.queries.layout.has_zoneless_time() {
+        if self.period() != Period::default() && self.queries.layout.has_zoneless_time() {
             self.add_note("A time column without a time zone was read as UTC.".into());
         }
         let mut join = Box::pin(self.first_read()).await?;
@@ -91,9 +103,10 @@ impl Run<'_> {
         let (passes, mut batch, mut skipped) = (join.passes(), Vec::new(), 0);
         for (index, pass) in passes.iter().enumerate() {
             (self.on_step)(Step::Comparing(index as u64, passes.len() as u64));
-            let (keys, candidates) = join.compare(*pass, self.rule.keys)?;
-            self.report.counts.keys += keys;
-            batch.extend(candidates);
+            let compared = join.compare(*pass, self.rule.keys)?;
+            self.report.counts.keys += compared.keys;
+            self.report.counts.unmatched += compared.unmatched;
+            batch.extend(compared.candidates);
             while batch.len() >= BATCH || (index + 1 == passes.len() && !batch.is_empty()) {
                 let (keys, counts) = (batch.split_off(batch.len().saturating_sub(BATCH)), self.report.counts);
                 match self.report.error.is_some() || counts.different + counts.undecided >= BATCH as u64 {
@@ -113,6 +126,15 @@ impl Run<'_> {
                 count(self.vanished, "key")
             ));
         }
+        self.report.lacks_pairs =
+            self.report.counts.keys == self.report.counts.unmatched && self.report.error.is_none();
+        match self.report.lacks_pairs {
+            true if self.rule.requires_pairs => {
+                self.report.error = Some(format!("The rule requires pairs. {NO_PAIRS}"))
+            }
+            true => self.add_note(format!("Warning: {NO_PAIRS}")),
+            false => {}
+        }
         if self.exceeds_grace {
             self.add_note("If keys are normally in flight for this long, raise the rule's `grace`.".into());
         }
@@ -126,9 +148,29 @@ impl Run<'_> {
         Ok(())
     }
 
+    fn period(&self) -> Period {
+        let period = self.reconciler.verifier.period;
+        Period { until: period.until.into_iter().chain(self.cutoff).min(), ..period }
+    }
+
+    /// Reads keys on the primaries. One that differs and has a row below the minimum age is in flight, and so is decided.
+    async fn compare(&mut self, keys: &[String]) -> Result<HashMap<String, Option<Difference>>, String> {
+        let mut found = self.queries.compare(keys).await?;
+        let differing = Vec::from_iter(found.iter().filter(|(_, it)| it.is_some()).map(|(key, _)| key.clone()));
+        if self.cutoff.is_some() && !differing.is_empty() {
+            for key in self.queries.outside(&differing, Period { since: None, until: self.cutoff }).await? {
+                self.changes.mark(&key, false);
+                self.report.counts.in_flight += 1;
+                found.insert(key, None);
+            }
+        }
+        Ok(found)
+    }
+
     /// With a period, it also ends the stored differences of its keys, if all their rows now agree.
     async fn first_read(&mut self) -> Result<Join, String> {
         let (period, mut rows, mut stored) = (self.reconciler.verifier.period, 0_u64, BTreeSet::new());
+        let selected = self.period();
         let on_key = |key: &str| {
             rows += 1;
             if rows.is_multiple_of(ROWS_PER_STEP) {
@@ -138,7 +180,7 @@ impl Run<'_> {
                 stored.insert(key.to_owned());
             }
         };
-        let join = self.queries.join(period, on_key).await?;
+        let join = self.queries.join(selected, on_key).await?;
         for keys in Vec::from_iter(stored).chunks(BATCH) {
             let found = self.queries.compare(keys).await?;
             keys.iter().for_each(|key| self.changes.mark(key, found.get(key).is_none_or(Option::is_none)));
@@ -187,7 +229,7 @@ impl Run<'_> {
 
     /// The keys that also disagree on the primaries, and are not accepted.
     async fn candidates(&mut self, keys: &[String]) -> Result<Vec<Candidate>, String> {
-        let found = self.queries.compare(keys).await?;
+        let found = self.compare(keys).await?;
         keys.iter().filter(|key| !found.contains_key(*key)).for_each(|key| self.add_vanished(key));
         let found = found.into_values().flatten();
         let (accepted, others): (Vec<_>, Vec<_>) =
@@ -227,7 +269,7 @@ impl Run<'_> {
 
     /// Removes the candidates that are decided.
     async fn reread(&mut self, candidates: &mut Vec<Candidate>) -> Result<(), String> {
-        let mut found = self.queries.compare(&keys_of(candidates)).await?;
+        let mut found = self.compare(&keys_of(candidates)).await?;
         for mut candidate in std::mem::take(candidates) {
             if !found.contains_key(&candidate.difference.key) {
                 self.add_vanished(&candidate.difference.key);

@@ -124,8 +124,9 @@ fn different(Rule { name, sides: [left, right], .. }: &Rule, keys: u64) -> Optio
 }
 
 /// Omits the error, because a database's message can quote a value.
-fn undecided(Report { rule, counts, error, .. }: &Report) -> Option<String> {
+fn undecided(Report { rule, counts, error, lacks_pairs, .. }: &Report) -> Option<String> {
     match (error, counts.undecided) {
+        (Some(_), _) if *lacks_pairs => Some(format!("rule {rule} is undecided because no key is on both sides")),
         (Some(_), _) => Some(format!("rule {rule} is undecided because a read failed")),
         (None, 0) => None,
         (None, keys) => Some(format!("rule {rule} is undecided for {}", count(keys, "key"))),

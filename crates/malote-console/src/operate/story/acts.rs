@@ -48,7 +48,7 @@ pub(super) fn of(facts: &Facts, context: &Context, pending: &[Pending], command:
     // a saga that only waits for something else is helped by that
     let sagas = facts.services.iter().flat_map(|service| service.sagas.iter().map(move |saga| (service, saga)));
     let is_cause = pending.first().is_none_or(|first| first.saga.is_some());
-    sagas.clone().filter(|_| is_cause).for_each(|(service, saga)| of_saga(service, saga, context, &mut add));
+    sagas.clone().filter(|_| is_cause).for_each(|(service, saga)| of_saga(service, saga, context, |_| true, &mut add));
     for one in pending {
         match one.why {
             PendingReason::GivenUp => {
@@ -96,9 +96,10 @@ pub(super) fn of(facts: &Facts, context: &Context, pending: &[Pending], command:
         }
     }
     for (service, saga) in sagas.filter(|_| !is_cause) {
-        if saga.saga.status == malote::saga::Status::Stuck {
-            of_saga(service, saga, context, &mut add);
-        }
+        // a saga whose step is failing can still be cancelled
+        let is_stuck = saga.saga.status == malote::saga::Status::Stuck;
+        let is_failing = !saga.saga.status.is_final() && pending.iter().any(|one| one.why == PendingReason::Failing);
+        of_saga(service, saga, context, |deed| is_stuck || (is_failing && *deed == SagaAction::Compensate), &mut add);
         add(&service.name, &format!("saga show {}", argument(saga.saga.id, context)), None, "show the waiting saga");
     }
     // a saga's history says why a step was refused; elsewhere only the events do
@@ -131,10 +132,12 @@ fn of_saga(
     service: &ServiceFacts,
     facts: &SagaFacts,
     context: &Context,
+    is_offered: impl Fn(&SagaAction) -> bool,
     add: &mut impl FnMut(&str, &str, Option<ActRequest>, &str),
 ) {
     let argument = argument(facts.saga.id, context);
-    for act in facts.outline.iter().flat_map(|outline| saga_acts_for(&argument, &facts.saga, outline)) {
+    let acts = facts.outline.iter().flat_map(|outline| saga_acts_for(&argument, &facts.saga, outline));
+    for act in acts.filter(|act| is_offered(&act.deed)) {
         let task = ActRequest::saga(&service.name, facts.saga.id, &act.deed);
         add(&service.name, &act.arguments, Some(task), act.meaning);
     }

@@ -6,7 +6,8 @@ use crate::operate::{
     text::{age, count},
 };
 use chrono::{DateTime, Utc};
-use malote::inspect::FlowRow;
+use malote::{inspect::FlowRow, topology::Reaction};
+use uuid::Uuid;
 
 /// Describes a flow that its service still expects to end.
 pub(super) fn open_flow(flow: &FlowRow, now: DateTime<Utc>) -> String {
@@ -21,8 +22,28 @@ fn since(from: DateTime<Utc>, to: DateTime<Utc>) -> String {
     age((to - from).as_seconds_f64())
 }
 
+/// A saga that its coordinator lacks, with that service. A pruned one would have no unhandled message there.
+pub(super) fn lost_saga(facts: &Facts) -> Option<(Uuid, &str)> {
+    let is_stored = |id: Uuid| facts.services.iter().flat_map(|service| &service.sagas).any(|of| of.saga.id == id);
+    facts.events.iter().filter(|event| !is_old(facts, event)).find_map(|event| {
+        let saga = event.saga.filter(|id| !is_stored(*id))?;
+        let first = facts.events.iter().find(|other| other.saga == Some(saga))?;
+        let service =
+            facts.services.iter().find(|of| of.name == first.source && of.silent.is_none() && of.has_inbox)?;
+        let routes = || facts.flow.services.iter().filter(|of| of.name == service.name).flat_map(|of| &of.routes);
+        let is_awaited = consumes(facts, &service.name, &event.kind).is_some() && !has_received(facts, service, event);
+        (is_awaited && routes().any(|route| route.by == Reaction::Saga)).then_some((saga, service.name.as_str()))
+    })
+}
+
 /// Why a flow in which nothing is pending may still not have ended.
 pub(super) fn doubt(facts: &Facts, context: &Context) -> Option<String> {
+    if let Some((saga, service)) = lost_saga(facts) {
+        return Some(format!(
+            "the saga {saga} is lost: the event index has it, but the database of {service} does not, as after a restore. \
+             What its steps did in other systems remains"
+        ));
+    }
     if let Some((service, event)) = facts.events.iter().find_map(|event| unconfirmed(facts, event)) {
         let why = if is_old(facts, event) { ": the event is older than the inbox retention" } else { "" };
         return Some(format!("cannot confirm that {service} has handled {}{why}", event.kind));
@@ -71,7 +92,7 @@ pub(super) fn index_note(facts: &Facts, context: &Context) -> Option<String> {
         (false, 0) => None,
         (_, 0) => Some(format!("{index}, and lacks later events; the outboxes were searched instead")),
         _ => Some(format!(
-            "{index}, and lacks {} of this flow that the outboxes have",
+            "the event index lacks {} of this flow, shown from the outboxes instead; {index}",
             count(missing, "published event")
         )),
     }

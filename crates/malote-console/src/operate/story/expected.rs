@@ -2,10 +2,11 @@
 
 use super::{Pending, PendingReason, pending::consumes};
 use crate::operate::{
-    facts::{Facts, SagaFacts, ServiceFacts},
+    facts::{Context, Facts, SagaFacts, ServiceFacts},
     text::one_of,
 };
 use malote::saga::{Direction, Outline, Status, StepOutline, Stored};
+use malote_core::internal::document::Upcoming;
 use serde::Serialize;
 use std::collections::VecDeque;
 
@@ -41,13 +42,43 @@ impl Expected {
     }
 }
 
-pub(super) fn of(facts: &Facts, pending: &[Pending]) -> Vec<Expected> {
-    let led = facts.services.iter().flat_map(|service| service.sagas.iter().map(move |saga| (service, saga)));
-    let led: Vec<_> = led.collect();
-    match led.is_empty() {
+pub(super) fn of(facts: &Facts, context: &Context, pending: &[Pending]) -> Vec<Expected> {
+    match facts.services.iter().all(|service| service.sagas.is_empty()) {
         true => choreographed(facts, pending),
-        false => led.into_iter().flat_map(|(service, saga)| to_come(service, saga)).collect(),
+        false => orchestrated(facts, context).map(|(service, _, step)| expected(service, step)).collect(),
     }
+}
+
+/// The sentences for [`of`], which also tell functions, conditions and parallel steps.
+pub(super) fn sentences(facts: &Facts, context: &Context, all: &[Expected]) -> Vec<String> {
+    let steps = Vec::from_iter(orchestrated(facts, context));
+    let says = |&(service, of, step): &(&ServiceFacts, &SagaFacts, &StepOutline)| {
+        let upcoming = context.upcoming.get(&(of.saga.id, step.name.clone()));
+        let action = match upcoming {
+            Some(Upcoming { decides: Some(_), .. }) => return None,
+            Some(Upcoming { is_function: true, .. }) => format!("{} runs {}", service.name, step.name),
+            _ => expected(service, step).says(),
+        };
+        let is_sibling = |&&(_, other, it): &&(_, &SagaFacts, &StepOutline)| {
+            other.saga.id == of.saga.id && it.stage == step.stage && it.name != step.name
+        };
+        let siblings = Vec::from_iter(steps.iter().filter(is_sibling).map(|(.., it)| it.name.as_str())).join(", ");
+        let parallel = if siblings.is_empty() { siblings } else { format!(", in parallel with {siblings}") };
+        let is_uncertain = step.conditional && upcoming.is_none_or(|it| it.runs.is_none());
+        Some(format!("{action}{parallel}{}", if is_uncertain { ", if its condition holds" } else { "" }))
+    };
+    if steps.is_empty() { all.iter().map(Expected::says).collect() } else { steps.iter().filter_map(says).collect() }
+}
+
+/// The steps to come, without those whose conditions are known to be false.
+fn orchestrated<'f>(
+    facts: &'f Facts,
+    context: &'f Context,
+) -> impl Iterator<Item = (&'f ServiceFacts, &'f SagaFacts, &'f StepOutline)> {
+    let sagas = facts.services.iter().flat_map(|service| service.sagas.iter().map(move |saga| (service, saga)));
+    let steps = sagas
+        .flat_map(|(service, of)| steps_to_come(&of.saga, of.outline.as_ref()).map(move |step| (service, of, step)));
+    steps.filter(|(_, of, step)| !context.is_left_out(of.saga.id, &step.name))
 }
 
 /// Follows the map from where the flow stands.
@@ -86,14 +117,13 @@ fn listeners(facts: &Facts, kind: &str) -> Vec<(String, String)> {
     services.map(|service| (service.name.clone(), kind.to_owned())).collect()
 }
 
-fn to_come(service: &ServiceFacts, facts: &SagaFacts) -> Vec<Expected> {
-    let expected = |step: &StepOutline| Expected {
+fn expected(service: &ServiceFacts, step: &StepOutline) -> Expected {
+    Expected {
         service: service.name.clone(),
         step: Some(step.name.clone()),
         handles: step.asks.answers().filter(|_| step.is_wait()).map(|signal| signal.name.clone()).collect(),
         emits: super::command_of(step).map(str::to_owned).into_iter().collect(),
-    };
-    steps_to_come(&facts.saga, facts.outline.as_ref()).map(expected).collect()
+    }
 }
 
 /// The steps that a saga has not reached, as long as it goes forward.

@@ -147,7 +147,7 @@ pub fn tell_with(facts: &Facts, context: &Context, command: &Command<'_>) -> Sto
         stands,
         headline,
         deadlines: deadlines(facts),
-        expected: expected::of(facts, &pending),
+        expected: expected::of(facts, context, &pending),
         acts: acts::of(facts, context, &pending, command),
         moments: moments::of(facts, context),
         notes: notes(facts, context),

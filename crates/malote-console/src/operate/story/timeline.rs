@@ -27,6 +27,8 @@ pub struct Timeline<'s> {
     pub others: Vec<Counted<'s>>,
     /// What is pending, each with the number of times that it was sent.
     pub pending: Vec<(&'s Pending, usize)>,
+    /// A sentence for each step to come.
+    pub expected: Vec<String>,
 }
 
 /// The first of several equal moments, and their number.
@@ -75,7 +77,8 @@ impl<'s> Timeline<'s> {
             (FlowState::Ended, None) if failure(&facts.events).is_some() => "failed",
             (state, _) => state.as_str(),
         };
-        Self { key: key.unwrap_or(&story.id), state, sagas, others, pending: pending(story, facts) }
+        let expected = super::expected::sentences(facts, context, &story.expected);
+        Self { key: key.unwrap_or(&story.id), state, sagas, others, pending: pending(story, facts), expected }
     }
 
     /// The names of its sagas, if it has any.

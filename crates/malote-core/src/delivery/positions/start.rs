@@ -105,7 +105,7 @@ impl Jump {
         match self {
             Self::Recreated => (
                 IncidentKind::TopicRecreated,
-                "The topic was recreated, or the cluster was replaced. Unread records of the old topic are lost.",
+                "The topic was recreated, or the service uses another transport. Any records that it had not read from the old topic are lost.",
             ),
             Self::Truncated(_) => (
                 IncidentKind::TopicRecreated,

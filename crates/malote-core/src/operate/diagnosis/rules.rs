@@ -28,10 +28,10 @@ pub(super) fn broker(snapshot: &Snapshot) -> Option<Finding> {
     match &snapshot.broker {
         Broker::Reachable => None,
         Broker::NotChecked => {
-            Some(Finding::new(Kind::NotChecked, "the broker was not checked: no transport is configured (--transport)"))
+            Some(Finding::new(Kind::NotChecked, "the transport was not checked: none is configured (--transport)"))
         }
         Broker::Unreachable(why) => {
-            Some(Finding::new(Kind::BrokerUnreachable, format!("the broker is unreachable: {why}")))
+            Some(Finding::new(Kind::BrokerUnreachable, format!("the transport is unreachable: {why}")))
         }
     }
 }
@@ -164,11 +164,11 @@ fn delay(seconds: Option<f64>, limits: &Limits, finding: impl FnOnce(String) -> 
 
 fn outbox_lag(service: &ServiceSnapshot, Snapshot { broker, log, limits, .. }: &Snapshot) -> Option<Finding> {
     let advice = match broker {
-        Broker::Unreachable(_) => "Publishing resumes when the broker is back.",
+        Broker::Unreachable(_) => "Publishing resumes when the transport is back.",
         _ if matches!(log, Some(Ok(log)) if log.is_closed) => "The log is closed.",
         _ if !service.processes.publish() => "No relay is running.",
-        Broker::NotChecked => "A relay is running. Check the broker, and the relay's log.",
-        Broker::Reachable => "A relay is running and the broker is reachable. Check the relay's log.",
+        Broker::NotChecked => "A relay is running. Check the transport, and the relay's log.",
+        Broker::Reachable => "A relay is running and the transport is reachable. Check the relay's log.",
     };
     let outbox = &service.status.outbox;
     delay(outbox.oldest_seconds, limits, |age| {
@@ -298,7 +298,21 @@ fn unowned_partitions(service: &ServiceSnapshot) -> Option<Finding> {
     let topics: BTreeSet<_> = unowned.iter().map(|partition| partition.topic.as_str()).collect();
     let topics = Vec::from_iter(topics).join(", ");
     let summary = format!("no consumer owns {} of {} ({topics})", unowned.len(), count(all.len() as u64, "partition"));
-    (!unowned.is_empty()).then(|| Finding::new(Kind::UnownedPartitions, summary))
+    if let Some(functions) = unowned.iter().map(|it| function_of(service, &it.topic)).collect::<Option<BTreeSet<_>>>() {
+        let summary = format!("no running process has the function of {}", Vec::from_iter(functions).join(", "));
+        let advice = "This is normal while a process starts. Otherwise a release has removed or renamed that step.";
+        return (!unowned.is_empty()).then(|| Finding::new(Kind::UnownedPartitions, summary).advice(advice));
+    }
+    Some(Finding::new(Kind::UnownedPartitions, summary))
+}
+
+/// Names the function step whose derived topic this is.
+fn function_of(service: &ServiceSnapshot, topic: &str) -> Option<String> {
+    let mut steps = service.outlines.iter().flat_map(|outline| outline.steps.iter().map(move |step| (outline, step)));
+    let (outline, step) = steps.find(|(outline, step)| {
+        step.asks.command.topic == topic && topic == format!("{}.{}", outline.saga, step.name).replace(' ', "-")
+    })?;
+    Some(format!("the step {:?} of the saga {}", step.name, outline.saga))
 }
 
 fn pending_actions(service: &ServiceSnapshot) -> Option<Finding> {

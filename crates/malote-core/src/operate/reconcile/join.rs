@@ -2,15 +2,17 @@
 
 use super::{Keys, Layout};
 use std::{
-    collections::HashMap,
+    collections::{HashMap, HashSet},
     hash::{BuildHasher, Hash, Hasher, RandomState},
     io::{self, Read, Seek, SeekFrom, Write},
 };
 
 /// A partition's buffer is spilled at this size.
 const CHUNK_BYTES: usize = if cfg!(test) { 64 } else { 64 * 1024 };
-/// A larger partition is joined in several passes.
-const CHUNKS_PER_PASS: usize = if cfg!(test) { 2 } else { 64 };
+/// A partition whose distinct keys are larger is joined in several passes.
+const PASS_BYTES: usize = CHUNK_BYTES * if cfg!(test) { 2 } else { 64 };
+/// One key in so many is remembered, to estimate that size. The rows cannot tell it: a million may have one key.
+const SAMPLING: u64 = if cfg!(test) { 1 } else { 256 };
 /// A record is its side, the length of its key, the hash of its values, and its key.
 const HEADER_BYTES: usize = 1 + 2 + 8;
 const MAX_KEY_BYTES: usize = 1024;
@@ -32,6 +34,19 @@ struct Partition {
     buffer: Vec<u8>,
     /// The offset and length of each spilled chunk.
     chunks: Vec<(u64, usize)>,
+    /// The hashes of the sampled keys.
+    sample: HashSet<u64>,
+    sample_bytes: usize,
+}
+
+/// The result of a pass.
+pub struct Compared {
+    /// The number of keys on either side.
+    pub keys: u64,
+    /// How many of them only one side has, as the rule allows.
+    pub unmatched: u64,
+    /// The keys that disagree.
+    pub candidates: Vec<String>,
 }
 
 /// The rows of a key, by side.
@@ -57,7 +72,11 @@ impl Join {
         for (column, value) in values.iter().enumerate() {
             value.map(|value| layout.canonical(column, value)).hash(&mut hash);
         }
-        let Partition { buffer, chunks } = &mut self.partitions[usize::from(self.hasher.hash_one(key) as u8)];
+        let key_hash = self.hasher.hash_one(key);
+        let Partition { buffer, chunks, sample, sample_bytes } = &mut self.partitions[usize::from(key_hash as u8)];
+        if (key_hash >> 8).is_multiple_of(SAMPLING) && sample.insert(key_hash) {
+            *sample_bytes += HEADER_BYTES + key.len();
+        }
         if buffer.len() + HEADER_BYTES + key.len() > CHUNK_BYTES {
             self.spill.write_all(buffer).map_err(spill_failed)?;
             chunks.push((self.spilled, buffer.len()));
@@ -78,8 +97,8 @@ impl Join {
         partitions.flat_map(|(index, partition)| (0..partition.passes()).map(move |pass| (index, pass))).collect()
     }
 
-    /// Returns the number of keys in a pass, and those that disagree.
-    pub fn compare(&mut self, (index, pass): (usize, u64), keys: Keys) -> Result<(u64, Vec<String>), String> {
+    /// Compares the keys of a pass.
+    pub fn compare(&mut self, (index, pass): (usize, u64), keys: Keys) -> Result<Compared, String> {
         let (partition, mut chunk) = (&self.partitions[index], Vec::new());
         let (passes, mut groups) = (partition.passes(), HashMap::<Box<[u8]>, Group>::new());
         let mut add = |mut records: &[u8]| {
@@ -101,14 +120,20 @@ impl Join {
             add(&chunk);
         }
         add(&partition.buffer);
-        let different = groups.iter().filter(|(_, of)| keys.judge(of.rows, of.hashes[0] == of.hashes[1]).is_some());
-        Ok((groups.len() as u64, different.map(|(key, _)| String::from_utf8_lossy(key).into_owned()).collect()))
+        let mut compared = Compared { keys: groups.len() as u64, unmatched: 0, candidates: Vec::new() };
+        for (key, group) in groups {
+            match keys.judge(group.rows, group.hashes[0] == group.hashes[1]) {
+                Some(_) => compared.candidates.push(String::from_utf8_lossy(&key).into_owned()),
+                None => compared.unmatched += u64::from(group.rows.contains(&0)),
+            }
+        }
+        Ok(compared)
     }
 }
 
 impl Partition {
     fn passes(&self) -> u64 {
-        (self.chunks.len() / CHUNKS_PER_PASS + 1) as u64
+        self.sample_bytes as u64 * SAMPLING / PASS_BYTES as u64 + 1
     }
 }
 

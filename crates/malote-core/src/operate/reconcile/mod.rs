@@ -17,7 +17,7 @@ mod tests;
 
 pub use candidate::{Activity, Candidate, Hold};
 pub use changes::{Changes, Stored};
-pub use join::{Join, Spill};
+pub use join::{Compared, Join, Spill};
 pub use report::{Counts, Difference, DifferenceKind, Outcome, Report, Undecided};
 pub use rows::Rows;
 pub use rule::{Column, Keys, Layout, LogPosition, OnRow, Rule, Selection, Side, Source};

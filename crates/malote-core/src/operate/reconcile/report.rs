@@ -27,6 +27,9 @@ pub struct Report {
     pub error: Option<String>,
     /// Its limits.
     pub notes: Vec<String>,
+    /// Whether both queries were read, and no key was on both sides or had to be.
+    #[serde(skip)]
+    pub lacks_pairs: bool,
     /// Whether its findings could not be stored, as with a read-only role.
     #[serde(skip)]
     pub is_unstored: bool,
@@ -50,11 +53,13 @@ pub enum Outcome {
 pub struct Counts {
     /// On either side.
     pub keys: u64,
+    /// On one side only, as the rule allows. Nothing was compared for them.
+    pub unmatched: u64,
     /// With a confirmed difference.
     pub different: u64,
     /// With a difference that an operator has accepted.
     pub accepted: u64,
-    /// In flight within the grace period.
+    /// In flight within the grace period, or with a row below the minimum age.
     pub in_flight: u64,
     /// In flight beyond it, or not examined.
     pub undecided: u64,
@@ -118,16 +123,21 @@ impl Report {
 
     /// A sentence without keys or values.
     pub fn headline(&self) -> String {
-        let Counts { keys, different, accepted, in_flight, undecided } = self.counts;
-        let others = [(undecided, "undecided"), (in_flight, "in flight"), (accepted, "accepted")];
+        let Counts { keys, unmatched, different, accepted, in_flight, undecided } = self.counts;
+        let others = [
+            (undecided, "undecided"),
+            (in_flight, "in flight"),
+            (accepted, "accepted"),
+            (unmatched, "on one side only"),
+        ];
         let others = String::from_iter(others.iter().filter(|of| of.0 > 0).map(|(n, what)| format!(", {n} {what}")));
         match (different, &self.error) {
             (1.., Some(_)) => format!("{}{others}. The comparison is incomplete.", count(different, "difference")),
             (1.., _) => format!("{} in {}{others}.", count(different, "difference"), count(keys, "key")),
+            _ if self.lacks_pairs => format!("No key was compared{others}."),
             (_, Some(_)) => format!("The comparison is incomplete{others}."),
-            _ if keys == 0 => "No key was compared.".into(),
             _ => {
-                let agreed = keys.saturating_sub(accepted + in_flight + undecided);
+                let agreed = keys.saturating_sub(unmatched + accepted + in_flight + undecided);
                 format!("{} {}{others}.", count(agreed, "key"), if agreed == 1 { "agrees" } else { "agree" })
             }
         }

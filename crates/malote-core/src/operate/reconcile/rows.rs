@@ -29,6 +29,11 @@ impl Rows {
         }
     }
 
+    /// The number of rows.
+    pub fn count(&self) -> u64 {
+        self.count
+    }
+
     /// Compares the sides of a key.
     pub fn compare(rule: &Rule, layout: &Layout, key: &str, [left, right]: [Self; 2]) -> Option<Difference> {
         let kind = rule.keys.judge([left.count, right.count], left.sums == right.sums)?;

@@ -21,6 +21,10 @@ pub struct Rule {
     pub grace: Duration,
     /// The age of the latest complete run at which the rule is overdue.
     pub max_age: Option<Duration>,
+    /// Keys that have a younger row are left out.
+    pub min_age: Option<Duration>,
+    /// Whether a run that compares no pair of rows is undecided.
+    pub requires_pairs: bool,
     /// The time limit of each query.
     pub timeout: Duration,
 }
@@ -37,6 +41,8 @@ impl Rule {
             via: Vec::new(),
             grace: Duration::ZERO,
             max_age: None,
+            min_age: None,
+            requires_pairs: false,
             timeout: Duration::from_secs(60),
         }
     }

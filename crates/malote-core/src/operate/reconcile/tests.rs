@@ -33,8 +33,19 @@ fn a_spilled_join_finds_the_keys_that_a_direct_comparison_finds() {
     }
     assert!(join.passes().len() > 256);
     let passes = Vec::from_iter(join.passes().into_iter().map(|pass| join.compare(pass, Keys::Both).unwrap()));
-    assert_eq!(passes.iter().map(|pass| pass.0).sum::<u64>(), keys);
-    assert_eq!(BTreeSet::from_iter(passes.into_iter().flat_map(|pass| pass.1)), expected);
+    assert_eq!(passes.iter().map(|pass| pass.keys).sum::<u64>(), keys);
+    assert_eq!(BTreeSet::from_iter(passes.into_iter().flat_map(|pass| pass.candidates)), expected);
+}
+
+#[test]
+fn many_rows_of_one_key_need_one_pass_and_unmatched_keys_are_counted_apart() {
+    let (mut join, layout) = (Join::new(Box::new(Cursor::new(Vec::new()))), layout(false));
+    for (side, key) in [(0, "same"), (1, "same"), (0, "left")].into_iter().chain([(1, "right"); 2000]) {
+        join.add(&layout, side, key, &[None]).unwrap();
+    }
+    assert_eq!(join.passes().len(), 256);
+    let passes = Vec::from_iter(join.passes().into_iter().map(|pass| join.compare(pass, Keys::Any).unwrap()));
+    assert_eq!(passes.iter().fold([0; 2], |sums, pass| [sums[0] + pass.keys, sums[1] + pass.unmatched]), [3, 2]);
 }
 
 #[test]

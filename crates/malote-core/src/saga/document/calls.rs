@@ -143,15 +143,23 @@ impl Step {
         self.request.updates().iter().any(|update| update.writes(field))
     }
 
-    /// The fields that its condition compares.
-    pub fn compares(&self) -> impl Iterator<Item = &str> {
-        let comparisons = self.request.when.iter().flat_map(|when| when.comparisons());
-        comparisons.flat_map(|one| one.paths()).filter_map(Path::field)
+    /// The paths that its condition compares.
+    pub fn compares(&self) -> impl Iterator<Item = &Path> {
+        self.request.when.iter().flat_map(|when| when.comparisons()).flat_map(|one| one.paths())
+    }
+
+    /// A path that its condition compares, and that of `other` does not.
+    pub fn further_test(&self, other: &Self) -> Option<&Path> {
+        // the field of a function's result is named after its step, which may be renamed
+        let is_same = |one: &Path, other: &Path| {
+            (&one.root, &one.segments) == (&other.root, &other.segments) || (is_decision(one) && is_decision(other))
+        };
+        self.compares().find(|path| !other.compares().any(|own| is_same(own, path)))
     }
 
     /// The fields on which its condition and its parts depend.
     pub fn entry_reads(&self) -> impl Iterator<Item = &str> {
-        self.compares().chain(self.each.iter().filter_map(|each| each.source.field()))
+        self.compares().chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)
     }
 
     /// The step whose condition its function is.
@@ -175,6 +183,11 @@ impl Step {
         let paths = self.requests().flat_map(Request::paths).chain(compared.flat_map(|one| one.paths()));
         paths.filter_map(Path::field).chain(self.entry_reads()).any(|read| read == field)
     }
+}
+
+/// Whether it holds the result of a function that is a condition.
+pub(super) fn is_decision(path: &Path) -> bool {
+    path.field().is_some_and(|field| field.starts_with(CONDITION_FIELD))
 }
 
 /// Compares two parts of documents by their canonical forms.

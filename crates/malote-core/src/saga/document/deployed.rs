@@ -2,7 +2,7 @@
 
 use super::{
     Document, Hazard, State,
-    calls::{Call, Renames, are_same},
+    calls::{CONDITION_FIELD, Call, Renames, are_same},
     hazards::Pair,
     json::{self, Json},
     members::field_of,
@@ -90,7 +90,10 @@ impl Deployed {
                 let (members, own_members) = (&document.members, &lower.members);
                 let mut different = members.missing_in(own_members).chain(own_members.missing_in(members));
                 let used = BTreeSet::from_iter(call.reads().into_iter().chain(call.changes()));
+                let (old, new) = ((&*document.model, call), (&*lower.model, own));
+                let pair = Pair { old, new, members: [members, own_members], renames: lower.renames(), between: &[] };
                 are_same(own.inputs, call.inputs)
+                    && !pair.has_other_entry()
                     && are_same(&own.results, &call.results)
                     && !different.any(|member| used.contains(field_of(member)))
             };
@@ -108,7 +111,10 @@ impl Deployed {
     pub fn hazards(&self, document: &Document, stored: &[Document]) -> Vec<Hazard> {
         let mut all = Vec::new();
         for call in document.model.calls().filter(|_| !self.is_behind(document)) {
-            let Some((today, own)) = self.answer(document, call) else { continue };
+            let Some((today, own)) = self.answer(document, call) else {
+                all.extend(self.own_hazards(document, call));
+                continue;
+            };
             let (old, new) = ((&*document.model, call), (&*today.model, own));
             let is_tolerated = have_run_together(document, today, stored);
             let is_between = |it: &&Document| {
@@ -122,6 +128,16 @@ impl Deployed {
             }
         }
         all
+    }
+
+    /// A kept version may share a nested type with the highest one, and so have changed with it.
+    fn own_hazards(&self, document: &Document, call: Call<'_>) -> Vec<Hazard> {
+        let kept = self.of(document.name()).skip(1).find(|it| it.version() == document.version());
+        let hazards = kept.map(|kept| {
+            let (own, members) = ((&*document.model, call), [&*document.members, &*kept.members]);
+            Pair { old: own, new: own, members, renames: kept.renames(), between: &[] }.of_members().collect()
+        });
+        hazards.unwrap_or_default()
     }
 
     /// The differences from the highest version that may be harmless, unless a version's own functions run. Hazards have named
@@ -147,7 +163,7 @@ impl Deployed {
         });
         let conditions = new.steps().filter_map(|step| {
             let (_, own) = old.find(predecessor(step)?).filter(|_| step.stuck_on_failure)?;
-            let is_reported = step.compares().any(|field| reported.contains(field));
+            let is_reported = reported.contains(&format!("{CONDITION_FIELD}{}", step.name));
             let differs = !are_same(&own.request.when, &step.request.when) && own.name == step.name && !is_reported;
             differs.then(|| {
                 format!(
@@ -156,7 +172,11 @@ impl Deployed {
                 )
             })
         });
-        added.chain(removed).chain(conditions).collect()
+        let unknown = BTreeSet::from_iter(document.members.undescribed(&today.members));
+        let unknown = unknown.into_iter().filter(|field| old.state.contains_key(*field));
+        let unknown = unknown
+            .map(|field| format!("the fields within `{field}` are not compared, because this version has stored none"));
+        added.chain(removed).chain(conditions).chain(unknown).collect()
     }
 
     /// Adds the defaults of the inputs that a message for an instance of `document` lacks, because an earlier version has sent it. So all
@@ -211,16 +231,6 @@ impl Document {
     /// `None` unless it is from a service's declaration.
     pub fn options(&self) -> Option<&Options> {
         self.options.as_ref()
-    }
-
-    /// Why the functions of `declared`, an equal document, are unsafe for the instances of this stored one.
-    pub fn needs_new_version(&self, declared: &Self) -> Option<String> {
-        let (members, renames) = ([&*self.members, &*declared.members], self.renames());
-        let hazard = self.model.calls().find_map(|call| {
-            let own = (&*self.model, call);
-            Pair { old: own, new: own, members, renames, between: &[] }.of_members().next()
-        })?;
-        Some(format!("the state's type has changed: {hazard}"))
     }
 
     /// Takes the options of its declared copy.

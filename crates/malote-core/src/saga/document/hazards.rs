@@ -2,7 +2,7 @@
 
 use super::{
     Document,
-    calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same},
+    calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same, is_decision},
     members::{Members, field_of},
     model::{Model, Step},
 };
@@ -38,8 +38,8 @@ enum Cause {
     ReadsUncertainResult(String),
     /// It is called for other parts; the field is the list of either version.
     OtherParts,
-    /// Its condition compares the field, and the instance's does not, so it may have left that test to the condition.
-    UntestedCondition,
+    /// It may leave a test to its condition, which compares this path or else calls a function, unlike the instance's.
+    UntestedCondition(Option<String>),
     /// The field is a new member of one that this step sets.
     ReadsNewMember(String),
     NotPassed,
@@ -81,12 +81,12 @@ impl Pair<'_> {
         members.missing_in(old_members).filter(move |it| reads.contains(field_of(it))).filter_map(move |member| {
             let may_precede = |stage| call.follows(stage) || matches!(call.role, Role::Undo(_));
             let writer = new.placed_steps().find(|(stage, step)| may_precede(*stage) && step.writes(field_of(member)));
-            let differs = |other: &&&Document| {
-                other.members.default_of(member).is_some_and(|it| Some(it) != members.default_of(member))
-            };
+            let differs =
+                |other: &&&Document| other.members.get(member).is_some_and(|it| Some(it) != members.get(member));
             let cause = match (self.removed_input(), writer) {
                 (Some(former), _) => Cause::Replaces(former.to_owned()),
                 (None, Some((_, writer))) => Cause::ReadsNewMember(writer.name.clone()),
+                _ if members.get(member)?.is_required => Cause::NoConstantDefault,
                 (None, None) => Cause::ChangedDefault(self.between.iter().find(differs)?.version()),
             };
             Some(self.hazard(member, cause))
@@ -103,11 +103,14 @@ impl Pair<'_> {
     /// Only that function is stopped: an upgrade remains possible until it has run.
     fn condition(&self) -> Option<Hazard> {
         let (Role::Step((_, old)), Role::Step((_, new))) = (self.old.1.role, self.new.1.role) else { return None };
-        // the field of a function's result is named after its step, which may be renamed
-        let is_same =
-            |one: &str, other: &str| one == other || [one, other].iter().all(|it| it.starts_with(CONDITION_FIELD));
-        let field = new.compares().find(|field| !old.compares().any(|own| is_same(own, field)))?;
-        Some(Hazard { stages: 0, ..self.hazard(field, Cause::UntestedCondition) })
+        let path = new.further_test(old)?;
+        let cause = Cause::UntestedCondition((!is_decision(path)).then(|| path.to_string()));
+        Some(Hazard { stages: 0, ..self.hazard(&format!("{CONDITION_FIELD}{}", new.name), cause) })
+    }
+
+    /// Whether the answering function counts on other parts, or on a further test.
+    pub fn has_other_entry(&self) -> bool {
+        self.parts().or_else(|| self.condition()).is_some()
     }
 
     /// A function for a whole list must not be called for each element, nor for those of another list.
@@ -216,13 +219,21 @@ impl Hazard {
     /// What to do about it. An upgrade helps neither an instance that `has_ended`, nor one that lacks a value.
     pub fn remedies(&self, document: &Document, has_ended: bool) -> String {
         let (saga, from, to) = (document.name(), document.version(), self.version);
+        if from == to {
+            return format!(
+                "Give version {from} its own copy of the earlier types. If the default is right for it, add a waiver for `{}`",
+                self.field
+            );
+        }
         let upgrade = match self.cause {
             _ if has_ended => String::new(),
             Cause::NoConstantDefault | Cause::Replaces(_) => String::new(),
-            _ => format!(", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}`"),
+            _ => format!(
+                ", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}` for the sagas that it accepts"
+            ),
         };
         let waived = match self.cause {
-            Cause::UntestedCondition => "the function is right without that test",
+            Cause::UntestedCondition(_) => "the function is right without that test",
             _ => "the default is right for it",
         };
         format!("Keep version {from} with its own functions{upgrade}. If {waived}, add a waiver for `{}`", self.field)
@@ -252,11 +263,11 @@ impl fmt::Display for Hazard {
             Cause::OtherParts => {
                 write!(f, "has another `each` than in this version, so it would get other parts of `{field}`")
             }
-            Cause::UntestedCondition if field.starts_with(CONDITION_FIELD) => {
+            Cause::UntestedCondition(None) => {
                 write!(f, "runs only if a function as its condition holds, which this version does not call")
             }
-            Cause::UntestedCondition => {
-                write!(f, "runs only if a condition on `{field}` holds, which this version does not test")
+            Cause::UntestedCondition(Some(path)) => {
+                write!(f, "runs only if a condition on `{path}` holds, which this version does not test")
             }
             Cause::ReadsNewMember(step) => {
                 write!(f, "reads the new field `{field}`, which the step {step:?} may set, but has not for older sagas")

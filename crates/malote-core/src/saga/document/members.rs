@@ -1,60 +1,72 @@
-//! The fields within a state's fields, such as `lines[].price`. A document names none, so they come from its functions' schemas.
+//! The fields within a state's fields, such as `lines[].price`. A document names none, so they come from the schema of its state.
 
-use super::{
-    Document, State,
-    calls::Call,
-    model::Model,
-    path::{Path, Root, Segment},
-};
+use super::{Document, State};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, ops::Not};
 
-/// The most subschemas that are read for one input. References can multiply them.
-const MAX_SUBSCHEMAS: usize = 5_000;
+/// The most subschemas that are read. References can multiply them.
+const MAX_SUBSCHEMAS: usize = 50_000;
 const MAX_DEPTH: usize = 64;
 
-/// The members that a version's functions read, each with its default or null. `[]` stands for every element or entry.
+/// By their paths, in which `[]` stands for every element or entry, and `[2]` for a union's second type of object.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Members(BTreeMap<String, Value>);
+pub struct Members(BTreeMap<String, Member>);
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct Member {
+    /// Null if it has none.
+    #[serde(default, skip_serializing_if = "Value::is_null")]
+    pub default: Value,
+    /// Whether a missing value fails, or is generated at each read.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub is_required: bool,
+}
 
 impl Members {
-    /// Reads the schemas under a declaration's `answers` and `consumes`.
-    pub(super) fn declared(model: &Model, declaration: &Value) -> Self {
-        let entries = ["answers", "consumes"].into_iter().filter_map(|list| declaration[list].as_array()).flatten();
-        let mut members = Self::default();
-        for (entry, call) in entries.filter_map(|entry| Some((entry, model.call(entry["type"].as_str()?)?))) {
-            let root = &entry["schema"];
-            for (input, value) in call.inputs.0.iter().filter(|(_, value)| value.is_copy()) {
-                let Some(source) = value.paths().first().and_then(|path| location(call, path)) else { continue };
-                let mut walk = Walk { root, open: Vec::new(), visited: 0, found: BTreeMap::new() };
-                walk.visit(&resolved(root, root)["properties"][input], &source, 0);
-                // a partial list would make members look removed
-                members.0.extend(walk.found.into_iter().filter(|_| walk.visited <= MAX_SUBSCHEMAS));
-            }
-        }
-        members
+    /// Empty if the schema is too large, since a partial list would make members look removed.
+    pub(super) fn of(schema: &Value) -> Self {
+        let mut walk = Walk { root: schema, open: Vec::new(), visited: 0, found: BTreeMap::new() };
+        walk.visit(schema, "", 0);
+        let is_nested = |path: &str| walk.visited <= MAX_SUBSCHEMAS && path.len() > field_of(path).len();
+        Self(walk.found.clone().into_iter().filter(|(path, _)| is_nested(path)).collect())
     }
 
-    /// Adds those of another release of the same version.
-    pub fn extend(&mut self, other: &Self) {
-        self.0.extend(other.0.clone());
+    /// True also if they are unknown.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn paths(&self) -> impl Iterator<Item = &str> {
+        self.0.keys().map(String::as_str)
+    }
+
+    /// A member that only one has; `None` if either is unknown. Defaults may differ: a program may compute one at its start.
+    pub fn difference<'m>(&'m self, other: &'m Self) -> Option<&'m str> {
+        let mut paths = self.paths().chain(other.paths()).filter(|_| !self.is_empty() && !other.is_empty());
+        paths.find(|path| self.0.contains_key(*path) != other.0.contains_key(*path))
     }
 
     /// Those that `other` lacks, in the objects that both describe.
     pub(super) fn missing_in<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m str> {
-        self.0.keys().map(String::as_str).filter(|member| !other.0.contains_key(*member) && other.has_sibling(member))
+        self.paths().filter(|member| !other.0.contains_key(*member) && other.has_sibling(member))
     }
 
-    pub(super) fn default_of(&self, member: &str) -> Option<&Value> {
+    /// The fields in which `other` describes an object that this does not, so that nothing there is compared.
+    pub(super) fn undescribed<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m str> {
+        let fields = other.0.keys().map(|member| field_of(member));
+        fields.filter(|field| self.0.keys().all(|own| field_of(own) != *field))
+    }
+
+    pub(super) fn get(&self, member: &str) -> Option<&Member> {
         self.0.get(member)
     }
 
     /// Whether the state has anything but its default there.
     pub(super) fn has_value(&self, member: &str, state: &State) -> bool {
-        let field = field_of(member);
+        let (field, default) = (field_of(member), self.get(member).map(|it| &it.default));
         let value = state.get(field).and_then(|value| serde_json::from_str(value.get()).ok());
-        value.is_some_and(|value| differs(&value, &member[field.len()..], self.0.get(member)))
+        value.is_some_and(|value| differs(&value, &member[field.len()..], default))
     }
 
     fn has_sibling(&self, member: &str) -> bool {
@@ -68,33 +80,19 @@ pub(super) fn field_of(member: &str) -> &str {
     member.split(['.', '[']).next().unwrap_or_default()
 }
 
-/// Where in the state a function's input comes from.
-fn location(call: Call<'_>, path: &Path) -> Option<String> {
-    let start = match &path.root {
-        Root::State(field) => field.clone(),
-        Root::Part => location(call, &call.step()?.each.as_ref()?.source)? + "[]",
-        Root::Reply => return None,
-    };
-    Some(path.segments.iter().fold(start, |parent, segment| match segment {
-        Segment::Name(name) if name.parse::<usize>().is_err() => format!("{parent}.{name}"),
-        _ => parent + "[]",
-    }))
-}
-
 /// Whether a value at the path `rest` is neither null nor the default.
 fn differs(value: &Value, rest: &str, default: Option<&Value>) -> bool {
-    if let Some(rest) = rest.strip_prefix("[]") {
-        let entries = value.as_object().into_iter().flat_map(|entries| entries.values());
-        return value.as_array().into_iter().flatten().chain(entries).any(|item| differs(item, rest, default));
+    match rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
+        Some(("", rest)) => {
+            let entries = value.as_object().into_iter().flat_map(|entries| entries.values());
+            value.as_array().into_iter().flatten().chain(entries).any(|item| differs(item, rest, default))
+        }
+        Some((_variant, rest)) => differs(value, rest, default),
+        None => match rest.strip_prefix('.').map(|rest| rest.split_at(field_of(rest).len())) {
+            Some((name, rest)) => differs(&value[name], rest, default),
+            None => !value.is_null() && Some(value) != default,
+        },
     }
-    match rest.strip_prefix('.').map(|rest| rest.split_at(field_of(rest).len())) {
-        Some((name, rest)) => differs(&value[name], rest, default),
-        None => !value.is_null() && Some(value) != default,
-    }
-}
-
-fn resolved<'s>(root: &'s Value, schema: &'s Value) -> &'s Value {
-    schema["$ref"].as_str().and_then(|it| root.pointer(it.strip_prefix('#')?)).unwrap_or(schema)
 }
 
 struct Walk<'s> {
@@ -102,7 +100,7 @@ struct Walk<'s> {
     /// The references being followed, which end a recursive type.
     open: Vec<&'s str>,
     visited: usize,
-    found: BTreeMap<String, Value>,
+    found: BTreeMap<String, Member>,
 }
 
 impl<'s> Walk<'s> {
@@ -111,29 +109,37 @@ impl<'s> Walk<'s> {
         if !schema.is_object() || self.visited > MAX_SUBSCHEMAS || depth > MAX_DEPTH {
             return;
         }
-        if let Some(reference) = schema["$ref"].as_str().filter(|reference| !self.open.contains(reference)) {
+        if let Some(reference) = schema["$ref"].as_str().filter(|reference| !self.open.contains(reference))
+            && let Some(target) = reference.strip_prefix('#').and_then(|pointer| self.root.pointer(pointer))
+        {
             self.open.push(reference);
-            self.visit(resolved(self.root, schema), path, depth + 1);
+            self.visit(target, path, depth + 1);
             self.open.pop();
         }
         let list = |keyword: &str| schema[keyword].as_array().into_iter().flatten();
-        for variant in ["anyOf", "oneOf", "allOf"].into_iter().flat_map(list) {
-            self.visit(variant, path, depth + 1);
+        list("allOf").for_each(|part| self.visit(part, path, depth + 1));
+        // only variants with members are numbered, so that allowing null or text changes no path
+        let mut number = 1;
+        for variant in list("anyOf").chain(list("oneOf")) {
+            let known = self.found.len();
+            self.visit(variant, &if number == 1 { path.to_owned() } else { format!("{path}[{number}]") }, depth + 1);
+            number += usize::from(self.found.len() > known);
         }
-        let items = [&schema["items"], &schema["additionalProperties"]].into_iter();
+        let by_pattern = schema["patternProperties"].as_object().into_iter().flat_map(|all| all.values());
+        let items = [&schema["items"], &schema["additionalProperties"]].into_iter().chain(by_pattern);
         for item in items.chain(list("items")).chain(list("prefixItems")) {
             self.visit(item, &format!("{path}[]"), depth + 1);
         }
         for (name, property) in schema["properties"].as_object().into_iter().flatten() {
-            let member = format!("{path}.{name}");
+            let member = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
             self.visit(property, &member, depth + 1);
-            self.found.insert(member, property["default"].clone());
+            let is_required = list("required").any(|required| required == name) && property.get("default").is_none();
+            self.found.insert(member, Member { default: property["default"].clone(), is_required });
         }
     }
 }
 
 impl Document {
-    /// Empty unless it is a declaration's highest version, or was stored as one.
     pub fn members(&self) -> &Members {
         &self.members
     }

@@ -3,7 +3,7 @@
 //! ```text
 //!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
 //!           positions                        ├─▶ check.rs, flow.rs: problems; warnings.rs
-//!                                            ├─▶ functions.rs: for the sidecar that runs them
+//!                                            ├─▶ functions.rs: for the sidecar that runs them; forecast.rs: for operators
 //!                                            ├─▶ calls.rs, members.rs, hazards.rs, deployed.rs, upgrade.rs: between two versions
 //!                                            └─▶ interface.rs, samples.rs: for `malote saga check`
 //! ```
@@ -18,6 +18,7 @@ mod decimal;
 mod deployed;
 mod duration;
 mod flow;
+mod forecast;
 mod functions;
 mod hazards;
 mod interface;
@@ -40,6 +41,7 @@ mod value;
 mod warnings;
 
 pub use deployed::{Deployed, Fit, Options};
+pub use forecast::Upcoming;
 pub use functions::Function;
 pub use hazards::Hazard;
 pub use interface::{Field, Payload};
@@ -87,19 +89,15 @@ impl Document {
         let members = root.members()?;
         match members.get("sagas") {
             Some(sagas) => {
-                let documents = sagas.list(|saga| Self::from_node(&saga.with_depth_reset()))?;
-                let declaration = serde_json::from_str(root.raw.get()).unwrap_or_default();
-                let declared = |document: &Self| {
+                let states = members.get("saga_states").and_then(|states| serde_json::from_str(states.raw.get()).ok());
+                let states: serde_json::Value = states.unwrap_or_default();
+                sagas.list(|saga| {
+                    let document = Self::from_node(&saga.with_depth_reset())?;
                     let (name, version) = (document.name(), document.version());
                     let options = Some(Options::parse(members.get("saga_options"), name, version)?);
-                    let document = Self { options, ..document.clone() };
-                    // the declared schemas are those of the highest version
-                    Ok(match documents.iter().any(|other| other.name() == name && other.version() > version) {
-                        true => document,
-                        false => document.clone().with_members(Members::declared(&document.model, &declaration)),
-                    })
-                };
-                documents.iter().map(declared).collect()
+                    let members = Members::of(&states[name][version.to_string()]).into();
+                    Ok(Self { options, members, ..document })
+                })
             }
             None if members.contains_key("service") && !members.contains_key("saga") => Ok(Vec::new()),
             None => Ok(vec![Self::from_node(&root)?]),

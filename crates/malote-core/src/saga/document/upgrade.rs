@@ -3,7 +3,7 @@
 use super::{
     Document, State,
     calls::are_same,
-    json,
+    forecast, json,
     members::{Members, field_of},
     model::{Model, Request, Step},
     value::split_target,
@@ -31,8 +31,12 @@ impl<'d> Upgrade<'d> {
     }
 
     /// Accepts the results that the conditions of these steps have had, although they are functions.
-    pub fn keeping(self, kept_conditions: &'d [String]) -> Self {
-        Self { kept_conditions, ..self }
+    pub fn keeping(self, kept_conditions: &'d [String]) -> Result<Self, String> {
+        let known = Vec::from_iter(self.to.steps().filter_map(Step::decides));
+        match kept_conditions.iter().find(|kept| !known.contains(&kept.as_str())) {
+            Some(kept) => Err(format!("{kept:?} has no function as its condition; these steps have one: {known:?}")),
+            None => Ok(Self { kept_conditions, ..self }),
+        }
     }
 
     /// The steps whose conditions are functions that may have run for an instance, and are not kept. The documents cannot tell
@@ -72,8 +76,8 @@ impl<'d> Upgrade<'d> {
         self.saga.fits(&instance).map_err(|why| format!("it does not fit version {version}: {why}"))?;
         if let Some(step) = self.unconfirmed_conditions(&instance.legs, instance.heading).next() {
             return Err(format!(
-                "it has passed the condition of {step:?}, a function that may decide otherwise in version {version}. \
-                 If its result is still right, add `--keep-condition {step:?}`"
+                "it has reached the condition of {step:?}, a function that may decide otherwise in version {version}. \
+                 If a result of the earlier function may stand, keep it: `--keep-condition {step:?}`"
             ));
         }
         instance.into_stored().map_err(|error| error.to_string())
@@ -81,18 +85,8 @@ impl<'d> Upgrade<'d> {
 
     /// The commands that an upgraded instance will send if all succeed, each with whether that is certain.
     pub fn next_commands(&self, upgraded: &Stored) -> Vec<(&'d str, bool)> {
-        let state: State = serde_json::from_str(&upgraded.state).unwrap_or_default();
-        let legs = |step: &'d Step| upgraded.legs.iter().filter(move |leg| leg.id.step == step.name);
-        let is_open = |step: &'d Step| legs(step).next().is_none() || legs(step).any(|leg| !leg.state.is_passed());
-        let is_unsent = |step: &'d Step| legs(step).next().is_none() || legs(step).any(Leg::is_unsent);
-        let steps = self.to.placed_steps().filter(|(_, step)| upgraded.heading == Direction::Do && is_unsent(step));
-        let commands = steps.filter_map(|(stage, step)| {
-            let mut earlier = self.to.placed_steps().filter(|(other, step)| *other < stage && is_open(step));
-            let may_change = earlier.any(|(_, other)| step.entry_reads().any(|field| other.writes(field)));
-            let is_left_out = !may_change && self.saga.called_for(&step.name, &state).is_empty();
-            Some((step.request.command().filter(|_| !is_left_out)?, !may_change))
-        });
-        commands.collect()
+        let sent = forecast::unsent(self.to, &self.saga, upgraded).filter(|(_, runs)| *runs != Some(false));
+        sent.filter_map(|(step, runs)| Some((step.request.command()?, runs.is_some()))).collect()
     }
 
     /// A stage that has failed before it sent anything does not count as reached, so a step may be added before it.
@@ -129,6 +123,10 @@ impl<'d> Upgrade<'d> {
         }
         let reached = BTreeSet::from_iter(self.reached(instance));
         match self.to.placed_steps().find(|(stage, step)| Some(*stage) <= last && !reached.contains(&*step.name)) {
+            Some((_, step)) if step.decides().is_some() => Err(format!(
+                "it has reached the step {:?}, whose condition is a new function in version {version}",
+                step.decides().unwrap_or_default()
+            )),
             Some((_, step)) => Err(format!("it has passed the place of the step {:?} in version {version}", step.name)),
             None => Ok(()),
         }
@@ -174,6 +172,10 @@ impl<'d> Upgrade<'d> {
     fn check_new_members(&self, instance: &Instance<State>) -> Check {
         let [old_members, members] = self.members;
         for member in members.missing_in(old_members).filter(|member| !members.has_value(member, &instance.state)) {
+            let version = self.to.version;
+            if members.get(member).is_some_and(|it| it.is_required) && instance.state.get(field_of(member)).is_some() {
+                return Err(format!("the new field `{member}` has no constant default in version {version}"));
+            }
             // a signal is read by the target's mapping, but a function in flight may be either version's
             let has_run = |step: &Step, leg: &Leg| {
                 leg.id.step == step.name
@@ -181,7 +183,7 @@ impl<'d> Upgrade<'d> {
             };
             let mut writers = self.to.steps().filter(|step| step.writes(field_of(member)));
             if let Some(step) = writers.find(|step| instance.legs.iter().any(|leg| has_run(step, leg))) {
-                let (name, version) = (&step.name, self.to.version);
+                let name = &step.name;
                 return Err(format!("it has run the step {name:?}, which may set `{member}` in version {version}"));
             }
         }

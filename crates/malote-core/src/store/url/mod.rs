@@ -113,6 +113,10 @@ fn without_scheme(text: &str) -> Result<StoreUrl, UnreadableUrl> {
 fn scheme(text: &str) -> Option<(&str, &str)> {
     let (scheme, rest) = text.split_once(':')?;
     let name = scheme.split('+').next()?;
+    // as Django, Laravel and node-postgres may have it
+    let is_alias =
+        ["postgis", "pgsql", "psql", "pg", "timescale", "timescalegis"].map(|it| name.eq_ignore_ascii_case(it));
+    let name = if is_alias.contains(&true) && rest.starts_with("//") { "postgres" } else { name };
     let known = ["jdbc", "sqlite", "sqlite3", "file", "postgres", "postgresql"];
     let is = !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '.'));
     is.then(|| (known.into_iter().find(|known| name.eq_ignore_ascii_case(known)).unwrap_or(name), rest))

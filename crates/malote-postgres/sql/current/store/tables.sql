@@ -518,7 +518,7 @@ CREATE TABLE malote.saga_document (
     topics     jsonb  NOT NULL DEFAULT '{}',
     -- NULL if a release before 0.6.0 has stored it, which ran any version's functions for any other
     is_guarded boolean,
-    -- {"lines[].price": DEFAULT}: the fields within the state's fields that its functions read; NULL if unknown
+    -- {"lines[].price": {"default": 0}}: the fields within the state's fields; NULL or {} if unknown
     members    text,
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);

@@ -13,8 +13,8 @@ use std::{sync::Arc, time::Duration};
 
 /// How many crashes a message may cause before it becomes a dead letter.
 const MAX_CRASHES: u32 = 3;
-const MOVED: &str = "another service may have executed this command: it was sent before its handler returned after `give-up --skip`. \
-                     If so, discard it; otherwise redrive it";
+const MOVED: &str = "this command was sent while `give-up --skip` applied to its type. Discard it if its step was skipped since, \
+                     or another service may have executed this command; otherwise redrive it";
 
 /// Why a transaction did not commit.
 #[derive(Clone)]

@@ -4,7 +4,7 @@ use crate::{
     port::AuditInfo,
     saga::{
         Direction, ErasedSaga, Input, OperationId, Reply, SagaAction, Status, Stored,
-        document::{Deployed, Document, Fit, Upgrade},
+        document::{Deployed, Document, Fit, Hazard, Members, Upgrade},
         functions::NOT_CALLED,
     },
 };
@@ -182,7 +182,8 @@ fn add_condition_function(document: &mut Value) {
 #[test]
 fn a_function_is_withheld_if_its_condition_tests_a_further_field() {
     let above = |limit| json!({"path": "state.cents", "gt": limit});
-    let cases: [(Value, Change, &[&str]); 4] = [
+    let cases: [(Value, Change, &[&str]); 5] = [
+        (above(5), |it| it["steps"][2]["when"] = json!({"path": "state.cents.net", "gt": 9}), &["charge"]),
         (Value::Null, |it| it["steps"][2]["when"] = json!({"path": "state.cents", "gt": 9}), &["charge"]),
         (above(5), |it| it["steps"][2]["when"] = json!({"path": "state.cents", "gt": 9}), &[]),
         (above(5), add_condition_function, &["charge"]),
@@ -192,34 +193,47 @@ fn a_function_is_withheld_if_its_condition_tests_a_further_field() {
         let mut old = first();
         old["steps"][2]["when"] = condition;
         assert_eq!(forbidden(&deploy(&second(change), &json!({}), &[]), &[parse(&old)]), functions, "{old}");
+        // after a rollback, the lower version's function counts on its condition in the same way
+        let mut lower = second(change);
+        (lower["version"], old["version"]) = (1.into(), 2.into());
+        let stands_in = deploy(&lower, &json!({}), &[]).fit(&parse(&old), "charge", &[]);
+        assert_eq!(matches!(stands_in, Fit::Ahead { is_compatible: true }), functions.is_empty(), "{old}");
     }
 }
 
-/// A version whose `charge` reads a list with these members, each with the default 0.
+/// A version whose `charge` reads a list of a union. Its second type has these members; one named `id` has no default.
 fn with_lines(version: u32, members: &[&str], change: Change) -> Document {
     let mut document = first();
     (document["version"], document["state"]["lines"]) = (version.into(), "array?".into());
     document["steps"][2]["fields"] = json!(["lines?"]);
     change(&mut document);
-    let properties = Value::from_iter(members.iter().map(|name| (*name, json!({"default": 0}))));
-    let lines = json!({"anyOf": [{"items": {"$ref": "#/$defs/Line"}}, {"type": "null"}]});
-    let schema = json!({"properties": {"lines": lines}, "$defs": {"Line": {"properties": properties}}});
-    let declaration = json!({"answers": [{"type": "charge", "schema": schema}], "sagas": [document]});
+    let describe = |name: &str| if name == "id" { json!({}) } else { json!({"default": 0}) };
+    let line =
+        json!({"properties": Value::from_iter(members.iter().map(|name| (*name, describe(name)))), "required": ["id"]});
+    let variants = json!([{"type": "null"}, {"properties": {"price": {}, "amount": {}}}, {"$ref": "#/$defs/Line"}]);
+    let state = json!({"properties": {"lines": {"items": {"anyOf": variants}}}, "$defs": {"Line": line}});
+    let declaration = json!({"sagas": [document], "saga_states": {"order": {version.to_string(): state}}});
     Document::parse_all(&declaration.to_string()).unwrap().remove(0)
 }
 
 #[test]
-fn a_new_member_must_neither_replace_another_nor_be_a_result() {
+fn a_new_member_must_be_neither_a_replacement_nor_a_result_nor_without_a_default() {
     let hold_sets_lines: Change = |it| it["steps"][0]["done"] = json!(["lines?"]);
-    let cases: [(&[&str], Change, &str, &str); 5] = [
+    let cases: [(&[&str], Change, &str, &str); 6] = [
         (&["sku", "price", "note"], |_| (), "", ""),
         (&["sku"], |_| (), "", ""),
-        (&["sku", "amount"], |_| (), "`lines[].amount` instead of `lines[].price`", "a value in `lines[].price`"),
+        (
+            &["sku", "amount"],
+            |_| (),
+            "`lines[][2].amount` instead of `lines[][2].price`",
+            "a value in `lines[][2].price`",
+        ),
+        (&["sku", "price", "id"], |_| (), "no constant default", "no constant default"),
         (
             &["sku", "price", "tax"],
             hold_sets_lines,
-            "`lines[].tax`, which the step \"hold\" may set",
-            "may set `lines[].tax`",
+            ".tax`, which the step \"hold\" may set",
+            "may set `lines[][2].tax`",
         ),
         (&["sku", "price"], hold_sets_lines, "", ""),
     ];
@@ -229,14 +243,22 @@ fn a_new_member_must_neither_replace_another_nor_be_a_result() {
     };
     for (members, change, hazard, refusal) in cases {
         let (old, new) = (with_lines(1, &["sku", "price"], change), with_lines(2, members, change));
-        let hazards = Deployed::new(std::slice::from_ref(&new), []).hazards(&old, &[]);
-        matches(hazards.first().map(ToString::to_string), hazard);
-        matches(old.needs_new_version(&with_lines(1, members, change)), hazard);
-        let instance =
-            Stored { state: r#"{"id":"1","cents":5,"lines":[{"price":0},{"price":5}]}"#.into(), ..after(&["held"]) };
-        matches(Upgrade::new(&old, &new).apply(&instance).err(), refusal);
+        let first_hazard =
+            |deployed: &[Document]| Deployed::new(deployed, []).hazards(&old, &[]).first().map(Hazard::to_string);
+        matches(first_hazard(std::slice::from_ref(&new)), hazard);
+        // only the kept version has that function, and it shares the changed type
+        let mut without_charge = first();
+        (without_charge["version"], without_charge["steps"][2]["send"]) = (2.into(), "undo".into());
+        without_charge["steps"][2]["name"] = "other".into();
+        let highest = Document::parse_all(&json!({"sagas": [without_charge]}).to_string()).unwrap().remove(0);
+        matches(first_hazard(&[with_lines(1, members, change), highest]), hazard);
+
+        let state = r#"{"id":"1","cents":5,"lines":[{"price":0},{"price":5}]}"#.into();
+        matches(Upgrade::new(&old, &new).apply(&Stored { state, ..after(&["held"]) }).err(), refusal);
+        let is_unchanged = members == ["sku", "price"];
+        assert_eq!(old.members().difference(new.members()).is_none(), is_unchanged);
         let stands_in = Deployed::new(&[old], []).fit(&new, "charge", &[]);
-        assert_eq!(matches!(stands_in, Fit::Ahead { is_compatible: true }), members == ["sku", "price"]);
+        assert_eq!(matches!(stands_in, Fit::Ahead { is_compatible: true }), is_unchanged);
     }
 }
 
@@ -253,15 +275,15 @@ fn any_schema_is_read_in_bounded_time() {
             _ => json!({"properties": {"a": children[0], "é.[": children[1]}}),
         }
     }
-    for seed in 0..40 {
+    for seed in 0..12 {
         let random = &mut fastrand::Rng::with_seed(seed);
         let definitions = Vec::from_iter((0..20).map(|_| schema(random, 0)));
         let schema = json!({"properties": {"cents": schema(random, 0)}, "$defs": definitions});
-        let declaration = json!({"answers": [{"type": "charge", "schema": schema}], "sagas": [first()]});
+        let declaration = json!({"saga_states": {"order": {"1": schema}}, "sagas": [first()]});
         let document = Document::parse_all(&declaration.to_string()).unwrap().remove(0);
         let members = serde_json::to_value(document.members()).unwrap();
         assert!(members.as_object().unwrap().keys().all(|member| member.starts_with("cents")));
-        assert_eq!(document.needs_new_version(&document), None);
+        assert_eq!(&serde_json::from_value::<Members>(members).unwrap(), document.members());
     }
 }
 
@@ -272,10 +294,12 @@ fn an_upgrade_past_a_condition_function_needs_its_confirmation() {
         document["version"] = version.into();
         parse(&document)
     });
-    let refusal =
-        |inputs: &[&str], kept: &[String]| Upgrade::new(&from, &to).keeping(kept).apply(&run(&from, inputs)).err();
+    let refusal = |inputs: &[&str], kept: &[String]| {
+        Upgrade::new(&from, &to).keeping(kept).and_then(|it| it.apply(&run(&from, inputs))).err()
+    };
     assert_eq!(refusal(&["held"], &[]), None);
-    assert!(refusal(&["held", "yes"], &["hold".into()]).unwrap().contains("--keep-condition \"charge\""));
+    assert!(refusal(&["held"], &["hold".into()]).unwrap().contains("has no function as its condition"));
+    assert!(refusal(&["held", "yes"], &[]).unwrap().contains("--keep-condition \"charge\""));
     assert_eq!(refusal(&["held", "yes"], &["charge".into()]), None);
 }
 

@@ -1,0 +1,76 @@
+//! Reports the sagas that a restore has lost. If the log is in the same database, only the index still knows them.
+
+use super::{Index, sql};
+use chrono::{DateTime, TimeDelta, Utc};
+use malote::chain;
+use malote_core::internal::{Incident, IncidentKind, IncidentRow, InternalStore, operator::Operator};
+use rusqlite::Connection;
+use uuid::Uuid;
+
+const MAX_INCIDENTS: u32 = 1_000;
+/// The latest sagas before a restore that are looked up, and how many at once.
+const MAX_SAGAS: u32 = 100_000;
+const BATCH: usize = 200;
+/// No saga is pruned this soon.
+const RECENT: TimeDelta = TimeDelta::days(1);
+
+struct Indexed {
+    id: Uuid,
+    /// The types of its messages from this service, in order.
+    commands: String,
+}
+
+impl Index {
+    /// Records an incident for each lost saga, once for each open `database-restored`.
+    pub(super) async fn report_lost_sagas(&self, store: &dyn InternalStore) -> Result<(), String> {
+        let incidents = store.incidents(MAX_INCIDENTS).await.map_err(|error| chain(&error))?;
+        for IncidentRow { at, incident, .. } in incidents {
+            let (service, millis) = (incident.service.clone(), at.timestamp_millis());
+            if incident.kind != IncidentKind::DatabaseRestored.as_str() || !self.is_new(service.clone(), millis).await?
+            {
+                continue;
+            }
+            self.report(store, &incident.service, at).await?;
+            let save = move |file: &mut Connection| file.execute(sql::statement("save_restore"), (service, millis));
+            self.run(true, save).await.map_err(|error| error.to_string())?;
+        }
+        Ok(())
+    }
+
+    async fn is_new(&self, service: String, at: i64) -> Result<bool, String> {
+        let is_known = self.run(true, move |file| {
+            file.execute_batch(sql::statement("restore"))?;
+            file.prepare_cached(sql::statement("check_restore"))?.exists((service, at))
+        });
+        Ok(!is_known.await.map_err(|error| error.to_string())?)
+    }
+
+    async fn report(&self, store: &dyn InternalStore, service: &str, restored: DateTime<Utc>) -> Result<(), String> {
+        let failed = |error| chain(&error);
+        // an older saga may have been pruned; sagas are kept longer than events
+        let first_event = store.extent().await.map_err(failed)?.first.map(|(_, at)| at);
+        let since = first_event.unwrap_or(restored).min(restored - RECENT);
+        let parameters = (service.to_owned(), since.timestamp_millis(), restored.timestamp_millis(), MAX_SAGAS);
+        let indexed = self.run(false, move |file| {
+            let mut list = file.prepare(sql::statement("list_coordinated_sagas"))?;
+            let rows = list.query_map(parameters, |row| {
+                Ok(Indexed {
+                    id: row.get::<_, String>(0)?.parse().unwrap_or_default(),
+                    commands: row.get::<_, Option<_>>(1)?.unwrap_or_default(),
+                })
+            })?;
+            rows.collect::<rusqlite::Result<Vec<_>>>()
+        });
+        for batch in indexed.await.map_err(|error| error.to_string())?.chunks(BATCH) {
+            let ids = Vec::from_iter(batch.iter().map(|saga| saga.id));
+            let stored = Operator::new(store).searchable_sagas(&ids).await.map_err(failed)?;
+            // a new order may have got a lost one's key
+            let is_lost = |it: &&Indexed| !stored.iter().any(|saga| saga.id == it.id && saga.started_at < restored);
+            for Indexed { id, commands } in batch.iter().filter(is_lost) {
+                let detail = format!("the restored database lacks the saga {id}, which had sent {commands}");
+                store.record_incident(&Incident::new(IncidentKind::SagaLost, service, detail)).await.map_err(failed)?;
+            }
+        }
+        Ok(())
+    }
+}
