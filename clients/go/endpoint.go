@@ -41,6 +41,9 @@ func (s *Service[Tx]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	if r.Method == http.MethodGet {
+		if r.Header.Get("Malote-Saga-States") == "1" { // sidecars of release 0.5.0 refuse unknown members
+			declaration = s.withSagaStates(declaration)
+		}
 		w.Header().Set("Content-Type", "application/json")
 		w.Write(declaration)
 		return

@@ -1,6 +1,6 @@
 import { replyTypes } from "./command.js";
 import { UsageError } from "./errors.js";
-import { parse } from "./json.js";
+import { parse, stringify } from "./json.js";
 import { isSameType, type JsonSchema, type Message, type MessageType } from "./message.js";
 import type { Saga } from "./saga/builder.js";
 import { Versions } from "./saga/versions.js";
@@ -82,7 +82,10 @@ export class Registry<Route extends Subscription> {
   /** The documents as text, which keeps their integers exact. */
   readonly sagas = new Map<string, string>();
   readonly #versions = new Versions<Route>();
+  readonly #definitions = new Map<string, Pick<Saga<never, unknown>, "name" | "version" | "nestedSchema">>();
   #json: Buffer | undefined;
+  /** The member `saga_states` as text, which is empty if there is none. */
+  #states: string | undefined;
 
   constructor(private readonly service: string) {}
 
@@ -108,8 +111,9 @@ export class Registry<Route extends Subscription> {
     for (const type of saga.messages.sent.values()) if (!functions.some((one) => one.type === type)) this.emit(type);
     for (const route of this.#versions.add(saga, functions, hasOwnFunctions)) this.#addFunction(route);
     this.sagas.set(name, saga.document());
+    this.#definitions.set(name, saga);
     saga.isRegistered = true;
-    this.#json = undefined;
+    this.#json = this.#states = undefined;
   }
 
   renamedSteps(steps: string[], from: number, to: { name: string; version: number }): string[] {
@@ -153,6 +157,21 @@ export class Registry<Route extends Subscription> {
     this.#versions.warnOfUnusedFunctions();
     const sagas = this.sagas.size > 0 ? `,"sagas":[${sorted(this.sagas).join()}]` : "";
     return (this.#json = Buffer.from(`${JSON.stringify(this.#declaration()).slice(0, -1)}${sagas}}`));
+  }
+
+  jsonWithStates(): Buffer {
+    this.#states ??= this.#describeStates();
+    return Buffer.concat([this.json().subarray(0, -1), Buffer.from(`${this.#states}}`)]);
+  }
+
+  #describeStates(): string {
+    const states = new Map<string, Record<number, JsonSchema>>();
+    for (const saga of sorted(this.#definitions)) {
+      // A saga from an older copy of the package lacks this method.
+      const schema = saga.nestedSchema?.();
+      if (schema) states.set(saga.name, { ...states.get(saga.name), [saga.version]: schema });
+    }
+    return states.size > 0 ? `,"saga_states":${stringify(Object.fromEntries(states))}` : "";
   }
 
   parsed(): Declaration {

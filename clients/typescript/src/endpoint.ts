@@ -32,7 +32,12 @@ async function answer<Tx extends object>(service: Service<Tx>, request: HttpRequ
     service.log(`refused a request: ${problem}`);
     return respond(401);
   }
-  if (method === "GET") return respond(200, { "content-type": "application/json" }, service.registry.json());
+  if (method === "GET") {
+    // Sidecars of release 0.5.0 refuse unknown members.
+    const json =
+      request.header("malote-saga-states") === "1" ? service.registry.jsonWithStates() : service.registry.json();
+    return respond(200, { "content-type": "application/json" }, json);
+  }
 
   return exhaustion(service) ?? handle(service, request, body);
 }

@@ -82,18 +82,35 @@ export function isSameType(one: MessageType, other: MessageType): boolean {
   return one === other || isDeepStrictEqual(describe(one), describe(other));
 }
 
+/** Changes the JSON Schema of a Zod object. */
+type Adjust = (object: StandardSchemaV1, json: JsonSchema) => void;
+
 // By default, Zod throws on bigint and Date.
-const ZOD_OPTIONS = {
+const zodOptions = (adjust: Adjust | undefined) => ({
   unrepresentable: "any",
-  override({ zodSchema, jsonSchema }: { zodSchema: { type?: string }; jsonSchema: JsonSchema }): void {
+  override({
+    zodSchema,
+    jsonSchema,
+  }: {
+    zodSchema: StandardSchemaV1 & { type?: string };
+    jsonSchema: JsonSchema;
+  }): void {
     if (zodSchema.type === "bigint") jsonSchema.type = "integer";
     if (zodSchema.type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" });
+    if (zodSchema.type === "object") adjust?.(zodSchema, jsonSchema);
   },
-};
+});
 
-export function toJsonSchema(schema: StandardSchemaV1, side: "input" | "output" = "input"): JsonSchema | undefined {
+export function toJsonSchema(
+  schema: StandardSchemaV1,
+  side: "input" | "output" = "input",
+  adjust?: Adjust,
+): JsonSchema | undefined {
   const { vendor, jsonSchema }: Partial<StandardJSONSchemaV1.Props> = schema["~standard"];
-  return jsonSchema?.[side]({ target: "draft-2020-12", libraryOptions: vendor === "zod" ? ZOD_OPTIONS : undefined });
+  return jsonSchema?.[side]({
+    target: "draft-2020-12",
+    libraryOptions: vendor === "zod" ? zodOptions(adjust) : undefined,
+  });
 }
 
 export async function decode<Data>(type: MessageType<string, never, Data>, json: unknown): Promise<Data> {

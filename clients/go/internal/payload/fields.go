@@ -24,6 +24,18 @@ func (c *Codec) Fields() (fields []Field, ok bool) {
 	return fields, c.kind == "object"
 }
 
+// HasNestedFields reports whether a field of the struct leads to a struct with fields.
+func (c *Codec) HasNestedFields() bool {
+	return slices.ContainsFunc(c.fields, func(f field) bool {
+		var seen []*Codec
+		inner := f.codec
+		for inner.elem != nil && !slices.Contains(seen, inner) {
+			seen, inner = append(seen, inner), inner.elem
+		}
+		return len(inner.fields) > 0
+	})
+}
+
 func (c *Codec) jsonType() string {
 	switch c.kind {
 	case "pointer":

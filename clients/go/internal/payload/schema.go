@@ -158,11 +158,33 @@ func (c *Codec) quoted() *Codec {
 }
 
 // Schema allows added fields. Where a type contains itself, it allows any value.
-func (c *Codec) Schema(direction Direction) map[string]any { return c.schema(direction, nil) }
+func (c *Codec) Schema(direction Direction) map[string]any {
+	return c.schema(direction, nil, func(*Codec) map[string]any { return map[string]any{} })
+}
 
-func (c *Codec) schema(direction Direction, outer []*Codec) map[string]any {
-	if c.kind == "" || slices.Contains(outer, c) {
+// RecursiveSchema is Schema(Read), but with a reference where a type contains itself.
+func (c *Codec) RecursiveSchema() map[string]any {
+	var recursive []*Codec
+	refer := func(c *Codec) map[string]any {
+		if !slices.Contains(recursive, c) {
+			recursive = append(recursive, c)
+		}
+		return map[string]any{"$ref": fmt.Sprint("#/$defs/type", slices.Index(recursive, c))}
+	}
+	root, definitions := c.schema(Read, nil, refer), map[string]any{}
+	for i := 0; i < len(recursive); i++ { // a definition may add others
+		definitions[fmt.Sprint("type", i)] = recursive[i].schema(Read, nil, refer)
+		root["$defs"] = definitions
+	}
+	return root
+}
+
+func (c *Codec) schema(direction Direction, outer []*Codec, refer func(*Codec) map[string]any) map[string]any {
+	if c.kind == "" {
 		return map[string]any{}
+	}
+	if slices.Contains(outer, c) {
+		return refer(c)
 	}
 	outer = append(outer, c)
 	schema := map[string]any{"type": c.kind}
@@ -171,24 +193,24 @@ func (c *Codec) schema(direction Direction, outer []*Codec) map[string]any {
 	}
 	switch c.kind {
 	case "pointer":
-		return nullable(c.elem.schema(direction, outer))
+		return nullable(c.elem.schema(direction, outer, refer))
 	case "map":
-		schema["type"], schema["additionalProperties"] = "object", c.elem.schema(direction, outer)
+		schema["type"], schema["additionalProperties"] = "object", c.elem.schema(direction, outer, refer)
 	case "array":
-		schema["items"] = c.elem.schema(direction, outer)
+		schema["items"] = c.elem.schema(direction, outer, refer)
 		if c.goType.Kind() == reflect.Array {
 			schema["minItems"], schema["maxItems"] = c.goType.Len(), c.goType.Len()
 		}
 	case "object":
 		properties, required := map[string]any{}, []string{}
 		for _, f := range c.fields {
-			property := f.codec.schema(direction, outer)
+			property := f.codec.schema(direction, outer, refer)
 			if f.isRequired(direction) {
 				required = append(required, f.name)
 			} else if direction == Read {
 				property = nullable(property)
 			} else if f.codec.kind == "pointer" && f.depth == 1 {
-				property = f.codec.elem.schema(direction, outer) // nil is omitted
+				property = f.codec.elem.schema(direction, outer, refer) // nil is omitted
 			}
 			properties[f.name] = property
 		}

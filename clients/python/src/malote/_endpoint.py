@@ -81,7 +81,10 @@ def _route(service: BaseService[Any], request: Request) -> Response | list[Incom
         logger.warning("%s refused a request: %s", service.name, why)
         return Response(401)
     if request.method == "GET":
-        return Response(200, [("Content-Type", "application/json")], service._declaration_and_digest()[0])
+        # sidecars of release 0.5.0 refuse unknown members
+        with_states = request.headers.get("malote-saga-states") == "1"
+        body = service._declaration_with_states() if with_states else service._declaration_and_digest()[0]
+        return Response(200, [("Content-Type", "application/json")], body)
     try:
         return parse(request)
     except (ValueError, RecursionError):

@@ -26,6 +26,7 @@ from .saga._builder import S, Saga
 from .saga._functions import Function
 from .saga._instances import AsyncSagas, Sagas
 from .saga._registration import register
+from .saga._states import saga_states
 from .saga._versions import Versions
 
 R = TypeVar("R")
@@ -178,6 +179,10 @@ class BaseService(Generic[Tx]):
             body = json.dumps(declaration, indent=2).encode() + b"\n"
             self._serialized = body, hashlib.sha256(body).hexdigest()
         return self._serialized
+
+    def _declaration_with_states(self) -> bytes:
+        states = saga_states(saga for _, versions in sorted(self._versions.items()) for saga in versions.sagas)
+        return json.dumps(self.declaration() | without_defaults(saga_states=states), indent=2).encode() + b"\n"
 
     def _register(
         self,

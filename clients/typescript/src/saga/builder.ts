@@ -27,6 +27,7 @@ import type {
 } from "./function-options.js";
 import { Functions, isFunction } from "./functions.js";
 import { Messages } from "./messages.js";
+import { nestedSchema } from "./nested-fields.js";
 import { compact, condition, duration } from "./options.js";
 import type { AnyData, Condition, Duration, EventOptions, StepOptions, Undo, WaitOptions, When } from "./options.js";
 
@@ -184,6 +185,7 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
   readonly state: MessageType<string, Input, State>;
   readonly #endEvents: AnyData = {};
   readonly #hasUniqueKeys: boolean;
+  readonly #jsonSchema: JsonSchema | undefined;
 
   constructor(
     readonly name: string,
@@ -197,6 +199,7 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
     if (typeof uniqueKeys !== "boolean") throw new UsageError('"uniqueKeys" must be true or false');
     this.state = state;
     this.#hasUniqueKeys = uniqueKeys;
+    this.#jsonSchema = options.jsonSchema;
   }
 
   /** Runs steps at the same time: `parallel((group) => group.step(A).step(B))`. */
@@ -256,6 +259,11 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
       on_end: this.#endEvents,
     });
     return stringify(document, 2);
+  }
+
+  /** @internal Its entry in `saga_states`, if any. */
+  nestedSchema(): JsonSchema | undefined {
+    return this.functions.entries.size > 0 ? nestedSchema(this.state, this.#jsonSchema) : undefined;
   }
 
   /** @internal A cleared field is stored as null, which a schema may accept only as an absent field. */

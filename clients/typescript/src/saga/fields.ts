@@ -141,7 +141,11 @@ function defaultFollowsClock(type: MessageType, name: string): boolean {
   const { shape, in: beforeTransform } = baseOf(type) as Fields;
   const field = (shape ?? beforeTransform?.shape)?.[name];
   if (field?.["~standard"].vendor !== "zod") return false;
-  const evaluate = () => toJsonSchema(field)?.default;
+  return varies(() => toJsonSchema(field)?.default);
+}
+
+/** Whether a second result, with the clock set back, differs from the first. */
+export function varies(evaluate: () => unknown): boolean {
   const [today, RealDate] = [evaluate(), Date];
   const now = () => RealDate.now() - LONG_AGO;
   const earlier = new Proxy(RealDate, {
