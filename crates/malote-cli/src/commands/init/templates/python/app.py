@@ -40,6 +40,7 @@ def greet(event: GreetingRequested, tx: Connection) -> None:
 
 
 def create_tables(tx: Connection) -> None:
+    tx.execute("SELECT pg_advisory_xact_lock(1)")  # workers may start at the same time
     tx.execute("CREATE TABLE IF NOT EXISTS greetings (name text NOT NULL)")
 
 

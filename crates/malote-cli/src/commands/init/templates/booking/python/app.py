@@ -1,6 +1,8 @@
 # A saga that books a trip. If a step is refused, the steps before it are undone.
 
 import os
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 
 from fastapi import FastAPI
 from malote import Message, NotFound, Refuse, Saga, Service
@@ -54,11 +56,25 @@ booking.step(lambda trip, tx: {"cents": trip.nights * 20_000}, name="price", cha
 booking.wait_for(Approved, name="approval", within="2d", when=state.cents > 100_000)
 booking.effect(charge, pivot=True)
 
-service = Service("{{name}}", Database(ConnectionPool(os.environ["DATABASE_URL"], max_size=10, open=True)))
-service.transaction(lambda tx: tx.execute("CREATE TABLE IF NOT EXISTS holds (trip text, item text)"))
+pool = ConnectionPool(os.environ["DATABASE_URL"], max_size=10, open=False)
+service = Service("{{name}}", Database(pool))
 bookings = service.saga(booking)
 
-app = FastAPI(exception_handlers={NotFound: not_found})
+
+def create_tables(tx: Connection) -> None:
+    tx.execute("SELECT pg_advisory_xact_lock(1)")  # workers may start at the same time
+    tx.execute("CREATE TABLE IF NOT EXISTS holds (trip text, item text)")
+
+
+# Each worker opens its own pool: forked processes must not share connections.
+@asynccontextmanager
+async def lifespan(app: FastAPI) -> AsyncIterator[None]:
+    with pool:
+        service.transaction(create_tables)
+        yield
+
+
+app = FastAPI(lifespan=lifespan, exception_handlers={NotFound: not_found})
 mount(app, service)
 
 

@@ -1,8 +1,18 @@
 """Run with: malote dev -- pytest"""
 
+from collections.abc import Iterator
+
+import pytest
 from malote.testing import Scenario, deliver
 
-from app import Approved, Trip, booking, service
+from app import Approved, Trip, booking, create_tables, pool, service
+
+
+@pytest.fixture(scope="session", autouse=True)
+def database() -> Iterator[None]:
+    with pool:
+        service.transaction(create_tables)
+        yield
 
 
 # A scenario runs on virtual time, and answers each step in place of its function.
