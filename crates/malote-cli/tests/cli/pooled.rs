@@ -66,4 +66,5 @@ fn the_url_overrides_the_detection_of_a_pooler() {
         let finding = items(&findings).find(|finding| finding["what"] == "pooler").unwrap();
         assert!(finding["grade"] == "fine" && finding["says"].as_str().unwrap().starts_with(says), "{url}: {finding}");
     }
+    cli.ends(0, &format!("log migrate --transport {}", pooler.url("postgres")));
 }

@@ -128,6 +128,13 @@ pub fn unanswered_commands<'a>(stores: &[SagaFacts<'a>]) -> Vec<Unanswered<'a>> 
     unanswered.collect()
 }
 
+/// The commands that no service answers any more, and that no saga needs, as those of a step that a rollback has removed.
+pub fn obsolete_commands<'a>(stores: &[SagaFacts<'a>]) -> BTreeSet<&'a str> {
+    let needed = BTreeSet::from_iter(unanswered_commands(stores).into_iter().map(|of| of.command));
+    let all = stores.iter().flat_map(|of| remote_commands(of.outlines)).map(|(.., asks)| asks.command.name.as_str());
+    all.filter(|command| !needed.contains(command) && !stores.iter().any(|of| of.answers(command))).collect()
+}
+
 /// A participant with a reply that the saga does not await, unless any declaration fits, as in a rolling deploy.
 fn other_reply<'a>(
     stores: &[SagaFacts<'a>],

@@ -153,7 +153,9 @@ impl Args {
     fn template(&self) -> Result<(&'static str, Files), CommandError> {
         match (self.template, self.language) {
             (Template::Greeter, _) => Ok(("greeter", &[])),
-            (Template::Booking, Language::Python) => Ok(("trips", embed!("booking/python", "app.py", "test_app.py"))),
+            (Template::Booking, Language::Python) => {
+                Ok(("trips", embed!("booking/python", "app.py", "database.py", "test_app.py")))
+            }
             (Template::Booking, Language::Typescript) => {
                 Ok(("trips", embed!("booking/typescript", "server.mts", "service.mts", "service.test.mts")))
             }

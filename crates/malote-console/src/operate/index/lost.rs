@@ -74,3 +74,48 @@ impl Index {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use malote::{Clock as _, SystemClock, inspect::Inspect};
+    use malote_sqlite::Sqlite;
+
+    #[tokio::test]
+    async fn each_restore_reports_the_coordinators_missing_sagas_once() {
+        let folder = tempfile::tempdir().unwrap();
+        let (index, store) =
+            (Index::open(&folder.path().join("index")), Sqlite::open(folder.path().join("shop")).await);
+        let (index, store) = (index.unwrap(), store.unwrap());
+        store.migrate().await.unwrap();
+        let now = SystemClock.now().timestamp_millis();
+        let events = [
+            (1, "shop", "order.hold", 9),
+            (1, "shop", "order.hold.done", 8),
+            (1, "shop", "order.charge", 7),
+            // of another coordinator; pruned long ago; begun after the restore
+            (2, "trips", "stock.reserve", 9),
+            (2, "shop", "stock.reserved", 8),
+            (3, "shop", "order.hold", 5_000),
+            (4, "shop", "order.hold", -9),
+        ];
+        for (saga, source, kind, minutes) in events {
+            let sql = "INSERT INTO event (id, source, type, topic, partition, offset, key, at, saga) \
+                       VALUES (?3 || ?4, ?1, ?2, '', 0, 0, '', ?3, ?4)";
+            let row = (source, kind, now - minutes * 60_000, Uuid::from_u128(saga).to_string());
+            index.run(true, move |file| file.execute(sql, row)).await.unwrap();
+        }
+        let internal = store.internal().unwrap();
+        let report = async || {
+            index.report_lost_sagas(internal).await.unwrap();
+            let all = internal.incidents(9).await.unwrap().into_iter().map(|row| row.incident);
+            Vec::from_iter(all.filter(|it| it.kind == "saga-lost").map(|it| it.detail))
+        };
+        assert_eq!(report().await, [""; 0]);
+        internal.record_incident(&Incident::new(IncidentKind::DatabaseRestored, "shop", String::new())).await.unwrap();
+        let lost = format!("the restored database lacks the saga {}, which had sent", Uuid::from_u128(1));
+        assert_eq!(report().await, [format!("{lost} order.hold, order.charge")]);
+        index.run(true, |file| file.execute("UPDATE event SET type = 'other'", [])).await.unwrap();
+        assert_eq!(report().await.len(), 1);
+    }
+}

@@ -172,8 +172,10 @@ pub(super) fn of(facts: &Facts, context: &Context) -> Vec<Pending> {
     let (left, kept): (Vec<_>, Vec<_>) = facts.events.iter().partition(|event| was_published(facts, event));
     pending.extend(kept.into_iter().map(|event| unpublished(facts, event)));
     // nothing of a lost saga is on its way
-    let is_lost = super::evidence::lost_saga(facts).map(|(_, service)| service);
-    let left = left.into_iter().filter(|event| Some(event.source.as_str()) != is_lost);
+    let lost = super::evidence::lost_saga(facts);
+    let is_lost =
+        |event: &Event| lost.is_some_and(|(saga, service)| event.saga.map_or(event.source == service, |it| it == saga));
+    let left = left.into_iter().filter(|event| !is_lost(event));
     pending.extend(left.flat_map(|event| unhandled(facts, event)));
     for one in pending.iter_mut().filter(|one| one.why == PendingReason::Unhandled) {
         if context.paused.contains(&one.service) {

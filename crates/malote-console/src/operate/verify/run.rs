@@ -14,8 +14,8 @@ use malote_core::{
         operator::Operator,
         positions::TypeStart,
         routing::{
-            Participant, Routing, SagaFacts, SkipEnd, StoredRelease, deployed_topology, sent_commands,
-            unanswered_commands,
+            Participant, Routing, SagaFacts, SkipEnd, StoredRelease, deployed_topology, obsolete_commands,
+            sent_commands, unanswered_commands,
         },
     },
     saga::{Outline, SagaCount},
@@ -96,8 +96,10 @@ fn add_unanswered<'a>(
         outlines,
         sagas,
     });
-    let mut notes = Vec::new();
-    for unanswered in unanswered_commands(&Vec::from_iter(facts)) {
+    let (facts, mut notes) = (Vec::from_iter(facts), Vec::new());
+    let obsolete = obsolete_commands(&facts);
+    consumers.iter_mut().for_each(|consumer| consumer.add_obsolete(&obsolete));
+    for unanswered in unanswered_commands(&facts) {
         match unanswered.participant {
             Participant::Former { store, consumer, age } => {
                 let since =

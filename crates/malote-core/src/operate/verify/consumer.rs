@@ -207,6 +207,11 @@ impl Consumer {
         self.skipped.extend(Releases::of(releases, &self.name).skipped().cloned());
     }
 
+    /// Stops expecting the commands that it has answered, and that nothing needs any more. A replay could not deliver them.
+    pub fn add_obsolete(&mut self, commands: &BTreeSet<&str>) {
+        self.skipped.extend(self.commands.iter().filter(|kind| commands.contains(kind.as_str())).cloned());
+    }
+
     /// Adds its own ends of skips among those of its store.
     pub fn add_skip_ends(&mut self, ends: &[SkipEnd]) {
         self.skip_ends.extend(ends.iter().filter(|end| end.consumer == self.name).cloned());

@@ -130,6 +130,17 @@ fn an_unanswered_command_is_missing_even_if_it_is_stored_or_unread() {
 }
 
 #[test]
+fn a_command_that_nothing_answers_or_needs_is_neither_pending_nor_missing() {
+    let mut consumers = found(&Topology::default(), &[release("ledger", &["paid"], 9, 0)]);
+    for (is_command, pending) in [(false, 1), (true, 0)] {
+        consumers[0].commands.extend(is_command.then(|| "paid".to_owned()));
+        consumers[0].add_obsolete(&["paid"].into());
+        let total = compare(consumers.clone(), 1, vec![entry(1, 1)], &[], CatchUp::Behind).total;
+        assert_eq!((total.pending, total.missing), (pending, 0));
+    }
+}
+
+#[test]
 fn a_command_from_before_the_end_of_its_skip_is_not_replayed() {
     for (consumer, ended, is_command, is_missing) in
         [("ledger", 0, true, false), ("ledger", 2, true, true), ("ledger", 0, false, true), ("mail", 0, true, true)]

@@ -109,3 +109,17 @@ fn a_retry_names_the_event_because_other_sagas_may_share_its_key() {
     facts.services[2].parked = vec![parked(2, &format!("{KEY} (saga {})", id(9)), 1)];
     assert_eq!(commands(&told(&facts)), [format!("malote retry --event {} --service ledger --reason TEXT", id(2))]);
 }
+
+#[test]
+fn a_saga_that_only_the_index_has_is_not_in_progress() {
+    let mut facts = resent(&[("done", 1), ("done", 2), ("done", 3)]);
+    facts.flow.services[0].routes.iter_mut().for_each(|route| route.by = Reaction::Saga);
+    facts.events.push(Event { saga: Some(id(9)), ..event(4, "ledger", "settled") });
+    assert_eq!(told(&facts).stands, FlowState::UnderWay);
+    facts.services[0].sagas.clear();
+    let story = told(&facts);
+    assert!(story.stands == FlowState::Unknown && story.headline.contains("is lost"), "{story:?}");
+    // a pruned saga has handled its replies
+    facts.services[0].handled.push(handled("shop", 4));
+    assert_eq!(told(&facts).stands, FlowState::Ended);
+}

@@ -1,17 +1,14 @@
 # A saga that books a trip. If a step is refused, the steps before it are undone.
 
-import os
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-
 from fastapi import FastAPI
 from malote import Message, NotFound, Refuse, Saga, Service
 from malote.fastapi import mount, not_found
 from malote.psycopg import Database
 from malote.saga import state
 from psycopg import Connection
-from psycopg_pool import ConnectionPool
 from pydantic import BaseModel, Field, PositiveInt
+
+from database import lifespan, pool
 
 
 class Trip(BaseModel):
@@ -56,23 +53,8 @@ booking.step(lambda trip, tx: {"cents": trip.nights * 20_000}, name="price", cha
 booking.wait_for(Approved, name="approval", within="2d", when=state.cents > 100_000)
 booking.effect(charge, pivot=True)
 
-pool = ConnectionPool(os.environ["DATABASE_URL"], max_size=10, open=False)
 service = Service("{{name}}", Database(pool))
 bookings = service.saga(booking)
-
-
-def create_tables(tx: Connection) -> None:
-    tx.execute("SELECT pg_advisory_xact_lock(1)")  # workers may start at the same time
-    tx.execute("CREATE TABLE IF NOT EXISTS holds (trip text, item text)")
-
-
-# Each worker opens its own pool: forked processes must not share connections.
-@asynccontextmanager
-async def lifespan(app: FastAPI) -> AsyncIterator[None]:
-    with pool:
-        service.transaction(create_tables)
-        yield
-
 
 app = FastAPI(lifespan=lifespan, exception_handlers={NotFound: not_found})
 mount(app, service)

@@ -5,13 +5,14 @@ from collections.abc import Iterator
 import pytest
 from malote.testing import Scenario, deliver
 
-from app import Approved, Trip, booking, create_tables, pool, service
+from app import Approved, Trip, booking, service
+from database import create_tables, pool
 
 
 @pytest.fixture(scope="session", autouse=True)
 def database() -> Iterator[None]:
     with pool:
-        service.transaction(create_tables)
+        create_tables()
         yield
 
 
