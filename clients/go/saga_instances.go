@@ -76,7 +76,7 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 			built.allowOmitted(kind, s.emitted[kind].Schema)
 		}
 	}
-	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document), built: built}
+	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: built.documentForStart(), built: built}
 }
 
 // Start returns false if a saga with the state's key exists. It fails if the stored document of this version differs.

@@ -14,12 +14,11 @@ func (s *Service[Tx]) withSagaStates(declaration []byte) []byte {
 	states := map[string]object{}
 	for name, definitions := range s.definitions {
 		for _, definition := range definitions {
-			state, _ := payload.For(definition.stateType) // fieldsOf has checked it
-			if len(definition.functions) > 0 && state.HasNestedFields() {
+			if schema := definition.nestedSchema(); schema != nil {
 				if states[name] == nil {
 					states[name] = object{}
 				}
-				states[name][strconv.Itoa(definition.version)] = state.RecursiveSchema()
+				states[name][strconv.Itoa(definition.version)] = schema
 			}
 		}
 	}
@@ -28,4 +27,23 @@ func (s *Service[Tx]) withSagaStates(declaration []byte) []byte {
 	}
 	member, _ := json.MarshalIndent(states, "  ", "  ") // a schema can be encoded
 	return fmt.Appendf(nil, "%s,\n  \"saga_states\": %s\n}\n", bytes.TrimSuffix(declaration, []byte("\n}\n")), member)
+}
+
+// nestedSchema is nil if the state has no nested fields to compare.
+func (b *sagaBuilder) nestedSchema() any {
+	state, _ := payload.For(b.stateType) // fieldsOf has checked it
+	if len(b.functions) == 0 || !state.HasNestedFields() {
+		return nil
+	}
+	return state.RecursiveSchema()
+}
+
+// documentForStart adds the state's type in a comment, which the tables of 0.5.0 ignore.
+func (b *sagaBuilder) documentForStart() string {
+	schema := b.nestedSchema()
+	if schema == nil {
+		return string(b.document)
+	}
+	comment, _ := json.Marshal(object{"state": schema}) // a schema can be encoded
+	return fmt.Sprintf(`{"$comment":%s,%s`, comment, b.document[1:])
 }

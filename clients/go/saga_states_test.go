@@ -86,3 +86,19 @@ func TestAFlatStateOrASagaWithoutFunctionsIsNotDescribed(t *testing.T) {
 		t.Fatal(states)
 	}
 }
+
+func TestAStartSendsTheNestedStateWithTheDocument(t *testing.T) {
+	s := New[any]("shop", nil, InsecureSkipVerify())
+	addState[stateWith[[]pricedLine]](s, 1)
+	var document struct {
+		Saga    string
+		Comment struct{ State any } `json:"$comment"`
+	}
+	var declared any
+	if json.Unmarshal([]byte(s.definitions["cart"][0].documentForStart()), &document) != nil || json.Unmarshal(statesOf(t, s)["cart"]["1"], &declared) != nil {
+		t.Fatal("invalid JSON")
+	}
+	if document.Saga != "cart" || !reflect.DeepEqual(document.Comment.State, declared) {
+		t.Fatal(document)
+	}
+}

@@ -9,7 +9,9 @@ import pytest
 from fastapi import FastAPI
 from fastapi.testclient import TestClient
 from flask import Flask
+from psycopg.errors import ObjectNotInPrerequisiteState
 from pydantic import AliasChoices, BaseModel, Field, create_model
+from shop import Tx
 from typing_extensions import NotRequired, TypedDict
 
 from malote import Saga, Service, fastapi, flask
@@ -127,3 +129,19 @@ def test_the_header_passes_through_asgi_and_wsgi() -> None:
     flask.mount(wsgi, service)
     assert "saga_states" in TestClient(asgi).get("/events", headers=HEADER).text
     assert "saga_states" in wsgi.test_client().get("/events", headers=HEADER).text
+
+
+def test_a_start_compares_the_nested_fields(service: Service[Tx], db: Tx) -> None:
+    state = holding(list[Price])
+    saga = Saga("cart", 1, state, key="id").on_end(lambda state, ending, tx: None)
+    carts = service.saga(saga)
+
+    def start(stored: str) -> None:
+        with db.transaction(force_rollback=True):
+            db.execute("SELECT malote.test_saga('shop', %s)", [json.dumps(saga.document())])
+            db.execute("UPDATE malote.saga_document SET members = %s", [json.dumps({stored: {}})])
+            assert carts.start(db, state(id="c1", value=[]))
+
+    start("value[].price")
+    with pytest.raises(ObjectNotInPrerequisiteState, match=r"nested field value\[\].amount"):
+        start("value[].amount")

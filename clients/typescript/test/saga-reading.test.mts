@@ -102,3 +102,16 @@ test("wait refuses an unknown step, and a transaction around it", async () => {
   service.on(Placed, () => orders.wait(1, "1h"));
   await assert.rejects(deliver(service, Placed({ id: "o1" })), /call it afterwards/);
 });
+
+test("a start compares the nested fields with the stored ones", async () => {
+  const shop = new Service("carts", adapter);
+  const state = z.object({ id: z.int(), line: z.object({ price: z.int() }) });
+  const carts = shop.saga(new Saga("cart", 1, state, { key: "id" }).onEnd(() => {}));
+  await storeSagas(shop);
+  const start = async (stored: string) => {
+    await pool.query("UPDATE malote.saga_document SET members = $1 WHERE definition = 'cart'", [{ [stored]: {} }]);
+    return shop.transaction((tx) => carts.start(tx, { id: 1, line: { price: 5 } }));
+  };
+  await assert.rejects(start("line.amount"), /nested field line.amount/);
+  assert.equal(await start("line.price"), true);
+});

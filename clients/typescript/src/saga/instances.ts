@@ -62,7 +62,9 @@ export class Sagas<Tx extends object, Input, State> {
     private readonly service: Service<Tx>,
     private readonly saga: Saga<Input, State, Tx>,
   ) {
-    this.#document = saga.document();
+    const [document, state] = [saga.document(), saga.nestedSchema()];
+    // in a comment, which the tables of 0.5.0 ignore
+    this.#document = state ? `{"$comment":${stringify({ state })},${document.slice(1)}` : document;
   }
 
   /** Returns false if a saga with the state's key exists. Throws if the stored document of this version differs. */

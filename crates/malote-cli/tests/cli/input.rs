@@ -260,7 +260,7 @@ fn what_waits_without_a_process_is_no_matter_of_the_broker() {
         cli.sql("a.db", statement);
         let out = cli.text("status");
         assert!(out.contains("1 unpublished event, the oldest for 5m"), "{out}");
-        let notes = ["no process publishes", "Check the broker"].map(|note| out.contains(note));
+        let notes = ["no process publishes", "Check the transport"].map(|note| out.contains(note));
         assert_eq!(notes, [!asks, asks], "{out}");
         let out = cli.text("show a");
         assert_eq!(out.contains("not published it: no process publishes its events"), !asks, "{out}");

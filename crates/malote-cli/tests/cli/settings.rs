@@ -66,7 +66,12 @@ fn a_setting_without_effect_is_a_warning_and_an_error_in_strict_mode() {
             "`delete`, `topic`: they have no effect unless `table`",
         ),
         ("", "relay.keep = '7d'", &format!("{RELAY} --table t"), "`keep`: it has no effect with `table`"),
-        ("", "relay.table = 't'", &format!("{RELAY} {store}"), "[services.ledger.relay] in malote.toml does not apply"),
+        (
+            "services.other.store = 'other.db'",
+            "relay.table = 't'",
+            &format!("{RELAY} {store}"),
+            "[services.ledger.relay] in malote.toml does not apply",
+        ),
         ("", "relay.keep = '7d'", sidecar, "set `keep` under [services.ledger.sidecar]"),
         ("", "", &format!("{sidecar} {store}?conections=5&log_schema=a"), "URL parameters: conections"),
         ("", "", &format!("{RELAY} {store}?pasword=canary"), "URL parameters: pasword"),

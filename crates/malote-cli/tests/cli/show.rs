@@ -113,7 +113,7 @@ async fn an_event_that_the_index_lacks_is_shown_with_the_replay_that_repairs_it(
     let cli = lost_payment().await;
     let story = cli.json("show payment-7");
     assert_eq!([&story["stands"], &story["pending"][0]["why"]], ["under_way", "unhandled"], "{story:#}");
-    let note = "the event index lacks 1 published event of this flow, shown from the outboxes instead";
+    let note = "the event index lacks 1 published event of this flow, shown from the outboxes instead; the event index is empty";
     assert_eq!(story["notes"], json!([note]));
     let replay = column(&story["acts"], "command").pop().expect("a command");
     assert_eq!(ended(&cli.shell(&format!("{replay} --yes")), 0).0, "1 row replayed\n", "{replay}");

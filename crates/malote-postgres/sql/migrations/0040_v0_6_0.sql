@@ -128,6 +128,247 @@ BEGIN
 END
 $$;
 
+-- From current/store/internal/saga_documents.sql.
+-- Parts of public/saga_documents.sql. malote_core::internal::document defines the canonical form of a valid document, and these
+-- functions follow it: tests/postgres/saga_documents.rs compares the two.
+
+-- The members that are stated: no comment, and nothing that is null, false or empty.
+CREATE OR REPLACE FUNCTION malote.stated_members(object jsonb) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN (SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(nullif(object, 'null'))
+             WHERE key <> '$comment' AND value NOT IN ('null', 'false', '{}', '[]'));
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.canonical_duration(duration text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+    units constant text[] := '{d,h,m,s,ms}';
+    sizes constant bigint[] := '{86400000,3600000,60000,1000,1}';
+    total constant numeric := (SELECT sum(term[1]::numeric * sizes[array_position(units, term[2])])
+                                 FROM regexp_matches(duration, '([0-9]+)(ms|[dhms])', 'g') AS term);
+BEGIN
+    FOR n IN 1..5 LOOP
+        IF total % sizes[n] = 0 THEN
+            RETURN div(total, sizes[n])::text || units[n];
+        END IF;
+    END LOOP;
+    RETURN duration;
+END
+$$;
+
+-- A list of names copies from root.
+CREATE OR REPLACE FUNCTION malote.canonical_mapping(mapping jsonb, root text) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    IF jsonb_typeof(mapping) = 'array' THEN
+        RETURN (SELECT coalesce(jsonb_object_agg(rtrim(name, '?'), root || '.' || name), '{}') FROM jsonb_array_elements_text(mapping) AS name);
+    ELSIF NOT jsonb_path_exists(mapping, '$.*.*') THEN
+        RETURN mapping;
+    END IF;
+    RETURN (SELECT jsonb_object_agg(key, CASE
+                       WHEN jsonb_typeof(value) <> 'object' THEN value
+                       WHEN value ? 'nullable' THEN jsonb_build_object('nullable', rtrim(value ->> 'nullable', '?') || '?')
+                       WHEN value ? 'fields' THEN jsonb_build_object('fields', malote.canonical_mapping(value -> 'fields', root))
+                       ELSE value - '$comment' END)
+              FROM jsonb_each(mapping));
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.canonical_condition(condition jsonb) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+    junction constant text := CASE WHEN condition ? 'all' THEN 'all' WHEN condition ? 'any' THEN 'any' END;
+    terms jsonb;
+BEGIN
+    IF junction IS NULL THEN
+        RETURN (SELECT jsonb_object_agg(key, CASE jsonb_typeof(value)
+                           WHEN 'object' THEN value - '$comment'
+                           WHEN 'array' THEN (SELECT coalesce(jsonb_agg(item ORDER BY item::text COLLATE "C"), '[]') FROM jsonb_array_elements(value) AS item)
+                           ELSE value END)
+                  FROM jsonb_each(nullif(condition, 'null')) WHERE key <> '$comment');
+    END IF;
+    SELECT jsonb_agg(malote.canonical_condition(term) ORDER BY n) INTO terms
+      FROM jsonb_array_elements(condition -> junction) WITH ORDINALITY AS listed (term, n);
+    RETURN CASE jsonb_array_length(terms) WHEN 1 THEN terms -> 0 ELSE jsonb_build_object(junction, terms) END;
+END
+$$;
+
+-- Stages, the steps of a parallel stage, or compensations, which have no names.
+CREATE OR REPLACE FUNCTION malote.canonical_steps(steps jsonb, has_names boolean) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+    result jsonb := '[]';
+    step jsonb;
+    retry jsonb;
+BEGIN
+    FOR n IN 0..coalesce(jsonb_array_length(nullif(steps, 'null')), 0) - 1 LOOP
+        step := steps -> n;
+        IF step ? 'parallel' THEN
+            step := malote.canonical_steps(step -> 'parallel', true);
+            result := result || CASE jsonb_array_length(step) WHEN 1 THEN step -> 0 ELSE jsonb_build_object('parallel', step) END;
+            CONTINUE;
+        END IF;
+        retry := nullif(step -> 'retry', 'null');
+        result := result || malote.stated_members(step || jsonb_build_object(
+            'name', CASE WHEN has_names THEN coalesce(step ->> 'name', step ->> 'send', step ->> 'wait', 'sleep') ELSE step ->> 'name' END,
+            'within', malote.canonical_duration(coalesce(step ->> 'within', retry ->> 'deadline',
+                CASE WHEN step -> 'stuck_on_failure' = 'true' AND retry IS NULL THEN '5m' WHEN step ? 'send' THEN '30s' END)),
+            'sleep', malote.canonical_duration(step ->> 'sleep'),
+            'retry', CASE WHEN retry IS NOT NULL THEN jsonb_build_object(
+                'attempts', coalesce(nullif(retry -> 'attempts', 'null'), '20'),
+                'within', malote.canonical_duration(coalesce(retry ->> 'within', '1d')),
+                'backoff', jsonb_build_object('first', malote.canonical_duration(coalesce(retry #>> '{backoff,first}', '200ms')),
+                                              'most', malote.canonical_duration(coalesce(retry #>> '{backoff,most}', '10m')))) END,
+            'each', CASE WHEN step ? 'each' THEN malote.stated_members(step -> 'each') END,
+            'when', malote.canonical_condition(step -> 'when'),
+            'fields', malote.canonical_mapping(step -> 'fields', 'state'),
+            'done', malote.canonical_mapping(step -> 'done', 'reply'),
+            'refused', malote.canonical_mapping(step -> 'refused', 'reply'),
+            'undo', malote.canonical_steps(step -> 'undo', false)));
+    END LOOP;
+    RETURN result;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.canonical_saga(document jsonb) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    RETURN malote.stated_members(document || jsonb_build_object(
+        'steps', malote.canonical_steps(document -> 'steps', true),
+        'messages', (SELECT jsonb_object_agg(key, entry)
+                       FROM jsonb_each(nullif(document -> 'messages', 'null')), LATERAL (SELECT jsonb_strip_nulls(value) - '$comment') AS stated (entry)
+                      WHERE entry <> '{}'),
+        'on_end', (SELECT jsonb_object_agg(key, malote.stated_members(
+                              value || jsonb_build_object('fields', malote.canonical_mapping(value -> 'fields', 'state'))))
+                     FROM jsonb_each(malote.stated_members(document -> 'on_end')))));
+END
+$$;
+
+-- The path of a difference between two canonical forms, or NULL. It compares texts, because 1.0 and 1.00 are sent differently.
+CREATE OR REPLACE FUNCTION malote.saga_difference(stored jsonb, given jsonb, unstable jsonb, path text[]) RETURNS text
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    name constant text := path[cardinality(path)];
+    members text[];
+    member text;
+    difference text;
+BEGIN
+    IF stored::text IS NOT DISTINCT FROM given::text THEN
+        RETURN NULL;
+    END IF;
+    IF unstable ?| path AND (path[1] = 'defaults' OR 'value' = ANY (path) OR stored -> 'value' IS NOT NULL)
+       AND (given IS NULL AND unstable ? name OR jsonb_typeof(given) = 'array' AND given @> stored AND stored @> given)
+    THEN
+        RETURN NULL;
+    END IF;
+    IF given IS NULL AND name IN ('defaults', 'fields') AND stored <> '{}' THEN
+        given := '{}';
+    END IF;
+
+    IF jsonb_typeof(stored) = 'object' AND jsonb_typeof(given) = 'object' THEN
+        members := ARRAY(SELECT jsonb_object_keys(stored || given));
+    ELSIF jsonb_typeof(stored) = 'array' AND jsonb_typeof(given) = 'array' AND name IN ('steps', 'parallel', 'undo') THEN
+        members := ARRAY(SELECT generate_series(0, greatest(jsonb_array_length(stored), jsonb_array_length(given)) - 1)::text);
+    ELSE
+        RETURN array_to_string(path, '.');
+    END IF;
+    FOREACH member IN ARRAY members LOOP
+        difference := malote.saga_difference(stored #> ARRAY[member], given #> ARRAY[member], unstable, path || member);
+        EXIT WHEN difference IS NOT NULL;
+    END LOOP;
+    RETURN difference;
+END
+$$;
+
+-- The paths of the fields that a JSON Schema describes, as in malote_core::internal::document::Members, but without the numbers of variants.
+CREATE OR REPLACE FUNCTION malote.schema_fields(root jsonb) RETURNS SETOF text
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    RETURN QUERY
+    WITH RECURSIVE walk (schema, path, is_field, followed, depth) AS (
+        SELECT root, '', false, '{}'::text[], 0
+        UNION ALL
+        SELECT child.*, w.depth + 1 FROM walk w, LATERAL (
+            SELECT root #> ARRAY(SELECT replace(replace(token, '~1', '/'), '~0', '~')
+                                   FROM unnest((string_to_array(reference, '/'))[2:]) AS token), w.path, false, w.followed || reference
+              FROM (SELECT w.schema ->> '$ref') AS r (reference) WHERE reference ~ '^#(/|$)' AND reference <> ALL (w.followed)
+            UNION ALL
+            SELECT value, w.path || step, false, w.followed
+              FROM (VALUES ('allOf', ''), ('anyOf', ''), ('oneOf', ''), ('items', '[]'), ('prefixItems', '[]')) AS lists (keyword, step),
+                   jsonb_array_elements(CASE jsonb_typeof(w.schema -> keyword) WHEN 'array' THEN w.schema -> keyword END)
+            UNION ALL
+            SELECT w.schema -> keyword, w.path || '[]', false, w.followed
+              FROM unnest('{items,additionalProperties}'::text[]) AS keyword WHERE jsonb_typeof(w.schema -> keyword) = 'object'
+            UNION ALL
+            SELECT value, CASE WHEN NOT is_named THEN w.path || '[]' WHEN w.path = '' THEN key ELSE w.path || '.' || key END, is_named, w.followed
+              FROM (VALUES ('properties', true), ('patternProperties', false)) AS objects (keyword, is_named),
+                   jsonb_each(CASE jsonb_typeof(w.schema -> keyword) WHEN 'object' THEN w.schema -> keyword END)
+        ) AS child WHERE jsonb_typeof(w.schema) = 'object' AND w.depth <= 64
+    )
+    SELECT path FROM (SELECT path, is_field FROM walk LIMIT 500000) AS bounded WHERE is_field;
+END
+$$;
+
+-- A nested field that only the stored members or only the schema have, or NULL. The estimates for schema_fields() would start the JIT compiler.
+CREATE OR REPLACE FUNCTION malote.member_difference(members jsonb, schema jsonb) RETURNS text
+LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
+BEGIN
+    RETURN (SELECT name
+              FROM (SELECT path, true FROM jsonb_object_keys(members) AS path
+                    UNION ALL SELECT path, false FROM malote.schema_fields(schema) AS path) AS fields (path, is_stored),
+                   regexp_replace(path, '^(\[[0-9]+\])+\.|\[[0-9]+\]', '', 'g') AS name
+             WHERE name ~ '[.[]' AND members <> '{}' GROUP BY name HAVING count(DISTINCT is_stored) = 1 ORDER BY 1 LIMIT 1);
+END
+$$;
+
+-- Raises an error if the stored document of this version differs. Returns false if there is none.
+CREATE OR REPLACE FUNCTION malote.require_same_saga(service text, document jsonb, unstable jsonb) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    saga_name constant text := document ->> 'saga';
+    saga_version constant bigint := document ->> 'version';
+    given constant jsonb := malote.canonical_saga(document);
+    state_schema constant jsonb := document #> '{$comment,state}';
+    stored jsonb;
+    stored_members text;
+    difference text;
+BEGIN
+    LOOP
+        SELECT malote.readable_json(d.document)::jsonb, d.members INTO stored, stored_members FROM malote.saga_document d
+         WHERE d.definition = saga_name AND d.version = saga_version AND d.service = $1;
+        IF NOT FOUND THEN
+            RETURN false;
+        END IF;
+        difference := NULL;
+        IF stored::text <> given::text THEN
+            -- test_saga() stores a document as it is written
+            difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
+        END IF;
+        -- a lower version may share its nested types with the highest
+        IF difference IS NULL AND state_schema IS NOT NULL THEN
+            SELECT 'the nested field ' || malote.member_difference(malote.readable_json(stored_members)::jsonb, state_schema)
+              INTO difference
+             WHERE NOT EXISTS (SELECT FROM malote.saga_document d WHERE d.definition = saga_name AND d.version > saga_version);
+        END IF;
+        IF difference IS NULL THEN
+            RETURN true;
+        END IF;
+        -- only `malote dev` sets this: it is about to replace an edited version, unless that has unfinished sagas
+        EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
+        EXIT WHEN NOT EXISTS (SELECT FROM malote.setting s WHERE s.name = 'saga-document-wait'
+                                 AND clock_timestamp() < statement_timestamp() + s.value * interval '1 second');
+        EXIT WHEN EXISTS (SELECT FROM malote.saga s WHERE s.definition = saga_name AND s.version = saga_version AND s.ended_at IS NULL);
+        PERFORM pg_sleep(0.1);
+    END LOOP;
+    RAISE object_not_in_prerequisite_state USING
+        MESSAGE = format('version %s of saga "%s" differs from the stored document of this version at %s; give it a new version, such as %s',
+                         saga_version, saga_name, difference, (SELECT max(d.version) + 1 FROM malote.saga_document d WHERE d.definition = saga_name)),
+        HINT = 'Then update the declaration file, and restart the sidecar or run "malote migrate".';
+END
+$$;
+
 -- From current/store/internal/saga_signals.sql.
 -- Makes the result of signal_saga() agree with what the coordinator will do with the signal.
 

@@ -52,7 +52,9 @@ impl Postgres {
             })
         };
         let selected = stored.iter().filter(|stored| service.is_none_or(|service| stored.service == service));
-        selected.map(|stored| Ok((stored.service.clone(), parse(stored)?))).collect()
+        let all: Vec<_> = selected.map(|it| Ok((it.service.clone(), parse(it)?))).collect::<Result<_, StoreError>>()?;
+        let inherit = |own: &Document| own.clone().with_inherited_members(all.iter().map(|(_, other)| other));
+        Ok(all.iter().map(|(service, document)| (service.clone(), inherit(document))).collect())
     }
 
     async fn write_documents(&self, service: &str, documents: &[Document], replaces: bool) -> Result<(), StoreError> {
@@ -63,9 +65,9 @@ impl Postgres {
         let mut tx = self.inner.begin().await.map_err(failed)?;
         self.inner.sql.lock_saga_documents.query().execute(&mut *tx).await.map_err(failed)?;
         for document in documents {
-            let is_highest =
-                documents.iter().all(|it| it.name() != document.name() || it.version() <= document.version());
-            let written = self.write_document(&mut tx, service, (document, is_highest), replaces).await;
+            let versions = documents.iter().filter(|it| it.name() == document.name()).map(Document::version);
+            let highest = versions.fold(0, u32::max).into();
+            let written = self.write_document(&mut tx, service, (document, highest), replaces).await;
             if let Err(why) = written.map_err(failed)? {
                 tx.rollback().await.map_err(failed)?;
                 return Err(refusal(
@@ -84,12 +86,12 @@ impl Postgres {
         tx.commit().await.map_err(failed)
     }
 
-    /// The inner error says why the document is refused.
+    /// `highest` is the highest declared version. The inner error says why the document is refused.
     async fn write_document(
         &self,
         tx: &mut PgConnection,
         service: &str,
-        (document, is_highest): (&Document, bool),
+        (document, highest): (&Document, i64),
         replaces: bool,
     ) -> Result<Result<(), String>, sqlx::Error> {
         let (name, version, text) = (document.name(), i64::from(document.version()), document.canonical());
@@ -108,9 +110,12 @@ impl Postgres {
         let same = stored.and_then(|stored| stored.parse().ok()).filter(|stored| stored == document);
         // a lower version may share its nested types with the highest, and is compared before each call instead
         let changed = same.as_ref().and_then(|stored| stored.members().difference(document.members()));
-        let changed = changed.filter(|_| is_highest);
+        let changed = changed.filter(|_| version == highest);
         if let (Some(stored), None) = (&same, changed) {
-            if is_highest && stored.members().is_empty() && !document.members().is_empty() {
+            // a version that is new since 0.5.0 may have changed a type that the lower ones share
+            let has_own_types =
+                version == highest || versions.iter().any(|it| it.version == highest && it.is_unguarded);
+            if has_own_types && stored.members().is_empty() && !document.members().is_empty() {
                 self.save_members(tx, document).await?;
             }
             return Ok(Ok(()));

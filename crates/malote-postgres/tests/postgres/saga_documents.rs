@@ -4,6 +4,7 @@ use crate::{common::open, session::Session};
 use malote_core::internal::document::Document;
 use malote_postgres::Postgres;
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 const FEATURES: &str = include_str!("../../../../clients/conformance/features.saga.json");
 /// The spellings that no builder writes.
@@ -116,6 +117,70 @@ async fn a_start_is_refused_with_the_place_and_the_fix() {
     assert_eq!(db.run(&start(&reordered, "[]")).await, "t");
     assert_eq!(db.run(&start(JOB, "[]")).await, "f");
     db.fails(&edited, "differs").await;
+}
+
+fn with_schema(version: u32, schema: &Value) -> Document {
+    let job: Value = serde_json::from_str(JOB).unwrap();
+    let states = json!({"job": {version.to_string(): schema}});
+    let declaration = json!({"sagas": [with(&job, "version", version.into())], "saga_states": states});
+    Document::parse_all(&declaration.to_string()).unwrap().remove(0)
+}
+
+#[tokio::test]
+async fn the_database_and_the_sidecar_agree_on_nested_fields() {
+    const DIFFERENCES: &str = "
+        SELECT malote.member_difference(own::jsonb, given::jsonb) IS NULL, malote.member_difference($1::jsonb, given::jsonb) IS NULL
+          FROM unnest($2::text[], $3::text[]) WITH ORDINALITY AS edits (own, given, n) ORDER BY n";
+    let Some(store) = open().await else { return };
+    let object = |name: &str| json!({"properties": {name: true}});
+    let schema = json!({
+        "properties": {"list": {"items": {"$ref": "#/$defs/a~1b"}, "prefixItems": [object("first")]}, "self": {"$ref": "#"},
+                       "map": {"additionalProperties": object("é.["), "patternProperties": {"^x": object("properties")}},
+                       "union": {"anyOf": [{"type": "null"}, object("card"), {"oneOf": [object("iban"), object("pix")]}]}},
+        "$defs": {"a/b": {"allOf": [object("price")], "properties": {"parts": {"items": [{"$ref": "#/$defs/a~1b"}]}}}},
+    });
+    let members = |schema: &Value| serde_json::to_string(with_schema(1, schema).members()).unwrap();
+    let schemas = Vec::from_iter(edits(&schema).into_iter().filter(|edit| members(edit) != "{}"));
+    let (own, given): (Vec<_>, Vec<_>) = schemas.iter().map(|edit| (members(edit), edit.to_string())).unzip();
+    let query = sqlx::query_as(DIFFERENCES).bind(members(&schema)).bind(&own).bind(&given);
+    let found: Vec<(bool, bool)> = query.fetch_all(store.pool()).await.unwrap();
+    // the database ignores the order of a union's variants
+    let names = |schema: &Value| {
+        BTreeSet::from_iter(with_schema(1, schema).members().paths().map(|path| path.replace("[2]", "")))
+    };
+    let stored = names(&schema);
+    for (edit, found) in schemas.iter().zip(&found) {
+        assert_eq!(*found, (true, names(edit) == stored), "{edit}");
+    }
+    assert!(found.iter().filter(|(_, is_same)| !is_same).count() > 30);
+}
+
+#[tokio::test]
+async fn a_start_compares_the_nested_fields_of_the_highest_version() {
+    let Some((store, mut db)) = with_job().await else { return };
+    let schema = |name: &str| json!({"properties": {"tags": {"properties": {name: {}}}}});
+    let job: Value = serde_json::from_str(JOB).unwrap();
+    let start = |name| start(&with(&job, "$comment", json!({"state": schema(name)})).to_string(), "[]");
+    assert_eq!(db.run(&start("amount")).await, "t", "none are stored");
+    store.store_saga_documents("shop", &[with_schema(1, &schema("price"))]).await.unwrap();
+    db.fails(&start("amount"), "at the nested field tags.amount; give it a new version").await;
+    assert_eq!(db.run(&start("price")).await, "f");
+    store.store_saga_documents("shop", &[with_schema(2, &schema("amount"))]).await.unwrap();
+    assert_eq!(db.run(&start("amount")).await, "f");
+}
+
+#[tokio::test]
+async fn the_versions_of_an_earlier_release_get_the_members_of_its_code() {
+    let Some((store, mut db)) = with_job().await else { return };
+    let version =
+        |number, name: &str| with_schema(number, &json!({"properties": {"tags": {"properties": {name: {}}}}}));
+    store.store_saga_documents("shop", &[2, 3].map(|number| with_schema(number, &Value::Null))).await.unwrap();
+    db.run("UPDATE malote.saga_document SET is_guarded = NULL").await;
+    store.store_saga_documents("shop", &[version(2, "own"), version(3, "price")]).await.unwrap();
+    store.store_saga_documents("shop", &[version(1, "amount"), version(4, "amount")]).await.unwrap();
+    let stored = store.saga_documents("shop").await.unwrap();
+    let paths = Vec::from_iter(stored.iter().flat_map(|document| document.members().paths()));
+    assert_eq!(paths, ["tags.price", "tags.own", "tags.price", "tags.amount"]);
 }
 
 #[tokio::test]

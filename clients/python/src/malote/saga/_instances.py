@@ -24,6 +24,7 @@ from ._arguments import EndStatus
 from ._builder import S, Saga
 from ._options import Duration, milliseconds
 from ._special import CONDITION_PREFIX, WHEN
+from ._states import state_schema
 
 if TYPE_CHECKING:
     from .._service import BaseService
@@ -114,7 +115,9 @@ def _identity(key: str, kind: str) -> object:
 class _Sagas(Generic[Tx, S]):
     def __init__(self, service: "BaseService[Tx]", saga: Saga[S]) -> None:
         self._service, self._saga = service, saga
-        self._document = json.dumps(saga.document(), ensure_ascii=False, separators=(",", ":"))
+        # in a comment, which the tables of 0.5.0 ignore
+        comment = {"$comment": {"state": schema}} if (schema := state_schema(saga)) else {}
+        self._document = json.dumps(saga.document() | comment, ensure_ascii=False, separators=(",", ":"))
         self._unstable = json.dumps(sorted(saga._messages.unstable), ensure_ascii=False)
         self._steps = saga._step_names()
         consequence = f"saga {saga.name} starts without a comparison with its stored document"

@@ -21,11 +21,16 @@ _BY_NAME = ("properties", "patternProperties", "$defs")
 def saga_states(sagas: Iterable[Saga[Any]]) -> dict[str, dict[str, _Json]]:
     states: dict[str, dict[str, _Json]] = {}
     for saga in sagas:
-        # a type without a schema is only not compared
-        with suppress(Exception):
-            if saga._messages.functions and (schema := _nested_schema(saga.state)):
-                states.setdefault(saga.name, {})[str(saga.version)] = schema
+        if schema := state_schema(saga):
+            states.setdefault(saga.name, {})[str(saga.version)] = schema
     return states
+
+
+def state_schema(saga: Saga[Any]) -> _Json | None:
+    # a type without a schema is only not compared
+    with suppress(Exception):
+        return _nested_schema(saga.state) if saga._messages.functions else None
+    return None
 
 
 def _nested_schema(state: type[BaseModel]) -> _Json | None:

@@ -84,8 +84,10 @@ mod tests {
     #[tokio::test]
     async fn each_restore_reports_the_coordinators_missing_sagas_once() {
         let folder = tempfile::tempdir().unwrap();
-        let (index, store) =
-            (Index::open(&folder.path().join("index")), Sqlite::open(folder.path().join("shop")).await);
+        let (index, store) = (
+            Index::open(&folder.path().join("index")),
+            Sqlite::open(folder.path().join("shop").to_str().unwrap()).await,
+        );
         let (index, store) = (index.unwrap(), store.unwrap());
         store.migrate().await.unwrap();
         let now = SystemClock.now().timestamp_millis();

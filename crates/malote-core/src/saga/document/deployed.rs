@@ -140,9 +140,17 @@ impl Deployed {
         hazards.unwrap_or_default()
     }
 
-    /// The differences from the highest version that may be harmless, unless a version's own functions run. Hazards have named
-    /// the fields `reported`.
+    /// What may be harmless, or could not be compared. Hazards have named the fields `reported`.
     pub fn warnings(&self, document: &Document, reported: &BTreeSet<String>) -> Vec<String> {
+        let declared = self.of(document.name()).flat_map(|today| document.members.undescribed(&today.members));
+        let unknown = BTreeSet::from_iter(declared.filter(|field| document.model.state.contains_key(*field)));
+        let describe =
+            |field| format!("the fields within `{field}` are not compared, because this version has stored none");
+        self.differences(document, reported).into_iter().chain(unknown.into_iter().map(describe)).collect()
+    }
+
+    /// From the highest version, unless a version's own functions run.
+    fn differences(&self, document: &Document, reported: &BTreeSet<String>) -> Vec<String> {
         let is_newer = |it: &&Document| it.version() > document.version() && !self.has(it.name(), document.version());
         let Some(today) = self.of(document.name()).next().filter(is_newer) else { return Vec::new() };
         let (old, new) = (&*document.model, &*today.model);
@@ -172,11 +180,7 @@ impl Deployed {
                 )
             })
         });
-        let unknown = BTreeSet::from_iter(document.members.undescribed(&today.members));
-        let unknown = unknown.into_iter().filter(|field| old.state.contains_key(*field));
-        let unknown = unknown
-            .map(|field| format!("the fields within `{field}` are not compared, because this version has stored none"));
-        added.chain(removed).chain(conditions).chain(unknown).collect()
+        added.chain(removed).chain(conditions).collect()
     }
 
     /// Adds the defaults of the inputs that a message for an instance of `document` lacks, because an earlier version has sent it. So all

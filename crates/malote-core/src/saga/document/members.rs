@@ -147,4 +147,13 @@ impl Document {
     pub fn with_members(self, members: Members) -> Self {
         Self { members: members.into(), ..self }
     }
+
+    /// A version from before release 0.6.0 has stored no members. It has run the functions of the highest such version, and so takes those.
+    pub fn with_inherited_members<'d>(self, stored: impl Iterator<Item = &'d Self>) -> Self {
+        let highest = stored.filter(|it| it.is_unguarded && it.name() == self.name()).max_by_key(|it| it.version());
+        let Some(highest) = highest.filter(|_| self.is_unguarded && self.members.is_empty()) else { return self };
+        let mut members = highest.members.0.clone();
+        members.retain(|member, _| self.model.state.contains_key(field_of(member)));
+        self.with_members(Members(members))
+    }
 }

@@ -286,7 +286,8 @@ impl<'d> Upgrade<'d> {
     fn check_kept_signals(&self, instance: &Instance<State>) -> Check {
         for (step, signal) in instance.kept() {
             let wait = self.saga.find(step).map(|(_, it)| it).filter(|it| it.signals().any(|kind| kind == signal.kind));
-            if wait.is_none_or(|wait| wait.forward.validate(&signal.kind, signal.payload.as_bytes()).is_err()) {
+            let is_valid = wait.is_some_and(|it| it.forward.validate(&signal.kind, signal.payload.as_bytes()).is_ok());
+            if !is_valid || self.to.find(step).is_some_and(|(_, wait)| self.has_other_members(wait)) {
                 let (kind, version) = (&signal.kind, self.to.version);
                 return Err(format!(
                     "it keeps the signal {kind} for the step {step:?}, and version {version} cannot use it"
@@ -294,6 +295,13 @@ impl<'d> Upgrade<'d> {
             }
         }
         Ok(())
+    }
+
+    /// Whether the target's step sets a field that has lost a member, or has gained one without a default.
+    fn has_other_members(&self, step: &Step) -> bool {
+        let [old_members, members] = self.members;
+        let required = members.missing_in(old_members).filter(|it| members.get(it).is_some_and(|it| it.is_required));
+        old_members.missing_in(members).chain(required).any(|member| step.writes(field_of(member)))
     }
 }
 

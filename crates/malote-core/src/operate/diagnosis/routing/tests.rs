@@ -182,7 +182,7 @@ fn types_of_one_publisher_on_different_topics_are_a_note_even_in_strict_mode() {
         ("c on:a on:b | p on:x returns:a on:y returns:b", &["a and b"]),
         ("c on:a on:b | p emits:a emits:b key:a=order key:b=order", &["a and b"]),
         ("c on:a on:b | p emits:a emits:b key:a=order", &["a and b"]),
-        ("c on:a on:b on:d on:e | p emits:a emits:b emits:d emits:e", &["a and b", "a and d", "a and e"]),
+        ("c on:a on:b on:d on:e | p emits:a emits:b emits:d emits:e", &["a, b, d and e"]),
         ("c on:a on:b; p emits:a emits:b | p emits:a emits:b; c on:a on:b", &["a and b"]),
         ("c on:a=t on:b=t | p emits:a=t emits:b=t", &[]),
         ("c on:a on:b | p emits:a | q emits:b", &[]),

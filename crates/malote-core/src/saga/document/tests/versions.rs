@@ -263,6 +263,33 @@ fn a_new_member_must_be_neither_a_replacement_nor_a_result_nor_without_a_default
 }
 
 #[test]
+fn a_kept_signal_must_have_the_members_of_the_target() {
+    let wait_sets_lines: Change = |it| it["steps"][1]["done"] = json!(["lines?"]);
+    let old = with_lines(1, &["sku", "price"], wait_sets_lines);
+    let cases = [(&["sku", "amount"][..], true), (&["sku", "price", "id"], true), (&["sku", "price", "note"], false)];
+    for (members, is_refused) in cases {
+        let refusal = Upgrade::new(&old, &with_lines(2, members, wait_sets_lines)).apply(&run(&old, &["yes"])).err();
+        assert_eq!(refusal.is_some_and(|why| why.contains("keeps the signal")), is_refused, "{members:?}");
+    }
+}
+
+#[test]
+fn a_version_without_members_takes_those_that_it_has_run_with_or_is_reported() {
+    let declared = |version, member| with_lines(version, &["sku", member], |_| ());
+    let first = declared(1, "price").with_members(Members::default()).stored_unguarded(true);
+    for have_run_together in [true, false] {
+        let second = declared(2, "price").stored_unguarded(have_run_together);
+        let stored = first.clone().with_inherited_members([&first, &second].into_iter());
+        let hazards = Deployed::new(&[declared(3, "amount")], []).hazards(&stored, &[]);
+        assert_eq!(hazards.is_empty(), !have_run_together);
+        for version in [1, 3] {
+            let warnings = Deployed::new(&[declared(version, "amount")], []).warnings(&stored, &[].into());
+            assert_eq!(warnings.concat().contains("`lines` are not compared"), !have_run_together);
+        }
+    }
+}
+
+#[test]
 fn any_schema_is_read_in_bounded_time() {
     fn schema(random: &mut fastrand::Rng, depth: u8) -> Value {
         let mut inner = || schema(random, depth + 1);

@@ -151,6 +151,47 @@ BEGIN
 END
 $$;
 
+-- The paths of the fields that a JSON Schema describes, as in malote_core::internal::document::Members, but without the numbers of variants.
+CREATE OR REPLACE FUNCTION malote.schema_fields(root jsonb) RETURNS SETOF text
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    RETURN QUERY
+    WITH RECURSIVE walk (schema, path, is_field, followed, depth) AS (
+        SELECT root, '', false, '{}'::text[], 0
+        UNION ALL
+        SELECT child.*, w.depth + 1 FROM walk w, LATERAL (
+            SELECT root #> ARRAY(SELECT replace(replace(token, '~1', '/'), '~0', '~')
+                                   FROM unnest((string_to_array(reference, '/'))[2:]) AS token), w.path, false, w.followed || reference
+              FROM (SELECT w.schema ->> '$ref') AS r (reference) WHERE reference ~ '^#(/|$)' AND reference <> ALL (w.followed)
+            UNION ALL
+            SELECT value, w.path || step, false, w.followed
+              FROM (VALUES ('allOf', ''), ('anyOf', ''), ('oneOf', ''), ('items', '[]'), ('prefixItems', '[]')) AS lists (keyword, step),
+                   jsonb_array_elements(CASE jsonb_typeof(w.schema -> keyword) WHEN 'array' THEN w.schema -> keyword END)
+            UNION ALL
+            SELECT w.schema -> keyword, w.path || '[]', false, w.followed
+              FROM unnest('{items,additionalProperties}'::text[]) AS keyword WHERE jsonb_typeof(w.schema -> keyword) = 'object'
+            UNION ALL
+            SELECT value, CASE WHEN NOT is_named THEN w.path || '[]' WHEN w.path = '' THEN key ELSE w.path || '.' || key END, is_named, w.followed
+              FROM (VALUES ('properties', true), ('patternProperties', false)) AS objects (keyword, is_named),
+                   jsonb_each(CASE jsonb_typeof(w.schema -> keyword) WHEN 'object' THEN w.schema -> keyword END)
+        ) AS child WHERE jsonb_typeof(w.schema) = 'object' AND w.depth <= 64
+    )
+    SELECT path FROM (SELECT path, is_field FROM walk LIMIT 500000) AS bounded WHERE is_field;
+END
+$$;
+
+-- A nested field that only the stored members or only the schema have, or NULL. The estimates for schema_fields() would start the JIT compiler.
+CREATE OR REPLACE FUNCTION malote.member_difference(members jsonb, schema jsonb) RETURNS text
+LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
+BEGIN
+    RETURN (SELECT name
+              FROM (SELECT path, true FROM jsonb_object_keys(members) AS path
+                    UNION ALL SELECT path, false FROM malote.schema_fields(schema) AS path) AS fields (path, is_stored),
+                   regexp_replace(path, '^(\[[0-9]+\])+\.|\[[0-9]+\]', '', 'g') AS name
+             WHERE name ~ '[.[]' AND members <> '{}' GROUP BY name HAVING count(DISTINCT is_stored) = 1 ORDER BY 1 LIMIT 1);
+END
+$$;
+
 -- Raises an error if the stored document of this version differs. Returns false if there is none.
 CREATE OR REPLACE FUNCTION malote.require_same_saga(service text, document jsonb, unstable jsonb) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
@@ -158,17 +199,28 @@ DECLARE
     saga_name constant text := document ->> 'saga';
     saga_version constant bigint := document ->> 'version';
     given constant jsonb := malote.canonical_saga(document);
+    state_schema constant jsonb := document #> '{$comment,state}';
     stored jsonb;
+    stored_members text;
     difference text;
 BEGIN
     LOOP
-        SELECT malote.readable_json(d.document)::jsonb INTO stored FROM malote.saga_document d
+        SELECT malote.readable_json(d.document)::jsonb, d.members INTO stored, stored_members FROM malote.saga_document d
          WHERE d.definition = saga_name AND d.version = saga_version AND d.service = $1;
-        IF NOT FOUND OR stored::text = given::text THEN
-            RETURN FOUND;
+        IF NOT FOUND THEN
+            RETURN false;
         END IF;
-        -- test_saga() stores a document as it is written
-        difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
+        difference := NULL;
+        IF stored::text <> given::text THEN
+            -- test_saga() stores a document as it is written
+            difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
+        END IF;
+        -- a lower version may share its nested types with the highest
+        IF difference IS NULL AND state_schema IS NOT NULL THEN
+            SELECT 'the nested field ' || malote.member_difference(malote.readable_json(stored_members)::jsonb, state_schema)
+              INTO difference
+             WHERE NOT EXISTS (SELECT FROM malote.saga_document d WHERE d.definition = saga_name AND d.version > saga_version);
+        END IF;
         IF difference IS NULL THEN
             RETURN true;
         END IF;
