@@ -9,7 +9,7 @@ cd -P "$(dirname "$0")"
 
 USAGE="usage, in your project's folder: $0 python|typescript|go [--release]
 
-  --release       optimise the command, which takes several times as long
+  --release       optimise the command, which takes longer. On Linux, it then runs in any image
   MALOTE_BINARY   a command to install instead of building one
   MALOTE_DIST     a folder with this version's release files, to install instead of building anything"
 # The project keeps its packages: npm reads them again, and a deployment needs them.
@@ -49,15 +49,23 @@ provide_command() {
   require cargo "Rust, or set MALOTE_BINARY"
   require cc "a C compiler"
   say "building the command without Kafka, which takes some minutes the first time"
+  local linking=()
+  if [ "$profile" = release ] && [ "$(uname)" = Linux ]; then
+    linking=("${STATIC[@]}")
+    [ -e "$(cc -print-file-name=libc.a)" ] || {
+      linking=()
+      say "warning: libc.a is missing, so the command will need this system's C library; on Fedora, install glibc-static"
+    }
+  fi
   # In its own folder, so that it does not replace a build with other features.
-  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_STRIP=symbols cargo build --locked --package malote-cli --profile "$profile" \
-    --no-default-features --features contracts,otel --target-dir "$(target_dir)/install"
+  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_STRIP=symbols cargo rustc --locked --package malote-cli --bin malote --profile "$profile" \
+    --no-default-features --features contracts,otel --target-dir "$(target_dir)/install" -- ${linking[@]+"${linking[@]}"}
   cp "$(target_dir)/install/${profile/dev/debug}/malote" "$1"
   [ "$profile" = release ] || say "this command is not optimised; for production, install it with --release"
 }
 
 build_packages() {
-  local folder=$TMPDIR/$ARCHIVE
+  local folder=$TMPDIR/$PORTABLE
   mkdir "$DIST" "$folder"
   provide_command "$folder/malote"
   cp LICENSE-APACHE LICENSE-MIT "$folder"
@@ -111,12 +119,12 @@ install_go() {
   local bin
   bin=$(go env GOBIN)
   [ -n "$bin" ] || bin=$(go env GOPATH | cut -d : -f 1)/bin
-  [ -z "${MALOTE_DIST:-}" ] || unpack_command
+  [ -z "${MALOTE_DIST:-}" ] || unpack_command "$PORTABLE"
   tar -x -f "$DIST/$(library_file go)" -C "$TMPDIR"
   rm -rf malote-go
   mv "$TMPDIR/malote-go" .
   mkdir -p "$bin"
-  install -m 755 "$TMPDIR/$ARCHIVE/malote" "$bin"
+  install -m 755 "$TMPDIR/$PORTABLE/malote" "$bin"
   say "installed malote $VERSION as ./malote-go and $bin/malote"
   [ "$(command -v malote)" -ef "$bin/malote" ] || say "put it on PATH with: export PATH=\"$bin:\$PATH\""
 }

@@ -3,6 +3,9 @@
 
 VERSION=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
 ARCHIVE=malote-$VERSION-$(uname -m)-$(uname | tr '[:upper:]' '[:lower:]')
+# Linux has a second build, which needs no shared library. The packages for pip and npm contain it.
+PORTABLE=$ARCHIVE$([ "$(uname)" = Darwin ] || echo -static)
+STATIC=(-C target-feature=+crt-static)
 COMMAND=(--locked --package malote-cli --features kafka-tls-vendored)
 # That of Debian 12.
 NEWEST_GLIBC=2.36
@@ -25,23 +28,42 @@ build_crates() {
 }
 
 build_binary() {
-  local binary=${MALOTE_BINARY:-} folder=$TMPDIR/$ARCHIVE
   scripts/install jq
-  mkdir -p "$folder"
-  third_party_notices >"$folder/THIRD-PARTY-NOTICES"
+  third_party_notices >"$TMPDIR/THIRD-PARTY-NOTICES"
+  rm -f "$DIST"/malote-[0-9]*.tar.gz
+  archive_command "$ARCHIVE"
+  [ "$PORTABLE" = "$ARCHIVE" ] || archive_command "$PORTABLE" "${STATIC[@]}"
+}
+
+# archive_command NAME [RUSTC-ARGUMENT…]: the arguments apply to the last crate only, so both builds share all others.
+archive_command() {
+  local binary=${MALOTE_BINARY:-} folder=$TMPDIR/$1
   if [ -n "$binary" ]; then
     say "packaging $binary instead of building the command"
   else
     # In its own folder, because static zlib would make `make bench` and this step invalidate each other's builds.
-    MACOSX_DEPLOYMENT_TARGET=$OLDEST_MACOS.0 LIBZ_SYS_STATIC=1 cargo build --release "${COMMAND[@]}" --target-dir "$(target_dir)/static"
+    MACOSX_DEPLOYMENT_TARGET=$OLDEST_MACOS.0 LIBZ_SYS_STATIC=1 \
+      cargo rustc --release "${COMMAND[@]}" --bin malote --target-dir "$(target_dir)/static" -- "${@:2}"
     binary=$(target_dir)/static/release/malote
   fi
   check_binary "$binary"
+  mkdir -p "$folder"
   install -m 755 "$binary" "$folder/malote"
-  install -m 644 LICENSE-APACHE LICENSE-MIT "$folder"
-  rm -f "$DIST"/malote-[0-9]*.tar.gz
-  write_archive "$ARCHIVE" "$DIST/$ARCHIVE.tar.gz"
+  install -m 644 LICENSE-APACHE LICENSE-MIT "$TMPDIR/THIRD-PARTY-NOTICES" "$folder"
+  if [ $# -gt 1 ]; then
+    is_static "$binary" || die "$binary is not linked statically"
+    echo $'
+======== GNU C Library (LGPL-2.1-or-later)
+
+It is linked in unchanged. To use another, build malote from its source.' \
+      >>"$folder/THIRD-PARTY-NOTICES"
+    cp /usr/share/common-licenses/LGPL-2.1 "$folder/LICENSE-GLIBC"
+  fi
+  write_archive "$1" "$DIST/$1.tar.gz"
 }
+
+# A dynamically linked program names its loader in its first page.
+is_static() { [ "$(uname)" = Linux ] && ! grep -qaE '/ld(-linux|-musl|64)' <(head -c 4096 "$1"); }
 
 # write_archive FOLDER FILE: archives $TMPDIR/FOLDER; reproducibly with GNU tar.
 write_archive() {
@@ -50,9 +72,10 @@ write_archive() {
   tar --create "${options[@]}" --file - --directory "$TMPDIR" "$1" | gzip --no-name >"$2"
 }
 
+# unpack_command NAME: into $TMPDIR/NAME.
 unpack_command() {
-  needs "$DIST/$ARCHIVE.tar.gz" binary
-  tar --extract --file "$DIST/$ARCHIVE.tar.gz" --directory "$TMPDIR"
+  needs "$DIST/$1.tar.gz" binary
+  tar -x -z -f "$DIST/$1.tar.gz" -C "$TMPDIR"
 }
 
 # Fails unless the binary is of this version, and needs nothing that a minimal Debian 12, or macOS, lacks.
@@ -63,6 +86,7 @@ check_binary() {
     ! otool -L "$1" | tail -n +2 | grep -vE '^[[:space:]]*/(usr/lib|System)/' || die "$1 needs these shared libraries"
     return
   fi
+  ! is_static "$1" || return 0
   libraries=$(objdump -p "$1" | awk '$1 == "NEEDED" && $2 !~ /^(libc\.|libm\.|libgcc_s\.|ld-linux)/ { printf " %s", $2 }')
   [ -z "$libraries" ] ||
     die "$1 needs shared libraries:$libraries. Build it with LIBZ_SYS_STATIC=1 and the feature kafka-tls-vendored"
@@ -115,7 +139,7 @@ deb_file() { echo "$DIST/malote_$(deb_version)_$(dpkg --print-architecture).deb"
 
 build_deb() {
   local root=$TMPDIR/deb maintainer
-  unpack_command
+  unpack_command "$ARCHIVE"
   maintainer="${DEBFULLNAME:-$(git log -1 --format=%an)} <${DEBEMAIL:-$(git log -1 --format=%ae)}>"
   deb_contents "$TMPDIR/$ARCHIVE" "$root" "$maintainer"
   deb_control "$root" "$maintainer"
@@ -154,13 +178,14 @@ END
 
 # deb_control ROOT MAINTAINER
 deb_control() {
-  local control
+  local control glibc
   control=$(<deploy/debian/control)
   control=${control/'{version}'/"$(deb_version)"}
   control=${control/'{architecture}'/"$(dpkg --print-architecture)"}
   control=${control/'{maintainer}'/"$2"}
   control=${control/'{size}'/"$(du -sk "$1" | cut -f 1)"}
-  control=${control/'{glibc}'/"$(required_glibc "$1/usr/bin/malote")"}
+  glibc=$(required_glibc "$1/usr/bin/malote")
+  control=${control/'{glibc}'/"${glibc:-$NEWEST_GLIBC}"}
   install -D -m 755 -t "$1/DEBIAN" deploy/debian/{postinst,prerm,postrm}
   (
     cd "$1" || exit

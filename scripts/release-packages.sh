@@ -57,20 +57,22 @@ build_libraries() {
 
 build_wheel() {
   scripts/install python
-  unpack_command
-  pack_wheel "$TMPDIR/$ARCHIVE"
+  unpack_command "$PORTABLE"
+  pack_wheel "$TMPDIR/$PORTABLE"
 }
 
 build_npm() {
   find_node
-  unpack_command
-  pack_npm "$TMPDIR/$ARCHIVE"
+  unpack_command "$PORTABLE"
+  pack_npm "$TMPDIR/$PORTABLE"
 }
 
-# wheel_platform BINARY
-wheel_platform() {
+# wheel_platforms BINARY
+wheel_platforms() {
   if [ "$(uname)" = Darwin ]; then
     echo "macosx_${OLDEST_MACOS}_0_$(uname -m)"
+  elif is_static "$1"; then
+    echo {manylinux_2_17,musllinux_1_1}"_$(uname -m)"
   else
     echo "manylinux_$(required_glibc "$1" | cut -d . -f 1,2 | tr . _)_$(uname -m)"
   fi
@@ -78,15 +80,15 @@ wheel_platform() {
 
 # pack_wheel FOLDER: the folder has the command and its licences.
 pack_wheel() {
-  local root=$TMPDIR/wheel name
+  local root=$TMPDIR/wheel name platform
   name=malote_cli-$(python_version)
   mkdir -p "$root/$name.data/scripts" "$root/$name.dist-info"
   cp -R "$1" "$root/$name.dist-info/licenses"
   mv "$root/$name.dist-info/licenses/malote" "$root/$name.data/scripts"
   printf '%s\n' "Metadata-Version: 2.4" "Name: malote-cli" "Version: $(python_version)" "Summary: $SUMMARY" \
     "License-Expression: $LICENCE" >"$root/$name.dist-info/METADATA"
-  printf '%s\n' "Wheel-Version: 1.0" "Generator: malote" "Root-Is-Purelib: false" \
-    "Tag: py3-none-$(wheel_platform "$1/malote")" >"$root/$name.dist-info/WHEEL"
+  printf '%s\n' "Wheel-Version: 1.0" "Generator: malote" "Root-Is-Purelib: false" >"$root/$name.dist-info/WHEEL"
+  for platform in $(wheel_platforms "$1/malote"); do echo "Tag: py3-none-$platform"; done >>"$root/$name.dist-info/WHEEL"
   rm -f "$DIST"/malote_cli-*.whl
   SOURCE_DATE_EPOCH=$(commit_time) packaging_python -m wheel pack --dest-dir "$DIST" "$root"
 }
@@ -99,7 +101,7 @@ pack_npm() {
   platform=$(npm_platform)
   rm -f "$DIST"/malote-cli-*.tgz
   cp -R "$1" "$TMPDIR/malote-cli-$platform"
-  [ "${platform%-*}" != linux ] || libc=', "libc": ["glibc"]'
+  [ "${platform%-*}" != linux ] || is_static "$1/malote" || libc=', "libc": ["glibc"]'
   npm_package "malote-cli-$platform" "\"os\": [\"${platform%-*}\"], \"cpu\": [\"${platform#*-}\"], \"preferUnplugged\": true$libc"
   mkdir "$TMPDIR/malote-cli"
   cp deploy/packages/launcher.cjs LICENSE-APACHE LICENSE-MIT "$TMPDIR/malote-cli"

@@ -79,6 +79,47 @@ try_binary() {
   in_root "/opt/$ARCHIVE/malote" --version
 }
 
+try_static() {
+  local url
+  scripts/install postgres openssl python
+  find_servers
+  find_node
+  unpack_command "$PORTABLE"
+  ROOT=$TMPDIR/$PORTABLE
+  make_certificates
+  start_postgres_with_tls
+  mkdir "$ROOT/etc"
+  cp "$TMPDIR/ca.crt" "$ROOT"
+  echo '127.0.0.1 db.test' >"$ROOT/etc/hosts"
+  # as on a desktop; it would fail if the command followed this
+  echo 'hosts: mdns4_minimal' >"$ROOT/etc/nsswitch.conf"
+  url="postgres://postgres@db.test:$UP_POSTGRES/postgres?sslmode=verify-full&sslrootcert=/ca.crt"
+  in_root /malote migrate --store "$url"
+  in_root /malote status --store "$url"
+  { in_root /malote status --store "${url/db.test/127.0.0.1}" 2>&1 || true; } | grep -i certificate ||
+    die "the command accepted a certificate for another host"
+  stop postgres INT
+  rm -r "$UP_DATA/postgres"
+
+  packaging_python -m pip install --quiet --disable-pip-version-check --no-index --no-deps --platform "musllinux_1_1_$(uname -m)" \
+    --target "$ROOT/pip" "$DIST"/malote_cli-*.whl
+  in_root /pip/bin/malote --version
+  mkdir "$ROOT/npm"
+  (cd "$ROOT/npm" && echo '{}' >package.json &&
+    npm install --loglevel error --offline --no-audit --no-fund --libc musl --save-optional "$DIST/malote-cli-$(npm_platform)-$VERSION.tgz")
+  in_root "/npm/node_modules/malote-cli-$(npm_platform)/malote" --version
+}
+
+start_postgres_with_tls() {
+  UP_POSTGRES=$(unused_port)
+  up_postgres
+  install -o postgres -m 600 "$TMPDIR/broker.pem" "$UP_DATA/postgres/server.key"
+  install -o postgres -m 600 "$TMPDIR/broker.crt" "$UP_DATA/postgres/server.crt"
+  sql 'ALTER SYSTEM SET ssl = on'
+  stop postgres INT
+  up_postgres
+}
+
 try_quick_starts() { DIST=$DIST scripts/quick-starts; }
 
 try_deb() {
@@ -197,7 +238,7 @@ END
   wait_for kafka kafka_answers "$UP_KAFKA"
 }
 
-# ca.crt, and broker.pem with the key and a certificate for localhost.
+# ca.crt, and broker.pem with the key and a certificate for localhost and db.test.
 make_certificates() (
   cd "$TMPDIR" || exit
   certificate() {
@@ -205,7 +246,7 @@ make_certificates() (
   }
   certificate -subj '/CN=malote trial CA' -keyout ca.key -out ca.crt
   certificate -subj /CN=localhost -CA ca.crt -CAkey ca.key -keyout broker.key -out broker.crt \
-    -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE
+    -addext subjectAltName=DNS:localhost,DNS:db.test -addext basicConstraints=CA:FALSE
   cat broker.key broker.crt >broker.pem
 )
 

@@ -5,7 +5,8 @@
 FROM rust:1.95-bookworm AS build
 WORKDIR /src
 COPY . .
-RUN LIBZ_SYS_STATIC=1 cargo build --release --locked --package malote-cli --features kafka-tls-vendored
+RUN LIBZ_SYS_STATIC=1 cargo rustc --release --locked --package malote-cli --bin malote --features kafka-tls-vendored \
+    -- -C target-feature=+crt-static
 
 FROM debian:bookworm-slim
 RUN apt-get update \

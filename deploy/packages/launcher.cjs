@@ -19,7 +19,7 @@ function findBinary() {
     return require.resolve(`${name}/malote`);
   } catch {
     return fail(
-      `the package ${name} is not installed. malote runs on Linux with glibc and on macOS; on Windows, use WSL`,
+      `the package ${name} is not installed. malote runs on Linux and macOS; on Windows, use WSL`,
     );
   }
 }

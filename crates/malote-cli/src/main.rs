@@ -132,6 +132,10 @@ enum Command {
 }
 
 fn main() -> ExitCode {
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    if cfg!(target_feature = "crt-static") {
+        connect::name_service::use_built_in();
+    }
     completions::answer(Cli::command);
     let (cli, subcommand) = match parsed() {
         Ok(parsed) => parsed,

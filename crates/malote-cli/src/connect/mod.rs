@@ -2,6 +2,8 @@
 
 pub mod database;
 pub mod demo;
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+pub mod name_service;
 mod parameters;
 pub mod retry;
 pub mod rules;
