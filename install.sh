@@ -93,6 +93,8 @@ install_python() {
   local venv=${VIRTUAL_ENV:-.venv} system=manylinux
   local pip=("$venv/bin/python" -m pip install --quiet --disable-pip-version-check)
   [ "$(uname)" != Darwin ] || system=macosx
+  # The name of an earlier wheel may differ, and pip would get both.
+  [ "$DIST" -ef $PACKAGES ] || rm -f $PACKAGES/malote-[0-9]*.whl $PACKAGES/malote_cli-*.whl
   keep "$DIST/$(library_file python)" "$DIST/malote_cli-$(python_version)-py3-none-$system"*"$(uname -m).whl"
   [ -e "$venv/bin/python" ] || python3 -m venv "$venv"
   # uv creates environments without pip

@@ -57,7 +57,7 @@ archive_command() {
 
 It is linked in unchanged. To use another, build malote from its source.' \
       >>"$folder/THIRD-PARTY-NOTICES"
-    cp /usr/share/common-licenses/LGPL-2.1 "$folder/LICENSE-GLIBC"
+    cp /usr/share/common-licenses/LGPL-2.1 "$folder/LICENSE-GLIBC" || say "warning: add the text of glibc's licence to $1"
   fi
   write_archive "$1" "$DIST/$1.tar.gz"
 }

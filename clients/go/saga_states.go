@@ -38,8 +38,8 @@ func (b *sagaBuilder) nestedSchema() any {
 	return state.RecursiveSchema()
 }
 
-// documentForStart adds the state's type in a comment, which the tables of 0.5.0 ignore.
-func (b *sagaBuilder) documentForStart() string {
+// describedDocument adds the state's type in a comment, which the tables of 0.5.0 ignore.
+func (b *sagaBuilder) describedDocument() string {
 	schema := b.nestedSchema()
 	if schema == nil {
 		return string(b.document)

@@ -137,11 +137,14 @@ def test_a_start_compares_the_nested_fields(service: Service[Tx], db: Tx) -> Non
     carts = service.saga(saga)
 
     def start(stored: str) -> None:
+        schema: dict[str, Any] = {"properties": {"value": {"items": {"properties": {stored: {}}}}}}
         with db.transaction(force_rollback=True):
             db.execute("SELECT malote.test_saga('shop', %s)", [json.dumps(saga.document())])
-            db.execute("UPDATE malote.saga_document SET members = %s", [json.dumps({stored: {}})])
+            db.execute("UPDATE malote.saga_document SET state_schema = %s", [json.dumps(schema)])
             assert carts.start(db, state(id="c1", value=[]))
 
-    start("value[].price")
+    start("price")
     with pytest.raises(ObjectNotInPrerequisiteState, match=r"nested field value\[\].amount"):
-        start("value[].amount")
+        start("amount")
+    service.saga(Saga("cart", 2, state, key="id").on_end(lambda state, ending, tx: None))
+    start("amount")

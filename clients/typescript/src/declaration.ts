@@ -159,6 +159,10 @@ export class Registry<Route extends Subscription> {
     return (this.#json = Buffer.from(`${JSON.stringify(this.#declaration()).slice(0, -1)}${sagas}}`));
   }
 
+  isHighest({ name, version }: { name: string; version: number }): boolean {
+    return [...this.#definitions.values()].every((other) => other.name !== name || other.version <= version);
+  }
+
   jsonWithStates(): Buffer {
     this.#states ??= this.#describeStates();
     return Buffer.concat([this.json().subarray(0, -1), Buffer.from(`${this.#states}}`)]);

@@ -220,7 +220,7 @@ export class Service<Tx extends object> {
     // A saga from an older copy of the package has no functions.
     const routes = Array.from(saga.functions?.entries.values() ?? [], ({ route }) => route);
     this.registry.addSaga(saga, routes, ownFunctions);
-    return new Sagas(this, saga);
+    return new Sagas(this, saga, () => this.registry.isHighest(saga));
   }
 
   /** Returns the types that the service handles and emits, with their schemas. */

@@ -109,9 +109,12 @@ test("a start compares the nested fields with the stored ones", async () => {
   const carts = shop.saga(new Saga("cart", 1, state, { key: "id" }).onEnd(() => {}));
   await storeSagas(shop);
   const start = async (stored: string) => {
-    await pool.query("UPDATE malote.saga_document SET members = $1 WHERE definition = 'cart'", [{ [stored]: {} }]);
+    const schema = { properties: { line: { properties: { [stored]: {} } } } };
+    await pool.query("UPDATE malote.saga_document SET state_schema = $1 WHERE definition = 'cart'", [schema]);
     return shop.transaction((tx) => carts.start(tx, { id: 1, line: { price: 5 } }));
   };
-  await assert.rejects(start("line.amount"), /nested field line.amount/);
-  assert.equal(await start("line.price"), true);
+  await assert.rejects(start("amount"), /nested field line.amount/);
+  assert.equal(await start("price"), true);
+  shop.saga(new Saga("cart", 2, state, { key: "id" }).onEnd(() => {}));
+  assert.equal(await start("amount"), false);
 });

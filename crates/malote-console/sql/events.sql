@@ -47,10 +47,12 @@ SELECT coalesce(e.correlation, e.saga, e.key), latest.at, latest.n
  WHERE e.n = (SELECT n FROM event WHERE id = ?1 UNION ALL SELECT n FROM event WHERE saga = ?1 LIMIT 1)
 
 -- name: list_coordinated_sagas
--- The latest ?4 sagas with events from ?2 to ?3 whose first event is from the source ?1, each with the types of its commands.
+-- The latest ?4 sagas with events from ?2 to ?3 whose first event is from the source ?1, each with the types of its commands,
+-- and whether it began before an earlier restore.
 SELECT saga, (SELECT group_concat(type, ', ') FROM (
                   SELECT type FROM event c WHERE c.saga = e.saga AND c.source = ?1 AND c.at < ?3
-                     AND c.type NOT LIKE '%.done' AND c.type NOT LIKE '%.refused' GROUP BY type ORDER BY min(at), min(n)))
+                     AND c.type NOT LIKE '%.done' AND c.type NOT LIKE '%.refused' GROUP BY type ORDER BY min(at), min(n))),
+       min(at) < (SELECT coalesce(max(r.at), 0) FROM restore r WHERE r.service = ?1 AND r.at < ?3)
   FROM event e WHERE at >= ?2 AND at < ?3 AND saga IS NOT NULL GROUP BY saga
 HAVING (SELECT source FROM event f WHERE f.saga = e.saga ORDER BY at, n LIMIT 1) = ?1
  ORDER BY max(at) DESC LIMIT +?4

@@ -26,7 +26,7 @@ SELECT outline FROM malote.saga_definition ORDER BY definition, version
 -- name: list_saga_documents
 -- The stored documents, except those of test_saga(). `malote check` also reads the tables of 0.5.0, which lack two columns.
 SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded,
-       coalesce(to_jsonb(d) ->> 'members', '{}') AS members
+       coalesce(to_jsonb(d) ->> 'state_schema', 'null') AS state_schema
   FROM malote.saga_document d JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
 
 -- name: list_saga_timer_types
@@ -52,9 +52,9 @@ SELECT FROM malote.declaration d JOIN malote.release r ON r.consumer = d.service
 -- Admits one writer of documents at a time. Readers do not wait.
 SELECT pg_advisory_xact_lock(hashtextextended('malote saga documents malote.', 0))
 
--- name: save_saga_members
--- Sets the members $3 of version $2 of saga $1.
-UPDATE malote.saga_document SET members = $3 WHERE definition = $1 AND version = $2
+-- name: save_saga_state_schema
+-- Sets the state's schema $3 of version $2 of saga $1.
+UPDATE malote.saga_document SET state_schema = $3 WHERE definition = $1 AND version = $2
 
 -- name: save_saga_topics
 -- Adds the default topics $3 to version $2 of saga $1. Others stay, since this writer may lack the files that name them.

@@ -359,7 +359,7 @@ statements!(Statements in STORE:
     save_release_commands,
     save_replay_limit,
     save_saga,
-    save_saga_members,
+    save_saga_state_schema,
     save_saga_topics,
     save_settings,
     save_traffic,

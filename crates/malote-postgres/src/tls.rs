@@ -68,6 +68,10 @@ impl Tls {
             )));
         }
         let is_on = |key| matches!(get(key), Some("true" | "1" | "require"));
+        let is_optional = matches!(get("sslmode"), Some("disable" | "allow" | "prefer"));
+        if is_optional && (is_on("ssl") || is_on("requiressl")) {
+            warnings.push("sslmode overrides ssl and requiressl, so TLS is not required; use sslmode=require".into());
+        }
         if get("sslmode") == Some(NO_VERIFY) && !is_on("channelbinding") {
             return Ok(Self { mode: PgSslMode::Require, ..Self::default() });
         }
@@ -133,8 +137,8 @@ impl Tls {
 /// node-postgres's mode that encrypts, and verifies nothing even if there is a root file.
 const NO_VERIFY: &str = "no-verify";
 
-/// Translates the modes that asyncpg and node-postgres take in `ssl`, and Prisma's `sslaccept`. An explicit `sslmode` must
-/// not weaken them, nor they it.
+/// Translates the modes that asyncpg and node-postgres take in `ssl`, and Prisma's `sslaccept`. The stronger of such a mode
+/// and `sslmode` counts. `ssl=true` and `ssl=require` yield to `sslmode`, as in release 0.5.0.
 fn in_libpq_terms(parameters: &[(String, String)]) -> Vec<(String, String)> {
     const BY_STRENGTH: [&str; 7] = ["disable", "allow", "prefer", NO_VERIFY, "require", "verify-ca", "verify-full"];
     let strength = |mode: &str| BY_STRENGTH.iter().position(|known| mode.eq_ignore_ascii_case(known));
@@ -219,6 +223,14 @@ mod tests {
         ] {
             let url = Url::parse(&format!("postgres://h/d?{query}"), &|asked| (asked == name).then(|| value.into()));
             assert_eq!(url.ok().map(|url| format!("{:?}", url.tls.mode)).as_deref(), expected, "{name} {query}");
+        }
+    }
+
+    #[test]
+    fn a_mode_that_overrides_a_request_for_tls_is_reported() {
+        for query in ["ssl=true&sslmode=prefer", "ssl=require&sslmode=disable", "requiressl=1&ssl=disable"] {
+            let url = Url::parse(&format!("postgres://h/d?{query}"), &|_| None).unwrap();
+            assert!(url.warnings.concat().contains("TLS is not required"), "{query}");
         }
     }
 }

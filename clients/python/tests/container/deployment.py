@@ -45,6 +45,8 @@ class Deployment:
         stack.callback(admin.execute, f"DROP DATABASE {self.name} WITH (FORCE)")
         self.db = stack.enter_context(psycopg.connect(self.url, autocommit=True))
         self.db.execute(TABLES)
+        self.launcher: list[str] = []
+        self.stdin: int | None = None
         # bound but not listening, so that only the application can take the port
         reserved = stack.enter_context(socket.socket())
         reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -68,9 +70,9 @@ class Deployment:
         self.db.execute(self.run(0, "grants", "log", f"{self.name}_service"))
 
     def spawn(self, *arguments: str, **variables: str) -> subprocess.Popen[bytes]:
-        command, environment = [os.environ["MALOTE"], *arguments], self.variables | variables
+        command, environment = [*self.launcher, os.environ["MALOTE"], *arguments], self.variables | variables
         with (self.folder / "log").open("wb") as log:
-            process = subprocess.Popen(command, env=environment, cwd=self.folder, stdout=log, stderr=log)
+            process = subprocess.Popen(command, env=environment, cwd=self.folder, stdin=self.stdin, stdout=log, stderr=log)
         self.stack.enter_context(process)
         self.stack.callback(process.kill)
         return process

@@ -213,6 +213,32 @@ def test_only_the_command_is_signalled_unless_it_is_a_shell(trips: Deployment, w
     assert trips.log().count("got SIGTERM") == 1
 
 
+@pytest.mark.parametrize("has_terminal", [True, False])
+def test_a_command_that_forwards_no_signal_ends_by_a_key_or_a_second_one(trips: Deployment, has_terminal: bool) -> None:
+    # like `go run`
+    wrapper = (
+        "import signal, subprocess, sys\n"
+        "signal.signal(signal.SIGINT, lambda *_: print('ignoring SIGINT', flush=True))\n"
+        "subprocess.call(sys.argv[1:])"
+    )
+    keyboard, terminal = os.openpty()
+    trips.stack.callback(os.close, keyboard)
+    trips.stack.callback(os.close, terminal)
+    trips.launcher = ["setsid", "--ctty"] if has_terminal else ["setsid"]
+    trips.stdin = terminal if has_terminal else None
+    process = trips.spawn("sidecar", "--service=shop", "--type=placed.v1", "--", sys.executable, "-c", wrapper, *PLAIN)
+    wait_for(trips.is_ready)
+    if has_terminal:
+        os.write(keyboard, b"\x03")
+    else:
+        process.send_signal(signal.SIGINT)
+        trips.logs("ignoring SIGINT")
+        assert trips.is_listening()
+        process.send_signal(signal.SIGINT)
+    process.wait(120)
+    assert "KeyboardInterrupt" in trips.log()
+
+
 def test_the_application_is_signalled_while_the_database_hangs(trips: Deployment) -> None:
     process = trips.spawn("sidecar", "--service=shop", "--type=placed.v1", "--", *PLAIN)
     wait_for(trips.is_ready)

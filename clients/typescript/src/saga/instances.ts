@@ -57,14 +57,17 @@ function identityOf(key: string, isInteger: boolean): string {
 /** The instances of a saga, by business key. Each change takes effect if `tx` commits. */
 export class Sagas<Tx extends object, Input, State> {
   readonly #document: string;
+  readonly #described: string;
 
   constructor(
     private readonly service: Service<Tx>,
     private readonly saga: Saga<Input, State, Tx>,
+    private readonly isHighest: () => boolean,
   ) {
-    const [document, state] = [saga.document(), saga.nestedSchema()];
+    const [document, state] = [saga.document(), saga.nestedSchema?.()];
+    this.#document = document;
     // in a comment, which the tables of 0.5.0 ignore
-    this.#document = state ? `{"$comment":${stringify({ state })},${document.slice(1)}` : document;
+    this.#described = state ? `{"$comment":${stringify({ state })},${document.slice(1)}` : document;
   }
 
   /** Returns false if a saga with the state's key exists. Throws if the stored document of this version differs. */
@@ -75,7 +78,9 @@ export class Sagas<Tx extends object, Input, State> {
       const unchecked = `saga ${saga.name} starts without a comparison with its stored document`;
       if (await service.transactions.hasFunction(tx, "start_checked_saga", unchecked)) {
         const sql = "malote.start_checked_saga($1::text, $2::text, $3::text, $4::text)";
-        return [sql, service.name, this.#document, text, stringify([...saga.messages.unstable])];
+        // a lower version may share its nested types with the highest
+        const document = this.isHighest() ? this.#described : this.#document;
+        return [sql, service.name, document, text, stringify([...saga.messages.unstable])];
       }
       const sql = "malote.start_saga($1::text, $2::text, $3::text, $4::text::int)";
       return [sql, service.name, saga.name, text, String(saga.version)];

@@ -66,7 +66,7 @@ async fn a_stuck_saga_is_found_understood_and_mended<S: TestStore>(cli: Cli, ord
         "undo failed",
         "the warehouse is closed",
         "not reached",
-        "malote saga retry 7b3e0000-0000-7000-8000-000000000001 --step 'reserve stock' --service order",
+        "malote saga retry 7b3e0000-0000-7000-8000-000000000001 --step 'reserve stock' --service ",
         "malote saga abandon",
     ] {
         assert!(shown.contains(part), "{part} in {shown}");

@@ -12,14 +12,14 @@ struct StoredDocument {
     text: String,
     topics: String,
     is_unguarded: bool,
-    members: String,
+    state_schema: String,
 }
 
 impl StoredDocument {
     fn parse(&self) -> Result<Document, String> {
         let topics = serde_json::from_str(&self.topics).map_err(|error| error.to_string())?;
-        let members = serde_json::from_str(&self.members).map_err(|error| error.to_string())?;
-        let document = Document::parse(&self.text)?.with_default_topics(topics).with_members(members);
+        let schema = serde_json::from_str(&self.state_schema).map_err(|error| error.to_string())?;
+        let document = Document::parse(&self.text)?.with_default_topics(topics).with_state_schema(schema);
         Ok(document.stored_unguarded(self.is_unguarded))
     }
 }
@@ -116,7 +116,7 @@ impl Postgres {
             let has_own_types =
                 version == highest || versions.iter().any(|it| it.version == highest && it.is_unguarded);
             if has_own_types && stored.members().is_empty() && !document.members().is_empty() {
-                self.save_members(tx, document).await?;
+                self.save_state_schema(tx, document).await?;
             }
             return Ok(Ok(()));
         }
@@ -133,7 +133,7 @@ impl Postgres {
         let insert = insert.bind(service).bind(document.key()).bind(text);
         let insert = insert.bind(replaces && stored.is_some()).bind(Status::names(false));
         if insert.execute(&mut *tx).await?.rows_affected() == 1 {
-            return self.save_members(tx, document).await.map(Ok);
+            return self.save_state_schema(tx, document).await.map(Ok);
         }
         let why = match (stored, replaces) {
             (None, _) => "a Rust definition has this name and version",
@@ -145,23 +145,23 @@ impl Postgres {
         Ok(Err(format!("{why}{member}; give it a new version, such as {next}")))
     }
 
-    async fn save_members(&self, tx: &mut PgConnection, of: &Document) -> Result<(), sqlx::Error> {
-        let save = self.inner.sql.save_saga_members.query().bind(of.name()).bind(i64::from(of.version()));
-        save.bind(serde_json::to_string(of.members()).map_err(unwritable)?).execute(tx).await.map(drop)
+    async fn save_state_schema(&self, tx: &mut PgConnection, of: &Document) -> Result<(), sqlx::Error> {
+        let save = self.inner.sql.save_saga_state_schema.query().bind(of.name()).bind(i64::from(of.version()));
+        save.bind((!of.members().is_empty()).then(|| of.state_schema().to_string())).execute(tx).await.map(drop)
     }
 }
 
 fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
     let rows = rows.iter().map(<(String, i64, String, String, String, bool, String)>::from_row);
     rows.map(|row| {
-        row.map(|(name, version, service, text, topics, is_unguarded, members)| StoredDocument {
+        row.map(|(name, version, service, text, topics, is_unguarded, state_schema)| StoredDocument {
             name,
             version,
             service,
             text,
             topics,
             is_unguarded,
-            members,
+            state_schema,
         })
     })
     .collect()

@@ -4,7 +4,6 @@ use crate::{common::open, session::Session};
 use malote_core::internal::document::Document;
 use malote_postgres::Postgres;
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
 
 const FEATURES: &str = include_str!("../../../../clients/conformance/features.saga.json");
 /// The spellings that no builder writes.
@@ -128,35 +127,37 @@ fn with_schema(version: u32, schema: &Value) -> Document {
 
 #[tokio::test]
 async fn the_database_and_the_sidecar_agree_on_nested_fields() {
-    const DIFFERENCES: &str = "
-        SELECT malote.member_difference(own::jsonb, given::jsonb) IS NULL, malote.member_difference($1::jsonb, given::jsonb) IS NULL
-          FROM unnest($2::text[], $3::text[]) WITH ORDINALITY AS edits (own, given, n) ORDER BY n";
+    const ARE_SAME: &str = "
+        SELECT malote.member_difference($1::jsonb, given::jsonb) IS NULL
+          FROM unnest($2::text[]) WITH ORDINALITY AS edits (given, n) ORDER BY n";
     let Some(store) = open().await else { return };
     let object = |name: &str| json!({"properties": {name: true}});
     let schema = json!({
         "properties": {"list": {"items": {"$ref": "#/$defs/a~1b"}, "prefixItems": [object("first")]}, "self": {"$ref": "#"},
                        "map": {"additionalProperties": object("é.["), "patternProperties": {"^x": object("properties")}},
-                       "union": {"anyOf": [{"type": "null"}, object("card"), {"oneOf": [object("iban"), object("pix")]}]}},
+                       "union": {"anyOf": [{"type": "null"}, object("card"), {"oneOf": [object("card"), object("pix")]}]}},
         "$defs": {"a/b": {"allOf": [object("price")], "properties": {"parts": {"items": [{"$ref": "#/$defs/a~1b"}]}}}},
     });
-    let members = |schema: &Value| serde_json::to_string(with_schema(1, schema).members()).unwrap();
-    let schemas = Vec::from_iter(edits(&schema).into_iter().filter(|edit| members(edit) != "{}"));
-    let (own, given): (Vec<_>, Vec<_>) = schemas.iter().map(|edit| (members(edit), edit.to_string())).unzip();
-    let query = sqlx::query_as(DIFFERENCES).bind(members(&schema)).bind(&own).bind(&given);
-    let found: Vec<(bool, bool)> = query.fetch_all(store.pool()).await.unwrap();
     // the database ignores the order of a union's variants
     let names = |schema: &Value| {
-        BTreeSet::from_iter(with_schema(1, schema).members().paths().map(|path| path.replace("[2]", "")))
+        let mut names = Vec::from_iter(with_schema(1, schema).members().paths().map(|path| path.replace("[2]", "")));
+        names.sort();
+        names
     };
-    let stored = names(&schema);
-    for (edit, found) in schemas.iter().zip(&found) {
-        assert_eq!(*found, (true, names(edit) == stored), "{edit}");
+    let (stored, schemas) = (names(&schema), edits(&schema));
+    let given = Vec::from_iter(schemas.iter().map(Value::to_string));
+    let query = sqlx::query_scalar(ARE_SAME).bind(schema.to_string()).bind(&given);
+    let found: Vec<bool> = query.fetch_all(store.pool()).await.unwrap();
+    for (edit, is_same) in schemas.iter().zip(&found) {
+        assert_eq!(*is_same, names(edit) == stored, "{edit}");
     }
-    assert!(found.iter().filter(|(_, is_same)| !is_same).count() > 30);
+    for outcome in [false, true] {
+        assert!(found.iter().filter(|is_same| **is_same == outcome).count() > 30);
+    }
 }
 
 #[tokio::test]
-async fn a_start_compares_the_nested_fields_of_the_highest_version() {
+async fn a_start_compares_the_nested_fields_also_after_a_rollback() {
     let Some((store, mut db)) = with_job().await else { return };
     let schema = |name: &str| json!({"properties": {"tags": {"properties": {name: {}}}}});
     let job: Value = serde_json::from_str(JOB).unwrap();
@@ -166,7 +167,7 @@ async fn a_start_compares_the_nested_fields_of_the_highest_version() {
     db.fails(&start("amount"), "at the nested field tags.amount; give it a new version").await;
     assert_eq!(db.run(&start("price")).await, "f");
     store.store_saga_documents("shop", &[with_schema(2, &schema("amount"))]).await.unwrap();
-    assert_eq!(db.run(&start("amount")).await, "f");
+    db.fails(&start("amount"), "such as 3").await;
 }
 
 #[tokio::test]

@@ -120,10 +120,10 @@ enum Change {
 impl Args {
     pub fn run(&self) -> Result<Exit, CommandError> {
         let (mut changes, mut conflicts) = (Vec::new(), Vec::new());
-        let (default_name, replacements) = self.template()?;
+        let (default_name, own_files) = self.template()?;
         let name = self.name.as_deref().unwrap_or(default_name);
-        for shared in self.language.files() {
-            let (file, template) = replacements.iter().find(|own| own.0 == shared.0).unwrap_or(shared);
+        let shared = self.language.files().iter().filter(|shared| own_files.iter().all(|own| own.0 != shared.0));
+        for (file, template) in shared.chain(own_files) {
             let file = if *file == "gitignore.in" { ".gitignore" } else { file.trim_end_matches(".in") };
             let text = template.replace("{{name}}", name).replace("{{version}}", env!("CARGO_PKG_VERSION"));
             match change(file, text).map_err(|error| CommandError::new(file, error))? {
@@ -149,7 +149,7 @@ impl Args {
         print(&self.next_steps(name)).map(|()| Exit::Fine)
     }
 
-    /// The default name, and the files that replace the language's.
+    /// The default name, and the files that replace or add to the language's.
     fn template(&self) -> Result<(&'static str, Files), CommandError> {
         match (self.template, self.language) {
             (Template::Greeter, _) => Ok(("greeter", &[])),

@@ -7,6 +7,8 @@ pub(super) struct Candidates {
     database: String,
     /// Those of `malote.toml`.
     project: Vec<String>,
+    /// Whether the project's only service has a database of another name there.
+    is_elsewhere: bool,
     /// Those that have declared themselves in it last.
     stored: Vec<String>,
 }
@@ -18,18 +20,22 @@ impl Candidates {
         match url {
             #[cfg(not(files_only))]
             Url::Postgres(server) if !project.contains(&database) => {
-                Self { database, project, stored: Box::pin(stored::services(server)).await }
+                let own = project.first().and_then(|name| settings::get().ok()?.service(name).store.clone());
+                let own = own.and_then(|store| Url::configured("store", &store, None).ok());
+                let is_elsewhere = own.is_some_and(|own| own.name() != database);
+                Self { database, project, is_elsewhere, stored: Box::pin(stored::services(server)).await }
             }
             // whoever has named a file or a database after a service means that one
-            _ => Self { database, project: Vec::new(), stored: Vec::new() },
+            _ => Self { database, project: Vec::new(), is_elsewhere: false, stored: Vec::new() },
         }
     }
 
     /// `given` is the value of `--service`. It must not be a service that the database is known not to have.
     pub fn choose(&self, given: Option<&str>, is_server: bool) -> Result<String, CommandError> {
-        let Some(given) = given.filter(|given| *given != self.database) else { return Ok(self.default().to_owned()) };
+        let is_alias = |given: &&str| *given == self.database && !self.stored.is_empty();
+        let Some(given) = given.filter(|given| !is_alias(given)) else { return Ok(self.default().to_owned()) };
         let has = |names: &[String]| names.iter().any(|name| name == given);
-        if has(&self.stored) || has(&self.project) || (is_server && self.is_unknown()) {
+        if given == self.database || has(&self.stored) || has(&self.project) || (is_server && self.is_unknown()) {
             return Ok(given.to_owned());
         }
         let known = if self.stored.is_empty() { self.default().to_owned() } else { self.stored.join(", ") };
@@ -47,7 +53,8 @@ impl Candidates {
         let shared = Vec::from_iter(self.stored.iter().filter(|name| self.project.contains(name)));
         match (&shared[..], &self.stored[..], &self.project[..]) {
             _ if self.stored.contains(&self.database) => &self.database,
-            (&[only], ..) | (_, [only], _) | (_, [], [only]) => only,
+            (&[only], ..) | (_, [only], _) => only,
+            (_, [], [only]) if !self.is_elsewhere => only,
             _ => &self.database,
         }
     }
@@ -100,6 +107,8 @@ mod tests {
         let names = |list: &str| Vec::from_iter(list.split_whitespace().map(str::to_owned));
         for (project, stored, given, expected) in [
             ("shop", "", None, Some("shop")),
+            ("shop@elsewhere", "", None, Some("postgres")),
+            ("shop", "", Some("postgres"), Some("postgres")),
             ("shop", "other", None, Some("other")),
             ("shop pay", "pay other", None, Some("pay")),
             ("shop pay", "", None, Some("postgres")),
@@ -110,7 +119,13 @@ mod tests {
             ("shop pay", "shop", Some("pay"), Some("pay")),
             ("shop", "shop", Some("shpo"), None),
         ] {
-            let candidates = Candidates { database: "postgres".into(), project: names(project), stored: names(stored) };
+            let (project, is_elsewhere) = (project.trim_end_matches("@elsewhere"), project.contains('@'));
+            let candidates = Candidates {
+                database: "postgres".into(),
+                project: names(project),
+                is_elsewhere,
+                stored: names(stored),
+            };
             assert_eq!(candidates.choose(given, true).ok().as_deref(), expected, "{project}; {stored}; {given:?}");
         }
     }

@@ -1,7 +1,8 @@
 //! The duties of a container's first process: forwarding signals, reaping orphans, and leaving nothing behind.
 //!
 //! The child has a process group of its own, so that Ctrl-C reaches it only after delivery has stopped. As in a container without
-//! a sidecar, only the command gets the signal: it may forward it, and its subprocesses may serve running requests.
+//! a sidecar, only the command gets SIGTERM: it may forward it, and its subprocesses may serve running requests. As in a terminal,
+//! the whole group gets the signals of keys, which `go run` and the shell under npm ignore.
 
 use crate::output::CommandError;
 use futures::future::select_all;
@@ -179,7 +180,6 @@ impl Child {
         }
         let Some((signal, since)) = self.signalled.filter(|_| !self.is_group_signalled) else { return };
         if self.code.is_some() || (since.elapsed() > SHELL_DELAY && self.is_shell()) {
-            self.is_group_signalled = true;
             self.handle(signal);
         }
     }
@@ -193,6 +193,9 @@ impl Child {
 
     fn handle(&mut self, signal: Signal) {
         let is_stopping = STOPPING.contains(&signal);
+        // a second signal must end even a command that forwards none
+        self.is_group_signalled |=
+            is_stopping && (self.signalled.is_some() || (signal != Signal::TERM && has_terminal()));
         self.signalled = self.signalled.or(is_stopping.then(|| (signal, Instant::now())));
         if signal == Signal::CHILD {
             self.reap();
@@ -211,4 +214,9 @@ impl Child {
             self.watchdog.take_if(|watchdog| Pid::from_child(watchdog) == pid);
         }
     }
+}
+
+/// Without one, SIGINT is a platform's way to stop the command, like SIGTERM.
+fn has_terminal() -> bool {
+    fs::File::open("/dev/tty").is_ok()
 }

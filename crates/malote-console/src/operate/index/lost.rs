@@ -11,13 +11,14 @@ const MAX_INCIDENTS: u32 = 1_000;
 /// The latest sagas before a restore that are looked up, and how many at once.
 const MAX_SAGAS: u32 = 100_000;
 const BATCH: usize = 200;
-/// No saga is pruned this soon.
+/// A tombstone lasts longer than this.
 const RECENT: TimeDelta = TimeDelta::days(1);
 
 struct Indexed {
     id: Uuid,
     /// The types of its messages from this service, in order.
     commands: String,
+    precedes_earlier_restore: bool,
 }
 
 impl Index {
@@ -57,6 +58,7 @@ impl Index {
                 Ok(Indexed {
                     id: row.get::<_, String>(0)?.parse().unwrap_or_default(),
                     commands: row.get::<_, Option<_>>(1)?.unwrap_or_default(),
+                    precedes_earlier_restore: row.get(2)?,
                 })
             })?;
             rows.collect::<rusqlite::Result<Vec<_>>>()
@@ -64,10 +66,16 @@ impl Index {
         for batch in indexed.await.map_err(|error| error.to_string())?.chunks(BATCH) {
             let ids = Vec::from_iter(batch.iter().map(|saga| saga.id));
             let stored = Operator::new(store).searchable_sagas(&ids).await.map_err(failed)?;
+            let known = Operator::new(store).known_sagas(&ids).await.map_err(failed)?;
             // a new order may have got a lost one's key
-            let is_lost = |it: &&Indexed| !stored.iter().any(|saga| saga.id == it.id && saga.started_at < restored);
-            for Indexed { id, commands } in batch.iter().filter(is_lost) {
-                let detail = format!("the restored database lacks the saga {id}, which had sent {commands}");
+            let is_replaced = |id| stored.iter().any(|saga| saga.id == id && saga.started_at >= restored);
+            for saga in batch.iter().filter(|saga| !known.contains(&saga.id) || is_replaced(saga.id)) {
+                let Indexed { id, commands, precedes_earlier_restore } = saga;
+                let mut detail = format!("the restored database lacks the saga {id}, which had sent {commands}");
+                // that incident may have been resolved, or been lost in this restore
+                if *precedes_earlier_restore {
+                    detail += "; it precedes an earlier restore, and may have been repaired then";
+                }
                 store.record_incident(&Incident::new(IncidentKind::SagaLost, service, detail)).await.map_err(failed)?;
             }
         }
@@ -100,7 +108,13 @@ mod tests {
             (2, "shop", "stock.reserved", 8),
             (3, "shop", "order.hold", 5_000),
             (4, "shop", "order.hold", -9),
+            (5, "shop", "order.hold", 6),
         ];
+        let tombstone = "INSERT INTO malote_saga (id, definition, version, status, heading, on_request, state, legs, \
+                                                  entries, revision, steps, started_at, changed_at, ended_at, removed) \
+                         VALUES (?1, 'order', 1, 'completed', 'do', 0, '', '[]', 0, 0, '[]', 0, 0, 0, 1)";
+        let file = Connection::open(folder.path().join("shop")).unwrap();
+        file.execute(tombstone, [Uuid::from_u128(5).to_string()]).unwrap();
         for (saga, source, kind, minutes) in events {
             let sql = "INSERT INTO event (id, source, type, topic, partition, offset, key, at, saga) \
                        VALUES (?3 || ?4, ?1, ?2, '', 0, 0, '', ?3, ?4)";
@@ -119,5 +133,7 @@ mod tests {
         assert_eq!(report().await, [format!("{lost} order.hold, order.charge")]);
         index.run(true, |file| file.execute("UPDATE event SET type = 'other'", [])).await.unwrap();
         assert_eq!(report().await.len(), 1);
+        index.run(true, |file| file.execute("UPDATE restore SET at = at - 1", [])).await.unwrap();
+        assert!(report().await.concat().contains("may have been repaired"));
     }
 }

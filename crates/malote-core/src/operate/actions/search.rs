@@ -29,6 +29,14 @@ impl FromRow for SearchableSaga {
     }
 }
 
+struct SagaId(Uuid);
+
+impl FromRow for SagaId {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        row.get("id").map(Self)
+    }
+}
+
 impl Operator<'_> {
     /// Returns the audit entries of the erasures since a time, in any order.
     pub async fn erasures(self, since: DateTime<Utc>) -> Result<Vec<AuditRow>, StoreError> {
@@ -38,5 +46,11 @@ impl Operator<'_> {
     /// Returns those of these sagas that exist.
     pub async fn searchable_sagas(self, ids: &[Uuid]) -> Result<Vec<SearchableSaga>, StoreError> {
         self.fetch("reading sagas", Query::new("list_searchable_sagas").bind(ids)).await
+    }
+
+    /// Returns those of these sagas that exist, or have left a tombstone.
+    pub async fn known_sagas(self, ids: &[Uuid]) -> Result<Vec<Uuid>, StoreError> {
+        let rows: Vec<SagaId> = self.fetch("reading sagas", Query::new("list_saga_origins").bind(ids)).await?;
+        Ok(rows.into_iter().map(|SagaId(id)| id).collect())
     }
 }

@@ -6,6 +6,7 @@ use super::{
     hazards::Pair,
     json::{self, Json},
     members::field_of,
+    model::Step,
     node::Node,
     path::Scope,
 };
@@ -146,7 +147,26 @@ impl Deployed {
         let unknown = BTreeSet::from_iter(declared.filter(|field| document.model.state.contains_key(*field)));
         let describe =
             |field| format!("the fields within `{field}` are not compared, because this version has stored none");
-        self.differences(document, reported).into_iter().chain(unknown.into_iter().map(describe)).collect()
+        let differences = self.differences(document, reported).into_iter().chain(self.outdated_waits(document));
+        differences.chain(unknown.into_iter().map(describe)).collect()
+    }
+
+    /// Today's code sends the signals of every version, and may have renamed a field that an older wait reads.
+    fn outdated_waits(&self, document: &Document) -> Vec<String> {
+        let Some(today) = self.of(document.name()).next() else { return Vec::new() };
+        let is_wait = |step: &&Step| step.request.command().is_none();
+        let describe = |old: &Step| {
+            let signal = old.request.subject()?;
+            let new = today.model.steps().filter(is_wait).filter(|new| new.request.subject() == Some(signal));
+            let (paths, old_paths) =
+                (BTreeSet::from_iter(new.flat_map(|new| new.request.reply_paths())), old.request.reply_paths());
+            let (removed, added) = old_paths.difference(&paths).zip(paths.difference(&old_paths)).next()?;
+            Some(format!(
+                "they read `{removed}` from the signal {signal}, and version {} reads `{added}`; keep sending both",
+                today.version()
+            ))
+        };
+        document.model.steps().filter(is_wait).filter_map(describe).collect()
     }
 
     /// From the highest version, unless a version's own functions run.

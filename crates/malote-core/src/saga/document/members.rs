@@ -1,31 +1,28 @@
 //! The fields within a state's fields, such as `lines[].price`. A document names none, so they come from the schema of its state.
 
 use super::{Document, State};
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use std::{collections::BTreeMap, ops::Not};
+use std::collections::BTreeMap;
 
 /// The most subschemas that are read. References can multiply them.
 const MAX_SUBSCHEMAS: usize = 50_000;
 const MAX_DEPTH: usize = 64;
 
 /// By their paths, in which `[]` stands for every element or entry, and `[2]` for a union's second type of object.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Members(BTreeMap<String, Member>);
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) struct Member {
     /// Null if it has none.
-    #[serde(default, skip_serializing_if = "Value::is_null")]
     pub default: Value,
     /// Whether a missing value fails, or is generated at each read.
-    #[serde(default, skip_serializing_if = "Not::not")]
     pub is_required: bool,
 }
 
 impl Members {
     /// Empty if the schema is too large, since a partial list would make members look removed.
-    pub(super) fn of(schema: &Value) -> Self {
+    fn of(schema: &Value) -> Self {
         let mut walk = Walk { root: schema, open: Vec::new(), visited: 0, found: BTreeMap::new() };
         walk.visit(schema, "", 0);
         let is_nested = |path: &str| walk.visited <= MAX_SUBSCHEMAS && path.len() > field_of(path).len();
@@ -144,16 +141,22 @@ impl Document {
         &self.members
     }
 
-    pub fn with_members(self, members: Members) -> Self {
-        Self { members: members.into(), ..self }
+    /// The JSON Schema that its members are from; null if there is none.
+    pub fn state_schema(&self) -> &Value {
+        &self.state_schema
+    }
+
+    pub fn with_state_schema(self, schema: Value) -> Self {
+        Self { members: Members::of(&schema).into(), state_schema: schema.into(), ..self }
     }
 
     /// A version from before release 0.6.0 has stored no members. It has run the functions of the highest such version, and so takes those.
     pub fn with_inherited_members<'d>(self, stored: impl Iterator<Item = &'d Self>) -> Self {
-        let highest = stored.filter(|it| it.is_unguarded && it.name() == self.name()).max_by_key(|it| it.version());
+        let described = stored.filter(|it| it.is_unguarded && it.name() == self.name() && !it.members.is_empty());
+        let highest = described.max_by_key(|it| it.version());
         let Some(highest) = highest.filter(|_| self.is_unguarded && self.members.is_empty()) else { return self };
         let mut members = highest.members.0.clone();
         members.retain(|member, _| self.model.state.contains_key(field_of(member)));
-        self.with_members(Members(members))
+        Self { members: Members(members).into(), ..self }
     }
 }

@@ -72,6 +72,7 @@ pub struct Document {
     canonical: Arc<str>,
     default_topics: BTreeMap<String, String>,
     options: Option<Options>,
+    state_schema: Arc<serde_json::Value>,
     members: Arc<Members>,
     is_unguarded: bool,
 }
@@ -95,8 +96,8 @@ impl Document {
                     let document = Self::from_node(&saga.with_depth_reset())?;
                     let (name, version) = (document.name(), document.version());
                     let options = Some(Options::parse(members.get("saga_options"), name, version)?);
-                    let members = Members::of(&states[name][version.to_string()]).into();
-                    Ok(Self { options, members, ..document })
+                    let schema = states[name][version.to_string()].clone();
+                    Ok(Self { options, ..document }.with_state_schema(schema))
                 })
             }
             None if members.contains_key("service") && !members.contains_key("saga") => Ok(Vec::new()),
@@ -115,6 +116,7 @@ impl Document {
             canonical,
             default_topics: BTreeMap::new(),
             options: None,
+            state_schema: Arc::default(),
             members: Arc::default(),
             is_unguarded: false,
         })

@@ -6,12 +6,15 @@ use super::{
     duration::Interval,
     json::Json,
     parts::Each,
-    path::Path,
+    path::{Path, Root},
     value::{Mapping, Value},
 };
 use crate::{failure::retry::Policy, saga::Status};
 use serde::{Serialize, Serializer};
-use std::{collections::BTreeMap, ops::Not};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Not,
+};
 
 #[derive(Debug, Serialize)]
 pub(super) struct Model {
@@ -246,6 +249,12 @@ impl Request {
 
     pub fn updates(&self) -> [&Mapping; 2] {
         [&self.done, &self.refused]
+    }
+
+    /// The paths that it reads in its replies or signals, without a final `?`.
+    pub fn reply_paths(&self) -> BTreeSet<String> {
+        let paths = self.updates().into_iter().flat_map(Mapping::paths).filter(|path| path.root == Root::Reply);
+        paths.map(|path| path.to_string().trim_end_matches('?').to_owned()).collect()
     }
 
     /// The paths in its mappings.

@@ -287,7 +287,8 @@ impl<'d> Upgrade<'d> {
         for (step, signal) in instance.kept() {
             let wait = self.saga.find(step).map(|(_, it)| it).filter(|it| it.signals().any(|kind| kind == signal.kind));
             let is_valid = wait.is_some_and(|it| it.forward.validate(&signal.kind, signal.payload.as_bytes()).is_ok());
-            if !is_valid || self.to.find(step).is_some_and(|(_, wait)| self.has_other_members(wait)) {
+            let steps = self.from.find(step).zip(self.to.find(step));
+            if !is_valid || steps.is_some_and(|((_, old), (_, new))| self.reads_other_fields(old, new)) {
                 let (kind, version) = (&signal.kind, self.to.version);
                 return Err(format!(
                     "it keeps the signal {kind} for the step {step:?}, and version {version} cannot use it"
@@ -297,11 +298,12 @@ impl<'d> Upgrade<'d> {
         Ok(())
     }
 
-    /// Whether the target's step sets a field that has lost a member, or has gained one without a default.
-    fn has_other_members(&self, step: &Step) -> bool {
+    /// Whether the target's wait takes a further field, or one that has lost a member or has gained one without a default.
+    fn reads_other_fields(&self, old: &Step, new: &Step) -> bool {
         let [old_members, members] = self.members;
         let required = members.missing_in(old_members).filter(|it| members.get(it).is_some_and(|it| it.is_required));
-        old_members.missing_in(members).chain(required).any(|member| step.writes(field_of(member)))
+        !new.request.reply_paths().is_subset(&old.request.reply_paths())
+            || old_members.missing_in(members).chain(required).any(|member| new.writes(field_of(member)))
     }
 }
 

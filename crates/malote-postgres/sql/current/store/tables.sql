@@ -518,8 +518,8 @@ CREATE TABLE malote.saga_document (
     topics     jsonb  NOT NULL DEFAULT '{}',
     -- NULL if a release before 0.6.0 has stored it, which ran any version's functions for any other
     is_guarded boolean,
-    -- {"lines[].price": {"default": 0}}: the fields within the state's fields; NULL or {} if unknown
-    members    text,
+    -- the JSON Schema of the state, which names the fields within its fields; NULL if it has none, or they are unknown
+    state_schema text,
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

@@ -4,7 +4,7 @@ use crate::{
     port::AuditInfo,
     saga::{
         Direction, ErasedSaga, Input, OperationId, Reply, SagaAction, Status, Stored,
-        document::{Deployed, Document, Fit, Hazard, Members, Upgrade},
+        document::{Deployed, Document, Fit, Hazard, Upgrade},
         functions::NOT_CALLED,
     },
 };
@@ -274,12 +274,30 @@ fn a_kept_signal_must_have_the_members_of_the_target() {
 }
 
 #[test]
+fn a_renamed_field_of_a_signal_refuses_an_upgrade_and_is_reported() {
+    let version = |number: u32, name: &str| {
+        let mut document = first();
+        (document["version"], document["steps"][1]["done"]) =
+            (number.into(), json!({"coupon": format!("reply.{name}?")}));
+        document
+    };
+    let old = parse(&version(1, "code"));
+    for (name, is_renamed) in [("code", false), ("voucher", true)] {
+        let refusal = Upgrade::new(&old, &parse(&version(2, name))).apply(&run(&old, &["yes"])).err();
+        assert_eq!(refusal.is_some_and(|why| why.contains("keeps the signal")), is_renamed);
+        let warnings = deploy(&version(2, name), &json!({}), &[]).warnings(&old, &[].into()).concat();
+        assert_eq!(warnings.contains("`reply.code` from the signal yes"), is_renamed, "{warnings}");
+    }
+}
+
+#[test]
 fn a_version_without_members_takes_those_that_it_has_run_with_or_is_reported() {
     let declared = |version, member| with_lines(version, &["sku", member], |_| ());
-    let first = declared(1, "price").with_members(Members::default()).stored_unguarded(true);
+    let first = declared(1, "price").with_state_schema(Value::Null).stored_unguarded(true);
     for have_run_together in [true, false] {
         let second = declared(2, "price").stored_unguarded(have_run_together);
-        let stored = first.clone().with_inherited_members([&first, &second].into_iter());
+        let rolled_back = declared(9, "price").with_state_schema(Value::Null).stored_unguarded(true);
+        let stored = first.clone().with_inherited_members([&first, &second, &rolled_back].into_iter());
         let hazards = Deployed::new(&[declared(3, "amount")], []).hazards(&stored, &[]);
         assert_eq!(hazards.is_empty(), !have_run_together);
         for version in [1, 3] {
@@ -308,9 +326,7 @@ fn any_schema_is_read_in_bounded_time() {
         let schema = json!({"properties": {"cents": schema(random, 0)}, "$defs": definitions});
         let declaration = json!({"saga_states": {"order": {"1": schema}}, "sagas": [first()]});
         let document = Document::parse_all(&declaration.to_string()).unwrap().remove(0);
-        let members = serde_json::to_value(document.members()).unwrap();
-        assert!(members.as_object().unwrap().keys().all(|member| member.starts_with("cents")));
-        assert_eq!(&serde_json::from_value::<Members>(members).unwrap(), document.members());
+        assert!(document.members().paths().all(|member| member.starts_with("cents")));
     }
 }
 

@@ -151,7 +151,8 @@ BEGIN
 END
 $$;
 
--- The paths of the fields that a JSON Schema describes, as in malote_core::internal::document::Members, but without the numbers of variants.
+-- The paths of the fields that a JSON Schema describes, as in malote_core::internal::document::Members.
+-- Variants have no numbers here, so a path is repeated for each one that has it.
 CREATE OR REPLACE FUNCTION malote.schema_fields(root jsonb) RETURNS SETOF text
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 BEGIN
@@ -180,15 +181,15 @@ BEGIN
 END
 $$;
 
--- A nested field that only the stored members or only the schema have, or NULL. The estimates for schema_fields() would start the JIT compiler.
-CREATE OR REPLACE FUNCTION malote.member_difference(members jsonb, schema jsonb) RETURNS text
+-- A nested field that one schema has more often than the other, or NULL. The estimates for schema_fields() would start the JIT compiler.
+CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
-    RETURN (SELECT name
-              FROM (SELECT path, true FROM jsonb_object_keys(members) AS path
-                    UNION ALL SELECT path, false FROM malote.schema_fields(schema) AS path) AS fields (path, is_stored),
-                   regexp_replace(path, '^(\[[0-9]+\])+\.|\[[0-9]+\]', '', 'g') AS name
-             WHERE name ~ '[.[]' AND members <> '{}' GROUP BY name HAVING count(DISTINCT is_stored) = 1 ORDER BY 1 LIMIT 1);
+    IF stored = given THEN
+        RETURN NULL;
+    END IF;
+    RETURN (SELECT path FROM (VALUES (stored, 1), (given, -1)) AS schemas (root, sign), malote.schema_fields(root) AS path
+             WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) <> 0 ORDER BY path LIMIT 1);
 END
 $$;
 
@@ -199,13 +200,13 @@ DECLARE
     saga_name constant text := document ->> 'saga';
     saga_version constant bigint := document ->> 'version';
     given constant jsonb := malote.canonical_saga(document);
-    state_schema constant jsonb := document #> '{$comment,state}';
+    given_schema constant jsonb := document #> '{$comment,state}';
     stored jsonb;
-    stored_members text;
+    stored_schema text;
     difference text;
 BEGIN
     LOOP
-        SELECT malote.readable_json(d.document)::jsonb, d.members INTO stored, stored_members FROM malote.saga_document d
+        SELECT malote.readable_json(d.document)::jsonb, d.state_schema INTO stored, stored_schema FROM malote.saga_document d
          WHERE d.definition = saga_name AND d.version = saga_version AND d.service = $1;
         IF NOT FOUND THEN
             RETURN false;
@@ -215,11 +216,8 @@ BEGIN
             -- test_saga() stores a document as it is written
             difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
         END IF;
-        -- a lower version may share its nested types with the highest
-        IF difference IS NULL AND state_schema IS NOT NULL THEN
-            SELECT 'the nested field ' || malote.member_difference(malote.readable_json(stored_members)::jsonb, state_schema)
-              INTO difference
-             WHERE NOT EXISTS (SELECT FROM malote.saga_document d WHERE d.definition = saga_name AND d.version > saga_version);
+        IF difference IS NULL AND given_schema IS NOT NULL THEN
+            difference := 'the nested field ' || malote.member_difference(malote.readable_json(stored_schema)::jsonb, given_schema);
         END IF;
         IF difference IS NULL THEN
             RETURN true;
