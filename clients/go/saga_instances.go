@@ -54,8 +54,7 @@ type Sagas[Tx, S any] struct {
 	name         string
 	version      int
 	key          payload.Field
-	document     string
-	described    string
+	documents    map[bool]string // by whether the service has a higher version
 	built        *sagaBuilder
 	checkedStart optionalFunction
 }
@@ -77,7 +76,7 @@ func AddSaga[Tx, S any](s *Service[Tx], saga Saga[S]) *Sagas[Tx, S] {
 			built.allowOmitted(kind, s.emitted[kind].Schema)
 		}
 	}
-	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], document: string(built.document), described: built.describedDocument(), built: built}
+	return &Sagas[Tx, S]{service: s, name: saga.Name, version: saga.Version, key: built.state[saga.Key], documents: map[bool]string{false: built.documentForStart(false), true: built.documentForStart(true)}, built: built}
 }
 
 // Start returns false if a saga with the state's key exists. It fails if the stored document of this version differs.
@@ -95,11 +94,7 @@ func (s *Sagas[Tx, S]) Start(ctx context.Context, tx Tx, state S) (bool, error) 
 	} else if !canCheck {
 		return s.call(ctx, tx, "malote.start_saga($1::text, $2::text, $3::text, $4::int)", string(data), s.version)
 	}
-	document := s.document
-	// A lower version may share its nested types with the highest.
-	if s.service.definitions[s.name][0] == s.built {
-		document = s.described
-	}
+	document := s.documents[s.service.definitions[s.name][0] != s.built]
 	result, err := s.service.call(ctx, tx, "malote.start_checked_saga($1::text, $2::text, $3::text)", s.service.name, document, string(data))
 	return result == "true", err
 }

@@ -38,12 +38,12 @@ func (b *sagaBuilder) nestedSchema() any {
 	return state.RecursiveSchema()
 }
 
-// describedDocument adds the state's type in a comment, which the tables of 0.5.0 ignore.
-func (b *sagaBuilder) describedDocument() string {
+// documentForStart adds the state's type in a comment, which the tables of 0.5.0 ignore.
+func (b *sagaBuilder) documentForStart(isLower bool) string {
 	schema := b.nestedSchema()
 	if schema == nil {
 		return string(b.document)
 	}
-	comment, _ := json.Marshal(object{"state": schema}) // a schema can be encoded
+	comment, _ := json.Marshal(object{"state": schema, "is_lower": isLower}) // a schema can be encoded
 	return fmt.Sprintf(`{"$comment":%s,%s`, comment, b.document[1:])
 }

@@ -95,7 +95,7 @@ func TestAStartSendsTheNestedStateWithTheDocument(t *testing.T) {
 		Comment struct{ State any } `json:"$comment"`
 	}
 	var declared any
-	if json.Unmarshal([]byte(s.definitions["cart"][0].describedDocument()), &document) != nil || json.Unmarshal(statesOf(t, s)["cart"]["1"], &declared) != nil {
+	if json.Unmarshal([]byte(s.definitions["cart"][0].documentForStart(false)), &document) != nil || json.Unmarshal(statesOf(t, s)["cart"]["1"], &declared) != nil {
 		t.Fatal("invalid JSON")
 	}
 	if document.Saga != "cart" || !reflect.DeepEqual(document.Comment.State, declared) {

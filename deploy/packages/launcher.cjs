@@ -18,9 +18,7 @@ function findBinary() {
   try {
     return require.resolve(`${name}/malote`);
   } catch {
-    return fail(
-      `the package ${name} is not installed. malote runs on Linux and macOS; on Windows, use WSL`,
-    );
+    return fail(`the package ${name} is not installed. malote runs on Linux and macOS; on Windows, use WSL`);
   }
 }
 

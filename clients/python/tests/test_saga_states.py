@@ -136,15 +136,18 @@ def test_a_start_compares_the_nested_fields(service: Service[Tx], db: Tx) -> Non
     saga = Saga("cart", 1, state, key="id").on_end(lambda state, ending, tx: None)
     carts = service.saga(saga)
 
-    def start(stored: str) -> None:
-        schema: dict[str, Any] = {"properties": {"value": {"items": {"properties": {stored: {}}}}}}
+    def start(*stored: str) -> None:
+        schema = {"properties": {"value": {"items": {"properties": dict.fromkeys(stored, True)}}}}
         with db.transaction(force_rollback=True):
             db.execute("SELECT malote.test_saga('shop', %s)", [json.dumps(saga.document())])
             db.execute("UPDATE malote.saga_document SET state_schema = %s", [json.dumps(schema)])
             assert carts.start(db, state(id="c1", value=[]))
 
     start("price")
-    with pytest.raises(ObjectNotInPrerequisiteState, match=r"nested field value\[\].amount"):
-        start("amount")
+    with pytest.raises(ObjectNotInPrerequisiteState, match=r"nested field value\[\].price"):
+        start()
+    # a lower version may have gained a field, but not lost one
     service.saga(Saga("cart", 2, state, key="id").on_end(lambda state, ending, tx: None))
-    start("amount")
+    start()
+    with pytest.raises(ObjectNotInPrerequisiteState, match="copy of the earlier type"):
+        start("amount")

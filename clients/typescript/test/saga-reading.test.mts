@@ -108,13 +108,14 @@ test("a start compares the nested fields with the stored ones", async () => {
   const state = z.object({ id: z.int(), line: z.object({ price: z.int() }) });
   const carts = shop.saga(new Saga("cart", 1, state, { key: "id" }).onEnd(() => {}));
   await storeSagas(shop);
-  const start = async (stored: string) => {
-    const schema = { properties: { line: { properties: { [stored]: {} } } } };
+  const start = async (properties: object) => {
+    const schema = { properties: { line: { properties } } };
     await pool.query("UPDATE malote.saga_document SET state_schema = $1 WHERE definition = 'cart'", [schema]);
     return shop.transaction((tx) => carts.start(tx, { id: 1, line: { price: 5 } }));
   };
-  await assert.rejects(start("amount"), /nested field line.amount/);
-  assert.equal(await start("price"), true);
+  await assert.rejects(start({}), /nested field line.price/);
+  assert.equal(await start({ price: {} }), true);
   shop.saga(new Saga("cart", 2, state, { key: "id" }).onEnd(() => {}));
-  assert.equal(await start("amount"), false);
+  assert.equal(await start({}), false);
+  await assert.rejects(start({ amount: {} }), /nested field line.amount/);
 });

@@ -72,7 +72,9 @@ class Deployment:
     def spawn(self, *arguments: str, **variables: str) -> subprocess.Popen[bytes]:
         command, environment = [*self.launcher, os.environ["MALOTE"], *arguments], self.variables | variables
         with (self.folder / "log").open("wb") as log:
-            process = subprocess.Popen(command, env=environment, cwd=self.folder, stdin=self.stdin, stdout=log, stderr=log)
+            process = subprocess.Popen(
+                command, env=environment, cwd=self.folder, stdin=self.stdin, stdout=log, stderr=log
+            )
         self.stack.enter_context(process)
         self.stack.callback(process.kill)
         return process

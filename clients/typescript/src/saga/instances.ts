@@ -56,8 +56,8 @@ function identityOf(key: string, isInteger: boolean): string {
 
 /** The instances of a saga, by business key. Each change takes effect if `tx` commits. */
 export class Sagas<Tx extends object, Input, State> {
-  readonly #document: string;
-  readonly #described: string;
+  /** For the highest version, and for a lower one. */
+  readonly #documents: string[];
 
   constructor(
     private readonly service: Service<Tx>,
@@ -65,9 +65,10 @@ export class Sagas<Tx extends object, Input, State> {
     private readonly isHighest: () => boolean,
   ) {
     const [document, state] = [saga.document(), saga.nestedSchema?.()];
-    this.#document = document;
     // in a comment, which the tables of 0.5.0 ignore
-    this.#described = state ? `{"$comment":${stringify({ state })},${document.slice(1)}` : document;
+    this.#documents = [false, true].map((isLower) =>
+      state ? `{"$comment":${stringify({ state, is_lower: isLower })},${document.slice(1)}` : document,
+    );
   }
 
   /** Returns false if a saga with the state's key exists. Throws if the stored document of this version differs. */
@@ -78,8 +79,7 @@ export class Sagas<Tx extends object, Input, State> {
       const unchecked = `saga ${saga.name} starts without a comparison with its stored document`;
       if (await service.transactions.hasFunction(tx, "start_checked_saga", unchecked)) {
         const sql = "malote.start_checked_saga($1::text, $2::text, $3::text, $4::text)";
-        // a lower version may share its nested types with the highest
-        const document = this.isHighest() ? this.#described : this.#document;
+        const document = this.#documents[this.isHighest() ? 0 : 1];
         return [sql, service.name, document, text, stringify([...saga.messages.unstable])];
       }
       const sql = "malote.start_saga($1::text, $2::text, $3::text, $4::text::int)";

@@ -312,15 +312,16 @@ BEGIN
 END
 $$;
 
--- A nested field that one schema has more often than the other, or NULL. The estimates for schema_fields() would start the JIT compiler.
-CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb) RETURNS text
+-- A nested field that one schema has more often than the other, or NULL. A lower version may share its nested types with the highest,
+-- and so have further fields. The estimates for schema_fields() would start the JIT compiler.
+CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
     IF stored = given THEN
         RETURN NULL;
     END IF;
     RETURN (SELECT path FROM (VALUES (stored, 1), (given, -1)) AS schemas (root, sign), malote.schema_fields(root) AS path
-             WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) <> 0 ORDER BY path LIMIT 1);
+             WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) > 0 OR (sum(sign) < 0 AND NOT is_lower) ORDER BY path LIMIT 1);
 END
 $$;
 
@@ -332,6 +333,7 @@ DECLARE
     saga_version constant bigint := document ->> 'version';
     given constant jsonb := malote.canonical_saga(document);
     given_schema constant jsonb := document #> '{$comment,state}';
+    is_lower constant boolean := document @> '{"$comment": {"is_lower": true}}';
     stored jsonb;
     stored_schema text;
     difference text;
@@ -348,7 +350,8 @@ BEGIN
             difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
         END IF;
         IF difference IS NULL AND given_schema IS NOT NULL THEN
-            difference := 'the nested field ' || malote.member_difference(malote.readable_json(stored_schema)::jsonb, given_schema);
+            difference := 'the nested field ' || malote.member_difference(
+                malote.readable_json(stored_schema)::jsonb, given_schema, is_lower);
         END IF;
         IF difference IS NULL THEN
             RETURN true;
@@ -363,7 +366,8 @@ BEGIN
     RAISE object_not_in_prerequisite_state USING
         MESSAGE = format('version %s of saga "%s" differs from the stored document of this version at %s; give it a new version, such as %s',
                          saga_version, saga_name, difference, (SELECT max(d.version) + 1 FROM malote.saga_document d WHERE d.definition = saga_name)),
-        HINT = 'Then update the declaration file, and restart the sidecar or run "malote migrate".';
+        HINT = CASE WHEN is_lower THEN 'If it shares an edited type with a higher version, give it a copy of the earlier type instead.'
+                    ELSE 'Then update the declaration file, and restart the sidecar or run "malote migrate".' END;
 END
 $$;
 

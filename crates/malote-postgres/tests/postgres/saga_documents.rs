@@ -128,7 +128,7 @@ fn with_schema(version: u32, schema: &Value) -> Document {
 #[tokio::test]
 async fn the_database_and_the_sidecar_agree_on_nested_fields() {
     const ARE_SAME: &str = "
-        SELECT malote.member_difference($1::jsonb, given::jsonb) IS NULL
+        SELECT malote.member_difference($1::jsonb, given::jsonb, false) IS NULL
           FROM unnest($2::text[]) WITH ORDINALITY AS edits (given, n) ORDER BY n";
     let Some(store) = open().await else { return };
     let object = |name: &str| json!({"properties": {name: true}});
@@ -168,6 +168,13 @@ async fn a_start_compares_the_nested_fields_also_after_a_rollback() {
     assert_eq!(db.run(&start("price")).await, "f");
     store.store_saga_documents("shop", &[with_schema(2, &schema("amount"))]).await.unwrap();
     db.fails(&start("amount"), "such as 3").await;
+
+    let lower = |fields: Value| {
+        let comment = json!({"state": {"properties": {"tags": {"properties": fields}}}, "is_lower": true});
+        self::start(&with(&job, "$comment", comment).to_string(), "[]")
+    };
+    assert_eq!(db.run(&lower(json!({"price": {}, "tax": {}}))).await, "f");
+    db.fails(&lower(json!({"amount": {}})), "nested field tags.price").await;
 }
 
 #[tokio::test]

@@ -112,14 +112,16 @@ def _identity(key: str, kind: str) -> object:
     return Decimal(key) if kind == "integer" and re.fullmatch(r"[-+]?\d+(\.\d+)?([eE][-+]?\d\d?)?", key) else key
 
 
+def _document_for_start(saga: Saga[Any], is_lower: bool) -> str:
+    """Adds the state's type in a comment, which the tables of 0.5.0 ignore."""
+    comment = {"$comment": {"state": schema, "is_lower": is_lower}} if (schema := state_schema(saga)) else {}
+    return json.dumps(saga.document() | comment, ensure_ascii=False, separators=(",", ":"))
+
+
 class _Sagas(Generic[Tx, S]):
     def __init__(self, service: "BaseService[Tx]", saga: Saga[S]) -> None:
         self._service, self._saga = service, saga
-        # in a comment, which the tables of 0.5.0 ignore
-        comment = {"$comment": {"state": schema}} if (schema := state_schema(saga)) else {}
-        self._document, self._described = (
-            json.dumps(saga.document() | more, ensure_ascii=False, separators=(",", ":")) for more in ({}, comment)
-        )
+        self._documents = {is_lower: _document_for_start(saga, is_lower) for is_lower in (False, True)}
         self._unstable = json.dumps(sorted(saga._messages.unstable), ensure_ascii=False)
         self._steps = saga._step_names()
         consequence = f"saga {saga.name} starts without a comparison with its stored document"
@@ -133,9 +135,8 @@ class _Sagas(Generic[Tx, S]):
         await self._service._check_transaction(tx)
         if not await self._checked_start.exists(self._service._database, tx):
             return await self._call(tx, "start_saga(%s, %s, %s, %s::int)", text, str(self._saga.version)) == "true"
-        # a lower version may share its nested types with the highest
-        is_highest = self._service._versions[self._saga.name].sagas[-1] is self._saga
-        args = self._described if is_highest else self._document, text, self._unstable
+        is_lower = self._service._versions[self._saga.name].sagas[-1] is not self._saga
+        args = self._documents[is_lower], text, self._unstable
         return await self._service._call(tx, "start_checked_saga(%s, %s, %s, %s)", *args) == "true"
 
     async def _signal(self, tx: Tx, key: Key, signal: Message) -> bool:

@@ -160,7 +160,13 @@ impl Deployed {
             let new = today.model.steps().filter(is_wait).filter(|new| new.request.subject() == Some(signal));
             let (paths, old_paths) =
                 (BTreeSet::from_iter(new.flat_map(|new| new.request.reply_paths())), old.request.reply_paths());
-            let (removed, added) = old_paths.difference(&paths).zip(paths.difference(&old_paths)).next()?;
+            let of_paths =
+                old_paths.difference(&paths).zip(paths.difference(&old_paths)).map(|(old, new)| (&**old, &**new));
+            let is_set = |member: &&str| old.writes(field_of(member));
+            let (old_members, members) = (&document.members, &today.members);
+            let of_members =
+                old_members.missing_in(members).filter(is_set).zip(members.missing_in(old_members).filter(is_set));
+            let (removed, added) = of_paths.chain(of_members).next()?;
             Some(format!(
                 "they read `{removed}` from the signal {signal}, and version {} reads `{added}`; keep sending both",
                 today.version()

@@ -83,7 +83,8 @@ impl Pair<'_> {
             let writer = new.placed_steps().find(|(stage, step)| may_precede(*stage) && step.writes(field_of(member)));
             let differs =
                 |other: &&&Document| other.members.get(member).is_some_and(|it| Some(it) != members.get(member));
-            let cause = match (self.removed_input(), writer) {
+            let sibling = old_members.missing_in(members).find(|former| field_of(former) == field_of(member));
+            let cause = match (sibling.or_else(|| self.removed_input()), writer) {
                 (Some(former), _) => Cause::Replaces(former.to_owned()),
                 (None, Some((_, writer))) => Cause::ReadsNewMember(writer.name.clone()),
                 _ if members.get(member)?.is_required => Cause::NoConstantDefault,

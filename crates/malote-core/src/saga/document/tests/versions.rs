@@ -270,6 +270,8 @@ fn a_kept_signal_must_have_the_members_of_the_target() {
     for (members, is_refused) in cases {
         let refusal = Upgrade::new(&old, &with_lines(2, members, wait_sets_lines)).apply(&run(&old, &["yes"])).err();
         assert_eq!(refusal.is_some_and(|why| why.contains("keeps the signal")), is_refused, "{members:?}");
+        let warnings = Deployed::new(&[with_lines(2, members, wait_sets_lines)], []).warnings(&old, &[].into());
+        assert_eq!(warnings.concat().contains("price` from the signal yes"), !members.contains(&"price"));
     }
 }
 
