@@ -201,7 +201,7 @@ fn notes(facts: &Facts, context: &Context) -> Vec<String> {
     let silent = facts.services.iter().filter_map(|service| Some((&service.name, service.silent.as_ref()?)));
     let mut notes: Vec<_> = silent.map(|(name, why)| format!("incomplete data for {name}: {why}")).collect();
     notes.extend(context.notes.iter().cloned().chain(evidence::index_note(facts, context)));
-    if facts.flow.services.is_empty() {
+    if facts.flow.services.is_empty() && context.upcoming.is_empty() {
         notes.push("no flow document found (see `malote map`), so the next steps are unknown".into());
     }
     if !facts.indexed {
