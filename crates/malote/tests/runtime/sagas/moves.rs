@@ -26,7 +26,7 @@ on_each_store!(
     the_end_of_a_skip_moves_only_if_the_handler_has_left_again,
 );
 
-const MOVED: &str = "select count(*) from malote.dead where reason like 'another service may have%' and not holds_key";
+const MOVED: &str = "select count(*) from malote.dead where reason like '%another service may have%' and not holds_key";
 
 async fn skip<S: TestStore>(store: &S, consumer: &str, kind: &str) {
     let store = store.internal().unwrap();
