@@ -25,7 +25,7 @@ SELECT 'ledger', id, day, state, at, 'payment' FROM received;
 
 INSERT INTO malote_lane (consumer, topic, key, due_at, dead, passed) VALUES
     ('ledger', 'moved.v1', 'payment-3', NULL, 1, 1),
-    ('ledger', 'moved.v1', 'payment-7', (SELECT now + 1842000 FROM malote_clock), 0, 0),
+    ('ledger', 'moved.v1', 'payment-7', (SELECT now + 42000 FROM malote_clock), 0, 0),
     ('ledger', 'moved.v1', 'payment-9', NULL, 1, 0);
 
 INSERT INTO malote_parked (consumer, topic, key, what, event_id, day, type, attempts, first_at, parked_at, class, error,
