@@ -70,7 +70,12 @@ async fn soak_upkeep_disturbs_neither_dumps_nor_writers() {
     log.set_retention(RETENTION).await.unwrap();
     // a short retention of the inbox is refused, so its rows are written old
     let age = (Retention::default().inbox - RETENTION).as_secs();
-    store.execute(&format!("ALTER TABLE malote.inbox ALTER at SET DEFAULT now() - interval '{age} s'")).await;
+    let backdate = format!(
+        "CREATE FUNCTION public.backdate() RETURNS trigger LANGUAGE plpgsql
+             AS $$BEGIN NEW.at = now() - interval '{age} s'; RETURN NEW; END$$;
+         CREATE TRIGGER backdate BEFORE INSERT ON malote.inbox FOR EACH ROW EXECUTE FUNCTION public.backdate()"
+    );
+    primary.psql("postgres", &backdate).unwrap();
     let standby = standby_of(&primary, &store).await;
     // holds a dump's locks throughout, but no snapshot
     let mut reader = <sqlx::PgConnection as sqlx::Connection>::connect(&standby.url("postgres")).await.unwrap();

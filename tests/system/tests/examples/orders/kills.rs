@@ -88,6 +88,11 @@ fn waits_for(open: &BTreeMap<String, usize>, process: &str) -> bool {
     }
 }
 
+/// A retry is progress too: each restart delays the timers, so a refused refund may take minutes to use up its attempts.
+async fn history_length(system: &System) -> i64 {
+    system.db("order").await.number("SELECT count(*) FROM malote.saga_log").await
+}
+
 async fn run(backend: Backend, plan: &Plan) {
     let roles = [&["provider"], SERVICES].concat();
     let mut system = System::start(backend, &roles, &[SHORT_LEASES, plan.settings].concat()).await;
@@ -100,7 +105,8 @@ async fn run(backend: Backend, plan: &Plan) {
     while hits < plan.kills {
         let victim = roles[hits % roles.len()];
         let open = async || open_sagas(&system).await;
-        wait_until("few orders are open", open, |open| open.values().sum::<usize>() <= MAX_OPEN).await;
+        let progress = async || (open().await, history_length(&system).await);
+        wait_until("few orders are open", progress, |(open, _)| open.values().sum::<usize>() <= MAX_OPEN).await;
         load.send(plan.burst);
         let state = async || (load.sent() - load.served().len(), open().await);
         let (_, open) = wait_until(&format!("{victim} has work, or all work is done"), state, |(unserved, open)| {

@@ -67,6 +67,10 @@ impl Replicas {
         wait_until("all rows are published", cursor, |(high, gaps)| *high == rows && gaps == "[]").await;
     }
 
+    fn has_sent(&self, number: i64) -> bool {
+        self.sent.lock().unwrap().iter().any(|(n, _)| *n == number)
+    }
+
     /// How many were handed over again from one moment until another.
     fn again(&self, from: Instant, until: Instant) -> usize {
         let (sent, mut seen) = (self.sent.lock().unwrap(), HashSet::new());
@@ -88,18 +92,18 @@ async fn soak_an_outage_of_the_broker_ends_in_no_storm() {
         all.push(replicas);
     }
     broker.sigstop().unwrap();
-    let began = Instant::now();
     for replicas in &all {
         replicas.write(BEFORE..BEFORE + DURING).await;
     }
-    let resent = async || all.iter().map(|replicas| replicas.again(began, Instant::now()) > 0).collect::<Vec<_>>();
-    wait_until("each service has met the outage", resent, |resent| !resent.contains(&false)).await;
+    let met = async || all.iter().map(|replicas| replicas.has_sent(BEFORE)).collect::<Vec<_>>();
+    wait_until("each service has met the outage", met, |met| !met.contains(&false)).await;
     tokio::time::sleep(outage).await; // the fault
     broker.sigcont().unwrap();
     let back = Instant::now();
     for replicas in all {
         replicas.until_published(BEFORE + DURING).await;
         let (again, count) = (replicas.again(back, back + WINDOW), replicas.count);
+        assert!(replicas.again(back, Instant::now()) > 0, "{count} replicas resent nothing after the outage");
         stop_all(replicas.running).await;
         let allowed = WINDOW.as_secs_f64() * f64::from(RATE) * 1.1 + f64::from(RATE) / 10.0;
         assert!(again as f64 <= allowed, "{count} replicas sent {again} rows again, {allowed} are allowed");
