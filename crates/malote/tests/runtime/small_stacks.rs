@@ -89,6 +89,7 @@ async fn conversations<S: TestStore>() {
     let running = start(Runtime::new().with(asker).with(answerer).with(caller)).await;
     ask(&a, (0..4).map(|n| ping(&n.to_string(), n))).await;
     heard.until(|all| all.len() == 3).await;
+    b.until_count("SELECT count(*) FROM malote.dead", 1).await;
     assert_eq!(b.redrive(&act(), &Filter::default(), AT_ONCE).await.unwrap().done, 1);
     heard.until(|all| all.len() == 4).await;
     called.until(|all| all.len() == 4).await;
