@@ -4,8 +4,8 @@ set -euo pipefail
 PROJECT=$(pwd -P)
 cd -P "$(dirname "$0")"
 . scripts/lib.sh
-. scripts/release-build.sh
-. scripts/release-packages.sh
+. scripts/packaging/build.sh
+. scripts/packaging/packages.sh
 
 USAGE="usage, in your project's folder: $0 python|typescript|go|java [--release]
 

@@ -1,6 +1,8 @@
 # shellcheck shell=bash
-# Shared by scripts/clients, scripts/released-clients and clients/*/check. Sourced after lib.sh.
+# Shared by scripts/clients, scripts/compatibility/clients and clients/*/check. Sourced after lib.sh.
 
+# The running script, which starts itself again for each step. A script in a subfolder sets its own path.
+SCRIPT=scripts/${0##*/}
 CLIENTS=$(target_dir)/clients
 # shellcheck disable=SC2034
 SUITE_BIN=$CLIENTS/conformance/venv/bin
@@ -105,7 +107,7 @@ with_postgres() {
   launcher=$(dirname "$MALOTE")/malote-servers
   # inside a run, malote-servers has already failed to provide a server
   [ -x "$launcher" ] && [ -z "${MALOTE_TEST_RUN:-}" ] || die "needs PostgreSQL; set MALOTE_TEST_POSTGRES"
-  "$launcher" run --without redis --without kafka -- "scripts/${0##*/}" "$@"
+  "$launcher" run --without redis --without kafka -- "$SCRIPT" "$@"
   exit
 }
 
@@ -126,7 +128,7 @@ suite() (
 run_steps() {
   local jobs=$(($(processors) * 2))
   export FAILED_STEPS=$TMPDIR/failed
-  xargs -L 1 -P "${MALOTE_TEST_JOBS:-$((jobs < 6 ? jobs : 6))}" "scripts/${0##*/}" --step
+  xargs -L 1 -P "${MALOTE_TEST_JOBS:-$((jobs < 6 ? jobs : 6))}" "$SCRIPT" --step
 }
 
 # step FUNCTION ARGUMENT…: what `run_steps` starts. Prints the step's seconds and its output in one piece.

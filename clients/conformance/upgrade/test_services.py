@@ -20,7 +20,7 @@ from harness.process import TIMEOUT_SECONDS, environment, require_running, runni
 from harness.system import database
 from harness.web import Request
 
-# For each language, what runs a template that `scripts/released-clients` has built, and its own tests.
+# For each language, what runs a template that `scripts/compatibility/clients` has built, and its own tests.
 SERVE = {"python": "python -m uvicorn app:app --port $PORT", "typescript": "node server.mjs", "go": "./service"}
 TEST = {
     "python": "python -m pytest --quiet -p no:cacheprovider",

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Builds the packages for Python, TypeScript, Go and Java into $DIST. Sourced after release-build.sh.
+# Builds the packages for Python, TypeScript, Go and Java into $DIST. Sourced after build.sh.
 # install.sh calls the pack_ functions on a user's machine: they install no system package, and need no other language.
 
 SUMMARY="The malote command: sidecar, console and tools for reliable messages between services"
