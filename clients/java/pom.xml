@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>invalid.malote</groupId>
   <artifactId>malote-parent</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0-dev</version>
   <packaging>pom</packaging>
   <licenses>
     <license><name>Apache-2.0 OR MIT</name></license>

@@ -3,7 +3,7 @@
 
 # VERSION:COMMIT, the newest first
 # shellcheck disable=SC2034
-RELEASES="0.5.0:cb83c6b1 0.4.0:f6798733 0.3.0:0a5b81b5 0.2.0:94dd2109 0.1.0:134b7ef"
+RELEASES="0.6.0:56a8bfdf 0.5.0:cb83c6b1 0.4.0:f6798733 0.3.0:0a5b81b5 0.2.0:94dd2109 0.1.0:134b7ef"
 
 # require_commit COMMIT: a shallow clone fetches its history.
 require_commit() {

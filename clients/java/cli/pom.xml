@@ -4,7 +4,7 @@
   <parent>
     <groupId>invalid.malote</groupId>
     <artifactId>malote-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-dev</version>
   </parent>
   <artifactId>malote-cli</artifactId>
   <description>The malote command, in an executable jar. Packaging adds its builds to src/main/resources/malote/cli.</description>

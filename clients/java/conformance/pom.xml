@@ -4,7 +4,7 @@
   <parent>
     <groupId>invalid.malote</groupId>
     <artifactId>malote-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-dev</version>
   </parent>
   <artifactId>conformance</artifactId>
 

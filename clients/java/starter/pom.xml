@@ -4,7 +4,7 @@
   <parent>
     <groupId>invalid.malote</groupId>
     <artifactId>malote-parent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0-dev</version>
   </parent>
   <artifactId>malote-spring-boot-starter</artifactId>
   <description>An outbox, an inbox and sagas for Spring Boot, on PostgreSQL.</description>
