@@ -5,6 +5,9 @@
 #[path = "../../../malote/tests/released/dump.rs"]
 mod dump;
 mod reconciliation;
+#[path = "../../../malote/tests/released/schema.rs"]
+#[expect(dead_code, reason = "only the runtime's tests share a schema")]
+mod schema;
 mod search;
 
 use chrono::{DateTime, TimeDelta, Utc};
@@ -26,7 +29,7 @@ fn releases() -> PathBuf {
 
 /// A dump of a release.
 fn read(release: &str, file: &str) -> String {
-    fs::read_to_string(releases().join(release).join(file)).unwrap()
+    schema::read(&releases().join(release), file)
 }
 
 fn restore_index(dump: &str, path: &Path) -> Connection {

@@ -15,6 +15,7 @@ mod recovery;
 mod release;
 mod requests;
 mod rolling_upgrade;
+mod schema;
 mod service;
 mod sidecar;
 mod statements;

@@ -3,6 +3,7 @@
 use crate::{
     common::{HOUR, temp_path},
     dump::{restore_database, restore_file},
+    schema,
     service::YEARS,
 };
 use malote::{Transport, sqlite::Embedded};
@@ -26,8 +27,7 @@ pub const V0_6_0: Release = Release { name: "0.6.0", tables: 40, sqlite_tables: 
 
 impl Release {
     pub fn text(self, file: &str) -> String {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(self.name).join(file);
-        std::fs::read_to_string(path).unwrap()
+        schema::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(self.name), file)
     }
 
     /// Restores a SQLite file from its dump, and returns its path.

@@ -1,6 +1,6 @@
 //! Writes the folder of this version.
 
-use crate::{common::*, dump, fill::*, function_sagas, recovery, requests, sidecar, statements};
+use crate::{common::*, dump, fill::*, function_sagas, recovery, requests, schema, sidecar, statements};
 use malote::{
     Outbox, Transport,
     postgres::Postgres,
@@ -85,4 +85,11 @@ async fn write_restored<S: recovery::Restorable>() {
 async fn writes_restored_stores() {
     write_restored::<Sqlite>().await;
     write_restored::<Postgres>().await;
+}
+
+/// After all writers, also the console's.
+#[test]
+#[ignore = "run at a release: see README.md"]
+fn shares_the_schema() {
+    schema::share(&dump::target());
 }
