@@ -18,7 +18,7 @@ use uuid::Uuid;
 pub(super) const SIGNAL: &str = "@signal";
 
 /// Begins the stored reason of a wait that has missed its deadline, so it must not change. The SQL function `accepts_signal` reads it too.
-const MISSED: &str = "no signal within ";
+pub(super) const MISSED: &str = "no signal within ";
 
 impl Leg {
     /// Whether a signal would still decide this wait. One that has missed its deadline blocks a saga that cannot turn back.

@@ -1,12 +1,17 @@
-//! State that is stored or sent as text keeps the spelling of 0.5.0, which running processes and SQL statements still read.
+//! State that is stored or sent as text keeps the spelling of its release, which running processes and SQL statements still read.
 
 use super::{divergence::Recheck, origins::tests::origin, *};
-use crate::saga::{
-    Direction, LegId, OperationId,
-    faults::REPLY_FAULT,
-    history::ignored_prefix,
-    lane::LaneKey,
-    timers::{Purpose, StepTimer},
+use crate::{
+    internal::routing::saga_mark,
+    saga::{
+        Direction, LegId, OperationId, SagaAction,
+        faults::REPLY_FAULT,
+        functions::{LATE, NOT_CALLED, RUN, SEED, VALIDATED},
+        history::ignored_prefix,
+        lane::LaneKey,
+        signals::MISSED,
+        timers::{Purpose, StepTimer},
+    },
 };
 use uuid::Uuid;
 
@@ -89,6 +94,32 @@ fn each_wait_is_found_in_its_failure_and_a_missing_saga_keeps_its_spelling() {
 #[test]
 fn the_prefixes_of_stored_reasons_keep_their_spelling() {
     assert_eq!([&ignored_prefix("paid.v1"), REPLY_FAULT], ["paid.v1: ", "cannot apply the reply: "]);
+    assert_eq!([NOT_CALLED, MISSED], ["its function was not called: ", "no signal within "]);
+}
+
+#[test]
+fn upgrades_keep_their_spelling() {
+    for (version, kept_conditions, stored) in [
+        (2, vec![], r#"{"retry":{"step":"@version 2"}}"#),
+        (
+            13,
+            vec!["approval".to_owned(), "age check".to_owned()],
+            r#"{"retry":{"step":"@version 13\napproval\nage check"}}"#,
+        ),
+    ] {
+        assert_eq!(serde_json::to_string(&SagaAction::upgrade(version, &kept_conditions)).unwrap(), stored);
+        let read: SagaAction = serde_json::from_str(stored).unwrap();
+        assert_eq!((read.upgrade_target(), read.kept_conditions()), (Some(version), kept_conditions));
+    }
+}
+
+#[test]
+fn version_marks_and_the_attributes_of_functions_keep_their_spelling() {
+    assert_eq!(saga_mark("booking", 2), "malote.saga-version.2.booking");
+    assert_eq!(
+        [SEED, VALIDATED, LATE, RUN],
+        ["malotesagaseed", "malotesagavalidated", "malotesagalate", "malotesagarun"]
+    );
 }
 
 #[test]
