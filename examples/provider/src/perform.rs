@@ -90,7 +90,7 @@ type Authorisation = (String, i64, String, String);
 impl Book {
     /// Performs a request, unless its key is known; answer and effect are one transaction.
     pub(crate) async fn perform(&self, key: &str, request: &Request, faults: &Faults) -> Result<Answer, sqlx::Error> {
-        let mut tx = self.0.begin().await?;
+        let mut tx = self.pool.begin().await?;
         let hash = hash(request);
         let known = sqlx::query_as("SELECT request, status, answer FROM operations WHERE key = $1");
         let known: Option<(String, u16, String)> = known.bind(key).fetch_optional(&mut *tx).await?;
@@ -122,6 +122,9 @@ impl Book {
             write_effect(&mut tx, key, request, &effect).await?;
         }
         tx.commit().await?;
+        if let Request::Refund(Undo { webhook: Some(_), .. }) = request {
+            self.new_webhook.notify_one();
+        }
         Ok(answer)
     }
 
@@ -135,7 +138,7 @@ impl Book {
                 &request.operation,
             ),
         };
-        sqlx::query_scalar(by).bind(name).fetch_optional(&self.0).await
+        sqlx::query_scalar(by).bind(name).fetch_optional(&self.pool).await
     }
 }
 

@@ -14,16 +14,20 @@ pub(crate) async fn run(book: Book) {
         Err(error) => return eprintln!("provider: cannot send webhooks: {error}"),
     };
     loop {
-        if let Err(error) = send_due(&book, &client).await {
-            eprintln!("provider: sending webhooks: {error}");
+        match send_due(&book, &client).await {
+            Ok(0) => book.new_webhook.notified().await,
+            Ok(_) => {}
+            Err(error) => eprintln!("provider: sending webhooks: {error}"),
         }
         sleep(INTERVAL).await;
     }
 }
 
-async fn send_due(book: &Book, client: &Client) -> Result<(), Box<dyn Error + Send + Sync>> {
+/// Returns how many webhooks were due.
+async fn send_due(book: &Book, client: &Client) -> Result<usize, Box<dyn Error + Send + Sync>> {
     let due = "SELECT key, url, body, attempts FROM webhooks WHERE delivered = 0 ORDER BY attempts LIMIT 32";
-    let due: Vec<(String, String, String, i64)> = sqlx::query_as(due).fetch_all(&book.0).await?;
+    let due: Vec<(String, String, String, i64)> = sqlx::query_as(due).fetch_all(&book.pool).await?;
+    let count = due.len();
     // read afterwards, so that a hold applies to every later refund
     let faults = book.faults().await?;
     let mut requests = JoinSet::new();
@@ -37,7 +41,7 @@ async fn send_due(book: &Book, client: &Client) -> Result<(), Box<dyn Error + Se
     while let Some(ended) = requests.join_next().await {
         let (is_delivered, key) = ended?;
         let record = sqlx::query("UPDATE webhooks SET attempts = attempts + 1, delivered = $2 WHERE key = $1");
-        record.bind(key).bind(is_delivered).execute(&book.0).await?;
+        record.bind(key).bind(is_delivered).execute(&book.pool).await?;
     }
-    Ok(())
+    Ok(count)
 }

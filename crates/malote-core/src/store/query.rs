@@ -13,6 +13,8 @@ pub struct Query {
     pub params: Vec<Param>,
     /// Whether it has to read a whole table.
     pub is_scan: bool,
+    /// Whether an empty result stays valid until the next commit.
+    pub is_poll: bool,
     descending: bool,
     aggregate: Option<&'static str>,
 }
@@ -20,12 +22,18 @@ pub struct Query {
 impl Query {
     /// Names a statement.
     pub fn new(name: &'static str) -> Self {
-        Self { name, params: Vec::new(), is_scan: false, descending: false, aggregate: None }
+        Self { name, params: Vec::new(), is_scan: false, is_poll: false, descending: false, aggregate: None }
     }
 
     /// Names a statement that has to read a whole table.
     pub fn scan(name: &'static str) -> Self {
         Self { is_scan: true, ..Self::new(name) }
+    }
+
+    /// Marks a statement that background tasks repeat, and whose rows do not depend on the time. A store that notices all commits
+    /// need not repeat it while it finds nothing.
+    pub fn polled(self) -> Self {
+        Self { is_poll: true, ..self }
     }
 
     /// Adds the next parameter.
@@ -55,7 +63,7 @@ impl Query {
 }
 
 /// A parameter; `None` is NULL. SQLite receives arrays as JSON.
-#[derive(Clone)]
+#[derive(Clone, serde::Serialize)]
 pub enum Param {
     /// Text. The store replaces characters that its database cannot store.
     Text(Option<String>),

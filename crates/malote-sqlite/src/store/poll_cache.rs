@@ -18,6 +18,7 @@ use crate::fsync::LastWrite;
 use malote_core::{Schedule, StoreError, inspect::Status, internal::routing::Routing, relay::Cursor};
 use sqlx::Connection;
 use std::{
+    collections::HashMap,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
     time::{Duration, SystemTime},
 };
@@ -54,11 +55,17 @@ pub(super) struct PollCache {
     pub(super) findings: Cached<()>,
     pub(super) routing: Cached<Routing>,
     pub(super) types: Cached<()>,
+    /// Whether each of the core's polled statements found nothing, by name.
+    statements: Mutex<HashMap<&'static str, Arc<Cached<bool>>>>,
     /// Where the relay of this process was when it renewed its lease.
     cursor: Mutex<Option<Cursor>>,
 }
 
 impl PollCache {
+    pub(super) fn of_statement(&self, name: &'static str) -> Arc<Cached<bool>> {
+        self.statements.lock().unwrap_or_else(PoisonError::into_inner).entry(name).or_default().clone()
+    }
+
     /// Whether the cursor has changed since the last call.
     pub(super) fn cursor_moved(&self, cursor: &Cursor) -> bool {
         let mut known = self.cursor.lock().unwrap_or_else(PoisonError::into_inner);

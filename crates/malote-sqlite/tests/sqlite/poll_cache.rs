@@ -3,7 +3,7 @@
 use crate::common::{LONG, envelope, open, outbox, sealer, store};
 use malote_core::{
     Budget, ClaimDue, Class, History, ParkingStore, RetryState, Store, TimerStore, Transaction, When, inspect::Inspect,
-    saga::SagaStore,
+    internal::Restrictions, saga::SagaStore,
 };
 use malote_sqlite::Sqlite;
 use malote_testkit::{
@@ -28,11 +28,15 @@ enum Work {
     Parked,
     Unhandled,
     Act,
+    Pause,
+    TypeLimit,
+    Incident,
 }
 
 /// Whether everybody who looks for such work finds some.
 async fn finds(store: &Sqlite, work: Work) -> bool {
     let status = store.status().await.unwrap();
+    let internal = Inspect::internal(store).unwrap();
     match work {
         Work::Published => !outbox(store).await.is_empty() && status.outbox.pending == 1,
         Work::Scheduled => store.due().await.unwrap().next.is_some() && status.scheduled == 1,
@@ -45,18 +49,44 @@ async fn finds(store: &Sqlite, work: Work) -> bool {
             waits && !store.claim_unhandled(CONSUMER, &types, &ask).await.unwrap().heads.is_empty()
         }
         Work::Act => !store.open_acts(0, 10).await.unwrap().is_empty() && status.open_acts == 1,
+        Work::Pause => {
+            let is_listed = !internal.pauses().await.unwrap().is_empty();
+            is_listed & internal.restrictions(CONSUMER).await.unwrap().is_paused
+        }
+        Work::TypeLimit => {
+            let is_listed = !internal.type_limits().await.unwrap().is_empty();
+            let is_other_restricted = internal.restrictions("other").await.unwrap() != Restrictions::default();
+            is_listed
+                & !is_other_restricted
+                & (internal.restrictions(CONSUMER).await.unwrap() != Restrictions::default())
+        }
+        Work::Incident => !internal.incidents(10).await.unwrap().is_empty(),
     }
 }
 
 async fn make(store: &Sqlite, file: &Path, work: Work) {
     let message = envelope("k", "1");
+    let execute = |sql: &str| rusqlite::Connection::open(file).unwrap().execute_batch(sql).unwrap();
     let mut tx = match work {
+        Work::Pause => {
+            return execute(&format!(
+                "INSERT INTO malote_pause (consumer, at, actor, reason) VALUES ('{CONSUMER}', 0, 'bob', '')"
+            ));
+        }
+        Work::TypeLimit => {
+            return execute(&format!(
+                "INSERT INTO malote_type_limit (consumer, type, paused, at, actor, reason) VALUES ('{CONSUMER}', 't', 1, 0, 'bob', '')"
+            ));
+        }
+        Work::Incident => {
+            return execute("INSERT INTO malote_incident (at, kind, service, detail) VALUES (0, 'k', 's', '')");
+        }
         Work::Parked => return waits(store, &message, Duration::ZERO).await,
         Work::Act => {
             // of a saga that there need not be
             let act = "PRAGMA foreign_keys = off;
                        INSERT INTO malote_saga_act (saga, deed, actor, reason, asked_at) VALUES ('s', '{}', 'bob', '', 0)";
-            return rusqlite::Connection::open(file).unwrap().execute_batch(act).unwrap();
+            return execute(act);
         }
         _ => store.begin(sealer()).await.unwrap(),
     };
@@ -78,7 +108,8 @@ fn set_last_write(folder: &Path, at: SystemTime) {
 
 #[tokio::test]
 async fn what_another_process_commits_is_found_at_the_next_look() {
-    for work in [Work::Published, Work::Scheduled, Work::Parked, Work::Unhandled, Work::Act] {
+    use Work::*;
+    for work in [Published, Scheduled, Parked, Unhandled, Act, Pause, TypeLimit, Incident] {
         let (folder, store) = store().await;
         let other = open(&folder).await;
         // so that the next write has another time, however coarse the file system's clock is
@@ -88,6 +119,9 @@ async fn what_another_process_commits_is_found_at_the_next_look() {
         }
         make(&other, &folder.path().join("service.db"), work).await;
         assert!(finds(&store, work).await, "{work:?}");
+        if matches!(work, Pause | TypeLimit | Incident) {
+            assert!(finds(&store, work).await, "{work:?} is found again");
+        }
     }
 }
 

@@ -18,9 +18,12 @@ const SILENT_SECONDS: i64 = 120;
 /// # Errors
 /// When the store fails.
 pub async fn read_processes(store: &dyn Inspect, relays: &[RelayStatus]) -> Result<Processes, StoreError> {
-    let mut settings = Vec::new();
-    for prefix in [LeaderProcess::PREFIX, "at-work:", "silent:"] {
-        settings.extend(store.settings(prefix).await?);
+    let mut settings = store.settings(LeaderProcess::PREFIX).await?;
+    // a service that leads its own relay runs, whatever its consumers have reported
+    if !publishers(relays, &settings).first().is_some_and(|relay| relay.leads && !is_standalone(relay)) {
+        for prefix in ["at-work:", "silent:"] {
+            settings.extend(store.settings(prefix).await?);
+        }
     }
     Ok(processes(relays, &settings, store.table_relays().await?))
 }
@@ -28,7 +31,6 @@ pub async fn read_processes(store: &dyn Inspect, relays: &[RelayStatus]) -> Resu
 pub(super) fn processes(relays: &[RelayStatus], settings: &[(String, i64)], tables: Vec<TableRelay>) -> Processes {
     let under = |prefix: &'static str| settings.iter().filter(move |(name, _)| name.starts_with(prefix));
     let mut publishers = publishers(relays, &under(LeaderProcess::PREFIX).cloned().collect::<Vec<_>>());
-    let is_standalone = |relay: &Publisher| relay.process.as_ref().is_some_and(|process| process.only_relay);
     let runs = match publishers.first().filter(|relay| !is_standalone(relay)) {
         Some(relay) if relay.leads => Some(true),
         // whether a consumer has reported since the lease ended
@@ -38,6 +40,10 @@ pub(super) fn processes(relays: &[RelayStatus], settings: &[(String, i64)], tabl
     let table = |TableRelay { table, process, leads }| Publisher { relay: table, leads, process: Some(process) };
     publishers.extend(tables.into_iter().map(table));
     Processes { runs, publishers }
+}
+
+fn is_standalone(relay: &Publisher) -> bool {
+    relay.process.as_ref().is_some_and(|process| process.only_relay)
 }
 
 /// Returns the paused consumers for which no process reports.

@@ -39,7 +39,7 @@ impl Operator<'_> {
 
     /// Returns open incidents by id.
     pub async fn page_incidents(self, span: Span, limit: u32) -> Result<Vec<IncidentRow>, StoreError> {
-        self.fetch("listing incidents", page(span, limit, None)).await
+        self.fetch("listing incidents", page(span, limit, None).polled()).await
     }
 
     /// Resolves those of these incidents that are open, and returns their number.

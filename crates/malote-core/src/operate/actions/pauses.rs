@@ -19,7 +19,7 @@ impl<S: Executor> Pauses for S {
     }
 
     fn pauses(&self) -> InspectFuture<'_, Vec<Pause>> {
-        Box::pin(Operator::new(self).fetch("listing paused consumers", Query::new("list_pauses")))
+        Box::pin(Operator::new(self).fetch("listing paused consumers", Query::new("list_pauses").polled()))
     }
 
     fn change_type<'a>(
@@ -44,7 +44,7 @@ impl<S: Executor> Pauses for S {
     }
 
     fn type_limits(&self) -> InspectFuture<'_, Vec<TypeLimit>> {
-        Box::pin(Operator::new(self).fetch("listing the limits of types", Query::new("list_type_limits")))
+        Box::pin(Operator::new(self).fetch("listing the limits of types", Query::new("list_type_limits").polled()))
     }
 
     fn known_types<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, Vec<String>> {
@@ -54,7 +54,8 @@ impl<S: Executor> Pauses for S {
 
     fn restrictions<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, Restrictions> {
         Box::pin(async move {
-            let (mut restrictions, query) = (Restrictions::default(), Query::new("list_restrictions").bind(consumer));
+            let query = Query::new("list_restrictions").bind(consumer).polled();
+            let mut restrictions = Restrictions::default();
             self.run_query("reading pauses and limits", query, &mut restrictions).await?;
             Ok(restrictions)
         })

@@ -17,8 +17,16 @@ use sqlx::{AssertSqlSafe, sqlite::SqliteRow};
 impl Executor for Sqlite {
     fn run_query<'a>(&'a self, doing: &'a str, query: Query, rows: &'a mut dyn RowSink) -> InspectFuture<'a, ()> {
         Box::pin(async move {
+            let poll = query.is_poll.then(|| (self.0.poll_cache.of_statement(query.name), json!(query.params)));
             let Some(query) = bind(query).map_err(failed(doing))? else { return Ok(()) };
-            decode(query.fetch(&self.0.readers), rows).await.map_err(failed(doing))
+            let is_empty = async { Ok(decode(query.fetch(&self.0.readers), rows).await.map_err(failed(doing))? == 0) };
+            match poll {
+                Some((cache, params)) => {
+                    let if_empty = |was_empty: bool, _| was_empty.then_some(true);
+                    self.cached(&cache, &params.to_string(), if_empty, is_empty).await.map(drop)
+                }
+                None => is_empty.await.map(drop),
+            }
         })
     }
 
@@ -50,7 +58,7 @@ impl Transaction for ActionTx {
     fn fetch<'a>(&'a mut self, query: Query, rows: &'a mut dyn RowSink) -> InspectFuture<'a, ()> {
         Box::pin(async move {
             let Some(query) = bind(query).map_err(failed(&self.doing))? else { return Ok(()) };
-            decode(query.fetch(&mut *self.tx), rows).await.map_err(failed(&self.doing))
+            decode(query.fetch(&mut *self.tx), rows).await.map(drop).map_err(failed(&self.doing))
         })
     }
 
@@ -138,13 +146,15 @@ fn specialize(text: &str, query: &Query) -> String {
     }
 }
 
-/// Decodes each row while the connection's thread reads the next ones.
+/// Decodes each row while the connection's thread reads the next ones, and returns their number.
 pub(super) async fn decode(
     mut rows: BoxStream<'_, Result<SqliteRow, sqlx::Error>>,
     sink: &mut dyn RowSink,
-) -> Result<(), sqlx::Error> {
+) -> Result<usize, sqlx::Error> {
+    let mut count = 0;
     while let Some(row) = rows.try_next().await? {
         sink.accept(&record::Columns(&row)).map_err(sqlx::Error::Decode)?;
+        count += 1;
     }
-    Ok(())
+    Ok(count)
 }

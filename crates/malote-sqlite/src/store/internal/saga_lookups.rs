@@ -40,7 +40,7 @@ impl SagaLookups for Sqlite {
         Box::pin(async move {
             let Some(query) = bind(query).map_err(failed(doing))? else { return Ok(()) };
             let tx = connection(tx).map_err(failed(doing))?;
-            decode(query.fetch(tx), rows).await.map_err(failed(doing))
+            decode(query.fetch(tx), rows).await.map(drop).map_err(failed(doing))
         })
     }
 }

@@ -2,16 +2,19 @@
 //! figure here has made it dearer, or cheaper. Background tasks run by the clock, so the counts need an idle machine.
 
 use super::{pay, start};
-use malote_testkit::wait::wait_until;
+use malote_testkit::{servers::Postgres, wait::wait_until};
 use std::ops::RangeInclusive;
-use system_tests::System;
+use system_tests::{Backend, System};
 
-/// Of one payment after the other, through all of its services and the log.
-const PAYMENT: f64 = 68.0;
-/// Of all eight services and the log, while each relay renews its lease once, which is every two and a half seconds.
-const IDLE: f64 = 37.0;
-/// How far a count may be off: what happens by the clock happens more often in a payment that takes longer.
-const TOLERANCE: RangeInclusive<f64> = 0.7..=1.4;
+/// Of one payment after the other, through all of its services and the log: 68. A payment that takes longer includes more of
+/// the statements that run by the clock.
+const PAYMENT: RangeInclusive<f64> = 48.0..=95.0;
+/// Of all eight services, the log and the console, while each relay renews its lease once, which is every two and a half seconds:
+/// 100. A third renew leases and claims, a third read identities, findings and flows, whose state depends on the time, and a
+/// quarter check for the commits of other processes.
+const IDLE: RangeInclusive<f64> = 80.0..=118.0;
+/// The same on PostgreSQL with its log, without the console: 76.
+const IDLE_ON_POSTGRES: RangeInclusive<f64> = 60.0..=90.0;
 
 /// The statements of all files, with those that begin and end transactions.
 const STATEMENTS: &str =
@@ -27,17 +30,28 @@ fn counts(system: &System) -> (usize, usize) {
     (statements.count(), renewals.count())
 }
 
-/// The statements for each renewal, while each relay renews its lease so often.
-async fn idle_cost(system: &System, times: usize) -> f64 {
-    let (before, renewed) = counts(system);
-    let is_over = |(_, renewals): &(usize, usize)| *renewals >= renewed + times * RELAYS;
-    let (after, _) = wait_until("the relays renew their leases", async || counts(system), is_over).await;
-    (after - before) as f64 / times as f64
+/// The statements while each relay renews its lease once. `counts` returns the statements and the renewals so far.
+async fn idle_cost(counts: impl Fn() -> (usize, usize)) -> f64 {
+    let cost_of = async |rounds: usize| {
+        let (before, renewed) = counts();
+        let is_over = |(_, renewals): &(usize, usize)| *renewals >= renewed + rounds * RELAYS;
+        let (after, _) = wait_until("the relays renew their leases", async || counts(), is_over).await;
+        (after - before) as f64 / rounds as f64
+    };
+    // Each commit has every background task look once more, the slowest after five seconds. So the first rounds still
+    // count earlier work, and a later one may count a clean-up.
+    cost_of(4).await;
+    let mut costs = [0.0; 5];
+    for cost in &mut costs {
+        *cost = cost_of(2).await;
+    }
+    costs.sort_by(f64::total_cmp);
+    costs[costs.len() / 2]
 }
 
-fn as_expected(what: &str, cost: f64, expected: f64) {
+fn as_expected(what: &str, cost: f64, expected: RangeInclusive<f64>) {
     eprintln!("{what}: {cost:.1} statements");
-    assert!(TOLERANCE.contains(&(cost / expected)), "{what} takes {cost:.1} statements, and {expected} were expected");
+    assert!(expected.contains(&cost), "{what} takes {cost:.1} statements, and {expected:?} were expected");
 }
 
 #[tokio::test]
@@ -54,13 +68,24 @@ async fn soak_a_payment_and_doing_nothing_cost_as_many_statements_as_before() {
     let before = counts(&system).0;
     settle(50).await;
     as_expected("a payment", (counts(&system).0 - before) as f64 / 50.0, PAYMENT);
-    // Each commit has every background task look once more, the slowest after five seconds. So the first windows still
-    // count the end of the payments, and a later one may count a clean-up.
-    idle_cost(&system, 4).await;
-    let mut idle = [0.0; 5];
-    for window in &mut idle {
-        *window = idle_cost(&system, 2).await;
-    }
-    idle.sort_by(f64::total_cmp);
-    as_expected("doing nothing", idle[idle.len() / 2], IDLE);
+    as_expected("doing nothing", idle_cost(|| counts(&system)).await, IDLE);
+}
+
+#[tokio::test]
+#[ignore = "make soak"]
+async fn soak_doing_nothing_on_postgresql_costs_as_many_statements_as_before() {
+    const COUNTS: &str = "SELECT sum(calls), sum(calls) FILTER (WHERE query ~ 'SET high') FROM pg_stat_statements
+                           WHERE query !~ 'pg_stat_statements'";
+    let server = Postgres::builder().setting("shared_preload_libraries", "pg_stat_statements");
+    let Some(server) = server.start_or_skip() else { return };
+    server.psql("postgres", "CREATE EXTENSION pg_stat_statements").unwrap();
+    let log = server.create_database("log").unwrap();
+    let backend = Backend::given(server.at(), server.url("").trim_end_matches('/'), &log);
+    let _system = System::start(backend, &["provider", "payments", "orders"], &[("MALOTE_LEASE_MS", "")]).await;
+    let counts = || {
+        let row = server.psql("postgres", COUNTS).unwrap();
+        let (statements, renewals) = row.trim().split_once('|').unwrap();
+        (statements.parse().unwrap(), renewals.parse().unwrap_or(0))
+    };
+    as_expected("doing nothing on PostgreSQL", idle_cost(counts).await, IDLE_ON_POSTGRES);
 }
