@@ -1,9 +1,10 @@
-"""Today's libraries have every public name of the release. Types are compared only where an example uses them."""
+"""Today's libraries have every public name of the release. Except in Java, only the examples check types."""
 
 import json
 import os
 import re
 import subprocess
+import zipfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -51,16 +52,34 @@ def go_names(root: Path) -> Iterator[str]:
             yield from (".".join(filter(None, [package, receiver, name, member])) for member in ["", *members])
 
 
+def java_names(root: Path) -> Iterator[str]:
+    """A member includes its types, because they tell overloads apart, and a compiled caller depends on them."""
+    folder = root / ("target/clients/java/jpa" if root.name == "released" else "target/java/starter/target")
+    [jar] = folder.glob("malote-spring-boot-starter-*.jar")
+    with zipfile.ZipFile(jar) as archive:
+        stable = re.findall(r"^(malote/(?:test/)?[\w$]+)\.class$", "\n".join(archive.namelist()), re.MULTILINE)
+    text = subprocess.check_output(["javap", "-protected", "-classpath", str(jar), *stable], text=True)
+    declaration = r"^public [a-z ]*?(?:class|interface) ([\w.$]+)(.*) \{((?:\n  .*)*)"
+    for name, header, body in re.findall(declaration, text, re.MULTILINE):
+        yield name
+        # one at a time, so that a class may gain an interface
+        yield from (f"{name} is a {parent}" for parent in re.findall(r"(?:\w+\.)+[\w$]+", header))
+        members = re.findall(r"^  (?:public|protected) (?:abstract |default |final )*(.*);", body, re.MULTILINE)
+        yield from (f"{name}: {member}" for member in members if "malote.internal." not in member)
+
+
 @pytest.mark.parametrize(
     ("names", "example"),
     [
-        (python_names, "malote.Service.publish(tx)"),
-        (typescript_names, "malote: Service.publish"),
-        (go_names, "malote.invalid/malote.Service.Publish"),
+        pytest.param(python_names, "malote.Service.publish(tx)", id="python"),
+        pytest.param(typescript_names, "malote: Service.publish", id="typescript"),
+        pytest.param(go_names, "malote.invalid/malote.Service.Publish", id="go"),
+        pytest.param(java_names, "malote.Malote: void publish(java.lang.Object)", id="java", marks=pytest.mark.rest),
     ],
-    ids=["python", "typescript", "go"],
 )
 def test_no_public_name_is_missing(release: Path, names: Callable[[Path], Iterator[str]], example: str) -> None:
+    if names is java_names and not (release / "released/clients/java").exists():
+        pytest.skip("the starter came with 0.6.0")
     released = set(names(release / "released"))
     # a change of the tool's output must not leave nothing to compare
     assert example in released
