@@ -7,9 +7,10 @@ cd -P "$(dirname "$0")"
 . scripts/packaging/build.sh
 . scripts/packaging/packages.sh
 
-USAGE="usage, in your project's folder: $0 python|typescript|go|java [--release]
+USAGE="usage, in your project's folder: $0 python|typescript|go|java [--release] [--kafka]
 
   --release       optimise the command, which takes longer. On Linux, it then runs in any image
+  --kafka         add Kafka, with TLS and SCRAM, which takes longer. Needs a C++ compiler, make and Perl
   MALOTE_BINARY   a command to install instead of building one
   MALOTE_DIST     a folder with this version's release files, to install instead of building anything"
 # The project keeps its packages: npm reads them again, and a deployment needs them.
@@ -52,8 +53,14 @@ provide_command() {
   fi
   require cargo "Rust, or set MALOTE_BINARY"
   require cc "a C compiler"
-  say "building the command without Kafka, which takes some minutes the first time"
-  local linking=()
+  local features=contracts,otel linking=() tool
+  if [ -n "$kafka" ]; then
+    for tool in c++ make perl; do require $tool "it, or leave out --kafka"; done
+    features+=,kafka-tls-vendored
+    say "building the command with Kafka and OpenSSL, which takes a while the first time"
+  else
+    say "building the command without Kafka, which takes some minutes the first time; --kafka adds it"
+  fi
   if [ "$profile" = sidecar ] && [ "$(uname)" = Linux ]; then
     linking=("${STATIC[@]}")
     [ -e "$(cc -print-file-name=libc.a)" ] || {
@@ -62,8 +69,9 @@ provide_command() {
     }
   fi
   # In its own folder, so that it does not replace a build with other features.
-  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_STRIP=symbols cargo rustc --locked --package malote-cli --bin malote --profile "$profile" \
-    --no-default-features --features contracts,otel --target-dir "$(target_dir)/install" -- ${linking[@]+"${linking[@]}"}
+  CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_STRIP=symbols LIBZ_SYS_STATIC=1 \
+    cargo rustc --locked --package malote-cli --bin malote --profile "$profile" \
+    --no-default-features --features $features --target-dir "$(target_dir)/install" -- ${linking[@]+"${linking[@]}"}
   cp "$(target_dir)/install/${profile/dev/debug}/malote" "$1"
   [ "$profile" = sidecar ] || say "this command is not optimised; for production, install it with --release"
 }
@@ -155,16 +163,25 @@ install_command() {
   [ "$(command -v malote)" -ef "$1/malote" ] || say "put it on PATH with: export PATH=\"$1:\$PATH\""
 }
 
-case $* in
-  python | typescript | go | java) profile=dev ;;
-  "python --release" | "typescript --release" | "go --release" | "java --release") profile=sidecar ;;
-  -h | --help) echo "$USAGE" && exit ;;
-  *) die "$USAGE" ;;
-esac
-language=$1
+language='' profile=dev kafka=''
+for argument; do
+  case $argument in
+    python | typescript | go | java)
+      [ -z "$language" ] || die "$USAGE"
+      language=$argument
+      ;;
+    --release) profile=sidecar ;;
+    --kafka) kafka=1 ;;
+    -h | --help) echo "$USAGE" && exit ;;
+    *) die "$USAGE" ;;
+  esac
+done
+[ -n "$language" ] || die "$USAGE"
 [ ! "$PROJECT" -ef . ] || die "run this in your project's folder, not in malote's"
-sources=${2:+x}${MALOTE_BINARY:+x}${MALOTE_DIST:+x}
-[ ${#sources} -le 1 ] || die "use only one of --release, MALOTE_BINARY and MALOTE_DIST"
+builds=$kafka
+[ $profile = dev ] || builds=1
+sources=${builds:+x}${MALOTE_BINARY:+x}${MALOTE_DIST:+x}
+[ ${#sources} -le 1 ] || die "use only one of MALOTE_BINARY, MALOTE_DIST and the options that build the command"
 check_tools
 
 # Not /dev/shm, which may forbid running programs.

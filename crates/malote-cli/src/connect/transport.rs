@@ -43,6 +43,10 @@ async fn connect(url: TransportUrl<'_>) -> Result<OpenTransport, TransportError>
         let log = connect_log(url, |builder| builder).await?;
         return Ok(OpenTransport { transport: Arc::new(log.clone()), log: Some(log) });
     }
+    if !cfg!(feature = "kafka") && matches!(url, TransportUrl::Kafka(_)) {
+        let fix = "this build of malote has no Kafka support; install one with `install.sh LANGUAGE --kafka`";
+        return Err(TransportError::permanent("opening the transport", fix));
+    }
     Ok(OpenTransport {
         transport: url.connect().await?,
         #[cfg(not(files_only))]
