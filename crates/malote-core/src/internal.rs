@@ -9,7 +9,7 @@ pub use crate::{
         positions::{AssignedPartition, GroupOffset, Jump, PartitionState, Start, StoredOffset},
         processes_ignoring_limits,
     },
-    event::{id_seed, pattern, schemas},
+    event::{framed_json, id_seed, pattern, schemas},
     finding::{Incident, IncidentKind, IncidentRow, Incidents, ROW_TIME, StoredFinding},
     operate::{failure_details, reconcile},
     port::{Failovers, NamedStatements},

@@ -2,7 +2,7 @@
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use malote::{Envelope, sidecar::Request};
-use malote_core::wire;
+use malote_core::{internal::framed_json, wire};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -81,7 +81,10 @@ fn attributes(event: &Envelope) -> BTreeMap<String, String> {
 fn data(Envelope { content_type, payload, .. }: &Envelope) -> Option<Data<'_>> {
     let text = str::from_utf8(payload).ok();
     let readable = match wire::is_json(content_type) {
-        true => text.and_then(|text| serde_json::from_str(text.trim_start_matches('\u{feff}')).ok()).map(Data::Json),
+        true => {
+            let json = str::from_utf8(framed_json(payload).unwrap_or(payload)).ok();
+            json.and_then(|json| serde_json::from_str(json.trim_start_matches('\u{feff}')).ok()).map(Data::Json)
+        }
         false => text.filter(|_| content_type.to_ascii_lowercase().starts_with("text/")).map(Data::Text),
     };
     (!payload.is_empty()).then(|| readable.unwrap_or_else(|| Data::Binary(BASE64_STANDARD.encode(payload))))
@@ -93,6 +96,21 @@ mod tests {
     use malote::{Message, SystemClock};
     use malote_core::{RawRecord, Sealer};
     use std::sync::Arc;
+
+    #[test]
+    fn json_behind_a_schema_registrys_header_is_written_as_json_and_avro_as_bytes() {
+        let written = |payload: &'static [u8]| {
+            let (kind, topic, key) = ("a.v1".to_owned(), "a".to_owned(), "k".to_owned());
+            let message =
+                Message { kind, topic, key, content_type: "application/json".into(), payload: payload.into() };
+            let event = Sealer::new("shop", Arc::new(SystemClock)).seal(message).unwrap();
+            serde_json::to_string(&data(&event)).unwrap()
+        };
+        assert_eq!(written(b"\0\0\0\0\x07{\"cents\": 5}"), r#"{"data":{"cents": 5}}"#);
+        // a schema ID that is not UTF-8, and a byte-order mark
+        assert_eq!(written(b"\0\0\x01\xff\xfe\xef\xbb\xbf[1]"), r#"{"data":[1]}"#);
+        assert_eq!(written(b"\0\0\0\0\x072"), r#"{"data_base64":"AAAAAAcy"}"#);
+    }
 
     #[test]
     fn every_payload_reads_back_unchanged() {

@@ -94,18 +94,24 @@ pub fn from_json<T: DeserializeOwned>(data: &[u8]) -> Result<T, String> {
 /// Parses JSON, which may follow a schema registry's header: a zero byte, with which no JSON begins, and a schema id.
 pub(crate) fn parse_json<'a, T: Deserialize<'a>>(data: &'a [u8]) -> Result<T, String> {
     let parse = |json: &'a [u8]| serde_json::from_slice(json).map_err(|error| json_error(&error));
-    let Some((&[0, a, b, c, d], body)) = data.split_first_chunk() else { return parse(strip_bom(data)) };
-    let body = strip_bom(body);
-    // a few bytes of Avro can pass for a JSON number
-    let is_json = matches!(body.trim_ascii_start().first(), Some(b'{' | b'['));
-    if is_json && serde_json::from_slice::<IgnoredAny>(body).is_ok() {
-        return parse(body);
+    let Some(&[0, a, b, c, d]) = data.first_chunk() else { return parse(strip_bom(data)) };
+    if let Some(json) = framed_json(data) {
+        return parse(json);
     }
     Err(format!(
         "it has a schema registry header (schema id {}) and its body is not JSON, probably Avro or Protobuf: publish \
          JSON, or decode the payload in `Event::open`",
         u32::from_be_bytes([a, b, c, d])
     ))
+}
+
+/// Returns the JSON object or array behind a schema registry's header, if the data is that.
+pub fn framed_json(data: &[u8]) -> Option<&[u8]> {
+    let Some((&[0, _, _, _, _], body)) = data.split_first_chunk() else { return None };
+    let body = strip_bom(body);
+    // a few bytes of Avro can pass for a JSON number
+    let is_json = matches!(body.trim_ascii_start().first(), Some(b'{' | b'['));
+    (is_json && serde_json::from_slice::<IgnoredAny>(body).is_ok()).then_some(body)
 }
 
 /// Strips a leading byte-order mark.
