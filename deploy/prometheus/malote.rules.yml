@@ -409,7 +409,7 @@ groups:
           runbook: docs/operating/alarms.md#malotenosagacode
 
       - alert: MaloteCheckFailed
-        expr: max by (service) (malote_findings{kind=~"doctor_fault|contract_violation|relay_warning|pending_replies"}) > 0
+        expr: max by (service) (malote_findings{kind=~"doctor_fault|contract_violation|relay_warning|pending_replies|partitioner_differs"}) > 0
         for: 5m
         labels:
           severity: warning

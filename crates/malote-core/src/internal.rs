@@ -5,7 +5,7 @@
 
 pub use crate::{
     delivery::{
-        Limits, RateLimit, TypeLimit, applies_limits,
+        Limits, OpenTransaction, RateLimit, TypeLimit, applies_limits,
         positions::{AssignedPartition, GroupOffset, Jump, PartitionState, Start, StoredOffset},
         processes_ignoring_limits,
     },
@@ -25,8 +25,8 @@ pub use crate::{
         check_reference, own_transaction, reply_attributes, reply_message, store_result,
     },
     transport::{
-        LostAppend, MemberStatus, Membership, PartitionControl, PartitionOwner, Producer, Receipt, ReceiptIssuer,
-        ReceiptStore, Tracked, is_behind_checkpoint, rewind,
+        LostAppend, MemberStatus, Membership, PartitionControl, PartitionOwner, Placements, Producer, Receipt,
+        ReceiptIssuer, ReceiptStore, StoredPlacement, StoredPlacements, Tracked, is_behind_checkpoint, rewind,
     },
 };
 

@@ -52,14 +52,14 @@ impl Alarm {
 /// The series that show a finding in more detail than `malote_findings`, or that show its effects.
 fn other_series(kind: Kind) -> &'static [&'static str] {
     match kind {
-        Kind::OutboxLag => &["malote_outbox_oldest_age_seconds"],
+        Kind::OutboxLag | Kind::PartitionerUnknown => &["malote_outbox_oldest_age_seconds"],
         Kind::ScheduledLate => &["malote_scheduled_late_seconds"],
         Kind::CircuitBreaker => &["malote_suspended_keys"],
         Kind::DeadLetters => &["malote_dead_letters"],
         Kind::StuckSagas => &[r#"malote_sagas{status="stuck"}"#],
         Kind::StuckFlows => &["malote_stuck_flows"],
         Kind::NoRelay => &["malote_relay_leader"],
-        Kind::Backlog => &["malote_backlog_oldest_age_seconds"],
+        Kind::Backlog | Kind::PartitionBlocked => &["malote_backlog_oldest_age_seconds"],
         Kind::Parked => &["malote_parked_oldest_age_seconds"],
         Kind::NoHandler => &["malote_unhandled_oldest_age_seconds"],
         Kind::PendingActions => &["malote_saga_open_acts"],

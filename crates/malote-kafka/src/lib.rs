@@ -11,8 +11,8 @@
 //!
 //! - **Sending**: idempotent, acks=all, gapless. Every record gets its own report. The first failure ends the
 //!   publisher, so that no later record overtakes it; the relay creates a new one and resends the unconfirmed records.
-//! - **Partitions**: computed here over a pinned count ([`malote_core::partition`]), so a topic that
-//!   grows changes nothing until the count is raised on purpose.
+//! - **Partitions**: computed here, by the topic's [`Partitioner`] and over a count that the publisher's database stores. So a topic
+//!   that grows changes nothing until the count is raised on purpose.
 //! - **Receiving**: a thread per member polls whatever the handlers do. Acknowledgements count only
 //!   under the assignment in which a record was delivered.
 //! - **Rights**: with ACLs, a service needs `Write` on the topics that it publishes to, `Read` and `DescribeConfigs` on
@@ -37,16 +37,21 @@ mod group_admin;
 mod lag;
 mod log;
 mod owners;
+mod partitioner;
 mod publisher;
 mod subscription;
 mod topics;
 
 pub use config::{Builder, ConfigError, OAuthToken};
+pub use partitioner::Partitioner;
 
 use malote_core::{
     BoxFuture, PartitionBacklog, PartitionLag, Publisher, Subscription, TopicRetention, Transport, TransportError,
     inspect::Finding,
-    internal::{PartitionOwner, Tracked, identity::ClaimRegistry, positions::GroupAdmin},
+    internal::{
+        OpenTransaction, PartitionOwner, Placements, StoredPlacements, Tracked, identity::ClaimRegistry,
+        positions::GroupAdmin,
+    },
 };
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
@@ -143,19 +148,40 @@ impl Transport for Kafka {
         })
     }
 
+    fn open_transactions<'a>(
+        &'a self,
+        group: &'a str,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Vec<OpenTransaction>, TransportError>> {
+        Box::pin(async move {
+            let partitions = self.shared.topics.partitions(topics).await?;
+            self.shared.readers.open_transactions(&self.shared.config, group, partitions).await
+        })
+    }
+
     fn doctor<'a>(
         &'a self,
         group: &'a str,
         consumed: &'a [String],
         published: &'a [String],
+        placements: Option<&'a StoredPlacements>,
     ) -> BoxFuture<'a, Result<Vec<Finding>, TransportError>> {
-        Box::pin(self.shared.topics.doctor(group, consumed, published))
+        Box::pin(self.shared.topics.doctor(group, consumed, published, placements))
     }
 
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
+        self.placing_publisher(None)
+    }
+
+    fn placing_publisher(
+        &self,
+        placements: Option<Arc<dyn Placements>>,
+    ) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
         let shared = self.shared.clone();
         shared.claims.forget_cluster();
-        Box::pin(async move { Ok(Box::new(publisher::KafkaPublisher::start(shared).await?) as Box<dyn Publisher>) })
+        Box::pin(async move {
+            Ok(Box::new(publisher::KafkaPublisher::start(shared, placements).await?) as Box<dyn Publisher>)
+        })
     }
 
     fn groups(&self) -> Option<&dyn GroupAdmin> {

@@ -68,6 +68,7 @@ const MIGRATIONS: &[(i32, &str, &str)] = &[
     (38, "idle_sagas", include_str!("../sql/migrations/0038_idle_sagas.sql")),
     (39, "v0_5_0", include_str!("../sql/migrations/0039_v0_5_0.sql")),
     (40, "v0_6_0", include_str!("../sql/migrations/0040_v0_6_0.sql")),
+    (41, "v0_7_0", include_str!("../sql/migrations/0041_v0_7_0.sql")),
 ];
 
 /// What each migration locks of the objects that exist before it, in the order of the first attempt. No release has tables

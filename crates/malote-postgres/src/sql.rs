@@ -100,6 +100,7 @@ static STORE: LazyLock<NamedStatements> = LazyLock::new(|| {
         include_str!("../sql/operations.sql"),
         include_str!("../sql/outbox.sql"),
         include_str!("../sql/pauses.sql"),
+        include_str!("../sql/placements.sql"),
         include_str!("../sql/relay.sql"),
         include_str!("../sql/requests.sql"),
         include_str!("../sql/retention.sql"),

@@ -18,6 +18,7 @@ pub(crate) static STORE: LazyLock<NamedStatements> = LazyLock::new(|| {
         include_str!("../sql/operations.sql"),
         include_str!("../sql/outbox.sql"),
         include_str!("../sql/pauses.sql"),
+        include_str!("../sql/placements.sql"),
         include_str!("../sql/relay.sql"),
         include_str!("../sql/requests.sql"),
         include_str!("../sql/retention.sql"),

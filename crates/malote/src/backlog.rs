@@ -1,10 +1,15 @@
 //! Monitors a service's consumer lag, and detects partitions that make no progress.
 //!
 //! It queries the transport rather than this process, because a partition may belong to a stalled member or to none. If
-//! the oldest unacknowledged record of a partition stays the same, no process of the service is ready.
+//! the oldest unacknowledged record of a partition stays the same, no process of the service is ready. The exception is a
+//! record behind a producer's open transaction: no restart would help, so that is a finding instead.
 
-use crate::{consumer, service::Service, supervise::sleep_in_steps};
-use malote_core::{BoxFuture, PartitionBacklog, PartitionLag, ServiceStore};
+use crate::{
+    consumer::{self, lock},
+    service::Service,
+    supervise::sleep_in_steps,
+};
+use malote_core::{BoxFuture, PartitionBacklog, PartitionLag, ServiceStore, TransportError, internal::OpenTransaction};
 use std::{
     collections::HashMap,
     sync::Arc,
@@ -26,12 +31,58 @@ pub(crate) struct BacklogMonitor<S: ServiceStore> {
 /// The oldest unacknowledged record of each partition.
 type PartitionHeads = HashMap<(String, i32), PartitionHead>;
 
+#[derive(Default)]
 struct PartitionHead {
     offset: i64,
-    /// How long it has been observed at the head.
+    /// How long it has been observed at the head while it could be read.
     stalled_for: Duration,
+    /// How long an open transaction has been hiding it.
+    blocked_for: Duration,
     /// How long it may stay first. Based on the largest backlog seen with it, since those messages may run before it.
     limit: Duration,
+}
+
+impl PartitionHead {
+    /// Adds the time since the previous check, which found the same record.
+    fn wait(&mut self, time: Duration, is_blocked: bool) {
+        if is_blocked {
+            self.blocked_for += time;
+        } else {
+            self.blocked_for = Duration::ZERO;
+            self.stalled_for += time;
+        }
+    }
+}
+
+/// The result of one check.
+struct Measurement {
+    waiting: Vec<PartitionBacklog>,
+    /// Read only if a partition has not advanced since the previous check.
+    open_transactions: Vec<OpenTransaction>,
+}
+
+/// Replaces the heads by those of a check that came `since` after the previous one.
+fn update_heads(heads: &mut PartitionHeads, measured: &Measurement, since: Duration, limit: Duration) {
+    let mut before = std::mem::take(heads);
+    for PartitionBacklog { unread, .. } in &measured.waiting {
+        let at = (unread.topic.clone(), unread.partition);
+        let head = match before.remove(&at) {
+            Some(mut same) if same.offset == unread.offset => {
+                same.wait(since, measured.open_transactions.iter().any(|open| open.blocks(unread)));
+                PartitionHead { limit: limit.max(same.limit), ..same }
+            }
+            _ => PartitionHead { offset: unread.offset, limit, ..PartitionHead::default() },
+        };
+        heads.insert(at, head);
+    }
+}
+
+/// The heads of these partitions.
+fn with_heads<'a>(
+    unread: &'a [PartitionLag],
+    heads: &'a PartitionHeads,
+) -> impl Iterator<Item = (&'a PartitionLag, &'a PartitionHead)> {
+    unread.iter().filter_map(|lag| Some((lag, heads.get(&(lag.topic.clone(), lag.partition))?)))
 }
 
 /// Awaits the transport while calling `heartbeat`, because many brokers, or an unavailable one, can be slow.
@@ -47,7 +98,7 @@ pub(crate) async fn with_heartbeat<T>(mut query: BoxFuture<'_, T>, heartbeat: im
 /// The age of the oldest record or, without a timestamp, how long it has been observed.
 fn oldest(waiting: &[PartitionBacklog], heads: &PartitionHeads) -> Duration {
     let stalled_for = |PartitionLag { topic, partition, .. }: &PartitionLag| {
-        Some(heads.get(&(topic.clone(), *partition))?.stalled_for)
+        heads.get(&(topic.clone(), *partition)).map(|head| head.stalled_for + head.blocked_for)
     };
     waiting.iter().filter_map(|first| first.age.or_else(|| stalled_for(&first.unread))).max().unwrap_or_default()
 }
@@ -96,16 +147,18 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         // a killed process may have left any value in the store
         let mut last_backlog = u64::MAX;
         while !self.stop.is_cancelled() {
-            let query = with_heartbeat(self.service.transport.waiting(name, &topics), &heartbeat);
+            let query = with_heartbeat(Box::pin(self.measure(&topics, &heads)), &heartbeat);
             let Some(result) = self.stop.run_until_cancelled(query).await else { return };
             match &result {
                 Ok(None) => report(None),
-                Ok(Some(waiting)) => {
-                    let unread = &PartitionBacklog::unread(waiting.clone());
+                Ok(Some(measured)) => {
+                    let unread = &PartitionBacklog::unread(measured.waiting.clone());
                     // time in which the transport was down or this process was suspended does not count
                     let since = std::mem::replace(&mut last_check, Instant::now()).elapsed().min(every * 2);
-                    report(self.find_stalled(unread, &mut heads, since, limit(unread)).as_deref());
-                    let oldest = oldest(waiting, &heads);
+                    update_heads(&mut heads, measured, since, limit(unread));
+                    report(self.find_stalled(unread, &heads).as_deref());
+                    self.note_blocked(unread, &heads);
+                    let oldest = oldest(&measured.waiting, &heads);
                     self.gauge("malote_backlog_oldest_age_seconds", oldest.as_secs_f64());
                     let backlog = unread.iter().map(|first| first.records).sum::<u64>();
                     intervals.update(backlog > 0);
@@ -124,6 +177,26 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         }
     }
 
+    /// `None` if the transport cannot tell.
+    async fn measure(&self, topics: &[String], heads: &PartitionHeads) -> Result<Option<Measurement>, TransportError> {
+        let Service { name, transport, .. } = &*self.service;
+        let Some(waiting) = transport.waiting(name, topics).await? else { return Ok(None) };
+        let unread = PartitionBacklog::unread(waiting.clone());
+        let has_not_advanced = with_heads(&unread, heads).any(|(lag, head)| lag.offset == head.offset);
+        let open_transactions = match has_not_advanced {
+            true => transport.open_transactions(name, topics).await?,
+            false => Vec::new(),
+        };
+        Ok(Some(Measurement { waiting, open_transactions }))
+    }
+
+    /// Leaves the partitions that have long been blocked for [`crate::process_findings`].
+    fn note_blocked(&self, unread: &[PartitionLag], heads: &PartitionHeads) {
+        let grace = self.service.settings.timing.blocked_grace;
+        let blocked = with_heads(unread, heads).filter(|(_, head)| head.blocked_for > grace);
+        *lock(&self.service.blocked_partitions) = blocked.map(|(lag, _)| lag.clone()).collect();
+    }
+
     /// How long an effect may queue, if every earlier one uses its whole deadline.
     fn effect_queue_time(&self, unread: &[PartitionLag]) -> Duration {
         if !self.service.has_effects() {
@@ -136,27 +209,10 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         self.service.longest().saturating_mul(u32::try_from(taken).unwrap_or(u32::MAX))
     }
 
-    /// Compares the backlog with the last check, `since` ago. Describes the longest-stalled partition, if any exceeds
-    /// its limit.
-    fn find_stalled(
-        &self,
-        unread: &[PartitionLag],
-        heads: &mut PartitionHeads,
-        since: Duration,
-        limit: Duration,
-    ) -> Option<String> {
-        let before = std::mem::take(heads);
-        let mut longest: Option<(&PartitionLag, Duration)> = None;
-        for first in unread {
-            let at = (first.topic.clone(), first.partition);
-            let same = before.get(&at).filter(|same| same.offset == first.offset);
-            let (stalled_for, limit) =
-                same.map_or((Duration::ZERO, limit), |same| (same.stalled_for + since, limit.max(same.limit)));
-            heads.insert(at, PartitionHead { offset: first.offset, stalled_for, limit });
-            if stalled_for > limit && longest.is_none_or(|(_, time)| time < stalled_for) {
-                longest = Some((first, stalled_for));
-            }
-        }
+    /// Describes the partition that has been stalled for longest, if any has exceeded its limit.
+    fn find_stalled(&self, unread: &[PartitionLag], heads: &PartitionHeads) -> Option<String> {
+        let stalled = with_heads(unread, heads).filter(|(_, head)| head.stalled_for > head.limit);
+        let longest = stalled.map(|(lag, head)| (lag, head.stalled_for)).max_by_key(|(_, time)| *time);
         self.gauge("malote_backlog", unread.iter().map(|first| first.records).sum::<u64>() as f64);
         self.gauge("malote_backlog_stands", if longest.is_some() { 1.0 } else { 0.0 });
         let (PartitionLag { topic, partition, offset, records }, time) = longest?;
@@ -189,10 +245,30 @@ mod tests {
     }
 
     #[test]
+    fn time_behind_an_open_transaction_is_no_stall_even_after_the_transaction_has_ended() {
+        let mut heads = PartitionHeads::new();
+        let mut check = |open: Option<(i32, i64)>| {
+            let unread = PartitionLag { topic: "t".into(), partition: 0, offset: 7, records: 9 };
+            let open = open.map(|(partition, offset)| OpenTransaction { topic: "t".into(), partition, offset });
+            let waiting = vec![PartitionBacklog { unread, age: None }];
+            let measured = Measurement { waiting, open_transactions: Vec::from_iter(open) };
+            update_heads(&mut heads, &measured, CHECK_INTERVAL, CHECK_INTERVAL);
+            let head = &heads[&("t".to_owned(), 0)];
+            (head.stalled_for.as_secs(), head.blocked_for.as_secs())
+        };
+        assert_eq!([None, Some((0, 7)), Some((0, 7)), None].map(&mut check), [(0, 0), (0, 15), (0, 30), (15, 0)]);
+        // the first record precedes the transaction, or is in another partition
+        assert_eq!([Some((0, 8)), Some((1, 7))].map(&mut check), [(30, 0), (45, 0)]);
+    }
+
+    #[test]
     fn what_has_no_time_is_as_old_as_it_was_seen_to_wait() {
         let unread = |partition| PartitionLag { topic: "t".into(), partition, offset: 7, records: 1 };
-        let first =
-            |seconds| PartitionHead { offset: 7, stalled_for: Duration::from_secs(seconds), limit: CHECK_INTERVAL };
+        let first = |seconds| PartitionHead {
+            offset: 7,
+            stalled_for: Duration::from_secs(seconds),
+            ..PartitionHead::default()
+        };
         let heads = PartitionHeads::from([(("t".into(), 0), first(30)), (("t".into(), 1), first(90))]);
         let waiting = |partition, age: Option<u64>| PartitionBacklog {
             unread: unread(partition),

@@ -4,7 +4,7 @@
 
 use crate::{Health, Service, State, consumer::lock, relay::this_process};
 use malote_core::{
-    ServiceStore, StoreError, chain,
+    PartitionLag, ServiceStore, StoreError, chain,
     internal::{InternalStore, StoredFinding, diagnosis::Kind},
 };
 use std::{
@@ -62,6 +62,13 @@ fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<K
         let subject = format!("{}{host}", StoredFinding::throttle_prefix(name, kind));
         found.insert((Kind::TypeThrottled, subject), format!("{kind} is waiting for its limits"));
     }
+    for PartitionLag { topic, partition, offset, records } in lock(&service.blocked_partitions).iter() {
+        let summary = format!(
+            "an open transaction blocks partition {partition} of {topic} at offset {offset}; {name} cannot read {records} records"
+        );
+        // every replica finds the same, so the subject has no host
+        found.insert((Kind::PartitionBlocked, format!("{name} {topic} {partition}")), summary);
+    }
     found
 }
 
@@ -79,7 +86,7 @@ async fn update(
     for ((kind, subject), summary) in current {
         let problem = known.entry((kind, subject.clone())).or_default();
         problem.polls = problem.polls.saturating_add(1);
-        let is_confirmed = problem.polls >= POLLS || kind == Kind::TypeThrottled;
+        let is_confirmed = problem.polls >= POLLS || matches!(kind, Kind::TypeThrottled | Kind::PartitionBlocked);
         if is_confirmed && problem.saved_at.is_none_or(|at| at.elapsed() >= StoredFinding::RENEWAL) {
             store.save_finding(kind, &subject, &summary, None).await?;
             problem.saved_at = Some(Instant::now());

@@ -57,6 +57,8 @@ pub struct Service<S: Store> {
     pub(crate) saga_marks: Vec<String>,
     /// When each throttled type was last seen waiting for its limits.
     pub(crate) reached_limits: std::sync::Mutex<BTreeMap<String, std::time::Instant>>,
+    /// The partitions that an open transaction has blocked for too long.
+    pub(crate) blocked_partitions: std::sync::Mutex<Vec<malote_core::PartitionLag>>,
     pub(crate) positions: positions::PositionSettings,
     pub(crate) guard: Option<GuardFn>,
     pub(crate) settings: Settings,
@@ -136,6 +138,7 @@ impl<S: Store> Service<S> {
             transactional: Vec::new(),
             saga_marks: Vec::new(),
             reached_limits: Default::default(),
+            blocked_partitions: Default::default(),
             positions: Default::default(),
             guard: None,
             settings: Settings::default(),

@@ -67,6 +67,8 @@ pub struct Timing {
     pub janitor_interval: Duration,
     /// How long deadlines wait after an outage.
     pub outage_grace: Duration,
+    /// How long a producer's open transaction may block a partition before that is a finding.
+    pub blocked_grace: Duration,
     /// How long the list of a service's releases is cached. A new release waits twice as long before it consumes.
     pub release_cache: Duration,
     /// The interval between renewals of a process's claim on its store's identity.
@@ -125,6 +127,7 @@ impl Timing {
         startup_retry: Duration::from_millis(50),
         janitor_interval: HOUR,
         outage_grace: Duration::from_millis(200),
+        blocked_grace: Duration::from_secs(1),
         release_cache: Duration::from_millis(100),
         identity_poll: Duration::from_secs(1),
         identity_lease: Duration::from_secs(3),
@@ -174,6 +177,7 @@ impl Default for Timing {
             startup_retry: Duration::from_secs(1),
             janitor_interval: Duration::from_secs(60),
             outage_grace: malote_core::deadlines::SETTLED,
+            blocked_grace: Duration::from_secs(60),
             release_cache: Duration::from_millis(500),
             identity_poll: Duration::from_secs(5),
             identity_lease: Duration::from_secs(12),

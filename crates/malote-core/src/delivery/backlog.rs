@@ -32,6 +32,24 @@ impl PartitionBacklog {
     }
 }
 
+/// The oldest open transaction of any producer in a partition. No consumer gets a record from its offset on until it ends.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OpenTransaction {
+    /// The topic.
+    pub topic: String,
+    /// The partition.
+    pub partition: i32,
+    /// The offset of its first record.
+    pub offset: i64,
+}
+
+impl OpenTransaction {
+    /// Whether it hides the first record of this lag.
+    pub fn blocks(&self, lag: &PartitionLag) -> bool {
+        self.topic == lag.topic && self.partition == lag.partition && self.offset <= lag.offset
+    }
+}
+
 /// A consumer's backlog on the transport, as last observed by one of its processes.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Backlog {

@@ -43,7 +43,7 @@ mod state;
 mod takeover;
 mod timers;
 
-pub use backlog::{Backlog, PartitionBacklog, PartitionLag};
+pub use backlog::{Backlog, OpenTransaction, PartitionBacklog, PartitionLag};
 pub use batch_size::BatchSize;
 pub use breaker::{Breaker, BreakerTiming, FailedAttempt, Pick, Resume};
 pub use call_limit::Load;

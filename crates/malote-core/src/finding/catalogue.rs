@@ -104,6 +104,10 @@ catalogue! {
     /// Two services answer the same command of a saga, so each command is executed twice.
     DuplicateParticipant = "duplicate_participant", Critical,
         advice: "Pause the new participant, and follow \"Move a command to another service\" in the manual. Then verify.";
+    /// The keys in a Kafka topic fit no partitioner that malote knows, so the relay publishes nothing to that topic.
+    PartitionerUnknown = "partitioner_unknown", Critical,
+        advice: "Its events wait in the outbox, because they could overtake the earlier records of their keys.",
+        remedy: "[Set the topic's partitioner](../operating/deployment.md#kafka-partitioners), and restart the relay.";
     /// An event has been unpublished for over a minute.
     OutboxLag = "outbox_lag", Critical,
         remedy: "Check that a relay runs and reaches the transport. Its log names any error.";
@@ -168,6 +172,12 @@ catalogue! {
     /// The relay of an existing table cannot see some rows.
     RelayWarning = "relay_warning", Warning,
         remedy: "Fix what the finding names, such as rows without an ID, or rows that are deleted as they are written.";
+    /// A Kafka topic had keys in other partitions than those to which the relay sends them.
+    PartitionerDiffers = "partitioner_differs", Warning,
+        advice: "Events can overtake another producer's records of the same key. If no other producer writes the \
+                 service's keys, set the partitioner that is in use to clear this finding.",
+        remedy: "[Set the topic's partitioner](../operating/deployment.md#kafka-partitioners). The finding ends when the \
+                 relay next publishes to the topic.";
     /// The last contract check rejected stored messages.
     ContractViolation = "contract_violation", Warning,
         advice: "Do not deploy the checked release until `malote check --store` passes.";
@@ -192,6 +202,10 @@ catalogue! {
     /// No member of the consumer group reads a partition.
     UnownedPartitions = "unowned_partitions", Warning,
         advice: "This is normal during a rebalance. If it lasts, check the service's /ready and its log.";
+    /// A producer's open Kafka transaction has kept a consumer from reading a partition for over a minute.
+    PartitionBlocked = "partition_blocked", Warning,
+        advice: "The consumer continues when that producer commits or aborts, or when its transaction.timeout.ms has \
+                 passed. Kafka's kafka-transactions.sh lists the producers of a partition.";
     /// A message has waited on the transport for over 20 seconds.
     Backlog = "backlog", Warning,
         advice: "The consumer is slow or cannot commit, for example because its database is full, locked or read-only, \

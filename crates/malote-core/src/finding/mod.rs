@@ -77,9 +77,11 @@ impl Kind {
     /// How long a stored finding of this kind lasts; `None` if it lasts until its check passes.
     pub fn lifetime(self) -> Option<Duration> {
         match self {
-            Self::TaskFailing | Self::Overloaded | Self::RelayWarning | Self::TypeThrottled => {
-                Some(StoredFinding::RENEWAL * 3)
-            }
+            Self::TaskFailing
+            | Self::Overloaded
+            | Self::RelayWarning
+            | Self::TypeThrottled
+            | Self::PartitionBlocked => Some(StoredFinding::RENEWAL * 3),
             // each round of the janitor renews it
             Self::PendingReplies => Some(Duration::from_secs(1_800)),
             // the checked release may never be deployed

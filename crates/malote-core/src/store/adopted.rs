@@ -105,6 +105,11 @@ pub trait ClaimSource: Send + Sync + 'static {
     fn identities(&self) -> Option<std::sync::Arc<dyn crate::identity::Identities>> {
         None
     }
+    /// Where the partitioners of topics are stored, if they can be.
+    #[doc(hidden)]
+    fn placements(&self) -> Option<std::sync::Arc<dyn crate::transport::Placements>> {
+        None
+    }
     /// Where the log's receipts are stored, if they can be.
     #[doc(hidden)]
     fn receipt_store(&self) -> Option<&dyn crate::transport::ReceiptStore> {

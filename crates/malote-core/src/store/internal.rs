@@ -4,7 +4,7 @@ use super::{
     Admissions, AnchoredOutbox, Calls, DeferredReplies, Deliveries, Evidence, HasPolls, Lanes, Offsets, OpenFlows,
     Pauses, Requests, SagaLookups, StoredMessages, TextEncoding, executor::Executor,
 };
-use crate::{finding::Incidents, identity::Identities, port::Failovers, routing::RoutingStore};
+use crate::{finding::Incidents, identity::Identities, port::Failovers, routing::RoutingStore, transport::Placements};
 
 /// All internal store traits.
 pub trait InternalStore:
@@ -23,6 +23,7 @@ pub trait InternalStore:
     + Offsets
     + Executor
     + Pauses
+    + Placements
     + Requests
     + RoutingStore
     + SagaLookups
@@ -48,6 +49,7 @@ impl<S> InternalStore for S where
         + Offsets
         + Executor
         + Pauses
+        + Placements
         + Requests
         + RoutingStore
         + SagaLookups

@@ -16,6 +16,7 @@ mod offsets;
 mod open_flows;
 mod parking;
 mod pauses;
+mod placements;
 mod polls;
 mod query;
 mod replayed;

@@ -4,16 +4,18 @@ mod admin;
 mod checkpoint;
 mod group;
 mod log_state;
+mod placement;
 mod receipts;
 
 pub use admin::GroupAdmin;
 pub use checkpoint::{Producer, is_behind_checkpoint, rewind};
 pub use group::{MemberStatus, Membership, PartitionControl, PartitionOwner, Tracked};
 pub use log_state::LogState;
+pub use placement::{Placements, StoredPlacement, StoredPlacements};
 pub use receipts::{LostAppend, Receipt, ReceiptIssuer, ReceiptStore};
 
 use crate::{
-    delivery::{PartitionBacklog, PartitionLag},
+    delivery::{OpenTransaction, PartitionBacklog, PartitionLag},
     event::{Envelope, RawRecord, RecordOffset},
     finding::doctor::Finding,
     port::{BoxFuture, TransportError},
@@ -36,7 +38,7 @@ pub trait Transport: Send + Sync + 'static {
     }
 
     /// Returns the lag of `group` in each partition of these topics that has unacknowledged records, regardless of
-    /// which process owns it. `None` if the transport cannot tell.
+    /// which process owns it. Records behind a producer's open transaction count. `None` if the transport cannot tell.
     #[doc(alias = "lag")]
     fn unread<'a>(
         &'a self,
@@ -58,6 +60,16 @@ pub trait Transport: Send + Sync + 'static {
         })
     }
 
+    /// Returns the open transactions of producers on these topics, with the rights of `group`.
+    #[doc(hidden)]
+    fn open_transactions<'a>(
+        &'a self,
+        _group: &'a str,
+        _topics: &'a [String],
+    ) -> BoxFuture<'a, Result<Vec<OpenTransaction>, TransportError>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
+    }
+
     /// Returns every partition of these topics with the member of `group` that owns it; during a rebalance, none has
     /// an owner. `None` if the transport does not support this.
     #[doc(hidden)]
@@ -69,13 +81,15 @@ pub trait Transport: Send + Sync + 'static {
         Box::pin(std::future::ready(Ok(None)))
     }
 
-    /// Checks the topics that `group` consumes and publishes to, for `malote doctor`. Changes nothing.
+    /// Checks the topics that `group` consumes and publishes to, for `malote doctor`. Changes nothing. `_placements` are those
+    /// of the publisher's database.
     #[doc(hidden)]
     fn doctor<'a>(
         &'a self,
         _group: &'a str,
         _consumed: &'a [String],
         _published: &'a [String],
+        _placements: Option<&'a StoredPlacements>,
     ) -> BoxFuture<'a, Result<Vec<Finding>, TransportError>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
@@ -88,6 +102,15 @@ pub trait Transport: Send + Sync + 'static {
 
     /// Creates a publisher. The relay replaces its publisher after any unknown delivery outcome.
     fn publisher(&self) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>>;
+
+    /// Like [`publisher`](Self::publisher), for a relay whose database stores how each topic's keys are placed.
+    #[doc(hidden)]
+    fn placing_publisher(
+        &self,
+        _placements: Option<Arc<dyn Placements>>,
+    ) -> BoxFuture<'_, Result<Box<dyn Publisher>, TransportError>> {
+        self.publisher()
+    }
 
     /// Whether the transport keeps the checkpoints of relays; see [`producer`](Self::producer).
     #[doc(hidden)]

@@ -139,18 +139,24 @@ impl Builder {
         config
     }
 
+    /// Like [`reader`](Self::reader), for which a partition ends at its oldest open transaction. This one sees beyond that.
+    pub(crate) fn uncommitted_reader(&self, group: &str) -> ClientConfig {
+        let mut config = self.reader(group);
+        config.set("isolation.level", "read_uncommitted");
+        config
+    }
+
     /// For reading the last records of a topic, and for checking rights.
     pub(crate) fn probe(&self, group: &str) -> ClientConfig {
-        let mut config = self.reader(group);
-        config.set("isolation.level", "read_uncommitted").set("queued.min.messages", "1000");
+        let mut config = self.uncommitted_reader(group);
+        config.set("queued.min.messages", "1000");
         config
     }
 
     /// For reading a group's offsets, the bounds of its partitions, and topic ids.
     pub(crate) fn inspector(&self, group: &str) -> ClientConfig {
-        let mut config = self.reader(group);
-        // or a log would end at its oldest open transaction, and an operator may reset a group to beyond that
-        config.set("isolation.level", "read_uncommitted");
+        // an operator may reset a group to beyond an open transaction
+        let mut config = self.uncommitted_reader(group);
         track(&mut config);
         config
     }

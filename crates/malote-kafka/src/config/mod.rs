@@ -13,7 +13,7 @@ pub(crate) use clients::{refused, track};
 pub(crate) use credentials::Credentials;
 pub use token::OAuthToken;
 
-use crate::Kafka;
+use crate::{Kafka, Partitioner};
 use credentials::{Secret, Source};
 use std::{collections::BTreeMap, error::Error, fmt, path::PathBuf, sync::Arc, time::Duration};
 
@@ -27,6 +27,8 @@ pub struct Builder {
     pub(crate) bootstrap: String,
     partitions: Option<u32>,
     topic_partitions: BTreeMap<String, u32>,
+    partitioner: Option<Partitioner>,
+    topic_partitioners: BTreeMap<String, Partitioner>,
     pub(crate) assumed_retention: Option<Duration>,
     pub(crate) replication: i32,
     pub(crate) delivery_limit: Duration,
@@ -85,6 +87,8 @@ impl Builder {
             bootstrap: bootstrap.into(),
             partitions: None,
             topic_partitions: BTreeMap::new(),
+            partitioner: None,
+            topic_partitioners: BTreeMap::new(),
             assumed_retention: None,
             replication: BROKERS_DEFAULT,
             delivery_limit: Duration::from_secs(30),
@@ -98,8 +102,8 @@ impl Builder {
 
     /// Reads `kafka://host:port,host:port?setting=value&…` or a plain `host:port,host:port`.
     ///
-    /// `partitions`, `partitions.TOPIC`, `replication`, `delivery_limit` (seconds), `assumed_retention_days`,
-    /// `token_file` and `password_file` are malote's; every other parameter is passed to librdkafka as
+    /// `partitions`, `partitions.TOPIC`, `partitioner`, `partitioner.TOPIC`, `replication`, `delivery_limit` (seconds),
+    /// `assumed_retention_days`, `token_file` and `password_file` are malote's; every other parameter is passed to librdkafka as
     /// [`Builder::set`] does. Values may be percent-encoded.
     ///
     /// # Errors
@@ -130,7 +134,12 @@ impl Builder {
         if let Some(topic) = key.strip_prefix("partitions.") {
             return Ok(self.topic_partitions(topic, count()?.into()));
         }
+        let partitioner = || Partitioner::parse(&value).ok_or(wrong("partitioner", Partitioner::NAMES));
+        if let Some(topic) = key.strip_prefix("partitioner.") {
+            return Ok(self.topic_partitioner(topic, partitioner()?));
+        }
         Ok(match key {
+            "partitioner" => self.partitioner(partitioner()?),
             "partitions" => self.partitions(count()?.into()),
             "assumed_retention_days" => {
                 let days = positive(&value).ok_or(wrong("assumed_retention_days", "a number of days, at least 1"))?;
@@ -169,6 +178,26 @@ impl Builder {
     /// The partition count that was set for a topic.
     pub(crate) fn configured_partitions(&self, topic: &str) -> Option<u32> {
         self.topic_partitions.get(topic).copied().or(self.partitions)
+    }
+
+    /// Sets the partitioner of all topics that are published to. If a topic had another one, its keys move to other partitions, so let
+    /// its consumers catch up first.
+    ///
+    /// By default, the relay samples a topic's keys before its first record, and stores the partitioner that fits them. It uses
+    /// [`Partitioner::Java`] if they are too few, or if a release before 0.7.0 has published from its database.
+    pub fn partitioner(mut self, partitioner: Partitioner) -> Self {
+        self.partitioner = Some(partitioner);
+        self
+    }
+
+    /// Like [`partitioner`](Self::partitioner), for one topic. It takes precedence.
+    pub fn topic_partitioner(mut self, topic: impl Into<String>, partitioner: Partitioner) -> Self {
+        self.topic_partitioners.insert(topic.into(), partitioner);
+        self
+    }
+
+    pub(crate) fn configured_partitioner(&self, topic: &str) -> Option<Partitioner> {
+        self.topic_partitioners.get(topic).copied().or(self.partitioner)
     }
 
     /// The partition count of a new topic without a setting of its own.
@@ -328,6 +357,8 @@ impl fmt::Debug for Builder {
             .field("bootstrap", &self.bootstrap)
             .field("partitions", &self.partitions)
             .field("topic_partitions", &self.topic_partitions)
+            .field("partitioner", &self.partitioner)
+            .field("topic_partitioners", &self.topic_partitioners)
             .field("replication", &self.replication)
             .field("delivery_limit", &self.delivery_limit)
             .field("set", &self.settings.keys().collect::<Vec<_>>())

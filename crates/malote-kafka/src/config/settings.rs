@@ -27,7 +27,7 @@ const FIXED: &[(&str, &[&str], &str)] = &[
     ("queuing.strategy", &["fifo"], "records leave in the order in which they were sent"),
     ("delivery.report.only.error", &["false"], "every record needs its own report"),
     ("transactional.id", &[], "malote uses no Kafka transactions"),
-    ("partitioner", &[], "the partition is computed by malote, the same for every producer"),
+    ("partitioner", &[], "malote computes the partition; use Builder::partitioner"),
     ("enable.auto.commit", &["false"], "offsets are committed only after the handlers' transactions"),
     ("enable.auto.offset.store", &["false"], "offsets are committed only after the handlers' transactions"),
     ("auto.offset.reset", &["earliest", "smallest", "beginning"], "a group without a position would miss records"),

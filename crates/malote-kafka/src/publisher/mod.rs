@@ -24,10 +24,10 @@ mod delivery_reports;
 mod first_records;
 mod producer;
 
-use crate::KafkaShared;
+use crate::{KafkaShared, topics::Placement};
 use delivery_reports::OpenBatch;
 use first_records::{Enqueued, PendingRecord};
-use malote_core::{BoxFuture, Envelope, Publisher, Report, Reports, TransportError, partition};
+use malote_core::{BoxFuture, Envelope, Publisher, Report, Reports, TransportError, internal::Placements};
 use producer::ProducerHandle;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -43,16 +43,21 @@ const FULL_BUFFER_RETRY: Duration = Duration::from_millis(5);
 pub(crate) struct KafkaPublisher {
     shared: Arc<KafkaShared>,
     producer: ProducerHandle,
-    /// Each topic's partition count, or why nothing is sent to it. A failure stays for this publisher even after its
+    /// The publisher's database, if it has malote's tables.
+    placements: Option<Arc<dyn Placements>>,
+    /// Each topic's placement, or why nothing is sent to it. A failure stays for this publisher even after its
     /// cause is gone: later records must not be stored before the ones that were held back.
-    topics: BTreeMap<String, Result<u32, String>>,
+    topics: BTreeMap<String, Result<Placement, String>>,
 }
 
 impl KafkaPublisher {
-    pub(crate) async fn start(shared: Arc<KafkaShared>) -> Result<Self, TransportError> {
+    pub(crate) async fn start(
+        shared: Arc<KafkaShared>,
+        placements: Option<Arc<dyn Placements>>,
+    ) -> Result<Self, TransportError> {
         shared.config.credentials.ready().await?;
         let producer = ProducerHandle::start(&shared)?;
-        Ok(Self { shared, producer, topics: BTreeMap::new() })
+        Ok(Self { shared, producer, placements, topics: BTreeMap::new() })
     }
 
     async fn send_batch(&mut self, batch: Vec<Envelope>) -> Result<Reports, TransportError> {
@@ -90,11 +95,18 @@ impl KafkaPublisher {
         let mut topics = BTreeSet::new();
         topics.extend(batch.iter().map(|envelope| envelope.topic.as_str()));
         topics.retain(|topic| self.topics.get(*topic).is_none_or(Result::is_ok));
-        for (topic, count) in self.shared.topics.pin(topics).await? {
-            // a count must not change while records are in flight
-            if count.is_err() || !self.topics.contains_key(&topic) {
-                self.topics.insert(topic, count);
-            }
+        self.shared.topics.check(&topics).await?;
+        for topic in topics {
+            let placed = match (self.shared.topics.count(topic), self.topics.get(topic)) {
+                (None, _) => Err(format!("the topic {topic:?} is missing, has no leader, or lacks the right Write")),
+                (Some(count), None) => self.shared.topics.place(topic, count, self.placements.as_deref()).await,
+                // a placement must not change while records are in flight
+                (Some(count), Some(Ok(used))) if count < used.partitions => {
+                    Err(format!("the topic {topic:?} was recreated with fewer partitions"))
+                }
+                (Some(_), Some(_)) => continue,
+            };
+            self.topics.insert(topic.to_owned(), placed);
         }
         Ok(())
     }
@@ -145,11 +157,11 @@ impl KafkaPublisher {
 
     /// A record's partition, or why nothing is sent to its topic.
     fn partition(&self, envelope: &Envelope) -> Result<i32, &str> {
-        let pinned = self.topics.get(&envelope.topic).ok_or("the topic was not checked")?;
-        let count = *pinned.as_ref().map_err(String::as_str)?;
+        let placed = self.topics.get(&envelope.topic).ok_or("the topic was not checked")?;
+        let placement = placed.as_ref().map_err(String::as_str)?;
         let key = malote_core::wire::verbatim::key(envelope).unwrap_or(envelope.key.as_bytes().into());
         // the count is one of Kafka's, which fits
-        Ok(i32::try_from(partition::of_key(&key, count)).unwrap_or(0))
+        Ok(i32::try_from(placement.partition(&key)).unwrap_or(0))
     }
 }
 

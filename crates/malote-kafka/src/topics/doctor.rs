@@ -2,7 +2,7 @@
 
 use super::{
     COMPACTED, Layout, Topics, UNREPLICATED,
-    partition_count::{Detected, detect, outgrown, too_few},
+    placement::{Decision, decide, outgrown},
     probe::{self, Probe},
     retention::Settings,
 };
@@ -12,6 +12,7 @@ use malote_core::{
         Finding,
         Severity::{self, Fault, Fine, Warning},
     },
+    internal::StoredPlacements,
 };
 use std::collections::BTreeSet;
 
@@ -24,6 +25,7 @@ impl Topics {
         group: &str,
         consumed: &[String],
         published: &[String],
+        placements: Option<&StoredPlacements>,
     ) -> Result<Vec<Finding>, TransportError> {
         let topics: Vec<String> =
             consumed.iter().chain(published).cloned().collect::<BTreeSet<_>>().into_iter().collect();
@@ -40,7 +42,7 @@ impl Topics {
                 verdicts.extend(self.check_read(topic).await?);
             }
             if layout.is_led && published.contains(topic) {
-                verdicts.extend(self.check_count(topic, layout.count).await?);
+                verdicts.extend(self.check_placement(topic, layout.count, placements).await);
             }
             if verdicts.is_empty() {
                 let Layout { count, replicas, .. } = layout;
@@ -74,21 +76,38 @@ impl Topics {
         })
     }
 
-    async fn check_count(&self, topic: &str, count: u32) -> Result<Option<Verdict>, TransportError> {
-        let name = topic.to_owned();
-        let used = match self.config.configured_partitions(topic) {
-            Some(count) => Ok(Detected { count, is_uncertain: false }),
-            None => self.probe(probe::GROUP, move |probe| detect(probe, &name, count)).await?,
+    /// Predicts the relay's placement, and compares it with the topic's last records.
+    async fn check_placement(&self, topic: &str, count: u32, stored: Option<&StoredPlacements>) -> Vec<Verdict> {
+        let given = match self.given(topic, count, stored) {
+            Ok(given) => given,
+            Err(why) => return vec![(Fault, why)],
         };
-        Ok(match used {
-            Ok(used) if used.count > count => Some((Fault, too_few(topic, count, used.count))),
-            Ok(used) if used.count < count => Some((Warning, outgrown(topic, count, used.count))),
-            Ok(used) if used.is_uncertain => {
-                Some((Warning, format!("unknown whether partitions were added; grant Read, or set partitions.{topic}")))
+        let sample = match self.sample(topic, count).await {
+            Ok(sample) => sample,
+            Err(error) => return vec![(Warning, format!("unknown how its keys are placed: {error}"))],
+        };
+        let (placement, contradiction, is_count_uncertain) = match decide(topic, &given, &sample) {
+            Decision::Use { placement, contradiction, is_count_uncertain } => {
+                (placement, contradiction, is_count_uncertain)
             }
-            Ok(_) => None,
-            Err(error) => Some((Warning, format!("unknown which partitions are in use: {error}"))),
-        })
+            Decision::Wait(why) => return vec![(Fault, why)],
+        };
+        let mut verdicts = Vec::from_iter(contradiction.map(|says| (Warning, says)));
+        if placement.partitions < count {
+            verdicts.push((Warning, outgrown(topic, count, placement.partitions)));
+        } else if is_count_uncertain {
+            verdicts.push((
+                Warning,
+                format!("unknown whether partitions were added; grant Read, or set partitions.{topic}"),
+            ));
+        }
+        if sample.is_denied && self.config.configured_partitioner(topic).is_none() {
+            verdicts.push((
+                Warning,
+                format!("unknown which partitioner its records have; grant Read, or set partitioner.{topic}"),
+            ));
+        }
+        verdicts
     }
 
     async fn check_group(&self, group: &str, topic: &str) -> Result<Verdict, TransportError> {

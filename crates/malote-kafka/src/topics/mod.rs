@@ -4,9 +4,12 @@
 //! created with the configured count before the first send, and checked periodically.
 
 mod doctor;
-mod partition_count;
+mod placement;
 mod probe;
 mod retention;
+mod sample;
+
+pub(crate) use placement::Placement;
 
 use crate::{
     config::{Builder, ConfigError, refused},
@@ -112,6 +115,16 @@ impl Topics {
     /// A topic's actual partition count, once it has been checked.
     pub(crate) fn count(&self, topic: &str) -> Option<u32> {
         Some(lock(&self.known).get(topic)?.count)
+    }
+
+    /// Asks the brokers for those of these topics that have not been checked.
+    pub(crate) async fn check(&self, topics: &BTreeSet<&str>) -> Result<(), TransportError> {
+        let new = topics.iter().filter(|topic| self.count(topic).is_none());
+        let new: Vec<String> = new.map(|topic| (*topic).to_owned()).collect();
+        if !new.is_empty() {
+            self.note_ready(&new, &self.layouts().await?);
+        }
+        Ok(())
     }
 
     /// Creates what is missing and waits until the brokers show it. A topic that fails does not stop the others.

@@ -125,7 +125,7 @@ async fn read_and_write_are_enough_and_what_is_missing_is_named() {
     member.close().await;
 
     let faults = async |group, consumed: &[&str]| {
-        let findings = kafka.doctor(group, &names(consumed), &names(&["out"])).await.unwrap();
+        let findings = kafka.doctor(group, &names(consumed), &names(&["out"]), None).await.unwrap();
         assert!(findings.iter().any(|finding| finding.says.starts_with("both: unknown retention")), "{findings:#?}");
         Vec::from_iter(findings.into_iter().filter(|finding| finding.grade == Severity::Fault).map(|fault| fault.says))
     };

@@ -7,3 +7,5 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON malote.dead, malote.lane, malote.skipped
 GRANT SELECT, INSERT, UPDATE, DELETE ON malote.setting, malote.finding TO :"role";
 -- Report records that the PostgreSQL log has lost.
 GRANT SELECT, INSERT ON malote.incident TO :"role";
+-- Store the partitioners of Kafka topics.
+GRANT SELECT, INSERT, UPDATE ON malote.placement TO :"role";

@@ -39,7 +39,7 @@ use malote_core::{
     ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, Class, DeadLetter, GivenUpBy, ReadRow, StoreError,
     TableStatus,
     inspect::LeaderProcess,
-    internal::{Receipt, ReceiptStore, UnmarkedRows, identity::Identities},
+    internal::{Placements, Receipt, ReceiptStore, UnmarkedRows, identity::Identities},
     wire::verbatim::is_topic,
 };
 use mark::Marking;
@@ -77,6 +77,7 @@ pub struct Adopted {
     names_process: bool,
     records_incidents: bool,
     has_identity: bool,
+    has_placements: bool,
     /// The table's insert and delete counts when it was adopted.
     before: (i64, i64),
     seen: Arc<Seen>,
@@ -164,6 +165,7 @@ impl Adopted {
             time_mark: if let Marking::Time(column) = roles.marking { Some(column.clone()) } else { None },
             names_process: about.try_get("names_process")?,
             has_identity: about.try_get("has_identity")?,
+            has_placements: about.try_get("has_placements")?,
             records_incidents: about.try_get("records_incidents")?,
             before: (0, 0),
             seen: Arc::default(),
@@ -386,6 +388,10 @@ impl ClaimSource for Adopted {
 
     fn identities(&self) -> Option<Arc<dyn Identities>> {
         self.has_identity.then(|| Postgres { inner: self.inner.clone() }.identities())
+    }
+
+    fn placements(&self) -> Option<Arc<dyn Placements>> {
+        self.has_placements.then(|| Postgres { inner: self.inner.clone() }.placements())
     }
 
     fn receipt_store(&self) -> Option<&dyn ReceiptStore> {

@@ -50,6 +50,7 @@ const TABLES: &[&str] = &[
     "incident",
     "finding",
     "difference",
+    "placement",
     "consumer_offset",
     "store_identity",
     "registration",

@@ -142,6 +142,7 @@ impl Transport for Log {
         _group: &'a str,
         _consumed: &'a [String],
         _published: &'a [String],
+        _placements: Option<&'a malote_core::internal::StoredPlacements>,
     ) -> BoxFuture<'a, Result<Vec<Finding>, TransportError>> {
         Box::pin(async move { Ok(self.status().await?.findings) })
     }

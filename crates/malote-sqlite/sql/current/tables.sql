@@ -497,6 +497,15 @@ CREATE TABLE malote_incident (
     detail  TEXT NOT NULL
 );
 
+-- How the relay distributes each Kafka topic's keys. The topic `*` marks a database from which a release before 0.7.0 has
+-- published, with Java's hash on every topic.
+CREATE TABLE malote_placement (
+    topic       TEXT PRIMARY KEY,
+    partitioner TEXT NOT NULL,
+    -- how many partitions are used; NULL for `*`
+    partitions  INTEGER
+) WITHOUT ROWID;
+
 -- What commands and running processes have found, for the diagnosis.
 CREATE TABLE malote_finding (
     kind       TEXT NOT NULL,

@@ -33,6 +33,7 @@ const MIGRATIONS: &[(i64, &str, &str)] = &[
     (22, "replies", include_str!("../../sql/migrations/0022_replies.sql")),
     (23, "idle_sagas", include_str!("../../sql/migrations/0023_idle_sagas.sql")),
     (24, "v0_5_0", include_str!("../../sql/migrations/0024_v0_5_0.sql")),
+    (25, "v0_7_0", include_str!("../../sql/migrations/0025_v0_7_0.sql")),
 ];
 
 /// The version of the tables that this library knows.

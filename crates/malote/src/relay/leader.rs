@@ -65,6 +65,7 @@ impl<S: Store> Relay<S> {
             service: service.name.clone(),
             transport: service.transport.clone(),
             producer: producer.clone(),
+            placements: self.position.internal().map(|store| store.placements()),
             deadline: settings.sending.deadline,
             counters: self.counters.clone(),
             traffic: service.traffic.clone(),

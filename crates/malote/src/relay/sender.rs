@@ -65,7 +65,7 @@ async fn send_until_failure(
     let opening = async {
         match &context.producer {
             Some(producer) => Ok(producer.publisher()),
-            None => context.transport.publisher().await,
+            None => context.transport.placing_publisher(context.placements.clone()).await,
         }
     };
     let mut publisher = match tokio::time::timeout(context.deadline, opening).await {

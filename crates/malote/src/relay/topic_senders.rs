@@ -5,7 +5,11 @@
 use super::counters::Counters;
 use super::sender::{SenderEvent, SenderMessage, send_all};
 use crate::{routing::TrafficMeter, supervise::Heartbeat};
-use malote_core::{Row, Transport, internal::Producer, retry::Backoff};
+use malote_core::{
+    Row, Transport,
+    internal::{Placements, Producer},
+    retry::Backoff,
+};
 use std::{
     collections::{BTreeMap, BTreeSet},
     panic::resume_unwind,
@@ -20,6 +24,8 @@ pub(super) struct SendContext {
     pub transport: Arc<dyn Transport>,
     /// The relay's session, on a transport that keeps checkpoints.
     pub producer: Option<Arc<dyn Producer>>,
+    /// `None` for a store that is not part of malote.
+    pub placements: Option<Arc<dyn Placements>>,
     pub deadline: Duration,
     pub counters: Counters,
     pub traffic: Arc<TrafficMeter>,

@@ -11,6 +11,7 @@ mod fill;
 mod function_sagas;
 mod functions;
 mod open;
+mod placements;
 mod recovery;
 mod release;
 mod requests;

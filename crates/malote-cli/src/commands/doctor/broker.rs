@@ -12,8 +12,8 @@ use malote::{
     inspect::{Finding, Severity},
     topology::ServiceTopology,
 };
-use malote_core::TopicRetention;
-use std::{sync::Arc, time::Duration};
+use malote_core::{TopicRetention, internal::StoredPlacements};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 /// Longer than the transport's own timeouts, whose errors name the cause.
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -31,6 +31,7 @@ pub async fn check(
     opened: Result<Option<Arc<dyn Transport>>, CommandError>,
     services: &[String],
     topics: &[String],
+    placements: &BTreeMap<String, StoredPlacements>,
 ) -> Vec<ServiceRow<Finding>> {
     let for_all = |finding: Finding| {
         services.iter().map(|service| ServiceRow { service: service.clone(), row: finding.clone() }).collect()
@@ -51,7 +52,7 @@ pub async fn check(
     let topology = sources::topology().inspect_err(|error| say(&format!("malote: {error}"))).unwrap_or_default();
     let checks = services.iter().map(async |name| {
         let flow = topology.services.iter().find(|service| service.name == *name);
-        ServiceRow::all(name.clone(), check_service(&*transport, name, flow, topics).await)
+        ServiceRow::all(name.clone(), check_service(&*transport, name, flow, topics, placements.get(name)).await)
     });
     join_all(checks).await.into_iter().flatten().collect()
 }
@@ -61,13 +62,17 @@ async fn check_service(
     name: &str,
     flow: Option<&ServiceTopology>,
     topics: &[String],
+    placements: Option<&StoredPlacements>,
 ) -> Vec<Finding> {
     let mut findings = vec![finding(Severity::Fine, "broker", format!("{} is reachable", transport.system()))];
     if flow.is_none() && topics.is_empty() {
         // the findings of the PostgreSQL log do not depend on topics
         if transport.keeps_checkpoints() {
             findings.extend(
-                transport.doctor(name, &[], &[]).await.unwrap_or_else(|error| vec![unknown("log", &chain(&error))]),
+                transport
+                    .doctor(name, &[], &[], None)
+                    .await
+                    .unwrap_or_else(|error| vec![unknown("log", &chain(&error))]),
             );
         }
         findings.push(unknown("topics", "no flow document names them (see `malote map --help`), or use --topic"));
@@ -75,7 +80,7 @@ async fn check_service(
     }
     let consumed = flow.map(ServiceTopology::topics).unwrap_or_default();
     let published = [&flow.map(ServiceTopology::emitted_topics).unwrap_or_default(), topics].concat();
-    let checked = transport.doctor(name, &consumed, &published).await;
+    let checked = transport.doctor(name, &consumed, &published, placements).await;
     findings.extend(checked.unwrap_or_else(|error| vec![unknown("topics", &chain(&error))]));
     if !consumed.is_empty() {
         findings.push(match transport.keeps(&consumed).await {

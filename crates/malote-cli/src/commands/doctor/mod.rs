@@ -16,6 +16,8 @@ use crate::{
 };
 use malote::inspect::{Finding, Severity};
 use malote_console::secrets::redacted;
+use std::collections::BTreeMap;
+use tokio::sync::Mutex;
 
 /// Check the database and the broker: connections, versions, rights, settings
 ///
@@ -42,12 +44,21 @@ pub struct Args {
 
 pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let settings = settings::get()?;
-    let check = async |name: &str, url: &Url, store: &Store| match (&settings.service(name).relay, url, store) {
-        #[cfg(not(files_only))]
-        (Some(relay), Url::Postgres(server), Store::Postgres(store)) if relay.table.is_some() => {
-            Ok(Box::pin(table::check(store, server, relay)).await)
+    let placements = Mutex::new(BTreeMap::new());
+    let check = async |name: &str, url: &Url, store: &Store| {
+        // without them, the check of a topic assumes a relay that stores none
+        if let Some(store) = store.inspect().internal()
+            && let Ok(Some(stored)) = store.stored_placements().await
+        {
+            placements.lock().await.insert(name.to_owned(), stored);
         }
-        _ => store.inspect().doctor().await,
+        match (&settings.service(name).relay, url, store) {
+            #[cfg(not(files_only))]
+            (Some(relay), Url::Postgres(server), Store::Postgres(store)) if relay.table.is_some() => {
+                Ok(Box::pin(table::check(store, server, relay)).await)
+            }
+            _ => store.inspect().doctor().await,
+        }
     };
     let mut results = args.database.query_any_version(check).await?;
     let mut found = results.take_rows();
@@ -60,7 +71,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     });
     let services: Vec<_> = args.database.services().await?.into_iter().map(|(name, _)| name).collect();
     let transport = args.database.transport(args.transport.as_deref()).await;
-    let of_broker = broker::check(transport, &services, &args.topic).await;
+    let of_broker = broker::check(transport, &services, &args.topic, &placements.into_inner()).await;
     let mut findings: Vec<_> = unavailable.chain(found).chain(of_broker).collect();
     // the worst first, and otherwise as the services gave them
     findings.sort_by_key(|of| std::cmp::Reverse(of.row.grade));

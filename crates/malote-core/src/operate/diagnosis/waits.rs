@@ -86,6 +86,7 @@ impl Waits<'_> {
             () if service.is_down() => "The service is not running.",
             () if super::identity::awaits_choice(service) => "The consumer is held back.",
             () if service.has_stored(Kind::Overloaded) => "Its application is overloaded.",
+            () if service.has_stored(Kind::PartitionBlocked) => "A producer's open transaction blocks a partition.",
             () => Kind::Backlog.entry().advice,
         };
         let findings = service.backlogs.iter().filter(|of| !service.is_paused(&of.consumer)).filter_map(|of| {

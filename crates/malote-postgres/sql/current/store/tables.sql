@@ -630,6 +630,15 @@ CREATE TABLE malote.incident (
     detail  text        NOT NULL
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
+-- How the relay distributes each Kafka topic's keys. The topic `*` marks a database from which a release before 0.7.0 has
+-- published, with Java's hash on every topic.
+CREATE TABLE malote.placement (
+    topic       text PRIMARY KEY,
+    partitioner text NOT NULL,
+    -- how many partitions are used; NULL for `*`
+    partitions  bigint
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+
 -- What commands and running processes have found, for the diagnosis.
 CREATE TABLE malote.finding (
     kind       text        NOT NULL,

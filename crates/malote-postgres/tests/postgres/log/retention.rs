@@ -52,7 +52,7 @@ async fn a_group_with_a_backlog_blocks_retention_and_is_named() {
     ensure(&fixture.log, &["unread"]).await;
     publish(&fixture.log, numbers("unread", 0..3)).await;
     fixture.pass_days(8, 6).await;
-    let findings = fixture.log.doctor("live", &[], &[]).await.unwrap();
+    let findings = fixture.log.doctor("live", &[], &[], None).await.unwrap();
     let warnings: Vec<_> = findings.iter().filter(|finding| finding.grade > Severity::Fine).map(|f| &f.says).collect();
     assert!(
         matches!(warnings[..], [says] if says.contains("\"retired\"") && !says.contains("\"live\"")),

@@ -16,7 +16,8 @@ use super::{AdoptedRelay, Counters};
 use crate::telemetry::metrics::messaging;
 use futures::{FutureExt as _, StreamExt as _, future::RemoteHandle, stream::FuturesUnordered};
 use malote_core::{
-    ClaimSource, ClaimedRow, Envelope, Failure, Publisher, ReadRow, Report, Transport, TransportError, retry::Backoff,
+    ClaimSource, ClaimedRow, Envelope, Failure, Publisher, ReadRow, Report, Transport, TransportError,
+    internal::Placements, retry::Backoff,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -57,6 +58,7 @@ pub(super) struct Producers {
 
 struct SendContext {
     transport: Arc<dyn Transport>,
+    placements: Option<Arc<dyn Placements>>,
     /// The timeout for the transport's reports.
     deadline: Duration,
     counters: Counters,
@@ -78,7 +80,12 @@ struct TopicSend {
 impl Producers {
     pub(super) fn new<C: ClaimSource>(relay: &AdoptedRelay<C>, counters: Counters) -> Self {
         Self {
-            context: Arc::new(SendContext { transport: relay.transport.clone(), deadline: relay.deadline, counters }),
+            context: Arc::new(SendContext {
+                transport: relay.transport.clone(),
+                placements: relay.source.placements(),
+                deadline: relay.deadline,
+                counters,
+            }),
             backoff: relay.backoff,
             shared: Producer::default(),
             known: BTreeSet::new(),
@@ -251,7 +258,7 @@ impl SendContext {
             let mut producer = producer.lock().await;
             let publisher = match &mut *producer {
                 Some(publisher) => publisher,
-                none => none.insert(self.transport.publisher().await?),
+                none => none.insert(self.transport.placing_publisher(self.placements.clone()).await?),
             };
             publisher.send(batch.clone()).await?
         };

@@ -2,7 +2,9 @@
 
 mod move_to_kafka;
 mod offsets;
+mod open_transactions;
 mod outage;
+mod partitioners;
 mod prefixed;
 mod topics;
 

@@ -1,0 +1,83 @@
+//! Implements [`Placements`] for every store.
+
+use super::{Evidence, Query, executor::Executor, inspect::Inspect};
+use crate::{
+    finding::Kind,
+    port::{Columns, InspectFuture, Unreadable},
+    store::executor::RowSink,
+    transport::{Placements, StoredPlacement, StoredPlacements},
+};
+use std::sync::Arc;
+
+/// The topic of the row that the migration adds to a database that has published before. No topic can have this name.
+const INHERITED: &str = "*";
+
+impl RowSink for StoredPlacements {
+    fn accept(&mut self, row: &dyn Columns) -> Result<(), Unreadable> {
+        let topic: String = row.get("topic")?;
+        if topic == INHERITED {
+            self.is_inherited = true;
+        } else {
+            let placement =
+                StoredPlacement { partitioner: row.get("partitioner")?, partitions: row.get("partitions")? };
+            self.topics.insert(topic, placement);
+        }
+        Ok(())
+    }
+}
+
+impl<S: Executor + Evidence + Inspect + Clone + 'static> Placements for S {
+    fn placements(&self) -> Arc<dyn Placements> {
+        Arc::new(self.clone())
+    }
+
+    fn stored_placements(&self) -> InspectFuture<'_, Option<StoredPlacements>> {
+        Box::pin(async move {
+            let mut stored = StoredPlacements::default();
+            let listed = self.run_query("reading the topics' partitioners", Query::new("list_placements"), &mut stored);
+            match listed.await {
+                Ok(()) => Ok(Some(stored)),
+                Err(error) => match self.tables().await {
+                    Ok((version, known)) if version < known => Ok(None),
+                    _ => Err(error),
+                },
+            }
+        })
+    }
+
+    fn save_placement<'a>(
+        &'a self,
+        topic: &'a str,
+        placement: &'a StoredPlacement,
+        before: Option<&'a StoredPlacement>,
+    ) -> InspectFuture<'a, bool> {
+        let save = Query::new("save_placement")
+            .bind(topic)
+            .bind(&placement.partitioner)
+            .bind(placement.partitions)
+            .bind(before.map(|before| &before.partitioner))
+            .bind(before.map(|before| before.partitions));
+        Box::pin(async move {
+            let mut tx = self.begin_action("storing a topic's partitioner").await?;
+            let is_saved = tx.execute(save).await? > 0;
+            tx.end(true).await?;
+            Ok(is_saved)
+        })
+    }
+
+    fn report_partitioner<'a>(&'a self, topic: &'a str, finding: Option<(Kind, &'a str)>) -> InspectFuture<'a, ()> {
+        Box::pin(async move {
+            if let Some((kind, summary)) = finding {
+                self.save_finding(kind, topic, summary, None).await?;
+            }
+            let stored = self.stored_findings().await?;
+            for kind in [Kind::PartitionerUnknown, Kind::PartitionerDiffers] {
+                let is_stored = stored.iter().any(|stored| stored.kind == kind.as_str() && stored.subject == topic);
+                if is_stored && finding.is_none_or(|(found, _)| found != kind) {
+                    self.remove_finding(kind, topic).await?;
+                }
+            }
+            Ok(())
+        })
+    }
+}

@@ -1,0 +1,39 @@
+//! What a publisher's database stores about the partitions of its topics, so that a restart moves no key.
+
+use crate::{finding::Kind, port::InspectFuture};
+use std::{collections::BTreeMap, sync::Arc};
+
+/// How the keys of a topic are distributed over its partitions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StoredPlacement {
+    /// The transport's name of the hash.
+    pub partitioner: String,
+    /// How many of the topic's partitions are used.
+    pub partitions: u32,
+}
+
+/// All placements of a database.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct StoredPlacements {
+    /// By topic.
+    pub topics: BTreeMap<String, StoredPlacement>,
+    /// Whether a release that stored no placements has published from this database. It used Java's hash on every topic.
+    pub is_inherited: bool,
+}
+
+/// The table `placement`.
+pub trait Placements: Send + Sync {
+    /// A handle that a publisher can keep.
+    fn placements(&self) -> Arc<dyn Placements>;
+    /// `None` if the database has not been migrated to a version with the table.
+    fn stored_placements(&self) -> InspectFuture<'_, Option<StoredPlacements>>;
+    /// Stores a topic's placement durably, if it still has the placement `before`. Returns whether it had.
+    fn save_placement<'a>(
+        &'a self,
+        topic: &'a str,
+        placement: &'a StoredPlacement,
+        before: Option<&'a StoredPlacement>,
+    ) -> InspectFuture<'a, bool>;
+    /// Replaces the finding about a topic's partitioner by this kind and summary, or removes it.
+    fn report_partitioner<'a>(&'a self, topic: &'a str, finding: Option<(Kind, &'a str)>) -> InspectFuture<'a, ()>;
+}

@@ -1,0 +1,297 @@
+//! Infers from a topic's last records which partitioner and which partition count have placed its keys.
+
+use super::probe::Probe;
+use crate::{Partitioner, config::DEFAULT_PARTITIONS};
+use bytes::Bytes;
+use malote_core::Delivery;
+use rdkafka::error::KafkaResult;
+use std::{collections::BTreeMap, ops::Range};
+
+/// How many records of each partition are examined at first.
+const FIRST_RECORDS: i64 = 16;
+/// The limits of a second, larger sample of a topic.
+const MAX_RECORDS: i64 = 2048;
+const MAX_BYTES: usize = 16 << 20;
+/// A partitioner is adopted only if a wrong one would explain as many keys once in 2²⁴ samples. With 6 partitions that takes 10 keys.
+const CONVINCING_BITS: f64 = 24.0;
+/// The share of the keys that it must explain. A few records may have been written with an explicit partition.
+const CONVINCING_SHARE: f64 = 0.9;
+/// How many keys must contradict every partitioner before a topic is left alone.
+const CONTRADICTING_KEYS: usize = 5;
+
+/// A key's hash under each of [`Partitioner::ALL`], and the partition in which it was found.
+type FoundKey = ([u32; Partitioner::ALL.len()], u32);
+/// A key's hash under one partitioner, and its partition.
+type PlacedKey = (u32, u32);
+
+#[derive(Default)]
+pub(super) struct Sample {
+    /// Whether each partition has ever had a record.
+    written: Vec<bool>,
+    /// The distinct keys, each with whether malote has written it.
+    keys: BTreeMap<FoundKey, bool>,
+    /// Whether it lacks the keys for want of the right `Read`.
+    pub(super) is_denied: bool,
+}
+
+/// What a sample says about a topic's partitioner.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Evidence {
+    /// This partitioner explains nearly all keys, and they are too many for a coincidence.
+    Fits(Partitioner),
+    /// Several keys contradict each partitioner.
+    FitsNone,
+    TooFewKeys,
+}
+
+/// The partition count that a sample suggests.
+pub(super) struct InferredCount {
+    pub(super) count: u32,
+    /// Earlier records may have been placed by another count, and no sampled record rules that out.
+    pub(super) is_uncertain: bool,
+}
+
+/// How well a partitioner explains the keys.
+#[derive(Clone, Copy, Default)]
+struct Fit {
+    explained: usize,
+    /// How unlikely that is for a wrong partitioner.
+    bits: f64,
+}
+
+impl Sample {
+    pub(super) fn take(probe: &Probe, topic: &str, count: u32) -> KafkaResult<Self> {
+        let bounds = probe.bounds(topic, count)?;
+        let mut sample = Self { written: bounds.iter().map(|offsets| offsets.end > 0).collect(), ..Self::default() };
+        if count == 1 || bounds.iter().all(Range::is_empty) {
+            return Ok(sample);
+        }
+        let bytes = sample.add_last_records(probe, topic, &bounds, FIRST_RECORDS)?;
+        // a topic with few partitions or busy keys needs more records
+        let affordable = FIRST_RECORDS * i64::try_from(MAX_BYTES / bytes.max(1)).unwrap_or(0);
+        let more = (MAX_RECORDS / i64::from(count)).min(affordable);
+        let has_more = bounds.iter().any(|offsets| offsets.end - offsets.start > FIRST_RECORDS);
+        if has_more && more > FIRST_RECORDS && !sample.is_denied && sample.evidence() == Evidence::TooFewKeys {
+            sample.add_last_records(probe, topic, &bounds, more)?;
+        }
+        Ok(sample)
+    }
+
+    /// Reads the last `most` records of each partition, and returns the size of their payloads.
+    fn add_last_records(&mut self, probe: &Probe, topic: &str, bounds: &[Range<i64>], most: i64) -> KafkaResult<usize> {
+        let select = |found: Delivery| Some((found.record.payload.as_ref().map_or(0, Bytes::len), found_key(found)));
+        let found = probe.tail(topic, bounds, most, select)?;
+        self.is_denied = found.is_none();
+        let (sizes, keys): (Vec<_>, Vec<_>) = found.into_iter().flatten().unzip();
+        for (key, is_own) in keys.into_iter().flatten() {
+            *self.keys.entry(key).or_default() |= is_own;
+        }
+        Ok(sizes.into_iter().sum())
+    }
+
+    pub(super) fn keys(&self) -> usize {
+        self.keys.len()
+    }
+
+    fn count(&self) -> u32 {
+        u32::try_from(self.written.len()).unwrap_or(u32::MAX)
+    }
+
+    fn placed_by(&self, partitioner: Partitioner) -> impl Iterator<Item = (PlacedKey, bool)> {
+        self.keys.iter().map(move |((hashes, partition), is_own)| ((hashes[partitioner as usize], *partition), *is_own))
+    }
+
+    /// Of two that fit equally, the earlier in [`Partitioner::ALL`] counts: Sarama's two are the same on two partitions.
+    pub(super) fn evidence(&self) -> Evidence {
+        let mut best: Option<(Partitioner, Fit)> = None;
+        for partitioner in Partitioner::ALL {
+            if let Some(fit) = self.convincing_fit(partitioner)
+                && best.is_none_or(|(_, best)| fit.explained > best.explained)
+            {
+                best = Some((partitioner, fit));
+            }
+        }
+        if let Some((partitioner, _)) = best {
+            return Evidence::Fits(partitioner);
+        }
+        let fits = Partitioner::ALL.into_iter().flat_map(|partitioner| self.fits(partitioner));
+        let explained = fits.map(|fit| fit.explained).max().unwrap_or(0);
+        if self.keys() - explained >= CONTRADICTING_KEYS { Evidence::FitsNone } else { Evidence::TooFewKeys }
+    }
+
+    /// How many keys are in another partition than this partitioner's, if it uses `used` of them. Keys from before partitions were
+    /// added do not count, if the sample proves that.
+    pub(super) fn contradicting(&self, partitioner: Partitioner, used: u32) -> usize {
+        let explained = self.fit(partitioner, used.min(self.count())).explained;
+        self.keys() - self.convincing_fit(partitioner).map_or(explained, |fit| fit.explained.max(explained))
+    }
+
+    fn convincing_fit(&self, partitioner: Partitioner) -> Option<Fit> {
+        let needed = self.keys() as f64 * CONVINCING_SHARE;
+        let convincing =
+            self.fits(partitioner).filter(|fit| fit.bits >= CONVINCING_BITS && fit.explained as f64 >= needed);
+        convincing.max_by_key(|fit| fit.explained)
+    }
+
+    /// One fit for each count that the topic may have had before partitions were added.
+    fn fits(&self, partitioner: Partitioner) -> impl Iterator<Item = Fit> {
+        (1..=self.count()).map(move |earlier| self.fit(partitioner, earlier))
+    }
+
+    /// A key is explained if today's count or the `earlier` one leads to its partition.
+    fn fit(&self, partitioner: Partitioner, earlier: u32) -> Fit {
+        let count = self.count();
+        let mut fit = Fit::default();
+        for ((hash, partition), _) in self.placed_by(partitioner) {
+            if hash % count != partition && hash % earlier != partition {
+                continue;
+            }
+            let mut chance = 1.0 / f64::from(count);
+            if partition < earlier && earlier < count {
+                chance += 1.0 / f64::from(earlier);
+            }
+            fit.explained += 1;
+            fit.bits -= chance.min(1.0).log2();
+        }
+        fit
+    }
+
+    /// The topic's own count, unless malote's records were placed by a smaller one: then partitions were added, and using them would
+    /// move keys. Other producers' records do not count, because those use added partitions at once.
+    pub(super) fn count_in_use(&self, partitioner: Partitioner) -> InferredCount {
+        let own = self.placed_by(partitioner).filter(|(_, is_own)| *is_own).map(|(key, _)| key);
+        infer_count(&self.written, &Vec::from_iter(own))
+    }
+}
+
+/// `None` for a record without a key, which clients place at random.
+fn found_key(Delivery { place, record }: Delivery) -> Option<(FoundKey, bool)> {
+    let names = record.headers.iter().map(|(name, _)| name.as_str()).take(6);
+    let is_own = names.eq(["ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "ce_partitionkey"]);
+    let key = record.key.filter(|key| !key.is_empty())?;
+    Some(((Partitioner::ALL.map(|partitioner| partitioner.hash(&key)), place.partition.cast_unsigned()), is_own))
+}
+
+fn infer_count(written: &[bool], own: &[PlacedKey]) -> InferredCount {
+    let count = u32::try_from(written.len()).unwrap_or(u32::MAX);
+    let used = likeliest_count(count, written, own);
+    let is_confirmed = !own.is_empty() && own.iter().all(|(hash, at)| hash % used == *at);
+    // earlier releases used the default count on every topic
+    let may_differ = count > DEFAULT_PARTITIONS || written.last() == Some(&false) || !own.is_empty();
+    InferredCount { count: used, is_uncertain: !is_confirmed && may_differ && written.contains(&true) }
+}
+
+/// The most likely count that explains all placements. `written` says which partitions have ever had a record.
+fn likeliest_count(count: u32, written: &[bool], placements: &[PlacedKey]) -> u32 {
+    // the only evidence without the right to read: the default partitions are in use, and no others
+    let is_default = (0..).zip(written).all(|(partition, written)| *written == (partition < DEFAULT_PARTITIONS));
+    let default = DEFAULT_PARTITIONS.min(count);
+    let mut candidates = is_default.then_some(default).into_iter().chain([count, default]).chain((1..count).rev());
+    candidates.find(|used| placements.iter().all(|(hash, partition)| hash % used == *partition)).unwrap_or(count)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// So many random keys, each in the partition that `place` gives it by its number.
+    fn sample(random: &mut fastrand::Rng, count: u32, keys: usize, place: impl Fn(usize, &[u8]) -> u32) -> Sample {
+        let mut sample = Sample { written: vec![true; count as usize], ..Sample::default() };
+        for number in 0..keys {
+            let key = format!("order-{}", random.u64(..)).into_bytes();
+            sample
+                .keys
+                .insert((Partitioner::ALL.map(|partitioner| partitioner.hash(&key)), place(number, &key)), false);
+        }
+        sample
+    }
+
+    #[test]
+    fn many_keys_tell_their_partitioner_and_few_keys_never_tell_a_wrong_one() {
+        let mut random = fastrand::Rng::with_seed(100);
+        for _ in 0..600 {
+            let (count, keys) = (random.u32(2..30), random.usize(..80));
+            let partitioner = random.choice(Partitioner::ALL).unwrap();
+            let sample = sample(&mut random, count, keys, |_, key| partitioner.hash(key) % count);
+            match sample.evidence() {
+                Evidence::Fits(found) => {
+                    assert_eq!(sample.contradicting(found, count), 0, "{found:?}, {partitioner:?}")
+                }
+                Evidence::TooFewKeys => assert!(keys < 24, "{keys} keys in {count} partitions"),
+                Evidence::FitsNone => panic!("{partitioner:?} has placed {keys} keys in {count} partitions"),
+            }
+            assert!(count == 2 || keys < 60 || sample.evidence() == Evidence::Fits(partitioner));
+        }
+    }
+
+    #[test]
+    fn added_partitions_and_a_few_stray_records_do_not_hide_the_partitioner() {
+        let mut random = fastrand::Rng::with_seed(101);
+        for partitioner in Partitioner::ALL {
+            for (before, count) in [(1, 6), (3, 8), (6, 12), (10, 11)] {
+                let used = |number: usize| if number < 40 { before } else { count };
+                let grown = sample(&mut random, count, 100, |number, key| partitioner.hash(key) % used(number));
+                assert_eq!(
+                    (grown.evidence(), grown.contradicting(partitioner, count)),
+                    (Evidence::Fits(partitioner), 0)
+                );
+            }
+            let stray = sample(&mut random, 12, 100, |number, key| match number {
+                ..3 => 6 + (partitioner.hash(key) + 1) % 6,
+                _ => partitioner.hash(key) % 12,
+            });
+            assert_eq!(stray.evidence(), Evidence::Fits(partitioner));
+            assert!(stray.contradicting(partitioner, 12) > 0);
+        }
+    }
+
+    #[test]
+    fn an_unknown_partitioner_or_two_known_ones_fit_none() {
+        let mut random = fastrand::Rng::with_seed(102);
+        for count in [2, 3, 6, 50] {
+            let round_robin = sample(&mut random, count, 100, |number, _| number as u32 % count);
+            let mixed = sample(&mut random, count, 100, |number, key| Partitioner::ALL[number % 2].hash(key) % count);
+            assert_eq!([round_robin.evidence(), mixed.evidence()], [Evidence::FitsNone, Evidence::FitsNone], "{count}");
+        }
+    }
+
+    #[test]
+    fn keys_that_are_all_in_the_first_partition_prove_no_partitioner_and_contradict_javas() {
+        let sample = sample(&mut fastrand::Rng::with_seed(103), 6, 100, |_, _| 0);
+        assert_eq!(sample.evidence(), Evidence::TooFewKeys);
+        assert!(sample.contradicting(Partitioner::Java, 6) > 50);
+    }
+
+    #[test]
+    fn no_sampled_key_moves_and_many_keys_tell_the_count() {
+        let mut random = fastrand::Rng::with_seed(45);
+        for _ in 0..5_000 {
+            let count = random.u32(1..40);
+            let (used, keys) = (random.u32(1..=count), random.usize(..60));
+            let hashes = std::iter::repeat_with(|| random.u32(..1 << 31)).take(keys);
+            let placements: Vec<_> = hashes.map(|hash| (hash, hash % used)).collect();
+            let written: Vec<_> =
+                (0..count).map(|at| placements.iter().any(|(_, partition)| *partition == at)).collect();
+            let found = likeliest_count(count, &written, &placements);
+            assert!(found <= count && placements.iter().all(|(hash, partition)| hash % found == *partition));
+            assert!(keys < 30 || found == used, "{found}, not {used} of {count}");
+            assert!(keys > 0 || found == count);
+        }
+    }
+
+    #[test]
+    fn a_count_that_no_sample_confirms_is_uncertain() {
+        let is_uncertain = |written: &[bool], placements| infer_count(written, placements).is_uncertain;
+        assert!(is_uncertain(&[true; 12], &[]), "an earlier release may have used six");
+        assert!(is_uncertain(&[true; 12], &[(7, 7), (8, 2)]), "placed by two counts");
+        assert!(!is_uncertain(&[true; 12], &[(7, 1), (8, 2)]));
+        assert!(!is_uncertain(&[false; 12], &[]));
+        assert!(!is_uncertain(&[true; 6], &[]));
+    }
+
+    #[test]
+    fn without_records_only_the_default_count_is_recognised() {
+        let first = |used: u32| likeliest_count(12, &(0..12).map(|at| at < used).collect::<Vec<_>>(), &[]);
+        assert_eq!([0, 3, 6, 7, 12].map(first), [12, 12, 6, 12, 12]);
+    }
+}

@@ -1,0 +1,13 @@
+-- The migration of release 0.7.0.
+
+-- How the relay distributes each Kafka topic's keys. The topic `*` marks a database from which a release before 0.7.0 has
+-- published, with Java's hash on every topic.
+CREATE TABLE malote_placement (
+    topic       TEXT PRIMARY KEY,
+    partitioner TEXT NOT NULL,
+    -- how many partitions are used; NULL for `*`
+    partitions  INTEGER
+) WITHOUT ROWID;
+
+INSERT INTO malote_placement (topic, partitioner)
+SELECT '*', 'java' WHERE EXISTS (SELECT 1 FROM malote_relay WHERE name NOT LIKE 'janitor %');

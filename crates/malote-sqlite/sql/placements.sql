@@ -1,0 +1,12 @@
+-- How the relay distributes each Kafka topic's keys.
+
+-- name: list_placements
+-- Each topic's partitioner and partition count.
+SELECT topic, partitioner, partitions FROM malote_placement
+
+-- name: save_placement
+-- Stores partitioner $2 and count $3 for topic $1. An existing row is replaced only if it has $4 and $5, so that of two relays
+-- that decide at once, only one goes on to publish.
+INSERT INTO malote_placement AS stored (topic, partitioner, partitions) VALUES ($1, $2, $3)
+ON CONFLICT (topic) DO UPDATE SET partitioner = excluded.partitioner, partitions = excluded.partitions
+ WHERE stored.partitioner = $4 AND stored.partitions = $5

@@ -1,0 +1,207 @@
+//! A service takes over topics that other producers have written, and each key stays in its partition.
+
+use crate::common::*;
+use malote::{Message, Service, Transport, inspect::Severity, kafka::Kafka, postgres::Postgres, sqlite::Sqlite};
+use malote_core::internal::{InternalStore, diagnosis::Kind};
+use malote_testkit::{servers, wait::STALL_LIMIT};
+use rdkafka::{
+    ClientConfig,
+    admin::{AdminClient, AdminOptions, NewPartitions},
+    client::DefaultClientContext,
+    producer::{FutureProducer, FutureRecord},
+};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::SystemTime,
+};
+
+const KEYS: usize = 40;
+
+/// A publisher's database, and a broker.
+struct Shop<S> {
+    name: String,
+    store: S,
+    bootstrap: String,
+    /// For the test's own requests.
+    kafka: Kafka,
+}
+
+impl<S: TestStore> Shop<S> {
+    async fn open() -> Option<Self> {
+        let bootstrap = servers::kafka()?;
+        let kafka = Kafka::connect(&bootstrap).unwrap();
+        Some(Self { name: servers::unique("shop"), store: S::fresh("shop").await?, bootstrap, kafka })
+    }
+
+    fn internal(&self) -> &dyn InternalStore {
+        self.store.internal().unwrap()
+    }
+
+    /// Starts a process with these parameters of the transport's URL.
+    async fn start(&self, parameters: &str) -> Running {
+        let kafka = Kafka::connect(&format!("{}?{parameters}", self.bootstrap)).unwrap();
+        serve(Service::new(&*self.name, self.store.clone(), Arc::new(kafka))).await
+    }
+
+    /// It has six partitions.
+    async fn new_topic(&self) -> String {
+        let topics = [servers::unique("orders")];
+        wait_until("the topic exists", async || self.kafka.ensure(&topics).await, Result::is_ok).await.unwrap();
+        topics[0].clone()
+    }
+
+    /// Writes these keys with librdkafka, by one of its partitioners.
+    async fn produce(&self, topic: &str, partitioner: &str, keys: impl Iterator<Item = String>) {
+        let mut config = ClientConfig::new();
+        config.set("bootstrap.servers", &self.bootstrap).set("partitioner", partitioner);
+        let producer: FutureProducer = config.set("sticky.partitioning.linger.ms", "0").create().unwrap();
+        let send = async |key: String| {
+            producer.send(FutureRecord::to(topic).key(&key).payload("{}"), STALL_LIMIT).await.unwrap()
+        };
+        futures::future::join_all(keys.map(send)).await;
+    }
+
+    async fn publish(&self, topic: &str) {
+        let message = |key| Message {
+            kind: "order.placed.v1".into(),
+            topic: topic.into(),
+            key,
+            content_type: "application/json".into(),
+            payload: "{}".into(),
+        };
+        publish(&self.store, keys().map(message)).await;
+    }
+
+    async fn records(&self, topic: &str) -> Vec<std::ops::Range<i64>> {
+        let bounds =
+            self.kafka.groups().unwrap().bounds("nobody", &[topic.to_owned()], SystemTime::UNIX_EPOCH).await.unwrap();
+        let by_partition = BTreeMap::from_iter(bounds.iter().map(|of| (of.partition, 0..of.end)));
+        by_partition.into_values().collect()
+    }
+
+    /// Waits for so many records, and counts the keys that are in more than one partition.
+    async fn moved_keys(&self, topic: &str, records: usize) -> usize {
+        let total = |ranges: &Vec<std::ops::Range<i64>>| ranges.iter().map(|range| range.end as usize).sum::<usize>();
+        let all =
+            wait_until("all are published", async || self.records(topic).await, |all| total(all) >= records).await;
+        let mut partitions = BTreeMap::<_, BTreeSet<_>>::new();
+        let mut member = self.kafka.subscribe(&servers::unique("reader"), &[topic.to_owned()]).await.unwrap();
+        let mut unread = total(&all);
+        while unread > 0 {
+            for delivery in signal("a record", member.next(unread)).await.unwrap() {
+                partitions.entry(delivery.record.key).or_default().insert(delivery.place.partition);
+                unread -= 1;
+            }
+        }
+        member.close().await;
+        partitions.values().filter(|partitions| partitions.len() > 1).count()
+    }
+
+    /// The kinds and summaries.
+    async fn findings(&self) -> Vec<(Kind, String)> {
+        let stored = self.internal().stored_findings().await.unwrap().into_iter();
+        let all = stored.map(|finding| (Kind::parse(&finding.kind).unwrap(), finding.summary));
+        all.filter(|(kind, _)| *kind != Kind::TaskFailing).collect()
+    }
+
+    /// What `malote doctor` says about a topic.
+    async fn doctor(&self, topic: &str) -> (Severity, String) {
+        let (placements, topics) = (self.internal().stored_placements().await.unwrap(), [topic.to_owned()]);
+        let first = self.kafka.doctor(&self.name, &[], &topics, placements.as_ref()).await.unwrap().remove(0);
+        (first.grade, first.says)
+    }
+}
+
+fn keys() -> impl Iterator<Item = String> {
+    (0..KEYS).map(|number| format!("order-{number}"))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_database_adopts_the_partitioner_of_each_topic() {
+    let Some(shop) = Shop::<Sqlite>::open().await else { return };
+    let running = shop.start("").await;
+    let take_over = async |(theirs, ours)| {
+        let topic = shop.new_topic().await;
+        shop.produce(&topic, theirs, keys()).await;
+        shop.publish(&topic).await;
+        assert_eq!(shop.moved_keys(&topic, 2 * KEYS).await, 0, "{theirs}");
+        assert_eq!(shop.internal().stored_placements().await.unwrap().unwrap().topics[&topic].partitioner, ours);
+        assert_eq!(shop.doctor(&topic).await.0, Severity::Fine);
+    };
+    let partitioners = [("consistent_random", "librdkafka"), ("fnv1a_random", "sarama"), ("murmur2_random", "java")];
+    futures::future::join_all(partitioners.map(take_over)).await;
+    assert_eq!(shop.findings().await, []);
+    running.stop().await;
+}
+
+/// The other producer's records hide the service's own from a sample, and suggest another partitioner too.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restart_keeps_the_stored_partitioner_and_count_whatever_others_have_written() {
+    const OTHERS: usize = 600;
+    let Some(shop) = Shop::<Postgres>::open().await else { return };
+    let (topic, running) = (shop.new_topic().await, shop.start("").await);
+    shop.publish(&topic).await;
+    shop.store.until_count(&format!("select count(*) from malote.relay where high = {KEYS}"), 1).await;
+    running.stop().await;
+
+    let admin: AdminClient<DefaultClientContext> =
+        ClientConfig::new().set("bootstrap.servers", &shop.bootstrap).create().unwrap();
+    admin.create_partitions([&NewPartitions::new(&topic, 12)], &AdminOptions::new()).await.unwrap();
+    wait_until("the partitions are added", async || shop.records(&topic).await.len(), |count| *count == 12).await;
+    shop.produce(&topic, "consistent_random", (0..OTHERS).map(|number| format!("other-{number}"))).await;
+
+    let running = shop.start("").await;
+    shop.publish(&topic).await;
+    assert_eq!(shop.moved_keys(&topic, 2 * KEYS + OTHERS).await, 0);
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_topic_that_fits_no_partitioner_waits_for_the_setting_and_the_others_go_on() {
+    let Some(shop) = Shop::<Postgres>::open().await else { return };
+    let (mixed, other) = (shop.new_topic().await, shop.new_topic().await);
+    for partitioner in ["consistent_random", "murmur2_random"] {
+        shop.produce(&mixed, partitioner, keys()).await;
+    }
+    let running = shop.start("").await;
+    shop.publish(&mixed).await;
+    shop.publish(&other).await;
+    let findings = wait_until("a finding", async || shop.findings().await, |all| !all.is_empty()).await;
+    assert!(
+        matches!(&findings[..], [(Kind::PartitionerUnknown, says)] if says.contains(&format!("partitioner.{mixed}")))
+    );
+    assert_eq!(shop.moved_keys(&other, KEYS).await, 0);
+    assert_eq!(shop.doctor(&mixed).await.0, Severity::Fault);
+    running.stop().await;
+    assert_eq!(shop.records(&mixed).await.iter().map(|range| range.end).sum::<i64>(), 2 * KEYS as i64);
+
+    let running = shop.start(&format!("partitioner.{mixed}=librdkafka")).await;
+    shop.moved_keys(&mixed, 3 * KEYS).await;
+    assert_eq!(shop.findings().await, []);
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_database_of_an_earlier_release_keeps_javas_hash_and_reports_the_contradiction() {
+    let Some(shop) = Shop::<Sqlite>::open().await else { return };
+    // what the migration adds: see the tests of released data
+    shop.store.execute("insert into malote.placement (topic, partitioner) values ('*', 'java')").await;
+    let topic = shop.new_topic().await;
+    shop.produce(&topic, "consistent_random", keys()).await;
+    let (severity, says) = shop.doctor(&topic).await;
+    assert!(severity == Severity::Warning && says.contains("They fit librdkafka"), "{says}");
+
+    let running = shop.start("").await;
+    shop.publish(&topic).await;
+    assert!(shop.moved_keys(&topic, 2 * KEYS).await > KEYS / 2);
+    assert!(
+        matches!(&shop.findings().await[..], [(Kind::PartitionerDiffers, says)] if says.contains("They fit librdkafka"))
+    );
+    running.stop().await;
+
+    let running = shop.start("partitioner=java").await;
+    shop.publish(&topic).await;
+    wait_until("the setting has ended the finding", async || shop.findings().await, Vec::is_empty).await;
+    running.stop().await;
+}
