@@ -216,6 +216,12 @@ mod tests {
 
     const DAY: u64 = 24 * 60;
 
+    /// It is stored, and two SQL statements look for it.
+    #[test]
+    fn the_mark_of_a_saga_version_keeps_its_spelling() {
+        assert_eq!(saga_mark("booking", 2), "malote.saga-version.2.booking");
+    }
+
     fn minutes(n: u64) -> Duration {
         Duration::from_secs(60 * n)
     }

@@ -1,17 +1,14 @@
 //! State that is stored or sent as text keeps the spelling of its release, which running processes and SQL statements still read.
 
 use super::{divergence::Recheck, origins::tests::origin, *};
-use crate::{
-    internal::routing::saga_mark,
-    saga::{
-        Direction, LegId, OperationId, SagaAction,
-        faults::REPLY_FAULT,
-        functions::{LATE, NOT_CALLED, RUN, SEED, VALIDATED},
-        history::ignored_prefix,
-        lane::LaneKey,
-        signals::MISSED,
-        timers::{Purpose, StepTimer},
-    },
+use crate::saga::{
+    Direction, LegId, OperationId, SagaAction,
+    faults::REPLY_FAULT,
+    functions::{LATE, NOT_CALLED, RUN, SEED, VALIDATED},
+    history::ignored_prefix,
+    lane::LaneKey,
+    signals::MISSED,
+    timers::{Purpose, StepTimer},
 };
 use uuid::Uuid;
 
@@ -114,8 +111,7 @@ fn upgrades_keep_their_spelling() {
 }
 
 #[test]
-fn version_marks_and_the_attributes_of_functions_keep_their_spelling() {
-    assert_eq!(saga_mark("booking", 2), "malote.saga-version.2.booking");
+fn the_attributes_of_functions_keep_their_spelling() {
     assert_eq!(
         [SEED, VALIDATED, LATE, RUN],
         ["malotesagaseed", "malotesagavalidated", "malotesagalate", "malotesagarun"]
