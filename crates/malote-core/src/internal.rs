@@ -59,6 +59,14 @@ pub mod document {
     pub use crate::saga::document::*;
 }
 
+pub mod formats {
+    pub use crate::event::format::{Formats, Mapped, MappedRecord, RECORD_TIME, topic_source};
+    pub use crate::{
+        delivery::{applies_formats, processes_ignoring_formats},
+        operate::actions::stored_formats,
+    };
+}
+
 pub mod functions {
     pub use crate::saga::functions::*;
 }

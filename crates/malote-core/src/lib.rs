@@ -77,8 +77,8 @@ pub use delivery::{
 };
 pub use event::{
     Causation, Clock, Envelope, Event, EventType, Events, Expectation, Expectations, FlowChanges, FlowKey,
-    IdempotencyKey, InvalidEvent, MAX_ENVELOPE_BYTES, Message, RawRecord, Received, RecordOffset, Sealer, TraceContext,
-    Tracer, from_json, json_error,
+    IdempotencyKey, InvalidEvent, MAX_ENVELOPE_BYTES, Message, RawRecord, Received, RecordFormat, RecordOffset, Sealer,
+    TraceContext, Tracer, from_json, json_error,
 };
 pub use failure::{Class, Failure, Outcome, REASON_BYTES, chain, cut_reason};
 pub use former_names::*;

@@ -92,6 +92,7 @@ static STORE: LazyLock<NamedStatements> = LazyLock::new(|| {
         include_str!("../sql/erasure.sql"),
         include_str!("../sql/findings.sql"),
         include_str!("../sql/flows.sql"),
+        include_str!("../sql/formats.sql"),
         include_str!("../sql/identity.sql"),
         include_str!("../sql/inbox.sql"),
         include_str!("../sql/lanes.sql"),

@@ -241,9 +241,9 @@ pub use malote_core::planted;
 pub use malote_core::{
     BatchHandler, BatchResultHandler, Budget, Causation, Class, Clock, DeadLetter, Effect, EffectResultHandler,
     Envelope, Event, EventType, Events, Failure, Handler, IdempotencyKey, IdempotencyStore, InvalidEvent, Message,
-    Outcome, Publisher, Received, Sealer, ServiceStore, Store, StoreError, TraceContext, Tracer, Transaction,
-    Transport, TransportError, When, chain, command, event, events, inspect, partition, retry, retrying, schemas,
-    store_url, topology, with,
+    Outcome, Publisher, Received, RecordFormat, Sealer, ServiceStore, Store, StoreError, TraceContext, Tracer,
+    Transaction, Transport, TransportError, When, chain, command, event, events, inspect, partition, retry, retrying,
+    schemas, store_url, topology, with,
 };
 #[allow(deprecated, reason = "their former names")]
 #[doc(hidden)]

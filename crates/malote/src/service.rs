@@ -1,6 +1,7 @@
 //! The builder of a [`Service`]: its handlers, its declarations and its settings. It only describes; a runtime runs it.
 
 mod convert;
+mod formats;
 mod limits;
 mod positions;
 mod sagas;
@@ -59,6 +60,9 @@ pub struct Service<S: Store> {
     pub(crate) reached_limits: std::sync::Mutex<BTreeMap<String, std::time::Instant>>,
     /// The partitions that an open transaction has blocked for too long.
     pub(crate) blocked_partitions: std::sync::Mutex<Vec<malote_core::PartitionLag>>,
+    /// As they are set in this process. The consumer uses the stored ones.
+    formats: malote_core::internal::formats::Formats,
+    formats_stored: tokio::sync::OnceCell<()>,
     pub(crate) positions: positions::PositionSettings,
     pub(crate) guard: Option<GuardFn>,
     pub(crate) settings: Settings,
@@ -139,6 +143,8 @@ impl<S: Store> Service<S> {
             saga_marks: Vec::new(),
             reached_limits: Default::default(),
             blocked_partitions: Default::default(),
+            formats: Default::default(),
+            formats_stored: Default::default(),
             positions: Default::default(),
             guard: None,
             settings: Settings::default(),

@@ -50,6 +50,9 @@ fn check_required(settings: &Settings) -> Result<(), String> {
     if let Some((name, _)) = settings.services.iter().find(|(_, it)| it.declaration.is_some() && it.lists_types()) {
         return Err(format!("services.{name}: `declaration` replaces `consumes`, `emits` and `answers`; remove them"));
     }
+    for (name, topic) in &settings.topics {
+        topic.check().map_err(|why| format!("topics.{name}: {why}"))?;
+    }
     match settings.waivers.iter().find(|waiver| waiver.reason.trim().is_empty()) {
         Some(waiver) => Err(format!("the waiver for {} needs a reason", waiver.event)),
         None => Ok(()),
@@ -88,6 +91,9 @@ fn dots_hint(path: &Path, message: &str) -> &'static str {
     let is_split = match path.iter().nth(3).map(ToString::to_string).as_deref() {
         Some("limits") => message.starts_with("unknown field"),
         Some("routes" | "headers") => message.starts_with("invalid type: map"),
+        _ if path.iter().next().is_some_and(|section| section.to_string() == "topics") => {
+            message.starts_with("unknown field") || message.starts_with("invalid type: map")
+        }
         _ => false,
     };
     if is_split { " (a key with dots needs quotes, as in \"order.placed.v1\")" } else { "" }

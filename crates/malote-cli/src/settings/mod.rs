@@ -20,6 +20,7 @@ pub mod sagas;
 pub mod sidecar;
 pub mod strict;
 pub mod subscription;
+pub mod topic;
 pub mod values;
 
 pub use model::{Settings, TopologySettings};

@@ -6,6 +6,7 @@ use super::{
     mistakes,
     process::Process,
     reconcile, relay, sidecar,
+    topic::Topic,
     values::expand,
 };
 use crate::{input::files::canonical, output::CommandError};
@@ -45,6 +46,8 @@ pub struct Settings {
     pub services: BTreeMap<String, Service>,
     /// Settings for all relays and sidecars. Other commands use the transport too.
     pub relay: Process,
+    /// A topic whose records are not CloudEvents. A sidecar that consumes it stores the format in its database.
+    pub topics: BTreeMap<String, Topic>,
     /// A rule of `malote reconcile`: two queries that must agree.
     pub reconcile: BTreeMap<String, reconcile::Rule>,
     /// A finding of `malote check`, or the advice `unordered`, that is accepted, for all producers.

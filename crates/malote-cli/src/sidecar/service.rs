@@ -136,6 +136,9 @@ impl<'a> Sidecar<'a> {
                 }
             };
             let mut service = sidecar::declare(service, declaration);
+            for (name, topic) in &file.topics {
+                service = service.topic_format(name, topic.record_format());
+            }
             set_positions(&mut service, &declared);
             sidecar::set_transactional(&mut service, transactional);
             for answer in &declared.answers {

@@ -123,10 +123,24 @@ pub fn applies_limits(process: &ConsumerProcess) -> (String, i64) {
     (name + "limits", seen)
 }
 
+/// The same for the formats of topics.
+pub fn applies_formats(process: &ConsumerProcess) -> (String, i64) {
+    let (name, seen) = process.setting();
+    (name + "formats", seen)
+}
+
 /// Returns the running processes of earlier releases, given the settings under [`ConsumerProcess::PREFIX`].
 pub fn processes_ignoring_limits(settings: &[(String, i64)], now: DateTime<Utc>) -> Vec<ConsumerProcess> {
-    let running = settings.iter().filter_map(ConsumerProcess::of).filter(|process| now - process.seen < MAX_SILENCE);
-    running.filter(|process| !settings.contains(&applies_limits(process))).collect()
+    running(settings, now).filter(|process| !settings.contains(&applies_limits(process))).collect()
+}
+
+/// The same for the formats of topics.
+pub fn processes_ignoring_formats(settings: &[(String, i64)], now: DateTime<Utc>) -> Vec<ConsumerProcess> {
+    running(settings, now).filter(|process| !settings.contains(&applies_formats(process))).collect()
+}
+
+fn running(settings: &[(String, i64)], now: DateTime<Utc>) -> impl Iterator<Item = ConsumerProcess> {
+    settings.iter().filter_map(ConsumerProcess::of).filter(move |process| now - process.seen < MAX_SILENCE)
 }
 
 #[cfg(test)]

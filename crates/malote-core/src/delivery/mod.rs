@@ -49,7 +49,10 @@ pub use breaker::{Breaker, BreakerTiming, FailedAttempt, Pick, Resume};
 pub use call_limit::Load;
 pub use concurrency::Concurrency;
 pub use dead_letters::{DeadLetter, FailureRecord, GivenUpBy, History};
-pub use limits::{Limits, RateLimit, TypeLimit, applies_limits, processes_ignoring_limits};
+pub use limits::{
+    Limits, RateLimit, TypeLimit, applies_formats, applies_limits, processes_ignoring_formats,
+    processes_ignoring_limits,
+};
 pub use parking::{
     AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, Due, Lane, LaneState, Parked, RetryState, ToPark,
 };

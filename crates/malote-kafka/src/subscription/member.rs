@@ -18,7 +18,7 @@ use super::{
     unassigned::UnassignedWatch,
 };
 use crate::config::Credentials;
-use malote_core::{Delivery, RawRecord, RecordOffset};
+use malote_core::{Delivery, RawRecord, RecordOffset, internal::formats::RECORD_TIME};
 use rdkafka::{
     ClientConfig, Message, Offset,
     consumer::{BaseConsumer, Consumer, base_consumer::PartitionQueue},
@@ -291,11 +291,16 @@ fn report(consumer: &GroupClient, error: &KafkaError) {
 
 pub(crate) fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
     let bytes = |part: Option<&[u8]>| part.map(bytes::Bytes::copy_from_slice);
-    let record = RawRecord {
+    let mut record = RawRecord {
         key: bytes(message.key()),
         headers: message.headers().map_or_else(Vec::new, headers),
         payload: bytes(message.payload()),
     };
+    if !record.headers.iter().any(|(name, _)| name == "ce_specversion") {
+        // a topic's format needs it, also if the record becomes a dead letter before the topic has one
+        let millis = message.timestamp().to_millis().unwrap_or(0);
+        record.headers.push((RECORD_TIME.to_owned(), millis.to_string().into()));
+    }
     let place = RecordOffset {
         topic: message.topic().to_owned(),
         partition: message.partition(),

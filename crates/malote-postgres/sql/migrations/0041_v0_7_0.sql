@@ -19,6 +19,11 @@ CREATE TABLE malote.placement (
 INSERT INTO malote.placement (topic, partitioner)
 SELECT '*', 'java' WHERE EXISTS (SELECT FROM malote.relay WHERE name NOT LIKE 'janitor %')
                       OR EXISTS (SELECT FROM malote.setting WHERE starts_with(name, 'publishes:'));
+CREATE TABLE malote.topic_format (
+    topic  text PRIMARY KEY,
+    -- a malote::RecordFormat, as JSON
+    format text NOT NULL
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- BEGIN GENERATED functions
 -- A function may call one that is created after it.
@@ -66,7 +71,7 @@ BEGIN
         -- Read-only roles are granted their tables by name, and would lack these. They hold no payloads, and a reader still needs
         -- USAGE on the schema. pg_dump reads the sequence, and the views check their caller.
         IF object.name IN ('consumer_offset', 'consumer_seek', 'consumer_start', 'declaration', 'notify_until', 'registration', 'traffic',
-                           'pending_operation', 'placement', 'type_limit', 'visible_finding') THEN
+                           'pending_operation', 'placement', 'topic_format', 'type_limit', 'visible_finding') THEN
             EXECUTE format('GRANT SELECT ON %s TO PUBLIC', object.id);
         ELSIF object.name = 'publisher_given_id' THEN
             EXECUTE format('GRANT SELECT, INSERT ON %s TO PUBLIC', object.id);

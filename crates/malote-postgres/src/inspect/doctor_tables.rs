@@ -51,6 +51,7 @@ const TABLES: &[&str] = &[
     "finding",
     "difference",
     "placement",
+    "topic_format",
     "consumer_offset",
     "store_identity",
     "registration",

@@ -506,6 +506,13 @@ CREATE TABLE malote_placement (
     partitions  INTEGER
 ) WITHOUT ROWID;
 
+-- How the records of a topic are read, if they are not CloudEvents.
+CREATE TABLE malote_topic_format (
+    topic  TEXT PRIMARY KEY,
+    -- a malote::RecordFormat, as JSON
+    format TEXT NOT NULL
+) WITHOUT ROWID;
+
 -- What commands and running processes have found, for the diagnosis.
 CREATE TABLE malote_finding (
     kind       TEXT NOT NULL,

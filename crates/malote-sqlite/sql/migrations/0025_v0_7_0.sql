@@ -11,3 +11,10 @@ CREATE TABLE malote_placement (
 
 INSERT INTO malote_placement (topic, partitioner)
 SELECT '*', 'java' WHERE EXISTS (SELECT 1 FROM malote_relay WHERE name NOT LIKE 'janitor %');
+
+-- How the records of a topic are read, if they are not CloudEvents.
+CREATE TABLE malote_topic_format (
+    topic  TEXT PRIMARY KEY,
+    -- a malote::RecordFormat, as JSON
+    format TEXT NOT NULL
+) WITHOUT ROWID;

@@ -80,8 +80,11 @@ pub(super) enum Suspicion {
 
 impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
     /// Routes a delivery. Returns only its offset if it is addressed to another consumer.
-    pub(super) fn delivered(engine: &'e Engine<S>, Delivery { place, record }: Delivery) -> Result<Self, RecordOffset> {
-        let content = Content::decode(&place.topic, &record);
+    pub(super) fn delivered(
+        engine: &'e Engine<S>,
+        Delivery { place, record }: Delivery,
+        content: Content,
+    ) -> Result<Self, RecordOffset> {
         let event = content.envelope();
         let only_for = event.and_then(|event| event.headers.iter().find(|(name, _)| name == ONLY_FOR));
         if only_for
@@ -308,7 +311,7 @@ impl<S: Store> RoutedMessage<'_, S> {
 }
 
 impl Content {
-    fn decode(topic: &str, record: &RawRecord) -> Self {
+    pub(super) fn decode(topic: &str, record: &RawRecord) -> Self {
         wire::decode(topic, record).map_or_else(|malformed| Self::Invalid(None, malformed.to_string()), Self::Event)
     }
 

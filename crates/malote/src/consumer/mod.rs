@@ -69,6 +69,7 @@ pub(crate) struct Consumer<S: Store> {
     releases: Releases,
     former_types: FormerTypes,
     positions: Mutex<Positions>,
+    formats: source::TopicFormats,
     /// The offsets of the current subscription, if store and transport can track them.
     tracker: Mutex<Option<Arc<Tracker>>>,
 }
@@ -87,6 +88,7 @@ impl<S: ServiceStore> Consumer<S> {
             releases: Releases::default(),
             former_types: FormerTypes::default(),
             positions: Mutex::default(),
+            formats: Default::default(),
             tracker: Mutex::default(),
             engine,
         }

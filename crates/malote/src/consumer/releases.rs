@@ -164,7 +164,8 @@ impl<S: ServiceStore> Consumer<S> {
     async fn record_process(&self) -> Result<(), StoreError> {
         let (store, now, this) = (&self.service.store, self.now(), this_process());
         let process = ConsumerProcess { host: this.host, pid: this.pid, seen: now };
-        let own = [process.setting(), applies_limits(&process)];
+        let own =
+            [process.setting(), applies_limits(&process), malote_core::internal::formats::applies_formats(&process)];
         store.keep_settings(&own[0].0, &own).await?;
         for (name, seen) in store.settings(ConsumerProcess::PREFIX).await? {
             if seen < (now - 3 * ANNOUNCE_INTERVAL).timestamp() {

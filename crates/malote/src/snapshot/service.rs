@@ -12,6 +12,7 @@ use malote_core::{
     internal::{
         Overview, ParkedWait,
         diagnosis::{Part, ServiceSnapshot, Unknown},
+        formats::stored_formats,
         operator::Operator,
         processes_ignoring_limits,
     },
@@ -52,11 +53,12 @@ pub async fn read_service(name: &str, store: &dyn Inspect) -> Result<ServiceSnap
     Ok(service)
 }
 
-/// Adds what shows that a handler is missing.
+/// Adds what shows that a handler or a format is missing.
 async fn add_handlers(inspect: &dyn Inspect, service: &mut ServiceSnapshot) -> Result<(), StoreError> {
     let Some(store) = inspect.internal() else { return Ok(()) };
     if service.sum(|consumer| consumer.dead) > 0 {
         service.unhandled_letters = Operator::new(store).unhandled_letters().await?;
+        service.unreadable_letters = Operator::new(store).unreadable_letters(&stored_formats(inspect).await?).await?;
     }
     service.releases = store.stored_releases(None).await?;
     if !service.status.saga_versions.is_empty() {

@@ -3,7 +3,11 @@
 use super::Index;
 use chrono::{DateTime, Utc};
 use malote::{Transport, chain};
-use malote_core::{internal::log::console_group, wire};
+use malote_core::{
+    Envelope, RawRecord, RecordOffset,
+    internal::{formats::Mapped, log::console_group},
+    wire,
+};
 use std::time::SystemTime;
 use uuid::Uuid;
 
@@ -38,7 +42,7 @@ pub(super) async fn check(
             ranges.push(start..resumes_at.min(start + WINDOW));
             let records = admin.scan(&topic, &ranges, |_| true).await.map_err(|error| chain(&error))?;
             for record in records {
-                let Ok(event) = wire::decode(&topic, &record) else { continue };
+                let Some(event) = identify(index, &topic, &record) else { continue };
                 if event.time >= kept_since && !index.contains(event.id).await.map_err(|error| error.to_string())? {
                     return replace_group(index).await.map(Some);
                 }
@@ -46,6 +50,17 @@ pub(super) async fn check(
         }
     }
     Ok(None)
+}
+
+/// A scan has no offsets, so it cannot identify a record that has no ID.
+fn identify(index: &Index, topic: &str, record: &RawRecord) -> Option<Envelope> {
+    wire::decode(topic, record).ok().or_else(|| {
+        let place = RecordOffset { topic: topic.to_owned(), partition: 0, offset: 0, assignment: 0 };
+        match index.0.progress.formats().get(topic)?.map(&place, record) {
+            Mapped::Record(mapped) if !mapped.is_positional => wire::decode(topic, &mapped.record).ok(),
+            _ => None,
+        }
+    })
 }
 
 async fn replace_group(index: &Index) -> Result<String, String> {

@@ -3,7 +3,11 @@
 use super::{Index, IndexError, Published, gaps, positions};
 use chrono::{DateTime, TimeDelta, Utc};
 use malote::{Clock as _, SystemClock, Transport, TransportError, chain, retry::Backoff};
-use malote_core::{Delivery, RecordOffset, Subscription, wire};
+use malote_core::{
+    Delivery, Envelope, RawRecord, RecordOffset, Subscription,
+    internal::formats::{Formats, Mapped},
+    wire,
+};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -109,9 +113,10 @@ async fn resumes_after_gap(
 async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec<Delivery>) -> Result<(), String> {
     let mut last = BTreeMap::new();
     let mut events = Vec::with_capacity(deliveries.len());
+    let formats = index.0.progress.formats().clone();
     for Delivery { place, record } in deliveries {
         // what is no event becomes a dead letter of its consumers, and is found there
-        if let Ok(envelope) = wire::decode(&place.topic, &record) {
+        if let Some(envelope) = decode(&formats, &place, &record) {
             events.push(Published { envelope, partition: place.partition, offset: place.offset });
         }
         last.insert((place.topic.clone(), place.partition), place);
@@ -119,6 +124,14 @@ async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec
     let places: Vec<RecordOffset> = last.into_values().collect();
     index.advance(events, places.clone()).await.map_err(|error| error.to_string())?;
     from.acknowledge(&places).await.map_err(|error| chain(&error))
+}
+
+/// A CloudEvent keeps its own identity, under which its publisher's outbox has it.
+fn decode(formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Option<Envelope> {
+    wire::decode(&place.topic, record).ok().or_else(|| match formats.get(&place.topic)?.map(place, record) {
+        Mapped::Record(mapped) => wire::decode(&place.topic, &mapped.record).ok(),
+        _ => None,
+    })
 }
 
 fn kept_since(keep: Duration) -> DateTime<Utc> {

@@ -1,11 +1,14 @@
-//! Reads what the topics lack from the services' databases: erasures, the states of sagas, and restores.
+//! Reads what the topics lack from the services' databases: erasures, the states of sagas, restores, and formats.
 
 use super::{Index, erasures};
 use crate::operate::{facts::Service, secrets::redacted};
 use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use malote::{Clock as _, SystemClock, chain, inspect::AuditFilter};
-use malote_core::internal::operator::Operator;
+use malote_core::internal::{
+    formats::{Formats, stored_formats},
+    operator::Operator,
+};
 use std::{
     collections::BTreeMap,
     sync::{
@@ -32,11 +35,17 @@ pub(super) struct Progress {
     audit_read_at: Mutex<BTreeMap<String, Option<DateTime<Utc>>>>,
     /// Whether SQLite's files may hold pages from before an erasure.
     needs_checkpoint: AtomicBool,
+    /// The formats of all services.
+    formats: Mutex<Formats>,
     /// Cancelled when the first periodic synchronization has ended.
     pub first_sync: CancellationToken,
 }
 
 impl Progress {
+    pub(super) fn formats(&self) -> MutexGuard<'_, Formats> {
+        self.formats.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     fn audit_read_at(&self) -> MutexGuard<'_, BTreeMap<String, Option<DateTime<Utc>>>> {
         self.audit_read_at.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -109,6 +118,8 @@ impl Index {
         let read_at = *progress.audit_read_at().entry(service.name.clone()).or_default();
         let since = read_at.map(|at| at - OVERLAP);
         let store = service.store().await?;
+        let formats = stored_formats(store).await.map_err(|error| chain(&error))?;
+        progress.formats().extend(formats);
         let entries = match Operator::of(store) {
             Some(operator) => operator.erasures(since.unwrap_or_default()).await,
             None => {

@@ -8,6 +8,7 @@ use crate::operate::{facts::Service, secrets::redacted};
 use chrono::TimeDelta;
 use futures::future::join_all;
 use malote::inspect::Inspect;
+use malote_core::internal::formats::{Formats, stored_formats};
 use malote_core::{
     internal::{
         Extent, InternalStore, ReleaseRow,
@@ -38,6 +39,7 @@ pub(super) struct OpenStore<'v> {
     pub extent: Extent,
     pub releases: Vec<ReleaseRow>,
     starts: Vec<TypeStart>,
+    formats: Formats,
     pub routing: Routing,
     stored_releases: Vec<StoredRelease>,
     skip_ends: Vec<SkipEnd>,
@@ -151,6 +153,7 @@ pub(super) async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Resul
         extent: verifier.query(internal.extent()).await?,
         releases: verifier.query(internal.all_releases()).await?,
         starts: verifier.query(Box::pin(Operator::new(internal).type_starts())).await?,
+        formats: verifier.query(Box::pin(stored_formats(inspect))).await?,
         routing: verifier.query(internal.routing()).await?,
         stored_releases: verifier.query(internal.stored_releases(None)).await?,
         skip_ends: verifier.query(Box::pin(Operator::new(internal).skip_ends(None))).await?,
@@ -184,6 +187,7 @@ pub(super) fn find_consumers(topology: &Topology, stores: &[OpenStore<'_>]) -> V
     for consumer in &mut found {
         if let Some(index) = consumer.store {
             consumer.add_starts(&stores[index].starts);
+            consumer.add_formats(&stores[index].formats);
             consumer.add_skips(&stores[index].stored_releases);
             consumer.add_skip_ends(&stores[index].skip_ends);
             for asks in stores.iter().flat_map(|store| sent_commands(&store.outlines)) {

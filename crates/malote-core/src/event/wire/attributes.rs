@@ -109,6 +109,6 @@ fn propagated(value: &[u8]) -> Option<String> {
 }
 
 /// Parses an event's id. One that is not a UUID is hashed to one, together with its source.
-pub(super) fn event_id(id: &str, source: &str) -> Uuid {
+pub(in crate::event) fn event_id(id: &str, source: &str) -> Uuid {
     id.parse().unwrap_or_else(|_| Uuid::new_v5(&Uuid::NAMESPACE_URL, format!("{source}\n{id}").as_bytes()))
 }

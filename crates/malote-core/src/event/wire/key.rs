@@ -13,7 +13,7 @@ pub(super) fn of(named: Option<&[u8]>, record: &RawRecord, id: Uuid) -> String {
 
 /// A key as text; `None` if it is blank. Binary keys (a Java `Long`, Avro, a UUID's bytes) are written in hexadecimal,
 /// so that distinct ones stay distinct.
-pub(super) fn text(key: &[u8]) -> Option<String> {
+pub(in crate::event) fn text(key: &[u8]) -> Option<String> {
     match str::from_utf8(key) {
         // a key with a NUL counts as binary, since PostgreSQL cannot store it as text
         Ok(text) if !text.contains('\0') => Some(text).filter(|text| !text.trim().is_empty()).map(str::to_owned),

@@ -26,6 +26,8 @@ mod time;
 pub mod verbatim;
 mod write;
 
+pub(super) use attributes::event_id;
+pub(super) use key::text as key_text;
 pub use time::read as time;
 pub use write::{OWN, encode, headers, record_key};
 
@@ -39,6 +41,9 @@ pub use structured::is_json;
 /// The header with which a transport marks a record that is damaged in storage. Its value is what could be read of the
 /// original headers, and [`decode`] rejects the record.
 pub const DAMAGED: &str = "malote-damaged";
+
+/// The header that every CloudEvent in binary mode has.
+pub(super) const SPEC_VERSION: &str = "ce_specversion";
 
 /// Decodes a record as an envelope.
 pub fn decode(topic: &str, record: &RawRecord) -> Result<Envelope, Malformed> {
@@ -60,7 +65,7 @@ fn binary(topic: &str, record: &RawRecord, content_type: &str) -> Result<Envelop
     let mut attributes = RecordAttributes::new(list, true);
     if !attributes.has("specversion") {
         let members = structured::members(record).ok().filter(|members| members.contains_key("specversion"));
-        return structured::read(topic, record, members.ok_or(Malformed::Missing("ce_specversion"))?);
+        return structured::read(topic, record, members.ok_or(Malformed::Missing(SPEC_VERSION))?);
     }
     // Node's library writes it a second time, as an attribute
     let repeated = attributes.text("datacontenttype");
@@ -71,7 +76,7 @@ fn binary(topic: &str, record: &RawRecord, content_type: &str) -> Result<Envelop
 }
 
 /// The attribute that a header holds, in lower case.
-fn attribute(header: &str) -> Option<Cow<'_, str>> {
+pub(super) fn attribute(header: &str) -> Option<Cow<'_, str>> {
     let (prefix, name) = header.split_at_checked("ce_".len())?;
     let is_one = !name.is_empty() && (prefix.eq_ignore_ascii_case("ce_") || prefix.eq_ignore_ascii_case("ce-"));
     is_one.then(|| match name.bytes().any(|byte| byte.is_ascii_uppercase()) {
@@ -81,7 +86,7 @@ fn attribute(header: &str) -> Option<Cow<'_, str>> {
 }
 
 /// The last header of a name counts, and names differ in case between clients.
-fn header<'r>(record: &'r RawRecord, name: &str) -> Option<&'r [u8]> {
+pub(super) fn header<'r>(record: &'r RawRecord, name: &str) -> Option<&'r [u8]> {
     record.headers.iter().rev().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| &value[..])
 }
 

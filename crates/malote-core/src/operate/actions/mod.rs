@@ -8,6 +8,7 @@ mod batch;
 mod differences;
 mod discard;
 mod erase;
+mod formats;
 mod give_up;
 mod incidents;
 mod inspect;
@@ -28,6 +29,7 @@ mod signals;
 
 pub use action::Action;
 pub use batch::{BATCH, Extent, Span};
+pub use formats::{UnreadableLetters, stored_formats};
 pub use give_up::{SKIP_OUTCOME, SkipEnd, UnhandledLetters};
 pub use inspect::prelude;
 pub use key_order::KeyOrder;

@@ -7,7 +7,7 @@ use super::{
 use crate::{
     delivery::TypeLimit,
     finding::{Finding, Incident, IncidentKind, IncidentRow, Kind, Subject},
-    operate::actions::UnhandledLetters,
+    operate::actions::{UnhandledLetters, UnreadableLetters},
     routing::{Declaration, Releases},
     store::Pause,
     text::{age, count},
@@ -21,6 +21,7 @@ const OLD_TRANSACTION_SECONDS: f64 = 60.0;
 const LARGE_WAL_BYTES: u64 = 256 << 20;
 /// From this many dead letters or stuck sagas on, an action on all of them is suggested.
 const MANY: u64 = 10;
+const MANY_UNREADABLE: u64 = 5;
 /// How many overdue flows get a command.
 const NAMED_FLOWS: usize = 3;
 
@@ -65,6 +66,7 @@ pub(super) fn service(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fin
         .chain(service.type_limits.iter().map(|limit| type_limit(service, limit)))
         .chain(more_incidents(service))
         .chain(service.unhandled_letters.iter().map(|letters| unhandled_letters(service, letters, limits)))
+        .chain(many_unreadable(service).map(|letters| unreadable_letters(service, letters, limits)))
         .chain(waits::findings(service, snapshot))
         .chain(stored::findings(service, snapshot))
         .chain(failing_sagas::findings(service))
@@ -201,7 +203,9 @@ fn undecided(n: u64, what: &str) -> String {
 
 fn dead_letters(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
     let (dead, held) = (service.dead_letters(), service.sum(|consumer| consumer.held_keys));
-    if held == 0 && service.unhandled_letters.iter().map(|of| of.letters).sum::<u64>() == dead {
+    let unhandled: u64 = service.unhandled_letters.iter().map(|of| of.letters).sum();
+    let unreadable: u64 = many_unreadable(service).map(|of| of.letters).sum();
+    if held == 0 && unhandled + unreadable == dead {
         return None;
     }
     let held = if held > 0 { format!("; {} held until then", at_least(held, "key")) } else { String::new() };
@@ -212,6 +216,28 @@ fn dead_letters(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding> {
         _ => finding.command(&["dead", "list", "--group"]).command(&["dead", "redrive", "--all", "--dry-run"]),
     };
     Some(finding.warning_if(is_within(dead, limits.dead)))
+}
+
+/// A few unreadable records are accidents. So many on one topic suggest that its producer writes no CloudEvents.
+fn many_unreadable(service: &ServiceSnapshot) -> impl Iterator<Item = &UnreadableLetters> {
+    service.unreadable_letters.iter().filter(|of| of.letters >= MANY_UNREADABLE)
+}
+
+fn unreadable_letters(service: &ServiceSnapshot, of: &UnreadableLetters, limits: &Limits) -> Finding {
+    let UnreadableLetters { consumer, topic, letters, newest, proposal } = of;
+    let summary = format!("{}: {consumer} cannot read these records of {topic}", undecided(*letters, "dead letter"));
+    let advice = match proposal.is_empty() {
+        true => "They do not fit the topic's format. Correct that and restart the service, or discard them.".to_owned(),
+        false => format!(
+            "They are no CloudEvents. A format such as this one, in malote.toml, fits the newest: topics.\"{topic}\" = {{ {} }}. \
+             Restart the service with it, then redrive them.",
+            proposal.join(", ")
+        ),
+    };
+    Finding::new(Kind::DeadLetters, summary)
+        .advice(advice)
+        .command(&["dead", "show", &newest.to_string()])
+        .warning_if(is_within(service.dead_letters(), limits.dead))
 }
 
 /// Their keys have gone on, so a redrive comes after newer messages.

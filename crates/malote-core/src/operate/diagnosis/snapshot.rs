@@ -5,7 +5,7 @@ use crate::{
     delivery::{Backlog, TypeLimit},
     finding::{IncidentRow, Kind, StoredFinding},
     identity::{Registration, TransportIdentity},
-    operate::actions::{PendingSeek, UnhandledLetters},
+    operate::actions::{PendingSeek, UnhandledLetters, UnreadableLetters},
     port::LeaderProcess,
     routing::{OrderWaiver, Routing, StoredRelease},
     saga,
@@ -122,6 +122,8 @@ pub struct ServiceSnapshot {
     pub recent_sagas: Vec<RecentSaga>,
     /// Its dead letters that lacked a handler; empty unless they were read.
     pub unhandled_letters: Vec<UnhandledLetters>,
+    /// Its dead letters that were no events; empty unless they were read.
+    pub unreadable_letters: Vec<UnreadableLetters>,
     /// Its open incidents.
     pub incidents: Vec<IncidentRow>,
     /// Whether more incidents are open than are listed.

@@ -57,6 +57,8 @@ pub struct Consumer {
     skipped: BTreeSet<String>,
     /// When it took commands over from another service.
     skip_ends: Vec<SkipEnd>,
+    /// The topics on which it identifies events by a field of their payloads, which a verification does not read.
+    pub(super) identified_by_payload: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -184,6 +186,7 @@ impl Consumer {
             also_listened: BTreeSet::new(),
             skipped: BTreeSet::new(),
             skip_ends: Vec::new(),
+            identified_by_payload: BTreeSet::new(),
         }
     }
 
@@ -210,6 +213,12 @@ impl Consumer {
     /// Stops expecting the commands that it has answered, and that nothing needs any more. A replay could not deliver them.
     pub fn add_obsolete(&mut self, commands: &BTreeSet<&str>) {
         self.skipped.extend(self.commands.iter().filter(|kind| commands.contains(kind.as_str())).cloned());
+    }
+
+    /// Adds the formats of its store.
+    pub fn add_formats(&mut self, formats: &crate::event::format::Formats) {
+        let by_payload = formats.iter().filter(|(_, format)| format.has_id_in_payload());
+        self.identified_by_payload.extend(by_payload.map(|(topic, _)| topic.clone()));
     }
 
     /// Adds its own ends of skips among those of its store.

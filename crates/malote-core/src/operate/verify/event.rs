@@ -35,7 +35,7 @@ pub enum Verdict {
     /// It was published, the consumer has passed it, and the inbox has no row for it. Or it is a command that nobody answers.
     Missing,
     /// The inbox or the consumer's progress could not be read, or the event's source may have changed. Or it is a
-    /// command that no participant has or expects.
+    /// command that no participant has or expects, or its consumer identifies it by a field of its payload.
     Unknown,
     /// It is not published yet, or may be in the consumer's backlog.
     Pending,
@@ -155,7 +155,10 @@ impl Event {
 
     /// Its state in an inbox, if it has a row there.
     pub fn find(&self, inbox: &HashMap<Admission, InboxEntry>) -> Option<Verdict> {
-        let is_own = |entry: &&InboxEntry| entry.is_from(&self.identity.source);
+        // a topic's format replaces the source of an event that also has its ID in a header
+        let is_own = |entry: &&InboxEntry| {
+            entry.is_from(&self.identity.source) || entry.is_from(&crate::event::format::topic_source(&self.topic))
+        };
         let entry = self.rows.iter().filter_map(|row| inbox.get(row)).find(is_own)?;
         Some(match entry.state.as_str() {
             inbox::PARKED => Verdict::Parked,
@@ -180,6 +183,7 @@ impl Event {
             }
             (Stage::Unpublished, _) | (_, CatchUp::Behind) => Verdict::Pending,
             (_, CatchUp::Unknown) => Verdict::Unknown,
+            _ if consumer.identified_by_payload.contains(&self.topic) => Verdict::Unknown,
             _ if self.time < consumer.horizon => Verdict::TooOld,
             // on the right topic, a later handler could still have read it
             _ if self.expected_on.is_some() && self.topic == self.kind => Verdict::Missing,

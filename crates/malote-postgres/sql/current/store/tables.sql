@@ -639,6 +639,13 @@ CREATE TABLE malote.placement (
     partitions  bigint
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
+-- How the records of a topic are read, if they are not CloudEvents.
+CREATE TABLE malote.topic_format (
+    topic  text PRIMARY KEY,
+    -- a malote::RecordFormat, as JSON
+    format text NOT NULL
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+
 -- What commands and running processes have found, for the diagnosis.
 CREATE TABLE malote.finding (
     kind       text        NOT NULL,

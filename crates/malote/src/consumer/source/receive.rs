@@ -41,6 +41,11 @@ impl<S: ServiceStore> Consumer<S> {
         loop {
             let Some(subscribed) = self.stop.run_until_cancelled(self.subscribe(&topics)).await else { return Ok(()) };
             let (mut subscription, control) = subscribed?;
+            // without stored offsets, no partition is started
+            if control.is_none() && Box::pin(self.load_formats()).await.is_break() {
+                self.heartbeat.idle(subscription.close()).await;
+                return Ok(());
+            }
             let ended = Box::pin(self.receive(&mut *subscription, control)).await;
             self.heartbeat.idle(subscription.close()).await;
             // if this fails, the next owner only treats the first records as crash suspects

@@ -1,9 +1,9 @@
 //! Routes the records of a fetch.
 
-use super::crash_tracking::OwnedPartitions;
+use super::{crash_tracking::OwnedPartitions, formats::Received};
 use crate::consumer::{
     Consumer,
-    message::{RoutedMessage, Suspicion},
+    message::{Content, RoutedMessage, Suspicion},
 };
 use malote_core::{Delivery, RecordOffset, ServiceStore, Store, internal::routing::Activity};
 use std::ops::ControlFlow;
@@ -11,7 +11,7 @@ use std::ops::ControlFlow;
 /// The routed records of one fetch.
 pub(super) struct RoutedFetch<'c, S: Store> {
     pub(super) messages: Vec<RoutedMessage<'c, S>>,
-    /// Records that are meant for other consumers.
+    /// Records that are meant for other consumers, and skipped tombstones.
     pub(super) ignored: Vec<RecordOffset>,
 }
 
@@ -24,9 +24,19 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> ControlFlow<(), RoutedFetch<'c, S>> {
         self.claim_partitions(partitions, &deliveries).await?;
         let (mut messages, mut ignored) = (Vec::with_capacity(deliveries.len()), Vec::new());
-        for delivery in deliveries {
+        for received in Box::pin(self.apply_formats(deliveries)).await? {
+            let (content, delivery) = match received {
+                Received::Record(delivery) => (Content::decode(&delivery.place.topic, &delivery.record), delivery),
+                Received::Unreadable(delivery, why) => (Content::Invalid(None, why), delivery),
+                Received::Skipped(place) => {
+                    // it counts among the records that follow a crash
+                    partitions.is_suspect(&place);
+                    ignored.push(place);
+                    continue;
+                }
+            };
             let suspicion = if partitions.is_suspect(&delivery.place) { Suspicion::Counted } else { Suspicion::None };
-            match RoutedMessage::delivered(&self.engine, delivery) {
+            match RoutedMessage::delivered(&self.engine, delivery, content) {
                 Ok(mut message) => {
                     message.suspicion = suspicion;
                     messages.push(message);

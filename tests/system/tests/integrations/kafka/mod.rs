@@ -1,5 +1,6 @@
 //! The runtime on Kafka: kills, rollouts, recovery and outages.
 
+mod formats;
 mod move_to_kafka;
 mod offsets;
 mod open_transactions;

@@ -80,6 +80,7 @@ impl<S: ServiceStore> Consumer<S> {
         let rows = self.retry_statement(|| store.offsets(name)).await?;
         // after the offsets: a later seek changes those, and the claim fails
         self.load_positions().await?;
+        Box::pin(self.load_formats()).await?;
         let states = match tracker.control.inspect(waiting, self.service.settings.retention.remembered()).await {
             Ok(states) => states,
             Err(error) => return ControlFlow::Continue(Err(error)),

@@ -1,0 +1,177 @@
+//! Maps a record by its topic's format. Inboxes store the resulting identities, so their derivation can never change.
+
+use super::{RecordFormat, Tombstones, TypeSource, Values, values::without_envelope};
+use crate::event::{
+    Envelope, RawRecord, RecordOffset,
+    wire::{self, Malformed},
+};
+use bytes::Bytes;
+use chrono::{DateTime, SecondsFormat};
+use serde_json::json;
+use uuid::{Builder, Uuid};
+
+/// The header in which a transport passes on the timestamp of a record that may be no CloudEvent, in milliseconds since 1970.
+pub const RECORD_TIME: &str = "malote-record-time";
+/// Begins the attributes of a saga's messages.
+const SAGA_ATTRIBUTES: &str = "malotesaga";
+
+/// The source of the events that are mapped from a topic's records.
+pub fn topic_source(topic: &str) -> String {
+    format!("topic:{topic}")
+}
+
+/// What a format makes of a record.
+#[derive(Debug, PartialEq)]
+pub enum Mapped {
+    /// It is read as it would be without a format.
+    Unchanged,
+    /// A tombstone that is to be skipped.
+    Skipped,
+    /// It lacks something that the format needs; with the reason.
+    Unreadable(String),
+    /// It is replaced by this record.
+    Record(Box<MappedRecord>),
+}
+
+/// A record in malote's own wire format.
+#[derive(Debug, PartialEq)]
+pub struct MappedRecord {
+    /// It keeps the original's other headers.
+    pub record: RawRecord,
+    /// The original, if that is a CloudEvent too. An inbox may know it by that identity.
+    pub cloud_event: Option<Envelope>,
+    /// Whether it is identified by its position, because it has no ID.
+    pub is_positional: bool,
+    /// Whether the format names an ID that this record, which is no tombstone, should have had.
+    pub lacks_id: bool,
+}
+
+impl RecordFormat {
+    /// Maps the record at `place`.
+    #[doc(hidden)]
+    pub fn map(&self, place: &RecordOffset, record: &RawRecord) -> Mapped {
+        match wire::decode(&place.topic, record) {
+            Ok(event) => self.map_cloud_event(record, event),
+            Err(Malformed::Missing(wire::SPEC_VERSION)) => self.map_plain(place, record),
+            Err(_) => Mapped::Unchanged,
+        }
+    }
+
+    /// Suppose that an old relay and malote's have both sent a row. Only malote's record is a CloudEvent, but both have the ID that
+    /// the format names, so that ID decides. A saga's message keeps its own identity, on which its proofs depend.
+    fn map_cloud_event(&self, record: &RawRecord, event: Envelope) -> Mapped {
+        let is_of_saga = event.headers.iter().any(|(name, _)| name.starts_with(SAGA_ATTRIBUTES));
+        let id = self.id.as_ref().and_then(|id| id.read(record, &event.payload));
+        let (Some(id), false) = (id, is_of_saga) else { return Mapped::Unchanged };
+        let mut mapped = Envelope { source: topic_source(&event.topic), ..event.clone() };
+        mapped.id = wire::event_id(&id, &mapped.source);
+        match (&record.payload, &self.tombstones) {
+            (None, Tombstones::Skip) => return Mapped::Skipped,
+            (None, Tombstones::Deliver(kind)) => {
+                (mapped.kind, mapped.payload) = (kind.clone(), key_payload(Some(&event.key)))
+            }
+            _ => {
+                let kind = self.type_name(&event.topic, record, &event.payload);
+                mapped.kind = self.mapped_type(kind.unwrap_or_else(|_| event.kind.clone()));
+            }
+        }
+        let RawRecord { headers, payload, .. } = wire::encode(&mapped);
+        let is_replaced = |name: &str| headers.iter().any(|(new, _)| new.eq_ignore_ascii_case(name));
+        let mut all = Vec::from_iter(own_headers(record).filter(|(name, _)| !is_replaced(name)));
+        all.extend(headers);
+        let record = RawRecord { key: record.key.clone(), headers: all, payload };
+        Mapped::Record(Box::new(MappedRecord {
+            record,
+            cloud_event: Some(event),
+            is_positional: false,
+            lacks_id: false,
+        }))
+    }
+
+    fn map_plain(&self, place: &RecordOffset, record: &RawRecord) -> Mapped {
+        let key = record.key.as_ref().and_then(|key| wire::key_text(&self.unwrap(key)));
+        let (kind, payload) = match (&record.payload, &self.tombstones) {
+            (None, Tombstones::Skip) => return Mapped::Skipped,
+            (None, Tombstones::Deliver(kind)) => (kind.clone(), key_payload(key.as_deref())),
+            (None, Tombstones::Unreadable) => {
+                return Mapped::Unreadable(
+                    "a tombstone: the topic's format must skip tombstones, or give them a type".into(),
+                );
+            }
+            (Some(_), _) if self.values == Values::Unreadable => return Mapped::Unchanged,
+            (Some(value), _) => {
+                let payload = self.unwrap(value);
+                match self.type_name(&place.topic, record, &payload) {
+                    Ok(name) => (self.mapped_type(name), payload),
+                    Err(why) => return Mapped::Unreadable(why),
+                }
+            }
+        };
+        // a tombstone's payload is malote's own, and has no ID
+        let own_payload = if record.payload.is_some() { &payload[..] } else { &[] };
+        let id = self.id.as_ref().and_then(|id| id.read(record, own_payload));
+        let (is_positional, millis) = (id.is_none(), record_millis(record));
+        let time = DateTime::from_timestamp_millis(millis).unwrap_or_default();
+        let attributes = [
+            (wire::SPEC_VERSION, Some("1.0".to_owned())),
+            ("ce_id", Some(id.unwrap_or_else(|| positional_id(place, millis, record).to_string()))),
+            ("ce_source", Some(topic_source(&place.topic))),
+            ("ce_type", Some(kind)),
+            ("ce_time", Some(time.to_rfc3339_opts(SecondsFormat::Millis, true))),
+            ("ce_partitionkey", key),
+            ("content-type", record.payload.is_none().then(|| "application/json".to_owned())),
+        ];
+        let mut headers = Vec::from_iter(own_headers(record));
+        headers.extend(attributes.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.into()))));
+        let lacks_id = is_positional && self.id.is_some() && record.payload.is_some();
+        let record = RawRecord { key: record.key.clone(), headers, payload: Some(payload) };
+        Mapped::Record(Box::new(MappedRecord { record, cloud_event: None, is_positional, lacks_id }))
+    }
+
+    fn unwrap(&self, bytes: &Bytes) -> Bytes {
+        if self.values == Values::Connect { without_envelope(bytes) } else { bytes.clone() }
+    }
+
+    /// The type as the record has it, or why it has none.
+    fn type_name(&self, topic: &str, record: &RawRecord, payload: &[u8]) -> Result<String, String> {
+        match &self.kind {
+            TypeSource::Topic => Ok(topic.to_owned()),
+            TypeSource::Fixed(name) => Ok(name.clone()),
+            TypeSource::At(location) => location
+                .read(record, payload)
+                .ok_or_else(|| format!("the topic's format takes the type from {location}, which this record lacks")),
+        }
+    }
+
+    fn mapped_type(&self, name: String) -> String {
+        self.types.get(&name).cloned().unwrap_or(name)
+    }
+}
+
+/// The headers that are no CloudEvents attributes.
+fn own_headers(record: &RawRecord) -> impl Iterator<Item = (String, Bytes)> {
+    record.headers.iter().filter(|(name, _)| wire::attribute(name).is_none() && name != RECORD_TIME).cloned()
+}
+
+fn key_payload(key: Option<&str>) -> Bytes {
+    json!({ "key": key }).to_string().into()
+}
+
+/// 0 if the transport has passed on none, or one that a UUIDv7 and a database cannot hold.
+fn record_millis(record: &RawRecord) -> i64 {
+    const YEAR_10000: i64 = 253_402_300_800_000;
+    let millis = wire::header(record, RECORD_TIME).and_then(|text| str::from_utf8(text).ok()?.parse().ok());
+    millis.filter(|millis| (0..YEAR_10000).contains(millis)).unwrap_or(0)
+}
+
+/// A recreated topic has the same positions again, so time and content count too. As a UUIDv7, the ID takes one inbox row, in the
+/// partition of its day.
+fn positional_id(place: &RecordOffset, millis: i64, record: &RawRecord) -> Uuid {
+    let position = format!("{} {} {} {millis}", place.topic, place.partition, place.offset);
+    let mut hash = Uuid::new_v5(&Uuid::NAMESPACE_URL, position.as_bytes());
+    for part in [&record.key, &record.payload] {
+        hash = Uuid::new_v5(&hash, part.as_deref().unwrap_or_default());
+    }
+    let [.., a, b, c, d, e, f, g, h, i, j] = hash.into_bytes();
+    Builder::from_unix_timestamp_millis(millis.unsigned_abs(), &[a, b, c, d, e, f, g, h, i, j]).into_uuid()
+}

@@ -1,0 +1,194 @@
+//! Topics whose records are not CloudEvents. A [`RecordFormat`] says where their type and ID are.
+//!
+//! A record is mapped once, when it is received, to a record in malote's own [wire format](super::wire). That one is parked or becomes
+//! a dead letter, so its identity never has to be computed again.
+
+mod mapping;
+mod proposal;
+#[cfg(test)]
+mod tests;
+mod values;
+
+pub use mapping::{Mapped, MappedRecord, RECORD_TIME, topic_source};
+pub use proposal::propose;
+
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, fmt};
+
+/// How the records of a topic are read, if other programs write them.
+///
+/// ```
+/// # use malote_core::RecordFormat;
+/// let outbox = RecordFormat::debezium().type_header("eventType");
+/// let spring = RecordFormat::spring().map_type("com.shop.OrderPlaced", "order.placed.v1");
+/// let own = RecordFormat::plain().type_field("type").id_field("meta.event_id").skip_tombstones();
+/// ```
+///
+/// Without an ID, a record is identified by its position, time and content. It then takes effect once, but a producer's duplicates
+/// are not detected.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RecordFormat {
+    values: Values,
+    #[serde(rename = "type")]
+    kind: TypeSource,
+    types: BTreeMap<String, String>,
+    id: Option<Location>,
+    tombstones: Tombstones,
+}
+
+/// The formats of topics, by name.
+pub type Formats = BTreeMap<String, RecordFormat>;
+
+/// What a record's value is, unless the record is a CloudEvent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Values {
+    /// An error.
+    Unreadable,
+    /// The payload.
+    Plain,
+    /// The payload as a converter of Kafka Connect writes it. So are the key and the headers.
+    Connect,
+}
+
+/// A part of a record.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Location {
+    Header(String),
+    /// Of the payload; dots lead into nested objects.
+    Field(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum TypeSource {
+    Topic,
+    Fixed(String),
+    At(Location),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Tombstones {
+    Unreadable,
+    Skip,
+    /// As a message of this type.
+    Deliver(String),
+}
+
+impl RecordFormat {
+    /// A record's value is the payload. Its type is the topic's name, and it has no ID.
+    pub fn plain() -> Self {
+        Self {
+            values: Values::Plain,
+            kind: TypeSource::Topic,
+            types: BTreeMap::new(),
+            id: None,
+            tombstones: Tombstones::Unreadable,
+        }
+    }
+
+    /// Debezium's outbox router: the ID is in the header `id`. Keys and values may be in the envelope of Kafka Connect's JSON
+    /// converter, or be JSON strings. The type is the topic's name, because the router sends none by default.
+    pub fn debezium() -> Self {
+        Self { values: Values::Connect, ..Self::plain() }.id_header("id")
+    }
+
+    /// Spring Kafka's JSON serializer: the type is in the header `__TypeId__`.
+    pub fn spring() -> Self {
+        Self::plain().type_header("__TypeId__")
+    }
+
+    /// CloudEvents, as on a topic without a format. Start from it to say only what becomes of tombstones.
+    pub fn cloud_events() -> Self {
+        Self { values: Values::Unreadable, ..Self::plain() }
+    }
+
+    /// Gives every record this type.
+    #[must_use]
+    pub fn fixed_type(self, name: impl Into<String>) -> Self {
+        Self { kind: TypeSource::Fixed(name.into()), ..self }
+    }
+
+    /// Takes the type from this header, whose name may have any case.
+    #[must_use]
+    pub fn type_header(self, name: impl Into<String>) -> Self {
+        Self { kind: TypeSource::At(Location::Header(name.into())), ..self }
+    }
+
+    /// Takes the type from this field of a JSON payload, such as `type` or `meta.type`.
+    #[must_use]
+    pub fn type_field(self, path: impl Into<String>) -> Self {
+        Self { kind: TypeSource::At(Location::Field(path.into())), ..self }
+    }
+
+    /// Gives the records of type `name`, such as a Java class, the type `to` instead.
+    #[must_use]
+    pub fn map_type(mut self, name: impl Into<String>, to: impl Into<String>) -> Self {
+        self.types.insert(name.into(), to.into());
+        self
+    }
+
+    /// Takes the event's ID from this header, whose name may have any case.
+    #[must_use]
+    pub fn id_header(self, name: impl Into<String>) -> Self {
+        Self { id: Some(Location::Header(name.into())), ..self }
+    }
+
+    /// Takes the event's ID from this field of a JSON payload. It must identify the event, and not an entity such as the order: of
+    /// all records with one ID, only the first is handled.
+    #[must_use]
+    pub fn id_field(self, path: impl Into<String>) -> Self {
+        Self { id: Some(Location::Field(path.into())), ..self }
+    }
+
+    /// Skips records without a value. By default, they become dead letters.
+    #[must_use]
+    pub fn skip_tombstones(self) -> Self {
+        Self { tombstones: Tombstones::Skip, ..self }
+    }
+
+    /// Delivers a record without a value as a message of this type, with the payload `{"key": KEY}`.
+    #[must_use]
+    pub fn tombstone_type(self, name: impl Into<String>) -> Self {
+        Self { tombstones: Tombstones::Deliver(name.into()), ..self }
+    }
+
+    /// Why it cannot replace the `stored` format, if it cannot. With another identity, a record that is delivered again would take
+    /// effect a second time.
+    #[doc(hidden)]
+    pub fn conflict_with(&self, stored: &Self) -> Option<String> {
+        let is_same = match (&self.id, &stored.id) {
+            (Some(Location::Header(new)), Some(Location::Header(old))) => new.eq_ignore_ascii_case(old),
+            // only the envelope decides what such a field is
+            (Some(new), Some(old)) => new == old && self.values == stored.values,
+            (None, None) => true,
+            _ => false,
+        };
+        let describe = |id: &Option<Location>| id.as_ref().map_or("their position".to_owned(), Location::to_string);
+        (!is_same).then(|| {
+            format!(
+                "its records were identified by {}, and would now be by {}",
+                describe(&stored.id),
+                describe(&self.id)
+            )
+        })
+    }
+
+    /// Whether an event's identity cannot be told without its payload.
+    #[doc(hidden)]
+    pub fn has_id_in_payload(&self) -> bool {
+        matches!(self.id, Some(Location::Field(_)))
+    }
+}
+
+impl fmt::Display for Location {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Header(name) => write!(f, "the header {name}"),
+            Self::Field(path) => write!(f, "the field {path}"),
+        }
+    }
+}

@@ -1,0 +1,230 @@
+use super::*;
+use crate::event::{Envelope, RawRecord, RecordOffset, wire};
+use bytes::Bytes;
+
+const ID: &str = "4d47e190-0402-4048-bc2c-89dd54343cdc";
+/// 2027-01-04T10:00:00Z.
+const MILLIS: &str = "1799056800000";
+
+fn record(key: &str, headers: &[(&str, &str)], value: Option<&str>) -> RawRecord {
+    let bytes = |text: &str| Bytes::copy_from_slice(text.as_bytes());
+    let headers =
+        headers.iter().chain(&[(RECORD_TIME, MILLIS)]).map(|(name, value)| ((*name).to_owned(), bytes(value)));
+    RawRecord { key: Some(bytes(key)), headers: headers.collect(), payload: value.map(bytes) }
+}
+
+fn at(offset: i64) -> RecordOffset {
+    RecordOffset { topic: "orders".into(), partition: 2, offset, assignment: 1 }
+}
+
+fn mapped(format: &RecordFormat, offset: i64, record: &RawRecord) -> MappedRecord {
+    match format.map(&at(offset), record) {
+        Mapped::Record(mapped) => *mapped,
+        other => panic!("{other:?}"),
+    }
+}
+
+fn event(format: &RecordFormat, record: &RawRecord) -> Envelope {
+    wire::decode("orders", &mapped(format, 7, record).record).unwrap()
+}
+
+fn cloud_event(more: &[(&str, &str)]) -> RawRecord {
+    let own = [("ce_specversion", "1.0"), ("ce_id", "17"), ("ce_source", "shop"), ("ce_type", "OrderPlaced")];
+    record("o1", &[&own, more].concat(), Some("{}"))
+}
+
+#[test]
+fn debeziums_records_are_read_with_each_converter() {
+    let schema = r#""schema":{"type":"string","optional":false}"#;
+    for (key, value) in [
+        (format!(r#"{{{schema},"payload":"o1"}}"#), format!(r#"{{{schema},"payload":"{{\"n\":1}}"}}"#)),
+        (format!(r#"{{{schema},"payload":"o1"}}"#), r#"{"schema":{"type":"struct"},"payload":{"n":1}}"#.into()),
+        (r#""o1""#.into(), r#""{\"n\":1}""#.into()),
+        ("o1".into(), r#"{"n":1}"#.into()),
+    ] {
+        let event = event(&RecordFormat::debezium(), &record(&key, &[("id", ID)], Some(&value)));
+        assert_eq!((&*event.key, &event.payload[..]), ("o1", &br#"{"n":1}"#[..]), "{value}");
+        assert_eq!((event.id.to_string(), &*event.kind, &*event.source), (ID.into(), "orders", "topic:orders"));
+        assert_eq!(event.time.to_rfc3339(), "2027-01-04T10:00:00+00:00");
+    }
+    let own_fields = r#"{"schema":"v2","payload":{"n":1}}"#;
+    assert_eq!(event(&RecordFormat::debezium(), &record("o1", &[], Some(own_fields))).payload, own_fields);
+}
+
+#[test]
+fn the_type_comes_from_where_the_format_says_and_can_be_mapped() {
+    let headers = [("__TypeId__", "com.shop.Placed"), ("Event-Type", r#""placed""#)];
+    let record = record("o1", &headers, Some(r#"{"meta":{"type":"created","version":2}}"#));
+    for (format, kind) in [
+        (RecordFormat::plain(), "orders"),
+        (RecordFormat::plain().fixed_type("fixed.v1"), "fixed.v1"),
+        (RecordFormat::spring(), "com.shop.Placed"),
+        (RecordFormat::spring().map_type("com.shop.Placed", "placed.v1"), "placed.v1"),
+        (RecordFormat::plain().type_header("event-type"), "placed"),
+        (RecordFormat::plain().type_field("meta.type"), "created"),
+        (RecordFormat::plain().type_field("meta.version"), "2"),
+    ] {
+        assert_eq!(event(&format, &record).kind, kind);
+    }
+    for (format, lacks) in [
+        (RecordFormat::plain().type_header("kind"), "the header kind"),
+        (RecordFormat::plain().type_field("meta"), "the field meta"),
+        (RecordFormat::plain().type_field("meta.type.name"), "the field meta.type.name"),
+    ] {
+        assert!(matches!(format.map(&at(7), &record), Mapped::Unreadable(why) if why.contains(lacks)));
+    }
+}
+
+#[test]
+fn long_numbers_are_distinct_ids_and_a_missing_id_is_reported() {
+    let format = RecordFormat::plain().id_field("id");
+    let id = |value: &str| event(&format, &record("o1", &[], Some(value))).id;
+    assert_ne!(id(r#"{"id":123456789012345678901}"#), id(r#"{"id":123456789012345678902}"#));
+    assert_eq!(id(r#"{"id":17,"sent":1}"#), id("\0\0\0\0\x07{\"id\":\"17\",\"sent\":2}"));
+    for value in [r#"{"id":null}"#, r#"{"id":" "}"#, "{}", "no JSON"] {
+        assert!(mapped(&format, 7, &record("o1", &[], Some(value))).lacks_id, "{value}");
+    }
+}
+
+#[test]
+fn a_record_without_an_id_is_identified_by_its_position_time_and_content() {
+    let id = |offset, record: &RawRecord| {
+        wire::decode("orders", &mapped(&RecordFormat::plain(), offset, record).record).unwrap().id
+    };
+    let first = record("o1", &[], Some("{}"));
+    let mut later = first.clone();
+    later.headers[0].1 = "1799056800001".into();
+    let others =
+        [id(8, &first), id(7, &later), id(7, &record("o2", &[], Some("{}"))), id(7, &record("o1", &[], Some("[]")))];
+    assert!(!others.contains(&id(7, &first)));
+    // inboxes store it
+    assert_eq!(id(7, &first).to_string(), "01a2e024-3900-7390-bce0-84f8bad5afd6");
+    assert_eq!(id(7, &first).get_timestamp().unwrap().to_unix().0, 1_799_056_800);
+}
+
+#[test]
+fn a_row_that_two_relays_have_sent_has_one_identity_and_one_type() {
+    let format = RecordFormat::debezium().type_header("eventType").map_type("OrderPlaced", "placed.v1");
+    for id in [ID, "17"] {
+        let old = event(&format, &record("o1", &[("id", id), ("eventType", "OrderPlaced")], Some("{}")));
+        let own = cloud_event(&[("id", id), ("ce_tenant", "a")]);
+        let new = event(&format, &own);
+        assert_eq!((new.id, &new.source, &new.kind), (old.id, &old.source, &old.kind));
+        assert_eq!(new.headers, [("tenant".to_owned(), "a".to_owned())]);
+        assert_eq!(mapped(&format, 7, &own).cloud_event, wire::decode("orders", &own).ok());
+    }
+}
+
+#[test]
+fn other_cloud_events_and_damaged_records_are_unchanged() {
+    for record in [
+        cloud_event(&[]),
+        cloud_event(&[("id", ID), ("ce_malotesagaid", ID)]),
+        record("o1", &[("id", ID), ("ce_specversion", "1.0")], Some("{}")),
+        record("o1", &[("id", ID), (wire::DAMAGED, "")], Some("{}")),
+    ] {
+        assert_eq!(RecordFormat::debezium().map(&at(7), &record), Mapped::Unchanged);
+    }
+    assert_eq!(RecordFormat::cloud_events().map(&at(7), &record("o1", &[], Some("{}"))), Mapped::Unchanged);
+}
+
+#[test]
+fn a_tombstone_is_skipped_delivered_with_its_key_or_unreadable() {
+    let tombstone = record("o\"1", &[("content-type", "application/avro")], None);
+    for format in [RecordFormat::spring().id_field("key"), RecordFormat::cloud_events()] {
+        assert!(matches!(format.map(&at(7), &tombstone), Mapped::Unreadable(why) if why.contains("tombstone")));
+        assert_eq!(format.clone().skip_tombstones().map(&at(7), &tombstone), Mapped::Skipped);
+        let format = format.tombstone_type("deleted.v1");
+        let event = event(&format, &tombstone);
+        assert_eq!((&*event.kind, &*event.key, &*event.content_type), ("deleted.v1", "o\"1", "application/json"));
+        assert_eq!(event.payload, r#"{"key":"o\"1"}"#);
+        assert!(mapped(&format, 7, &tombstone).is_positional, "a key can be deleted twice");
+    }
+}
+
+#[test]
+fn only_a_change_of_identity_conflicts() {
+    let stored = RecordFormat::debezium();
+    assert_eq!(stored.clone().id_header("ID").type_header("t").skip_tombstones().conflict_with(&stored), None);
+    for changed in [RecordFormat::plain(), stored.clone().id_header("eventId"), stored.clone().id_field("id")] {
+        assert!(changed.conflict_with(&stored).is_some() && stored.conflict_with(&changed).is_some());
+    }
+    assert!(stored.id_field("id").conflict_with(&RecordFormat::plain().id_field("id")).is_some());
+}
+
+#[test]
+fn a_stored_format_keeps_its_spelling() {
+    let format = RecordFormat::debezium().type_field("t").map_type("A", "a.v1").tombstone_type("gone.v1");
+    let stored = r#"{"values":"connect","type":{"at":{"field":"t"}},"types":{"A":"a.v1"},"id":{"header":"id"},"tombstones":{"deliver":"gone.v1"}}"#;
+    assert_eq!(serde_json::to_string(&format).unwrap(), stored);
+    assert_eq!(serde_json::from_str::<RecordFormat>(stored).unwrap(), format);
+}
+
+#[test]
+fn a_proposal_names_the_usual_headers_and_never_a_field_as_the_id() {
+    let json = Some(r#"{"id":7,"event_id":8,"type":"placed"}"#);
+    for (topic, headers, value, expected) in [
+        (
+            "outbox.event.order",
+            &[("id", ID), ("eventType", "A")][..],
+            json,
+            r#"format = "debezium", type_header = "eventType""#,
+        ),
+        ("orders", &[("id", ID)], Some(r#""{}""#), r#"format = "debezium""#),
+        ("orders", &[("__TypeId__", "A")], json, r#"format = "spring""#),
+        ("orders", &[("Message-ID", ID)], json, r#"format = "plain", type_field = "type", id_header = "Message-ID""#),
+        ("orders", &[], json, r#"format = "plain", type_field = "type""#),
+        ("orders", &[], None, r#"format = "cloudevents", tombstone_type = "orders.deleted""#),
+    ] {
+        assert_eq!(propose(topic, &record("o1", headers, value)).join(", "), expected);
+    }
+}
+
+#[test]
+fn whatever_a_record_holds_its_mapping_can_be_decoded() {
+    let mut random = fastrand::Rng::with_seed(100);
+    let names =
+        ["id", "ID", "t", "__TypeId__", "ce_id", "ce_type", "ce_specversion", "ce_source", "content-type", RECORD_TIME];
+    let parts = [
+        "{",
+        "}",
+        "\"",
+        "\"id\":",
+        "\"t\":",
+        "\"schema\":null,",
+        "\"payload\":",
+        "null",
+        "7",
+        "-",
+        "é",
+        "\0",
+        " ",
+        ",",
+        "\\",
+    ];
+    let formats = [
+        RecordFormat::debezium().type_field("t").tombstone_type("gone"),
+        RecordFormat::spring().id_field("id"),
+        RecordFormat::plain().skip_tombstones(),
+    ];
+    let mut mapped = 0;
+    for _ in 0..3_000 {
+        let text = |random: &mut fastrand::Rng| -> Bytes {
+            String::from_iter((0..random.usize(..6)).filter_map(|_| random.choice(parts))).into()
+        };
+        let headers = Vec::from_iter(
+            (0..random.usize(..6)).map(|_| (random.choice(names).unwrap().to_owned(), text(&mut random))),
+        );
+        let (key, payload) = (text(&mut random), text(&mut random));
+        let record =
+            RawRecord { key: random.bool().then_some(key), headers, payload: (random.u8(..) > 30).then_some(payload) };
+        for format in &formats {
+            if let Mapped::Record(result) = format.map(&at(7), &record) {
+                assert_eq!(wire::decode("orders", &result.record).unwrap().source, "topic:orders");
+                mapped += 1;
+            }
+        }
+        propose("orders", &record);
+    }
+    assert!(mapped > 1_000, "{mapped}");
+}

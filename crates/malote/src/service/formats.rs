@@ -1,0 +1,81 @@
+//! The formats of topics that other programs write.
+
+use super::Service;
+use crate::supervise::Ended;
+use malote_core::{
+    RecordFormat, ServiceStore, Store,
+    inspect::ConsumerProcess,
+    internal::{
+        formats::{processes_ignoring_formats, stored_formats},
+        operator::Operator,
+    },
+};
+
+/// Topics that other programs write.
+impl<S: Store> Service<S> {
+    /// Sets how the records of a topic are read, if they are not CloudEvents.
+    ///
+    /// ```no_run
+    /// # use malote::{RecordFormat, Service, Store};
+    /// # fn f<S: Store>(service: Service<S>) -> Service<S> {
+    /// service.topic_format("outbox.event.order", RecordFormat::debezium().type_header("eventType"))
+    /// # }
+    /// ```
+    ///
+    /// The format is stored in the database, and stays in force without this call. The consumer refuses to start if the format would
+    /// change how the topic's records are identified, or while a process of a release before 0.7.0 runs.
+    pub fn topic_format(mut self, topic: impl Into<String>, format: RecordFormat) -> Self {
+        self.formats.insert(topic.into(), format);
+        self
+    }
+}
+
+impl<S: ServiceStore> Service<S> {
+    /// Stores the formats of the consumed topics. It does so once, so that a restart of the consumer does not undo a later deploy.
+    pub(crate) async fn store_formats(&self) -> Ended {
+        self.formats_stored.get_or_try_init(|| self.store_changed_formats()).await?;
+        Ok(())
+    }
+
+    async fn store_changed_formats(&self) -> Ended {
+        let topics = self.topology().topics();
+        let consumed = Vec::from_iter(self.formats.iter().filter(|(topic, _)| topics.contains(topic)));
+        if consumed.is_empty() {
+            return Ok(());
+        }
+        let store = self.store.internal().ok_or("a topic's format needs one of malote's own stores")?;
+        let stored = stored_formats(&self.store).await?;
+        for (topic, format) in consumed {
+            let before = stored.get(topic);
+            if before == Some(format) {
+                continue;
+            }
+            if let Some(conflict) = before.and_then(|before| format.conflict_with(before)) {
+                return Err(format!(
+                    "the format of the topic {topic} cannot be changed: {conflict}, so a handled record could take effect \
+                     again. Restore the setting, or see docs/foreign-records.md#change-a-format"
+                )
+                .into());
+            }
+            self.require_no_earlier_release(topic).await?;
+            if !Operator::new(store).save_format(topic, format, before).await? {
+                return Err(format!("another process has just stored a format for the topic {topic}").into());
+            }
+            tracing::info!(service = %self.name, topic, "stored the topic's format");
+        }
+        Ok(())
+    }
+
+    /// Such a process would make dead letters of the topic's records, and handle its CloudEvents under their other identity.
+    async fn require_no_earlier_release(&self, topic: &str) -> Ended {
+        let settings = self.store.settings(ConsumerProcess::PREFIX).await?;
+        match processes_ignoring_formats(&settings, self.outbox().clock().now()).first() {
+            None => Ok(()),
+            Some(ConsumerProcess { host, pid, .. }) => Err(format!(
+                "the topic {topic} cannot get its format yet: a process of a release before 0.7.0 (pid {pid} on {host}) has \
+                 run within the last two minutes. Stop it, or first deploy this release without the format"
+            )
+            .into()),
+        }
+    }
+}

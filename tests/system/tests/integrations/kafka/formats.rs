@@ -1,0 +1,228 @@
+//! A service consumes a topic whose records are not CloudEvents.
+
+use crate::common::*;
+use malote::{
+    Clock as _, Event, Failure, Outcome, RecordFormat, Runtime, Service, Store as _, SystemClock, Transport,
+    inspect::{AuditInfo, ConsumerProcess, Filter, Inspect as _, Redrive},
+    kafka::Kafka,
+    postgres::Postgres,
+    sqlite::Sqlite,
+    with,
+};
+use malote_core::internal::diagnosis::{Kind, Snapshot, diagnose};
+use malote_testkit::{servers, wait::STALL_LIMIT};
+use rdkafka::{
+    ClientConfig,
+    message::{Header, OwnedHeaders},
+    producer::{FutureProducer, FutureRecord},
+};
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// One for each test.
+const TOPICS: [&str; 4] = ["outbox.event.a", "outbox.event.b", "plain-records", "changed-format"];
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Placed<const TEST: usize> {
+    /// Missing in a tombstone's message.
+    n: Option<i64>,
+}
+
+impl<const TEST: usize> Event for Placed<TEST> {
+    const TYPE: &'static str = "order.placed.v1";
+
+    fn topic() -> &'static str {
+        TOPICS[TEST]
+    }
+
+    fn key(&self) -> String {
+        "o1".into()
+    }
+}
+
+/// It is deferred until the test has added `REPAIRED` to the calls.
+const DEFERRED: i64 = 13;
+const REPAIRED: i64 = 0;
+const TOMBSTONE: i64 = -1;
+
+async fn handle<const TEST: usize, T: Send>(placed: Placed<TEST>, _: &mut T, calls: &Log<i64>) -> Outcome {
+    let n = placed.n.unwrap_or(TOMBSTONE);
+    if n == DEFERRED && !calls.all().contains(&REPAIRED) {
+        return Err(Failure::defer(HOUR, "not yet"));
+    }
+    calls.add(n);
+    Ok(())
+}
+
+fn audit() -> AuditInfo {
+    AuditInfo { actor: "ana".into(), reason: "it is repaired".into() }
+}
+
+/// A consumer, and another program that writes its topic. That has one partition, so all records are in order.
+struct Mail<S, const TEST: usize> {
+    name: String,
+    store: S,
+    kafka: Arc<Kafka>,
+    producer: FutureProducer,
+    calls: Log<i64>,
+}
+
+impl<S: TestStore, const TEST: usize> Mail<S, TEST> {
+    async fn open() -> Option<Self> {
+        let bootstrap = servers::kafka()?;
+        let kafka = Arc::new(Kafka::builder(&bootstrap).partitions(1).connect().unwrap());
+        let topics = [TOPICS[TEST].to_owned()];
+        wait_until("the topic exists", async || kafka.ensure(&topics).await, Result::is_ok).await.unwrap();
+        let producer = ClientConfig::new().set("bootstrap.servers", &bootstrap).create().unwrap();
+        let store = S::fresh("mail").await?;
+        Some(Self { name: servers::unique("mail"), store, kafka, producer, calls: Log::default() })
+    }
+
+    fn start(&self, format: Option<RecordFormat>) -> Running {
+        let service = Service::new(&*self.name, self.store.clone(), self.kafka.clone());
+        let service = service.on(with(self.calls.clone(), handle::<TEST, _>));
+        let service = format.into_iter().fold(service, |service, format| service.topic_format(TOPICS[TEST], format));
+        Running::spawn(Runtime::new().with(service))
+    }
+
+    async fn send(&self, headers: &[(&str, &str)], value: Option<&str>) {
+        let add = |all: OwnedHeaders, (key, value): &(&str, &str)| all.insert(Header { key, value: Some(*value) });
+        let mut record =
+            FutureRecord::to(TOPICS[TEST]).key("o1").headers(headers.iter().fold(OwnedHeaders::new(), add));
+        record.payload = value;
+        self.producer.send(record, STALL_LIMIT).await.unwrap();
+    }
+
+    /// An outbox row, as Debezium's router sends it.
+    async fn send_as_debezium(&self, n: i64) {
+        let value = format!(r#"{{"schema":{{"type":"string"}},"payload":"{{\"n\":{n}}}"}}"#);
+        self.send(&[("id", &n.to_string()), ("eventType", "OrderPlaced")], Some(&value)).await;
+    }
+
+    /// The same row, as malote's relay sends it.
+    async fn send_as_malote(&self, n: i64) {
+        let id = n.to_string();
+        let attributes =
+            [("ce_specversion", "1.0"), ("ce_id", &id), ("ce_source", "shop"), ("ce_type", "order.placed.v1")];
+        self.send(&[&attributes[..], &[("id", &id)]].concat(), Some(&format!(r#"{{"n":{n}}}"#))).await;
+    }
+
+    /// Waits for the call of this event, and returns all calls.
+    async fn calls_until(&self, last: i64) -> Vec<i64> {
+        self.calls.until(|all| all.contains(&last)).await
+    }
+
+    async fn redrive(&self, although_newer: bool) -> (u64, usize) {
+        let how = Redrive { dry: false, per_second: 0, although_newer };
+        let acted = self.store.redrive(&audit(), &Filter::default(), how).await.unwrap();
+        (acted.done, acted.refused.len())
+    }
+}
+
+async fn earlier_dead_letters_and_duplicates_of_two_relays_take_effect_once<S: TestStore, const TEST: usize>() {
+    let Some(mail) = Mail::<S, TEST>::open().await else { return };
+    let running = mail.start(None);
+    mail.send_as_malote(10).await;
+    for n in [1, 2, 3, 4, 4] {
+        mail.send_as_debezium(n).await;
+    }
+    mail.store.until_count("select count(*) from malote.dead", 5).await;
+    let services = vec![malote::snapshot::read_service(&mail.name, &mail.store).await.unwrap()];
+    let mut findings = diagnose(&Snapshot { services, ..Snapshot::default() });
+    findings.retain(|finding| finding.kind == Kind::DeadLetters);
+    let proposal = format!(r#"topics."{}" = {{ format = "debezium", type_header = "eventType" }}"#, TOPICS[TEST]);
+    assert!(matches!(&findings[..], [only] if only.advice.as_ref().unwrap().contains(&proposal)), "{findings:?}");
+    running.stop().await;
+
+    let format = RecordFormat::debezium().type_header("eventType").map_type("OrderPlaced", "order.placed.v1");
+    let running = mail.start(Some(format));
+    // known as a CloudEvent, and known as a dead letter
+    mail.send_as_malote(10).await;
+    mail.send_as_debezium(1).await;
+    // either relay may be first
+    mail.send_as_debezium(11).await;
+    mail.send_as_malote(11).await;
+    mail.send_as_malote(12).await;
+    mail.send_as_debezium(12).await;
+    mail.send_as_debezium(20).await;
+    assert_eq!(mail.calls_until(20).await, [10, 11, 12, 20]);
+    running.stop().await;
+
+    // the format is stored
+    let running = mail.start(None);
+    assert_eq!(mail.redrive(false).await, (0, 4), "newer events of their key have been handled");
+    assert_eq!(mail.redrive(true).await, (4, 0));
+    mail.calls_until(4).await;
+    mail.send_as_debezium(2).await;
+    mail.send_as_debezium(21).await;
+    assert_eq!(mail.calls_until(21).await, [10, 11, 12, 20, 1, 2, 3, 4, 21]);
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn earlier_dead_letters_and_duplicates_of_two_relays_take_effect_once_on_postgres() {
+    Box::pin(earlier_dead_letters_and_duplicates_of_two_relays_take_effect_once::<Postgres, 0>()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn earlier_dead_letters_and_duplicates_of_two_relays_take_effect_once_on_sqlite() {
+    Box::pin(earlier_dead_letters_and_duplicates_of_two_relays_take_effect_once::<Sqlite, 1>()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn records_without_an_id_keep_their_identity_through_a_retry_and_a_second_reading() {
+    let Some(mail) = Mail::<Postgres, 2>::open().await else { return };
+    let format =
+        RecordFormat::spring().map_type("com.shop.Placed", "order.placed.v1").tombstone_type("order.placed.v1");
+    let send = async |n: i64| mail.send(&[("__TypeId__", "com.shop.Placed")], Some(&format!(r#"{{"n":{n}}}"#))).await;
+    let running = mail.start(Some(format));
+    for n in [1, 1] {
+        send(n).await;
+    }
+    mail.store.until_count("select count(*) from malote.inbox", 2).await;
+    send(DEFERRED).await;
+    mail.send(&[], None).await;
+    mail.send(&[], Some("{}")).await;
+    mail.store.until_count("select count(*) from malote.parked", 2).await;
+    mail.calls.add(REPAIRED);
+    mail.store.retry_now(&audit(), &Filter::default(), false).await.unwrap();
+    assert_eq!(mail.calls_until(TOMBSTONE).await, [1, 1, REPAIRED, DEFERRED, TOMBSTONE]);
+    mail.store.until_count("select count(*) from malote.dead where reason like '%the header __TypeId__%'", 1).await;
+    mail.store.until_count("select count(*) from malote.inbox where state = 'done'", 4).await;
+    running.stop().await;
+
+    // behind the group's offset, as after a restore that has kept the inbox's rows
+    mail.store.execute("update malote.consumer_offset set next_offset = 0").await;
+    let running = mail.start(None);
+    send(2).await;
+    assert_eq!(mail.calls_until(2).await, [1, 1, REPAIRED, DEFERRED, TOMBSTONE, 2]);
+    assert_eq!(mail.store.count("select count(*) from malote.incident").await, 1, "it has read the topic again");
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_format_is_refused_beside_an_earlier_release_and_if_it_changes_the_identity() {
+    let Some(mail) = Mail::<Sqlite, 3>::open().await else { return };
+    let (consumer, format) =
+        (format!("{} consumer", mail.name), RecordFormat::debezium().fixed_type("order.placed.v1"));
+    // seen in the future, so that it does not expire on a slow machine
+    let earlier = [ConsumerProcess { host: "old".into(), pid: 7, seen: SystemClock.now() + HOUR }.setting()];
+    mail.store.keep_settings(&earlier[0].0, &earlier).await.unwrap();
+    mail.send_as_debezium(1).await;
+    let running = mail.start(Some(format.clone()));
+    running.until_failing(&consumer, "a release before 0.7.0 (pid 7 on old)").await;
+    mail.store.keep_settings(&earlier[0].0, &[]).await.unwrap();
+    mail.calls_until(1).await;
+    running.stop().await;
+
+    let running = mail.start(Some(format.clone().id_header("eventId")));
+    running.until_failing(&consumer, "identified by the header id, and would now be by the header eventId").await;
+    running.stop().await;
+
+    let running = mail.start(Some(format.skip_tombstones()));
+    mail.send(&[], None).await;
+    mail.send_as_debezium(2).await;
+    assert_eq!(mail.calls_until(2).await, [1, 2]);
+    assert_eq!(mail.store.count("select count(*) from malote.dead").await, 0);
+    running.stop().await;
+}
