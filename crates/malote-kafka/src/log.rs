@@ -61,11 +61,13 @@ impl LogLimiter {
 
     /// For `ClientContext::error`.
     pub(crate) fn on_error(&self, error: &KafkaError, why: &str) {
-        use RDKafkaErrorCode::{AllBrokersDown, BrokerTransportFailure, Resolve};
+        use RDKafkaErrorCode::{AllBrokersDown, BrokerTransportFailure, PartitionEOF, Resolve};
         match error.rdkafka_error_code() {
             Some(BrokerTransportFailure | Resolve) => connection_failed(why),
             // it follows the failures that name the brokers, and its count is misleading ("0/1 brokers are down")
             Some(AllBrokersDown) => tracing::debug!(target: "malote::kafka", "{why}"),
+            // the clients that measure lag ask for this event
+            Some(PartitionEOF) => {}
             code => self.warn(&code.map_or_else(String::new, |code| format!("{code:?}")), format_args!("{why}")),
         }
     }

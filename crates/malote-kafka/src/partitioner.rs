@@ -23,7 +23,7 @@ pub enum Partitioner {
 impl Partitioner {
     pub(crate) const ALL: [Self; 4] = [Self::Java, Self::Librdkafka, Self::Sarama, Self::SaramaReference];
     /// The names, for messages.
-    pub(crate) const NAMES: &str = "java, librdkafka, sarama or sarama_reference";
+    pub(crate) const NAMES: &str = "one of java, librdkafka, sarama and sarama_reference";
 
     /// Its name in settings and in the database.
     pub(crate) fn name(self) -> &'static str {

@@ -17,7 +17,7 @@ SELECT current_database()::text AS database,
                 WHERE s.nspname = $1 AND i.relname = 'store_identity' AND has_table_privilege(i.oid, 'INSERT')) AS has_identity,
        EXISTS (SELECT FROM pg_class i JOIN pg_namespace s ON s.oid = i.relnamespace
                 WHERE s.nspname = $1 AND i.relname = 'placement' AND has_schema_privilege(s.oid, 'USAGE')
-                  AND has_table_privilege(i.oid, 'INSERT') AND has_table_privilege(i.oid, 'UPDATE')) AS has_placements
+                  AND has_table_privilege(i.oid, 'SELECT')) AS has_placements
   FROM (SELECT) AS one
   LEFT JOIN pg_namespace n ON n.nspname = $1 AND has_schema_privilege(n.oid, 'USAGE')
   LEFT JOIN pg_class c ON c.relnamespace = n.oid AND c.relname IN ('dead', 'lane', 'skipped', 'setting')

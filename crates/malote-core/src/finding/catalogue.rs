@@ -175,7 +175,7 @@ catalogue! {
     /// A Kafka topic had keys in other partitions than those to which the relay sends them.
     PartitionerDiffers = "partitioner_differs", Warning,
         advice: "Events can overtake another producer's records of the same key. If no other producer writes the \
-                 service's keys, set the partitioner that is in use to clear this finding.",
+                 service's keys, choose the partitioner that is in use.",
         remedy: "[Set the topic's partitioner](../operating/deployment.md#kafka-partitioners). The finding ends when the \
                  relay next publishes to the topic.";
     /// The last contract check rejected stored messages.

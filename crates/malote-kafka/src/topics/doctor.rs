@@ -2,7 +2,7 @@
 
 use super::{
     COMPACTED, Layout, Topics, UNREPLICATED,
-    placement::{Decision, decide, outgrown},
+    placement::{Decision, decide, how_to_choose, outgrown, undecided},
     probe::{self, Probe},
     retention::Settings,
 };
@@ -90,9 +90,14 @@ impl Topics {
             Decision::Use { placement, contradiction, is_count_uncertain } => {
                 (placement, contradiction, is_count_uncertain)
             }
-            Decision::Wait(why) => return vec![(Fault, why)],
+            Decision::Wait => return vec![(Fault, undecided(topic))],
         };
-        let mut verdicts = Vec::from_iter(contradiction.map(|says| (Warning, says)));
+        let is_set = self.config.configured_partitioner(topic).is_some();
+        let advice = match is_set {
+            true => "Check the setting, unless those are another producer's keys or precede it".to_owned(),
+            false => how_to_choose(topic),
+        };
+        let mut verdicts = Vec::from_iter(contradiction.map(|says| (Warning, format!("{says}. {advice}"))));
         if placement.partitions < count {
             verdicts.push((Warning, outgrown(topic, count, placement.partitions)));
         } else if is_count_uncertain {
@@ -101,7 +106,7 @@ impl Topics {
                 format!("unknown whether partitions were added; grant Read, or set partitions.{topic}"),
             ));
         }
-        if sample.is_denied && self.config.configured_partitioner(topic).is_none() {
+        if sample.is_denied && !is_set {
             verdicts.push((
                 Warning,
                 format!("unknown which partitioner its records have; grant Read, or set partitioner.{topic}"),

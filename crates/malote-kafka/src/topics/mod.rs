@@ -64,6 +64,7 @@ struct Known {
 enum Risk {
     Compacted,
     Unreplicated,
+    OtherPartitioner,
     /// It has this many partitions, and fewer are used.
     Outgrown(u32),
 }

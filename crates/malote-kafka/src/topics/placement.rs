@@ -13,6 +13,10 @@ use malote_core::{
     chain,
     internal::{Placements, StoredPlacement, StoredPlacements, diagnosis::Kind},
 };
+use std::sync::Arc;
+
+/// Stored in place of a partitioner's name while a topic waits for the setting.
+const UNDECIDED: &str = "undecided";
 
 /// Where a topic's keys go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,8 +57,8 @@ pub(super) enum Decision {
         contradiction: Option<String>,
         is_count_uncertain: bool,
     },
-    /// Nothing may be sent to the topic, for this reason.
-    Wait(String),
+    /// Nothing may be sent to the topic until its partitioner is set.
+    Wait,
 }
 
 /// Completes a placement from a sample.
@@ -63,42 +67,52 @@ pub(super) fn decide(topic: &str, given: &Given, sample: &Sample) -> Decision {
     let partitioner = match (given.partitioner, &evidence) {
         (Some(given), _) => given,
         (None, Evidence::Fits(found)) if given.may_adopt => *found,
-        (None, Evidence::FitsNone) if given.may_adopt => {
-            return Decision::Wait(format!(
-                "the {} keys that were sampled from the topic {topic} fit no single known partitioner, so nothing is published \
-                 to it. Once its consumers have caught up, set partitioner.{topic} to {}",
-                sample.keys(),
-                Partitioner::NAMES
-            ));
-        }
+        (None, Evidence::FitsNoSingleOne) if given.may_adopt => return Decision::Wait,
         (None, _) => Partitioner::Java,
     };
-    let inferred = sample.count_in_use(partitioner);
+    let inferred = sample.count_in_use(partitioner, given.may_adopt);
     let placement = Placement { partitioner, partitions: given.partitions.unwrap_or(inferred.count) };
     let contradicting = sample.contradicting(partitioner, placement.partitions);
     let contradiction = (contradicting > 0).then(|| {
         let better = match evidence {
-            Evidence::Fits(other) if other != partitioner => format!(" They fit {}.", other.name()),
+            Evidence::Fits(other) if other != partitioner => format!(". They fit {}", other.name()),
             _ => String::new(),
         };
         format!(
-            "malote uses the partitioner {} on the topic {topic}, but {contradicting} of {} sampled keys are in other \
-             partitions.{better} Set partitioner.{topic} to choose",
+            "malote uses the partitioner {} and {} partitions of the topic {topic}, but {contradicting} of {} sampled keys are in \
+             other partitions{better}",
             partitioner.name(),
+            placement.partitions,
             sample.keys()
         )
     });
-    // a new publisher has no earlier records whose count could matter
-    let is_count_uncertain =
-        inferred.is_uncertain && given.partitions.is_none() && !(given.may_adopt && sample.keys() > 0);
-    Decision::Use { placement, contradiction, is_count_uncertain }
+    Decision::Use { placement, contradiction, is_count_uncertain: inferred.is_uncertain && given.partitions.is_none() }
+}
+
+pub(super) fn how_to_choose(topic: &str) -> String {
+    format!(
+        "Once the topic's consumers have caught up, add partitioner.{topic}=NAME to the transport's URL, and restart. NAME is {}",
+        Partitioner::NAMES
+    )
+}
+
+pub(super) fn undecided(topic: &str) -> String {
+    format!(
+        "the keys in the topic {topic} fit no single known partitioner, so nothing is published to it. {}",
+        how_to_choose(topic)
+    )
 }
 
 impl Topics {
     /// What the settings and the publisher's database say about a topic that has `count` partitions.
     pub(super) fn given(&self, topic: &str, count: u32, stored: Option<&StoredPlacements>) -> Result<Given, String> {
-        let row = stored.and_then(|stored| stored.topics.get(topic));
-        let partitioner = match (self.config.configured_partitioner(topic), row) {
+        let configured_partitioner = self.config.configured_partitioner(topic);
+        let row = match stored.and_then(|stored| stored.topics.get(topic)) {
+            Some(row) if row.partitioner != UNDECIDED => Some(row),
+            Some(_) if configured_partitioner.is_none() => return Err(undecided(topic)),
+            _ => None,
+        };
+        let partitioner = match (configured_partitioner, row) {
             (None, Some(StoredPlacement { partitioner: name, .. })) => Some(Partitioner::parse(name).ok_or_else(|| {
                 format!("the topic {topic:?} has the partitioner {name:?} of a later release of malote; deploy that release")
             })?),
@@ -148,27 +162,27 @@ impl Topics {
         store: &dyn Placements,
         stored: &StoredPlacements,
     ) -> Result<Placement, String> {
-        let given = self.given(topic, count, Some(stored))?;
+        let (given, before) = (self.given(topic, count, Some(stored))?, stored.topics.get(topic));
         let placement = match given.whole() {
-            Some(placement) => placement,
-            None => self.infer(topic, count, &given, Some(store)).await?,
+            Some(placement) => {
+                self.compare_in_background(topic, count, given, store.placements());
+                placement
+            }
+            None => match self.infer(topic, count, &given, Some(store)).await? {
+                Some(placement) => placement,
+                None => {
+                    // a later sample may fit only because a busier producer has hidden the other's records
+                    let row = StoredPlacement { partitioner: UNDECIDED.into(), partitions: count };
+                    store.save_placement(topic, &row, before).await.map_err(|error| chain(&error))?;
+                    return Err(undecided(topic));
+                }
+            },
         };
         if self.config.configured_partitioner(topic).is_some() {
             report(store, topic, None).await;
         }
-        let (row, before) = (placement.to_stored(), stored.topics.get(topic));
-        if before != Some(&row) {
-            if !store.save_placement(topic, &row, before).await.map_err(|error| chain(&error))? {
-                return Err(format!("another relay has just stored the partitioner of the topic {topic:?}"));
-            }
-            let StoredPlacement { partitioner, partitions } = &row;
-            match before {
-                None => {
-                    tracing::info!(target: "malote::kafka", topic, partitioner, partitions, "stored the topic's partitioner")
-                }
-                Some(_) => tracing::warn!(target: "malote::kafka", topic, partitioner, partitions,
-                    "the topic's partitioner or partition count has changed, so keys move to other partitions"),
-            }
+        if before != Some(&placement.to_stored()) {
+            save(store, topic, placement, before).await?;
         }
         self.pin(topic, placement.partitions);
         Ok(placement)
@@ -181,27 +195,42 @@ impl Topics {
         let pinned = lock(&self.known).get(topic).and_then(|known| known.pinned);
         let partitions = match given.partitions.or(pinned) {
             Some(partitions) => partitions,
-            None => self.infer(topic, count, &given, None).await?.partitions,
+            None => self.infer(topic, count, &given, None).await?.ok_or_else(|| undecided(topic))?.partitions,
         };
         Ok(Placement { partitioner, partitions: self.pin(topic, partitions) })
     }
 
-    /// Samples the topic, and reports what contradicts the result.
+    /// Another producer may have begun to write since the placement was stored. So each process samples the topic once, but only
+    /// for a finding.
+    fn compare_in_background(&self, topic: &str, count: u32, given: Given, store: Arc<dyn Placements>) {
+        if self.config.configured_partitioner(topic).is_some() || !self.is_first(topic, Risk::OtherPartitioner) {
+            return;
+        }
+        let (this, topic) = (self.clone(), topic.to_owned());
+        tokio::spawn(async move {
+            if let Err(why) = this.infer(&topic, count, &given, Some(&*store)).await {
+                tracing::warn!(target: "malote::kafka", topic, "{why}");
+            }
+        });
+    }
+
+    /// Samples the topic, and reports what contradicts the result. `None` if the topic has to wait.
     async fn infer(
         &self,
         topic: &str,
         count: u32,
         given: &Given,
         store: Option<&dyn Placements>,
-    ) -> Result<Placement, String> {
+    ) -> Result<Option<Placement>, String> {
         let sample = self.sample(topic, count).await.map_err(|error| {
             format!(
                 "cannot read how the keys of the topic {topic:?} are placed: {error}; partitions.{topic}=N together with \
                  partitioner.{topic}=NAME skips this"
             )
         })?;
-        let (placed, finding) = match decide(topic, given, &sample) {
-            Decision::Wait(why) => (Err(why.clone()), Some((Kind::PartitionerUnknown, why))),
+        self.is_first(topic, Risk::OtherPartitioner);
+        let (placement, finding) = match decide(topic, given, &sample) {
+            Decision::Wait => (None, Some((Kind::PartitionerUnknown, undecided(topic)))),
             Decision::Use { placement, contradiction, is_count_uncertain } => {
                 if is_count_uncertain {
                     tracing::warn!(target: "malote::kafka", topic, count = placement.partitions,
@@ -210,16 +239,18 @@ impl Topics {
                 }
                 // with a setting, the operator has chosen
                 let contradiction = contradiction.filter(|_| self.config.configured_partitioner(topic).is_none());
-                if let Some(contradiction) = &contradiction {
-                    tracing::warn!(target: "malote::kafka", topic, "{contradiction}");
+                let summary = contradiction.map(|says| format!("{says}. {}", how_to_choose(topic)));
+                if let Some(summary) = &summary {
+                    tracing::warn!(target: "malote::kafka", topic, "{summary}");
                 }
-                (Ok(placement), contradiction.map(|summary| (Kind::PartitionerDiffers, summary)))
+                (Some(placement), summary.map(|summary| (Kind::PartitionerDiffers, summary)))
             }
         };
-        if let Some(store) = store {
-            report(store, topic, finding.as_ref().map(|(kind, summary)| (*kind, summary.as_str()))).await;
+        // only the setting ends a finding: a sample without a contradiction may just be too short
+        if let Some((store, (kind, summary))) = store.zip(finding) {
+            report(store, topic, Some((kind, &summary))).await;
         }
-        placed
+        Ok(placement)
     }
 
     /// Notes how many partitions are used, unless another publisher was first. Returns the noted count.
@@ -259,6 +290,32 @@ pub(super) fn outgrown(topic: &str, count: u32, used: u32) -> String {
         "malote uses {used} of the topic's {count} partitions, so that no key moves. To use all, let consumers catch up, \
          then set partitions.{topic}={count}"
     )
+}
+
+/// Stores a topic's placement in place of `before`.
+async fn save(
+    store: &dyn Placements,
+    topic: &str,
+    placement: Placement,
+    before: Option<&StoredPlacement>,
+) -> Result<(), String> {
+    let (partitioner, partitions) = (placement.partitioner.name(), placement.partitions);
+    match (store.save_placement(topic, &placement.to_stored(), before).await, before) {
+        (Ok(false), _) => return Err(format!("another relay has just stored the partitioner of the topic {topic:?}")),
+        (Ok(true), Some(before)) if before.partitioner != UNDECIDED => {
+            tracing::warn!(target: "malote::kafka", topic, partitioner, partitions,
+                "the topic's partitioner or partition count has changed, so keys move to other partitions");
+        }
+        (Ok(true), _) => {
+            tracing::info!(target: "malote::kafka", topic, partitioner, partitions, "stored the topic's partitioner")
+        }
+        // A relay whose role may not write the table must still publish as earlier releases did.
+        (Err(error), None) if placement.partitioner == Partitioner::Java => {
+            tracing::warn!(target: "malote::kafka", topic, "{}", chain(&error))
+        }
+        (Err(error), _) => return Err(chain(&error)),
+    }
+    Ok(())
 }
 
 /// A relay's role may lack the right to store findings, which must not stop it.

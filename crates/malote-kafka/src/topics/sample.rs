@@ -5,7 +5,10 @@ use crate::{Partitioner, config::DEFAULT_PARTITIONS};
 use bytes::Bytes;
 use malote_core::Delivery;
 use rdkafka::error::KafkaResult;
-use std::{collections::BTreeMap, ops::Range};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Range,
+};
 
 /// How many records of each partition are examined at first.
 const FIRST_RECORDS: i64 = 16;
@@ -39,8 +42,8 @@ pub(super) struct Sample {
 pub(super) enum Evidence {
     /// This partitioner explains nearly all keys, and they are too many for a coincidence.
     Fits(Partitioner),
-    /// Several keys contradict each partitioner.
-    FitsNone,
+    /// Several keys contradict each partitioner, or two different ones fit equally well.
+    FitsNoSingleOne,
     TooFewKeys,
 }
 
@@ -52,7 +55,7 @@ pub(super) struct InferredCount {
 }
 
 /// How well a partitioner explains the keys.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, PartialEq)]
 struct Fit {
     explained: usize,
     /// How unlikely that is for a wrong partitioner.
@@ -67,11 +70,11 @@ impl Sample {
             return Ok(sample);
         }
         let bytes = sample.add_last_records(probe, topic, &bounds, FIRST_RECORDS)?;
-        // a topic with few partitions or busy keys needs more records
+        // busy keys, or a busier producer, may hide the others
         let affordable = FIRST_RECORDS * i64::try_from(MAX_BYTES / bytes.max(1)).unwrap_or(0);
         let more = (MAX_RECORDS / i64::from(count)).min(affordable);
         let has_more = bounds.iter().any(|offsets| offsets.end - offsets.start > FIRST_RECORDS);
-        if has_more && more > FIRST_RECORDS && !sample.is_denied && sample.evidence() == Evidence::TooFewKeys {
+        if has_more && more > FIRST_RECORDS && !sample.is_denied {
             sample.add_last_records(probe, topic, &bounds, more)?;
         }
         Ok(sample)
@@ -101,29 +104,40 @@ impl Sample {
         self.keys.iter().map(move |((hashes, partition), is_own)| ((hashes[partitioner as usize], *partition), *is_own))
     }
 
-    /// Of two that fit equally, the earlier in [`Partitioner::ALL`] counts: Sarama's two are the same on two partitions.
     pub(super) fn evidence(&self) -> Evidence {
-        let mut best: Option<(Partitioner, Fit)> = None;
-        for partitioner in Partitioner::ALL {
-            if let Some(fit) = self.convincing_fit(partitioner)
-                && best.is_none_or(|(_, best)| fit.explained > best.explained)
-            {
-                best = Some((partitioner, fit));
-            }
+        // Sarama's two are the same on two partitions
+        let is_distinct = |partitioner: &Partitioner| self.count() > 2 || *partitioner != Partitioner::SaramaReference;
+        let distinct = Partitioner::ALL.into_iter().filter(is_distinct);
+        let mut convincing = Vec::from_iter(distinct.filter_map(|each| Some((each, self.convincing_fit(each)?))));
+        convincing.sort_by(|(_, a), (_, b)| b.explained.cmp(&a.explained).then(b.bits.total_cmp(&a.bits)));
+        match convincing[..] {
+            [(_, best), (_, second), ..] if best == second => Evidence::FitsNoSingleOne,
+            [(partitioner, _), ..] => Evidence::Fits(partitioner),
+            [] if self.contradicts_every_partitioner() => Evidence::FitsNoSingleOne,
+            [] => Evidence::TooFewKeys,
         }
-        if let Some((partitioner, _)) = best {
-            return Evidence::Fits(partitioner);
-        }
-        let fits = Partitioner::ALL.into_iter().flat_map(|partitioner| self.fits(partitioner));
-        let explained = fits.map(|fit| fit.explained).max().unwrap_or(0);
-        if self.keys() - explained >= CONTRADICTING_KEYS { Evidence::FitsNone } else { Evidence::TooFewKeys }
     }
 
-    /// How many keys are in another partition than this partitioner's, if it uses `used` of them. Keys from before partitions were
-    /// added do not count, if the sample proves that.
+    fn contradicts_every_partitioner(&self) -> bool {
+        let fits = Partitioner::ALL.into_iter().flat_map(|partitioner| self.fits(partitioner));
+        let unexplained = self.keys() - fits.map(|fit| fit.explained).max().unwrap_or(0);
+        // a key that is in several partitions is found in each
+        let distinct = BTreeSet::from_iter(self.keys.keys().map(|(hashes, _)| hashes));
+        unexplained.min(distinct.len()) >= CONTRADICTING_KEYS
+    }
+
+    /// How many keys are in another partition than this partitioner's, if it uses `used` of them. If it uses all, keys from before
+    /// partitions were added do not count, because their producers have moved them too.
     pub(super) fn contradicting(&self, partitioner: Partitioner, used: u32) -> usize {
-        let explained = self.fit(partitioner, used.min(self.count())).explained;
-        self.keys() - self.convincing_fit(partitioner).map_or(explained, |fit| fit.explained.max(explained))
+        if let Some(fit) = self.convincing_fit(partitioner).filter(|_| used == self.count()) {
+            return self.keys() - fit.explained;
+        }
+        let contradicts = |((hash, partition), is_own): &(PlacedKey, bool)| match is_own {
+            // an operator may have raised the count
+            true => !(1..=used).any(|earlier| hash % earlier == *partition),
+            false => hash % used != *partition,
+        };
+        self.placed_by(partitioner).filter(contradicts).count()
     }
 
     fn convincing_fit(&self, partitioner: Partitioner) -> Option<Fit> {
@@ -156,11 +170,31 @@ impl Sample {
         fit
     }
 
-    /// The topic's own count, unless malote's records were placed by a smaller one: then partitions were added, and using them would
-    /// move keys. Other producers' records do not count, because those use added partitions at once.
-    pub(super) fn count_in_use(&self, partitioner: Partitioner) -> InferredCount {
-        let own = self.placed_by(partitioner).filter(|(_, is_own)| *is_own).map(|(key, _)| key);
-        infer_count(&self.written, &Vec::from_iter(own))
+    /// The topic's own count, unless the publisher's records were placed by a smaller one: then partitions were added, and using them
+    /// would move keys. A publisher that `is_new` continues the records of another client, and any other its own.
+    pub(super) fn count_in_use(&self, partitioner: Partitioner, is_new: bool) -> InferredCount {
+        let own = Vec::from_iter(self.placed_by(partitioner).filter(|(_, is_own)| *is_own).map(|(key, _)| key));
+        let all = Vec::from_iter(self.placed_by(partitioner).map(|(key, _)| key));
+        let certain = |count| InferredCount { count, is_uncertain: false };
+        if let Some(count) = self.convincing_count(&own) {
+            return certain(count);
+        }
+        // A few records of malote's tell a count only if their hash is known, and that is Java's unless a sample has shown another.
+        if partitioner == Partitioner::Java && !own.is_empty() {
+            return infer_count(&self.written, &own);
+        }
+        if is_new && !all.is_empty() {
+            return certain(self.convincing_count(&all).unwrap_or(self.count()));
+        }
+        infer_count(&self.written, &[])
+    }
+
+    /// The count that has placed nearly all these keys, if they are too many for a coincidence.
+    fn convincing_count(&self, keys: &[PlacedKey]) -> Option<u32> {
+        (2..=self.count()).rev().find(|count| {
+            let placed = keys.iter().filter(|(hash, partition)| hash % count == *partition).count() as f64;
+            placed >= keys.len() as f64 * CONVINCING_SHARE && placed * f64::from(*count).log2() >= CONVINCING_BITS
+        })
     }
 }
 
@@ -218,7 +252,11 @@ mod tests {
                     assert_eq!(sample.contradicting(found, count), 0, "{found:?}, {partitioner:?}")
                 }
                 Evidence::TooFewKeys => assert!(keys < 24, "{keys} keys in {count} partitions"),
-                Evidence::FitsNone => panic!("{partitioner:?} has placed {keys} keys in {count} partitions"),
+                Evidence::FitsNoSingleOne => {
+                    let are_alike = [Partitioner::Sarama, Partitioner::SaramaReference]
+                        .map(|each| sample.contradicting(each, count));
+                    assert_eq!(are_alike, [0, 0], "{partitioner:?} has placed {keys} keys in {count} partitions");
+                }
             }
             assert!(count == 2 || keys < 60 || sample.evidence() == Evidence::Fits(partitioner));
         }
@@ -246,12 +284,56 @@ mod tests {
     }
 
     #[test]
+    fn keys_on_which_saramas_partitioners_agree_fit_no_single_one() {
+        let mut agreeing =
+            sample(&mut fastrand::Rng::with_seed(104), 4, 40, |_, key| Partitioner::Sarama.hash(key) % 4);
+        assert_eq!(agreeing.evidence(), Evidence::Fits(Partitioner::Sarama));
+        agreeing.keys.retain(|(hashes, partition), _| hashes[Partitioner::SaramaReference as usize] % 4 == *partition);
+        assert_eq!(agreeing.evidence(), Evidence::FitsNoSingleOne);
+    }
+
+    /// Such as an event of `malote publish`, which has Java's hash.
+    #[test]
+    fn a_stray_record_of_malotes_does_not_change_the_count() {
+        let mut random = fastrand::Rng::with_seed(105);
+        for _ in 0..200 {
+            let count = random.u32(3..25);
+            let mut topic = sample(&mut random, count, 60, |_, key| Partitioner::Librdkafka.hash(key) % count);
+            let stray = sample(&mut random, count, 1, |_, key| Partitioner::Java.hash(key) % count);
+            topic.keys.extend(stray.keys.into_keys().map(|key| (key, true)));
+            assert_eq!(topic.count_in_use(Partitioner::Librdkafka, true).count, count);
+        }
+    }
+
+    #[test]
+    fn a_new_publisher_continues_the_count_of_the_last_records_and_another_count_contradicts_them() {
+        let placed_by = |used| {
+            sample(&mut fastrand::Rng::with_seed(106), 12, 60, |_, key| Partitioner::Librdkafka.hash(key) % used)
+        };
+        let counts = [4, 12].map(|used| placed_by(used).count_in_use(Partitioner::Librdkafka, true).count);
+        assert_eq!(counts, [4, 12]);
+        assert_eq!(placed_by(4).contradicting(Partitioner::Librdkafka, 4), 0);
+        assert!(placed_by(12).contradicting(Partitioner::Librdkafka, 6) > 20);
+    }
+
+    #[test]
+    fn one_key_in_every_partition_is_too_few() {
+        let mut sample = Sample { written: vec![true; 12], ..Sample::default() };
+        sample.keys.extend((0..12).map(|partition| (([1, 2, 3, 4], partition), false)));
+        assert_eq!(sample.evidence(), Evidence::TooFewKeys);
+    }
+
+    #[test]
     fn an_unknown_partitioner_or_two_known_ones_fit_none() {
         let mut random = fastrand::Rng::with_seed(102);
         for count in [2, 3, 6, 50] {
             let round_robin = sample(&mut random, count, 100, |number, _| number as u32 % count);
             let mixed = sample(&mut random, count, 100, |number, key| Partitioner::ALL[number % 2].hash(key) % count);
-            assert_eq!([round_robin.evidence(), mixed.evidence()], [Evidence::FitsNone, Evidence::FitsNone], "{count}");
+            assert_eq!(
+                [round_robin.evidence(), mixed.evidence()],
+                [Evidence::FitsNoSingleOne, Evidence::FitsNoSingleOne],
+                "{count}"
+            );
         }
     }
 

@@ -193,7 +193,12 @@ fn scheduled_late(service: &ServiceSnapshot, limits: &Limits) -> Option<Finding>
     // deadlines wait for a paused consumer
     let seconds = service.status.scheduled_late_seconds.filter(|_| !service.has_effective_pause());
     delay(seconds, limits, |age| {
-        Finding::new(Kind::ScheduledLate, format!("a scheduled message is {age} late")).command(&["scheduled"])
+        let late =
+            Finding::new(Kind::ScheduledLate, format!("a scheduled message is {age} late")).command(&["scheduled"]);
+        match service.has_stored(Kind::PartitionBlocked) {
+            true => late.advice("It waits for the records behind a producer's open transaction, for up to 10 minutes."),
+            false => late,
+        }
     })
 }
 

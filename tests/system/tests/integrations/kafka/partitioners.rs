@@ -1,7 +1,9 @@
 //! A service takes over topics that other producers have written, and each key stays in its partition.
 
 use crate::common::*;
-use malote::{Message, Service, Transport, inspect::Severity, kafka::Kafka, postgres::Postgres, sqlite::Sqlite};
+use malote::{
+    Message, Runtime, Service, Transport, inspect::Severity, kafka::Kafka, postgres::Postgres, sqlite::Sqlite,
+};
 use malote_core::internal::{InternalStore, diagnosis::Kind};
 use malote_testkit::{servers, wait::STALL_LIMIT};
 use rdkafka::{
@@ -17,6 +19,8 @@ use std::{
 };
 
 const KEYS: usize = 40;
+/// More records than a sample has.
+const BUSY: usize = 6_000;
 
 /// A publisher's database, and a broker.
 struct Shop<S> {
@@ -39,9 +43,9 @@ impl<S: TestStore> Shop<S> {
     }
 
     /// Starts a process with these parameters of the transport's URL.
-    async fn start(&self, parameters: &str) -> Running {
+    fn spawn(&self, parameters: &str) -> Running {
         let kafka = Kafka::connect(&format!("{}?{parameters}", self.bootstrap)).unwrap();
-        serve(Service::new(&*self.name, self.store.clone(), Arc::new(kafka))).await
+        Running::spawn(Runtime::new().with(Service::new(&*self.name, self.store.clone(), Arc::new(kafka))))
     }
 
     /// It has six partitions.
@@ -113,14 +117,14 @@ impl<S: TestStore> Shop<S> {
     }
 }
 
-fn keys() -> impl Iterator<Item = String> {
+fn keys() -> impl Iterator<Item = String> + Clone {
     (0..KEYS).map(|number| format!("order-{number}"))
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_database_adopts_the_partitioner_of_each_topic() {
     let Some(shop) = Shop::<Sqlite>::open().await else { return };
-    let running = shop.start("").await;
+    let running = shop.spawn("");
     let take_over = async |(theirs, ours)| {
         let topic = shop.new_topic().await;
         shop.produce(&topic, theirs, keys()).await;
@@ -140,7 +144,7 @@ async fn a_new_database_adopts_the_partitioner_of_each_topic() {
 async fn a_restart_keeps_the_stored_partitioner_and_count_whatever_others_have_written() {
     const OTHERS: usize = 600;
     let Some(shop) = Shop::<Postgres>::open().await else { return };
-    let (topic, running) = (shop.new_topic().await, shop.start("").await);
+    let (topic, running) = (shop.new_topic().await, shop.spawn(""));
     shop.publish(&topic).await;
     shop.store.until_count(&format!("select count(*) from malote.relay where high = {KEYS}"), 1).await;
     running.stop().await;
@@ -151,9 +155,12 @@ async fn a_restart_keeps_the_stored_partitioner_and_count_whatever_others_have_w
     wait_until("the partitions are added", async || shop.records(&topic).await.len(), |count| *count == 12).await;
     shop.produce(&topic, "consistent_random", (0..OTHERS).map(|number| format!("other-{number}"))).await;
 
-    let running = shop.start("").await;
+    let running = shop.spawn("");
     shop.publish(&topic).await;
     assert_eq!(shop.moved_keys(&topic, 2 * KEYS + OTHERS).await, 0);
+    let findings =
+        wait_until("the restart's sample is reported", async || shop.findings().await, |all| !all.is_empty()).await;
+    assert!(matches!(findings[..], [(Kind::PartitionerDiffers, _)]));
     running.stop().await;
 }
 
@@ -164,7 +171,7 @@ async fn a_topic_that_fits_no_partitioner_waits_for_the_setting_and_the_others_g
     for partitioner in ["consistent_random", "murmur2_random"] {
         shop.produce(&mixed, partitioner, keys()).await;
     }
-    let running = shop.start("").await;
+    let running = shop.spawn("");
     shop.publish(&mixed).await;
     shop.publish(&other).await;
     let findings = wait_until("a finding", async || shop.findings().await, |all| !all.is_empty()).await;
@@ -176,8 +183,14 @@ async fn a_topic_that_fits_no_partitioner_waits_for_the_setting_and_the_others_g
     running.stop().await;
     assert_eq!(shop.records(&mixed).await.iter().map(|range| range.end).sum::<i64>(), 2 * KEYS as i64);
 
-    let running = shop.start(&format!("partitioner.{mixed}=librdkafka")).await;
-    shop.moved_keys(&mixed, 3 * KEYS).await;
+    // a new sample would fit Java's hash
+    shop.produce(&mixed, "murmur2_random", keys().cycle().take(BUSY)).await;
+    let running = shop.spawn("");
+    running.until_failing(&format!("{} relay", shop.name), "fit no single known partitioner").await;
+    running.stop().await;
+
+    let running = shop.spawn(&format!("partitioner.{mixed}=librdkafka"));
+    shop.moved_keys(&mixed, 3 * KEYS + BUSY).await;
     assert_eq!(shop.findings().await, []);
     running.stop().await;
 }
@@ -192,7 +205,7 @@ async fn a_database_of_an_earlier_release_keeps_javas_hash_and_reports_the_contr
     let (severity, says) = shop.doctor(&topic).await;
     assert!(severity == Severity::Warning && says.contains("They fit librdkafka"), "{says}");
 
-    let running = shop.start("").await;
+    let running = shop.spawn("");
     shop.publish(&topic).await;
     assert!(shop.moved_keys(&topic, 2 * KEYS).await > KEYS / 2);
     assert!(
@@ -200,8 +213,28 @@ async fn a_database_of_an_earlier_release_keeps_javas_hash_and_reports_the_contr
     );
     running.stop().await;
 
-    let running = shop.start("partitioner=java").await;
+    let running = shop.spawn("partitioner=java");
     shop.publish(&topic).await;
     wait_until("the setting has ended the finding", async || shop.findings().await, Vec::is_empty).await;
     running.stop().await;
+}
+
+/// The role of a table's relay from before the table `placement` may read that, but not write it.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_relay_that_cannot_store_a_placement_publishes_only_by_a_stored_or_the_default_one() {
+    let Some(shop) = Shop::<Postgres>::open().await else { return };
+    let (stored, empty, foreign) = (shop.new_topic().await, shop.new_topic().await, shop.new_topic().await);
+    for topic in [&stored, &foreign] {
+        shop.produce(topic, "consistent_random", keys()).await;
+    }
+    shop.store.execute(&format!("insert into malote.placement values ('{stored}', 'librdkafka', 6)")).await;
+    shop.store.execute("alter table malote.placement add check (false) not valid").await;
+    let running = shop.spawn("");
+    for topic in [&stored, &empty, &foreign] {
+        shop.publish(topic).await;
+    }
+    assert_eq!(shop.moved_keys(&stored, 2 * KEYS).await + shop.moved_keys(&empty, KEYS).await, 0);
+    running.until_failing(&format!("{} relay", shop.name), "storing a topic's partitioner").await;
+    running.stop().await;
+    assert_eq!(shop.moved_keys(&foreign, KEYS).await, 0);
 }
