@@ -79,7 +79,7 @@ impl<S: TestStore, const TEST: usize> Mail<S, TEST> {
     }
 
     fn start(&self, format: Option<RecordFormat>) -> Running {
-        let service = Service::new(&*self.name, self.store.clone(), self.kafka.clone());
+        let service = Service::new(&self.name, self.store.clone(), self.kafka.clone());
         let service = service.on(with(self.calls.clone(), handle::<TEST, _>));
         let service = format.into_iter().fold(service, |service, format| service.topic_format(TOPICS[TEST], format));
         Running::spawn(Runtime::new().with(service))

@@ -46,7 +46,7 @@ async fn records_behind_an_open_transaction_are_backlog_hold_deadlines_back_and_
     let other = block_in_place(|| open_transaction(&bootstrap, Input::TYPE));
 
     let (name, store) = (servers::unique("blocked"), Sqlite::fresh("blocked").await.unwrap());
-    let mut tx = Outbox::new(&*name, store.clone()).begin().await.unwrap();
+    let mut tx = Outbox::new(&name, store.clone()).begin().await.unwrap();
     let [reply, deadline] =
         [Input::Reply, Input::Deadline].map(|input| tx.sealer().seal(Message::of(&input).unwrap()).unwrap());
     deliver_envelopes(&kafka, [reply]).await;
@@ -54,7 +54,7 @@ async fn records_behind_an_open_transaction_are_backlog_hold_deadlines_back_and_
     tx.commit().await.unwrap();
 
     let handled = Log::default();
-    let service = Service::new(&*name, store.clone(), kafka.clone()).emits::<Input>().on(with(handled.clone(), record));
+    let service = Service::new(&name, store.clone(), kafka.clone()).emits::<Input>().on(with(handled.clone(), record));
     let running = serve(service).await;
     let findings = async || store.stored_findings().await.unwrap();
     let found = wait_until("a finding", findings, |all| !all.is_empty()).await.remove(0);

@@ -45,7 +45,7 @@ impl<S: TestStore> Shop<S> {
     /// Starts a process with these parameters of the transport's URL.
     fn spawn(&self, parameters: &str) -> Running {
         let kafka = Kafka::connect(&format!("{}?{parameters}", self.bootstrap)).unwrap();
-        Running::spawn(Runtime::new().with(Service::new(&*self.name, self.store.clone(), Arc::new(kafka))))
+        Running::spawn(Runtime::new().with(Service::new(&self.name, self.store.clone(), Arc::new(kafka))))
     }
 
     /// It has six partitions.
