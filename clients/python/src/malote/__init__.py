@@ -3,12 +3,13 @@
 from ._command import Command
 from ._errors import Defer, NotFound, Refuse, Reject, UnknownSignal, UsageError
 from ._handler import Delivery, Pending, delivery
-from ._message import Message
+from ._message import Bytes, Message
 from ._service import AsyncService, Service
 from .saga import Saga, Undo
 
 __all__ = [
     "AsyncService",
+    "Bytes",
     "Command",
     "Defer",
     "Delivery",

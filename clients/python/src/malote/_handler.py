@@ -19,8 +19,9 @@ from ._errors import Refuse, UsageError
 from ._fast_path import HeldEvents, Opening
 from ._isolation import isolated
 from ._locks import give_way_if_timed_out, giving_way
-from ._message import Message, decode, encode, routing
+from ._message import Bytes, Message, decode, encode, routing
 from ._offloading import call_effect
+from ._payload import as_bytes, as_json
 from ._pending import Deferral, reply_keys
 from ._slots import capacity_of, take_slot
 from ._validated import Validated
@@ -42,7 +43,7 @@ class RefusalWithheld(Exception):
 
 
 class NeedsOwnTransaction(Exception):
-    """A step in a batch has refused or deferred its reply. The sidecar sends the batch's steps singly."""
+    """A member of a batch has refused, deferred its reply or published bytes. The sidecar sends the members singly."""
 
 
 @dataclass(frozen=True)
@@ -75,6 +76,8 @@ class Incoming:
     """Set on the first event of a sidecar's request, and of each later step of its run."""
     followers: list["Incoming"] = field(default_factory=list)
     """The later steps of its run."""
+    needs_own_transaction: bool = False
+    """Its batch fails, even if its handler has caught the exception."""
 
 
 current: ContextVar[Incoming | None] = ContextVar("malote", default=None)
@@ -195,7 +198,13 @@ class Handler:
                     call = _invoke(database, event, self.function, *arguments, *results, tx=given)
                     if event.position:
                         call = _as_member(database, tx, call)
-                    reply = await (isolated(call) if step and event.position else call)
+                    try:
+                        reply = await (isolated(call) if step and event.position else call)
+                    except Exception:
+                        if not event.needs_own_transaction:
+                            raise
+                if event.needs_own_transaction:
+                    raise NeedsOwnTransaction
                 give_way_if_timed_out()
                 reply = self._as_reply(reply, before, arguments, validated)
                 if type(reply) in self.replies:
@@ -225,10 +234,17 @@ class Handler:
         return is_admitted
 
     def _read(self, event: Incoming) -> _Input:
+        if issubclass(self.model, Bytes):
+            content_type = event.delivery.attributes.get("datacontenttype", "application/json")
+            message = self.model(
+                key=event.delivery.key, data=as_bytes(event.data, content_type), content_type=content_type
+            )
+            return _Input([message], [], None)
+        data = as_json(event.data)
         if not self.step:
-            return _Input([decode(self.model, event.data)], [], None)
-        validated = self.step.validated(event.delivery.attributes, event.data)
-        arguments = self.step.arguments(event.data, validated)
+            return _Input([decode(self.model, data)], [], None)
+        validated = self.step.validated(event.delivery.attributes, data)
+        arguments = self.step.arguments(data, validated)
         return _Input(arguments, self.step.snapshot(arguments), validated)
 
     def _encode(self, reply: Message, before: list[Any], validated: Validated | None) -> str:

@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import Any, ClassVar, TypeAlias, TypeVar
 from weakref import WeakSet
 
-from pydantic import BaseModel, ValidationError
+from pydantic import BaseModel, Field, StrictBytes, ValidationError
 from pydantic.json_schema import JsonSchemaMode
 from pydantic_core import to_jsonable_python
 
@@ -72,6 +72,29 @@ class Message(BaseModel):
             raise UsageError(f"{cls.__name__} needs key=..., with one of its fields: {', '.join(cls.model_fields)}")
 
 
+class Bytes(Message, key="key"):
+    """An event whose payload malote does not parse, such as Avro: `class Scanned(Bytes, type="parcel.scanned.v1")`.
+
+    A subclass adds no fields. Its schema is empty, and it cannot be a saga's command, reply or signal.
+    A batch in which a handler publishes one is rolled back, and its events are delivered singly.
+    """
+
+    key: str
+    data: StrictBytes = Field(repr=False)
+    content_type: str
+    """Such as application/x-protobuf. An event that was sent without one has application/json."""
+
+    @classmethod
+    def __pydantic_init_subclass__(cls, **kwargs: Any) -> None:
+        if cls.model_fields.keys() != Bytes.model_fields.keys() or cls.__malote__.key != "key":
+            raise UsageError(f"{cls.__name__} is Bytes, so it has only key, data and content_type, and needs no key=")
+
+
+def require_json(model: type[BaseModel]) -> None:
+    if issubclass(model, Bytes):
+        raise UsageError(f"{model.__name__} is Bytes, but commands, replies and a saga's messages must be JSON")
+
+
 M = TypeVar("M", bound=Message)
 B = TypeVar("B", bound=BaseModel)
 _handled: WeakSet[type[Message]] = WeakSet()
@@ -112,6 +135,7 @@ def warn_of_risks(model: type[BaseModel]) -> None:
 
 
 def dump(message: BaseModel) -> str:
+    require_json(type(message))
     # Pydantic's warnings quote values
     text = message.model_dump_json(by_alias=True, warnings=False)
     if "{}" in text:

@@ -5,6 +5,7 @@ import inspect
 import json
 import os
 import warnings
+from base64 import b64encode
 from collections.abc import Awaitable, Callable, Coroutine, Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, Generic, Literal, TypedDict, TypeVar, cast, overload
@@ -18,8 +19,20 @@ from ._command import Command
 from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
 from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
 from ._fast_path import HeldEvents
-from ._handler import Handler, Incoming, Pending, current, must_await, route_connections
-from ._message import M, Message, encode, key_of, note_handled, routing, schema, warn_of_risks, without_defaults
+from ._handler import Handler, Incoming, NeedsOwnTransaction, Pending, current, must_await, route_connections
+from ._message import (
+    Bytes,
+    M,
+    Message,
+    encode,
+    key_of,
+    note_handled,
+    require_json,
+    routing,
+    schema,
+    warn_of_risks,
+    without_defaults,
+)
 from ._signature import parse_secrets
 from ._transaction import run_transaction
 from .saga._builder import S, Saga
@@ -41,8 +54,10 @@ _OUTSIDE_ROUTE = (
 
 # A delay counts from the database's clock, which also decides when a message is due.
 _DUE_AT = "coalesce(%s::text::timestamptz, clock_timestamp() + %s::text::interval)"
-_PUBLISH = f"""SELECT malote.publish(%s::text, %s::text, %s::text, topic => %s::text,
-    headers => coalesce(%s::text, '{{}}')::json, due_at => {_DUE_AT}, id => %s::text)::text"""
+_OPTIONS = f"""topic => %s::text,
+    headers => coalesce(%s::text, '{{}}')::json, due_at => {_DUE_AT}, id => %s::text"""
+_PUBLISH = f"SELECT malote.publish(%s::text, %s::text, %s::text, {_OPTIONS})::text"
+_PUBLISH_BYTES = f"SELECT malote.publish(%s::text, decode(%s::text, 'base64'), %s::text, {_OPTIONS})::text"
 _PUBLISH_FOR = f"""SELECT malote.publish_for(%s::text::int, %s::text, %s::text, %s::text, %s::text, %s::text::json,
     {_DUE_AT}, %s::text)::text"""
 
@@ -255,6 +270,8 @@ class BaseService(Generic[Tx]):
             reply = routing(done)
             options = {"done": reply.type, "refused": refused and routing(refused).type, "reply_topic": reply.topic}
         replies = tuple(filter(None, (done, refused)))
+        for exchanged in (model, *replies) if replies else ():
+            require_json(exchanged)
         self.emits(*emits, *replies)
         entry = _entry(model, schema=schema(model, "validation"), **options, transactional=step and done and not call)
         note_handled(model)
@@ -304,13 +321,24 @@ class BaseService(Generic[Tx]):
         event = await self._check_transaction(tx)
         # in a handler, the database knows the source and the sidecar's trace
         own = _tracing.headers(only_recorded=True) if event else {"source": self.name, **_tracing.headers()}
+        if isinstance(message, Bytes):
+            if not message.content_type.strip():
+                raise UsageError(f"{type(message).__name__} needs a content_type, such as application/octet-stream")
+            # malote.publish_for takes only text
+            if event and event.position:
+                event.needs_own_transaction = True
+                raise NeedsOwnTransaction
+            headers = {**headers, "datacontenttype": message.content_type}
+            sql, payload = _PUBLISH_BYTES, b64encode(message.data).decode()
+        else:
+            sql, payload = _PUBLISH, encode(message)
         attributes = json.dumps({**own, **headers}) if own or headers else None
-        args = (route.type, encode(message), key_of(message), route.topic, attributes, *_times.due(when))
+        args = (route.type, payload, key_of(message), route.topic, attributes, *_times.due(when))
         held: HeldEvents | None = getattr(tx, "_malote_held", None)
         is_plain = when is None and id is None
         if held and is_plain and event and event.position and (derived := held.add(event.position, *args[:5])):
             return derived
-        call = (_PUBLISH_FOR, str(event.position)) if event and event.position else (_PUBLISH,)
+        call = (_PUBLISH_FOR, str(event.position)) if event and event.position else (sql,)
         return UUID(await self._database.query(tx, *call, *args, None if id is None else str(id)))
 
     async def _cancel(self, tx: Tx, id: UUID | str) -> bool:
@@ -478,4 +506,6 @@ class AsyncService(BaseService[Tx]):
 
 def _entry(model: type[Message], **members: object) -> dict[str, Any]:
     route = routing(model)
-    return without_defaults(type=route.type, topic=route.topic, keyed_by=route.keyed_by, **members)
+    entry = without_defaults(type=route.type, topic=route.topic, keyed_by=route.keyed_by, **members)
+    # `malote check` refuses a missing schema, but not an empty one
+    return {**entry, "schema": {}} if issubclass(model, Bytes) else entry

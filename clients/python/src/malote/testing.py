@@ -1,6 +1,7 @@
 """Delivers messages through the real SQL functions, and runs sagas on virtual time, without a sidecar."""
 
 import json
+from base64 import b64decode
 from collections.abc import Coroutine
 from dataclasses import dataclass
 from datetime import datetime
@@ -13,7 +14,7 @@ from typing_extensions import Unpack
 
 from ._database import Tx, run, transact
 from ._handler import Delivery, Incoming
-from ._message import Message, dump, key_of, routing
+from ._message import Bytes, Message, dump, key_of, routing
 from ._service import AsyncService, BaseService, PublishOptions, Service
 from .saga._functions import EFFECT_KEY
 from .saga._scenario import Scenario, ScenarioResult, check_saga
@@ -21,6 +22,15 @@ from .saga._scenario import Scenario, ScenarioResult, check_saga
 __all__ = ["Outcome", "Scenario", "ScenarioResult", "Scheduled", "check_saga", "deliver", "store_sagas"]
 
 _TOKEN = "SELECT malote.test_token(%s::text, %s::text::uuid, %s::text, %s::text, %s::text::boolean)"
+# malote.test_published, with the payloads of the listed types in Base64
+_PUBLISHED_WITH_BYTES = """SELECT json_agg(json_build_object(
+        'id', id, 'type', type, 'key', key, 'due_at', due_at, 'content_type', headers ->> 'datacontenttype',
+        'is_reply', headers ->> 'malotesagaoperation' IS NOT NULL,
+        'payload', CASE WHEN to_jsonb(type) <@ %s::text::jsonb THEN encode(payload, 'base64')
+                        ELSE convert_from(payload, 'UTF8') END) ORDER BY created_at, seq)::text
+    FROM (SELECT id, type, key, headers, payload, NULL AS due_at, created_at, seq FROM malote.outbox UNION ALL
+          SELECT id, type, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled) AS e
+    WHERE headers ->> 'causationid' = %s::text::uuid::text"""
 
 
 @dataclass
@@ -73,7 +83,10 @@ def deliver(
     attributes = {"id": event_id, "type": name, "partitionkey": key, "source": "test", **options.get("headers", {})}
     if name in service._handlers and (step := service._handler(name, attributes).step) and step.takes_effect_key:
         attributes.setdefault(EFFECT_KEY, f"effect-{event_id}")
-    work = _deliver(service, Delivery(event_id, name, key, attributes), json.loads(dump(message)), tx)
+    if isinstance(message, Bytes):
+        attributes["datacontenttype"] = message.content_type
+    data = message.data if isinstance(message, Bytes) else json.loads(dump(message))
+    work = _deliver(service, Delivery(event_id, name, key, attributes), data, tx)
     return run(work) if isinstance(service, Service) else work
 
 
@@ -84,10 +97,14 @@ async def _deliver(service: BaseService[Tx], delivery: Delivery, data: object, o
     if not await handler.handle(database, [Incoming(delivery, data, token, delivery.attributes, delivery.id)], outer):
         return Outcome([], [], is_duplicate=True)
     outcome, replies = Outcome([], []), {routing(model).type: model for model in handler.replies}
-    for row in json.loads(await query("SELECT malote.test_published(%s::text::uuid)::text", delivery.id) or "[]"):
+    if of_bytes := [name for name, (model, _) in service._emitted.items() if issubclass(model, Bytes)]:
+        rows = await query(_PUBLISHED_WITH_BYTES, json.dumps(of_bytes), delivery.id)
+    else:
+        rows = await query("SELECT malote.test_published(%s::text::uuid)::text", delivery.id)
+    for row in json.loads(rows or "[]"):
         if row["type"].endswith(".saga-timer.v1"):
             continue  # a saga's start, signal or cancellation
-        message = (replies.get(row["type"]) or service._model(row["type"])).model_validate_json(row["payload"])
+        message = _read(replies.get(row["type"]) or service._model(row["type"]), row)
         if row["is_reply"]:
             outcome.reply = message
         elif row["due_at"]:
@@ -96,6 +113,12 @@ async def _deliver(service: BaseService[Tx], delivery: Delivery, data: object, o
         else:
             outcome.published.append(message)
     return outcome
+
+
+def _read(model: type[Message], row: dict[str, Any]) -> Message:
+    if issubclass(model, Bytes):
+        return model(key=row["key"], data=b64decode(row["payload"]), content_type=row["content_type"])
+    return model.model_validate_json(row["payload"])
 
 
 @overload

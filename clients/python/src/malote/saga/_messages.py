@@ -7,7 +7,7 @@ from pydantic import BaseModel
 from .._command import Refusal
 from .._comparison import refuse_loss
 from .._errors import UsageError
-from .._message import Message, routing, without_defaults
+from .._message import Message, require_json, routing, without_defaults
 from .._sets import has_set
 from ._arguments import ELEMENT
 from ._fields import Field, fields_of, member
@@ -120,6 +120,7 @@ class Messages:
             if given:
                 raise UsageError("refused=... needs a type of refusal: refused on the command's class, or refused_by")
             return {}
+        require_json(model)
         values: dict[str, Any] = {}
         scope = Scope(**scope.roots, reply=model)
         fields, explicit = fields_of(model, "validation"), scope.mapping(given, self.state)
@@ -206,6 +207,7 @@ class Messages:
 
     def _add(self, model: type[Message]) -> str:
         route = routing(model)
+        require_json(model)
         if (known := self.models.setdefault(route.type, model)) is not model:
             raise UsageError(f"{known.__name__} and {model.__name__} have the same type")
         self._entries.setdefault(route.type, {"topic": route.topic})
