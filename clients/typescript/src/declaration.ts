@@ -1,7 +1,7 @@
 import { replyTypes } from "./command.js";
 import { UsageError } from "./errors.js";
 import { parse, stringify } from "./json.js";
-import { isSameType, type JsonSchema, type Message, type MessageType } from "./message.js";
+import { isSameType, type JsonSchema, type Message, type MessageType, requireJson } from "./message.js";
 import type { Saga } from "./saga/builder.js";
 import { Versions } from "./saga/versions.js";
 
@@ -117,6 +117,7 @@ export class Registry<Route extends Subscription> {
     const { type, options: { emits = [], batch } = {}, replies } = route;
     if (this.routes.has(type.type)) throw new UsageError(`${type.type} already has a handler`);
     checkBatch(batch);
+    if (replies) for (const one of [type, replies.done, replies.refused]) if (one) requireJson(one);
     for (const emitted of [...emits, replies?.done, replies?.refused]) if (emitted) this.emit(emitted);
     this.routes.set(type.type, route);
     this.#json = undefined;

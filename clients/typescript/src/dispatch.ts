@@ -1,9 +1,10 @@
+import { bytesOf, type Forms } from "./bytes.js";
 import type { Subscription } from "./declaration.js";
 import { isLockTimeout } from "./driver-errors.js";
 import { InvalidMessage, NoHandler, Refuse, Reject, UsageError } from "./errors.js";
 import { takesArguments, throwErrorIn, throwFailedResponseIn, unlessError } from "./failed-results.js";
 import { type Call, HeldEvents, holders } from "./fast-path.js";
-import { decode, isMessage } from "./message.js";
+import { decode, isMessage, type MessageType } from "./message.js";
 import {
   encodeReply,
   finishWithReplies,
@@ -38,6 +39,7 @@ export interface Attempt {
   event: Delivery;
   token: string;
   idempotencyKey: string;
+  forms?: Forms;
 }
 
 /** What one request asks for. */
@@ -65,7 +67,7 @@ class NotAdmitted extends Error {}
 /** A batch has waited too long for a lock. The sidecar sends its events singly. */
 export class BatchLockTimeout extends Error {}
 
-/** A step of a batch is refused or pending. The sidecar sends the commands singly. */
+/** A member of a batch is refused or pending, or has published bytes. The sidecar sends the members singly. */
 export class NeedsOwnTransaction extends Error {}
 
 export function routeOf<Tx extends object>(
@@ -128,6 +130,7 @@ async function run<Tx extends object>(
               .supervise(() => route.handle(input, tx, event))
               .finally(() => {
                 giveWayAfter(guard.errors);
+                if (scope.needsOwnTransaction) throw new NeedsOwnTransaction();
                 holder?.held?.throwIfFailed();
               });
           const call = inSpan(`process ${event.type}`, event.trace, handle);
@@ -171,7 +174,7 @@ async function prepare<Tx extends object>(service: Service<Tx>, given: Route<Tx>
   if (isBatch && (given.call || (replies && !step))) throw new UsageError("commands and effects cannot be batched");
   const { data: payload, attributes } = attempt.event;
   const trusted = step ? trustedIn(payload, attributes.malotevalidated) : [];
-  const data = await decode(trusting(type, trusted), payload).catch((error: unknown) => {
+  const data = await read(trusting(type, trusted), attempt).catch((error: unknown) => {
     throw error instanceof InvalidMessage ? new Reject(error.message) : error;
   });
   const route =
@@ -185,6 +188,15 @@ async function prepare<Tx extends object>(service: Service<Tx>, given: Route<Tx>
     return takesArguments(route.handle) ? unlessError(outcome) : unlessFailure(service, route, event, outcome);
   };
   return { route, event, input: route.call ? await inSpan(`call ${event.type}`, event.trace, call) : data };
+}
+
+async function read(type: MessageType, { event, forms = {} }: Attempt): Promise<unknown> {
+  if (type.isBytes) return bytesOf(event, forms);
+  if (forms.base64 !== undefined) {
+    throw new Reject(`the payload of ${type.type} is not JSON; to receive its bytes, define the type with bytes()`);
+  }
+  // An event without data counts as an empty object, unless the schema accepts undefined.
+  return event.data === undefined ? decode(type, undefined).catch(() => decode(type, {})) : decode(type, event.data);
 }
 
 /** For a result that no function of the application receives. */

@@ -1,6 +1,7 @@
 // The endpoint that the sidecar calls.
 
 import { createHash } from "node:crypto";
+import { jsonTexts } from "./bytes.js";
 import { type Attempt, BatchLockTimeout, dispatch, NeedsOwnTransaction, routeOf, type Work } from "./dispatch.js";
 import { className, Defer, Reject } from "./errors.js";
 import { FAILURE_MEDIA_TYPE, failureDetails } from "./failure-details.js";
@@ -113,10 +114,16 @@ async function attempt<Tx extends object>(
 /** A malformed request has no attempts. The parser's error is dropped, because it quotes the payload. */
 function read(request: HttpRequest, body: Buffer): { attempts: Received[]; isBatch: boolean } {
   try {
-    const json = parse(body.toString());
-    return Array.isArray(json)
-      ? { attempts: json.map((event) => toAttempt(event)), isBatch: true }
-      : { attempts: [toAttempt(json, request)], isBatch: false };
+    const text = body.toString();
+    const json = parse(text);
+    const isBatch = Array.isArray(json);
+    const attempts = isBatch ? json.map((event) => toAttempt(event)) : [toAttempt(json, request)];
+    // Only a handler of bytes needs them.
+    let texts: (string | undefined)[] | undefined;
+    for (const [index, one] of attempts.entries()) {
+      one.forms = { ...one.forms, json: () => (texts ??= jsonTexts(text, isBatch ? 2 : 1))[index] };
+    }
+    return { attempts, isBatch };
   } catch {
     return { attempts: [], isBatch: false };
   }
@@ -124,7 +131,7 @@ function read(request: HttpRequest, body: Buffer): { attempts: Received[]; isBat
 
 function toAttempt(json: unknown, single?: HttpRequest): Received {
   const members = json as Record<string, string | undefined>;
-  const { data, data_base64: _, maloteattempt, maloteidempotencykey, ...attributes } = members;
+  const { data, data_base64: base64, maloteattempt, maloteidempotencykey, ...attributes } = members;
   // A producer's attribute with that name is a string.
   const run: unknown = attributes.maloterun;
   if (Array.isArray(run)) delete attributes.maloterun;
@@ -136,6 +143,7 @@ function toAttempt(json: unknown, single?: HttpRequest): Received {
   // Webhook-Id has the value of Idempotency-Key, and is signed.
   return {
     event: { id, type, key, data, attributes, trace },
+    forms: { base64 },
     token,
     idempotencyKey: (single ? single.header("webhook-id") : maloteidempotencykey) ?? id,
     followers: Array.isArray(run) ? run.map((step) => toAttempt(step)) : [],

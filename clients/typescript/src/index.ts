@@ -1,3 +1,4 @@
+export { bytes, type Bytes, type BytesOptions } from "./bytes.js";
 export { command, type DerivedCommand } from "./command.js";
 export type { Database } from "./database.js";
 export type { CommandOptions, Declaration, EmitOptions, HandlerOptions } from "./declaration.js";

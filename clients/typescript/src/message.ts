@@ -25,6 +25,8 @@ export interface MessageType<Name extends string = string, Input = never, Data =
   readonly keyedBy?: string;
   /** @internal The content of a derived reply. "changes" is the result of a function step. */
   readonly derived?: "empty" | "result" | "changes" | "refusal";
+  /** @internal Set by `bytes`. */
+  readonly isBytes?: true;
   key(data: Data): unknown;
 }
 
@@ -84,6 +86,7 @@ export function message<Name extends string, Input, Data>(
 export function isSameType(one: MessageType, other: MessageType): boolean {
   const describe = (type: MessageType) => [
     type.topic,
+    type.isBytes,
     type.keyedBy,
     type.keyField ?? type.key.toString(),
     type.jsonSchema ?? type.schema,
@@ -137,20 +140,30 @@ export async function decode<Data>(type: MessageType<string, never, Data>, json:
 }
 
 /** Hides the keys of a record, which are values too. */
-function fieldName({ jsonSchema }: Pick<MessageType, "jsonSchema">, path: string[]): string {
-  const declared = jsonSchema && JSON.stringify(jsonSchema);
+function fieldName({ jsonSchema, isBytes }: Pick<MessageType, "jsonSchema" | "isBytes">, path: string[]): string {
+  const declared = !isBytes && jsonSchema && JSON.stringify(jsonSchema);
   return path.map((name) => (!declared || declared.includes(`"${name}":`) ? name : "*")).join(".") || "(root)";
 }
 
 /** Validates the payload as a consumer will read it. */
 export async function encode(type: MessageType, input: unknown): Promise<{ payload: string; key: string }> {
+  requireJson(type);
   const given = stringify(input);
   const data = await decode(type, parse(given));
   await refuseLoss(type, input ?? null, parse(given), data);
+  const key = keyOf(type, data);
+  return { payload: await normalize(type, data, given).catch(() => given), key };
+}
+
+export function requireJson({ type, isBytes }: MessageType): void {
+  if (isBytes) throw new UsageError(`${type} is bytes, but commands, replies and a saga's messages must be JSON`);
+}
+
+export function keyOf(type: MessageType, data: unknown): string {
   const key = type.key(data);
   if (!isKey(key)) throw new InvalidMessage(`the key of ${type.type} must be a non-empty string or an integer`);
   if (/\p{Surrogate}/u.test(String(key))) throw new InvalidMessage(`the key of ${type.type} is not valid Unicode`);
-  return { payload: await normalize(type, data, given).catch(() => given), key: String(key) };
+  return String(key);
 }
 
 async function refuseLoss(type: MessageType, input: unknown, json: unknown, data: unknown): Promise<void> {

@@ -1,3 +1,4 @@
+import { encodeEvent } from "./bytes.js";
 import type { DerivedCommand } from "./command.js";
 import type { Database } from "./database.js";
 import {
@@ -7,7 +8,7 @@ import {
   type HandlerOptions,
   Registry,
 } from "./declaration.js";
-import type { Delivery, Route } from "./dispatch.js";
+import { type Delivery, NeedsOwnTransaction, type Route } from "./dispatch.js";
 import { redact } from "./driver-errors.js";
 import { type Log, refuseUnknown, UsageError } from "./errors.js";
 import { holders } from "./fast-path.js";
@@ -224,9 +225,14 @@ export class Service<Tx extends object> {
   #publish(tx: Tx, message: Message, options: PublishOptions, dueAt?: string): Promise<string> {
     return this.transactions.call(tx, String, async (scope) => {
       const type = this.registry.emittedType(message.type);
-      const { payload, key } = await encode(type, message.data);
+      const { payload, key, headers: own } = await encodeEvent(type, message.data);
+      // malote.publish_for takes only text.
+      if (type.isBytes && scope?.position) {
+        scope.needsOwnTransaction = true;
+        throw new NeedsOwnTransaction();
+      }
       // In a handler or request the source is known, and a call without headers is faster.
-      const attributes = { ...(!scope?.role && { source: this.name }), ...activeTrace(), ...options.headers };
+      const attributes = { ...(!scope?.role && { source: this.name }), ...activeTrace(), ...options.headers, ...own };
       const headers = Object.keys(attributes).length > 0 ? JSON.stringify(attributes) : undefined;
       if (scope?.position && scope.tx === tx && !scope.guard.ended && (dueAt ?? options.id) === undefined) {
         const id = holders
@@ -235,7 +241,8 @@ export class Service<Tx extends object> {
         if (id) return id;
       }
       const start = scope?.position ? `publish_for(${scope.position}, ` : "publish(";
-      const sql = `malote.${start}$1::text, $2::text, key => $3::text, topic => $4::text,
+      const data = type.isBytes ? "decode($2::text, 'base64')" : "$2::text";
+      const sql = `malote.${start}$1::text, ${data}, key => $3::text, topic => $4::text,
         headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text)`;
       return [sql, type.type, payload, key, type.topic, headers, dueAt, options.id];
     });

@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
+import { encodeEvent } from "./bytes.js";
 import { dispatch, routeOf } from "./dispatch.js";
 import { parse } from "./json.js";
-import { decode, encode, type Message } from "./message.js";
+import { decode, type Message } from "./message.js";
 import { isFunctionEffect } from "./replies.js";
 import type { Service } from "./service.js";
 import { trustedIn, trusting } from "./validated.js";
@@ -24,7 +25,21 @@ export interface DeliverOptions {
   attributes?: Record<string, string>;
 }
 
-type Row = Record<"id" | "type" | "topic" | "key" | "payload", string> & { due_at: string | null; is_reply: boolean };
+interface Row extends Record<"id" | "type" | "topic" | "key" | "payload", string> {
+  due_at: string | null;
+  is_reply: boolean;
+  content_type?: string;
+}
+
+/** malote.test_published, with the payloads of the listed types in Base64. */
+const PUBLISHED_WITH_BYTES = `(SELECT coalesce(json_agg(json_build_object(
+    'id', id, 'type', type, 'topic', coalesce(topic, type), 'key', coalesce(key, id::text), 'due_at', due_at,
+    'content_type', headers ->> 'datacontenttype', 'is_reply', headers ->> 'malotesagaoperation' IS NOT NULL,
+    'payload', CASE WHEN to_jsonb(type) <@ $2::text::jsonb THEN encode(payload, 'base64')
+                    ELSE convert_from(payload, 'UTF8') END) ORDER BY created_at, seq), '[]')
+  FROM (SELECT id, type, topic, key, headers, payload, NULL AS due_at, created_at, seq FROM malote.outbox UNION ALL
+        SELECT id, type, topic, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled) AS e
+  WHERE headers ->> 'causationid' = $1::text::uuid::text)`;
 
 /**
  * Delivers an event or command without a sidecar, and commits. Returns what the handler published, or throws its error.
@@ -46,23 +61,29 @@ export async function deliver<Tx extends object>(
 
   const route = routeOf(service, { type, attributes: attributes ?? {} });
   const trusted = route.step ? trustedIn(data, attributes?.malotevalidated) : [];
-  const { payload, key } = await encode(trusting(route.type, trusted), data);
+  const { payload, key, headers } = await encodeEvent(trusting(route.type, trusted), data);
   const sql = `malote.test_token($1::text, $2::text::uuid, $3::text, $4::text, ${route.replies !== undefined})`;
   const token = await select(sql, name, id, type, key);
   const defaults = { id, type, source: "test", time: new Date().toISOString(), partitionkey: key, correlationid: id };
   if (isFunctionEffect(route) && route.step?.isUndo) Object.assign(defaults, { maloteeffectkey: randomUUID() });
-  const event = { id, type, key, data: parse(payload), attributes: { ...defaults, ...attributes }, trace: {} };
-  if (!(await dispatch(service, { attempts: [{ event, token, idempotencyKey: id }], isBatch: false }))) return [];
+  const [json, forms] = route.type.isBytes ? [undefined, { base64: payload }] : [parse(payload), {}];
+  const event = { id, type, key, data: json, attributes: { ...defaults, ...attributes, ...headers }, trace: {} };
+  if (!(await dispatch(service, { attempts: [{ event, forms, token, idempotencyKey: id }], isBatch: false })))
+    return [];
 
-  const all = JSON.parse(await select("malote.test_published($1::text::uuid)", id)) as Row[];
+  const ofBytes = [...registry.emitted.values()].flatMap((one) => (one.type.isBytes ? [one.type.type] : []));
+  const all = JSON.parse(
+    ofBytes.length > 0
+      ? await select(PUBLISHED_WITH_BYTES, id, JSON.stringify(ofBytes))
+      : await select("malote.test_published($1::text::uuid)", id),
+  ) as Row[];
   // These carry a saga's start, signals and cancellation.
   const rows = all.filter((row) => !row.type.endsWith(".saga-timer.v1"));
   return Promise.all(
-    rows.map(async ({ payload: text, due_at, is_reply, ...row }) => {
+    rows.map(async ({ payload: text, due_at, is_reply, content_type: contentType, ...row }) => {
       const known = row.type === route.replies?.done.type ? route.replies.done : registry.emitted.get(row.type)?.type;
-      const decoded = known
-        ? await decode(trusting(known, is_reply && route.step ? "all" : []), parse(text))
-        : parse(text);
+      const given = known?.isBytes ? { key: row.key, data: Buffer.from(text, "base64"), contentType } : parse(text);
+      const decoded = known ? await decode(trusting(known, is_reply && route.step ? "all" : []), given) : given;
       return { ...row, data: decoded, dueAt: due_at ? new Date(due_at) : undefined, isReply: is_reply };
     }),
   );

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { UsageError } from "../errors.js";
-import { type MessageType, toJsonSchema } from "../message.js";
+import { type MessageType, requireJson, toJsonSchema } from "../message.js";
 
 export interface Field {
   kind: string;
@@ -52,7 +52,9 @@ export interface Extended extends StandardSchemaV1 {
 const baseOf = ({ schema }: MessageType) =>
   (schema["~standard"].vendor === "malote" && (schema as Extended).base) || schema;
 
-export function rootOf({ type, jsonSchema = {} }: MessageType): Schema {
+export function rootOf(message: MessageType): Schema {
+  requireJson(message);
+  const { type, jsonSchema = {} } = message;
   const root = resolveIn(jsonSchema, jsonSchema);
   if (!root.properties)
     throw new UsageError(`a saga needs the fields of ${type}; use an object schema, or "jsonSchema"`);

@@ -1,0 +1,99 @@
+// Events whose payload malote does not parse.
+
+import { isUint8Array } from "node:util/types";
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { refuseUnknown, Reject } from "./errors.js";
+import { decode, encode, keyOf, message, type MessageOptions, type MessageType } from "./message.js";
+
+/** The content of an event whose type is defined with `bytes`. A handler gets a `Buffer`. */
+export interface Bytes<Data extends Uint8Array = Buffer> {
+  /** The ordering key. */
+  key: string;
+  data: Data;
+  /** Such as "application/x-protobuf". An event that was sent without one has "application/json". */
+  contentType: string;
+}
+
+export type BytesOptions = Pick<MessageOptions<Bytes>, "topic" | "keyedBy">;
+
+/** The forms of a payload besides its parsed `data`. */
+export interface Forms {
+  base64?: string;
+  /** The original text of an object or an array. */
+  json?: () => string | undefined;
+}
+
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]/g;
+const JSON_TYPE = /^[^;]*[/+]json\s*(;|$)/i;
+
+const schema: StandardSchemaV1<Bytes<Uint8Array>, Bytes> = {
+  "~standard": {
+    version: 1,
+    vendor: "malote",
+    validate(value) {
+      const { key, data, contentType } = Object(value) as Record<string, unknown>;
+      const invalid = (field: string) => ({ issues: [{ message: "invalid", path: [field] }] });
+      if (typeof key !== "string") return invalid("key");
+      if (!isUint8Array(data)) return invalid("data");
+      if (typeof contentType !== "string" || !contentType.trim()) return invalid("contentType");
+      return { value: { key, data: Buffer.from(data), contentType } };
+    },
+  },
+};
+
+/**
+ * Defines a type of event whose payload malote does not parse, such as Avro or Protobuf.
+ *
+ * Its JSON Schema is empty, and it cannot be a saga's command, reply or signal. A batch in which a handler
+ * publishes one is rolled back, and its events are delivered singly.
+ */
+export function bytes<Name extends string>(
+  type: Name,
+  { topic, keyedBy, ...rest }: BytesOptions = {},
+): MessageType<Name, Bytes<Uint8Array>, Bytes> {
+  refuseUnknown(rest);
+  // `malote check` refuses a missing schema, but not an empty one.
+  return Object.assign(message(type, schema, { key: "key", topic, keyedBy, jsonSchema: {} }), {
+    isBytes: true as const,
+  });
+}
+
+/** Like `encode`. Bytes are returned in Base64, with the header of their content type. */
+export async function encodeEvent(
+  type: MessageType,
+  input: unknown,
+): Promise<{ payload: string; key: string; headers?: Record<string, string> }> {
+  if (!type.isBytes) return encode(type, input);
+  const given = (await decode(type, input)) as Bytes;
+  const headers = { datacontenttype: given.contentType };
+  return { payload: given.data.toString("base64"), key: keyOf(type, given), headers };
+}
+
+export function bytesOf(
+  event: { key: string | undefined; data: unknown; attributes: Readonly<Record<string, string | undefined>> },
+  { base64 = "", json }: Forms,
+): Bytes {
+  const { key = "", data, attributes } = event;
+  const contentType = attributes.datacontenttype ?? "application/json";
+  if (data === undefined) return { key, data: Buffer.from(base64, "base64"), contentType };
+  const text = typeof data === "string" && !JSON_TYPE.test(contentType) ? data : json?.();
+  if (text !== undefined) return { key, data: Buffer.from(text), contentType };
+  // A short binary record can pass for one, and the sidecar has dropped the bytes that look like white space.
+  throw new Reject("the payload was read as a JSON scalar, so bytes may be lost; its producer must set a content type");
+}
+
+/** For each event at that depth of the body, the text of its `data` if that is an object or an array. */
+export function jsonTexts(body: string, level: number): (string | undefined)[] {
+  const texts: (string | undefined)[] = [];
+  let [depth, start, previous] = [0, -1, ""];
+  for (const { 0: token, index } of body.matchAll(TOKEN)) {
+    if (token === "{" || token === "[") {
+      if (depth === level) start = previous === '"data"' ? index : -1;
+      if (++depth === level) texts.push(undefined);
+    } else if ((token === "}" || token === "]") && --depth === level && start >= 0) {
+      texts[texts.length - 1] = body.slice(start, index + 1);
+    }
+    previous = token;
+  }
+  return texts;
+}
