@@ -165,6 +165,12 @@ func (s *Service[Tx]) describe(message Message, direction payload.Direction) mes
 	if keyed, ok := reflect.New(t.goType).Interface().(interface{ MessageKeyedBy() string }); ok && !isDerived(message) {
 		t.KeyedBy = keyed.MessageKeyedBy()
 	}
+	if _, ok := message.(bytesMessage); ok {
+		isAlone := t.goType.NumField() == 1 && t.goType.Field(0).Type == reflect.TypeFor[Bytes]()
+		require(isAlone, "%T must embed malote.Bytes by value, and have no other field", message)
+		t.Schema = map[string]any{} // `malote check` refuses a missing schema, but not an empty one
+		return t
+	}
 	codec, err := payload.For(t.goType)
 	require(err == nil, "%T: %v", body, err)
 	t.codec, t.Schema = codec, codec.Schema(direction)

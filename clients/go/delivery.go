@@ -48,6 +48,7 @@ type cloudEvent struct {
 	Timestamp   string          `json:"time"`
 	Data        json.RawMessage `json:"data"`
 	Binary      []byte          `json:"data_base64"`
+	ContentType string          `json:"datacontenttype"`
 	Token       string          `json:"maloteattempt"`
 	TraceParent string          `json:"traceparent"`
 	TraceState  string          `json:"tracestate"`
@@ -148,14 +149,14 @@ func (s *Service[Tx]) deliver(ctx context.Context, d delivery) (err error) {
 
 // attemptReply runs a transaction that only replies.
 func (s *Service[Tx]) attemptReply(ctx context.Context, d delivery, h *handler[Tx], reply Message) error {
-	return s.attempt(ctx, d, func(context.Context, []byte, string) (step[Tx], error) { return s.replying(h, reply), nil })
+	return s.attempt(ctx, d, func(context.Context, *cloudEvent, string) (step[Tx], error) { return s.replying(h, reply), nil })
 }
 
 func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparation[Tx]) (err error) {
 	contexts, steps := make([]context.Context, len(d.events)), make([]step[Tx], len(d.events))
 	for i, event := range d.events {
 		contexts[i] = event.within(ctx)
-		if steps[i], err = prepare(contexts[i], event.payload(), d.key); err != nil {
+		if steps[i], err = prepare(contexts[i], &d.events[i], d.key); err != nil {
 			return err
 		}
 	}
@@ -181,7 +182,10 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparati
 			if admissions != nil {
 				current.admission = &admissions[i]
 			}
-			if err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) }); err != nil {
+			err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) })
+			if current.needsOwnTransaction.Load() {
+				return errNeedsOwnTransaction
+			} else if err != nil {
 				return err
 			}
 			if d.isCommandBatch {

@@ -16,7 +16,7 @@ type handler[Tx any] struct {
 }
 
 // A preparation runs before the transaction, and returns what runs in it.
-type preparation[Tx any] func(ctx context.Context, data []byte, key string) (step[Tx], error)
+type preparation[Tx any] func(ctx context.Context, event *cloudEvent, key string) (step[Tx], error)
 
 type step[Tx any] func(context.Context, Tx) error
 
@@ -85,6 +85,7 @@ func (s *Service[Tx]) replying(h *handler[Tx], reply Message) step[Tx] {
 
 func (s *Service[Tx]) declareReplies(h *handler[Tx], replies Replies) {
 	require(replies.Done != nil, "the command %s needs Replies.Done", h.Type)
+	requireJSON(h.zero, replies.Done, replies.Refused)
 	s.Emits(replies.Done)
 	h.Done = replies.Done.MessageType()
 	h.ReplyTopic = s.emitted[h.Done].Topic
@@ -111,10 +112,10 @@ func register[Tx any, M Message, R any](
 	options []HandlerOption,
 ) *handler[Tx] {
 	h := s.subscribe(*new(M), options)
-	h.prepare = func(ctx context.Context, data []byte, key string) (step[Tx], error) {
+	h.prepare = func(ctx context.Context, event *cloudEvent, key string) (step[Tx], error) {
 		var message M
-		if err := h.codec.Decode(data, &message); err != nil {
-			return nil, Reject("invalid payload: " + err.Error())
+		if err := event.decode(h.codec, &message); err != nil {
+			return nil, err
 		}
 		result, err := call(ctx, message, key)
 		return func(ctx context.Context, tx Tx) error { return record(ctx, tx, result) }, err

@@ -2,6 +2,7 @@ package malote
 
 import (
 	"context"
+	"encoding/base64"
 	"fmt"
 	"reflect"
 	"strings"
@@ -79,6 +80,17 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 	for _, apply := range options {
 		apply(&p)
 	}
+	data := "$2::text"
+	if message, ok := event.(bytesMessage); ok {
+		if strings.TrimSpace(message.bytes().ContentType) == "" {
+			return "", fail("InvalidPayload", "%T needs a ContentType, such as application/octet-stream", event)
+		}
+		if current.position > 0 { // malote.publish_for takes only text
+			current.needsOwnTransaction.Store(true)
+			return "", errNeedsOwnTransaction
+		}
+		data, p.headers["datacontenttype"] = "decode($2::text, 'base64')", message.bytes().ContentType
+	}
 	for name, value := range p.headers {
 		if !utf8.ValidString(value) {
 			return "", fail("InvalidHeader", "the header %q is not valid UTF-8", name)
@@ -89,7 +101,7 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 		headers = jsonText(p.headers)
 	}
 	args = append(args, headers, dueAt, p.id)
-	const parameters = "$1::text, $2::text, $3::text, topic => $4::text, headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text"
+	parameters := "$1::text, " + data + ", $3::text, topic => $4::text, headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text"
 	function := "malote.publish(" + parameters + ")"
 	if current.position > 0 {
 		function, args = "malote.publish_for($8::int, "+parameters+")", append(args, current.position)
@@ -136,7 +148,7 @@ func (s *Service[Tx]) callByCommit(ctx context.Context, tx Tx, function string, 
 	return err
 }
 
-// encode returns the type, payload, key and topic. A derived reply has no key, and gets that of its command.
+// encode returns the type, payload (for [Bytes], in Base64), key and topic. A derived reply has no key, and gets that of its command.
 func (s *Service[Tx]) encode(message Message) ([]any, error) {
 	if result, ok := message.(functionResult); ok {
 		data, err := marshal(result.Payload)
@@ -152,6 +164,9 @@ func (s *Service[Tx]) encode(message Message) ([]any, error) {
 	}
 	if strings.TrimSpace(key) == "" && !isDerived(message) {
 		return nil, fail("MissingKey", "the key of %s is blank", t.Type)
+	}
+	if message, ok := message.(bytesMessage); ok {
+		return []any{t.Type, base64.StdEncoding.EncodeToString(message.bytes().Data), key, nullIfEmpty(t.Topic)}, nil
 	}
 	data, err := encodeExactly(t.codec, bodyOf(message))
 	return []any{t.Type, string(data), nullIfEmpty(key), nullIfEmpty(t.Topic)}, err

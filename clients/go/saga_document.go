@@ -360,6 +360,7 @@ func (p OrNull) MarshalText() ([]byte, error) { return Path(p).MarshalText() }
 func fieldsOf(value any) map[string]payload.Field {
 	value = bodyOf(value)
 	require(value != nil, "a saga's message is nil")
+	requireJSON(value)
 	codec, err := payload.For(reflect.TypeOf(value))
 	require(err == nil, "%T: %v", value, err)
 	fields, ok := codec.Fields()

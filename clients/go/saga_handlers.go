@@ -76,11 +76,11 @@ func (s *Service[Tx]) implement(h *handler[Tx], f function) {
 		}
 		return
 	}
-	h.prepare = func(_ context.Context, data []byte, _ string) (step[Tx], error) {
+	h.prepare = func(_ context.Context, event *cloudEvent, _ string) (step[Tx], error) {
 		if f.isEmpty {
 			return s.replying(h, f.result(None{})), nil
 		}
-		input, extra, err := f.decode(data)
+		input, extra, err := f.decode(event.payload())
 		return func(ctx context.Context, tx Tx) error {
 			if f.role == asEnd { // nothing reads the state afterwards, so no change can be lost
 				_, err := f.run(ctx, tx, input, extra)

@@ -218,6 +218,9 @@ func marshal(value any) (json.RawMessage, error) {
 	if !reflect.Indirect(reflect.ValueOf(value)).IsValid() {
 		return nil, fail("UndeclaredType", "the message is nil")
 	}
+	if _, ok := value.(bytesMessage); ok {
+		return nil, fail("InvalidPayload", onlyEvents, value)
+	}
 	codec, err := payload.For(reflect.TypeOf(value))
 	if err != nil {
 		return nil, err

@@ -38,6 +38,7 @@ import (
 
 // A Message is an event, a command or a reply: a struct whose JSON is the payload, with value receivers.
 // It may also have the methods MessageTopic() string, and MessageKeyedBy() string, which says what its key stands for.
+// For an event whose payload is not JSON, see [Bytes].
 //
 // Payloads follow [encoding/json], with these differences:
 //   - A field is required unless it is a pointer or has omitempty or omitzero. If a required field is missing or null,

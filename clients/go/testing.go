@@ -45,14 +45,14 @@ func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options 
 	} else if err != nil {
 		return nil, err
 	}
-	var published []Published
-	if err := s.queryJSON(ctx, &published, "SELECT malote.test_published($1::text::uuid)::text", event.ID); err != nil {
+	published, err := s.testPublished(ctx, event.ID)
+	if err != nil {
 		return nil, err
 	}
 	// these carry a saga's start, signals and cancellation
 	published = slices.DeleteFunc(published, func(p Published) bool { return strings.HasSuffix(p.Type, ".saga-timer.v1") })
 	for i, p := range published {
-		if t := s.emitted[p.Type]; t != nil {
+		if t := s.emitted[p.Type]; t != nil && p.Message == nil {
 			like := t.zero
 			if h := s.handlerOf(event.Metadata); h.function != nil && p.Type == h.Done {
 				like = h.function.Replies().Done
@@ -63,6 +63,60 @@ func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options 
 		}
 	}
 	return published, nil
+}
+
+// publishedWithBytes is malote.test_published, with the payloads of the listed types in "data".
+const publishedWithBytes = `
+	SELECT json_agg(json_build_object(
+	         'id', id, 'type', type, 'topic', coalesce(topic, type), 'key', coalesce(key, id::text), 'due_at', due_at,
+	         'content_type', headers ->> 'datacontenttype', 'is_reply', headers ->> 'malotesagaoperation' IS NOT NULL,
+	         'data', CASE WHEN is_bytes THEN encode(payload, 'base64') END,
+	         'payload', CASE WHEN NOT is_bytes THEN convert_from(payload, 'UTF8') END) ORDER BY created_at, seq)::text
+	  FROM (SELECT id, type, topic, key, headers, payload, NULL AS due_at, created_at, seq FROM malote.outbox UNION ALL
+	        SELECT id, type, topic, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled) AS e,
+	       CAST(to_jsonb(type) <@ $2::text::jsonb AS boolean) AS is_bytes
+	 WHERE headers ->> 'causationid' = $1::text::uuid::text`
+
+// testPublished sets Message only for [Bytes].
+func (s *Service[Tx]) testPublished(ctx context.Context, id string) (published []Published, err error) {
+	var ofBytes []string
+	for name, t := range s.emitted {
+		if _, ok := t.zero.(bytesMessage); ok {
+			ofBytes = append(ofBytes, name)
+		}
+	}
+	if ofBytes == nil {
+		err = s.queryJSON(ctx, &published, "SELECT malote.test_published($1::text::uuid)::text", id)
+		return published, err
+	}
+	var rows []struct {
+		Published
+		Data        []byte `json:"data"`
+		ContentType string `json:"content_type"`
+	}
+	err = s.queryJSON(ctx, &rows, publishedWithBytes, id, jsonText(ofBytes))
+	for _, row := range rows {
+		if slices.Contains(ofBytes, row.Type) {
+			message := reflect.New(s.emitted[row.Type].goType)
+			message.Interface().(bytesReceiver).setBytes(Bytes{row.Key, row.Data, row.ContentType})
+			row.Payload, row.Message = string(row.Data), message.Elem().Interface().(Message)
+		}
+		published = append(published, row.Published)
+	}
+	return published, err
+}
+
+func (e *cloudEvent) setPayload(message Message) error {
+	if message, ok := message.(bytesMessage); ok {
+		e.Binary, e.ContentType = slices.Clone(message.bytes().Data), message.bytes().ContentType
+		return nil
+	}
+	body := cmp.Or[any](bodyOf(message), None{})
+	codec, err := payload.For(reflect.TypeOf(body))
+	if err == nil {
+		e.Data, err = codec.Encode(body)
+	}
+	return err
 }
 
 func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []PublishOption) (event cloudEvent, err error) {
@@ -76,12 +130,7 @@ func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []
 	}
 	event.Metadata = Metadata{Type: message.MessageType(), Source: cmp.Or(p.headers["source"], "test"), Key: message.MessageKey(), Time: time.Now()}
 	event.attributes = func() map[string]any { return attributes }
-	body := cmp.Or[any](bodyOf(message), None{})
-	codec, err := payload.For(reflect.TypeOf(body))
-	if err != nil {
-		return event, err
-	}
-	if event.Data, err = codec.Encode(body); err != nil {
+	if err := event.setPayload(message); err != nil {
 		return event, err
 	}
 	h := s.handlerOf(event.Metadata)
