@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a record or data class as an event, a reply or a signal. Its fields are required, unless they are boxed,
- * {@code Optional} or nullable, or have a default in Kotlin.
+ * {@code Optional} or nullable, or have a default in Kotlin. For an event whose payload is not JSON, see {@link Bytes}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
@@ -18,7 +18,9 @@ public @interface Message {
   /** By default, the topic that other services declare for the type, or else the type. */
   String topic() default "";
 
-  /** The JSON name of the field that orders events. Only a type that is never published can omit it. */
+  /**
+   * The JSON name of the field that orders events. Only a type that is never published, or has {@link Bytes}, omits it.
+   */
   String key() default "";
 
   /** What the key stands for, such as {@code order}. It acknowledges the advice of {@code malote check}. */

@@ -2,6 +2,7 @@ package malote
 
 import malote.SagaPath.state
 import malote.internal.payload.Json
+import malote.internal.payload.MessageType
 import malote.internal.spring.MaloteAutoConfiguration
 import malote.test.MaloteTest
 import malote.test.Scenario
@@ -25,6 +26,9 @@ class KotlinTest {
 
   @Message(type = "paid.v1", key = "id")
   data class Paid(val id: String, val isGift: Boolean = false)
+
+  @Message(type = "scanned.v1")
+  data class Scanned(val bytes: Bytes)
 
   class Suspending {
     @MessageHandler suspend fun on(paid: Paid) = check(paid.isGift)
@@ -58,6 +62,14 @@ class KotlinTest {
   fun `a signal's default does not replace the state's value unasked`() {
     assertThatThrownBy { saga.waitFor("payment", Paid::class.java, Duration.ofDays(1)).build() }
       .hasMessageContaining("both paid.v1 and the state have isGift")
+  }
+
+  @Test
+  fun `a data class holds bytes`() {
+    val bytes = Bytes("p1", byteArrayOf(0, -1), "application/avro")
+    val type = MessageType.of(Scanned::class.java).bytes()
+    assertThat(type.wrap(bytes)).isEqualTo(Scanned(bytes))
+    assertThat(type.unwrap(Scanned(bytes))).isEqualTo(bytes)
   }
 
   @Test

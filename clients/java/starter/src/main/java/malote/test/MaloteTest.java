@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static malote.internal.Failure.require;
 
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import malote.Bytes;
 import malote.Malote;
 import malote.Metadata;
 import malote.Reply;
@@ -26,6 +28,17 @@ import tools.jackson.databind.JacksonModule;
 
 /** Delivers messages in tests, without a sidecar. */
 public final class MaloteTest {
+  /** malote.test_published, with the payloads of the listed types in Base64. */
+  private static final String PUBLISHED_WITH_BYTES = """
+      (SELECT coalesce(json_agg(json_build_object(
+          'type', type, 'key', key, 'content_type', headers ->> 'datacontenttype',
+          'is_reply', headers ->> 'malotesagaoperation' IS NOT NULL,
+          'payload', CASE WHEN to_jsonb(type) <@ ?::jsonb THEN encode(payload, 'base64')
+                          ELSE convert_from(payload, 'UTF8') END) ORDER BY created_at, seq), '[]')
+        FROM (SELECT type, key, headers, payload, created_at, seq FROM malote.outbox UNION ALL
+              SELECT type, key, headers, payload, created_at, NULL FROM malote.scheduled) AS e
+        WHERE headers ->> 'causationid' = ?::text)""";
+
   private MaloteTest() {}
 
   /** Returns a {@link Malote} that only builds sagas, for a {@link Scenario} without an application context. */
@@ -65,23 +78,34 @@ public final class MaloteTest {
   private static List<Object> deliver(Service service, MessageType type, Object payload, Map<String, String> given)
       throws Exception {
     var json = service.json();
-    var data = json.tree(payload);
+    var bytes = type.bytes() == null ? null : type.bytes().unwrap(payload);
+    var data = json.tree(bytes == null ? payload : Map.of());
     var id = (given.containsKey("id") ? UUID.nameUUIDFromBytes(given.get("id").getBytes(UTF_8)) : UUID.randomUUID())
         .toString();
-    var key = data.path(type.key()).asString("").isEmpty() ? id : data.path(type.key()).asString();
+    var ownKey = bytes == null ? data.path(type.key()).asString("") : bytes.key();
+    var key = ownKey.isEmpty() ? id : ownKey;
     var attributes = new HashMap<>(Map.of("source", "test", "partitionkey", key, "time", Instant.now().toString()));
     attributes.putAll(given);
     attributes.putAll(Map.of("id", id, "type", type.type()));
+    if (bytes != null) attributes.put("datacontenttype", bytes.contentType());
     var token =
         service.transactions().commit(new Call("malote.test_token(?::text, ?::uuid, ?::text, ?::text, ?::boolean)",
             service.name(), id, type.type(), key, "" + (type.replies() != null)));
-    var delivery = new Delivery(new Metadata(Map.copyOf(attributes)), data, token, id, Map.of(), Delivery.never());
+    var delivery = new Delivery(new Metadata(Map.copyOf(attributes)), data, () -> bytes.data().clone(), token, id,
+        Map.of(), Delivery.never());
     if (!new Dispatcher(service, new Capacity(1)).deliver(delivery)) return List.of();
-    var rows = json.parse(service.transactions().query(new Call("malote.test_published(?::uuid)", id)));
+    var ofBytes = service.types().emittedBytes();
+    var published = ofBytes.isEmpty() ? new Call("malote.test_published(?::uuid)", id)
+        : new Call(PUBLISHED_WITH_BYTES, json.text(ofBytes), id);
+    var rows = json.parse(service.transactions().query(published));
     var replies = service.types().handler(delivery.metadata()).message().replies();
     // the others carry a saga's start, signals and cancellation
     return rows.valueStream().filter(row -> service.types().emitted(row.get("type").stringValue()) != null).map(row -> {
       var emitted = service.types().emitted(row.get("type").stringValue());
+      if (emitted.bytes() != null) {
+        return emitted.bytes().wrap(new Bytes(row.get("key").stringValue(),
+            Base64.getMimeDecoder().decode(row.get("payload").stringValue()), row.get("content_type").stringValue()));
+      }
       var isDerived = replies != null && replies.areDerived() && row.get("is_reply").booleanValue();
       var body = isDerived && emitted.type().equals(replies.done().type()) ? replies.done().body() : emitted.body();
       Object value = json.read(json.parse(row.get("payload").stringValue()), body);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import malote.Bytes;
 import malote.Command;
 import malote.EffectHandler;
 import malote.Emits;
@@ -67,6 +68,12 @@ class Shop {
 
   @Message(type = "forwarded.v1", key = "id")
   record Forwarded(String id) {}
+
+  @Message(type = "parcel.scanned.v1")
+  record Scanned(Bytes bytes) {}
+
+  @Message(type = "parcel.archived.v1")
+  record Archived(Bytes bytes) {}
 
   record Bin(String bin) {}
 
@@ -118,6 +125,11 @@ class Shop {
     @MessageHandler
     @Transactional(isolation = Isolation.REPEATABLE_READ)
     void on(Asked asked) throws Exception { work.run(asked.id()); }
+
+    @MessageHandler
+    Archived archive(Scanned event) {
+      return new Archived(new Bytes(event.bytes().key(), event.bytes().data(), "application/x-archive"));
+    }
 
     @MessageHandler
     Bin reserve(Reserve command) throws Exception {

@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import malote.Bytes;
 import malote.Databases;
 import malote.Functions.Action;
 import malote.Malote;
@@ -102,6 +103,22 @@ class ShopTest {
       change.accept("announced" + id);
     }
     assertThat(List.of(published("early" + id), published("announced" + id))).containsExactly(0, 3);
+  }
+
+  @Test
+  void aTestDeliversBytesAndGetsThosePublished() throws Exception {
+    var data = new byte[300];
+    for (int i = 0; i < data.length; i++) data[i] = (byte) i;
+    assertThat(MaloteTest.deliver(malote, new Shop.Scanned(new Bytes(id, data, "application/avro"))))
+        .containsExactly(new Shop.Archived(new Bytes(id, data, "application/x-archive")));
+  }
+
+  @Test
+  void bytesAreOnlyForEvents() {
+    var event = new Shop.Scanned(new Bytes(id, new byte[0], "application/avro"));
+    assertThatThrownBy(() -> commit(() -> malote.sendReply(id, event))).hasMessageContaining("must be JSON");
+    assertThatThrownBy(() -> MaloteTest.withoutDatabase().saga("wait", 1, Cart.class, "id")
+        .waitFor("scan", Shop.Scanned.class, LIMIT).build()).hasMessageContaining("must be JSON");
   }
 
   @Test

@@ -51,6 +51,9 @@ public record MessageType(String type, String topic, String key, String keyedBy,
     return new MessageType(message.type(), message.topic(), message.key(), message.keyedBy(), body, null);
   }
 
+  /** Null if the payload is JSON. */
+  public BytesClass bytes() { return BytesClass.of(body); }
+
   public static MessageType ofCommand(Class<?> body) {
     var command = body.getAnnotation(Command.class);
     require(command != null && !command.type().isBlank(), "%s needs @Command with a type", body.getName());
@@ -84,7 +87,9 @@ public record MessageType(String type, String topic, String key, String keyedBy,
 
   /** Its members in a declaration. */
   public Map<String, Object> entry(Map<String, Object> schema) {
-    return Members.of("type", type, "topic", topic, "keyed_by", keyedBy, "schema", schema);
+    var entry = Members.of("type", type, "topic", topic, "keyed_by", keyedBy);
+    entry.put("schema", schema);
+    return entry;
   }
 
   private static String derive(String name, String word) {

@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import kotlin.jvm.JvmClassMappingKt;
 import kotlin.reflect.full.KClasses;
+import malote.Bytes;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.core.KotlinDetector;
@@ -56,6 +57,8 @@ final class Shapes {
   Shapes(JsonMapper mapper) { this.mapper = mapper; }
 
   Shape of(JavaType type) {
+    require(type.getRawClass() != Bytes.class,
+        "Bytes must be the only field of an event; commands, replies and a saga's messages must be JSON");
     if (type.isReferenceType()) return of(type.getContentType());
     if (known.containsKey(type)) return known.get(type);
     var raw = ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());

@@ -33,7 +33,8 @@ public final class Declaration {
   /** Declares an event that the application publishes, and returns its entry for further options. */
   public Map<String, Object> emitEvent(Class<?> body) {
     var type = MessageType.of(body);
-    require(!type.key().isEmpty(), "%s is published, so its @Message needs a key", body.getName());
+    require(!type.key().isEmpty() || type.bytes() != null, "%s is published, so its @Message needs a key",
+        body.getName());
     return emit(type);
   }
 
@@ -56,6 +57,9 @@ public final class Declaration {
     if (type.replies() == null) return entry;
     var done = type.replies().done();
     var refused = type.replies().refused();
+    for (var reply : new MessageType[]{done, refused}) {
+      require(reply == null || reply.bytes() == null, "the replies to %s must be JSON, not Bytes", type.type());
+    }
     emit(done);
     if (refused != null) emit(refused);
     // with two topics, each reply has its own under "emits"
@@ -81,6 +85,11 @@ public final class Declaration {
     return emitted.containsKey(type) ? emitted.get(type).type : null;
   }
 
+  /** The published types whose payload is not JSON. */
+  public List<String> emittedBytes() {
+    return emitted.keySet().stream().filter(type -> emitted(type).bytes() != null).toList();
+  }
+
   /** Makes fields optional in an entry's schema. */
   public static void allowOmitted(Map<String, Object> entry, Collection<String> fields) {
     schemaOf(entry).compute("required",
@@ -101,6 +110,11 @@ public final class Declaration {
   }
 
   private Map<String, Object> schema(MessageType type, boolean isRead) {
+    if (type.bytes() != null && type.replies() == null) {
+      require(type.key().isEmpty(), "%s has its key in its Bytes; remove the key of @Message", type.body().getName());
+      // `malote check` refuses a missing schema, but not an empty one
+      return Map.of();
+    }
     var fields = json.fields(type.body());
     require(type.key().isEmpty() || fields.containsKey(type.key()), "the key of %s must be one of its fields: %s",
         type.body().getName(), fields.keySet());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static malote.internal.Failure.require;
 
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -131,19 +132,22 @@ public final class Service implements Malote {
       throw new Failure("UndeclaredType", "%s is not declared; add @Emits(%s.class) to a bean's class",
           event.getClass().getName(), event.getClass().getSimpleName());
     }
-    var payload = json.write(event);
-    var key = keyOf(type, payload);
-    if (key == null)
+    var bytes = type.bytes() == null ? null : type.bytes().unwrap(event);
+    var payload = bytes == null ? json.write(event) : null;
+    var key = bytes == null ? keyOf(type, payload) : bytes.key();
+    if (key == null || key.isBlank())
       throw new Failure("MissingKey", "the key of %s must be a number, or text that is not blank", type.type());
     var headers = new TreeMap<>(traces.current());
     if (!database.isInHandler()) headers.put("source", name);
     headers.putAll(given);
+    if (bytes != null) headers.put("datacontenttype", bytes.contentType());
     var attributes = headers.isEmpty() ? null : json.text(headers);
     if (attributes != null && !UTF_8.newEncoder().canEncode(attributes))
       throw new Failure("InvalidHeader", "a header has a lone surrogate");
-    return database.write(new Call("malote.publish(?::text, ?::text, ?::text, topic => ?::text, headers => ?::json, "
-        + "due_at => ?::timestamptz, id => ?::text)", type.type(), payload.text(), key, orNull(type.topic()),
-        attributes, dueAt, id));
+    var sql = "malote.publish(?::text, " + (bytes == null ? "?::text" : "decode(?::text, 'base64')")
+        + ", ?::text, topic => ?::text, headers => ?::json, due_at => ?::timestamptz, id => ?::text)";
+    var data = bytes == null ? payload.text() : Base64.getEncoder().encodeToString(bytes.data());
+    return database.write(new Call(sql, type.type(), data, key, orNull(type.topic()), attributes, dueAt, id));
   }
 
   /** Null if the type names no key, or its value is unusable. */

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import malote.Bytes;
 import malote.EffectHandler;
 import malote.Emits;
 import malote.Message;
@@ -170,6 +171,14 @@ record Scanner(Service service, Object ownManager, ConfigurableListableBeanFacto
   }
 
   private Object read(Delivery delivery, MessageType message) {
+    if (message.bytes() != null) {
+      var attributes = delivery.metadata().attributes();
+      return message.bytes().wrap(new Bytes(attributes.getOrDefault("partitionkey", ""), delivery.bytes().get(),
+          attributes.getOrDefault("datacontenttype", "application/json")));
+    }
+    if (delivery.data().isMissingNode())
+      throw new Reject(
+          "the payload is not JSON; to receive its bytes, give the message malote.Bytes as its only field");
     try {
       return service.json().read(delivery.data(), message.body());
     } catch (Mismatch mismatch) {
