@@ -39,6 +39,9 @@ class Job:
         self.trace = uuid.uuid4().hex
         self.traceparent = f"00-{self.trace}-00000000000000a1-01"
 
+    def json(self) -> bytes:
+        return json.dumps(self.payload, ensure_ascii=False).encode()
+
 
 class Script:
     """The responses to one job's calls, in order; the last one repeats. `None` is a failure."""

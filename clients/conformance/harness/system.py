@@ -22,9 +22,11 @@ from harness.process import Application, environment, require_running, running, 
 from harness.web import Request, Response, serving
 
 OLD_SECRET, NEW_SECRET, UNKNOWN_SECRET = (f"whsec_{base64.b64encode(os.urandom(32)).decode()}" for _ in range(3))
-TOPICS = {"event": "jobs", "effect": "jobs", "batch": "batches"} | dict.fromkeys(
-    ["command", "undo", "call"], "commands"
-)
+TOPICS = {
+    **dict.fromkeys(["event", "effect", "empty"], "jobs"),
+    **dict.fromkeys(["batch", "bytes"], "batches"),
+    **dict.fromkeys(["command", "undo", "call"], "commands"),
+}
 BATCH = "application/cloudevents-batch+json"
 ATTEMPTS = 2
 
@@ -142,7 +144,7 @@ class System:
     def values(self, query: str, *parameters: object) -> list[Any]:
         return [row[0] for row in self.db.execute(query, parameters)]
 
-    def send(self, job: Job, kind: str = "event", **headers: str) -> None:
+    def send(self, job: Job, kind: str = "event", payload: bytes | None = None, /, **headers: str) -> None:
         """Writes to the outbox directly, because `publish` refuses the types that the service does not emit."""
         if TOPICS[kind] == "commands":
             saga = {"malotesaga": "suite", "malotesagaversion": "1", "malotesagaid": job.id}
@@ -150,14 +152,7 @@ class System:
         attributes = json.dumps({"source": "suite", "correlationid": f"flow-{job.id}", **headers})
         self.db.execute(
             "INSERT INTO malote.outbox (id, type, topic, key, headers, payload) VALUES (%s, %s, %s, %s, %s, %s)",
-            [
-                job.id,
-                f"job.{kind}.v1",
-                TOPICS[kind],
-                job.key,
-                attributes,
-                json.dumps(job.payload, ensure_ascii=False).encode(),
-            ],
+            [job.id, f"job.{kind}.v1", TOPICS[kind], job.key, attributes, job.json() if payload is None else payload],
         )
 
     def outcome(self, job: Job) -> tuple[str, Changes]:

@@ -5,6 +5,7 @@ import hashlib
 import json
 import logging
 import os
+import re
 import signal
 import threading
 import time
@@ -22,7 +23,7 @@ from psycopg.rows import TupleRow
 from standardwebhooks import Webhook, WebhookVerificationError
 
 from harness.web import Request, Response, serving
-from reference.declaration import COMMANDS, DECLARATION, EVENTS, SAGA
+from reference.declaration import COMMANDS, DECLARATION, EVENTS, OTHER_EVENTS, SAGA
 
 DEFECT = ""
 Connection = psycopg.Connection[TupleRow]
@@ -106,6 +107,13 @@ class Handler:
         query = "SELECT malote.publish(%s, %s, %s, topic => %s, headers => %s::json, due_at => %s)"
         return str(self.db.execute(query, message).fetchall()[0][0])
 
+    def publish_bytes(self, data: bytes) -> None:
+        if self.position:
+            raise Abort(Response(409, {"malote-error": "NeedsOwnTransaction"}))
+        headers = json.dumps({"source": "conformance", "datacontenttype": "application/x-job"})
+        query = "SELECT malote.publish('job.blob.v1', %s, %s, topic => 'results', headers => %s::json)"
+        self.db.execute(query, [data, self.job["key"], headers])
+
     def saga(self, function: str, *arguments: object) -> Any:
         return call(self.db, function, "conformance", "job", *arguments)
 
@@ -139,6 +147,8 @@ class Handler:
                 self.write(str(number))
             case "publish":
                 self.publish("job.done.v1")
+            case "publish_bytes":
+                self.publish_bytes(bytes.fromhex(argument))
             case "publish_undeclared":
                 self.publish("job.undeclared.v1")
             case "publish_on_pool" | "publish_elsewhere" if DEFECT == "publishes_anywhere":
@@ -179,22 +189,67 @@ class Handler:
                 try:
                     self.run([argument])
                 except Exception as error:
-                    if self.position and isinstance(error, psycopg.errors.LockNotAvailable):
+                    needs_own = isinstance(error, Abort) and "malote-error" in error.response.headers
+                    if self.position and (needs_own or isinstance(error, psycopg.errors.LockNotAvailable)):
                         raise
             case _:
                 raise Boom("private detail")
 
 
+def read_event(text: str, start: int) -> tuple[dict[str, Any], int]:
+    """Returns the event and its end. The member `data_text` is the original text of `data`."""
+    event, decode = {}, json.JSONDecoder().raw_decode
+    while text[start] != "}":
+        name, end = decode(text, text.index('"', start))
+        start = after_space(text, text.index(":", end) + 1)
+        event[name], end = decode(text, start)
+        if name == "data":
+            event["data_text"] = text[start:end]
+        start = after_space(text, end)
+    return event, start + 1
+
+
+def after_space(text: str, start: int) -> int:
+    while text[start].isspace():
+        start += 1
+    return start
+
+
+def read_events(request: Request) -> list[dict[str, Any]]:
+    text, events, end = request.body.decode(), [], 0
+    while (start := text.find("{", end)) >= 0:
+        event, end = read_event(text, start)
+        events.append(event)
+    return events
+
+
+def bytes_of(event: dict[str, Any]) -> bytes:
+    if "data" not in event:
+        return base64.b64decode(event.get("data_base64", ""))
+    if not re.match(r"[^;]*[/+]json\s*(;|$)", event["datacontenttype"], re.IGNORECASE):
+        return str(event["data"]).encode()
+    if not isinstance(event["data"], dict | list):
+        raise Abort(Response(422, {"malote-reject": "bytes may be lost; the producer must set a content type"}))
+    return str(event["data_text"]).encode()
+
+
 def parse_job(event: dict[str, Any]) -> dict[str, Any]:
-    job: dict[str, Any] = event["data"]
+    if event["type"] == "job.bytes.v1":
+        key = f"{bytes_of(event).hex()} {event['datacontenttype']}"
+        return {"id": event["partitionkey"], "key": key, "number": 0, "steps": ["write"]}
+    if "data_base64" in event:
+        raise Abort(Response(422, {"malote-reject": "the payload is not JSON; handle its type as bytes"}))
+    if event["type"] == "job.empty.v1":
+        return {"steps": []}
+    job: dict[str, Any] = event.get("data", {})
     if not isinstance(job.get("number"), int):
         raise Abort(Response(422, {"malote-reject": "number: expected an integer"}))
     return job | {"number": int(float(job["number"]))} if DEFECT == "rounds" else job
 
 
 def handle_event(request: Request) -> Response:
-    event = json.loads(request.body)
-    if event["type"] not in [*EVENTS, *COMMANDS]:
+    [event] = read_events(request)
+    if event["type"] not in [*EVENTS, *OTHER_EVENTS, *COMMANDS]:
         return Response(500, {"malote-error": "NoHandler"})
     job = parse_job(event)
     key = str(uuid.uuid4()) if DEFECT == "random_key" else request.headers["idempotency-key"]
@@ -215,7 +270,7 @@ def handle_event(request: Request) -> Response:
 
 
 def handle_batch(request: Request) -> Response:
-    events = json.loads(request.body)
+    events = read_events(request)
     with connect() as db:
         if len(events) > 1:
             db.execute("SET LOCAL lock_timeout = 20")

@@ -15,6 +15,11 @@ EVENTS: dict[str, dict[str, object]] = {
     "job.effect.v1": {"topic": "jobs"},
     "job.batch.v1": {"topic": "batches", "batch": 10},
 }
+JOB_EMITS = ["job.done.v1", "job.due.v1"]
+OTHER_EVENTS: dict[str, dict[str, object]] = {
+    "job.bytes.v1": {"topic": "batches", "schema": {}, "batch": 10},
+    "job.empty.v1": {"topic": "jobs", "schema": schema()},
+}
 COMMANDS = ["job.command.v1", "job.undo.v1", "job.call.v1"]
 REPLIES = {"done": "job.accepted.v1", "refused": "job.refused.v1", "reply_topic": "replies"}
 EMITTED: dict[str, dict[str, object]] = {
@@ -36,10 +41,13 @@ DECLARATION = json.dumps(
     {
         "service": "conformance",
         "consumes": [
-            {"type": name, "schema": JOB, "emits": ["job.done.v1", "job.due.v1"], **options}
-            for name, options in EVENTS.items()
+            *({"type": name, "schema": JOB, "emits": JOB_EMITS, **options} for name, options in EVENTS.items()),
+            *({"type": name, **options} for name, options in OTHER_EVENTS.items()),
         ],
-        "emits": [{"type": name, "schema": RESULT, **options} for name, options in EMITTED.items()],
+        "emits": [
+            *({"type": name, "schema": RESULT, **options} for name, options in EMITTED.items()),
+            {"type": "job.blob.v1", "topic": "results", "schema": {}, "terminal": True},
+        ],
         "answers": [{"type": name, "schema": JOB, "topic": "commands", **REPLIES} for name in COMMANDS],
         "sagas": [SAGA],
     }

@@ -10,6 +10,8 @@ from harness.jobs import Job
 from harness.system import System, signed
 from harness.web import Request
 
+OTHER_PAYLOADS = {"job.bytes.v1", "job.blob.v1", "job.empty.v1"}
+
 
 def entries(system: System, section: str) -> dict[str, dict[str, Any]]:
     return {entry["type"]: entry for entry in json.loads(system.declaration.body)[section]}
@@ -22,9 +24,11 @@ def test_the_declaration_lists_the_handlers(system: System) -> None:
         "job.event.v1": ("jobs", None),
         "job.effect.v1": ("jobs", None),
         "job.batch.v1": ("batches", 10 if system.has_batches else None),
+        "job.bytes.v1": ("batches", 10 if system.has_batches else None),
+        "job.empty.v1": ("jobs", None),
     }
-    for entry in consumes.values():
-        assert sorted(entry["emits"]) == ["job.done.v1", "job.due.v1"]
+    for name in consumes.keys() - OTHER_PAYLOADS:
+        assert sorted(consumes[name]["emits"]) == ["job.done.v1", "job.due.v1"]
     assert set(answers) == {"job.command.v1", "job.undo.v1", "job.call.v1"}
     expected = {"topic": "commands", "done": "job.accepted.v1", "refused": "job.refused.v1"}
     for entry in answers.values():
@@ -36,6 +40,7 @@ def test_the_declaration_lists_emitted_types_and_required_outcomes(system: Syste
     assert {name: (entry["topic"], entry.get("terminal", False)) for name, entry in emits.items()} == {
         "job.done.v1": ("results", True),
         "job.due.v1": ("results", False),
+        "job.blob.v1": ("results", True),
         "job.accepted.v1": ("replies", False),
         "job.refused.v1": ("replies", False),
     }
@@ -45,7 +50,10 @@ def test_the_declaration_lists_emitted_types_and_required_outcomes(system: Syste
 def test_schemas_describe_the_payloads_and_allow_added_fields(system: System) -> None:
     job = Job("write")
     for section, payload in [("consumes", job.payload), ("answers", job.payload), ("emits", job.result)]:
-        for entry in entries(system, section).values():
+        for name, entry in entries(system, section).items():
+            if name in OTHER_PAYLOADS:
+                assert (entry["schema"] == {}) == (name != "job.empty.v1")
+                continue
             validator = validator_for(entry["schema"])(entry["schema"])
             validator.validate(payload | {"added": 1})
             assert not validator.is_valid(payload | {"key": 1})

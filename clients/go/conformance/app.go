@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"log"
@@ -49,9 +50,14 @@ func (a app[Tx]) routes() http.Handler {
 		},
 	})
 	s.Emits(done{}, malote.Terminal())
+	s.Emits(blob{}, malote.Terminal())
 	s.Emits(due{}, malote.MustLeadTo(30*time.Second, done{}))
 	malote.On(s, func(ctx context.Context, tx Tx, e event) error { return a.run(ctx, tx, e.job) }, emits)
 	malote.On(s, func(ctx context.Context, tx Tx, e batch) error { return a.run(ctx, tx, e.job) }, emits, malote.Batch(10))
+	malote.On(s, func(context.Context, Tx, empty) error { return nil })
+	malote.On(s, func(ctx context.Context, tx Tx, e opaque) error {
+		return a.run(ctx, tx, job{result{e.Key, fmt.Sprintf("%x %s", e.Data, e.ContentType), 0}, []string{"write"}})
+	}, malote.Batch(10))
 	malote.Effect(s, func(_ context.Context, e effect, key string) (job, error) { return ask(e.job, key) }, a.run, emits)
 	malote.Command(s, replies, func(ctx context.Context, tx Tx, c command) (malote.Message, error) { return a.answer(ctx, tx, c.job) })
 	malote.Command(s, replies, func(ctx context.Context, tx Tx, c undo) (malote.Message, error) { return a.answer(ctx, tx, c.job) })
@@ -160,6 +166,8 @@ func (a app[Tx]) step(ctx context.Context, tx Tx, j job, step string) error {
 		return write(number, a.exec(ctx, tx, "UPDATE tally SET number = number + 1 WHERE id = $1", argument))
 	case "publish":
 		return a.Publish(ctx, tx, done{j.result})
+	case "publish_bytes":
+		return a.Publish(ctx, tx, blob{malote.Bytes{Key: j.Key, Data: must(hex.DecodeString(argument)), ContentType: "application/x-job"}})
 	case "schedule":
 		return write(a.Schedule(ctx, tx, due{j.result}, time.Now().Add(time.Duration(must(strconv.Atoi(argument)))*time.Second)))
 	case "cancel":

@@ -1,5 +1,7 @@
 package main
 
+import "malote.invalid/malote"
+
 type result struct {
 	ID     string `json:"id"`
 	Key    string `json:"key"`
@@ -12,6 +14,24 @@ type job struct {
 	result
 	Steps []string `json:"steps"`
 }
+
+type empty struct {
+	Note string `json:"note,omitempty"`
+}
+
+func (empty) MessageType() string  { return "job.empty.v1" }
+func (empty) MessageTopic() string { return "jobs" }
+func (e empty) MessageKey() string { return e.Note }
+
+type (
+	opaque struct{ malote.Bytes }
+	blob   struct{ malote.Bytes }
+)
+
+func (opaque) MessageType() string  { return "job.bytes.v1" }
+func (opaque) MessageTopic() string { return "batches" }
+func (blob) MessageType() string    { return "job.blob.v1" }
+func (blob) MessageTopic() string   { return "results" }
 
 type (
 	event      struct{ job }

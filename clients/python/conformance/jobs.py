@@ -19,7 +19,7 @@ from uuid import uuid4
 import uvicorn
 from opentelemetry import propagate, trace
 
-from malote import AsyncService, Defer, Message, Pending, Reject, Saga, Service, saga
+from malote import AsyncService, Bytes, Defer, Message, Pending, Reject, Saga, Service, saga
 
 DATABASE_URL = os.environ["DATABASE_URL"]
 PSYCOPG_OPTIONS = {"prepare_threshold": None} if os.environ.get("CONFORMANCE_POOLER") == "1" else {}
@@ -38,6 +38,10 @@ class Job(Result, topic="jobs"):
     steps: list[str]
 
 
+class Empty(Message, type="job.empty.v1", topic="jobs", key="note"):
+    note: str = ""
+
+
 # fmt: off
 class Event(Job, type="job.event.v1"): ...
 class Batch(Job, type="job.batch.v1", topic="batches"): ...
@@ -51,6 +55,8 @@ class Done(Result, type="job.done.v1"): ...
 class Due(Result, type="job.due.v1"): ...
 class Undeclared(Result, type="job.undeclared.v1"): ...
 class Signal(Result, type="job.signal.v1"): ...
+class Opaque(Bytes, type="job.bytes.v1", topic="batches"): ...
+class Blob(Bytes, type="job.blob.v1", topic="results"): ...
 class Boom(Exception): ...
 class Handled(Exception): ...
 # fmt: on
@@ -71,10 +77,12 @@ class Jobs:
 
     def __post_init__(self) -> None:
         service = self.service
-        service.emits(Done, terminal=True)
+        service.emits(Done, Blob, terminal=True)
         service.emits(Due, must_lead_to=[Done], within=timedelta(seconds=30))
         service.on(Event, emits=[Done, Due])(self.run)
         service.on(Batch, emits=[Done, Due], batch=10)(self.run)
+        service.on(Opaque, batch=10)(self.write_bytes)
+        service.on(Empty)(lambda event, tx: None)
         service.answer(Command, done=Accepted, refused=Refused)(self.run)
         service.answer(Undo, done=Accepted, refused=Refused)(self.run)
         service.effect(Effect, self.ask, emits=[Done, Due])(self.record)
@@ -87,6 +95,11 @@ class Jobs:
 
     def run(self, job: Job, tx: Any) -> Any:
         return self.record(job, job.steps, tx)
+
+    def write_bytes(self, event: Opaque, tx: Any) -> Any:
+        return self.run(
+            Job(id=event.key, key=f"{event.data.hex()} {event.content_type}", number=0, steps=["write"]), tx
+        )
 
     def record(self, job: Job, steps: list[str], tx: Any) -> Any:
         work = self.steps(job, steps, tx)
@@ -114,6 +127,9 @@ class Jobs:
                 return write(self.count(tx, id))
             case ["publish"]:
                 return self.service.publish(tx, Done(**fields))
+            case ["publish_bytes", data]:
+                blob = Blob(key=job.key, data=bytes.fromhex(data), content_type="application/x-job")
+                return self.service.publish(tx, blob)
             case ["schedule", seconds]:
                 id = await resolve(self.service.schedule(tx, Due(**fields), timedelta(seconds=int(seconds))))
                 return self.insert(tx, {**row, "key": str(id)})

@@ -1,7 +1,7 @@
 // The service that clients/conformance/README.md specifies.
 
 import { trace } from "@opentelemetry/api";
-import { Defer, message, Pending, Reject, Saga, Service } from "malote";
+import { bytes, Defer, message, Pending, Reject, Saga, Service } from "malote";
 import { z } from "zod";
 import type { Driver } from "./drivers.mjs";
 
@@ -15,6 +15,9 @@ const Done = outgoing("done", "results");
 const Due = outgoing("due", "results");
 const replies = { done: outgoing("accepted", "replies"), refused: outgoing("refused", "replies") };
 const Signal = outgoing("signal", "results");
+const Empty = message("job.empty.v1", z.object({ note: z.string().optional() }), { key: () => "none", topic: "jobs" });
+const Opaque = bytes("job.bytes.v1", { topic: "batches" });
+const Blob = bytes("job.blob.v1", { topic: "results" });
 const saga = new Saga("job", 1, Result, { key: "key" })
   .waitFor(Signal, { within: "1h", done: { number: "reply.number" } })
   .onEnd("completed", Done);
@@ -50,6 +53,11 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
         return write(String(await driver.count(tx, argument)));
       case "publish":
         return service.publish(tx, Done(job));
+      case "publish_bytes":
+        return service.publish(
+          tx,
+          Blob({ key: job.key, data: Buffer.from(argument, "hex"), contentType: "application/x-job" }),
+        );
       case "schedule":
         return write(await service.schedule(tx, Due(job), new Date(Date.now() + Number(argument) * 1000)));
       case "cancel":
@@ -115,6 +123,11 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
     .emits(Due, { mustLeadTo: { types: [Done], within: "30s" } })
     .on(incoming("event", "jobs"), { emits }, run)
     .on(incoming("batch", "batches"), { emits, batch: 10 }, run)
+    .emits(Blob, { terminal: true })
+    .on(Opaque, { batch: 10 }, ({ key, data, contentType }, tx) =>
+      run({ id: key, key: `${data.toString("hex")} ${contentType}`, number: 0n, steps: ["write"] }, tx),
+    )
+    .on(Empty, () => {})
     .effect(incoming("effect", "jobs"), { emits, call: ask, record: run })
     .command(incoming("command", "commands"), replies, answer)
     .command(incoming("undo", "commands"), replies, answer)

@@ -5,6 +5,7 @@ import static malote.SagaPath.state;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
 import malote.EffectHandler;
@@ -17,7 +18,7 @@ import malote.SagaStatus;
 import org.springframework.context.annotation.Bean;
 import org.springframework.transaction.annotation.Transactional;
 
-@Emits(value = Job.Done.class, terminal = true)
+@Emits(value = {Job.Done.class, Job.Blob.class}, terminal = true)
 @Emits(value = Job.Due.class, mustLeadTo = Job.Done.class, within = "30s")
 class Handlers {
   private final Steps steps;
@@ -38,6 +39,15 @@ class Handlers {
 
   @MessageHandler(emits = {Job.Done.class, Job.Due.class})
   void batch(Job.Batch job) throws Exception { steps.run(job, job.steps()); }
+
+  @MessageHandler
+  void empty(Job.Empty event) {}
+
+  @MessageHandler
+  void bytes(Job.Opaque event) throws Exception {
+    var key = HexFormat.of().formatHex(event.bytes().data()) + " " + event.bytes().contentType();
+    steps.run(new Job.Plain(event.bytes().key(), key, 0, List.of()), List.of("write"));
+  }
 
   @EffectHandler(emits = {Job.Done.class, Job.Due.class})
   Callable<?> effect(Job.Effect job, String key) throws IOException {

@@ -1,10 +1,12 @@
 package conformance;
 
 import java.util.List;
+import java.util.Optional;
+import malote.Bytes;
 import malote.Command;
 import malote.Message;
 
-/** The suite's two payloads. Each type needs a class of its own. */
+/** The suite's payloads. Each type needs a class of its own. */
 interface Job {
   String id();
 
@@ -26,6 +28,15 @@ interface Job {
 
   @Message(type = "job.effect.v1", topic = "jobs", key = "key")
   record Effect(String id, String key, long number, List<String> steps) implements Job {}
+
+  @Message(type = "job.bytes.v1", topic = "batches")
+  record Opaque(Bytes bytes) {}
+
+  @Message(type = "job.blob.v1", topic = "results")
+  record Blob(Bytes bytes) {}
+
+  @Message(type = "job.empty.v1", topic = "jobs")
+  record Empty(Optional<String> note) {}
 
   @Command(type = "job.command.v1", topic = "commands", key = "key", done = Accepted.class, refused = Refused.class)
   record Do(String id, String key, long number, List<String> steps) implements Job {}

@@ -9,9 +9,11 @@ import java.net.Proxy;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import malote.Bytes;
 import malote.Defer;
 import malote.Malote;
 import malote.Reject;
@@ -58,6 +60,8 @@ record Steps(Malote malote, Saga<Job.State> saga, Entries entries, JdbcTemplate 
     switch (parts[0]) {
       case "write" -> write(job, job.key());
       case "publish" -> malote.publish(done);
+      case "publish_bytes" ->
+          malote.publish(new Job.Blob(new Bytes(job.key(), HexFormat.of().parseHex(argument), "application/x-job")));
       case "schedule" -> write(job, malote.schedule(new Job.Due(job.id(), job.key(), job.number()),
           Instant.now().plusSeconds(Long.parseLong(argument))));
       case "cancel" -> write(job, malote.cancel(UUID.fromString(argument)));
