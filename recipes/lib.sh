@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Shared by the checks of docs/developing.md. Sourced after scripts/lib.sh.
+# Shared by the checks of docs/developing.md and docs/formats.md. Sourced after scripts/lib.sh.
 
 # with_database SCRIPT [--inside]: runs the script again, with a new migrated database in DATABASE_URL.
 with_database() {
