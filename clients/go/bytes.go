@@ -3,7 +3,6 @@ package malote
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 
 	"malote.invalid/malote/internal/payload"
 )
@@ -58,20 +57,9 @@ func (e *cloudEvent) decode(codec *payload.Codec, into any) error {
 	return nil
 }
 
-var jsonType = regexp.MustCompile(`(?i)^[^;]*[/+]json\s*(;|$)`)
-
 func (e *cloudEvent) asBytes() (Bytes, error) {
-	b := Bytes{e.Key, e.Binary, cmp.Or(e.ContentType, "application/json")}
-	var text string
-	switch {
-	case e.Data == nil:
-	case e.Data[0] == '{' || e.Data[0] == '[':
-		b.Data = e.Data
-	case !jsonType.MatchString(b.ContentType) && json.Unmarshal(e.Data, &text) == nil:
-		b.Data = []byte(text)
-	default:
-		// A short binary record can pass for one, and the sidecar has dropped the bytes that look like white space.
-		return b, Reject("the payload was read as a JSON scalar, so bytes may be lost; its producer must set a content type")
+	if e.Data != nil {
+		return Bytes{}, Reject("the sidecar did not send the payload as bytes; update its declaration file")
 	}
-	return b, nil
+	return Bytes{e.Key, e.Binary, cmp.Or(e.ContentType, "application/json")}, nil
 }

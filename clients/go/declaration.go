@@ -31,6 +31,7 @@ type subscription struct {
 	Start      string   `json:"start,omitempty"`
 	Projection string   `json:"projection,omitempty"`
 	Batch      int      `json:"batch,omitempty"`
+	Bytes      bool     `json:"bytes,omitempty"`
 	Done       string   `json:"done,omitempty"`
 	Refused    string   `json:"refused,omitempty"`
 	ReplyTopic string   `json:"reply_topic,omitempty"`
@@ -142,7 +143,9 @@ func (s *Service[Tx]) declare() (body []byte, hash string) {
 		if h := s.handlers[name]; h.isCommand() {
 			file.Answers = append(file.Answers, h.subscription)
 		} else {
-			file.Consumes = append(file.Consumes, h.subscription)
+			entry := h.subscription
+			_, entry.Bytes = h.zero.(bytesMessage)
+			file.Consumes = append(file.Consumes, entry)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.emitted)) {

@@ -29,7 +29,7 @@ declaration = "depot.malote.json"
 DEPOT = {
     "service": "depot",
     "emits": [{"type": "parcel.scanned.v1", "topic": "parcels", "schema": {}}],
-    "consumes": [{"type": "parcel.priced.v1", "topic": "prices", "schema": {}}],
+    "consumes": [{"type": "parcel.priced.v1", "topic": "prices", "schema": {}, "bytes": True}],
 }
 
 pool = ConnectionPool(URL, min_size=2, open=True)

@@ -5,7 +5,6 @@ import hashlib
 import json
 import logging
 import os
-import re
 import signal
 import threading
 import time
@@ -196,41 +195,10 @@ class Handler:
                 raise Boom("private detail")
 
 
-def read_event(text: str, start: int) -> tuple[dict[str, Any], int]:
-    """Returns the event and its end. The member `data_text` is the original text of `data`."""
-    event, decode = {}, json.JSONDecoder().raw_decode
-    while text[start] != "}":
-        name, end = decode(text, text.index('"', start))
-        start = after_space(text, text.index(":", end) + 1)
-        event[name], end = decode(text, start)
-        if name == "data":
-            event["data_text"] = text[start:end]
-        start = after_space(text, end)
-    return event, start + 1
-
-
-def after_space(text: str, start: int) -> int:
-    while text[start].isspace():
-        start += 1
-    return start
-
-
-def read_events(request: Request) -> list[dict[str, Any]]:
-    text, events, end = request.body.decode(), [], 0
-    while (start := text.find("{", end)) >= 0:
-        event, end = read_event(text, start)
-        events.append(event)
-    return events
-
-
 def bytes_of(event: dict[str, Any]) -> bytes:
-    if "data" not in event:
-        return base64.b64decode(event.get("data_base64", ""))
-    if not re.match(r"[^;]*[/+]json\s*(;|$)", event["datacontenttype"], re.IGNORECASE):
-        return str(event["data"]).encode()
-    if not isinstance(event["data"], dict | list):
-        raise Abort(Response(422, {"malote-reject": "bytes may be lost; the producer must set a content type"}))
-    return str(event["data_text"]).encode()
+    if "data" in event:
+        raise Abort(Response(422, {"malote-reject": "not sent as bytes; update the sidecar's declaration file"}))
+    return base64.b64decode(event.get("data_base64", ""))
 
 
 def parse_job(event: dict[str, Any]) -> dict[str, Any]:
@@ -248,7 +216,7 @@ def parse_job(event: dict[str, Any]) -> dict[str, Any]:
 
 
 def handle_event(request: Request) -> Response:
-    [event] = read_events(request)
+    event = json.loads(request.body)
     if event["type"] not in [*EVENTS, *OTHER_EVENTS, *COMMANDS]:
         return Response(500, {"malote-error": "NoHandler"})
     job = parse_job(event)
@@ -270,7 +238,7 @@ def handle_event(request: Request) -> Response:
 
 
 def handle_batch(request: Request) -> Response:
-    events = read_events(request)
+    events = json.loads(request.body)
     with connect() as db:
         if len(events) > 1:
             db.execute("SET LOCAL lock_timeout = 20")

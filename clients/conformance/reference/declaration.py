@@ -17,7 +17,7 @@ EVENTS: dict[str, dict[str, object]] = {
 }
 JOB_EMITS = ["job.done.v1", "job.due.v1"]
 OTHER_EVENTS: dict[str, dict[str, object]] = {
-    "job.bytes.v1": {"topic": "batches", "schema": {}, "batch": 10},
+    "job.bytes.v1": {"topic": "batches", "schema": {}, "batch": 10, "bytes": True},
     "job.empty.v1": {"topic": "jobs", "schema": schema()},
 }
 COMMANDS = ["job.command.v1", "job.undo.v1", "job.call.v1"]

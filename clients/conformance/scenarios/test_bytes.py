@@ -23,6 +23,12 @@ EXACT = [
     ("ação".encode("latin-1"), "text/plain"),
     (JSON, "application/json"),
     (b"[ ]", "application/x+json"),
+    # a handler of JSON would not get what surrounds it
+    (b"\xef\xbb\xbf {}\n", "application/json"),
+    (REGISTRY_HEADER + b"{}", None),
+    # Protobuf's field 4 with the value 49, and its field 1 with a string: both are also JSON, after white space
+    (b" 1", None),
+    (b'\n"' + b"x" * 33 + b'"', None),
 ]
 
 
@@ -61,12 +67,11 @@ def test_each_event_of_a_batch_has_its_own_bytes(system: System) -> None:
     assert {response.status for request, response in exchanges if request.headers["content-type"] == BATCH} == {204}
 
 
-def test_bytes_that_the_sidecar_took_for_a_json_scalar_are_rejected(system: System) -> None:
-    # Protobuf's field 4 with the value 49, and its field 1 with a string. The first byte is JSON's white space.
-    for payload in (b" 1", b'\n"' + b"x" * 33 + b'"'):
-        job = send(system, "bytes", payload)
-        assert system.outcome(job) == ("dead", NOTHING)
-        assert "content type" in system.dead_letter(job)["reason"]
+def test_a_handler_of_bytes_rejects_the_json_of_a_sidecar_with_an_outdated_declaration(system: System) -> None:
+    job = Job()
+    response = system.request(signed(system.event_request(job, "bytes")))
+    assert (response.status, system.changes(job)) == (422, NOTHING)
+    assert "declaration" in response.headers["malote-reject"]
 
 
 def test_a_handler_of_json_rejects_bytes_and_names_the_fix(system: System) -> None:

@@ -16,16 +16,6 @@ export interface Bytes<Data extends Uint8Array = Buffer> {
 
 export type BytesOptions = Pick<MessageOptions<Bytes>, "topic" | "keyedBy">;
 
-/** The forms of a payload besides its parsed `data`. */
-export interface Forms {
-  base64?: string;
-  /** The original text of an object or an array. */
-  json?: () => string | undefined;
-}
-
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]/g;
-const JSON_TYPE = /^[^;]*[/+]json\s*(;|$)/i;
-
 const schema: StandardSchemaV1<Bytes<Uint8Array>, Bytes> = {
   "~standard": {
     version: 1,
@@ -71,29 +61,10 @@ export async function encodeEvent(
 
 export function bytesOf(
   event: { key: string | undefined; data: unknown; attributes: Readonly<Record<string, string | undefined>> },
-  { base64 = "", json }: Forms,
+  base64 = "",
 ): Bytes {
   const { key = "", data, attributes } = event;
-  const contentType = attributes.datacontenttype ?? "application/json";
-  if (data === undefined) return { key, data: Buffer.from(base64, "base64"), contentType };
-  const text = typeof data === "string" && !JSON_TYPE.test(contentType) ? data : json?.();
-  if (text !== undefined) return { key, data: Buffer.from(text), contentType };
-  // A short binary record can pass for one, and the sidecar has dropped the bytes that look like white space.
-  throw new Reject("the payload was read as a JSON scalar, so bytes may be lost; its producer must set a content type");
-}
-
-/** For each event at that depth of the body, the text of its `data` if that is an object or an array. */
-export function jsonTexts(body: string, level: number): (string | undefined)[] {
-  const texts: (string | undefined)[] = [];
-  let [depth, start, previous] = [0, -1, ""];
-  for (const { 0: token, index } of body.matchAll(TOKEN)) {
-    if (token === "{" || token === "[") {
-      if (depth === level) start = previous === '"data"' ? index : -1;
-      if (++depth === level) texts.push(undefined);
-    } else if ((token === "}" || token === "]") && --depth === level && start >= 0) {
-      texts[texts.length - 1] = body.slice(start, index + 1);
-    }
-    previous = token;
-  }
-  return texts;
+  if (data !== undefined)
+    throw new Reject("the sidecar did not send the payload as bytes; update its declaration file");
+  return { key, data: Buffer.from(base64, "base64"), contentType: attributes.datacontenttype ?? "application/json" };
 }

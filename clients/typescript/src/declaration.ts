@@ -59,6 +59,7 @@ export interface Declaration {
     start?: string;
     projection?: string;
     batch?: number;
+    bytes?: boolean;
   })[];
   emits?: (Entry & { terminal?: boolean; must_lead_to?: { types: string[]; within: string } })[];
   answers?: (Entry & {
@@ -227,6 +228,7 @@ export class Registry<Route extends Subscription> {
           start: options.start instanceof Date ? options.start.toISOString() : options.start,
           projection: options.projection,
           batch: options.batch,
+          bytes: type.isBytes,
         });
       }
     }

@@ -1,4 +1,4 @@
-import { bytesOf, type Forms } from "./bytes.js";
+import { bytesOf } from "./bytes.js";
 import type { Subscription } from "./declaration.js";
 import { isLockTimeout } from "./driver-errors.js";
 import { InvalidMessage, NoHandler, Refuse, Reject, UsageError } from "./errors.js";
@@ -39,7 +39,8 @@ export interface Attempt {
   event: Delivery;
   token: string;
   idempotencyKey: string;
-  forms?: Forms;
+  /** The member `data_base64`. */
+  base64?: string;
 }
 
 /** What one request asks for. */
@@ -190,9 +191,9 @@ async function prepare<Tx extends object>(service: Service<Tx>, given: Route<Tx>
   return { route, event, input: route.call ? await inSpan(`call ${event.type}`, event.trace, call) : data };
 }
 
-async function read(type: MessageType, { event, forms = {} }: Attempt): Promise<unknown> {
-  if (type.isBytes) return bytesOf(event, forms);
-  if (forms.base64 !== undefined) {
+async function read(type: MessageType, { event, base64 }: Attempt): Promise<unknown> {
+  if (type.isBytes) return bytesOf(event, base64);
+  if (base64 !== undefined) {
     throw new Reject(`the payload of ${type.type} is not JSON; to receive its bytes, define the type with bytes()`);
   }
   // An event without data counts as an empty object, unless the schema accepts undefined.

@@ -1,7 +1,6 @@
 // The endpoint that the sidecar calls.
 
 import { createHash } from "node:crypto";
-import { jsonTexts } from "./bytes.js";
 import { type Attempt, BatchLockTimeout, dispatch, NeedsOwnTransaction, routeOf, type Work } from "./dispatch.js";
 import { className, Defer, Reject } from "./errors.js";
 import { FAILURE_MEDIA_TYPE, failureDetails } from "./failure-details.js";
@@ -114,16 +113,10 @@ async function attempt<Tx extends object>(
 /** A malformed request has no attempts. The parser's error is dropped, because it quotes the payload. */
 function read(request: HttpRequest, body: Buffer): { attempts: Received[]; isBatch: boolean } {
   try {
-    const text = body.toString();
-    const json = parse(text);
-    const isBatch = Array.isArray(json);
-    const attempts = isBatch ? json.map((event) => toAttempt(event)) : [toAttempt(json, request)];
-    // Only a handler of bytes needs them.
-    let texts: (string | undefined)[] | undefined;
-    for (const [index, one] of attempts.entries()) {
-      one.forms = { ...one.forms, json: () => (texts ??= jsonTexts(text, isBatch ? 2 : 1))[index] };
-    }
-    return { attempts, isBatch };
+    const json = parse(body.toString());
+    return Array.isArray(json)
+      ? { attempts: json.map((event) => toAttempt(event)), isBatch: true }
+      : { attempts: [toAttempt(json, request)], isBatch: false };
   } catch {
     return { attempts: [], isBatch: false };
   }
@@ -143,7 +136,7 @@ function toAttempt(json: unknown, single?: HttpRequest): Received {
   // Webhook-Id has the value of Idempotency-Key, and is signed.
   return {
     event: { id, type, key, data, attributes, trace },
-    forms: { base64 },
+    base64,
     token,
     idempotencyKey: (single ? single.header("webhook-id") : maloteidempotencykey) ?? id,
     followers: Array.isArray(run) ? run.map((step) => toAttempt(step)) : [],

@@ -66,9 +66,9 @@ export async function deliver<Tx extends object>(
   const token = await select(sql, name, id, type, key);
   const defaults = { id, type, source: "test", time: new Date().toISOString(), partitionkey: key, correlationid: id };
   if (isFunctionEffect(route) && route.step?.isUndo) Object.assign(defaults, { maloteeffectkey: randomUUID() });
-  const [json, forms] = route.type.isBytes ? [undefined, { base64: payload }] : [parse(payload), {}];
+  const [json, base64] = route.type.isBytes ? [undefined, payload] : [parse(payload), undefined];
   const event = { id, type, key, data: json, attributes: { ...defaults, ...attributes, ...headers }, trace: {} };
-  if (!(await dispatch(service, { attempts: [{ event, forms, token, idempotencyKey: id }], isBatch: false })))
+  if (!(await dispatch(service, { attempts: [{ event, base64, token, idempotencyKey: id }], isBatch: false })))
     return [];
 
   const ofBytes = [...registry.emitted.values()].flatMap((one) => (one.type.isBytes ? [one.type.type] : []));

@@ -15,8 +15,8 @@ from ._handler import Delivery, Incoming, NeedsOwnTransaction, RefusalWithheld
 from ._http import MAX_BODY_BYTES, Request, Response
 from ._isolation import isolated
 from ._locks import BatchLockTimeout
-from ._message import Bytes, parse_float
-from ._payload import Encoded, json_texts
+from ._message import parse_float
+from ._payload import Encoded
 from ._redaction import redact
 from ._service import BaseService
 
@@ -97,16 +97,10 @@ def _route(service: BaseService[Any], request: Request) -> Response | list[Incom
         body = service._declaration_with_states() if with_states else service._declaration_and_digest()[0]
         return Response(200, [("Content-Type", "application/json")], body)
     try:
-        events = parse(request)
+        return parse(request)
     except (ValueError, RecursionError):
         logger.warning("%s refused a request: its body is not a CloudEvent or a batch of one type", service.name)
         return Response(400)
-    handler = service._handlers.get(events[0].delivery.type)
-    if handler and issubclass(handler.model, Bytes):
-        for event, text in zip(events, json_texts(request.body, 2 if events[0].position else 1), strict=True):
-            # an event without data has no text, and counts as an empty object
-            event.data = text or (b"" if event.data == {} else event.data)
-    return events
 
 
 async def _deliver(service: BaseService[Any], request: Request, events: list[Incoming], with_details: bool) -> Response:
@@ -197,7 +191,7 @@ def _incoming(event: object, position: int | None) -> Incoming:
     delivery = Delivery(attributes.get("id", ""), event["type"], attributes.get("partitionkey", ""), attributes)
     token, key = event.get("maloteattempt"), event.get("maloteidempotencykey", "")
     followers = [_incoming(step, position) for step in run]
-    data = Encoded(str(event["data_base64"])) if "data_base64" in event else event.get("data", {})
+    data = Encoded(str(event["data_base64"])) if "data_base64" in event else event.get("data", b"")
     return Incoming(delivery, data, token, attributes, key, position, followers=followers)
 
 

@@ -236,9 +236,7 @@ class Handler:
     def _read(self, event: Incoming) -> _Input:
         if issubclass(self.model, Bytes):
             content_type = event.delivery.attributes.get("datacontenttype", "application/json")
-            message = self.model(
-                key=event.delivery.key, data=as_bytes(event.data, content_type), content_type=content_type
-            )
+            message = self.model(key=event.delivery.key, data=as_bytes(event.data), content_type=content_type)
             return _Input([message], [], None)
         data = as_json(event.data)
         if not self.step:

@@ -266,6 +266,7 @@ class BaseService(Generic[Tx]):
             options["start"] = _times.timestamp(start)
         if not done:
             options["emits"] = [routing(emitted).type for emitted in emits]
+            options["bytes"] = issubclass(model, Bytes)
         else:
             reply = routing(done)
             options = {"done": reply.type, "refused": refused and routing(refused).type, "reply_topic": reply.topic}

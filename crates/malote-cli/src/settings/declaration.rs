@@ -7,7 +7,7 @@
 //! answers = [{ type = "limit.reserve.v1", done = "limit.reserved.v1", refused = "limit.refused.v1" }]
 //! ```
 
-use malote_core::internal::document::Document;
+use malote_core::internal::{document::Document, pattern};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::{num::NonZeroU16, path::PathBuf, time::Duration};
@@ -31,6 +31,18 @@ pub struct Declared {
     pub file_sagas: Vec<Document>,
     /// The messages of all its documents, with the topics that they state.
     pub saga_types: Vec<(String, Option<String>)>,
+}
+
+impl Declared {
+    /// The entry of `consumes` that applies to a type, or to a pattern, on a topic.
+    pub fn closest_entry(&self, kind: &str, topic: &str) -> Option<&Consumed> {
+        let entries = self.consumes.iter().filter(|entry| entry.topic.as_ref().is_none_or(|own| own == topic));
+        let closest = entries
+            .flat_map(|entry| entry.r#type.iter().map(move |own| (own, entry)))
+            .filter(|(own, _)| pattern::matches(own, kind))
+            .max_by_key(|(own, _)| (*own == kind, own.len()));
+        closest.map(|(_, entry)| entry)
+    }
 }
 
 #[derive(Clone, Deserialize)]
@@ -63,6 +75,9 @@ pub struct Consumed {
     pub projection: Option<String>,
     /// Maximum events in one request, up to 1000; the handler must accept batches [default: 1]
     pub batch: Option<NonZeroU16>,
+    /// Whether the handler takes the payload as bytes. The sidecar then sends it unchanged, in `data_base64`.
+    #[serde(default)]
+    pub bytes: bool,
 }
 
 #[derive(Clone, Deserialize)]

@@ -10,6 +10,14 @@ use std::collections::BTreeMap;
 pub const MEDIA_TYPE: &str = "application/cloudevents+json; charset=utf-8";
 pub const BATCH_MEDIA_TYPE: &str = "application/cloudevents-batch+json";
 
+/// How a handler takes its payload.
+#[derive(Clone, Copy)]
+pub enum Form {
+    /// As JSON or text, if the content type says so. JSON loses what surrounds it, such as a schema registry's header.
+    Readable,
+    Bytes,
+}
+
 #[derive(Serialize)]
 struct CloudEvent<'a> {
     #[serde(flatten)]
@@ -32,17 +40,21 @@ enum Data<'a> {
     Binary(String),
 }
 
-pub fn write(event: &Envelope, followers: Vec<Request<'_>>) -> serde_json::Result<Vec<u8>> {
-    serde_json::to_vec(&CloudEvent { attributes: attributes(event), data: data(event), followers: steps(followers) })
+pub fn write(event: &Envelope, form: Form, followers: Vec<Request<'_>>) -> serde_json::Result<Vec<u8>> {
+    serde_json::to_vec(&CloudEvent {
+        attributes: attributes(event),
+        data: data(event, form),
+        followers: steps(followers),
+    })
 }
 
 /// Writes an array of events.
-pub fn write_batch(requests: Vec<Request<'_>>) -> serde_json::Result<Vec<u8>> {
-    serde_json::to_vec(&Vec::from_iter(requests.into_iter().map(member)))
+pub fn write_batch(requests: Vec<Request<'_>>, form: Form) -> serde_json::Result<Vec<u8>> {
+    serde_json::to_vec(&Vec::from_iter(requests.into_iter().map(|request| member(request, form))))
 }
 
 /// An event that shares its request has its token and trace, which replace any attributes of the producer with those names.
-fn member(Request { event, token, trace, followers, .. }: Request<'_>) -> CloudEvent<'_> {
+fn member(Request { event, token, trace, followers, .. }: Request<'_>, form: Form) -> CloudEvent<'_> {
     let (mut attributes, (parent, state)) = (attributes(event), trace.map(|trace| (trace.parent, trace.state)).unzip());
     for (name, value) in [("maloteattempt", token), ("traceparent", parent), ("tracestate", state.flatten())] {
         match value.filter(|value| !value.is_empty()) {
@@ -50,7 +62,7 @@ fn member(Request { event, token, trace, followers, .. }: Request<'_>) -> CloudE
             None => attributes.remove(name),
         };
     }
-    CloudEvent { attributes, data: data(event), followers: steps(followers) }
+    CloudEvent { attributes, data: data(event, form), followers: steps(followers) }
 }
 
 /// A step also has the key that its own request would have, so that the application starts no second attempt beside it.
@@ -58,7 +70,7 @@ fn steps(followers: Vec<Request<'_>>) -> Vec<CloudEvent<'_>> {
     let mut events = Vec::with_capacity(followers.len());
     for mut request in followers {
         let key = std::mem::take(&mut request.idempotency_key);
-        let mut event = member(request);
+        let mut event = member(request, Form::Readable);
         event.attributes.insert("maloteidempotencykey".into(), key);
         events.push(event);
     }
@@ -78,14 +90,17 @@ fn attributes(event: &Envelope) -> BTreeMap<String, String> {
     attributes
 }
 
-fn data(Envelope { content_type, payload, .. }: &Envelope) -> Option<Data<'_>> {
-    let text = str::from_utf8(payload).ok();
-    let readable = match wire::is_json(content_type) {
-        true => {
+fn data(Envelope { content_type, payload, .. }: &Envelope, form: Form) -> Option<Data<'_>> {
+    let readable = match form {
+        Form::Bytes => None,
+        Form::Readable if wire::is_json(content_type) => {
             let json = str::from_utf8(framed_json(payload).unwrap_or(payload)).ok();
             json.and_then(|json| serde_json::from_str(json.trim_start_matches('\u{feff}')).ok()).map(Data::Json)
         }
-        false => text.filter(|_| content_type.to_ascii_lowercase().starts_with("text/")).map(Data::Text),
+        Form::Readable if content_type.to_ascii_lowercase().starts_with("text/") => {
+            str::from_utf8(payload).ok().map(Data::Text)
+        }
+        Form::Readable => None,
     };
     (!payload.is_empty()).then(|| readable.unwrap_or_else(|| Data::Binary(BASE64_STANDARD.encode(payload))))
 }
@@ -104,7 +119,7 @@ mod tests {
             let message =
                 Message { kind, topic, key, content_type: "application/json".into(), payload: payload.into() };
             let event = Sealer::new("shop", Arc::new(SystemClock)).seal(message).unwrap();
-            serde_json::to_string(&data(&event)).unwrap()
+            serde_json::to_string(&data(&event, Form::Readable)).unwrap()
         };
         assert_eq!(written(b"\0\0\0\0\x07{\"cents\": 5}"), r#"{"data":{"cents": 5}}"#);
         // a schema ID that is not UTF-8, and a byte-order mark
@@ -125,7 +140,7 @@ mod tests {
                 let record = RawRecord {
                     key: None,
                     headers: Vec::new(),
-                    payload: Some(write(&event, Vec::new()).unwrap().into()),
+                    payload: Some(write(&event, Form::Readable, Vec::new()).unwrap().into()),
                 };
                 assert_eq!(wire::decode("a", &record).unwrap(), event, "{content_type} {payload:?}");
             }

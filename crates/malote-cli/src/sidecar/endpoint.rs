@@ -1,12 +1,12 @@
 //! A sidecar's requests and probes, and the meaning of their responses.
 
-use super::cloud_event;
+use super::cloud_event::{self, Form};
 use crate::sidecar::{
     application::{Application, advice, is_gateway_error},
     declaration::Monitor,
 };
 use malote::{
-    Failure, Health,
+    Envelope, Failure, Health,
     sidecar::{Endpoint, Exchange, FailedProbe, Request, Response},
 };
 use malote_core::{
@@ -56,6 +56,8 @@ pub struct HttpEndpoint {
     avoids_queueing: bool,
     /// Whether the last probe's response had [`ELAPSED`].
     reports_time: AtomicBool,
+    /// Whether any handler takes bytes.
+    has_bytes: bool,
     parent: Option<Parent>,
 }
 
@@ -71,7 +73,8 @@ pub struct Parent {
 impl HttpEndpoint {
     pub fn new(monitor: Arc<Monitor>, avoids_queueing: bool, parent: Option<Parent>) -> Self {
         let (application, reports_time) = (monitor.application.clone(), AtomicBool::default());
-        Self { application, monitor, avoids_queueing, reports_time, parent }
+        let has_bytes = monitor.declared().consumes.iter().any(|entry| entry.bytes);
+        Self { application, monitor, avoids_queueing, reports_time, has_bytes, parent }
     }
 
     /// The scheme, host and port.
@@ -79,10 +82,18 @@ impl HttpEndpoint {
         self.application.origin()
     }
 
+    fn form(&self, event: &Envelope) -> Form {
+        let declared = self.monitor.declared();
+        // most services need no search for each event
+        let takes_bytes =
+            self.has_bytes && declared.closest_entry(&event.kind, &event.topic).is_some_and(|it| it.bytes);
+        if takes_bytes { Form::Bytes } else { Form::Readable }
+    }
+
     fn build(&self, request: Request<'_>) -> Result<RequestBuilder, String> {
         let Request { event, idempotency_key: id, token, trace, timeout, followers } = request;
-        let body =
-            cloud_event::write(event, followers).map_err(|error| format!("it cannot be written as JSON: {error}"))?;
+        let body = cloud_event::write(event, self.form(event), followers)
+            .map_err(|error| format!("it cannot be written as JSON: {error}"))?;
         let media_type = self.application.content_type().unwrap_or(HeaderValue::from_static(cloud_event::MEDIA_TYPE));
         let post = self.application.signed(Method::POST, &id, body).header(CONTENT_TYPE, media_type);
         let headers = [
@@ -103,8 +114,10 @@ impl HttpEndpoint {
         let keys = String::from_iter(requests.iter().map(|request| request.idempotency_key.as_str()));
         let id = Uuid::new_v5(&Uuid::nil(), keys.as_bytes()).to_string();
         let timeout = requests.first().map_or(0, |request| request.timeout.as_millis()).to_string();
-        let body =
-            cloud_event::write_batch(requests).map_err(|error| format!("it cannot be written as JSON: {error}"))?;
+        // a batch has one type
+        let form = requests.first().map_or(Form::Readable, |request| self.form(request.event));
+        let body = cloud_event::write_batch(requests, form)
+            .map_err(|error| format!("it cannot be written as JSON: {error}"))?;
         // escapes and long traces can multiply the size of the records
         if body.len() > MAX_BATCH_MIB << 20 {
             return Err(format!("it exceeds {MAX_BATCH_MIB} MiB"));

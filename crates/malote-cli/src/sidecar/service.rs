@@ -303,13 +303,7 @@ fn set_positions(service: &mut Service<Postgres>, declared: &Declared) {
     let is_command =
         |name: &String| declared.answers.iter().any(|answer| answer.r#type.iter().any(|kind| kind == name));
     for event in own.routes.iter().map(|route| &route.consumes).filter(|event| !is_command(&event.name)) {
-        let entries =
-            declared.consumes.iter().filter(|entry| entry.topic.as_ref().is_none_or(|topic| *topic == event.topic));
-        let closest = entries
-            .flat_map(|entry| entry.r#type.iter().map(move |kind| (kind, entry)))
-            .filter(|(kind, _)| pattern::matches(kind, &event.name))
-            .max_by_key(|(kind, _)| (**kind == event.name, kind.len()));
-        if let Some((_, entry)) = closest {
+        if let Some(entry) = declared.closest_entry(&event.name, &event.topic) {
             sidecar::set_position(service, &pattern::key(event), entry.start, entry.projection.clone());
             sidecar::set_batch(service, &pattern::key(event), entry.batch.map_or(1, |max| max.get().into()));
         }

@@ -43,6 +43,11 @@ impl Monitor {
         Arc::new(Self { application, delivery, drift, state, first_comparison })
     }
 
+    /// The sidecar's own declaration.
+    pub fn declared(&self) -> &Declared {
+        &self.delivery.source
+    }
+
     /// Reports to `service` until that is dropped.
     pub fn start(self: Arc<Self>, service: &mut Service<Postgres>) {
         sidecar::report_drift(service, self.drift.subscribe());

@@ -91,8 +91,8 @@ public final class MaloteTest {
     var token =
         service.transactions().commit(new Call("malote.test_token(?::text, ?::uuid, ?::text, ?::text, ?::boolean)",
             service.name(), id, type.type(), key, "" + (type.replies() != null)));
-    var delivery = new Delivery(new Metadata(Map.copyOf(attributes)), data, () -> bytes.data().clone(), token, id,
-        Map.of(), Delivery.never());
+    var delivery = new Delivery(new Metadata(Map.copyOf(attributes)), data,
+        bytes == null ? null : bytes.data().clone(), token, id, Map.of(), Delivery.never());
     if (!new Dispatcher(service, new Capacity(1)).deliver(delivery)) return List.of();
     var ofBytes = service.types().emittedBytes();
     var published = ofBytes.isEmpty() ? new Call("malote.test_published(?::uuid)", id)

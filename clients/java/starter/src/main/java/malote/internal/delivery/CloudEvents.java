@@ -1,18 +1,13 @@
 package malote.internal.delivery;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import malote.Metadata;
-import malote.Reject;
 import malote.internal.payload.Json;
 import malote.internal.service.Delivery;
 import tools.jackson.core.JacksonException;
@@ -21,8 +16,6 @@ import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Reads the body of a request. */
 final class CloudEvents {
-  private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]*[/+]json\\s*(;.*)?");
-
   private CloudEvents() {}
 
   /** Returns its message, and the later steps of its run. Empty if it is no single CloudEvent with a token. */
@@ -33,21 +26,18 @@ final class CloudEvents {
         ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(timeout)) : Delivery.never();
     var run = new ArrayList<Delivery>();
     // unlike Idempotency-Key, Webhook-Id is signed
-    run.add(delivery(json, event, () -> bytes(json, event, body), header.apply("Malote-Attempt"),
-        header.apply("Webhook-Id"), header, due));
+    run.add(delivery(json, event, header.apply("Malote-Attempt"), header.apply("Webhook-Id"), header, due));
     if (event.path("maloterun").isArray()) {
       for (var step : event.get("maloterun")) {
         UnaryOperator<String> member = name -> step.path(name).stringValue(null);
-        // a step is a command, and so never bytes
-        run.add(delivery(json, step, null, member.apply("maloteattempt"), member.apply("maloteidempotencykey"), member,
-            due));
+        run.add(delivery(json, step, member.apply("maloteattempt"), member.apply("maloteidempotencykey"), member, due));
       }
     }
     return run.contains(null) ? List.of() : run;
   }
 
-  private static Delivery delivery(Json json, JsonNode event, Supplier<byte[]> bytes, String token, String key,
-      UnaryOperator<String> traceOf, long due) {
+  private static Delivery delivery(Json json, JsonNode event, String token, String key, UnaryOperator<String> traceOf,
+      long due) {
     if (token == null || key == null || !event.path("type").isString()) return null;
     var attributes = new HashMap<String, String>();
     event.properties().stream().filter(member -> member.getValue().isValueNode() && !member.getValue().isNull())
@@ -56,20 +46,10 @@ final class CloudEvents {
     attributes.keySet().removeAll(List.of("data", "data_base64", "maloteattempt", "maloteidempotencykey"));
     var trace = new HashMap<String, String>();
     for (var name : List.of("traceparent", "tracestate")) trace.compute(name, (it, none) -> traceOf.apply(name));
-    var data = event.has("data") ? event.get("data")
-        : binary == null ? JsonNodeFactory.instance.objectNode() : parse(json, Base64.getMimeDecoder().decode(binary));
+    var bytes = event.has("data") ? null : Base64.getMimeDecoder().decode(binary == null ? "" : binary);
+    var data = bytes == null ? event.get("data")
+        : binary == null ? JsonNodeFactory.instance.objectNode() : parse(json, bytes);
     return new Delivery(new Metadata(Map.copyOf(attributes)), data, bytes, token, key, trace, due);
-  }
-
-  private static byte[] bytes(Json json, JsonNode event, byte[] body) {
-    var data = event.get("data");
-    if (data == null) return Base64.getMimeDecoder().decode(event.path("data_base64").asString(""));
-    if (data.isContainer()) return json.member(body, "data");
-    if (data.isString() && !JSON_TYPE.matcher(event.path("datacontenttype").asString("application/json")).matches())
-      return data.stringValue().getBytes(UTF_8);
-    // a short binary record can pass for one, and the sidecar has dropped the bytes that look like white space
-    throw new Reject(
-        "the payload was read as a JSON scalar, so bytes may be lost; its producer must set a content type");
   }
 
   private static JsonNode parse(Json json, byte[] text) {

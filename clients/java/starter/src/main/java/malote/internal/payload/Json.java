@@ -5,7 +5,6 @@ import static malote.internal.Failure.require;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import java.math.BigDecimal;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,21 +68,6 @@ public final class Json {
   public JsonNode parse(byte[] text) { return mapper.readTree(text); }
 
   public JsonNode parse(String text) { return mapper.readTree(text); }
-
-  /** The original text of an object's member, which is itself an object or an array. */
-  public byte[] member(byte[] object, String name) {
-    try (var parser = mapper.createParser(object)) {
-      parser.nextToken();
-      while (parser.nextName() != null) {
-        var isWanted = parser.currentName().equals(name);
-        parser.nextToken();
-        var start = (int) parser.currentTokenLocation().getByteOffset();
-        parser.skipChildren();
-        if (isWanted) return Arrays.copyOfRange(object, start, (int) parser.currentTokenLocation().getByteOffset() + 1);
-      }
-    }
-    throw new IllegalArgumentException(name);
-  }
 
   public JsonNode tree(Object value) { return parse(text(value)); }
 

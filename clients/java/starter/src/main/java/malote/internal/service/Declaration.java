@@ -53,6 +53,7 @@ public final class Declaration {
         "%s has two handlers; a service has one for each type, which can call several beans", type.type());
     var entry = type.entry(schema(type, true));
     entry.putAll(options);
+    if (type.bytes() != null) entry.put("bytes", true);
     (type.replies() == null ? consumes : answers).put(type.type(), entry);
     if (type.replies() == null) return entry;
     var done = type.replies().done();

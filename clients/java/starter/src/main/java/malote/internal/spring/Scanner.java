@@ -172,8 +172,10 @@ record Scanner(Service service, Object ownManager, ConfigurableListableBeanFacto
 
   private Object read(Delivery delivery, MessageType message) {
     if (message.bytes() != null) {
+      if (delivery.bytes() == null)
+        throw new Reject("the sidecar did not send the payload as bytes; update its declaration file");
       var attributes = delivery.metadata().attributes();
-      return message.bytes().wrap(new Bytes(attributes.getOrDefault("partitionkey", ""), delivery.bytes().get(),
+      return message.bytes().wrap(new Bytes(attributes.getOrDefault("partitionkey", ""), delivery.bytes(),
           attributes.getOrDefault("datacontenttype", "application/json")));
     }
     if (delivery.data().isMissingNode())
