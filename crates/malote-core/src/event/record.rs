@@ -15,6 +15,27 @@ pub struct RecordOffset {
     pub assignment: u64,
 }
 
+impl RecordOffset {
+    /// The name under which the store keeps a record that is no event.
+    #[doc(hidden)]
+    pub fn name(&self) -> String {
+        format!("{} partition {} offset {}", self.topic, self.partition, self.offset)
+    }
+
+    /// The inverse of [`name`](Self::name). After a failed redrive, the name is all that a dead letter has of its position.
+    #[doc(hidden)]
+    pub fn from_name(name: &str) -> Option<Self> {
+        let (rest, offset) = name.rsplit_once(" offset ")?;
+        let (topic, partition) = rest.rsplit_once(" partition ")?;
+        Some(Self {
+            topic: topic.into(),
+            partition: partition.parse().ok()?,
+            offset: offset.parse().ok()?,
+            assignment: 0,
+        })
+    }
+}
+
 /// An undecoded record of the transport.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct RawRecord {

@@ -20,9 +20,11 @@ INSERT INTO malote.placement (topic, partitioner)
 SELECT '*', 'java' WHERE EXISTS (SELECT FROM malote.relay WHERE name NOT LIKE 'janitor %')
                       OR EXISTS (SELECT FROM malote.setting WHERE starts_with(name, 'publishes:'));
 CREATE TABLE malote.topic_format (
-    topic  text PRIMARY KEY,
+    consumer text NOT NULL,
+    topic    text NOT NULL,
     -- a malote::RecordFormat, as JSON
-    format text NOT NULL
+    format   text NOT NULL,
+    PRIMARY KEY (consumer, topic)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- BEGIN GENERATED functions

@@ -508,9 +508,11 @@ CREATE TABLE malote_placement (
 
 -- How the records of a topic are read, if they are not CloudEvents.
 CREATE TABLE malote_topic_format (
-    topic  TEXT PRIMARY KEY,
+    consumer TEXT NOT NULL,
+    topic    TEXT NOT NULL,
     -- a malote::RecordFormat, as JSON
-    format TEXT NOT NULL
+    format   TEXT NOT NULL,
+    PRIMARY KEY (consumer, topic)
 ) WITHOUT ROWID;
 
 -- What commands and running processes have found, for the diagnosis.

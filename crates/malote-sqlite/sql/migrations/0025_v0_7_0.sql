@@ -14,7 +14,9 @@ SELECT '*', 'java' WHERE EXISTS (SELECT 1 FROM malote_relay WHERE name NOT LIKE 
 
 -- How the records of a topic are read, if they are not CloudEvents.
 CREATE TABLE malote_topic_format (
-    topic  TEXT PRIMARY KEY,
+    consumer TEXT NOT NULL,
+    topic    TEXT NOT NULL,
     -- a malote::RecordFormat, as JSON
-    format TEXT NOT NULL
+    format   TEXT NOT NULL,
+    PRIMARY KEY (consumer, topic)
 ) WITHOUT ROWID;

@@ -93,7 +93,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             return Err(place);
         }
         // an unreadable record has a lane to itself
-        let key = event.map_or_else(|| describe_offset(&place), |event| engine.service.lane_key(event));
+        let key = event.map_or_else(|| place.name(), |event| engine.service.lane_key(event));
         let lane = Lane { topic: place.topic.clone(), key };
         // a saga's lane is narrower than its key
         let key = engine.hasher.hash_one((&lane.topic, event.map_or(&lane.key, |event| &event.key)));
@@ -251,7 +251,7 @@ impl<S: Store> RoutedMessage<'_, S> {
     /// Its name if it has no event id.
     fn name(&self) -> String {
         match &self.source {
-            Source::Transport(offset) => describe_offset(offset),
+            Source::Transport(offset) => offset.name(),
             Source::Parked(claim, index) => claim.messages[*index].what.clone(),
         }
     }
@@ -321,10 +321,6 @@ impl Content {
             Self::Invalid(envelope, _) => envelope.as_ref(),
         }
     }
-}
-
-fn describe_offset(offset: &RecordOffset) -> String {
-    format!("{} partition {} offset {}", offset.topic, offset.partition, offset.offset)
 }
 
 /// Routes a reply of a saga version that only another process has code for. The coordinator checks whether the saga

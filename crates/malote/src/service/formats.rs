@@ -44,7 +44,8 @@ impl<S: ServiceStore> Service<S> {
             return Ok(());
         }
         let store = self.store.internal().ok_or("a topic's format needs one of malote's own stores")?;
-        let stored = stored_formats(&self.store).await?;
+        let stored = stored_formats(&self.store, Some(&self.name)).await?;
+        let mut has_changed = false;
         for (topic, format) in consumed {
             let before = stored.get(topic);
             if before == Some(format) {
@@ -58,10 +59,15 @@ impl<S: ServiceStore> Service<S> {
                 .into());
             }
             self.require_no_earlier_release(topic).await?;
-            if !Operator::new(store).save_format(topic, format, before).await? {
+            if !Operator::new(store).save_format(&self.name, topic, format, before).await? {
                 return Err(format!("another process has just stored a format for the topic {topic}").into());
             }
             tracing::info!(service = %self.name, topic, "stored the topic's format");
+            has_changed = true;
+        }
+        if has_changed {
+            // until the caches of other processes expire; they could give the copies of one event different identities
+            tokio::time::sleep(self.settings.timing.release_cache * 2).await;
         }
         Ok(())
     }

@@ -12,7 +12,6 @@ use malote_core::{
     internal::{
         Overview, ParkedWait,
         diagnosis::{Part, ServiceSnapshot, Unknown},
-        formats::stored_formats,
         operator::Operator,
         processes_ignoring_limits,
     },
@@ -58,7 +57,7 @@ async fn add_handlers(inspect: &dyn Inspect, service: &mut ServiceSnapshot) -> R
     let Some(store) = inspect.internal() else { return Ok(()) };
     if service.sum(|consumer| consumer.dead) > 0 {
         service.unhandled_letters = Operator::new(store).unhandled_letters().await?;
-        service.unreadable_letters = Operator::new(store).unreadable_letters(&stored_formats(inspect).await?).await?;
+        service.unreadable_letters = Operator::new(store).unreadable_letters(inspect).await?;
     }
     service.releases = store.stored_releases(None).await?;
     if !service.status.saga_versions.is_empty() {

@@ -118,7 +118,7 @@ impl Index {
         let read_at = *progress.audit_read_at().entry(service.name.clone()).or_default();
         let since = read_at.map(|at| at - OVERLAP);
         let store = service.store().await?;
-        let formats = stored_formats(store).await.map_err(|error| chain(&error))?;
+        let formats = stored_formats(store, None).await.map_err(|error| chain(&error))?;
         progress.formats().extend(formats);
         let entries = match Operator::of(store) {
             Some(operator) => operator.erasures(since.unwrap_or_default()).await,

@@ -153,7 +153,7 @@ pub(super) async fn open<'v>(verifier: &Verifier, service: &'v Service) -> Resul
         extent: verifier.query(internal.extent()).await?,
         releases: verifier.query(internal.all_releases()).await?,
         starts: verifier.query(Box::pin(Operator::new(internal).type_starts())).await?,
-        formats: verifier.query(Box::pin(stored_formats(inspect))).await?,
+        formats: verifier.query(Box::pin(stored_formats(inspect, None))).await?,
         routing: verifier.query(internal.routing()).await?,
         stored_releases: verifier.query(internal.stored_releases(None)).await?,
         skip_ends: verifier.query(Box::pin(Operator::new(internal).skip_ends(None))).await?,

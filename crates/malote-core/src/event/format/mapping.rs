@@ -46,6 +46,29 @@ pub struct MappedRecord {
     pub lacks_id: bool,
 }
 
+impl MappedRecord {
+    /// Gives a CloudEvent its own type back, if only that one `is_handled`. Otherwise a format for another producer's records would
+    /// make the consumer skip events that it has handled so far.
+    pub fn prefer_handled_type(&mut self, is_handled: impl Fn(&str) -> bool) {
+        let Some(own) = self.cloud_event.as_ref().filter(|event| Some(&event.payload) == self.record.payload.as_ref())
+        else {
+            return;
+        };
+        if let Some((_, kind)) = self.record.headers.iter_mut().find(|(name, _)| name == "ce_type")
+            && !str::from_utf8(kind).is_ok_and(&is_handled)
+            && is_handled(&own.kind)
+        {
+            *kind = own.kind.clone().into();
+        }
+    }
+}
+
+/// Whether a record has anything that malote does not write itself, so that a format may apply to it.
+pub fn is_foreign(record: &RawRecord) -> bool {
+    let is_own = |name: &str| name.starts_with("ce_") || matches!(name, "content-type" | "traceparent" | "tracestate");
+    wire::header(record, wire::SPEC_VERSION).is_none() || !record.headers.iter().all(|(name, _)| is_own(name))
+}
+
 impl RecordFormat {
     /// Maps the record at `place`.
     #[doc(hidden)]

@@ -9,7 +9,7 @@ mod proposal;
 mod tests;
 mod values;
 
-pub use mapping::{Mapped, MappedRecord, RECORD_TIME, topic_source};
+pub use mapping::{Mapped, MappedRecord, RECORD_TIME, is_foreign, topic_source};
 pub use proposal::propose;
 
 use serde::{Deserialize, Serialize};

@@ -228,3 +228,16 @@ fn whatever_a_record_holds_its_mapping_can_be_decoded() {
     }
     assert!(mapped > 1_000, "{mapped}");
 }
+
+#[test]
+fn a_position_is_read_back_from_its_name() {
+    let (mut random, words) = (fastrand::Rng::with_seed(100), ["a", " partition ", " offset ", "1", "-", "é"]);
+    for _ in 0..500 {
+        let topic = String::from_iter((0..random.usize(..6)).map(|_| words[random.usize(..words.len())]));
+        let place = RecordOffset { topic, partition: random.i32(..), offset: random.i64(..), assignment: 0 };
+        assert_eq!(RecordOffset::from_name(&place.name()), Some(place));
+    }
+    for other in ["", "0190a1b2-0000-7000-8000-000000000000", "a partition 1", "a partition x offset 1"] {
+        assert_eq!(RecordOffset::from_name(other), None);
+    }
+}

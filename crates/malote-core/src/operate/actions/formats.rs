@@ -3,7 +3,7 @@
 use super::Operator;
 use crate::{
     event::{
-        RecordFormat,
+        RecordFormat, RecordOffset,
         format::{Formats, propose},
     },
     port::{Columns, FromRow, StoreError, Unreadable},
@@ -24,9 +24,9 @@ pub struct UnreadableLetters {
     pub topic: String,
     /// Their number among the newest [`Status::COUNTED`] dead letters.
     pub letters: u64,
-    /// The ID of the newest.
-    pub newest: i64,
-    /// The lines of a format that would read the newest; none if the topic has a format already.
+    /// The ID of the newest that has a value, or else of the newest.
+    pub sample: i64,
+    /// The lines of a format that would read the sample; none if the consumer has a format for the topic already.
     pub proposal: Vec<String>,
 }
 
@@ -36,9 +36,21 @@ impl FromRow for UnreadableLetters {
             consumer: row.get("consumer")?,
             topic: row.get("topic")?,
             letters: row.get("letters")?,
-            newest: row.get("newest")?,
+            sample: row.get("sample")?,
             proposal: Vec::new(),
         })
+    }
+}
+
+/// A dead letter that was no event.
+struct NamedLetter {
+    id: i64,
+    place: Option<RecordOffset>,
+}
+
+impl FromRow for NamedLetter {
+    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
+        Ok(Self { id: row.get("id")?, place: RecordOffset::from_name(&row.get::<String>("what")?) })
     }
 }
 
@@ -49,11 +61,12 @@ impl RowSink for Formats {
     }
 }
 
-/// Returns the formats in a database; none if it has not been migrated to a version with them, or is not one of malote's stores.
-pub async fn stored_formats(store: &dyn Inspect) -> Result<Formats, StoreError> {
-    let mut formats = Formats::new();
+/// Returns a consumer's formats, or one for each topic that any consumer in the database has a format for. There are none if the
+/// database has not been migrated to a version with them, or is not one of malote's stores.
+pub async fn stored_formats(store: &dyn Inspect, consumer: Option<&str>) -> Result<Formats, StoreError> {
+    let (mut formats, list) = (Formats::new(), Query::new("list_topic_formats").bind(consumer.map(str::to_owned)));
     let Some(internal) = store.internal() else { return Ok(formats) };
-    match internal.run_query("reading the topics' formats", Query::new("list_topic_formats"), &mut formats).await {
+    match internal.run_query("reading the topics' formats", list, &mut formats).await {
         Ok(()) => Ok(formats),
         Err(error) => match store.tables().await {
             Ok((version, known)) if version < known => Ok(Formats::new()),
@@ -63,61 +76,58 @@ pub async fn stored_formats(store: &dyn Inspect) -> Result<Formats, StoreError> 
 }
 
 impl Operator<'_> {
-    /// Stores a topic's format, if the topic still has the format `before`. Returns whether it had.
+    /// Stores a consumer's format for a topic, if it still has the format `before`. Returns whether it had.
     pub async fn save_format(
         self,
+        consumer: &str,
         topic: &str,
         format: &RecordFormat,
         before: Option<&RecordFormat>,
     ) -> Result<bool, StoreError> {
         let text = |format: &RecordFormat| json!(format).to_string();
-        let save = Query::new("save_topic_format").bind(topic).bind(text(format)).bind(before.map(text));
-        Ok(self.execute_alone("storing a topic's format", save).await? > 0)
+        let save = Query::new("save_topic_format").bind(consumer).bind(topic).bind(text(format)).bind(before.map(text));
+        let mut tx = self.0.begin_action("storing a topic's format").await?;
+        let changed = tx.execute(save).await?;
+        tx.end(true).await?;
+        Ok(changed > 0)
     }
 
-    /// Counts the dead letters that were no events, by topic.
-    pub async fn unreadable_letters(self, formats: &Formats) -> Result<Vec<UnreadableLetters>, StoreError> {
+    /// Counts the dead letters that were no events, by consumer and topic. `store` is the operator's own.
+    pub async fn unreadable_letters(self, store: &dyn Inspect) -> Result<Vec<UnreadableLetters>, StoreError> {
         let count = Query::new("count_unreadable_letters").bind(Status::COUNTED.cast_signed());
         let mut all: Vec<UnreadableLetters> = self.fetch("counting unreadable dead letters", count).await?;
-        for letters in all.iter_mut().filter(|letters| !formats.contains_key(&letters.topic)) {
-            if let Some(sample) = self.read_letters(&[letters.newest]).await?.pop() {
+        for letters in &mut all {
+            if !stored_formats(store, Some(&letters.consumer)).await?.contains_key(&letters.topic)
+                && let Some(sample) = self.letters_in_order(&[letters.sample]).await?.pop()
+            {
                 letters.proposal = propose(&letters.topic, &sample.dead.record);
             }
         }
         Ok(all)
     }
 
-    /// Returns up to `limit` of a consumer's dead letters on these topics that were no events, by ID and beginning after `after`.
-    pub async fn page_unreadable(
-        self,
-        consumer: &str,
-        topics: &[String],
-        after: i64,
-        limit: u32,
-    ) -> Result<Vec<Letter>, StoreError> {
-        let page = Query::new("page_unreadable_letters").bind(consumer).bind(topics).bind(after).bind(limit);
-        let ids: Vec<i64> = self.column("listing unreadable dead letters", "id", page).await?;
-        if ids.is_empty() {
-            return Ok(Vec::new());
-        }
-        let mut letters = self.read_letters(&ids).await?;
-        letters.sort_by_key(|letter| letter.id);
+    /// Returns the IDs of a consumer's dead letters on these topics that were no events, in the order of their records. The IDs
+    /// themselves have another, because each of those records had a lane to itself.
+    pub async fn list_unreadable(self, consumer: &str, topics: &[String]) -> Result<Vec<i64>, StoreError> {
+        let list = Query::new("list_unreadable_letters").bind(consumer).bind(topics);
+        let mut letters: Vec<NamedLetter> = self.fetch("listing unreadable dead letters", list).await?;
+        letters.sort_by_key(|letter| letter.place.as_ref().map(|place| (place.partition, place.offset)));
+        Ok(letters.iter().map(|letter| letter.id).collect())
+    }
+
+    /// Returns those of these dead letters that still exist, in the given order.
+    pub async fn letters_in_order(self, ids: &[i64]) -> Result<Vec<Letter>, StoreError> {
+        let mut letters: Vec<Letter> =
+            self.fetch("reading dead letters", Query::new("load_dead_letters").bind(ids)).await?;
+        letters.sort_by_cached_key(|letter| ids.iter().position(|id| *id == letter.id));
         Ok(letters)
     }
 
-    /// Removes dead letters that were no events. Those have no inbox row, and no lane counts them.
+    /// Removes dead letters that were no events. Those have no inbox row.
     pub async fn remove_unreadable(self, ids: &[i64]) -> Result<(), StoreError> {
-        self.execute_alone("removing dead letters", Query::new("remove_dead_letters").bind(ids)).await.map(drop)
-    }
-
-    async fn read_letters(self, ids: &[i64]) -> Result<Vec<Letter>, StoreError> {
-        self.fetch("reading dead letters", Query::new("load_dead_letters").bind(ids)).await
-    }
-
-    async fn execute_alone(self, doing: &str, statement: Query) -> Result<u64, StoreError> {
-        let mut tx = self.0.begin_action(doing).await?;
-        let changed = tx.execute(statement).await?;
-        tx.end(true).await?;
-        Ok(changed)
+        let mut tx = self.0.begin_action("removing dead letters").await?;
+        tx.execute(Query::new("remove_unreadable_lanes").bind(ids)).await?;
+        tx.execute(Query::new("remove_dead_letters").bind(ids)).await?;
+        tx.end(true).await
     }
 }

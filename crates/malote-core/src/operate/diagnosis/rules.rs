@@ -229,19 +229,21 @@ fn many_unreadable(service: &ServiceSnapshot) -> impl Iterator<Item = &Unreadabl
 }
 
 fn unreadable_letters(service: &ServiceSnapshot, of: &UnreadableLetters, limits: &Limits) -> Finding {
-    let UnreadableLetters { consumer, topic, letters, newest, proposal } = of;
+    let UnreadableLetters { consumer, topic, letters, sample, proposal } = of;
     let summary = format!("{}: {consumer} cannot read these records of {topic}", undecided(*letters, "dead letter"));
     let advice = match proposal.is_empty() {
-        true => "They do not fit the topic's format. Correct that and restart the service, or discard them.".to_owned(),
+        true => "They do not fit the topic's format, or it gives them a type that has no handler. Correct the format and restart \
+                 the service, or discard them."
+            .to_owned(),
         false => format!(
-            "They are no CloudEvents. A format such as this one, in malote.toml, fits the newest: topics.\"{topic}\" = {{ {} }}. \
-             Restart the service with it, then redrive them.",
+            "They are no CloudEvents. This format, at the top of malote.toml, fits a recent one: topics.\"{topic}\" = {{ {} }}. \
+             If the service knows their type by another name, add `type` or `types`. Restart it, then redrive them.",
             proposal.join(", ")
         ),
     };
     Finding::new(Kind::DeadLetters, summary)
         .advice(advice)
-        .command(&["dead", "show", &newest.to_string()])
+        .command(&["dead", "show", &sample.to_string()])
         .warning_if(is_within(service.dead_letters(), limits.dead))
 }
 

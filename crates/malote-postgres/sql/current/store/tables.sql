@@ -641,9 +641,11 @@ CREATE TABLE malote.placement (
 
 -- How the records of a topic are read, if they are not CloudEvents.
 CREATE TABLE malote.topic_format (
-    topic  text PRIMARY KEY,
+    consumer text NOT NULL,
+    topic    text NOT NULL,
     -- a malote::RecordFormat, as JSON
-    format text NOT NULL
+    format   text NOT NULL,
+    PRIMARY KEY (consumer, topic)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- What commands and running processes have found, for the diagnosis.

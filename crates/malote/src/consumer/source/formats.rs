@@ -7,7 +7,7 @@ use malote_core::{
     inspect::Letter,
     internal::{
         InternalStore,
-        formats::{Formats, Mapped, stored_formats},
+        formats::{Formats, Mapped, is_foreign, stored_formats},
         operator::Operator,
     },
     wire,
@@ -16,16 +16,20 @@ use std::{
     collections::{BTreeSet, HashMap},
     ops::ControlFlow,
     sync::{Arc, Mutex},
+    time::Instant,
 };
 
 /// How many dead letters are converted in one transaction.
-const PAGE: u32 = 100;
-const CONVERTED: &str = "it arrived before its topic had a format, and can now be redriven";
+const PAGE: usize = 100;
+const CONVERTED: &str = "its topic's format can now read it, so it can be redriven; messages of its key that were handled \
+                         before that format are not counted as newer";
 
 #[derive(Default)]
 pub(in crate::consumer) struct TopicFormats {
     /// Those of the consumed topics.
     stored: Mutex<Arc<Formats>>,
+    /// When they were last read.
+    read_at: Mutex<Option<Instant>>,
     /// The topics on which a record has lacked its ID.
     warned: Mutex<BTreeSet<String>>,
 }
@@ -47,22 +51,51 @@ struct Original {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Reads the formats again. Call it before a partition starts, because its previous owner may have used a newer one.
+    /// Reads the formats again. Call it before a partition starts, because its previous owner may have used other formats, or left
+    /// dead letters for lack of one.
     pub(super) async fn load_formats(&self) -> ControlFlow<()> {
-        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
-        let mut formats = self.retry_statement(|| Box::pin(stored_formats(&self.service.store))).await?;
-        let topics = self.service.topology().topics();
+        let formats = self.read_formats().await?;
+        self.adopt_formats(formats).await
+    }
+
+    /// In a rolling deploy, another process stores a format while this one keeps its partitions. That process waits until this
+    /// cache has expired.
+    async fn refresh_formats(&self, deliveries: &[Delivery]) -> ControlFlow<()> {
+        let is_fresh = lock(&self.formats.read_at).is_some_and(|at| at.elapsed() < self.timing().release_cache);
+        if is_fresh || !deliveries.iter().any(|delivery| is_foreign(&delivery.record)) {
+            return ControlFlow::Continue(());
+        }
+        let formats = self.read_formats().await?;
+        let has_changed = formats != **lock(&self.formats.stored);
+        if has_changed { self.adopt_formats(formats).await } else { ControlFlow::Continue(()) }
+    }
+
+    async fn read_formats(&self) -> ControlFlow<(), Formats> {
+        let (service, began) = (&self.service, Instant::now());
+        let mut formats =
+            self.retry_statement(|| Box::pin(stored_formats(&service.store, Some(&service.name)))).await?;
+        let topics = service.topology().topics();
         formats.retain(|topic, _| topics.contains(topic));
-        if formats != **lock(&self.formats.stored) {
+        *lock(&self.formats.read_at) = Some(began);
+        ControlFlow::Continue(formats)
+    }
+
+    async fn adopt_formats(&self, formats: Formats) -> ControlFlow<()> {
+        if let Some(store) = self.service.store.internal().filter(|_| !formats.is_empty()) {
             // first, so that a redrive knows of each newer message that is handled meanwhile
             self.convert_dead_letters(store, &formats).await?;
-            *lock(&self.formats.stored) = Arc::new(formats);
         }
+        *lock(&self.formats.stored) = Arc::new(formats);
         ControlFlow::Continue(())
+    }
+
+    fn has_handler(&self, topic: &str, kind: &str) -> bool {
+        self.engine.route(Some(topic), kind).is_some()
     }
 
     /// Breaks when it is stopped while the store is unavailable.
     pub(super) async fn apply_formats(&self, deliveries: Vec<Delivery>) -> ControlFlow<(), Vec<Received>> {
+        self.refresh_formats(&deliveries).await?;
         let formats = lock(&self.formats.stored).clone();
         let (mut received, mut originals) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for (index, mut delivery) in deliveries.into_iter().enumerate() {
@@ -72,7 +105,8 @@ impl<S: ServiceStore> Consumer<S> {
                     Mapped::Unchanged => Received::Record(delivery),
                     Mapped::Skipped => Received::Skipped(delivery.place),
                     Mapped::Unreadable(why) => Received::Unreadable(delivery, why),
-                    Mapped::Record(mapped) => {
+                    Mapped::Record(mut mapped) => {
+                        mapped.prefer_handled_type(|kind| self.has_handler(&delivery.place.topic, kind));
                         if mapped.lacks_id {
                             self.warn_of_missing_id(&delivery.place);
                         }
@@ -119,18 +153,19 @@ impl<S: ServiceStore> Consumer<S> {
     async fn convert_dead_letters(&self, store: &dyn InternalStore, formats: &Formats) -> ControlFlow<()> {
         let (operator, name) = (Operator::new(store), &*self.service.name);
         let topics = Vec::from_iter(formats.keys().cloned());
-        let (mut after, mut converted, mut removed) = (0, 0, 0);
-        loop {
-            let letters =
-                self.retry_statement(|| Box::pin(operator.page_unreadable(name, &topics, after, PAGE))).await?;
-            let Some(last) = letters.last() else { break };
-            after = last.id;
+        let ids = self.retry_statement(|| Box::pin(operator.list_unreadable(name, &topics))).await?;
+        let (mut converted, mut removed) = (0, 0);
+        for page in ids.chunks(PAGE) {
+            let letters = self.retry_statement(|| Box::pin(operator.letters_in_order(page))).await?;
             let (mut obsolete, mut readable) = (Vec::new(), Vec::new());
             for letter in &letters {
                 match map_letter(formats, letter) {
                     Mapped::Skipped => obsolete.push(letter.id),
                     Mapped::Record(mapped) => {
-                        if let Ok(event) = wire::decode(&letter.dead.topic, &mapped.record) {
+                        // a type without a handler may be the format's mistake, and a conversion cannot be undone
+                        if let Ok(event) = wire::decode(&letter.dead.topic, &mapped.record)
+                            && self.has_handler(&event.topic, &event.kind)
+                        {
                             obsolete.push(letter.id);
                             readable.push((event, DeadLetter { record: mapped.record, ..letter.dead.clone() }));
                         }
@@ -186,14 +221,8 @@ impl<S: ServiceStore> Consumer<S> {
 fn map_letter(formats: &Formats, Letter { dead, .. }: &Letter) -> Mapped {
     // an erased record would pass for a tombstone
     let is_erased = dead.record == RawRecord::default();
-    let Some(format) = formats.get(&dead.topic).filter(|_| !is_erased) else { return Mapped::Unchanged };
-    let place = |partition, offset| RecordOffset { topic: dead.topic.clone(), partition, offset, assignment: 0 };
-    match (dead.partition, dead.offset) {
-        (Some(partition), Some(offset)) => format.map(&place(partition, offset), &dead.record),
-        // An earlier redrive has dropped its position. Its name still differs from that of every other letter.
-        _ => {
-            let name = uuid::Uuid::new_v5(&uuid::Uuid::NAMESPACE_OID, dead.what.as_bytes());
-            format.map(&place(-1, name.as_u64_pair().1.cast_signed()), &dead.record)
-        }
+    match (formats.get(&dead.topic), RecordOffset::from_name(&dead.what)) {
+        (Some(format), Some(place)) if !is_erased => format.map(&place, &dead.record),
+        _ => Mapped::Unchanged,
     }
 }

@@ -9,7 +9,10 @@ use malote::{
     sqlite::Sqlite,
     with,
 };
-use malote_core::internal::diagnosis::{Kind, Snapshot, diagnose};
+use malote_core::internal::{
+    diagnosis::{Kind, Snapshot, diagnose},
+    operator::Operator,
+};
 use malote_testkit::{servers, wait::STALL_LIMIT};
 use rdkafka::{
     ClientConfig,
@@ -20,7 +23,8 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// One for each test.
-const TOPICS: [&str; 4] = ["outbox.event.a", "outbox.event.b", "plain-records", "changed-format"];
+const TOPICS: [&str; 7] =
+    ["outbox.event.a", "outbox.event.b", "plain-records", "changed-format", "ordered-a", "ordered-b", "rolling-format"];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Placed<const TEST: usize> {
@@ -224,5 +228,71 @@ async fn a_format_is_refused_beside_an_earlier_release_and_if_it_changes_the_ide
     mail.send_as_debezium(2).await;
     assert_eq!(mail.calls_until(2).await, [1, 2]);
     assert_eq!(mail.store.count("select count(*) from malote.dead").await, 0);
+    running.stop().await;
+}
+
+async fn converted_dead_letters_keep_the_order_of_their_records<S: TestStore, const TEST: usize>() {
+    let Some(mail) = Mail::<S, TEST>::open().await else { return };
+    let running = mail.start(None);
+    mail.send_as_debezium(1).await;
+    mail.store.until_count("select count(*) from malote.dead", 1).await;
+    // it fails again, and then has a lane but no position
+    assert_eq!(mail.redrive(false).await, (1, 0));
+    mail.store.until_count("select count(*) from malote.dead where key is not null", 1).await;
+    for n in [2, 3] {
+        mail.send_as_debezium(n).await;
+    }
+    mail.store.until_count("select count(*) from malote.dead", 3).await;
+    running.stop().await;
+    // as if the lanes of the last two had ended in the other order
+    for (from, to) in [("offset 1", "offset 9"), ("offset 2", "offset 1"), ("offset 9", "offset 2")] {
+        mail.store.execute(&format!("update malote.dead set what = replace(what, '{from}', '{to}')")).await;
+    }
+
+    // the type has no handler, so nothing is converted; but a CloudEvent keeps its own type
+    let running = mail.start(Some(RecordFormat::debezium()));
+    mail.send_as_malote(10).await;
+    mail.calls_until(10).await;
+    assert_eq!(mail.store.count("select count(*) from malote.dead where type is null").await, 3);
+    running.stop().await;
+
+    let running = mail.start(Some(RecordFormat::debezium().fixed_type("order.placed.v1")));
+    mail.store.until_count("select count(*) from malote.dead where type is null", 0).await;
+    assert_eq!(mail.store.count("select count(*) from malote.lane").await, 1);
+    assert_eq!(mail.redrive(false).await, (3, 0));
+    assert_eq!(mail.calls.until(|all| all.len() == 4).await, [10, 1, 3, 2]);
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn converted_dead_letters_keep_the_order_of_their_records_on_postgres() {
+    Box::pin(converted_dead_letters_keep_the_order_of_their_records::<Postgres, 4>()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn converted_dead_letters_keep_the_order_of_their_records_on_sqlite() {
+    Box::pin(converted_dead_letters_keep_the_order_of_their_records::<Sqlite, 5>()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_process_adopts_the_format_of_its_own_service_and_of_no_other() {
+    let Some(mail) = Mail::<Postgres, 6>::open().await else { return };
+    let running = mail.start(None);
+    mail.send_as_malote(1).await;
+    mail.calls_until(1).await;
+    // as other processes would store them; the other service's name sorts last
+    let operator = Operator::new(mail.store.internal().unwrap());
+    for (consumer, kind) in [(&*mail.name, "order.placed.v1"), ("other", "other.v1")] {
+        let format = RecordFormat::debezium().fixed_type(kind);
+        assert!(operator.save_format(consumer, TOPICS[6], &format, None).await.unwrap());
+    }
+    // a record is a dead letter only until the cache expires, and is then converted
+    let send_and_count = async || {
+        mail.send_as_debezium(2).await;
+        mail.store.count("select count(*) from malote.inbox where source like 'topic:%'").await
+    };
+    wait_until("the format is adopted", send_and_count, |rows| *rows > 0).await;
+    mail.send_as_debezium(3).await;
+    mail.calls_until(3).await;
     running.stop().await;
 }
