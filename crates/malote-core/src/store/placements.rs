@@ -11,12 +11,16 @@ use std::sync::Arc;
 
 /// The topic of the row that the migration adds to a database that has published before. No topic can have this name.
 const INHERITED: &str = "*";
+/// The topic of the row that the query adds for a role that cannot write the table. No topic can have this name either.
+const READ_ONLY: &str = "read only";
 
 impl RowSink for StoredPlacements {
     fn accept(&mut self, row: &dyn Columns) -> Result<(), Unreadable> {
         let topic: String = row.get("topic")?;
         if topic == INHERITED {
             self.is_inherited = true;
+        } else if topic == READ_ONLY {
+            self.is_read_only = true;
         } else {
             let placement =
                 StoredPlacement { partitioner: row.get("partitioner")?, partitions: row.get("partitions")? };

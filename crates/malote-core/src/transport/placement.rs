@@ -19,6 +19,8 @@ pub struct StoredPlacements {
     pub topics: BTreeMap<String, StoredPlacement>,
     /// Whether a release that stored no placements has published from this database. It used Java's hash on every topic.
     pub is_inherited: bool,
+    /// Whether the connection's role cannot store a placement, such as that of a relay from before the table.
+    pub is_read_only: bool,
 }
 
 /// The table `placement`.

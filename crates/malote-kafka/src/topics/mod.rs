@@ -49,6 +49,8 @@ pub(crate) struct Topics {
     watched_at: Arc<Mutex<Instant>>,
     /// Warnings that are not repeated.
     warned: Arc<Mutex<BTreeSet<(String, Risk)>>>,
+    /// Held during a sample in the background. Each takes a thread, a client and megabytes of records.
+    comparing: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// A topic that has been seen.
@@ -82,13 +84,14 @@ struct Layout {
 
 impl Topics {
     pub(crate) fn new(config: &Builder) -> Result<Self, ConfigError> {
-        let (admin, known, warned) = Default::default();
+        let (admin, known, warned, comparing) = Default::default();
         let topics = Self {
             config: Arc::new(config.clone()),
             admin,
             known,
             watched_at: Arc::new(Instant::now().into()),
             warned,
+            comparing,
         };
         if !config.credentials.rotates_password() {
             // reports what only a client checks, such as a missing certificate file

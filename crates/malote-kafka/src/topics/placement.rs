@@ -144,6 +144,8 @@ impl Topics {
             Some(store) => store.stored_placements().await.map_err(|error| chain(&error))?,
             None => None,
         };
+        // a choice that cannot be stored would not survive a restart
+        let stored = stored.filter(|stored| !stored.is_read_only || stored.topics.contains_key(topic));
         let placed = match store.zip(stored) {
             Some((store, stored)) => self.place_and_store(topic, count, store, &stored).await,
             None => self.place_in_memory(topic, count).await,
@@ -188,7 +190,7 @@ impl Topics {
         Ok(placement)
     }
 
-    /// For a publisher without malote's tables. Its placement lasts as long as the transport.
+    /// For a publisher that lacks malote's tables, or may not write them. Its placement lasts as long as the transport.
     async fn place_in_memory(&self, topic: &str, count: u32) -> Result<Placement, String> {
         let given = self.given(topic, count, None)?;
         let partitioner = given.partitioner.unwrap_or(Partitioner::Java);
@@ -208,6 +210,7 @@ impl Topics {
         }
         let (this, topic) = (self.clone(), topic.to_owned());
         tokio::spawn(async move {
+            let _turn = this.comparing.lock().await;
             if let Err(why) = this.infer(&topic, count, &given, Some(&*store)).await {
                 tracing::warn!(target: "malote::kafka", topic, "{why}");
             }
@@ -300,20 +303,14 @@ async fn save(
     before: Option<&StoredPlacement>,
 ) -> Result<(), String> {
     let (partitioner, partitions) = (placement.partitioner.name(), placement.partitions);
-    match (store.save_placement(topic, &placement.to_stored(), before).await, before) {
-        (Ok(false), _) => return Err(format!("another relay has just stored the partitioner of the topic {topic:?}")),
-        (Ok(true), Some(before)) if before.partitioner != UNDECIDED => {
-            tracing::warn!(target: "malote::kafka", topic, partitioner, partitions,
-                "the topic's partitioner or partition count has changed, so keys move to other partitions");
-        }
-        (Ok(true), _) => {
-            tracing::info!(target: "malote::kafka", topic, partitioner, partitions, "stored the topic's partitioner")
-        }
-        // A relay whose role may not write the table must still publish as earlier releases did.
-        (Err(error), None) if placement.partitioner == Partitioner::Java => {
-            tracing::warn!(target: "malote::kafka", topic, "{}", chain(&error))
-        }
-        (Err(error), _) => return Err(chain(&error)),
+    if !store.save_placement(topic, &placement.to_stored(), before).await.map_err(|error| chain(&error))? {
+        return Err(format!("another relay has just stored the partitioner of the topic {topic:?}"));
+    }
+    if before.is_some_and(|before| before.partitioner != UNDECIDED) {
+        tracing::warn!(target: "malote::kafka", topic, partitioner, partitions,
+            "the topic's partitioner or partition count has changed, so keys move to other partitions");
+    } else {
+        tracing::info!(target: "malote::kafka", topic, partitioner, partitions, "stored the topic's partitioner");
     }
     Ok(())
 }

@@ -33,9 +33,13 @@ struct Shop<S> {
 
 impl<S: TestStore> Shop<S> {
     async fn open() -> Option<Self> {
+        Self::on(S::fresh("shop").await?)
+    }
+
+    fn on(store: S) -> Option<Self> {
         let bootstrap = servers::kafka()?;
         let kafka = Kafka::connect(&bootstrap).unwrap();
-        Some(Self { name: servers::unique("shop"), store: S::fresh("shop").await?, bootstrap, kafka })
+        Some(Self { name: servers::unique("shop"), store, bootstrap, kafka })
     }
 
     fn internal(&self) -> &dyn InternalStore {
@@ -221,20 +225,47 @@ async fn a_database_of_an_earlier_release_keeps_javas_hash_and_reports_the_contr
 
 /// The role of a table's relay from before the table `placement` may read that, but not write it.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_relay_that_cannot_store_a_placement_publishes_only_by_a_stored_or_the_default_one() {
-    let Some(shop) = Shop::<Postgres>::open().await else { return };
-    let (stored, empty, foreign) = (shop.new_topic().await, shop.new_topic().await, shop.new_topic().await);
-    for topic in [&stored, &foreign] {
+async fn a_relay_that_may_not_store_a_placement_publishes_by_a_stored_one_or_as_before() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let Some(shop) = Shop::on(Postgres::connect(&url).await.unwrap()) else { return };
+    shop.store.migrate().await.unwrap();
+    let (stored, foreign, set) = (shop.new_topic().await, shop.new_topic().await, shop.new_topic().await);
+    for topic in [&stored, &foreign, &set] {
         shop.produce(topic, "consistent_random", keys()).await;
     }
-    shop.store.execute(&format!("insert into malote.placement values ('{stored}', 'librdkafka', 6)")).await;
-    shop.store.execute("alter table malote.placement add check (false) not valid").await;
-    let running = shop.spawn("");
-    for topic in [&stored, &empty, &foreign] {
+    let role = servers::unique("relay");
+    let statements = [
+        format!("insert into malote.placement values ('{stored}', 'librdkafka', 6)"),
+        format!("create role {role}"),
+        format!("grant usage on schema malote to {role}"),
+        format!("grant all on all tables in schema malote to {role}"),
+        format!("grant all on all sequences in schema malote to {role}"),
+        format!("grant all on all functions in schema malote to {role}"),
+        format!("revoke insert, update on malote.placement from {role}"),
+    ];
+    for statement in statements {
+        shop.store.execute(&statement).await;
+    }
+    let separator = if url.contains('?') { '&' } else { '?' };
+    let store = Postgres::connect(&format!("{url}{separator}options=-crole%3D{role}")).await.unwrap();
+    let shop = Shop { store, ..shop };
+    let running = shop.spawn(&format!("partitioner.{set}=librdkafka"));
+    for topic in [&stored, &foreign, &set] {
         shop.publish(topic).await;
     }
-    assert_eq!(shop.moved_keys(&stored, 2 * KEYS).await + shop.moved_keys(&empty, KEYS).await, 0);
+    assert_eq!(shop.moved_keys(&stored, 2 * KEYS).await + shop.moved_keys(&set, 2 * KEYS).await, 0);
+    assert!(shop.moved_keys(&foreign, 2 * KEYS).await > KEYS / 2, "it keeps Java's hash");
+    assert_eq!(shop.store.count("select count(*) from malote.placement").await, 1);
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nothing_is_published_while_storing_a_placement_fails() {
+    let Some(shop) = Shop::<Postgres>::open().await else { return };
+    let topic = shop.new_topic().await;
+    shop.store.execute("alter table malote.placement add check (false) not valid").await;
+    let running = shop.spawn("");
+    shop.publish(&topic).await;
     running.until_failing(&format!("{} relay", shop.name), "storing a topic's partitioner").await;
     running.stop().await;
-    assert_eq!(shop.moved_keys(&foreign, KEYS).await, 0);
 }
