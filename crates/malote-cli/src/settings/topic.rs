@@ -51,6 +51,10 @@ impl Topic {
         if names.into_iter().any(|name| name.trim().is_empty()) {
             return Err("a name is blank");
         }
+        let mut fields = [&self.type_field, &self.id_field].into_iter().flatten();
+        if fields.any(|path| path.starts_with("$.") || path.starts_with('/')) {
+            return Err("write a field with dots, as in `meta.id`, and not as a JSONPath or a JSON Pointer");
+        }
         if given(&types) > 1 {
             return Err("set only one of `type`, `type_header` and `type_field`");
         }
@@ -125,6 +129,8 @@ mod tests {
             ("skip_tombstones = true, tombstone_type = 'a'", "only one of `skip_tombstones`"),
             ("format = 'cloudevents', id_header = 'a'", "its own type and ID"),
             ("id_header = ' '", "blank"),
+            ("id_field = '$.id'", "with dots"),
+            ("type_field = '/meta/type'", "with dots"),
             ("v1.format = 'spring'", "needs quotes"),
             ("types = { com.shop.A = 'a' }", "needs quotes"),
         ] {

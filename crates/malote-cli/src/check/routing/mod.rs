@@ -28,13 +28,20 @@ impl Review {
         let remarks =
             |texts: Vec<String>, is_refused| Vec::from_iter(texts.into_iter().map(|text| Remark { text, is_refused }));
         let contradictions = if documents.settings.is_some() { contradictions(settings::get()?) } else { Vec::new() };
+        let (mut errors, mut warnings) = (Vec::new(), remarks(contradictions, settings::is_strict_mode()));
+        for error in map.check() {
+            match documents.settings.as_ref().and_then(|_| foreign_publisher(map, &error)) {
+                Some(text) => warnings.push(Remark { text, is_refused: false }),
+                None => errors.push(wording::error(&error)),
+            }
+        }
         Ok(Self {
-            errors: map.check().iter().map(wording::error).collect(),
+            errors,
             advice: remarks(wording::advice(map), is_strict)
                 .into_iter()
                 .chain(remarks(wording::order_advice(map), false))
                 .collect(),
-            warnings: remarks(contradictions, settings::is_strict_mode()),
+            warnings,
         })
     }
 
@@ -62,6 +69,18 @@ impl Review {
     pub fn passes(&self) -> bool {
         self.errors.is_empty() && self.advice.iter().chain(&self.warnings).all(|remark| !remark.is_refused)
     }
+}
+
+/// A topic has a format because another program writes it, so a type without a declared publisher is no error there.
+fn foreign_publisher(map: &Map, error: &TopologyError) -> Option<String> {
+    let TopologyError::Unemitted { service, event } = error else { return None };
+    let routes = &map.flow.services.iter().find(|it| it.name == *service)?.routes;
+    let topic = &routes.iter().find(|route| route.consumes.name == *event)?.consumes.topic;
+    settings::get().ok()?.topics.contains_key(topic).then(|| {
+        format!(
+            "{service} consumes {event} on {topic} from an undeclared program, so its name and contract are not checked"
+        )
+    })
 }
 
 fn unsent_commands<'m>(map: &Map, service: &'m ServiceTopology) -> Result<Vec<&'m Route>, CommandError> {

@@ -75,3 +75,14 @@ fn the_map_expands_patterns_and_reports_contradictions() {
         cli.complains(code, line, &["order.paid.v1 on topic orders is declared, but not delivered"]);
     }
 }
+
+#[test]
+fn a_topic_with_a_format_needs_no_declared_publisher() {
+    let service = "[services.mail]\nconsumes = [{ type = 'OrderPlaced', topic = 'orders', schema = {} }]\n";
+    let cli = Cli::new(&[("malote.toml", &format!("{service}[topics.ordrs]\n"))]);
+    cli.complains(1, "map", &["OrderPlaced, which has no publisher"]);
+    cli.write("malote.toml", format!("{service}[topics.orders]\n"));
+    cli.complains(0, "map", &["OrderPlaced on orders from an undeclared program"]);
+    let report = cli.text("check");
+    assert!(report.contains("undeclared program"), "{report}");
+}
