@@ -292,8 +292,7 @@ async fn relay<S: Store>(
 
 async fn consume<S: ServiceStore>(engine: Arc<Engine<S>>, heartbeat: Heartbeat) -> Ended {
     ensure(engine.service(), engine.service().topology().topics(), &heartbeat).await?;
-    heartbeat.stop().run_until_cancelled(Box::pin(engine.service().store_formats())).await.unwrap_or(Ok(()))?;
-    Ok(Consumer::new(engine, Origin::Transport, heartbeat).consume().await?)
+    Consumer::new(engine, Origin::Transport, heartbeat).consume().await
 }
 
 async fn retry<S: ServiceStore>(engine: Arc<Engine<S>>, heartbeat: Heartbeat) -> Ended {

@@ -126,6 +126,7 @@ impl Operator<'_> {
     /// Removes dead letters that were no events. Those have no inbox row.
     pub async fn remove_unreadable(self, ids: &[i64]) -> Result<(), StoreError> {
         let mut tx = self.0.begin_action("removing dead letters").await?;
+        tx.execute(Query::new("lock_dead_letters").bind(ids)).await?;
         tx.execute(Query::new("remove_unreadable_lanes").bind(ids)).await?;
         tx.execute(Query::new("remove_dead_letters").bind(ids)).await?;
         tx.end(true).await

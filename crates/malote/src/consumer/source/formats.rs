@@ -28,8 +28,8 @@ const CONVERTED: &str = "its topic's format can now read it, so it can be redriv
 pub(in crate::consumer) struct TopicFormats {
     /// Those of the consumed topics.
     stored: Mutex<Arc<Formats>>,
-    /// When they were last read.
-    read_at: Mutex<Option<Instant>>,
+    /// When they were last read. It stays locked until they are in force, so that no record is mapped by the previous ones.
+    read_at: tokio::sync::Mutex<Option<Instant>>,
     /// The topics on which a record has lacked its ID.
     warned: Mutex<BTreeSet<String>>,
 }
@@ -54,29 +54,36 @@ impl<S: ServiceStore> Consumer<S> {
     /// Reads the formats again. Call it before a partition starts, because its previous owner may have used other formats, or left
     /// dead letters for lack of one.
     pub(super) async fn load_formats(&self) -> ControlFlow<()> {
-        let formats = self.read_formats().await?;
-        self.adopt_formats(formats).await
+        let mut read_at = self.formats.read_at.lock().await;
+        let (began, formats) = (Instant::now(), self.read_formats().await?);
+        self.adopt_formats(formats).await?;
+        *read_at = Some(began);
+        ControlFlow::Continue(())
     }
 
     /// In a rolling deploy, another process stores a format while this one keeps its partitions. That process waits until this
     /// cache has expired.
     async fn refresh_formats(&self, deliveries: &[Delivery]) -> ControlFlow<()> {
-        let is_fresh = lock(&self.formats.read_at).is_some_and(|at| at.elapsed() < self.timing().release_cache);
-        if is_fresh || !deliveries.iter().any(|delivery| is_foreign(&delivery.record)) {
+        if !deliveries.iter().any(|delivery| is_foreign(&delivery.record)) {
             return ControlFlow::Continue(());
         }
-        let formats = self.read_formats().await?;
-        let has_changed = formats != **lock(&self.formats.stored);
-        if has_changed { self.adopt_formats(formats).await } else { ControlFlow::Continue(()) }
+        let mut read_at = self.formats.read_at.lock().await;
+        if read_at.is_none_or(|at| at.elapsed() >= self.timing().release_cache) {
+            let (began, formats) = (Instant::now(), self.read_formats().await?);
+            if formats != **lock(&self.formats.stored) {
+                self.adopt_formats(formats).await?;
+            }
+            *read_at = Some(began);
+        }
+        ControlFlow::Continue(())
     }
 
     async fn read_formats(&self) -> ControlFlow<(), Formats> {
-        let (service, began) = (&self.service, Instant::now());
+        let service = &self.service;
         let mut formats =
             self.retry_statement(|| Box::pin(stored_formats(&service.store, Some(&service.name)))).await?;
         let topics = service.topology().topics();
         formats.retain(|topic, _| topics.contains(topic));
-        *lock(&self.formats.read_at) = Some(began);
         ControlFlow::Continue(formats)
     }
 

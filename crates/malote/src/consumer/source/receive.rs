@@ -28,11 +28,16 @@ enum Ended {
 }
 
 impl<S: ServiceStore> Consumer<S> {
-    /// Runs until stopped; an error of the transport ends it, and its supervisor starts it again.
-    pub(crate) async fn consume(&self) -> Result<(), TransportError> {
+    /// Runs until stopped; an error of the transport or a refused format ends it, and its supervisor starts it again.
+    pub(crate) async fn consume(&self) -> crate::supervise::Ended {
         if Box::pin(self.end_skips()).await.is_break() || self.announce_release().await.is_break() {
             return Ok(());
         }
+        // after the announcement, or another release would skip the records that only a new handler takes
+        let Some(stored) = self.stop.run_until_cancelled(Box::pin(self.service.store_formats())).await else {
+            return Ok(());
+        };
+        stored?;
         // a transport without stored offsets never starts a partition
         if !self.service.start_positions().is_empty() && self.load_starts().await.is_break() {
             return Ok(());
