@@ -24,6 +24,7 @@ use rdkafka::{
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
+    panic::AssertUnwindSafe,
     sync::{Arc, Mutex},
     time::{Duration, Instant},
 };
@@ -49,8 +50,9 @@ pub(crate) struct Topics {
     watched_at: Arc<Mutex<Instant>>,
     /// Warnings that are not repeated.
     warned: Arc<Mutex<BTreeSet<(String, Risk)>>>,
-    /// Held during a sample in the background. Each takes a thread, a client and megabytes of records.
-    comparing: Arc<tokio::sync::Mutex<()>>,
+    /// Held during a sample in the background. Each takes a thread, a client and megabytes of records. The lock guards no
+    /// data, and [`Kafka`](crate::Kafka) must stay unwind-safe.
+    comparing: Arc<AssertUnwindSafe<tokio::sync::Mutex<()>>>,
 }
 
 /// A topic that has been seen.
