@@ -46,7 +46,8 @@ impl Topic {
     /// Fails if its settings contradict each other.
     pub fn check(&self) -> Result<(), &'static str> {
         let given = |settings: &[&Option<String>]| settings.iter().filter(|setting| setting.is_some()).count();
-        let (types, ids) = ([&self.r#type, &self.type_header, &self.type_field], [&self.id_header, &self.id_field]);
+        let types = [&self.r#type, &self.type_header, &self.type_field];
+        let ids = [&self.id_header, &self.id_field];
         let names = types.into_iter().chain(ids).chain([&self.tombstone_type]).flatten().chain(self.types.values());
         if names.into_iter().any(|name| name.trim().is_empty()) {
             return Err("a name is blank");

@@ -28,7 +28,8 @@ impl Review {
         let remarks =
             |texts: Vec<String>, is_refused| Vec::from_iter(texts.into_iter().map(|text| Remark { text, is_refused }));
         let contradictions = if documents.settings.is_some() { contradictions(settings::get()?) } else { Vec::new() };
-        let (mut errors, mut warnings) = (Vec::new(), remarks(contradictions, settings::is_strict_mode()));
+        let mut errors = Vec::new();
+        let mut warnings = remarks(contradictions, settings::is_strict_mode());
         for error in map.check() {
             match documents.settings.as_ref().and_then(|_| foreign_publisher(map, &error)) {
                 Some(text) => warnings.push(Remark { text, is_refused: false }),

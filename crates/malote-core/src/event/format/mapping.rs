@@ -133,7 +133,8 @@ impl RecordFormat {
         // a tombstone's payload is malote's own, and has no ID
         let own_payload = if record.payload.is_some() { &payload[..] } else { &[] };
         let id = self.id.as_ref().and_then(|id| id.read(record, own_payload));
-        let (is_positional, millis) = (id.is_none(), record_millis(record));
+        let is_positional = id.is_none();
+        let millis = record_millis(record);
         let time = DateTime::from_timestamp_millis(millis).unwrap_or_default();
         let attributes = [
             (wire::SPEC_VERSION, Some("1.0".to_owned())),
