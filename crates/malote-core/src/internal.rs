@@ -63,7 +63,7 @@ pub mod formats {
     pub use crate::event::format::{Formats, Mapped, MappedRecord, RECORD_TIME, is_foreign, topic_source};
     pub use crate::{
         delivery::{applies_formats, processes_ignoring_formats},
-        operate::actions::stored_formats,
+        store::formats::{RELAY, stored_formats},
     };
 }
 

@@ -9,8 +9,8 @@ SELECT substr(by, 10) AS consumer, topic, count(*) AS letters, coalesce(max(id) 
  GROUP BY by, topic ORDER BY by, topic
 
 -- name: list_topic_formats
--- The formats of consumer $1, or of all consumers.
-SELECT topic, format FROM malote.topic_format WHERE $1::text IS NULL OR consumer = $1 ORDER BY consumer
+-- The formats of consumer $1, or of all consumers. The empty name stands for the relay.
+SELECT topic, format FROM malote.topic_format WHERE $1::text IS NULL AND consumer <> '' OR consumer = $1 ORDER BY consumer
 
 -- name: list_unreadable_letters
 -- The dead letters of consumer $1 on the topics $2 that were no events.

@@ -156,7 +156,20 @@ impl Tx {
     /// # Errors
     /// When the event could never be delivered (too large, a NUL in its key), or the statement fails.
     pub async fn publish<E: Event>(&mut self, event: E) -> Result<Uuid, StoreError> {
-        let envelope = self.seal(&event, "publishing")?;
+        self.publish_with_record_headers(event, &[]).await
+    }
+
+    /// Like [`publish`](Self::publish), with [headers that keep their exact names](Envelope::with_record_headers), such as `tenant-id`.
+    ///
+    /// # Errors
+    /// Also if a name is reserved.
+    pub async fn publish_with_record_headers<E: Event>(
+        &mut self,
+        event: E,
+        headers: &[(&str, &str)],
+    ) -> Result<Uuid, StoreError> {
+        let envelope = self.seal(&event, "publishing")?.with_record_headers(headers);
+        let envelope = envelope.map_err(|unfit| Problem::from(unfit).while_doing(format!("publishing {}", E::TYPE)))?;
         let id = envelope.id;
         Transaction::append(self, vec![envelope]).await?;
         Ok(id)

@@ -9,7 +9,7 @@ mod sqlite;
 pub use sql::{OutboxSql, Statement};
 
 use crate::{SystemClock, telemetry};
-use malote_core::{Causation, Class, Clock, Envelope, Event, Message, Sealer, Store, StoreError};
+use malote_core::{Causation, Class, Clock, Envelope, Event, InvalidEvent, Message, Sealer, Store, StoreError};
 use std::sync::Arc;
 
 /// Publishes events outside of a handler: in a transaction from [`begin`](Self::begin), or with `publish_in` in an sqlx
@@ -97,10 +97,10 @@ impl Origin {
 
     fn seal<E: Event>(&self, doing: &str, event: &E) -> Result<Envelope, StoreError> {
         let sealed = Message::of(event).and_then(|message| self.current_sealer().seal(message));
-        sealed.map_err(|invalid| StoreError {
-            doing: format!("{doing} {}", E::TYPE),
-            class: Class::Final,
-            source: invalid.into(),
-        })
+        sealed.map_err(|invalid| unfit::<E>(doing, invalid))
     }
+}
+
+fn unfit<E: Event>(doing: &str, invalid: InvalidEvent) -> StoreError {
+    StoreError { doing: format!("{doing} {}", E::TYPE), class: Class::Final, source: invalid.into() }
 }

@@ -61,7 +61,7 @@ pub struct Service<S: Store> {
     /// The partitions that an open transaction has blocked for too long.
     pub(crate) blocked_partitions: std::sync::Mutex<Vec<malote_core::PartitionLag>>,
     /// As they are set in this process. The consumer uses the stored ones.
-    formats: malote_core::internal::formats::Formats,
+    pub(crate) formats: malote_core::internal::formats::Formats,
     formats_stored: tokio::sync::OnceCell<()>,
     pub(crate) positions: positions::PositionSettings,
     pub(crate) guard: Option<GuardFn>,

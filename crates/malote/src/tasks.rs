@@ -73,6 +73,11 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
     if service.settings.only_relay {
         return;
     }
+    if !service.formats.is_empty() {
+        let service = shared_service();
+        // not restarted after a failover, which would undo a later deploy
+        tasks.tasks.keep(part("formats", stall), move |heartbeat| store_formats(service.clone(), heartbeat));
+    }
     start_consumer(service, &mut tasks, engine, context);
     if let Some(load) = service.load_documents {
         let (service, identity) = (shared_service(), tasks.identity.clone());
@@ -288,6 +293,13 @@ async fn relay<S: Store>(
         tracing::warn!(service = %service.name, "events for an unavailable topic stay in the outbox: {error}");
     }
     Ok(Relay::new(service, position, process_id, heartbeat).run().await?)
+}
+
+async fn store_formats<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
+    service.store_relay_formats().await?;
+    heartbeat.working();
+    heartbeat.idle(heartbeat.stop().cancelled()).await;
+    Ok(())
 }
 
 async fn consume<S: ServiceStore>(engine: Arc<Engine<S>>, heartbeat: Heartbeat) -> Ended {

@@ -87,6 +87,7 @@ fn attributes(event: &Envelope) -> BTreeMap<String, String> {
             attributes.entry(name.to_owned()).or_insert_with(|| value.to_owned());
         }
     });
+    attributes.extend(event.headers.iter().filter(|(name, _)| name == wire::RECORD_HEADERS).cloned());
     attributes
 }
 
@@ -137,6 +138,7 @@ mod tests {
                 let message = Message { kind, topic, key, content_type: content_type.into(), payload: payload.into() };
                 let mut event = Sealer::new("shop", Arc::new(SystemClock)).seal(message).unwrap();
                 event.headers.push(("tenant".into(), "x".into()));
+                let event = event.with_record_headers(&[("Tenant-Id", "x")]).unwrap();
                 let record = RawRecord {
                     key: None,
                     headers: Vec::new(),

@@ -3,7 +3,7 @@
 //! The transaction that publishes a [`Message`] seals it: it gets an id, a time, a source and a correlation id. From
 //! then on it is an [`Envelope`], and nothing about it changes, through repeats, dead letters and redrives.
 
-use super::{Clock, Event};
+use super::{Clock, Event, wire::record_headers};
 use bytes::Bytes;
 use chrono::{DateTime, SubsecRound, Utc};
 use std::{fmt, sync::Arc};
@@ -59,7 +59,8 @@ pub struct Envelope {
     pub hop: Option<TraceContext>,
     /// Its position in the outbox, if known.
     pub sequence: Option<i64>,
-    /// Further attributes, by name. Names are sent in a-z and 0-9 only: `Tenant-Id` as `tenantid`.
+    /// Further attributes, by name. Names are sent in a-z and 0-9 only: `Tenant-Id` as `tenantid`. One attribute holds the
+    /// [record's own headers](Self::record_headers).
     pub headers: Vec<(String, String)>,
     /// The payload, byte for byte as it was published.
     pub payload: Bytes,
@@ -194,6 +195,9 @@ pub enum InvalidEvent {
     /// An ordinary handler has returned [`Deferrable::Later`](crate::Deferrable::Later).
     #[error("this handler cannot defer a reply: register it with deferred_command or deferred_command_effect")]
     NotDeferrable,
+    /// Its [record headers](Envelope::with_record_headers) are invalid; with the type and the reason.
+    #[error("the record headers of an event of type {0:?} cannot be sent: {1}")]
+    RecordHeaders(String, String),
 }
 
 impl Message {
@@ -244,6 +248,9 @@ impl Envelope {
             if text.contains('\0') {
                 return Err(InvalidEvent::Nul(what, self.kind.replace('\0', "\u{fffd}")));
             }
+        }
+        if let Some(why) = record_headers::fault(self) {
+            return Err(InvalidEvent::RecordHeaders(self.kind.clone(), why));
         }
         let size = self.size();
         if size > MAX_ENVELOPE_BYTES {

@@ -17,6 +17,7 @@ mod open_flows;
 mod parking;
 mod pauses;
 mod placements;
+pub(crate) mod formats;
 mod polls;
 mod query;
 mod replayed;

@@ -2,6 +2,8 @@
 
 use super::{Evidence, Query, executor::Executor, inspect::Inspect};
 use crate::{
+    event::format::Formats,
+    store::formats::{RELAY, stored_formats},
     finding::Kind,
     port::{Columns, InspectFuture, Unreadable},
     store::executor::RowSink,
@@ -67,6 +69,10 @@ impl<S: Executor + Evidence + Inspect + Clone + 'static> Placements for S {
             tx.end(true).await?;
             Ok(is_saved)
         })
+    }
+
+    fn relay_formats(&self) -> InspectFuture<'_, Formats> {
+        Box::pin(stored_formats(self, Some(RELAY)))
     }
 
     fn report_partitioner<'a>(&'a self, topic: &'a str, finding: Option<(Kind, &'a str)>) -> InspectFuture<'a, ()> {

@@ -1,6 +1,6 @@
 //! What a publisher's database stores about the partitions of its topics, so that a restart moves no key.
 
-use crate::{finding::Kind, port::InspectFuture};
+use crate::{event::format::Formats, finding::Kind, port::InspectFuture};
 use std::{collections::BTreeMap, sync::Arc};
 
 /// How the keys of a topic are distributed over its partitions.
@@ -23,7 +23,7 @@ pub struct StoredPlacements {
     pub is_read_only: bool,
 }
 
-/// The table `placement`.
+/// What a relay's database stores about its topics.
 pub trait Placements: Send + Sync {
     /// A handle that a publisher can keep.
     fn placements(&self) -> Arc<dyn Placements>;
@@ -36,6 +36,8 @@ pub trait Placements: Send + Sync {
         placement: &'a StoredPlacement,
         before: Option<&'a StoredPlacement>,
     ) -> InspectFuture<'a, bool>;
+    /// The formats whose headers the relay writes.
+    fn relay_formats(&self) -> InspectFuture<'_, Formats>;
     /// Replaces the finding about a topic's partitioner by this kind and summary, or removes it.
     fn report_partitioner<'a>(&'a self, topic: &'a str, finding: Option<(Kind, &'a str)>) -> InspectFuture<'a, ()>;
 }

@@ -31,6 +31,653 @@ CREATE TABLE malote.topic_format (
 -- A function may call one that is created after it.
 SET LOCAL check_function_bodies = off;
 
+-- From current/store/internal/header_checks.sql.
+-- Detects headers that are valid, but evidently not what the caller meant.
+
+-- A shortcut for the usual headers, which need no check_header. `value` is JSON.
+CREATE OR REPLACE FUNCTION malote.is_plain_header(name text, attribute text, value text) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT name = attribute AND value ~ '^"[a-z0-9_:/-]+"$' AND CASE WHEN name = 'traceparent'
+        THEN value LIKE '"00-________________________________-________________-0_"'
+        ELSE octet_length(value) < 36 AND value <> ALL (ARRAY['"undefined"', '"null"']) AND name NOT LIKE 'data%'
+             AND name <> ALL ('{"",sequence,specversion,type,partitionkey,malotegivenid,tracestate}') END
+$$;
+
+-- Reports a header that would not reach a consumer as it was given. The rules mirror rows/outbox.rs and wire/ in malote-core,
+-- and the sidecar's request.
+CREATE OR REPLACE FUNCTION malote.check_header(type text, key text, headers json, name text, value json) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    attribute constant text := malote.attribute_name(name);
+    content constant text := value #>> '{}';
+    -- what is wrong, and the fix
+    fault text[];
+BEGIN
+    IF attribute = ANY ('{id,source,time,datacontenttype}') AND name <> attribute THEN
+        fault := ARRAY['is not delivered', format('Name it "%s".', attribute)];
+    ELSIF attribute = ANY ('{ceid,cesource,cetime,cecorrelationid,cecausationid,cetraceparent}') AND name ~* '^ce[-_]' THEN
+        fault := ARRAY[format('is delivered as "%s"', attribute), format('Name it "%s".', substr(attribute, 3))];
+    ELSIF attribute = ANY ('{"",data,sequence,specversion,type,partitionkey,malotegivenid}') THEN
+        IF content IS DISTINCT FROM (CASE attribute WHEN 'specversion' THEN '1.0' WHEN 'type' THEN type WHEN 'partitionkey' THEN key END) THEN
+            fault := ARRAY['is not delivered', CASE attribute
+                WHEN '' THEN 'A name needs one of the characters a-z A-Z 0-9.'
+                WHEN 'partitionkey' THEN 'Pass it as the argument "key".'
+                ELSE 'The name is reserved; choose another.' END];
+        END IF;
+    ELSIF attribute = 'traceparent' THEN
+        IF content !~ '^([0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}(-[!-~]*)?)?$' OR length(content) > 4096 THEN
+            fault := ARRAY['is not a W3C trace context', 'Pass a string of the form 00-TRACEID-SPANID-FLAGS.'];
+        END IF;
+    ELSIF attribute = 'tracestate' THEN
+        IF content <> '' AND (name <> attribute OR coalesce(headers ->> 'traceparent', '') = ''
+                              OR content ~ E'[^\t -~]' OR length(content) > 4096)
+        THEN
+            fault := ARRAY['is not delivered with the trace',
+                           'Pass "traceparent" and "tracestate" in lower case, with at most 4096 printable ASCII characters.'];
+        END IF;
+    ELSIF content = '' THEN
+        fault := ARRAY['is empty', 'A sidecar omits empty attributes. Pass null, or omit the header.'];
+    ELSIF json_typeof(value) <> 'string' THEN
+        IF attribute = ANY ('{source,datacontenttype,correlationid,causationid}') AND json_typeof(value) <> 'number' THEN
+            fault := ARRAY['is a JSON ' || json_typeof(value), 'Pass a string.'];
+        ELSIF attribute <> 'time' AND EXISTS (
+            -- the relay reads a number as a 64-bit integer, or else as a double
+            SELECT FROM jsonb_path_query(value::jsonb, 'strict $.** ? (@.type() == "number")') AS j, CAST(j AS numeric) AS n
+             WHERE CASE WHEN scale(n) = 0 THEN n NOT BETWEEN -9223372036854775808 AND 18446744073709551615
+                        ELSE scale(n) > 300 OR n::float8::text::numeric <> n END)
+        THEN
+            fault := ARRAY['holds a number that is rounded in delivery', 'Pass a string.'];
+        ELSE
+            fault := ARRAY['looks like ' || malote.detect_encoding(content), 'Pass a string.'];
+        END IF;
+    ELSIF attribute = 'correlationid' AND octet_length(convert_to(content, 'UTF8')) > 4096 THEN
+        fault := ARRAY['is not delivered', 'The limit is 4096 bytes.'];
+    ELSIF attribute = ANY ('{source,correlationid,causationid}') THEN
+        fault := ARRAY[malote.identifier_fault(content), 'Pass the value as a plain string, or null for the default.'];
+    ELSIF attribute = 'datacontenttype' AND content ~* '^[[:space:]"]*application/cloudevents' THEN
+        fault := ARRAY['makes consumers ignore the type, the id and the other headers',
+                       'Pass the CloudEvent''s data as the payload, and its attributes as headers.'];
+    ELSE
+        fault := ARRAY['looks like ' || malote.detect_encoding(content), 'Pass the value as a plain string.'];
+    END IF;
+    IF fault[1] IS NOT NULL THEN
+        PERFORM malote.report_mistake(type, format('header "%s" %s', name, fault[1]), fault[2]);
+    END IF;
+END
+$$;
+
+-- Raises an error for what malote-core's wire/time.rs cannot read.
+CREATE OR REPLACE FUNCTION malote.check_time(value text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    bare constant text := btrim(value, E'" \t\r\n');
+BEGIN
+    IF bare ~ ('^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ]([01][0-9]|2[0-3]):[0-5][0-9](:([0-5][0-9]|60)([.][0-9]+)?)?'
+               '( ?([Zz]|[+-]([01][0-9]|2[0-3])(:?[0-5][0-9])?( UTC)?|GMT|UTC))?([[].*)?$')
+       OR bare ~* '^[0-9]{4}-[0-9]{2}-[0-9]{2}t([01][0-9]|2[0-3])(:[0-5][0-9]){2}([.][0-9]+)?(z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$'
+    THEN
+        -- fails if the day does not exist
+        PERFORM left(bare, 10)::date;
+    ELSIF bare !~ '^-?[0-9]{1,15}([.][0-9]+)?$' THEN
+        RAISE invalid_datetime_format USING MESSAGE = format('header "time" is not a timestamp: "%s"', value),
+            HINT = 'Use RFC 3339, such as 2026-05-04T10:11:12Z, or omit the header.';
+    END IF;
+END
+$$;
+
+-- Raises an error for what malote-core's wire/record_headers.rs refuses.
+CREATE OR REPLACE FUNCTION malote.check_record_headers(headers json) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    header record;
+BEGIN
+    IF json_typeof(headers) <> 'object' THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('the record headers are a JSON %s, not an object', json_typeof(headers)),
+            HINT = 'If they are a string, they may have been encoded twice.';
+    END IF;
+    FOR header IN SELECT h.key AS name, json_typeof(h.value) AS kind FROM json_each(headers) h WHERE json_typeof(h.value) <> 'null' LOOP
+        IF lower(header.name COLLATE "C") ~ '^(ce[-_]|malote-)|^(content-type|traceparent|tracestate|)$' THEN
+            RAISE invalid_parameter_value USING MESSAGE = format('the name "%s" of a record header is reserved', header.name),
+                HINT = 'Pass CloudEvents attributes, the content type and the trace as headers, or choose another name.';
+        ELSIF header.kind <> 'string' THEN
+            RAISE invalid_parameter_value USING MESSAGE = format('record header "%s" is a JSON %s', header.name, header.kind),
+                HINT = 'Pass a string.';
+        END IF;
+    END LOOP;
+END
+$$;
+
+-- From current/store/internal/headers.sql.
+-- The headers of a published event.
+
+-- A header's name on the wire, as in malote-core's wire/write.rs.
+CREATE OR REPLACE FUNCTION malote.attribute_name(header text) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$ SELECT lower(regexp_replace(header, '[^a-zA-Z0-9]', '', 'g') COLLATE "C") $$;
+
+-- As text, which keeps the order and spelling of the other headers.
+CREATE OR REPLACE FUNCTION malote.prepend_header(headers json, name text, value text) RETURNS json
+LANGUAGE sql STABLE AS $$
+    SELECT concat('{"', name, '":', to_json(value), CASE WHEN strpos(headers::text, '"') > 0 THEN ',' END,
+                  substr(headers::text, strpos(headers::text, '{') + 1))::json
+$$;
+
+-- Turns the argument `id` into the header.
+CREATE OR REPLACE FUNCTION malote.add_id_header(headers json, id text) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    fault constant text := malote.identifier_fault(id);
+BEGIN
+    IF fault IS NOT NULL THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the id ' || fault, HINT = 'Pass it as a plain string, or NULL for a generated id.';
+    ELSIF EXISTS (SELECT FROM json_each_text(headers) h WHERE lower(h.key COLLATE "C") = 'id' AND h.value <> id) THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the id differs from the header "id"', HINT = 'Pass only one of them.';
+    END IF;
+    RETURN malote.prepend_header(headers, 'id', id);
+END
+$$;
+
+-- Turns the argument `record_headers` into the attribute that carries them; see malote-core's wire/record_headers.rs.
+CREATE OR REPLACE FUNCTION malote.add_record_headers(headers json, record_headers json) RETURNS json
+LANGUAGE sql STABLE AS $$
+    SELECT CASE
+        -- publish_event refuses headers that are no object
+        WHEN record_headers IS NULL OR json_typeof(headers) NOT IN ('object', 'null') THEN headers
+        ELSE concat(CASE WHEN strpos(headers::text, '"') > 0 THEN left(rtrim(headers::text, E' \t\r\n'), -1) || ',' ELSE '{' END,
+                    '"maloterecordheaders":', record_headers, '}')::json END
+$$;
+
+-- Adds the attributes of an admission that the headers lack.
+CREATE OR REPLACE FUNCTION malote.inherit_headers(headers json, admission jsonb) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    missing jsonb;
+BEGIN
+    IF strpos(headers::text, '"') = 0 THEN
+        RETURN coalesce(admission -> 'headers', '{}');
+    END IF;
+    missing := (admission -> 'headers')
+               - ARRAY(SELECT malote.attribute_name(h.key) FROM json_each(headers) h WHERE json_typeof(h.value) <> 'null');
+    -- last, where they also replace a header that is null; json_strip_nulls removes the spaces
+    RETURN left(rtrim(headers::text, E' \t\r\n'), -1)
+           || CASE WHEN missing <> '{}' THEN ',' || substr(json_strip_nulls(missing::json)::text, 2) ELSE '}' END;
+END
+$$;
+
+-- Checks the headers, and returns what publish_event needs of them. `size` is their part of Envelope::size, without the source.
+CREATE OR REPLACE FUNCTION malote.read_headers(
+    type text, key text, headers json, inherited jsonb,
+    OUT given_id text, OUT source text, OUT content_type text, OUT is_correlated boolean, OUT size bigint
+) LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    header record;
+    attribute text;
+    seen jsonb := '{}';
+    fault text;
+    ignored text;
+BEGIN
+    size := 0;
+    IF headers::text = '{}' THEN
+        RETURN;
+    END IF;
+    FOR header IN
+        SELECT h.key AS name, h.value, h.value #>> '{}' AS text, json_typeof(h.value) AS kind FROM json_each(headers) h
+    LOOP
+        IF header.kind <> 'string' THEN
+            CONTINUE WHEN header.kind = 'null';
+            IF header.value::jsonb @? 'strict $.**{100}' OR header.value::jsonb @? 'strict $.** ? (@.type() == "number" && @.abs() > 1e308)' THEN
+                RAISE invalid_parameter_value USING HINT = 'Pass it as a string.',
+                    MESSAGE = format('header "%s" is nested too deeply or holds a number out of range', header.name);
+            END IF;
+        END IF;
+        attribute := malote.attribute_name(header.name);
+        IF header.name = ANY ('{id,Id,iD,ID}') THEN
+            fault := CASE WHEN header.kind IN ('string', 'number') THEN malote.identifier_fault(header.text) ELSE 'is a JSON ' || header.kind END;
+            IF fault IS NULL THEN
+                given_id := header.text;
+            ELSE
+                -- as an id, it could make all events repeats of the first
+                PERFORM malote.report_mistake(type, format('header "%s" %s, and is not used as the id', header.name, fault),
+                    'Pass it as a plain string, or null for a generated id.');
+            END IF;
+        ELSIF header.name = 'maloterecordheaders' THEN
+            ignored := malote.check_record_headers(header.value);
+        -- the caller cannot correct what it inherits
+        ELSIF header.text IS DISTINCT FROM inherited ->> header.name AND NOT malote.is_plain_header(header.name, attribute, header.value::text) THEN
+            ignored := malote.check_header(type, key, headers, header.name, header.value);
+        END IF;
+        IF seen ->> attribute <> header.text THEN
+            PERFORM malote.report_mistake(type, format('header "%s" is given twice, and only one value is delivered', attribute),
+                'Names are sent in lower case, with only the characters a-z and 0-9.');
+        END IF;
+        seen := seen || jsonb_build_object(attribute, header.text);
+
+        CASE header.name
+        WHEN 'source' THEN
+            source := CASE WHEN NOT malote.is_blank(header.text) THEN header.text END;
+        WHEN 'datacontenttype' THEN
+            content_type := header.text;
+        WHEN 'time' THEN
+            ignored := malote.check_time(header.text);
+        WHEN 'correlationid' THEN
+            size := size + octet_length(convert_to(header.text, 'UTF8'));
+        WHEN 'traceparent', 'tracestate' THEN
+            size := size + 2 * octet_length(convert_to(header.text, 'UTF8'));
+        ELSE
+            size := size + octet_length(convert_to(header.name || header.text, 'UTF8')) + 4;
+        END CASE;
+    END LOOP;
+    is_correlated := seen ? 'correlationid';
+END
+$$;
+
+-- From current/store/internal/publish_event.sql.
+-- The path of publish() and reply(). Error messages never quote the payload.
+--
+-- PL/pgSQL initializes an expression when a transaction first reaches it, and a query at every execution. That costs more than
+-- evaluating them, so the usual call must reach few, and small ones. Results are assigned to `ignored`, because PERFORM would
+-- start the executor.
+
+-- Validates an event, adds its ID and the attributes of the admission, and appends or schedules it. The errors mirror
+-- Envelope::check in malote-core.
+CREATE OR REPLACE FUNCTION malote.publish_event(type text, payload bytea, key text, topic text, headers json, due_at timestamptz, id_argument text)
+RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission_text constant text := nullif(current_setting('malote_admission.current', true), '');
+    admission constant jsonb := admission_text::jsonb;
+    inherited constant jsonb := admission -> 'headers';
+    destination text;
+    attributes record;
+    claim record;
+    id uuid;
+    correlation_id text;
+    is_correlated boolean;
+    size bigint;
+    ignored boolean;
+BEGIN
+    IF malote.is_blank(type) IS NOT FALSE THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the event type is NULL or blank';
+    ELSIF admission ? 'batch' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'publish() cannot tell which event of the batch is the cause',
+            HINT = 'Use publish_for().';
+    END IF;
+    destination := malote.declared_topic(type, topic);
+    IF destination ~ '[^a-zA-Z0-9._-]' OR octet_length(destination) > 249 OR destination = ANY ('{"",.,..}') THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('invalid topic name "%s"', destination),
+            HINT = 'Use 1 to 249 of the characters a-z A-Z 0-9 . _ - The topic defaults to the event type.';
+    END IF;
+    IF payload IS NULL THEN
+        RAISE not_null_violation USING MESSAGE = 'the payload is NULL', HINT = 'Pass ''{}'' for an event without data.';
+    END IF;
+    IF key IS NOT NULL AND malote.identifier_fault(key) IS NOT NULL THEN
+        -- the admitted event's key is its producer's mistake
+        IF key IS DISTINCT FROM coalesce(admission ->> 'key', admission ->> 'lane') THEN
+            PERFORM malote.report_mistake(type, 'the key ' || malote.identifier_fault(key),
+                'Pass it as a plain string, or NULL for an unordered event.');
+        END IF;
+        key := CASE WHEN NOT malote.is_blank(key) THEN key END;
+    END IF;
+    IF due_at IS NOT NULL THEN
+        IF NOT isfinite(due_at) THEN
+            RAISE invalid_parameter_value USING MESSAGE = 'due_at is infinite';
+        ELSIF due_at > '20000-01-01Z' OR due_at BETWEEN '1970-01-10Z' AND '1970-03-01Z' THEN
+            PERFORM malote.report_mistake(type, format('due_at is in the year %s', extract(year FROM due_at)),
+                'Check whether the Unix time counts seconds or milliseconds.');
+        END IF;
+    END IF;
+
+    -- No rule applies to the attributes that a sidecar passes on, so they need reading only near the size limit.
+    -- In the size, no text counts more than twice.
+    IF coalesce(headers::text, '{}') = '{}' AND id_argument IS NULL
+       AND (inherited - '{source,correlationid,causationid,traceparent,tracestate,malotesaga,malotesagaversion,malotesagaid,
+                          malotesagaoperation,malotesagaundoes,malotesagaorigin,malotesagarun}'::text[] = '{}') IS NOT FALSE
+       AND octet_length(payload) < 900000 AND octet_length(concat(type, key, admission_text)) < 40000 AND getdatabaseencoding() = 'UTF8'
+    THEN
+        headers := coalesce(inherited::json, '{}');
+        is_correlated := inherited ->> 'correlationid' IS NOT NULL;
+        ignored := malote.check_payload(type, payload, 'application/json') IS NULL;
+    ELSE
+        IF json_typeof(headers) IS DISTINCT FROM 'object' THEN
+            IF json_typeof(headers) <> 'null' THEN
+                RAISE invalid_parameter_value USING MESSAGE = format('the headers are a JSON %s, not an object', json_typeof(headers)),
+                    HINT = 'If they are a string, they may have been encoded twice.';
+            END IF;
+            headers := '{}';
+        END IF;
+        IF id_argument IS NOT NULL THEN
+            headers := malote.add_id_header(headers, id_argument);
+        END IF;
+        IF admission IS NOT NULL THEN
+            headers := malote.inherit_headers(headers, admission);
+        END IF;
+        attributes := malote.read_headers(type, key, headers, inherited);
+        is_correlated := attributes.is_correlated;
+        size := 512 + attributes.size + octet_length(payload) + 2 * coalesce(octet_length(convert_to(key, 'UTF8')), 36)
+                + octet_length(convert_to(type || coalesce(attributes.source, current_database()::text), 'UTF8'));
+        IF attributes.given_id IS NOT NULL THEN
+            headers := malote.prepend_header(headers, 'malotegivenid', attributes.given_id);
+            size := size + octet_length(convert_to('malotegivenid' || attributes.given_id, 'UTF8')) + 4;
+            -- so that operators find the event by it
+            correlation_id := CASE WHEN length(attributes.given_id) <= 255 THEN attributes.given_id END;
+        END IF;
+        IF is_correlated IS NOT TRUE THEN
+            size := size + coalesce(octet_length(convert_to(correlation_id, 'UTF8')), 36);
+        END IF;
+        IF size > 1000000 THEN
+            RAISE program_limit_exceeded USING MESSAGE = format('the event takes %s bytes; the limit is 1000000', size),
+                HINT = 'Store the data elsewhere and publish a reference.';
+        END IF;
+        ignored := malote.check_payload(type, payload, coalesce(attributes.content_type, 'application/json')) IS NULL;
+
+        -- no id follows from the declared topic, which may change between two calls
+        IF attributes.given_id IS NOT NULL THEN
+            claim := malote.claim_id(
+                attributes.given_id, coalesce(attributes.source, current_database()::text), coalesce(topic, type), type, key, payload, due_at,
+                -- otherwise it may be the id of an earlier event, and consumers would drop this one
+                keeps_uuid => (admission IS NULL OR admission ? 'http_request')
+                              AND (attributes.given_id IN (headers ->> 'correlationid', headers ->> 'causationid')) IS NOT TRUE,
+                is_header => id_argument IS NULL, destination => destination);
+            IF claim.is_repeat THEN
+                RETURN claim.id;
+            END IF;
+            id := claim.id;
+        END IF;
+    END IF;
+
+    IF admission IS NULL OR admission ? 'http_request' THEN
+        id := coalesce(id, gen_random_uuid());
+    ELSE
+        id := coalesce(id, malote.derived_id(admission, json_build_array(coalesce(topic, type), type, key)::text));
+    END IF;
+    IF is_correlated IS NOT TRUE THEN
+        headers := malote.prepend_header(headers, 'correlationid', coalesce(correlation_id, id::text));
+    END IF;
+    IF due_at IS NULL THEN
+        RETURN malote.append_event(id, type, coalesce(topic, nullif(destination, type)), key, headers, payload);
+    END IF;
+    INSERT INTO malote.scheduled (id, due_at, type, topic, key, headers, payload)
+    VALUES (id, due_at, type, destination, coalesce(key, id::text), headers, payload);
+    RETURN id;
+END
+$$;
+
+-- The checks mirror Envelope::check and the reading of the headers in malote-core.
+CREATE OR REPLACE FUNCTION malote.publish_bytes(type text, payload bytea, key text, topic text, headers json, due_at timestamptz DEFAULT NULL)
+RETURNS uuid LANGUAGE plpgsql VOLATILE AS 'BEGIN RETURN malote.publish_event($1, $2, $3, $4, $5, $6, NULL); END';
+
+-- Converts a text payload that has headers. In bytea, a replacement character may be data; in text, it shows that bytes were lost.
+CREATE OR REPLACE FUNCTION malote.checked_text(type text, payload text, headers json) RETURNS bytea
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF strpos(headers::text, '"datacontenttype"') > 0 THEN
+        IF malote.is_binary(headers ->> 'datacontenttype') AND position(decode('efbfbd', 'hex') IN convert_to(payload, 'UTF8')) > 0 THEN
+            PERFORM malote.report_mistake(type, 'the payload looks like bytes that were damaged by a conversion to text',
+                'Pass the bytes themselves, and cast the parameter to bytea.');
+        END IF;
+    END IF;
+    RETURN convert_to(payload, 'UTF8');
+END
+$$;
+
+-- Converts the payload for publish_event.
+CREATE OR REPLACE FUNCTION malote.publish_payload(
+    type text, payload text, key text, topic text, headers json, due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
+) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF strpos(headers::text, '"datacontenttype"') > 0 THEN
+        RETURN malote.publish_event(type, malote.checked_text(type, payload, headers), key, topic, headers, due_at, id);
+    END IF;
+    RETURN malote.publish_event(type, convert_to(payload, 'UTF8'), key, topic, headers, due_at, id);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_payload(text, json, text, text, json, timestamptz, text) RETURNS uuid
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_payload(text, jsonb, text, text, json, timestamptz, text) RETURNS uuid
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to($2::text, 'UTF8'), $3, $4, $5, $6, $7)$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_payload(text, bytea, text, text, json, timestamptz, text) RETURNS uuid
+LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, $2, $3, $4, $5, $6, $7)$$;
+
+-- From current/store/public/batches.sql.
+-- Several events in one transaction of an application.
+--
+-- During a batch, malote_admission.current is {"batch": SIZE}. The events' admissions are the lines of 16 further settings, so
+-- that publish_for reads only a short one.
+
+-- After false, some inbox rows may be written. The guard stays, so they cannot commit.
+CREATE OR REPLACE FUNCTION malote.begin_batch(tokens json) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    secret constant bytea := (SELECT k.secret FROM malote.token_key k);
+    fields text[];
+    admissions jsonb[];
+    admission jsonb;
+    inserted malote.inbox[];
+    conflicts integer[] := '{}';
+    has_command boolean;
+    has_flows boolean;
+    number integer;
+    ignored text;
+BEGIN
+    ignored := malote.guard_commit('finish_handler');
+    IF json_typeof(tokens) = 'array' THEN
+        fields := ARRAY(
+            SELECT CASE WHEN encode(sha256(secret || sha256(secret || convert_to(t.body, 'UTF8'))), 'hex') = t.signature
+                        THEN convert_from(decode(t.body, 'base64'), 'UTF8') END
+              FROM (SELECT split_part(token, '.', 1), split_part(token, '.', 2) FROM json_array_elements_text(tokens) token OFFSET 0)
+                   AS t (signature, body));
+    END IF;
+    IF coalesce(cardinality(fields), 0) = 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'begin_batch() needs a JSON array of at least one token',
+            HINT = 'Pass the member "maloteattempt" of each event.';
+    ELSIF array_position(fields, NULL) IS NOT NULL THEN
+        RAISE invalid_parameter_value USING
+            MESSAGE = format('begin_batch(): token %s is not from a sidecar of this database', array_position(fields, NULL)),
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    admissions := fields::jsonb[];
+    SELECT bool_or(a ? 'address'), bool_or(a ? 'flows') INTO has_command, has_flows FROM unnest(admissions) a;
+    IF has_command THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'begin_batch(): a command cannot be part of a batch';
+    END IF;
+
+    -- the trigger's condition
+    ignored := set_config('malote_admission.statement', 'begin_batch', true);
+    -- In the order of admit_events.sql, so that two batches do not deadlock. RETURNING ends the trigger's condition, because the
+    -- first row suffices to guard the commit. The same statement restores it, before an immediate trigger requeues that row.
+    WITH new AS (
+        INSERT INTO malote.inbox AS i (consumer, event_id, day, source, request, at)
+        SELECT a ->> 'consumer', (a ->> 'id')::uuid, (a ->> 'day')::date, a ->> 'source', (a ->> 'request')::bigint, (SELECT malote.clock())
+          FROM unnest(admissions) WITH ORDINALITY AS t (a, n) ORDER BY 1, 2, 3, n
+        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING i, (SELECT set_config('malote_admission.statement', '', true))
+    )
+    SELECT coalesce(array_agg(i), '{}'), set_config('malote_admission.statement', 'begin_batch', true) INTO inserted, ignored FROM new;
+    IF cardinality(inserted) < cardinality(admissions) THEN
+        conflicts := ARRAY(
+            SELECT generate_series(1, cardinality(admissions))
+            EXCEPT
+            SELECT min(n) FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
+              JOIN unnest(inserted) i ON (i.consumer, i.event_id, i.day) = (a ->> 'consumer', (a ->> 'id')::uuid, (a ->> 'day')::date)
+             GROUP BY i.consumer, i.event_id, i.day ORDER BY 1);
+    END IF;
+    -- a duplicate, a retry, or an id that another source has used
+    FOREACH number IN ARRAY conflicts LOOP
+        IF NOT malote.admit(tokens ->> (number - 1)) THEN
+            RETURN false;
+        END IF;
+        ignored := set_config('malote_admission.current', '', true);
+    END LOOP;
+
+    -- the timeout and the lanes: as in admit, in the order of pin_lanes.sql
+    ignored := malote.limit_timeout('idle_in_transaction_session_timeout', admissions[1] ->> 'timeout_ms');
+    FOR admission IN
+        SELECT a FROM unnest(admissions) WITH ORDINALITY AS t (a, n)
+         WHERE EXISTS (SELECT FROM malote.lane) AND n <> ALL (conflicts)
+         ORDER BY (a ->> 'topic') COLLATE "C", (a ->> 'lane') COLLATE "C"
+    LOOP
+        PERFORM FROM malote.lane l
+         WHERE l.consumer = admission ->> 'consumer' AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane' FOR KEY SHARE;
+        IF FOUND THEN
+            PERFORM malote.enter_lane(admission);
+        END IF;
+    END LOOP;
+
+    -- see migration 35
+    IF has_flows THEN
+        PERFORM malote.end_flows(t.token)
+           FROM ROWS FROM (unnest(admissions), json_array_elements_text(tokens)) AS t (a, token) WHERE t.a ? 'flows';
+    END IF;
+
+    RETURN malote.store_batch(fields) IS NOT NULL;
+END
+$$;
+
+-- derived_id counts by cause, so the ids are those of single deliveries, in whichever order the positions are used.
+--
+-- The batch's admission remembers each type and topic that has passed publish_event and has no flows, with the topic to store.
+-- Further plain events of that type skip those checks.
+CREATE OR REPLACE FUNCTION malote.publish_for(
+    "position" integer, type text, payload bytea, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
+    due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
+) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    batch jsonb := nullif(current_setting('malote_admission.current', true), '');
+    size constant integer := (batch -> 'batch')::integer;
+    route constant text := ARRAY[type, topic];
+    is_plain constant boolean := num_nonnulls(headers, due_at, id) = 0;
+    fields text;
+    admission jsonb;
+    event_id uuid;
+    ignored text;
+BEGIN
+    IF size IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'publish_for() needs a batch',
+            HINT = 'Call begin_batch() first, in the same transaction, or use publish().';
+    ELSIF ($1 BETWEEN 1 AND size) IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('publish_for(): the position must be between 1 and %s', size);
+    END IF;
+    IF batch ? 'packed' THEN
+        batch := malote.store_batch(ARRAY(
+            SELECT malote.token_fields(unnest(string_to_array(current_setting('malote_admission.tokens'), ' ')))));
+    END IF;
+    fields := split_part(current_setting('malote_admission.batch_' || $1 % 16), E'\n', ($1 + 15) / 16);
+    -- the limits are those of publish_event
+    IF is_plain AND batch ? route AND malote.identifier_fault(key) IS NULL
+       AND octet_length(payload) < 900000 AND octet_length(type || key || fields) < 40000
+    THEN
+        admission := fields;
+        IF admission -> 'headers' ? 'correlationid' THEN
+            ignored := malote.check_payload(type, payload, 'application/json');
+            event_id := malote.derived_id(admission, json_build_array(coalesce(topic, type), type, key)::text);
+            INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
+            VALUES (event_id, type, batch ->> route, key, (admission ->> 'headers')::json, payload);
+            RETURN event_id;
+        END IF;
+    END IF;
+    ignored := set_config('malote_admission.current', fields, true);
+    event_id := malote.publish_event(type, payload, key, topic, headers, due_at, id);
+    IF is_plain AND NOT batch ? route AND getdatabaseencoding() = 'UTF8' AND NOT malote.may_have_flows(type) THEN
+        batch := batch || jsonb_build_object(route, coalesce(topic, nullif(malote.declared_topic(type, NULL), type)));
+    END IF;
+    ignored := set_config('malote_admission.current', batch::text, true);
+    RETURN event_id;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_for(
+    "position" integer, type text, payload text, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
+    due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
+) RETURNS uuid LANGUAGE sql VOLATILE AS $$
+    SELECT malote.publish_for(
+        $1, $2, CASE WHEN $6 IS NULL THEN pg_catalog.convert_to($3, 'UTF8') ELSE malote.checked_text($2, $3, $6) END, $4, $5, $6, $7, $8)
+$$;
+
+-- From current/store/public/publish.sql.
+-- Publishes an event in the caller's transaction, and returns its ID:
+--
+--   SELECT malote.publish('order.placed.v1', '{"order": "o1"}', key => 'o1')
+--
+-- The overloads accept the types that drivers send, and convert them for internal/publish_event.sql. The payload is stored as
+-- it is given.
+
+-- One overload for each combination of payload, key and headers. No call is ambiguous, because:
+--
+--   * an untyped payload or key resolves to text, which PostgreSQL prefers;
+--   * only a text key has a default;
+--   * the overloads for jsonb headers take the type as varchar, so untyped or omitted headers resolve to json.
+--
+-- There is no overload for text headers: untyped parameters would resolve to it, and break clients that bind a JSON value.
+-- Those that schedule have due_at fourth and the headers fifth, where an untyped argument never prefers them.
+DO $do$
+DECLARE
+    o record;
+BEGIN
+    FOR o IN
+        SELECT *
+          FROM (VALUES ('text', 'publish_payload($1, $2'),
+                       ('json', 'publish_bytes($1, pg_catalog.convert_to($2::text, ''UTF8'')'),
+                       ('jsonb', 'publish_bytes($1, pg_catalog.convert_to($2::text, ''UTF8'')'),
+                       ('bytea', 'publish_bytes($1, $2')) AS p (payload, call),
+               unnest('{text,uuid,numeric}'::text[]) AS key,
+               (VALUES ('text', 'json'), ('varchar', 'jsonb')) AS h (type, headers)
+    LOOP
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload %s, key %s %s, topic text DEFAULT NULL, headers %s DEFAULT '{}'
+            ) RETURNS uuid LANGUAGE sql VOLATILE AS $$SELECT malote.%s, $3::text, $4, $5::json)$$ $f$,
+            o.type, o.payload, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers, o.call);
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload %s, key %s, due_at timestamptz, headers %s DEFAULT '{}', topic text DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE AS $$SELECT malote.%s, $3::text, $6, $5::json, $4)$$ $f$,
+            o.type, o.payload, o.key, o.headers, o.call);
+    END LOOP;
+END
+$do$;
+
+-- The overloads with `id`. They take no call from those above:
+--
+--   * PostgreSQL prefers any of their payload types to anycompatible, also for an untyped argument;
+--   * the parameters have the order of those that schedule. With the topic fourth, six untyped arguments would be ambiguous.
+DO $do$
+DECLARE
+    o record;
+BEGIN
+    FOR o IN
+        SELECT * FROM unnest('{text,uuid,numeric}'::text[]) AS key, unnest('{text,uuid,numeric}'::text[]) AS id,
+                      (VALUES ('text', 'json'), ('varchar', 'jsonb')) AS h (type, headers)
+    LOOP
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload anycompatible, key %s %s, due_at timestamptz DEFAULT NULL, headers %s DEFAULT '{}',
+                topic text DEFAULT NULL, id %s DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE
+            AS 'SELECT malote.publish_payload($1, $2, $3::text, $6, $5::json, $4, $7::text)'$f$,
+            o.type, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers, o.id);
+    END LOOP;
+END
+$do$;
+
+-- The overloads with `record_headers`. A call without that argument fits them only if it fits one with `id` too. Its text `id` is
+-- preferred to their varchar, except for a varchar argument, with which both do the same.
+DO $do$
+DECLARE
+    o record;
+BEGIN
+    FOR o IN SELECT * FROM unnest('{text,uuid,numeric}'::text[]) AS key, (VALUES ('text', 'json'), ('varchar', 'jsonb')) AS h (type, headers)
+    LOOP
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload anycompatible, key %s %s, due_at timestamptz DEFAULT NULL, headers %s DEFAULT '{}',
+                topic text DEFAULT NULL, id varchar DEFAULT NULL, record_headers %4$s DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE
+            AS 'SELECT malote.publish_payload($1, $2, $3::text, $6, malote.add_record_headers($5::json, $8::json), $4, $7::text)'$f$,
+            o.type, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers);
+    END LOOP;
+END
+$do$;
+
 SET LOCAL check_function_bodies = DEFAULT;
 -- END GENERATED
 

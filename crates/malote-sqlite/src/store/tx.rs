@@ -60,7 +60,20 @@ impl Tx {
     /// # Errors
     /// When the event could never be delivered (too large, a NUL in its key), or the statement fails.
     pub async fn publish<E: Event>(&mut self, event: E) -> Result<Uuid, StoreError> {
-        let envelope = self.seal("publishing", &event)?;
+        self.publish_with_record_headers(event, &[]).await
+    }
+
+    /// Like [`publish`](Self::publish), with [headers that keep their exact names](Envelope::with_record_headers), such as `tenant-id`.
+    ///
+    /// # Errors
+    /// Also if a name is reserved.
+    pub async fn publish_with_record_headers<E: Event>(
+        &mut self,
+        event: E,
+        headers: &[(&str, &str)],
+    ) -> Result<Uuid, StoreError> {
+        let envelope = self.seal("publishing", &event)?.with_record_headers(headers);
+        let envelope = envelope.map_err(|invalid| unfit::<E>("publishing", invalid))?;
         let id = envelope.id;
         self.append(vec![envelope]).await?;
         Ok(id)
@@ -153,12 +166,7 @@ impl Tx {
     }
 
     fn seal<E: Event>(&self, doing: &str, event: &E) -> Result<Envelope, StoreError> {
-        let unfit = |unfit: InvalidEvent| StoreError {
-            doing: format!("{doing} {}", E::TYPE),
-            class: Class::Final,
-            source: unfit.into(),
-        };
-        Message::of(event).and_then(|message| self.sealer.seal(message)).map_err(unfit)
+        Message::of(event).and_then(|message| self.sealer.seal(message)).map_err(|invalid| unfit::<E>(doing, invalid))
     }
 
     /// Runs `work` under a savepoint. If it fails, only its own changes are rolled back. If the future is dropped
@@ -226,6 +234,10 @@ impl Tx {
     pub fn sealer(&mut self) -> &mut Sealer {
         &mut self.sealer
     }
+}
+
+fn unfit<E: Event>(doing: &str, invalid: InvalidEvent) -> StoreError {
+    StoreError { doing: format!("{doing} {}", E::TYPE), class: Class::Final, source: invalid.into() }
 }
 
 const COMMITTING: &str = "committing a transaction";

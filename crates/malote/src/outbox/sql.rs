@@ -67,6 +67,19 @@ impl OutboxSql {
         Ok(self.append(&self.origin.seal("publishing", &event)?))
     }
 
+    /// Like [`publish`](Self::publish), with [headers that keep their exact names](Envelope::with_record_headers), such as `tenant-id`.
+    ///
+    /// # Errors
+    /// Also if a name is reserved.
+    pub fn publish_with_record_headers<E: Event>(
+        &self,
+        event: E,
+        headers: &[(&str, &str)],
+    ) -> Result<Statement, StoreError> {
+        let envelope = self.origin.seal("publishing", &event)?.with_record_headers(headers);
+        Ok(self.append(&envelope.map_err(|invalid| super::unfit::<E>("publishing", invalid))?))
+    }
+
     /// Returns the statement that schedules the event, for after a delay or at a time by the database's clock.
     ///
     /// # Errors

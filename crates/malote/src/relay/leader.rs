@@ -6,6 +6,7 @@
 //! ```
 
 use super::{
+    formats::RelayFormats,
     Relay, RelayError,
     cursor::StoredCursor,
     dead_letters::DeadLetters,
@@ -61,11 +62,13 @@ impl<S: Store> Relay<S> {
         asked: Instant,
     ) -> Result<End, RelayError> {
         let (service, settings) = (&self.service, &self.service.settings);
+        let placements = self.position.internal().map(|store| store.placements());
         let context = SendContext {
             service: service.name.clone(),
             transport: service.transport.clone(),
             producer: producer.clone(),
-            placements: self.position.internal().map(|store| store.placements()),
+            formats: RelayFormats::new(service.formats.clone(), placements.clone()),
+            placements,
             deadline: settings.sending.deadline,
             counters: self.counters.clone(),
             traffic: service.traffic.clone(),

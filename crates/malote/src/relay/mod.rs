@@ -29,6 +29,7 @@ mod checkpoint;
 mod counters;
 mod cursor;
 mod dead_letters;
+mod formats;
 mod leader;
 mod notifications;
 mod poll_interval;

@@ -114,7 +114,7 @@ async fn send_until_failure(
             Ok(settled) => in_flight.push(settled),
             Err(error) => {
                 open = false;
-                failure.get_or_insert_with(|| Failure::from(error).to_string());
+                failure.get_or_insert_with(|| error.to_string());
             }
         }
     }
@@ -137,7 +137,7 @@ async fn publish_batch(
     publisher: &mut dyn Publisher,
     known_topics: &mut BTreeSet<String>,
     rows: Vec<Row>,
-) -> Result<BoxFuture<'static, BatchReport>, TransportError> {
+) -> Result<BoxFuture<'static, BatchReport>, Failure> {
     let system = context.transport.system();
     let count = rows.len();
     let (mut positions, mut spans) = (Vec::with_capacity(count), Vec::with_capacity(count));
@@ -151,6 +151,7 @@ async fn publish_batch(
             batch.push(envelope);
         }
     }
+    context.formats.add_headers(&mut batch).await?;
     // a topic that was deleted since the start is created again, as nothing else checks
     let may_create = |row: &&Envelope| context.declared.as_ref().is_none_or(|all| all.contains(&row.topic));
     let creating = ensure_topics(&*context.transport, batch.iter().filter(may_create), known_topics);

@@ -3,6 +3,7 @@
 //! A failure ends a sender's task and its publisher. After a backoff, a new one resends the rows that had no report.
 
 use super::counters::Counters;
+use super::formats::RelayFormats;
 use super::sender::{SenderEvent, SenderMessage, send_all};
 use crate::{routing::TrafficMeter, supervise::Heartbeat};
 use malote_core::{
@@ -26,6 +27,7 @@ pub(super) struct SendContext {
     pub producer: Option<Arc<dyn Producer>>,
     /// `None` for a store that is not part of malote.
     pub placements: Option<Arc<dyn Placements>>,
+    pub formats: RelayFormats,
     pub deadline: Duration,
     pub counters: Counters,
     pub traffic: Arc<TrafficMeter>,

@@ -1,4 +1,4 @@
-//! The formats of topics that other programs write.
+//! The formats of topics that other programs write or read.
 
 use super::Service;
 use crate::supervise::Ended;
@@ -6,14 +6,15 @@ use malote_core::{
     RecordFormat, ServiceStore, Store,
     inspect::ConsumerProcess,
     internal::{
-        formats::{processes_ignoring_formats, stored_formats},
+        formats::{RELAY, processes_ignoring_formats, stored_formats},
         operator::Operator,
     },
 };
 
-/// Topics that other programs write.
+/// Topics that other programs write or read.
 impl<S: Store> Service<S> {
-    /// Sets how the records of a topic are read, if they are not CloudEvents.
+    /// Sets how the records of a topic are read, if they are not CloudEvents. The service's own records on that topic get the headers
+    /// that the format names.
     ///
     /// ```no_run
     /// # use malote::{RecordFormat, Service, Store};
@@ -34,6 +35,17 @@ impl<S: ServiceStore> Service<S> {
     /// Stores the formats of the consumed topics. It does so once, so that a restart of the consumer does not undo a later deploy.
     pub(crate) async fn store_formats(&self) -> Ended {
         self.formats_stored.get_or_try_init(|| self.store_changed_formats()).await?;
+        Ok(())
+    }
+
+    /// Stores the formats for the relay, which may run in another process.
+    pub(crate) async fn store_relay_formats(&self) -> Ended {
+        let Some(operator) = self.store.internal().map(|store| Operator::new(store)) else { return Ok(()) };
+        let stored = stored_formats(&self.store, Some(RELAY)).await?;
+        for (topic, format) in self.formats.iter().filter(|(topic, format)| stored.get(*topic) != Some(format)) {
+            // it changes nothing if another process has just stored one
+            operator.save_format(RELAY, topic, format, stored.get(topic)).await?;
+        }
         Ok(())
     }
 

@@ -10,7 +10,7 @@ use crate::{
     output::CommandError,
     settings::relay::{KEEP, Settings},
 };
-use malote::{Health, Runtime, Service, ServiceStore, State, StoreError, Transport, sqlite::Sqlite};
+use malote::{Health, RecordFormat, Runtime, Service, ServiceStore, State, StoreError, Transport, sqlite::Sqlite};
 use malote_core::relay::{Ranges, Window};
 use std::{sync::Arc, time::Duration};
 
@@ -31,6 +31,8 @@ pub async fn service(
     let transport = &open.transport;
     #[cfg(not(files_only))]
     let budget = crate::settings::get()?.service(name).connections;
+    let topics = &crate::settings::get()?.topics;
+    let formats = &Vec::from_iter(topics.iter().map(|(name, topic)| (name.clone(), topic.record_format())));
     open_with_retry(&database(name), health, || async {
         let keep = settings.keep.unwrap_or(KEEP);
         match (url, &settings.table) {
@@ -39,7 +41,7 @@ pub async fn service(
                 if !Sqlite::holds_tables(path).await? {
                     return Err(OpenError::Permanent(format!("{path:?} has no malote tables; run `malote migrate`")));
                 }
-                outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, settings, transport, health).await
+                outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, settings, formats, transport, health).await
             }
             #[cfg(files_only)]
             (Url::Postgres(_), _) => Err(crate::connect::store::without_postgres().into()),
@@ -48,13 +50,14 @@ pub async fn service(
                 let timeout = clock::timeout(Duration::from_secs(5));
                 let configure = |builder| open.budget(builder, budget).keep_outbox(keep).acquire_timeout(timeout);
                 let Some(table) = table else {
-                    return outbox(name, server.connect(configure).await?, settings, transport, health).await;
+                    return outbox(name, server.connect(configure).await?, settings, formats, transport, health).await;
                 };
                 let store = server.connect_as_application(configure).await?;
                 // the runtime checks this for a service, but not for an adopted table
                 malote::Store::takes_writes(&store).await?;
                 let found = crate::connect::table::find(&store, server, table).await?;
                 let relay = crate::connect::table::relay(&store, &found, settings, transport.clone()).await?;
+                let relay = formats.iter().cloned().fold(relay, |relay, (topic, format)| relay.topic_format(topic, format));
                 tracing::info!(service = name, "publishes the rows of {table} to {}", transport.system());
                 let name = name.to_owned();
                 Ok(Box::new(move |runtime: Runtime| runtime.with_claim_relay(&name, relay)) as Mount)
@@ -68,6 +71,7 @@ async fn outbox<S: ServiceStore>(
     name: &str,
     store: S,
     settings: &Settings,
+    formats: &[(String, RecordFormat)],
     transport: &Arc<dyn Transport>,
     health: &Health,
 ) -> Result<Mount, OpenError> {
@@ -93,6 +97,7 @@ async fn outbox<S: ServiceStore>(
     let service = Service::new(&name, store, transport.clone()).only_relay();
     let service =
         settings.buffer_mib.map(|mib| usize::from(mib.get()) << 20).into_iter().fold(service, Service::buffer_bytes);
+    let service = formats.iter().cloned().fold(service, |service, (topic, format)| service.topic_format(topic, format));
     Ok(Box::new(move |runtime: Runtime| runtime.with(service)))
 }
 

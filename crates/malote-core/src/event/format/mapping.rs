@@ -88,6 +88,8 @@ impl RecordFormat {
         let (Some(id), false) = (id, is_of_saga) else { return Mapped::Unchanged };
         let mut mapped = Envelope { source: topic_source(&event.topic), ..event.clone() };
         mapped.id = wire::event_id(&id, &mapped.source);
+        // the record keeps them as they are
+        mapped.headers.retain(|(name, _)| name != wire::RECORD_HEADERS);
         match (&record.payload, &self.tombstones) {
             (None, Tombstones::Skip) => return Mapped::Skipped,
             (None, Tombstones::Deliver(kind)) => {

@@ -3,6 +3,7 @@
 //! A record is mapped once, when it is received, to a record in malote's own [wire format](super::wire). That one is parked or becomes
 //! a dead letter, so its identity never has to be computed again.
 
+mod headers;
 mod mapping;
 mod proposal;
 #[cfg(test)]
@@ -15,7 +16,7 @@ pub use proposal::propose;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
-/// How the records of a topic are read, if other programs write them.
+/// Where the records of a topic have their type and ID, if other programs write or read them.
 ///
 /// ```
 /// # use malote_core::RecordFormat;

@@ -1,6 +1,6 @@
 //! Builds an envelope from CloudEvents attributes, for both binary and structured mode.
 
-use super::{Malformed, key, time};
+use super::{Malformed, key, record_headers, time};
 use crate::event::{Envelope, RawRecord, TraceContext};
 use bytes::Bytes;
 use chrono::{DateTime, Utc};
@@ -92,14 +92,16 @@ impl<'r> RecordAttributes<'r> {
                 .map(|parent| TraceContext { parent, state: None }),
             hop: header("traceparent").map(|parent| TraceContext { parent, state: header("tracestate") }),
             sequence: self.parsed("sequence", |number| number.parse().ok()),
-            headers: self.rest(),
+            headers: self.rest(record),
             payload,
         })
     }
 
-    fn rest(self) -> Vec<(String, String)> {
+    fn rest(self, record: &RawRecord) -> Vec<(String, String)> {
         let text = |value: &[u8]| String::from_utf8_lossy(value).into_owned();
-        self.list.into_iter().map(|(name, value)| (name.into_owned(), text(&value))).collect()
+        let mut rest = Vec::from_iter(self.list.into_iter().map(|(name, value)| (name.into_owned(), text(&value))));
+        record_headers::read(record, &mut rest);
+        rest
     }
 }
 

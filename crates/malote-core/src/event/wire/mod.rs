@@ -13,6 +13,7 @@
 //! | trace of this hop | `traceparent`, `tracestate` |
 //! | media type of the payload | `content-type` |
 //! | id in an outbox table that malote took over | `id` |
+//! | [record headers](Envelope::record_headers) | their own names |
 //!
 //! Foreign records are read leniently: only specversion, id, source and type are required, and no other attribute can
 //! make an event invalid. Headers may also begin with `ce-`. A record without `ce_specversion` is read in structured
@@ -20,6 +21,7 @@
 
 mod attributes;
 mod key;
+pub(super) mod record_headers;
 mod structured;
 mod time;
 #[doc(hidden)]
@@ -28,6 +30,8 @@ mod write;
 
 pub(super) use attributes::event_id;
 pub(super) use key::text as key_text;
+#[doc(hidden)]
+pub use record_headers::RECORD_HEADERS;
 pub use time::read as time;
 pub use write::{OWN, encode, headers, record_key};
 

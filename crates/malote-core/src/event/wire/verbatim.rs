@@ -49,7 +49,7 @@ pub fn value(envelope: &Envelope) -> Option<&Bytes> {
 }
 
 /// The headers that keep their names.
-pub(super) fn headers(envelope: &Envelope) -> impl Iterator<Item = (&str, &str)> {
+pub(in crate::event) fn headers(envelope: &Envelope) -> impl Iterator<Item = (&str, &str)> {
     envelope.headers.iter().filter_map(|(name, value)| Some((name.strip_prefix(HEADER)?, value.as_str())))
 }
 

@@ -1,6 +1,6 @@
 //! Encodes envelopes as records, always in binary mode.
 
-use super::verbatim;
+use super::{RECORD_HEADERS, record_headers, verbatim};
 use crate::event::{Envelope, RawRecord};
 use bytes::Bytes;
 use chrono::SecondsFormat;
@@ -79,6 +79,9 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
             put(name, value);
         }
     }
+    for (name, value) in envelope.record_headers().iter().filter(|(name, _)| !record_headers::is_reserved(name)) {
+        put(name, value);
+    }
     // an adopted row's own id, under the name that Debezium's readers expect; the event's id is `ce_id`
     if let Some((_, id)) = envelope.headers.iter().find(|(name, _)| name == "id") {
         put("id", id);
@@ -94,6 +97,6 @@ fn hyphenated<'b>(id: &Uuid, buffer: &'b mut [u8]) -> &'b str {
 fn header(name: &str) -> Option<String> {
     let fitting = name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase());
     let header: String = "ce_".chars().chain(fitting).collect();
-    // the data and its media type are not attributes
-    (!matches!(&*header, "ce_" | "ce_data" | "ce_datacontenttype")).then_some(header)
+    // these are not attributes of a record
+    (!matches!(&header["ce_".len()..], "" | "data" | "datacontenttype" | RECORD_HEADERS)).then_some(header)
 }

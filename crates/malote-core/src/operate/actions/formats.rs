@@ -4,12 +4,12 @@ use super::Operator;
 use crate::{
     event::{
         RecordFormat, RecordOffset,
-        format::{Formats, propose},
+        format::propose,
     },
     port::{Columns, FromRow, StoreError, Unreadable},
     store::{
         Query,
-        executor::RowSink,
+        formats::stored_formats,
         inspect::{Inspect, Letter, Status},
     },
 };
@@ -51,27 +51,6 @@ struct NamedLetter {
 impl FromRow for NamedLetter {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
         Ok(Self { id: row.get("id")?, place: RecordOffset::from_name(&row.get::<String>("what")?) })
-    }
-}
-
-impl RowSink for Formats {
-    fn accept(&mut self, row: &dyn Columns) -> Result<(), Unreadable> {
-        self.insert(row.get("topic")?, row.json("format")?);
-        Ok(())
-    }
-}
-
-/// Returns a consumer's formats, or one for each topic that any consumer in the database has a format for. There are none if the
-/// database has not been migrated to a version with them, or is not one of malote's stores.
-pub async fn stored_formats(store: &dyn Inspect, consumer: Option<&str>) -> Result<Formats, StoreError> {
-    let (mut formats, list) = (Formats::new(), Query::new("list_topic_formats").bind(consumer.map(str::to_owned)));
-    let Some(internal) = store.internal() else { return Ok(formats) };
-    match internal.run_query("reading the topics' formats", list, &mut formats).await {
-        Ok(()) => Ok(formats),
-        Err(error) => match store.tables().await {
-            Ok((version, known)) if version < known => Ok(Formats::new()),
-            _ => Err(error),
-        },
     }
 }
 

@@ -29,7 +29,7 @@ mod signals;
 
 pub use action::Action;
 pub use batch::{BATCH, Extent, Span};
-pub use formats::{UnreadableLetters, stored_formats};
+pub use formats::UnreadableLetters;
 pub use give_up::{SKIP_OUTCOME, SkipEnd, UnhandledLetters};
 pub use inspect::prelude;
 pub use key_order::KeyOrder;

@@ -29,8 +29,8 @@ use crate::{SystemClock, identity::Subject, supervise::Heartbeat};
 use leader_record::LeaderRecord;
 use losses::Losses;
 use malote_core::{
-    ClaimExclusions, ClaimSource, DeadLetter, Envelope, Failure, ReadRow, Report, StoreError, Transport,
-    internal::UnmarkedRows, retry::Backoff,
+    ClaimExclusions, ClaimSource, DeadLetter, Envelope, Failure, ReadRow, RecordFormat, Report, StoreError, Transport,
+    internal::{UnmarkedRows, formats::Formats}, retry::Backoff,
 };
 use producers::Producers;
 use refused::{AfterRefusal, RefusedRows};
@@ -52,6 +52,7 @@ pub struct AdoptedRelay<C: ClaimSource> {
     backoff: Backoff,
     refused: Option<(Backoff, u32)>,
     deadline: Duration,
+    formats: Formats,
 }
 
 /// The result of one poll of the table.
@@ -75,6 +76,7 @@ impl<C: ClaimSource> AdoptedRelay<C> {
             backoff: Backoff::default(),
             refused: None,
             deadline: Duration::from_secs(60),
+            formats: Formats::new(),
         }
     }
 
@@ -104,6 +106,12 @@ impl<C: ClaimSource> AdoptedRelay<C> {
     /// transport's own timeout. Defaults to 60 s.
     pub fn answered_within(mut self, deadline: Duration) -> Self {
         self.deadline = deadline;
+        self
+    }
+
+    /// Adds the headers that this format names to the records of a topic, unless a row has them already.
+    pub fn topic_format(mut self, topic: impl Into<String>, format: RecordFormat) -> Self {
+        self.formats.insert(topic.into(), format);
         self
     }
 

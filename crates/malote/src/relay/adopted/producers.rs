@@ -12,11 +12,11 @@
 //! A slow send that fails may have been too large for the broker's quota, and would fail again in the same way. So the topic
 //! gets fewer rows at a time, until its sends are quick again.
 
-use super::{AdoptedRelay, Counters};
+use super::{super::formats::RelayFormats, AdoptedRelay, Counters};
 use crate::telemetry::metrics::messaging;
 use futures::{FutureExt as _, StreamExt as _, future::RemoteHandle, stream::FuturesUnordered};
 use malote_core::{
-    ClaimSource, ClaimedRow, Envelope, Failure, Publisher, ReadRow, Report, Transport, TransportError,
+    ClaimSource, ClaimedRow, Envelope, Failure, Publisher, ReadRow, Report, Transport,
     internal::Placements, retry::Backoff,
 };
 use std::{
@@ -59,6 +59,7 @@ pub(super) struct Producers {
 struct SendContext {
     transport: Arc<dyn Transport>,
     placements: Option<Arc<dyn Placements>>,
+    formats: RelayFormats,
     /// The timeout for the transport's reports.
     deadline: Duration,
     counters: Counters,
@@ -83,6 +84,7 @@ impl Producers {
             context: Arc::new(SendContext {
                 transport: relay.transport.clone(),
                 placements: relay.source.placements(),
+                formats: RelayFormats::new(relay.formats.clone(), relay.source.placements()),
                 deadline: relay.deadline,
                 counters,
             }),
@@ -198,7 +200,7 @@ impl Producers {
             let (count, deadline) = (batch.len(), context.deadline);
             let (mut reports, why) = match timeout(deadline, context.send(&producer, unknown_topic, batch)).await {
                 Ok(Ok(reports)) => (reports, "the transport sent no report".to_owned()),
-                Ok(Err(error)) => (Vec::new(), Failure::from(error).to_string()),
+                Ok(Err(error)) => (Vec::new(), error.to_string()),
                 Err(_) => (Vec::new(), format!("no answer from the transport for {deadline:?}")),
             };
             reports.resize(count, Report::Unknown(why));
@@ -249,8 +251,9 @@ impl SendContext {
         &self,
         producer: &Producer,
         unknown_topic: Option<String>,
-        batch: Vec<Envelope>,
-    ) -> Result<Vec<Report>, TransportError> {
+        mut batch: Vec<Envelope>,
+    ) -> Result<Vec<Report>, Failure> {
+        self.formats.add_headers(&mut batch).await?;
         if let Some(topic) = &unknown_topic {
             self.transport.ensure(slice::from_ref(topic)).await?;
         }

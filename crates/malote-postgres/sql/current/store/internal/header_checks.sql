@@ -90,3 +90,25 @@ BEGIN
     END IF;
 END
 $$;
+
+-- Raises an error for what malote-core's wire/record_headers.rs refuses.
+CREATE OR REPLACE FUNCTION malote.check_record_headers(headers json) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    header record;
+BEGIN
+    IF json_typeof(headers) <> 'object' THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('the record headers are a JSON %s, not an object', json_typeof(headers)),
+            HINT = 'If they are a string, they may have been encoded twice.';
+    END IF;
+    FOR header IN SELECT h.key AS name, json_typeof(h.value) AS kind FROM json_each(headers) h WHERE json_typeof(h.value) <> 'null' LOOP
+        IF lower(header.name COLLATE "C") ~ '^(ce[-_]|malote-)|^(content-type|traceparent|tracestate|)$' THEN
+            RAISE invalid_parameter_value USING MESSAGE = format('the name "%s" of a record header is reserved', header.name),
+                HINT = 'Pass CloudEvents attributes, the content type and the trace as headers, or choose another name.';
+        ELSIF header.kind <> 'string' THEN
+            RAISE invalid_parameter_value USING MESSAGE = format('record header "%s" is a JSON %s', header.name, header.kind),
+                HINT = 'Pass a string.';
+        END IF;
+    END LOOP;
+END
+$$;

@@ -26,6 +26,16 @@ BEGIN
 END
 $$;
 
+-- Turns the argument `record_headers` into the attribute that carries them; see malote-core's wire/record_headers.rs.
+CREATE OR REPLACE FUNCTION malote.add_record_headers(headers json, record_headers json) RETURNS json
+LANGUAGE sql STABLE AS $$
+    SELECT CASE
+        -- publish_event refuses headers that are no object
+        WHEN record_headers IS NULL OR json_typeof(headers) NOT IN ('object', 'null') THEN headers
+        ELSE concat(CASE WHEN strpos(headers::text, '"') > 0 THEN left(rtrim(headers::text, E' \t\r\n'), -1) || ',' ELSE '{' END,
+                    '"maloterecordheaders":', record_headers, '}')::json END
+$$;
+
 -- Adds the attributes of an admission that the headers lack.
 CREATE OR REPLACE FUNCTION malote.inherit_headers(headers json, admission jsonb) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
@@ -79,6 +89,8 @@ BEGIN
                 PERFORM malote.report_mistake(type, format('header "%s" %s, and is not used as the id', header.name, fault),
                     'Pass it as a plain string, or null for a generated id.');
             END IF;
+        ELSIF header.name = 'maloterecordheaders' THEN
+            ignored := malote.check_record_headers(header.value);
         -- the caller cannot correct what it inherits
         ELSIF header.text IS DISTINCT FROM inherited ->> header.name AND NOT malote.is_plain_header(header.name, attribute, header.value::text) THEN
             ignored := malote.check_header(type, key, headers, header.name, header.value);

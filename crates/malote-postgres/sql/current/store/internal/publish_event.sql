@@ -131,16 +131,27 @@ $$;
 CREATE OR REPLACE FUNCTION malote.publish_bytes(type text, payload bytea, key text, topic text, headers json, due_at timestamptz DEFAULT NULL)
 RETURNS uuid LANGUAGE plpgsql VOLATILE AS 'BEGIN RETURN malote.publish_event($1, $2, $3, $4, $5, $6, NULL); END';
 
--- Converts the payload for publish_event. In bytea, a replacement character may be data; in text, it shows that bytes were lost.
-CREATE OR REPLACE FUNCTION malote.publish_payload(
-    type text, payload text, key text, topic text, headers json, due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
-) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+-- Converts a text payload that has headers. In bytea, a replacement character may be data; in text, it shows that bytes were lost.
+CREATE OR REPLACE FUNCTION malote.checked_text(type text, payload text, headers json) RETURNS bytea
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF strpos(headers::text, '"datacontenttype"') > 0 THEN
         IF malote.is_binary(headers ->> 'datacontenttype') AND position(decode('efbfbd', 'hex') IN convert_to(payload, 'UTF8')) > 0 THEN
             PERFORM malote.report_mistake(type, 'the payload looks like bytes that were damaged by a conversion to text',
                 'Pass the bytes themselves, and cast the parameter to bytea.');
         END IF;
+    END IF;
+    RETURN convert_to(payload, 'UTF8');
+END
+$$;
+
+-- Converts the payload for publish_event.
+CREATE OR REPLACE FUNCTION malote.publish_payload(
+    type text, payload text, key text, topic text, headers json, due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
+) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF strpos(headers::text, '"datacontenttype"') > 0 THEN
+        RETURN malote.publish_event(type, malote.checked_text(type, payload, headers), key, topic, headers, due_at, id);
     END IF;
     RETURN malote.publish_event(type, convert_to(payload, 'UTF8'), key, topic, headers, due_at, id);
 END

@@ -96,7 +96,7 @@ $$;
 -- The batch's admission remembers each type and topic that has passed publish_event and has no flows, with the topic to store.
 -- Further plain events of that type skip those checks.
 CREATE OR REPLACE FUNCTION malote.publish_for(
-    "position" integer, type text, payload text, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
+    "position" integer, type text, payload bytea, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
     due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
 ) RETURNS uuid LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -126,19 +126,27 @@ BEGIN
     THEN
         admission := fields;
         IF admission -> 'headers' ? 'correlationid' THEN
-            ignored := malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
+            ignored := malote.check_payload(type, payload, 'application/json');
             event_id := malote.derived_id(admission, json_build_array(coalesce(topic, type), type, key)::text);
             INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
-            VALUES (event_id, type, batch ->> route, key, (admission ->> 'headers')::json, convert_to(payload, 'UTF8'));
+            VALUES (event_id, type, batch ->> route, key, (admission ->> 'headers')::json, payload);
             RETURN event_id;
         END IF;
     END IF;
     ignored := set_config('malote_admission.current', fields, true);
-    event_id := malote.publish_payload(type, payload, key, topic, headers, due_at, id);
+    event_id := malote.publish_event(type, payload, key, topic, headers, due_at, id);
     IF is_plain AND NOT batch ? route AND getdatabaseencoding() = 'UTF8' AND NOT malote.may_have_flows(type) THEN
         batch := batch || jsonb_build_object(route, coalesce(topic, nullif(malote.declared_topic(type, NULL), type)));
     END IF;
     ignored := set_config('malote_admission.current', batch::text, true);
     RETURN event_id;
 END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.publish_for(
+    "position" integer, type text, payload text, key text DEFAULT NULL, topic text DEFAULT NULL, headers json DEFAULT NULL,
+    due_at timestamptz DEFAULT NULL, id text DEFAULT NULL
+) RETURNS uuid LANGUAGE sql VOLATILE AS $$
+    SELECT malote.publish_for(
+        $1, $2, CASE WHEN $6 IS NULL THEN pg_catalog.convert_to($3, 'UTF8') ELSE malote.checked_text($2, $3, $6) END, $4, $5, $6, $7, $8)
 $$;

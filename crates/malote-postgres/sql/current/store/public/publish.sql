@@ -62,3 +62,22 @@ BEGIN
     END LOOP;
 END
 $do$;
+
+-- The overloads with `record_headers`. A call without that argument fits them only if it fits one with `id` too. Its text `id` is
+-- preferred to their varchar, except for a varchar argument, with which both do the same.
+DO $do$
+DECLARE
+    o record;
+BEGIN
+    FOR o IN SELECT * FROM unnest('{text,uuid,numeric}'::text[]) AS key, (VALUES ('text', 'json'), ('varchar', 'jsonb')) AS h (type, headers)
+    LOOP
+        EXECUTE format(
+            $f$CREATE OR REPLACE FUNCTION malote.publish(
+                type %s, payload anycompatible, key %s %s, due_at timestamptz DEFAULT NULL, headers %s DEFAULT '{}',
+                topic text DEFAULT NULL, id varchar DEFAULT NULL, record_headers %4$s DEFAULT NULL
+            ) RETURNS uuid LANGUAGE sql VOLATILE
+            AS 'SELECT malote.publish_payload($1, $2, $3::text, $6, malote.add_record_headers($5::json, $8::json), $4, $7::text)'$f$,
+            o.type, o.key, CASE o.key WHEN 'text' THEN 'DEFAULT NULL' END, o.headers);
+    END LOOP;
+END
+$do$;

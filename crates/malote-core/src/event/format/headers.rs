@@ -1,0 +1,41 @@
+//! Adds the headers that a format names to malote's own records, for the other programs that read the topic.
+
+use super::{Location, RecordFormat, TypeSource};
+use crate::event::{
+    Envelope,
+    wire::{record_headers, verbatim},
+};
+
+impl RecordFormat {
+    /// Gives an event the format's headers for its ID and type.
+    ///
+    /// They replace record headers of the same name, which a handler may have passed on from another event. A row of an adopted table
+    /// keeps its own, because its previous relay sent those.
+    #[doc(hidden)]
+    pub fn add_headers(&self, event: &mut Envelope) {
+        let row_id = event.headers.iter().find(|(name, _)| name == "id").map(|(_, id)| id.clone());
+        let id = match &self.id {
+            // the wire format writes a row's ID under that name
+            Some(Location::Header(name)) if name == "id" && row_id.is_some() => None,
+            Some(Location::Header(name)) => Some((name, row_id.unwrap_or_else(|| event.id.to_string()))),
+            _ => None,
+        };
+        let kind = match &self.kind {
+            TypeSource::At(Location::Header(name)) => Some((name, self.foreign_type(&event.kind).to_owned())),
+            _ => None,
+        };
+        let mut headers = event.record_headers();
+        for (name, value) in id.into_iter().chain(kind) {
+            if !verbatim::headers(event).any(|(own, _)| own.eq_ignore_ascii_case(name)) {
+                headers.retain(|given, _| !given.eq_ignore_ascii_case(name));
+                headers.insert(name.clone(), value);
+            }
+        }
+        record_headers::set(&mut event.headers, &headers);
+    }
+
+    /// The name that other programs have for a type; the first, if they have several.
+    fn foreign_type<'n>(&'n self, kind: &'n str) -> &'n str {
+        self.types.iter().find(|(_, mapped)| *mapped == kind).map_or(kind, |(name, _)| name)
+    }
+}
