@@ -53,6 +53,7 @@ use malote_core::{
         positions::GroupAdmin,
     },
 };
+use std::collections::BTreeMap;
 use std::sync::{
     Arc, Mutex, MutexGuard, PoisonError,
     atomic::{AtomicU64, AtomicUsize},
@@ -123,6 +124,13 @@ impl Transport for Kafka {
 
     fn ensure<'a>(&'a self, topics: &'a [String]) -> BoxFuture<'a, Result<(), TransportError>> {
         Box::pin(self.shared.topics.ensure(topics))
+    }
+
+    fn unreadable<'a>(
+        &'a self,
+        topics: &'a [String],
+    ) -> BoxFuture<'a, Result<BTreeMap<String, String>, TransportError>> {
+        Box::pin(self.shared.topics.unreadable(topics))
     }
 
     fn keeps<'a>(&'a self, topics: &'a [String]) -> BoxFuture<'a, Result<TopicRetention, TransportError>> {

@@ -139,7 +139,6 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         // a handler may use its whole deadline, and so may the commit after it
         let limit = settings.retention.lag.saturating_add(self.service.longest() * 2);
         let limit = |unread: &[PartitionLag]| limit.saturating_add(self.effect_queue_time(unread));
-        let topics = self.service.topology().topics();
         let (shortest, longest) = (settings.timing.backlog_poll / INTERVAL_RANGE, settings.timing.backlog_poll);
         let every = (limit(&[]) / 4).clamp(shortest, longest);
         let (mut heads, mut was_unavailable, mut last_check) = (PartitionHeads::new(), false, Instant::now());
@@ -147,6 +146,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         // a killed process may have left any value in the store
         let mut last_backlog = u64::MAX;
         while !self.stop.is_cancelled() {
+            let topics = self.service.readable_topics();
             let query = with_heartbeat(Box::pin(self.measure(&topics, &heads)), &heartbeat);
             let Some(result) = self.stop.run_until_cancelled(query).await else { return };
             match &result {

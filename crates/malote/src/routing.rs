@@ -13,6 +13,7 @@ use malote_core::{
     topology::ServiceTopology,
 };
 use std::{
+    collections::BTreeSet,
     sync::{
         Arc, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicI64, Ordering::Relaxed},
@@ -60,6 +61,11 @@ impl TrafficMeter {
                 _ => {}
             }
         }
+    }
+
+    /// The topics on which this process has counted such an event.
+    pub(crate) fn topics(&self, activity: Activity) -> BTreeSet<String> {
+        self.counter().topics(activity).cloned().collect()
     }
 
     /// The rows up to this position were counted before. Counting them again would revive a repaired routing mistake.

@@ -61,6 +61,7 @@ pub struct Service<S: Store> {
     /// The partitions that an open transaction has blocked for too long.
     pub(crate) blocked_partitions: std::sync::Mutex<Vec<malote_core::PartitionLag>>,
     /// As they are set in this process. The consumer uses the stored ones.
+    pub(crate) unreadable_topics: crate::consumer::UnreadableTopics,
     pub(crate) formats: malote_core::internal::formats::Formats,
     formats_stored: tokio::sync::OnceCell<()>,
     pub(crate) positions: positions::PositionSettings,
@@ -143,6 +144,7 @@ impl<S: Store> Service<S> {
             saga_marks: Vec::new(),
             reached_limits: Default::default(),
             blocked_partitions: Default::default(),
+            unreadable_topics: Default::default(),
             formats: Default::default(),
             formats_stored: Default::default(),
             positions: Default::default(),

@@ -303,7 +303,6 @@ async fn store_formats<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Hea
 }
 
 async fn consume<S: ServiceStore>(engine: Arc<Engine<S>>, heartbeat: Heartbeat) -> Ended {
-    ensure(engine.service(), engine.service().topology().topics(), &heartbeat).await?;
     Consumer::new(engine, Origin::Transport, heartbeat).consume().await
 }
 

@@ -25,7 +25,6 @@ const MAX_BATCH: u32 = 500;
 /// Fires one service's timers in one process.
 pub(crate) struct TimerTask<S: Store> {
     service: Arc<Service<S>>,
-    topics: Vec<String>,
     heartbeat: Heartbeat,
     idle_poll: Duration,
     /// The poll interval while a due envelope is held back.
@@ -34,9 +33,8 @@ pub(crate) struct TimerTask<S: Store> {
 
 impl<S: ServiceStore> TimerTask<S> {
     pub(crate) fn new(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Self {
-        let topics = if service.routes.is_empty() { Vec::new() } else { service.topology().topics() };
         let idle_poll = service.settings.timing.timer_poll;
-        Self { service, topics, heartbeat, idle_poll, held_poll: idle_poll / 5 }
+        Self { service, heartbeat, idle_poll, held_poll: idle_poll / 5 }
     }
 
     /// Runs until stopped. Its state survives store errors, each of which would otherwise postpone all deadlines again.
@@ -67,9 +65,10 @@ impl<S: ServiceStore> TimerTask<S> {
         let lag_query = async {
             match schedule.due {
                 0 => Ok(None),
-                _ if self.topics.is_empty() => Ok(None),
+                _ if self.service.routes.is_empty() => Ok(None),
                 _ => {
-                    let lag_query = self.service.transport.unread(&self.service.name, &self.topics);
+                    let topics = self.service.readable_topics();
+                    let lag_query = self.service.transport.unread(&self.service.name, &topics);
                     backlog::with_heartbeat(lag_query, || self.heartbeat.advanced()).await
                 }
             }
@@ -87,7 +86,8 @@ impl<S: ServiceStore> TimerTask<S> {
             return Ok(schedule.next.unwrap_or(longest).max(Duration::from_millis(1)).min(longest));
         }
         // unknown lag does not delay timers
-        let unread = unread.ok().flatten().unwrap_or_default();
+        let mut unread = unread.ok().flatten().unwrap_or_default();
+        unread.extend(self.service.unreadable_topics.assumed_lag());
         match deadlines.firing(at, &schedule, &unread) {
             Some(firing) => self.fire(firing).await,
             None => Ok(self.held_poll),

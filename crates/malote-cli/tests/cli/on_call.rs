@@ -5,12 +5,13 @@ use crate::common::{
     *,
 };
 use chrono::{DateTime, TimeDelta, Utc};
-use malote::{Event as _, Failure, Runtime};
+use malote::{Event as _, Failure, Message, Runtime, Transaction as _};
 use serde_json::{Value, json};
 use std::{
     io::{BufRead as _, BufReader},
     process::Stdio,
     sync::atomic::{AtomicU32, Ordering},
+    time::Duration,
 };
 use uuid::Uuid;
 
@@ -22,6 +23,7 @@ on_each_store!(
     lists_begin_with_what_is_unfinished,
     the_process_that_leads_is_named,
     acts_are_found_by_key_and_actor_and_time,
+    a_service_is_drained_only_without_unsent_scheduled_parked_or_dead_messages,
 );
 
 const WHY: &str = "--reason 'they say it is back' --yes";
@@ -223,4 +225,34 @@ async fn acts_are_found_by_key_and_actor_and_time<S: TestStore>(cli: Cli, ledger
     }
     let text = cli.text("audit");
     assert!(!text.contains("maria-1") && text.contains(&format!("(consumer ledger, {event}): parked")), "{text}");
+}
+
+async fn a_service_is_drained_only_without_unsent_scheduled_parked_or_dead_messages<S: TestStore>(
+    cli: Cli,
+    ledger: Ledger<S>,
+) {
+    let mut tx = malote::Outbox::new("ledger", ledger.store.clone()).begin().await.expect("it begins");
+    let later = tx.sealer().seal(Message::of(&moved("later", 0)).expect("JSON")).expect("it fits");
+    let scheduled = later.id;
+    tx.schedule(Duration::from_secs(3600).into(), later).await.expect("it is scheduled");
+    tx.commit().await.expect("it commits");
+    ledger.publish(&[moved("a", 1)]).await;
+    cli.complains(1, "status --drained", &["is not drained: 1 unsent event, 1 scheduled message\n"]);
+
+    ledger.books.fail(|_| true, no_such_account);
+    let running = ledger.start(attempts(9)).await;
+    cli.until_rows("dead list", 1).await;
+    ledger.books.fail(|_| true, bank_is_away);
+    ledger.publish(&[moved("b", 2)]).await;
+    cli.until_rows("parked", 1).await;
+    cli.complains(1, "status --drained", &["1 scheduled message, 1 parked message, 1 dead letter\n"]);
+
+    ledger.books.mend();
+    cli.text(&format!("retry --key b --wait {WHY}"));
+    cli.text(&format!("dead redrive --key a --wait {WHY}"));
+    let mut tx = malote::Outbox::new("ledger", ledger.store.clone()).begin().await.expect("it begins");
+    assert!(tx.cancel(scheduled).await.expect("it is cancelled"));
+    tx.commit().await.expect("it commits");
+    running.stop().await;
+    cli.complains(0, "status --drained", &["is drained\n"]);
 }

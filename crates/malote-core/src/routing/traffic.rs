@@ -120,6 +120,11 @@ pub enum Novelty {
 }
 
 impl TrafficCounter {
+    /// The topics on which it has counted such an event.
+    pub fn topics(&self, activity: Activity) -> impl Iterator<Item = &String> {
+        self.0.get(&activity).into_iter().flat_map(|counts| counts.by_topic.keys())
+    }
+
     /// Counts an event. Allocates only for a new type.
     pub fn add(&mut self, activity: Activity, topic: &str, kind: &str, now: Instant) -> Option<Novelty> {
         let counts = self.0.entry(activity).or_default();

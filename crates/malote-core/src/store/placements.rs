@@ -3,10 +3,10 @@
 use super::{Evidence, Query, executor::Executor, inspect::Inspect};
 use crate::{
     event::format::Formats,
-    store::formats::{RELAY, stored_formats},
     finding::Kind,
     port::{Columns, InspectFuture, Unreadable},
     store::executor::RowSink,
+    store::formats::{RELAY, stored_formats},
     transport::{Placements, StoredPlacement, StoredPlacements},
 };
 use std::sync::Arc;

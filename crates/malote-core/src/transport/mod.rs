@@ -20,7 +20,7 @@ use crate::{
     finding::doctor::Finding,
     port::{BoxFuture, TransportError},
 };
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 /// Carries envelopes: at least once, in order per (topic, key).
 pub trait Transport: Send + Sync + 'static {
@@ -30,6 +30,16 @@ pub trait Transport: Send + Sync + 'static {
     /// Creates the missing topics with the configured partition count, and never changes an existing one. A topic that
     /// cannot be created is an error, and does not keep the others from being created.
     fn ensure<'a>(&'a self, topics: &'a [String]) -> BoxFuture<'a, Result<(), TransportError>>;
+
+    /// Like [`ensure`](Self::ensure), for a consumer that has failed to create or to read its topics. Returns each topic that is
+    /// certainly missing or forbidden, with the reason.
+    #[doc(hidden)]
+    fn unreadable<'a>(
+        &'a self,
+        _topics: &'a [String],
+    ) -> BoxFuture<'a, Result<BTreeMap<String, String>, TransportError>> {
+        Box::pin(std::future::ready(Ok(BTreeMap::new())))
+    }
 
     /// Returns the longest retention among the topics, which bounds how late a record can be redelivered. Topics
     /// that are kept for ever count only if all are.

@@ -4,6 +4,7 @@
 mod laws;
 mod others;
 mod own;
+mod record_headers;
 mod schema_registry;
 
 use bytes::Bytes;

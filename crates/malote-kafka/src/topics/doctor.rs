@@ -3,7 +3,6 @@
 use super::{
     COMPACTED, Layout, Topics, UNREPLICATED,
     placement::{Decision, decide, how_to_choose, outgrown, undecided},
-    probe::{self, Probe},
     retention::Settings,
 };
 use malote_core::{
@@ -67,11 +66,9 @@ impl Topics {
     }
 
     async fn check_read(&self, topic: &str) -> Result<Option<Verdict>, TransportError> {
-        let topic = topic.to_owned();
-        let fetch = move |probe: &Probe| probe.tail(&topic, &probe.bounds(&topic, 1)?, 0, |_| None::<()>);
-        Ok(match self.probe(probe::GROUP, fetch).await? {
-            Ok(Some(_)) => None,
-            Ok(None) => Some((Fault, "cannot be consumed; grant Read".into())),
+        Ok(match self.may_read(topic).await? {
+            Ok(true) => None,
+            Ok(false) => Some((Fault, "cannot be consumed; grant Read".into())),
             Err(error) => Some((Warning, format!("unknown whether it can be consumed: {error}"))),
         })
     }

@@ -16,7 +16,7 @@ use crate::{
     lock,
     log::LoggingContext,
 };
-use malote_core::TransportError;
+use malote_core::{TransportError, chain};
 use rdkafka::{
     admin::{AdminClient, AdminOptions, NewTopic, TopicReplication},
     error::{KafkaError, RDKafkaErrorCode as Code},
@@ -135,13 +135,30 @@ impl Topics {
 
     /// Creates what is missing and waits until the brokers show it. A topic that fails does not stop the others.
     pub(crate) async fn ensure(&self, topics: &[String]) -> Result<(), TransportError> {
+        self.ensure_each(topics).await?.into_values().next().map_or(Ok(()), Err)
+    }
+
+    /// See [`Transport::unreadable`](malote_core::Transport::unreadable).
+    pub(crate) async fn unreadable(&self, topics: &[String]) -> Result<BTreeMap<String, String>, TransportError> {
+        let failed = self.ensure_each(topics).await?;
+        let mut unreadable = BTreeMap::from_iter(failed.into_iter().map(|(topic, error)| (topic, chain(&error))));
+        for topic in topics {
+            if !unreadable.contains_key(topic) && self.may_read(topic).await?.is_ok_and(|may| !may) {
+                unreadable.insert(topic.clone(), "access denied; grant Read".into());
+            }
+        }
+        Ok(unreadable)
+    }
+
+    /// Returns the topics that could not be created.
+    async fn ensure_each(&self, topics: &[String]) -> Result<BTreeMap<String, TransportError>, TransportError> {
         let (deadline, mut failed) = (Instant::now() + CREATION_TIMEOUT, BTreeMap::new());
         loop {
             let layouts = self.layouts().await?;
             let mut pending = self.note_ready(topics, &layouts);
             pending.retain(|topic| !failed.contains_key(topic));
             if pending.is_empty() {
-                return failed.into_values().next().map_or(Ok(()), Err);
+                return Ok(failed);
             }
             if Instant::now() > deadline {
                 let doing = format!("waiting for the topics {pending:?}");

@@ -64,6 +64,13 @@ impl Topics {
         answer.await.map_err(|e| TransportError::transient(doing, e))?.map_err(|e| TransportError::transient(doing, e))
     }
 
+    /// Whether a topic that is listed may be read. The right `Write` lists it too.
+    pub(super) async fn may_read(&self, topic: &str) -> Result<KafkaResult<bool>, TransportError> {
+        let topic = topic.to_owned();
+        let fetch = move |probe: &Probe| probe.tail(&topic, &probe.bounds(&topic, 1)?, 0, |_| None::<()>);
+        Ok(self.probe(GROUP, fetch).await?.map(|records| records.is_some()))
+    }
+
     /// See [`GroupAdmin::scan`](malote_core::internal::positions::GroupAdmin::scan).
     pub(crate) async fn scan(
         &self,

@@ -3,12 +3,8 @@
 use crate::{common::*, partition_counts::grow, relay::Relay};
 use malote_core::{TopicRetention, Transport, inspect::Severity};
 use malote_kafka::Kafka;
-use malote_testkit::servers;
-use std::{
-    io::{Read, Write},
-    net::TcpStream,
-    time::Duration,
-};
+use malote_testkit::servers::{self, acls::*};
+use std::time::Duration;
 
 /// The broker is frozen for longer than the delivery limit and thawed, in a loop, under load. Whatever
 /// has no report is sent again by a new publisher: the set on the topic is the set sent, and the order
@@ -52,37 +48,10 @@ async fn frozen_brokers_leave_no_gap() {
     }
 }
 
-// The protocol's codes for resources, operations and permissions.
-const TOPIC: u8 = 2;
-const GROUP: u8 = 3;
-const CLUSTER: u8 = 4;
-const ALL: u8 = 2;
-const READ: u8 = 3;
-const WRITE: u8 = 4;
-const CREATE: u8 = 5;
-const DENY: u8 = 2;
-const ALLOW: u8 = 3;
-
-/// Adds an ACL for everybody. A resource with an ACL denies what is not allowed. The client has no call for this.
-fn add_acl(bootstrap: &str, permission: u8, operation: u8, resource: u8, name: &str) {
-    let text = |text: &str| [&i16::try_from(text.len()).unwrap().to_be_bytes(), text.as_bytes()].concat();
-    // CreateAcls (30) version 1, without a client id; one ACL with a literal (3) name
-    let header = [0, 30, 0, 1, 0, 0, 0, 1, 255, 255, 0, 0, 0, 1];
-    let request =
-        [&header[..], &[resource], &text(name), &[3], &text("User:*"), &text("*"), &[operation, permission]].concat();
-    let mut broker = TcpStream::connect(bootstrap).unwrap();
-    broker.write_all(&[&u32::try_from(request.len()).unwrap().to_be_bytes(), &request[..]].concat()).unwrap();
-    let mut answer = [0; 18];
-    broker.read_exact(&mut answer).unwrap();
-    assert_eq!(answer[16..], [0, 0], "the error code");
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn read_and_write_are_enough_and_what_is_missing_is_named() {
     let Some(_installed) = servers::kafka() else { return };
-    let acls = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n\
-                allow.everyone.if.no.acl.found=true\n";
-    let broker = servers::Kafka::start_with(acls).unwrap();
+    let broker = servers::Kafka::start_with(AUTHORIZER).unwrap();
     let (bootstrap, names) =
         (broker.bootstrap(), |names: &[&str]| Vec::from_iter(names.iter().map(|&name| name.into())));
     let connect = |parameters: &str| Kafka::connect(&format!("{bootstrap}?{parameters}")).unwrap();

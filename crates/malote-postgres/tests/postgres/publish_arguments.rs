@@ -91,6 +91,17 @@ async fn every_header_that_strict_mode_accepts_reaches_the_consumer() {
 }
 
 #[tokio::test]
+async fn record_headers_are_sent_under_their_exact_names_beside_the_attributes() {
+    let Some(store) = open().await else { return };
+    let arguments =
+        r#"'a.v1', '{}', 'k', headers => '{"Tenant-Id": "a"} ', record_headers => '{"Tenant-Id": "b", "x": null}'"#;
+    call(&store, arguments).await.unwrap();
+    let mut headers = wire::encode(&outbox(&store).await.remove(0).envelope.unwrap()).headers;
+    let last = headers.split_off(headers.len() - 2);
+    assert_eq!(last, [("ce_tenantid".into(), "a".into()), ("Tenant-Id".into(), "b".into())]);
+}
+
+#[tokio::test]
 async fn every_call_of_an_earlier_release_resolves_to_the_same_function() {
     let Some(url) = servers::fresh_database("overloads") else { return };
     let script = Postgres::migration_sql("malote", 0).unwrap();
@@ -105,6 +116,7 @@ async fn every_call_of_an_earlier_release_resolves_to_the_same_function() {
         "resolve(arguments) IS DISTINCT FROM function",
         "arguments ~ '=>' AND EXISTS (SELECT FROM unnest('{NULL,NULL::varchar,NULL::uuid,7}'::text[]) AS id \
                                        WHERE resolve(arguments || ', id => ' || coalesce(id, 'NULL')) IS NULL)",
+        "arguments ~ '=>' AND resolve(arguments || ', record_headers => NULL') IS NULL",
     ] {
         let failures = format!("SELECT ARRAY(SELECT arguments FROM calls WHERE function IS NOT NULL AND {failure})");
         assert_eq!(scalar::<Vec<String>>(&store, &failures).await, [""; 0]);

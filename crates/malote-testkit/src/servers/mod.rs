@@ -31,6 +31,7 @@
 //! (even if that is killed). Their folders go with them, or, after a kill,
 //! when the next run begins.
 
+pub mod acls;
 mod chromium;
 mod kafka;
 mod nginx;

@@ -67,10 +67,6 @@ impl<S: ServiceStore> Engine<S> {
         })
     }
 
-    pub(crate) fn service(&self) -> &Service<S> {
-        &self.service
-    }
-
     /// The route of a type. Without a topic, the pattern of any topic may match.
     pub(super) fn route(&self, topic: Option<&str>, kind: &str) -> Option<&Route<S>> {
         self.routes.find(&self.service, topic, kind)

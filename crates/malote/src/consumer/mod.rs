@@ -36,7 +36,7 @@ mod targets;
 
 pub(crate) use engine::Engine;
 pub(crate) use releases::ANNOUNCE_INTERVAL;
-pub(crate) use source::MAX_FETCHES;
+pub(crate) use source::{MAX_FETCHES, UnreadableTopics};
 
 use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};
 use chrono::{DateTime, Utc};

@@ -6,10 +6,10 @@
 //! ```
 
 use super::{
-    formats::RelayFormats,
     Relay, RelayError,
     cursor::StoredCursor,
     dead_letters::DeadLetters,
+    formats::RelayFormats,
     poll_interval::SHORTEST_POLL,
     reads::{READ_ROWS, Reads, has_tail},
     sender::{BatchReport, SenderEvent, SenderMessage},

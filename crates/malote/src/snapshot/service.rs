@@ -12,8 +12,10 @@ use malote_core::{
     internal::{
         Overview, ParkedWait,
         diagnosis::{Part, ServiceSnapshot, Unknown},
+        formats::stored_formats,
         operator::Operator,
         processes_ignoring_limits,
+        routing::Activity,
     },
 };
 use std::collections::BTreeMap;
@@ -58,6 +60,9 @@ async fn add_handlers(inspect: &dyn Inspect, service: &mut ServiceSnapshot) -> R
     if service.sum(|consumer| consumer.dead) > 0 {
         service.unhandled_letters = Operator::new(store).unhandled_letters().await?;
         service.unreadable_letters = Operator::new(store).unreadable_letters(inspect).await?;
+    }
+    if service.routing.traffic.iter().any(|row| row.activity == Activity::Skipped) {
+        service.formats = stored_formats(inspect, None).await?;
     }
     service.releases = store.stored_releases(None).await?;
     if !service.status.saga_versions.is_empty() {

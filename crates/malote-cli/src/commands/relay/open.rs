@@ -41,7 +41,15 @@ pub async fn service(
                 if !Sqlite::holds_tables(path).await? {
                     return Err(OpenError::Permanent(format!("{path:?} has no malote tables; run `malote migrate`")));
                 }
-                outbox(name, Sqlite::builder().keep_outbox(keep).open(path).await?, settings, formats, transport, health).await
+                outbox(
+                    name,
+                    Sqlite::builder().keep_outbox(keep).open(path).await?,
+                    settings,
+                    formats,
+                    transport,
+                    health,
+                )
+                .await
             }
             #[cfg(files_only)]
             (Url::Postgres(_), _) => Err(crate::connect::store::without_postgres().into()),
@@ -57,7 +65,8 @@ pub async fn service(
                 malote::Store::takes_writes(&store).await?;
                 let found = crate::connect::table::find(&store, server, table).await?;
                 let relay = crate::connect::table::relay(&store, &found, settings, transport.clone()).await?;
-                let relay = formats.iter().cloned().fold(relay, |relay, (topic, format)| relay.topic_format(topic, format));
+                let relay =
+                    formats.iter().cloned().fold(relay, |relay, (topic, format)| relay.topic_format(topic, format));
                 tracing::info!(service = name, "publishes the rows of {table} to {}", transport.system());
                 let name = name.to_owned();
                 Ok(Box::new(move |runtime: Runtime| runtime.with_claim_relay(&name, relay)) as Mount)

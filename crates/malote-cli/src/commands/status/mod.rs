@@ -1,5 +1,6 @@
 //! `malote status`: a line for each service, then the findings of the diagnosis, each with the command to run next.
 
+mod drained;
 mod findings;
 mod tables;
 
@@ -61,6 +62,12 @@ pub struct Args {
     /// Maximum number of stuck sagas and flows per service
     #[arg(long, value_name = "N", default_value_t = 0, requires = "check")]
     max_stuck: u64,
+    /// Before a service is replaced: exit with 1 if its database has unfinished work, and with 2 if that is unknown
+    ///
+    /// Unfinished are unsent events, scheduled and parked messages, dead letters, and sagas that have not ended. Messages on the
+    /// transport do not count, because the next consumer receives them.
+    #[arg(long, conflicts_with = "check")]
+    drained: bool,
     /// Also list the partitions of each consumer, with their owners; needs a transport
     #[arg(long)]
     partitions: bool,
@@ -99,6 +106,9 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     }
     for finding in findings.iter().filter(|finding| args.complains_of(finding)) {
         say(&format!("malote: {}", findings::headline(finding)));
+    }
+    if args.drained {
+        return Ok(drained::report(&snapshot));
     }
     let has = |severity| args.check && findings.iter().any(|finding| finding.severity == severity);
     Ok(match () {

@@ -178,6 +178,28 @@ impl RecordFormat {
         })
     }
 
+    /// The type of all records of a topic that have a value and are no CloudEvents, if it does not depend on the record.
+    #[doc(hidden)]
+    pub fn constant_type<'f>(&'f self, topic: &'f str) -> Option<&'f str> {
+        let name = match &self.kind {
+            TypeSource::Topic => topic,
+            TypeSource::Fixed(name) => name,
+            TypeSource::At(_) => return None,
+        };
+        Some(self.types.get(name).map_or(name, String::as_str))
+    }
+
+    /// Whether it gives some records this type by name, so that the type is no mistake even if it has not occurred.
+    #[doc(hidden)]
+    pub fn names_type(&self, kind: &str) -> bool {
+        self.types.values().any(|name| name == kind) || self.type_of_tombstones() == Some(kind)
+    }
+
+    #[doc(hidden)]
+    pub fn type_of_tombstones(&self) -> Option<&str> {
+        if let Tombstones::Deliver(name) = &self.tombstones { Some(name) } else { None }
+    }
+
     /// Whether an event's identity cannot be told without its payload.
     #[doc(hidden)]
     pub fn has_id_in_payload(&self) -> bool {

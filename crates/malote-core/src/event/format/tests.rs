@@ -241,3 +241,28 @@ fn a_position_is_read_back_from_its_name() {
         assert_eq!(RecordOffset::from_name(other), None);
     }
 }
+
+#[test]
+fn a_written_event_is_read_by_the_same_format_without_its_attributes() {
+    let format = RecordFormat::spring().id_header("eventId").map_type("com.shop.Placed", "OrderPlaced");
+    let mut written = wire::decode("orders", &cloud_event(&[])).unwrap();
+    format.add_headers(&mut written);
+    let mut record = wire::encode(&written);
+    record.headers.retain(|(name, _)| !name.starts_with("ce_"));
+    assert_eq!(wire::header(&record, "__TypeId__"), Some(&b"com.shop.Placed"[..]));
+    let read = event(&format, &record);
+    assert_eq!((read.id, read.kind, read.payload), (written.id, written.kind, written.payload));
+}
+
+#[test]
+fn a_row_of_an_adopted_table_is_written_with_its_own_id_and_headers_once() {
+    for id_header in ["id", "eventId"] {
+        let mut row = wire::decode("orders", &cloud_event(&[])).unwrap();
+        row.headers.push(("id".into(), "42".into()));
+        wire::verbatim::add_header(&mut row, "eventType", "Its.Own".into());
+        RecordFormat::plain().id_header(id_header).type_header("eventType").add_headers(&mut row);
+        let record = wire::encode(&row);
+        let values = |name| Vec::from_iter(record.headers.iter().filter(|(of, _)| of == name).map(|(_, value)| value));
+        assert_eq!([values(id_header), values("eventType")], [["42"], ["Its.Own"]]);
+    }
+}

@@ -2,10 +2,7 @@
 
 use super::Operator;
 use crate::{
-    event::{
-        RecordFormat, RecordOffset,
-        format::propose,
-    },
+    event::{RecordFormat, RecordOffset, format::propose},
     port::{Columns, FromRow, StoreError, Unreadable},
     store::{
         Query,

@@ -124,6 +124,8 @@ pub struct ServiceSnapshot {
     pub unhandled_letters: Vec<UnhandledLetters>,
     /// Its dead letters that were no events; empty unless they were read.
     pub unreadable_letters: Vec<UnreadableLetters>,
+    /// The formats of its topics; empty unless they were read.
+    pub formats: crate::event::format::Formats,
     /// Its open incidents.
     pub incidents: Vec<IncidentRow>,
     /// Whether more incidents are open than are listed.

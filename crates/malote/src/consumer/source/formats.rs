@@ -2,13 +2,14 @@
 
 use crate::consumer::{Consumer, execute::ExecutionError, lock};
 use malote_core::{
-    DeadLetter, Delivery, Envelope, RawRecord, RecordOffset, ServiceStore, Transaction,
+    DeadLetter, Delivery, Envelope, Lane, RawRecord, RecordFormat, RecordOffset, ServiceStore, Transaction,
     inbox::{Arrival, Identity},
     inspect::Letter,
     internal::{
         InternalStore,
         formats::{Formats, Mapped, is_foreign, stored_formats},
         operator::Operator,
+        routing::Activity,
     },
     wire,
 };
@@ -21,8 +22,9 @@ use std::{
 
 /// How many dead letters are converted in one transaction.
 const PAGE: usize = 100;
-const CONVERTED: &str = "its topic's format can now read it, so it can be redriven; messages of its key that were handled \
-                         before that format are not counted as newer";
+const CONVERTED: &str = "its topic's format can now read it, so it can be redriven";
+const CONVERTED_STALE: &str = "its topic's format can now read it; it counts as stale, because the events that were handled from that \
+                               topic meanwhile may be newer, or may include another relay's copy of it";
 
 #[derive(Default)]
 pub(in crate::consumer) struct TopicFormats {
@@ -100,6 +102,14 @@ impl<S: ServiceStore> Consumer<S> {
         self.engine.route(Some(topic), kind).is_some()
     }
 
+    /// Says so if no record that the format maps could have a handler. That is a mistake, and a skip would lose the records.
+    fn skips_all(&self, topic: &str, format: &RecordFormat) -> Option<String> {
+        let kind = format.constant_type(topic)?;
+        let has_handler =
+            [kind].into_iter().chain(format.type_of_tombstones()).any(|kind| self.has_handler(topic, kind));
+        (!has_handler).then(|| format!("the topic's format gives every record the type {kind}, which has no handler"))
+    }
+
     /// Breaks when it is stopped while the store is unavailable.
     pub(super) async fn apply_formats(&self, deliveries: Vec<Delivery>) -> ControlFlow<(), Vec<Received>> {
         self.refresh_formats(&deliveries).await?;
@@ -112,6 +122,13 @@ impl<S: ServiceStore> Consumer<S> {
                     Mapped::Unchanged => Received::Record(delivery),
                     Mapped::Skipped => Received::Skipped(delivery.place),
                     Mapped::Unreadable(why) => Received::Unreadable(delivery, why),
+                    Mapped::Record(mapped)
+                        if mapped.cloud_event.is_none()
+                            && let Some(why) =
+                                format.and_then(|format| self.skips_all(&delivery.place.topic, format)) =>
+                    {
+                        Received::Unreadable(delivery, why)
+                    }
                     Mapped::Record(mut mapped) => {
                         mapped.prefer_handled_type(|kind| self.has_handler(&delivery.place.topic, kind));
                         if mapped.lacks_id {
@@ -161,6 +178,10 @@ impl<S: ServiceStore> Consumer<S> {
         let (operator, name) = (Operator::new(store), &*self.service.name);
         let topics = Vec::from_iter(formats.keys().cloned());
         let ids = self.retry_statement(|| Box::pin(operator.list_unreadable(name, &topics))).await?;
+        if ids.is_empty() {
+            return ControlFlow::Continue(());
+        }
+        let handled_topics = self.handled_topics(store).await?;
         let (mut converted, mut removed) = (0, 0);
         for page in ids.chunks(PAGE) {
             let letters = self.retry_statement(|| Box::pin(operator.letters_in_order(page))).await?;
@@ -182,7 +203,7 @@ impl<S: ServiceStore> Consumer<S> {
             }
             if !obsolete.is_empty() {
                 // after a crash in between, the inbox knows the events, so the old letters are only removed
-                let stored = self.retry_store(|| Box::pin(self.store_converted(&readable))).await?;
+                let stored = self.retry_store(|| Box::pin(self.store_converted(&readable, &handled_topics))).await?;
                 self.retry_statement(|| Box::pin(operator.remove_unreadable(&obsolete))).await?;
                 (converted, removed) = (converted + stored, removed + obsolete.len() - stored);
             }
@@ -199,8 +220,22 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(())
     }
 
-    /// Stores the dead letters of those events that are new to the inbox, and returns their number.
-    async fn store_converted(&self, letters: &[(Envelope, DeadLetter)]) -> Result<usize, ExecutionError> {
+    /// The topics from which this consumer has received an event, in any process.
+    async fn handled_topics(&self, store: &dyn InternalStore) -> ControlFlow<(), BTreeSet<String>> {
+        let stored = self.retry_statement(|| store.routing()).await?.traffic.into_iter();
+        let stored = stored.filter(|row| row.activity == Activity::Received && row.service == *self.service.name);
+        let mut topics = self.service.traffic.topics(Activity::Received);
+        topics.extend(stored.map(|row| row.event.topic));
+        ControlFlow::Continue(topics)
+    }
+
+    /// Stores the dead letters of those events that are new to the inbox, and returns their number. On `handled_topics` they are
+    /// stale, because the inbox knows neither the keys of the handled events nor their IDs in this format.
+    async fn store_converted(
+        &self,
+        letters: &[(Envelope, DeadLetter)],
+        handled_topics: &BTreeSet<String>,
+    ) -> Result<usize, ExecutionError> {
         if letters.is_empty() {
             return Ok(0);
         }
@@ -208,18 +243,22 @@ impl<S: ServiceStore> Consumer<S> {
         let events = Vec::from_iter(letters.iter().map(|(event, _)| event));
         let admitted = store.admit_events(&mut tx, &self.service.name, &events).await?;
         let mut stored = 0;
+        let mut stale = BTreeSet::new();
         for ((event, letter), admitted) in letters.iter().zip(admitted).filter(|(_, admitted)| admitted.new) {
+            let is_stale = handled_topics.contains(&event.topic);
+            stale.extend(is_stale.then(|| Lane { topic: event.topic.clone(), key: self.service.lane_key(event) }));
             let letter = DeadLetter {
                 what: admitted.name(event),
                 admission: Some(admitted.row),
                 kind: Some(event.kind.clone()),
                 key: Some(self.service.lane_key(event)),
-                reason: CONVERTED.into(),
+                reason: if is_stale { CONVERTED_STALE } else { CONVERTED }.into(),
                 ..letter.clone()
             };
             store.set_aside(&mut tx, &letter).await?;
             stored += 1;
         }
+        store.pass(&mut tx, &self.service.name, &Vec::from_iter(stale)).await?;
         tx.commit().await?;
         Ok(stored)
     }

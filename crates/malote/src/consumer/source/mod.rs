@@ -2,7 +2,7 @@
 //!
 //! | source | files |
 //! |---|---|
-//! | the transport | `receive.rs` is the loop. `route.rs`, `formats.rs`, `positions.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
+//! | the transport | `receive.rs` is the loop, and `topics.rs` chooses its topics. `route.rs`, `formats.rs`, `positions.rs` and `crash_tracking.rs` prepare records, `progress.rs` and `offsets/` acknowledge them |
 //! | due lanes | `parked.rs` is the loop. `suspended.rs` and `limited.rs` resume what circuit breakers and limits have parked, `late.rs` postpones failing retries, `claims.rs` keeps the claims, and `renewal.rs` renews them |
 
 mod claims;
@@ -18,6 +18,7 @@ mod receive;
 mod renewal;
 mod route;
 mod suspended;
+mod topics;
 
 pub(super) use claims::{Claim, Claims};
 #[cfg(all(test, feature = "sqlite"))]
@@ -26,3 +27,4 @@ pub(super) use formats::TopicFormats;
 pub(super) use offsets::Tracker;
 pub(super) use progress::Progress;
 pub(crate) use receive::MAX_FETCHES;
+pub(crate) use topics::UnreadableTopics;

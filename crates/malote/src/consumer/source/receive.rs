@@ -13,7 +13,10 @@ use crate::{
     },
     telemetry::metrics::messaging,
 };
-use malote_core::{Class, RecordOffset, ServiceStore, Subscription, TransportError, internal::PartitionControl};
+use malote_core::{
+    Class, RecordOffset, ServiceStore, Subscription, TransportError,
+    internal::{PartitionControl, delivery::Origin},
+};
 use std::{ops::ControlFlow, sync::Arc, time::Instant};
 
 /// How many full fetches may be unacknowledged over all partitions.
@@ -30,6 +33,8 @@ enum Ended {
 impl<S: ServiceStore> Consumer<S> {
     /// Runs until stopped; an error of the transport or a refused format ends it, and its supervisor starts it again.
     pub(crate) async fn consume(&self) -> crate::supervise::Ended {
+        let Some(checked) = self.stop.run_until_cancelled(Box::pin(self.check_topics())).await else { return Ok(()) };
+        checked?;
         if Box::pin(self.end_skips()).await.is_break() || self.announce_release().await.is_break() {
             return Ok(());
         }
@@ -42,8 +47,8 @@ impl<S: ServiceStore> Consumer<S> {
         if !self.service.start_positions().is_empty() && self.load_starts().await.is_break() {
             return Ok(());
         }
-        let topics = self.service.topology().topics();
         loop {
+            let topics = self.service.readable_topics();
             let Some(subscribed) = self.stop.run_until_cancelled(self.subscribe(&topics)).await else { return Ok(()) };
             let (mut subscription, control) = subscribed?;
             // without stored offsets, no partition is started
@@ -55,17 +60,23 @@ impl<S: ServiceStore> Consumer<S> {
             self.heartbeat.idle(subscription.close()).await;
             // if this fails, the next owner only treats the first records as crash suspects
             let _ = self.service.store.give_back(&self.service.name, self.engine.process_id).await;
-            if ended? == Ended::Stopped {
+            if ended.inspect_err(|_| self.service.unreadable_topics.suspect())? == Ended::Stopped {
                 return Ok(());
+            }
+            if self.service.unreadable_topics.failure().is_some() {
+                self.stop.run_until_cancelled(Box::pin(self.check_topics())).await.transpose()?;
             }
         }
     }
 
     /// Reports progress, and readiness unless the consumer cannot receive.
     pub(in crate::consumer) fn working(&self) {
-        match self.tracker().is_none_or(|tracker| tracker.is_receiving()) {
-            true => self.heartbeat.working(),
-            false => self.heartbeat.advanced(),
+        if self.tracker().is_some_and(|tracker| !tracker.is_receiving()) {
+            return self.heartbeat.advanced();
+        }
+        match self.service.unreadable_topics.failure().filter(|_| self.origin == Origin::Transport) {
+            None => self.heartbeat.working(),
+            Some(why) => self.heartbeat.failing(why),
         }
     }
 
@@ -101,6 +112,7 @@ impl<S: ServiceStore> Consumer<S> {
             Some(()) = if_tracked(tracker, |tracker| tracker.diverged.cancelled()) => Ok(Ended::Resubscribe),
             ended = Box::pin(self.receive_and_finish(subscription, tracker)) => ended,
             never = Box::pin(self.keep_offsets(tracker)) => never,
+            never = Box::pin(self.watch_unreadable_topics()) => match never {},
         }
     }
 
@@ -179,6 +191,7 @@ impl<S: ServiceStore> Consumer<S> {
                 biased;
                 () = self.stop.cancelled() => return Ok(Ended::Stopped),
                 Some(()) = if_tracked(tracker, |tracker| tracker.outdated.cancelled()) => return Ok(Ended::Resubscribe),
+                () = self.service.unreadable_topics.repaired.notified() => return Ok(Ended::Resubscribe),
                 Some(saved) = if_tracked(tracker, Tracker::saved) => done = saved,
                 Some(()) = if_tracked(tracker, |tracker| tracker.reassigned.notified()) => is_reassigned = true,
                 // before `next`, or open transactions would stand still for as long as records come

@@ -30,7 +30,8 @@ use leader_record::LeaderRecord;
 use losses::Losses;
 use malote_core::{
     ClaimExclusions, ClaimSource, DeadLetter, Envelope, Failure, ReadRow, RecordFormat, Report, StoreError, Transport,
-    internal::{UnmarkedRows, formats::Formats}, retry::Backoff,
+    internal::{UnmarkedRows, formats::Formats},
+    retry::Backoff,
 };
 use producers::Producers;
 use refused::{AfterRefusal, RefusedRows};

@@ -16,8 +16,8 @@ use super::{super::formats::RelayFormats, AdoptedRelay, Counters};
 use crate::telemetry::metrics::messaging;
 use futures::{FutureExt as _, StreamExt as _, future::RemoteHandle, stream::FuturesUnordered};
 use malote_core::{
-    ClaimSource, ClaimedRow, Envelope, Failure, Publisher, ReadRow, Report, Transport,
-    internal::Placements, retry::Backoff,
+    ClaimSource, ClaimedRow, Envelope, Failure, Publisher, ReadRow, Report, Transport, internal::Placements,
+    retry::Backoff,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,8 +1,8 @@
-//! A service consumes a topic whose records are not CloudEvents.
+//! A service consumes or writes a topic whose other records are not CloudEvents.
 
 use crate::common::*;
 use malote::{
-    Clock as _, Event, Failure, Outcome, RecordFormat, Runtime, Service, Store as _, SystemClock, Transport,
+    Clock as _, Event, Failure, Outcome, RecordFormat, Runtime, Service, Store as _, SystemClock, Timing, Transport,
     inspect::{AuditInfo, ConsumerProcess, Filter, Inspect as _, Redrive},
     kafka::Kafka,
     postgres::Postgres,
@@ -13,18 +13,31 @@ use malote_core::internal::{
     diagnosis::{Kind, Snapshot, diagnose},
     operator::Operator,
 };
-use malote_testkit::{servers, wait::STALL_LIMIT};
+use malote_testkit::{
+    conformance::{Features, transport},
+    servers,
+    wait::STALL_LIMIT,
+};
 use rdkafka::{
     ClientConfig,
     message::{Header, OwnedHeaders},
     producer::{FutureProducer, FutureRecord},
 };
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 7] =
-    ["outbox.event.a", "outbox.event.b", "plain-records", "changed-format", "ordered-a", "ordered-b", "rolling-format"];
+const TOPICS: [&str; 9] = [
+    "outbox.event.a",
+    "outbox.event.b",
+    "plain-records",
+    "changed-format",
+    "ordered-a",
+    "ordered-b",
+    "rolling-format",
+    "not-stale",
+    "written",
+];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Placed<const TEST: usize> {
@@ -82,10 +95,13 @@ impl<S: TestStore, const TEST: usize> Mail<S, TEST> {
         Some(Self { name: servers::unique("mail"), store, kafka, producer, calls: Log::default() })
     }
 
+    fn service(&self) -> Service<S> {
+        Service::new(&self.name, self.store.clone(), self.kafka.clone()).on(with(self.calls.clone(), handle::<TEST, _>))
+    }
+
     fn start(&self, format: Option<RecordFormat>) -> Running {
-        let service = Service::new(&self.name, self.store.clone(), self.kafka.clone());
-        let service = service.on(with(self.calls.clone(), handle::<TEST, _>));
-        let service = format.into_iter().fold(service, |service, format| service.topic_format(TOPICS[TEST], format));
+        let service =
+            format.into_iter().fold(self.service(), |service, format| service.topic_format(TOPICS[TEST], format));
         Running::spawn(Runtime::new().with(service))
     }
 
@@ -249,18 +265,20 @@ async fn converted_dead_letters_keep_the_order_of_their_records<S: TestStore, co
         mail.store.execute(&format!("update malote.dead set what = replace(what, '{from}', '{to}')")).await;
     }
 
-    // the type has no handler, so nothing is converted; but a CloudEvent keeps its own type
+    // the type has no handler, so nothing is converted or skipped; but a CloudEvent keeps its own type
     let running = mail.start(Some(RecordFormat::debezium()));
+    mail.send_as_debezium(4).await;
     mail.send_as_malote(10).await;
     mail.calls_until(10).await;
-    assert_eq!(mail.store.count("select count(*) from malote.dead where type is null").await, 3);
+    mail.store.until_count("select count(*) from malote.dead where type is null", 4).await;
     running.stop().await;
 
     let running = mail.start(Some(RecordFormat::debezium().fixed_type("order.placed.v1")));
     mail.store.until_count("select count(*) from malote.dead where type is null", 0).await;
     assert_eq!(mail.store.count("select count(*) from malote.lane").await, 1);
-    assert_eq!(mail.redrive(false).await, (3, 0));
-    assert_eq!(mail.calls.until(|all| all.len() == 4).await, [10, 1, 3, 2]);
+    assert_eq!(mail.redrive(false).await, (0, 4), "an event of their topic was handled before the conversion");
+    assert_eq!(mail.redrive(true).await, (4, 0));
+    assert_eq!(mail.calls.until(|all| all.len() == 5).await, [10, 1, 3, 2, 4]);
     running.stop().await;
 }
 
@@ -277,7 +295,8 @@ async fn converted_dead_letters_keep_the_order_of_their_records_on_sqlite() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_running_process_adopts_the_format_of_its_own_service_and_of_no_other() {
     let Some(mail) = Mail::<Postgres, 6>::open().await else { return };
-    let running = mail.start(None);
+    let uncached = Timing { release_cache: Duration::ZERO, ..Timing::QUICK };
+    let running = Running::spawn_with(uncached, Runtime::new().with(mail.service()));
     mail.send_as_malote(1).await;
     mail.calls_until(1).await;
     // as other processes would store them; the other service's name sorts last
@@ -286,13 +305,43 @@ async fn a_running_process_adopts_the_format_of_its_own_service_and_of_no_other(
         let format = RecordFormat::debezium().fixed_type(kind);
         assert!(operator.save_format(consumer, TOPICS[6], &format, None).await.unwrap());
     }
-    // a record is a dead letter only until the cache expires, and is then converted
-    let send_and_count = async || {
-        mail.send_as_debezium(2).await;
-        mail.store.count("select count(*) from malote.inbox where source like 'topic:%'").await
-    };
-    wait_until("the format is adopted", send_and_count, |rows| *rows > 0).await;
-    mail.send_as_debezium(3).await;
-    mail.calls_until(3).await;
+    mail.send_as_debezium(2).await;
+    mail.calls_until(2).await;
     running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn converted_dead_letters_are_not_stale_if_their_topic_has_had_no_event() {
+    let Some(mail) = Mail::<Sqlite, 7>::open().await else { return };
+    let running = mail.start(None);
+    mail.send_as_debezium(1).await;
+    mail.store.until_count("select count(*) from malote.dead", 1).await;
+    running.stop().await;
+    let running = mail.start(Some(RecordFormat::debezium().fixed_type("order.placed.v1")));
+    mail.store.until_count("select count(*) from malote.dead where type is null", 0).await;
+    assert_eq!(mail.redrive(false).await, (1, 0));
+    mail.calls_until(1).await;
+    running.stop().await;
+}
+
+/// As in a rolling deploy, the relay's process is older than the format.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_relay_writes_the_headers_of_a_format_that_another_process_has_stored() {
+    let Some(mail) = Mail::<Postgres, 8>::open().await else { return };
+    let service = || Service::new(&mail.name, mail.store.clone(), mail.kafka.clone());
+    let relay = serve(service()).await;
+    let format = RecordFormat::spring().id_header("eventId").map_type("com.shop.Placed", "order.placed.v1");
+    serve(service().topic_format(TOPICS[8], format)).await.stop().await;
+
+    let mut tx = service().outbox().begin().await.unwrap();
+    let given = [("tenant-id", "t1"), ("EVENTID", "that of another event")];
+    let id = tx.publish_with_record_headers(Placed::<8> { n: Some(1) }, &given).await.unwrap().to_string();
+    tx.commit().await.unwrap();
+    let mut reader = mail.kafka.subscribe(&mail.name, &[TOPICS[8].to_owned()]).await.unwrap();
+    let record = transport::take(reader.as_mut(), 1, &Features::default()).await.remove(0).record;
+    let own = record.headers.iter().filter(|(name, _)| !name.starts_with("ce_") && name != "content-type");
+    let own = Vec::from_iter(own.map(|(name, value)| (name.as_str(), str::from_utf8(value).unwrap())));
+    assert_eq!(own, [("__TypeId__", "com.shop.Placed"), ("eventId", &id), ("tenant-id", "t1")]);
+    assert_eq!(record.payload.unwrap(), r#"{"n":1}"#);
+    relay.stop().await;
 }

@@ -81,3 +81,80 @@ async fn a_service_works_on_topics_that_others_created() {
     store.until_count(inbox, 0).await;
     running.stop().await;
 }
+
+mod own_broker {
+    use super::*;
+    use malote::{Outbox, Transport, with};
+    use malote_testkit::servers::acls::*;
+
+    const TOPICS: [&str; 4] = ["readable", "only-writable", "hidden", "missing"];
+
+    #[derive(Serialize, Deserialize)]
+    struct On<const TOPIC: usize> {}
+
+    impl<const TOPIC: usize> Event for On<TOPIC> {
+        const TYPE: &'static str = TOPICS[TOPIC];
+
+        fn key(&self) -> String {
+            "k".into()
+        }
+    }
+
+    async fn note<E: Event, T: Send>(_: E, _: &mut T, handled: &Log<&'static str>) -> Outcome {
+        handled.add(E::TYPE);
+        Ok(())
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_forbidden_or_missing_topic_stops_no_other_and_is_consumed_once_it_is_repaired() {
+        let Some(_installed) = servers::kafka() else { return };
+        let broker = servers::Kafka::start_with(AUTHORIZER).unwrap();
+        let bootstrap = broker.bootstrap();
+        let kafka: Arc<dyn Transport> = Arc::new(Kafka::builder(bootstrap).partitions(1).connect().unwrap());
+        let existing = Vec::from_iter(TOPICS[..3].iter().map(|&topic| topic.to_owned()));
+        wait_until("the topics exist", async || kafka.ensure(&existing).await, Result::is_ok).await.unwrap();
+        let store = Sqlite::fresh("reader").await.unwrap();
+        let mut tx = Outbox::new("writer", store.clone()).begin().await.unwrap();
+        let messages = [Message::of(&On::<0> {}), Message::of(&On::<1> {}), Message::of(&On::<2> {})];
+        let events = messages.map(|message| tx.sealer().seal(message.unwrap()).unwrap());
+        drop(tx);
+        deliver_envelopes(&kafka, events).await;
+        for (permission, operation, resource, name) in [
+            (ALLOW, ALL, CLUSTER, "kafka-cluster"),
+            (DENY, CREATE, CLUSTER, "kafka-cluster"),
+            (ALLOW, WRITE, TOPIC, "only-writable"),
+            (DENY, WRITE, TOPIC, "hidden"),
+            (ALLOW, READ, TOPIC, "missing"),
+        ] {
+            add_acl(bootstrap, permission, operation, resource, name);
+        }
+        let all = TOPICS.map(str::to_owned);
+        let count_unreadable = async || kafka.unreadable(&all).await.unwrap().len();
+        wait_until("the ACLs are in force", count_unreadable, |count| *count == 3).await;
+
+        let handled = Log::default();
+        let service = Service::new("reader", store.clone(), kafka.clone())
+            .on(with(handled.clone(), note::<On<0>, _>))
+            .on(with(handled.clone(), note::<On<1>, _>))
+            .on(with(handled.clone(), note::<On<2>, _>))
+            .on(with(handled.clone(), note::<On<3>, _>));
+        let running = Running::spawn(Runtime::new().with(service));
+        assert_eq!(handled.until(|all| !all.is_empty()).await, ["readable"]);
+        for topic in &TOPICS[1..] {
+            running.until_failing("reader consumer", &format!("the topic {topic} is not consumed")).await;
+        }
+
+        for (operation, topic) in [(READ, "only-writable"), (READ, "hidden"), (CREATE, "missing")] {
+            add_acl(bootstrap, ALLOW, operation, TOPIC, topic);
+        }
+        handled.until(|all| all.contains(&"only-writable") && all.contains(&"hidden")).await;
+        running.until_ready().await;
+
+        // a right that is revoked while the topic is consumed
+        add_acl(bootstrap, DENY, READ, TOPIC, "hidden");
+        running.until_failing("reader consumer", "the topic hidden is not consumed").await;
+        publish(&store, [Message::of(&On::<3> {}).unwrap()]).await;
+        assert_eq!(handled.until(|all| all.contains(&"missing")).await.len(), 4);
+        running.stop().await;
+    }
+}

@@ -7,7 +7,7 @@ mod tests;
 
 use super::Snapshot;
 use crate::{
-    event::{EventType, pattern::is_pattern},
+    event::{EventType, format::Formats, pattern::is_pattern},
     finding::{Finding, Kind},
     routing::{Activity, Cause, Mismatch, Routing, Subscriber, System, Traffic, similarity::distance},
     text::{age, count},
@@ -34,7 +34,9 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
         let is_own = |of: &Subscriber<'_>| of.name() == name && snapshot.services[of.store].name == name;
         if service == name || !system.subscribers.iter().any(is_own) {
             let is_strict = snapshot.strict_mode || consumer.latest.strict_mode;
-            of_consumer(&system, consumer).into_iter().for_each(|finding| add(service, is_strict, finding));
+            of_consumer(&system, consumer, &snapshot.services[consumer.store].formats)
+                .into_iter()
+                .for_each(|finding| add(service, is_strict, finding));
         }
     }
     for service in &snapshot.services {
@@ -46,7 +48,7 @@ pub(super) fn findings(snapshot: &Snapshot) -> Vec<Finding> {
     findings
 }
 
-fn of_consumer<'a>(system: &System<'a>, consumer: &Subscriber<'a>) -> Vec<Finding> {
+fn of_consumer<'a>(system: &System<'a>, consumer: &Subscriber<'a>, formats: &Formats) -> Vec<Finding> {
     let mut missed = BTreeMap::<Mismatch<'_>, Vec<&Traffic>>::new();
     let traffic = consumer.traffic(Activity::Skipped).chain(system.traffic(Activity::Published));
     for row in traffic.filter(|row| row.is_recent()) {
@@ -70,7 +72,7 @@ fn of_consumer<'a>(system: &System<'a>, consumer: &Subscriber<'a>) -> Vec<Findin
     });
     let warnings = consumer.latest.warnings.iter().chain(&consumer.latest.drift.warning);
     let warnings = warnings.map(|warning| Finding::new(Kind::SettingsWarning, warning));
-    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(consumer, *mismatch, rows));
+    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(consumer, *mismatch, rows, formats));
     missed.chain(undelivered).chain(warnings).collect()
 }
 
@@ -78,7 +80,12 @@ fn delivery_advice(consumer: &Subscriber<'_>, subscription: &EventType) -> &'sta
     if consumer.latest.undelivered.contains(subscription) { DELIVER_ALL } else { UPDATE_DECLARATION }
 }
 
-fn missed_events(subscriber: &Subscriber<'_>, mismatch: Mismatch<'_>, rows: &[&Traffic]) -> Option<Finding> {
+fn missed_events(
+    subscriber: &Subscriber<'_>,
+    mismatch: Mismatch<'_>,
+    rows: &[&Traffic],
+    formats: &Formats,
+) -> Option<Finding> {
     let consumer = subscriber.name();
     let EventType { name: subscribed, topic: read } = mismatch.subscription;
     let nearest = rows.iter().min_by_key(|row| distance(subscribed, &row.event.name))?;
@@ -110,6 +117,17 @@ fn missed_events(subscriber: &Subscriber<'_>, mismatch: Mismatch<'_>, rows: &[&T
             Kind::UnmatchedSubscription,
             format!("No known service emits {subscribed}. Subscribe to the intended type; the nearest is {name}."),
         ),
+        Cause::Unknown
+            if formats.get(topic).is_some_and(|format| !format.names_type(subscribed))
+                && subscriber.traffic(Activity::Received).all(|row| row.event.topic != *topic) =>
+        {
+            let summary = format!("{consumer} skips all records of {topic}, such as {name} ({})", volume(nearest));
+            let advice = format!(
+                "If {name} is meant as {subscribed}, add that to `types` in the topic's format, and move the consumer's position \
+                 back. If {subscribed} is only rare, name it in `types` too."
+            );
+            return Some(Finding::new(Kind::UnmatchedSubscription, summary).advice(advice));
+        }
         Cause::Unknown => {
             let summary =
                 format!("{subscribed} has not occurred on topic {topic}, where {consumer} skips other events");

@@ -1,7 +1,7 @@
 //! Tables of set-ups, and the findings that each must give.
 
 use crate::{
-    event::{EventType, Reaction, Route},
+    event::{EventType, Reaction, RecordFormat, Route},
     finding::{Finding, Incident, IncidentKind, IncidentRow, Kind, Severity},
     operate::{
         actions::UnhandledLetters,
@@ -474,4 +474,19 @@ fn drift_is_stored_unless_a_later_sidecar_covers_it() {
         let drift = routing.declarations.remove(2).declaration.drift;
         assert_eq!(routing.needs_drift(&routing.declarations[1].declaration, &drift), expected, "{declarations}");
     }
+}
+
+#[test]
+fn skipping_all_records_of_a_topic_with_a_format_is_a_warning_unless_the_format_names_the_type() {
+    let kinds = |facts: &str, format: RecordFormat| {
+        let mut service =
+            ServiceSnapshot { name: "c".into(), formats: [("t".into(), format)].into(), ..Default::default() };
+        add_declaration(&mut service.routing, facts);
+        let findings = super::findings(&Snapshot { services: vec![service], ..Snapshot::default() });
+        Vec::from_iter(findings.iter().map(|finding| finding.kind))
+    };
+    let facts = "c on:order.placed.v1=t skipped:com.shop.NewPurchase=t";
+    assert_eq!(kinds(facts, RecordFormat::spring()), [Kind::UnmatchedSubscription]);
+    assert_eq!(kinds(facts, RecordFormat::spring().map_type("com.shop.Rare", "order.placed.v1")), [Kind::NotChecked]);
+    assert_eq!(kinds(&format!("{facts} on:a=t received:a=t"), RecordFormat::spring()), [Kind::NotChecked]);
 }

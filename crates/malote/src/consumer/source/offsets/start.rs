@@ -43,7 +43,7 @@ impl<S: ServiceStore> Consumer<S> {
                     Ok(()) => {
                         failing = None;
                         if !std::mem::replace(&mut tracker.state().is_receiving, true) {
-                            self.heartbeat.working();
+                            self.working();
                         }
                     }
                     Err(error) => {

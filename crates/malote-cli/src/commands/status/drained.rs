@@ -1,0 +1,43 @@
+//! `malote status --drained`: the work that would be lost if another program replaced a service.
+
+use crate::output::{Exit, say};
+use malote_core::internal::{
+    diagnosis::{Part, ServiceSnapshot, Snapshot},
+    text::count,
+};
+
+/// Says on standard error what each service has left.
+pub(super) fn report(snapshot: &Snapshot) -> Exit {
+    let mut has_work = false;
+    let mut is_unknown = !snapshot.unreachable.is_empty();
+    for service in &snapshot.services {
+        let (name, work) = (&service.name, unfinished(service));
+        if !work.is_empty() {
+            has_work = true;
+            say(&format!("malote: {name} is not drained: {}", work.join(", ")));
+        } else if !service.knows_pending() || !service.knows(Part::Incidents) {
+            is_unknown = true;
+            say(&format!("malote: unknown whether {name} has unsent events; see its findings"));
+        } else {
+            say(&format!("malote: {name} is drained"));
+        }
+    }
+    match () {
+        () if is_unknown => Exit::Error,
+        () if has_work => Exit::Wrong,
+        () => Exit::Fine,
+    }
+}
+
+fn unfinished(service: &ServiceSnapshot) -> Vec<String> {
+    let status = &service.status;
+    let sagas = status.sagas.iter().filter(|of| !of.status.is_final());
+    let counts = [
+        (status.outbox.pending, "unsent event"),
+        (status.scheduled, "scheduled message"),
+        (service.sum(|consumer| consumer.parked_messages), "parked message"),
+        (service.dead_letters(), "dead letter"),
+        (sagas.map(|of| of.count).sum(), "unfinished saga"),
+    ];
+    counts.into_iter().filter(|(n, _)| *n > 0).map(|(n, what)| count(n, what)).collect()
+}
