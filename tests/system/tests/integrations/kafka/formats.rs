@@ -14,7 +14,7 @@ use malote_core::internal::{
     operator::Operator,
 };
 use malote_testkit::{
-    conformance::{Features, transport},
+    conformance::transport::{self, Features},
     servers,
     wait::STALL_LIMIT,
 };
