@@ -32,6 +32,7 @@
             <directory>${root}/clients/java</directory>
             <directory>${root}/crates/malote-cli/src/commands/init/templates</directory>
             <directory>${root}/examples/polyglot</directory>
+            <directory>${root}/tests/peers</directory>
           </directories>
         </configuration>
       </plugin>
@@ -47,6 +48,7 @@
             <directory>${root}/clients/java</directory>
             <directory>${root}/crates/malote-cli/src/commands/init/templates</directory>
             <directory>${root}/examples/polyglot</directory>
+            <directory>${root}/tests/peers</directory>
           </sourceDirectories>
         </configuration>
         <dependencies>

@@ -1,0 +1,3 @@
+package com.shop;
+
+public record OrderPaid(String order, int step) {}

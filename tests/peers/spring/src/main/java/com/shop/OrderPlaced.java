@@ -1,0 +1,3 @@
+package com.shop;
+
+public record OrderPlaced(String order, int step) {}
