@@ -3,14 +3,18 @@
 import os
 import subprocess
 import time
+from base64 import b64encode
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from signal import Signals
 from typing import TypeVar
 
 T = TypeVar("T")
 TIMEOUT_SECONDS = 120
 MALOTE, BUILT = os.environ["MALOTE"], Path(os.environ["PEERS_BUILT"])
+# the Python library reads it from the environment too
+SECRET = os.environ["MALOTE_WEBHOOK_SECRETS"] = "whsec_" + b64encode(os.urandom(32)).decode()
 
 Command = Sequence[str | Path]
 _running: list[subprocess.Popen[bytes]] = []
@@ -29,7 +33,8 @@ def wait_until(probe: Callable[[], T], is_done: Callable[[T], object] = bool) ->
 
 def environment() -> dict[str, str]:
     """The developer's own settings could name another database, broker or trace collector."""
-    return {name: value for name, value in os.environ.items() if not name.startswith(("MALOTE_", "OTEL_", "SPRING_"))}
+    kept = {name: value for name, value in os.environ.items() if not name.startswith(("MALOTE_", "OTEL_", "SPRING_"))}
+    return kept | {"MALOTE_WEBHOOK_SECRETS": SECRET}
 
 
 def run(command: Command, lines: Sequence[str] = ()) -> None:
@@ -37,13 +42,14 @@ def run(command: Command, lines: Sequence[str] = ()) -> None:
 
 
 @contextmanager
-def running(command: Command, log: Path, **variables: str) -> Iterator[None]:
+def running(command: Command, log: Path, user: str | None = None, stop: Signals = Signals.SIGKILL) -> Iterator[None]:
     """Runs in the folder of `log`. pytest shows the log if the test fails."""
     with log.open("wb") as output:
         process = subprocess.Popen(
             command,
             cwd=log.parent,
-            env=environment() | variables,
+            env=environment(),
+            user=user,
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,
@@ -53,7 +59,7 @@ def running(command: Command, log: Path, **variables: str) -> Iterator[None]:
         yield
     finally:
         _running.remove(process)
-        process.kill()
+        process.send_signal(stop)
         process.wait()
         print(f"--- the end of {log.name}\n{log.read_text(errors='replace')[-8000:]}")
 

@@ -4,9 +4,10 @@ import os
 import shutil
 import socket
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
+from signal import SIGQUIT
 from tempfile import TemporaryDirectory
 from uuid import uuid4
 
@@ -15,7 +16,7 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Message,
 from confluent_kafka.admin import AdminClient
 from confluent_kafka.cimpl import NewTopic
 
-from processes import TIMEOUT_SECONDS, wait_until
+from processes import TIMEOUT_SECONDS, T, running, wait_until
 
 KAFKA = os.environ["MALOTE_TEST_KAFKA"]
 PARTITIONS = 6
@@ -31,25 +32,17 @@ def logical_postgres() -> Iterator[str]:
     # PostgreSQL refuses to run as root
     user = "nobody" if os.geteuid() == 0 else None
     with TemporaryDirectory() as folder:
-
-        def call(*command: str) -> None:
-            subprocess.run(
-                command, cwd=folder, user=user, stdout=subprocess.DEVNULL, check=True, timeout=TIMEOUT_SECONDS
-            )
-
         if user:
             shutil.chown(folder, user)
-        call("initdb", "--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync", "data")
+        initdb = ["initdb", "--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync", "data"]
+        subprocess.run(initdb, cwd=folder, user=user, stdout=subprocess.DEVNULL, check=True)
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
-        with Path(folder, "data/postgresql.conf").open("a") as settings:
-            settings.write(f"listen_addresses = '127.0.0.1'\nport = {port}\nunix_socket_directories = ''\n")
-            settings.write("wal_level = logical\nfsync = off\n")
-        try:
-            call("pg_ctl", "start", "--pgdata=data", f"--timeout={TIMEOUT_SECONDS}")
+        address = ["-h", "127.0.0.1", "-p", str(port)]
+        settings = ["--unix_socket_directories=", "--wal_level=logical", "--fsync=off"]
+        with running(["postgres", "-D", "data", *address, *settings], Path(folder, "postgres.log"), user, SIGQUIT):
+            wait_until(lambda: subprocess.call(["pg_isready", "--quiet", "--username=postgres", *address]) == 0)
             yield f"postgres://postgres@127.0.0.1:{port}"
-        finally:
-            call("pg_ctl", "stop", "--pgdata=data", "--mode=immediate")
 
 
 def create_database(server: str, name: str) -> str:
@@ -63,14 +56,20 @@ class Topic:
 
     def __init__(self, name: str) -> None:
         self.name = name
+        self._partitions = [TopicPartition(name, number, OFFSET_BEGINNING) for number in range(PARTITIONS)]
         admin = AdminClient({"bootstrap.servers": KAFKA})
         admin.create_topics([NewTopic(name, PARTITIONS)])[name].result(TIMEOUT_SECONDS)
+        # at its defaults, Sarama soon gives up on a partition without a leader
+        with closing(self._consumer(unique("reader"))) as consumer:
+            _wait_for_kafka(
+                lambda: [consumer.get_watermark_offsets(each, TIMEOUT_SECONDS) for each in self._partitions], all
+            )
 
     def records(self, count: int) -> list[Message]:
         """Waits for the first `count` records."""
         records: list[Message] = []
         with closing(self._consumer(unique("reader"))) as consumer:
-            consumer.assign([TopicPartition(self.name, number, OFFSET_BEGINNING) for number in range(PARTITIONS)])
+            consumer.assign(self._partitions)
 
             def read() -> int:
                 records.extend(record for record in consumer.consume(count, 0) if not record.error())
@@ -81,18 +80,24 @@ class Topic:
 
     def wait_until_consumed(self, group: str, count: int) -> None:
         """Waits until the group's position is past `count` records."""
-        partitions = [TopicPartition(self.name, number) for number in range(PARTITIONS)]
         with closing(self._consumer(group)) as consumer:
-
-            def position() -> int | KafkaException:
-                try:
-                    return sum(max(each.offset, 0) for each in consumer.committed(partitions, TIMEOUT_SECONDS))
-                except KafkaException as error:
-                    # a new broker has no coordinator for groups yet
-                    return error
-
-            wait_until(position, lambda consumed: isinstance(consumed, int) and consumed >= count)
+            _wait_for_kafka(
+                lambda: sum(max(each.offset, 0) for each in consumer.committed(self._partitions, TIMEOUT_SECONDS)),
+                lambda consumed: consumed >= count,
+            )
 
     def _consumer(self, group: str) -> Consumer:
         """It never joins the group, and commits nothing."""
         return Consumer({"bootstrap.servers": KAFKA, "group.id": group, "enable.auto.commit": False})
+
+
+def _wait_for_kafka(ask: Callable[[], T], is_done: Callable[[T], bool]) -> None:
+    """A broker answers with errors until it leads a new partition, or coordinates a group."""
+
+    def answer() -> T | KafkaException:
+        try:
+            return ask()
+        except KafkaException as error:
+            return error
+
+    wait_until(answer, lambda state: not isinstance(state, KafkaException) and is_done(state))

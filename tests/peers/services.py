@@ -1,8 +1,6 @@
 """malote's side: a service that handles a topic, and one that publishes to it."""
 
 import json
-import os
-from base64 import b64encode
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
@@ -18,11 +16,10 @@ from malote.psycopg import Database
 from malote.wsgi import Events
 from psycopg_pool import ConnectionPool
 
-from processes import MALOTE, run, running
+from processes import MALOTE, run, running, wait_until
 from servers import KAFKA, Topic, create_database, unique
 
 PLACED, PAID = "order.placed.v1", "order.paid.v1"
-SECRET = os.environ["MALOTE_WEBHOOK_SECRETS"] = "whsec_" + b64encode(os.urandom(32)).decode()
 SETTINGS = """strict_mode = true
 relay = {{ transport = "kafka://{kafka}", http = "none" }}
 
@@ -56,7 +53,9 @@ class Handler:
     def effects(self, records: int) -> list[Event]:
         """Waits until it has consumed that many records. Returns what took effect, by key and then in that order."""
         self.topic.wait_until_consumed(self.name, records)
-        with psycopg.connect(self.store) as connection:
+        with psycopg.connect(self.store, autocommit=True) as connection:
+            # the position also passes a message that waits for a retry
+            wait_until(lambda: connection.execute("SELECT * FROM malote.parked").fetchone(), lambda row: row is None)
             dead = connection.execute("SELECT * FROM malote.dead").fetchone()
             assert dead is None, dead
             rows = connection.execute("SELECT key, step, type, tenant FROM effects ORDER BY key, number")
@@ -137,7 +136,7 @@ class Malote:
             kafka=KAFKA, topic=topic.name, format=format, name=name, store=store, service=service
         )
         (folder / "malote.toml").write_text(settings)
-        return running([MALOTE, *command], folder / f"{name}.log", MALOTE_WEBHOOK_SECRETS=SECRET)
+        return running([MALOTE, *command], folder / f"{name}.log")
 
 
 def _recording_service(name: str, topic: Topic, pool: ConnectionPool) -> Service[psycopg.Connection]:
