@@ -110,7 +110,7 @@ impl<'s> RoutingWriter<'s> {
             topology: ServiceTopology { sagas: Vec::new(), ..service.topology().clone() },
             release: Release::id(&service.types()),
             strict_mode: service.settings.strict_mode,
-            warnings: service.warnings.clone(),
+            warnings: service.warnings.iter().cloned().chain(service.format_warnings()).collect(),
             undelivered: service.undelivered.clone(),
             projections: service.projections(),
             is_retired: false,

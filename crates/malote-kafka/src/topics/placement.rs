@@ -66,6 +66,7 @@ pub(super) fn decide(topic: &str, given: &Given, sample: &Sample) -> Decision {
     let evidence = sample.evidence();
     let partitioner = match (given.partitioner, &evidence) {
         (Some(given), _) => given,
+        (None, _) if given.may_adopt && sample.is_mostly_encoded() => return Decision::Wait,
         (None, Evidence::Fits(found)) if given.may_adopt => *found,
         (None, Evidence::FitsNoSingleOne) if given.may_adopt => return Decision::Wait,
         (None, _) => Partitioner::Java,
@@ -86,6 +87,10 @@ pub(super) fn decide(topic: &str, given: &Given, sample: &Sample) -> Decision {
             sample.keys()
         )
     });
+    let encoded = sample.encoded_keys();
+    let contradiction = contradiction.or((encoded > 0).then(|| {
+        format!("malote writes keys as plain text, but {encoded} of {} sampled keys of the topic {topic} are binary or JSON", sample.keys())
+    }));
     Decision::Use { placement, contradiction, is_count_uncertain: inferred.is_uncertain && given.partitions.is_none() }
 }
 
@@ -98,7 +103,8 @@ pub(super) fn how_to_choose(topic: &str) -> String {
 
 pub(super) fn undecided(topic: &str) -> String {
     format!(
-        "the keys in the topic {topic} fit no single known partitioner, so nothing is published to it. {}",
+        "the keys in the topic {topic} fit no single known partitioner, or are binary or JSON instead of plain text, so nothing \
+         is published to it. {}",
         how_to_choose(topic)
     )
 }

@@ -3,7 +3,7 @@
 use super::probe::Probe;
 use crate::{Partitioner, config::DEFAULT_PARTITIONS};
 use bytes::Bytes;
-use malote_core::Delivery;
+use malote_core::{Delivery, internal::formats::is_encoded_key};
 use rdkafka::error::KafkaResult;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,12 +27,21 @@ type FoundKey = ([u32; Partitioner::ALL.len()], u32);
 /// A key's hash under one partitioner, and its partition.
 type PlacedKey = (u32, u32);
 
+struct SampledKey {
+    key: FoundKey,
+    /// Whether malote has written the record.
+    is_own: bool,
+    is_encoded: bool,
+}
+
 #[derive(Default)]
 pub(super) struct Sample {
     /// Whether each partition has ever had a record.
     written: Vec<bool>,
     /// The distinct keys, each with whether malote has written it.
     keys: BTreeMap<FoundKey, bool>,
+    /// Those that another program has written, and not as plain text.
+    encoded: BTreeSet<FoundKey>,
     /// Whether it lacks the keys for want of the right `Read`.
     pub(super) is_denied: bool,
 }
@@ -86,14 +95,26 @@ impl Sample {
         let found = probe.tail(topic, bounds, most, select)?;
         self.is_denied = found.is_none();
         let (sizes, keys): (Vec<_>, Vec<_>) = found.into_iter().flatten().unzip();
-        for (key, is_own) in keys.into_iter().flatten() {
+        for SampledKey { key, is_own, is_encoded } in keys.into_iter().flatten() {
             *self.keys.entry(key).or_default() |= is_own;
+            self.encoded.extend((is_encoded && !is_own).then_some(key));
         }
         Ok(sizes.into_iter().sum())
     }
 
     pub(super) fn keys(&self) -> usize {
         self.keys.len()
+    }
+
+    /// How many keys would change their bytes, and so their partition, if malote wrote them. None would if it writes such keys too, as
+    /// from a binary column.
+    pub(super) fn encoded_keys(&self) -> usize {
+        let is_written = self.encoded.iter().any(|key| self.keys.get(key) == Some(&true));
+        if is_written { 0 } else { self.encoded.len() }
+    }
+
+    pub(super) fn is_mostly_encoded(&self) -> bool {
+        self.encoded_keys() >= CONTRADICTING_KEYS.max(self.keys().div_ceil(2))
     }
 
     fn count(&self) -> u32 {
@@ -199,11 +220,12 @@ impl Sample {
 }
 
 /// `None` for a record without a key, which clients place at random.
-fn found_key(Delivery { place, record }: Delivery) -> Option<(FoundKey, bool)> {
+fn found_key(Delivery { place, record }: Delivery) -> Option<SampledKey> {
     let names = record.headers.iter().map(|(name, _)| name.as_str()).take(6);
     let is_own = names.eq(["ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "ce_partitionkey"]);
     let key = record.key.filter(|key| !key.is_empty())?;
-    Some(((Partitioner::ALL.map(|partitioner| partitioner.hash(&key)), place.partition.cast_unsigned()), is_own))
+    let hashes = Partitioner::ALL.map(|partitioner| partitioner.hash(&key));
+    Some(SampledKey { key: (hashes, place.partition.cast_unsigned()), is_own, is_encoded: is_encoded_key(&key) })
 }
 
 fn infer_count(written: &[bool], own: &[PlacedKey]) -> InferredCount {

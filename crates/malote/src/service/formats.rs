@@ -10,6 +10,7 @@ use malote_core::{
         operator::Operator,
     },
 };
+use std::collections::BTreeSet;
 
 /// Topics that other programs write or read.
 impl<S: Store> Service<S> {
@@ -36,6 +37,12 @@ impl<S: ServiceStore> Service<S> {
     pub(crate) async fn store_formats(&self) -> Ended {
         self.formats_stored.get_or_try_init(|| self.store_changed_formats()).await?;
         Ok(())
+    }
+
+    pub(crate) fn format_warnings(&self) -> BTreeSet<String> {
+        let topology = self.topology();
+        let emitted = topology.emits.iter().chain(topology.routes.iter().flat_map(|route| &route.emits));
+        emitted.filter_map(|event| self.formats.get(&event.topic)?.type_warning(&event.topic, &event.name)).collect()
     }
 
     /// Stores the formats for the relay, which may run in another process.

@@ -13,7 +13,11 @@ impl RecordFormat {
     /// keeps its own, because its previous relay sent those.
     #[doc(hidden)]
     pub fn add_headers(&self, event: &mut Envelope) {
-        let row_id = event.headers.iter().find(|(name, _)| name == "id").map(|(_, id)| id.clone());
+        let is_named_id = matches!(&self.id, Some(Location::Header(name)) if name.eq_ignore_ascii_case("id"));
+        // An ID that was given to `publish` may be shared by events of several types, which a consumer would take for duplicates.
+        let is_adopted = event.sequence.is_none();
+        event.headers.retain(|(name, _)| name != "id" || is_adopted || !is_named_id);
+        let row_id = event.headers.iter().find(|(name, _)| name == "id" && is_adopted).map(|(_, id)| id.clone());
         let id = match &self.id {
             // the wire format writes a row's ID under that name
             Some(Location::Header(name)) if name == "id" && row_id.is_some() => None,
@@ -32,6 +36,22 @@ impl RecordFormat {
             }
         }
         record_headers::set(&mut event.headers, &headers);
+    }
+
+    /// Says so if `types` leaves it open which name other programs expect for a published type.
+    #[doc(hidden)]
+    pub fn type_warning(&self, topic: &str, kind: &str) -> Option<String> {
+        let TypeSource::At(Location::Header(header)) = &self.kind else { return None };
+        let why = match self.types.values().filter(|mapped| *mapped == kind).count() {
+            0 if !self.types.is_empty() => "has no name",
+            2.. => "has several names",
+            _ => return None,
+        };
+        Some(format!(
+            "{kind} {why} in `types` of the topic {topic}, and is published with {header}: {}. Give it exactly one, which \
+             the topic's consumers know",
+            self.foreign_type(kind)
+        ))
     }
 
     /// The name that other programs have for a type; the first, if they have several.

@@ -12,6 +12,7 @@ mod values;
 
 pub use mapping::{Mapped, MappedRecord, RECORD_TIME, is_foreign, topic_source};
 pub use proposal::propose;
+pub use values::is_encoded_key;
 
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};

@@ -266,3 +266,31 @@ fn a_row_of_an_adopted_table_is_written_with_its_own_id_and_headers_once() {
         assert_eq!([values(id_header), values("eventType")], [["42"], ["Its.Own"]]);
     }
 }
+
+#[test]
+fn events_that_were_published_with_one_given_id_get_their_own_ids_in_the_header() {
+    for id_header in ["id", "ID", "eventId"] {
+        let mut published = Envelope { sequence: Some(1), ..wire::decode("orders", &cloud_event(&[])).unwrap() };
+        published.headers.push(("id".into(), "webhook-7".into()));
+        let format = RecordFormat::plain().id_header(id_header);
+        format.add_headers(&mut published);
+        assert_eq!(event(&format, &wire::encode(&published)).id, published.id, "{id_header}");
+    }
+}
+
+#[test]
+fn a_published_type_needs_exactly_one_name_if_the_format_has_any() {
+    let format = RecordFormat::spring().map_type("a.One", "one").map_type("a.Two", "two").map_type("b.Two", "two");
+    assert_eq!([RecordFormat::spring().type_warning("t", "one"), format.type_warning("t", "one")], [None, None]);
+    assert!(format.type_warning("t", "two").unwrap().contains("several names"));
+    assert!(format.type_warning("t", "three").unwrap().contains("no name"));
+}
+
+#[test]
+fn bytes_in_the_converters_envelope_are_decoded() {
+    let value = r#"{"schema":{"type":"bytes","optional":true},"payload":"CJYB"}"#;
+    assert_eq!(
+        event(&RecordFormat::debezium(), &record("o1", &[("id", ID)], Some(value))).payload,
+        &b"\x08\x96\x01"[..]
+    );
+}

@@ -2,6 +2,7 @@
 
 use super::Location;
 use crate::event::{RawRecord, parse_json, wire};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -31,14 +32,23 @@ pub(super) fn field(payload: &[u8], path: &str) -> Option<String> {
 }
 
 /// Undoes Kafka Connect's JSON converter. That wraps a value as `{"schema": …, "payload": …}` unless its schemas are turned off, and
-/// writes the JSON of an outbox row as a string. Any other bytes stay as they are.
+/// writes the JSON of an outbox row as a string, and bytes in Base64. Any other bytes stay as they are.
 pub(super) fn without_envelope(bytes: &[u8]) -> Bytes {
     let json = match envelope_payload(bytes) {
         Some("null") => return Bytes::new(),
         Some(payload) => payload.as_bytes(),
         None => bytes,
     };
-    serde_json::from_slice::<String>(json).map_or_else(|_| Bytes::copy_from_slice(json), Bytes::from)
+    let Ok(text) = serde_json::from_slice::<String>(json) else { return Bytes::copy_from_slice(json) };
+    // a schema with a name is a logical type, such as a decimal
+    let is_binary =
+        field(bytes, "schema.type").is_some_and(|kind| kind == "bytes") && field(bytes, "schema.name").is_none();
+    is_binary.then(|| BASE64_STANDARD.decode(&text).ok()).flatten().map_or_else(|| text.into(), Bytes::from)
+}
+
+/// Whether a key is binary, or is JSON as a converter writes a string. malote's own keys are plain text, so their hash differs.
+pub fn is_encoded_key(key: &[u8]) -> bool {
+    wire::key_text(key).is_some_and(|text| text.as_bytes() != key) || without_envelope(key) != key
 }
 
 pub(super) fn envelope_payload(bytes: &[u8]) -> Option<&str> {

@@ -269,3 +269,19 @@ async fn nothing_is_published_while_storing_a_placement_fails() {
     running.until_failing(&format!("{} relay", shop.name), "storing a topic's partitioner").await;
     running.stop().await;
 }
+
+/// Java's hash fits them, but malote would hash other bytes.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_topic_waits_if_its_keys_are_not_plain_text() {
+    let Some(shop) = Shop::<Sqlite>::open().await else { return };
+    let encodings: [fn(String) -> String; 3] =
+        [|key| format!(r#"{{"schema":null,"payload":"{key}"}}"#), |key| format!("\"{key}\""), |key| format!("\0{key}")];
+    let grade_of = async |encode: fn(String) -> String| {
+        let topic = shop.new_topic().await;
+        shop.produce(&topic, "murmur2", keys().map(encode)).await;
+        let (grade, says) = shop.doctor(&topic).await;
+        assert!(says.contains("binary or JSON"), "{says}");
+        grade
+    };
+    assert_eq!(futures::future::join_all(encodings.map(grade_of)).await, [Severity::Fault; 3]);
+}
