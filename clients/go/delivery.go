@@ -28,7 +28,14 @@ type Metadata struct {
 }
 
 // Attribute returns any attribute, such as one set by [Header], or "".
-func (m Metadata) Attribute(name string) (value string) {
+func (m Metadata) Attribute(name string) string {
+	if name == recordHeadersMember {
+		return ""
+	}
+	return m.member(name)
+}
+
+func (m Metadata) member(name string) (value string) {
 	if m.attributes != nil {
 		value, _ = m.attributes()[name].(string)
 	}

@@ -3,6 +3,7 @@ package malote
 import (
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"strings"
@@ -17,8 +18,32 @@ import (
 )
 
 type publication struct {
-	id      any
-	headers map[string]string
+	id            any
+	headers       map[string]string
+	recordHeaders map[string]string
+}
+
+// encodeHeaders returns JSON text, or nil if there are none.
+func (p *publication) encodeHeaders() (any, error) {
+	for _, headers := range []map[string]string{p.headers, p.recordHeaders} {
+		for name, value := range headers {
+			if !utf8.ValidString(name) || !utf8.ValidString(value) {
+				return nil, fail("InvalidHeader", "the header %q is not valid UTF-8", name)
+			}
+		}
+	}
+	if len(p.headers)+len(p.recordHeaders) == 0 {
+		return nil, nil
+	}
+	members := map[string]any{}
+	for name, value := range p.headers {
+		members[name] = value
+	}
+	if len(p.recordHeaders) > 0 {
+		members[recordHeadersMember] = p.recordHeaders
+	}
+	text, err := json.Marshal(members)
+	return string(text), err
 }
 
 // A PublishOption applies to one message.
@@ -91,14 +116,9 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 		}
 		data, p.headers["datacontenttype"] = "decode($2::text, 'base64')", message.bytes().ContentType
 	}
-	for name, value := range p.headers {
-		if !utf8.ValidString(value) {
-			return "", fail("InvalidHeader", "the header %q is not valid UTF-8", name)
-		}
-	}
-	var headers any
-	if len(p.headers) > 0 {
-		headers = jsonText(p.headers)
+	headers, err := p.encodeHeaders()
+	if err != nil {
+		return "", err
 	}
 	args = append(args, headers, dueAt, p.id)
 	parameters := "$1::text, " + data + ", $3::text, topic => $4::text, headers => $5::text::json, due_at => $6::text::timestamptz, id => $7::text"

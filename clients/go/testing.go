@@ -24,7 +24,12 @@ type Published struct {
 	IsReply bool      `json:"is_reply"`
 	// Message is the payload as a value of its declared type, or nil if there is none.
 	Message Message `json:"-"`
+	// RecordHeadersJSON is a JSON object, or "". A map would keep programs from comparing values with ==.
+	RecordHeadersJSON string `json:"record_headers,omitempty"`
 }
+
+// RecordHeaders returns the headers that the message was given with [RecordHeaders].
+func (p Published) RecordHeaders() map[string]string { return readRecordHeaders(p.RecordHeadersJSON) }
 
 // TestDeliver delivers an event or a command without a sidecar, and returns what its handler published, or the
 // handler's error. It commits, so use a test database. A repeated [ID] makes a duplicate, which publishes nothing.
@@ -51,7 +56,12 @@ func (s *Service[Tx]) TestDeliver(ctx context.Context, message Message, options 
 	}
 	// these carry a saga's start, signals and cancellation
 	published = slices.DeleteFunc(published, func(p Published) bool { return strings.HasSuffix(p.Type, ".saga-timer.v1") })
+	var headersByID map[string]string
+	if err := s.queryJSON(ctx, &headersByID, publishedRecordHeaders, event.ID); err != nil {
+		return nil, err
+	}
 	for i, p := range published {
+		published[i].RecordHeadersJSON = headersByID[p.ID]
 		if t := s.emitted[p.Type]; t != nil && p.Message == nil {
 			like := t.zero
 			if h := s.handlerOf(event.Metadata); h.function != nil && p.Type == h.Done {
@@ -76,6 +86,13 @@ const publishedWithBytes = `
 	        SELECT id, type, topic, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled) AS e,
 	       CAST(to_jsonb(type) <@ $2::text::jsonb AS boolean) AS is_bytes
 	 WHERE headers ->> 'causationid' = $1::text::uuid::text`
+
+// publishedRecordHeaders has them by event ID. strpos spares parsing the headers of other tests' events.
+const publishedRecordHeaders = `
+	SELECT json_object_agg(id, headers ->> 'maloterecordheaders')
+	  FROM (SELECT id, headers FROM malote.outbox UNION ALL SELECT id, headers FROM malote.scheduled) AS e,
+	       CAST($1::text::uuid AS text) AS cause
+	 WHERE CASE WHEN strpos(headers::text, cause) > 0 THEN headers ->> 'causationid' = cause END`
 
 // testPublished sets Message only for [Bytes].
 func (s *Service[Tx]) testPublished(ctx context.Context, id string) (published []Published, err error) {
@@ -127,6 +144,9 @@ func (s *Service[Tx]) testEvent(ctx context.Context, message Message, options []
 	attributes := map[string]any{}
 	for name, value := range p.headers {
 		attributes[name] = value
+	}
+	if len(p.recordHeaders) > 0 {
+		attributes[recordHeadersMember] = jsonText(p.recordHeaders)
 	}
 	event.Metadata = Metadata{Type: message.MessageType(), Source: cmp.Or(p.headers["source"], "test"), Key: message.MessageKey(), Time: time.Now()}
 	event.attributes = func() map[string]any { return attributes }

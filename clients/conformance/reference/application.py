@@ -83,6 +83,7 @@ class Handler:
     job: dict[str, Any]
     trace: dict[str, str]
     position: int | None = None  # in its batch
+    record_headers: object = None  # the event's attribute
 
     def result(self) -> str:
         return json.dumps({name: self.job[name] for name in ("id", "key", "number")})
@@ -112,6 +113,15 @@ class Handler:
         headers = json.dumps({"source": "conformance", "datacontenttype": "application/x-job"})
         query = "SELECT malote.publish('job.blob.v1', %s, %s, topic => 'results', headers => %s::json)"
         self.db.execute(query, [data, self.job["key"], headers])
+
+    def forward(self, record_headers: object) -> None:
+        headers = {"source": "conformance"} | ({"maloterecordheaders": record_headers} if record_headers else {})
+        payload = json.dumps(self.job | {"steps": ["write_record_headers"]})
+        message = ["job.batch.v1", payload, self.job["key"], "batches", json.dumps(headers)]
+        if self.position:
+            call(self.db, "publish_for", self.position, *message)
+        else:
+            self.db.execute("SELECT malote.publish(%s, %s, %s, topic => %s, headers => %s::json)", message)
 
     def saga(self, function: str, *arguments: object) -> Any:
         return call(self.db, function, "conformance", "job", *arguments)
@@ -148,6 +158,10 @@ class Handler:
                 self.publish("job.done.v1")
             case "publish_bytes":
                 self.publish_bytes(bytes.fromhex(argument))
+            case "forward":
+                self.forward(json.loads(argument))
+            case "write_record_headers":
+                self.write(json.dumps(read_record_headers(self.record_headers)))
             case "publish_undeclared":
                 self.publish("job.undeclared.v1")
             case "publish_on_pool" | "publish_elsewhere" if DEFECT == "publishes_anywhere":
@@ -195,6 +209,13 @@ class Handler:
                 raise Boom("private detail")
 
 
+def read_record_headers(attribute: object) -> dict[str, str]:
+    with suppress(ValueError, RecursionError):
+        if isinstance(attribute, str) and isinstance(headers := json.loads(attribute), dict):
+            return {name: value for name, value in headers.items() if isinstance(value, str)}
+    return {}
+
+
 def bytes_of(event: dict[str, Any]) -> bytes:
     if "data" in event:
         raise Abort(Response(422, {"malote-reject": "not sent as bytes; update the sidecar's declaration file"}))
@@ -226,7 +247,8 @@ def handle_event(request: Request) -> Response:
         is_admitted = call(db, "admit" if DEFECT == "unguarded" else "begin_handler", request.headers["malote-attempt"])
         if not is_admitted and DEFECT != "ignores_admission":
             raise Abort(Response(204))
-        handler = Handler(db, job, {} if DEFECT == "drops_trace" else request.headers)
+        trace = {} if DEFECT == "drops_trace" else request.headers
+        handler = Handler(db, job, trace, record_headers=event.get("maloterecordheaders"))
         handler.run([f"try:{step}" for step in steps] if DEFECT == "commits_failures" else steps)
         if event["type"] in COMMANDS and job["number"] == 0 and DEFECT != "never_pending":
             handler.reply_later()
@@ -246,7 +268,7 @@ def handle_batch(request: Request) -> Response:
             raise Abort(Response(409))
         for position, event in enumerate(events, 1):
             job = parse_job(event)
-            Handler(db, job, event, position).run(job["steps"])
+            Handler(db, job, event, position, event.get("maloterecordheaders")).run(job["steps"])
         call(db, "finish_handler")
     return Response(204)
 

@@ -47,6 +47,7 @@ DECLARATION = json.dumps(
         "emits": [
             *({"type": name, "schema": RESULT, **options} for name, options in EMITTED.items()),
             {"type": "job.blob.v1", "topic": "results", "schema": {}, "terminal": True},
+            {"type": "job.batch.v1", "topic": "batches", "schema": JOB},
         ],
         "answers": [{"type": name, "schema": JOB, "topic": "commands", **REPLIES} for name in COMMANDS],
         "sagas": [SAGA],

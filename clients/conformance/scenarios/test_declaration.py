@@ -41,6 +41,7 @@ def test_the_declaration_lists_emitted_types_and_required_outcomes(system: Syste
         "job.done.v1": ("results", True),
         "job.due.v1": ("results", False),
         "job.blob.v1": ("results", True),
+        "job.batch.v1": ("batches", False),
         "job.accepted.v1": ("replies", False),
         "job.refused.v1": ("replies", False),
     }
@@ -55,7 +56,7 @@ def test_schemas_describe_the_payloads_and_allow_added_fields(system: System) ->
                 assert (entry["schema"] == {}) == (name != "job.empty.v1")
                 continue
             validator = validator_for(entry["schema"])(entry["schema"])
-            validator.validate(payload | {"added": 1})
+            validator.validate((job.payload if name == "job.batch.v1" else payload) | {"added": 1})
             assert not validator.is_valid(payload | {"key": 1})
             assert not validator.is_valid({})
 

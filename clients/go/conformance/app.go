@@ -51,6 +51,7 @@ func (a app[Tx]) routes() http.Handler {
 	})
 	s.Emits(done{}, malote.Terminal())
 	s.Emits(blob{}, malote.Terminal())
+	s.Emits(batch{})
 	s.Emits(due{}, malote.MustLeadTo(30*time.Second, done{}))
 	malote.On(s, func(ctx context.Context, tx Tx, e event) error { return a.run(ctx, tx, e.job) }, emits)
 	malote.On(s, func(ctx context.Context, tx Tx, e batch) error { return a.run(ctx, tx, e.job) }, emits, malote.Batch(10))
@@ -168,6 +169,17 @@ func (a app[Tx]) step(ctx context.Context, tx Tx, j job, step string) error {
 		return a.Publish(ctx, tx, done{j.result})
 	case "publish_bytes":
 		return a.Publish(ctx, tx, blob{malote.Bytes{Key: j.Key, Data: must(hex.DecodeString(argument)), ContentType: "application/x-job"}})
+	case "forward":
+		var headers map[string]string
+		if err := json.Unmarshal([]byte(argument), &headers); err != nil {
+			return err
+		}
+		return a.Publish(ctx, tx, batch{job{j.result, []string{"write_record_headers"}}}, malote.RecordHeaders(headers))
+	case "write_record_headers":
+		if malote.Received(ctx).Attribute("maloterecordheaders") != "" {
+			return Boom{}
+		}
+		return write(string(must(json.Marshal(malote.Received(ctx).RecordHeaders()))), nil)
 	case "schedule":
 		return write(a.Schedule(ctx, tx, due{j.result}, time.Now().Add(time.Duration(must(strconv.Atoi(argument)))*time.Second)))
 	case "cancel":

@@ -19,7 +19,7 @@ from uuid import uuid4
 import uvicorn
 from opentelemetry import propagate, trace
 
-from malote import AsyncService, Bytes, Defer, Message, Pending, Reject, Saga, Service, saga
+from malote import AsyncService, Bytes, Defer, Message, Pending, Reject, Saga, Service, delivery, saga
 
 DATABASE_URL = os.environ["DATABASE_URL"]
 PSYCOPG_OPTIONS = {"prepare_threshold": None} if os.environ.get("CONFORMANCE_POOLER") == "1" else {}
@@ -79,6 +79,7 @@ class Jobs:
         service = self.service
         service.emits(Done, Blob, terminal=True)
         service.emits(Due, must_lead_to=[Done], within=timedelta(seconds=30))
+        service.emits(Batch)
         service.on(Event, emits=[Done, Due])(self.run)
         service.on(Batch, emits=[Done, Due], batch=10)(self.run)
         service.on(Opaque, batch=10)(self.write_bytes)
@@ -130,6 +131,13 @@ class Jobs:
             case ["publish_bytes", data]:
                 blob = Blob(key=job.key, data=bytes.fromhex(data), content_type="application/x-job")
                 return self.service.publish(tx, blob)
+            case ["forward", headers]:
+                forwarded = Batch(**fields, steps=["write_record_headers"])
+                return self.service.publish(tx, forwarded, record_headers=json.loads(headers))
+            case ["write_record_headers"]:
+                if "maloterecordheaders" in delivery().attributes:
+                    raise Boom("private detail")
+                return self.insert(tx, {**row, "key": json.dumps(delivery().record_headers)})
             case ["schedule", seconds]:
                 id = await resolve(self.service.schedule(tx, Due(**fields), timedelta(seconds=int(seconds))))
                 return self.insert(tx, {**row, "key": str(id)})

@@ -1,7 +1,7 @@
 // The service that clients/conformance/README.md specifies.
 
 import { trace } from "@opentelemetry/api";
-import { bytes, Defer, message, Pending, Reject, Saga, Service } from "malote";
+import { bytes, Defer, type Delivery, message, Pending, Reject, Saga, Service } from "malote";
 import { z } from "zod";
 import type { Driver } from "./drivers.mjs";
 
@@ -11,6 +11,7 @@ export type Job = z.infer<typeof Job>;
 
 const incoming = (name: string, topic: string) => message(`job.${name}.v1`, Job, { key: "key", topic });
 const outgoing = (name: string, topic: string) => message(`job.${name}.v1`, Result, { key: "key", topic });
+const Batch = incoming("batch", "batches");
 const Done = outgoing("done", "results");
 const Due = outgoing("due", "results");
 const replies = { done: outgoing("accepted", "replies"), refused: outgoing("refused", "replies") };
@@ -37,7 +38,7 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
   const sagas = service.saga(saga);
   let kept: object = {};
 
-  async function step(text: string, job: Job, tx: object): Promise<unknown> {
+  async function step(text: string, job: Job, tx: object, event?: Delivery): Promise<unknown> {
     const [name, argument = ""] = text.split(/:(.*)/s);
     const write = (key: string) =>
       driver.insert(tx, {
@@ -58,6 +59,13 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
           tx,
           Blob({ key: job.key, data: Buffer.from(argument, "hex"), contentType: "application/x-job" }),
         );
+      case "forward":
+        return service.publish(tx, Batch({ ...job, steps: ["write_record_headers"] }), {
+          recordHeaders: JSON.parse(argument) as Record<string, string>,
+        });
+      case "write_record_headers":
+        if (!event || "maloterecordheaders" in event.attributes) throw new Boom("private detail");
+        return write(JSON.stringify(event.recordHeaders));
       case "schedule":
         return write(await service.schedule(tx, Due(job), new Date(Date.now() + Number(argument) * 1000)));
       case "cancel":
@@ -75,7 +83,7 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
           .read(tx, job.key)
           .then((found) => write(found ? `${found.status} ${found.state?.number}` : "none"));
       case "ask":
-        return run(await ask(job), tx);
+        return run(await ask(job), tx, event);
       case "raise":
       case "panic":
         throw new Boom("private detail");
@@ -101,18 +109,18 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
       case "kept":
         return step(argument, job, kept);
       case "try":
-        return step(argument, job, tx).catch(() => {});
+        return step(argument, job, tx, event).catch(() => {});
       default:
         throw new RangeError(`unknown step ${text}`);
     }
   }
 
-  async function run(job: Job, tx: object): Promise<void> {
-    for (const text of job.steps) await step(text, job, tx);
+  async function run(job: Job, tx: object, event?: Delivery): Promise<void> {
+    for (const text of job.steps) await step(text, job, tx, event);
   }
 
-  async function answer(job: Job, tx: object) {
-    await run(job, tx);
+  async function answer(job: Job, tx: object, event: Delivery) {
+    await run(job, tx, event);
     if (job.number === 0n) return new Pending(job.key);
     return job.number < 0 ? replies.refused(job) : replies.done(job);
   }
@@ -122,7 +130,8 @@ export function jobs(driver: Driver): { service: Service<object>; run: (job: Job
     .emits(Done, { terminal: true })
     .emits(Due, { mustLeadTo: { types: [Done], within: "30s" } })
     .on(incoming("event", "jobs"), { emits }, run)
-    .on(incoming("batch", "batches"), { emits, batch: 10 }, run)
+    .emits(Batch)
+    .on(Batch, { emits, batch: 10 }, run)
     .emits(Blob, { terminal: true })
     .on(Opaque, { batch: 10 }, ({ key, data, contentType }, tx) =>
       run({ id: key, key: `${data.toString("hex")} ${contentType}`, number: 0n, steps: ["write"] }, tx),

@@ -5,6 +5,7 @@ import { InvalidMessage, NoHandler, Refuse, Reject, UsageError } from "./errors.
 import { takesArguments, throwErrorIn, throwFailedResponseIn, unlessError } from "./failed-results.js";
 import { type Call, HeldEvents, holders } from "./fast-path.js";
 import { decode, isMessage, type MessageType } from "./message.js";
+import type { RecordHeaders } from "./record-headers.js";
 import {
   encodeReply,
   finishWithReplies,
@@ -31,6 +32,11 @@ export interface Delivery<Data = unknown> {
   data: Data;
   /** All CloudEvents attributes, such as `source`, `time` and `correlationid`. */
   attributes: Readonly<Record<string, string | undefined>>;
+  /**
+   * The Kafka record's own headers, such as `tenant-id`. Events that the handler publishes do not inherit them.
+   * malote always sets it; a `Delivery` that a test builds may leave it out.
+   */
+  recordHeaders?: RecordHeaders;
   /** The headers `traceparent` and `tracestate`, for outgoing requests. */
   trace: Trace;
 }

@@ -6,6 +6,7 @@ import { className, Defer, Reject } from "./errors.js";
 import { FAILURE_MEDIA_TYPE, failureDetails } from "./failure-details.js";
 import { type HttpRequest, type HttpResponse, respond } from "./http.js";
 import { parse } from "./json.js";
+import { readRecordHeaders } from "./record-headers.js";
 import { RefusalWithheld } from "./replies.js";
 import type { Service } from "./service.js";
 import { signatureProblem } from "./signature.js";
@@ -124,7 +125,14 @@ function read(request: HttpRequest, body: Buffer): { attempts: Received[]; isBat
 
 function toAttempt(json: unknown, single?: HttpRequest): Received {
   const members = json as Record<string, string | undefined>;
-  const { data, data_base64: base64, maloteattempt, maloteidempotencykey, ...attributes } = members;
+  const {
+    data,
+    data_base64: base64,
+    maloteattempt,
+    maloteidempotencykey,
+    maloterecordheaders,
+    ...attributes
+  } = members;
   // A producer's attribute with that name is a string.
   const run: unknown = attributes.maloterun;
   if (Array.isArray(run)) delete attributes.maloterun;
@@ -135,7 +143,7 @@ function toAttempt(json: unknown, single?: HttpRequest): Received {
   const trace = traceOf(traceparent ? { traceparent, tracestate: single?.header("tracestate") } : attributes);
   // Webhook-Id has the value of Idempotency-Key, and is signed.
   return {
-    event: { id, type, key, data, attributes, trace },
+    event: { id, type, key, data, attributes, recordHeaders: readRecordHeaders(maloterecordheaders), trace },
     base64,
     token,
     idempotencyKey: (single ? single.header("webhook-id") : maloteidempotencykey) ?? id,

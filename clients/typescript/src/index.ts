@@ -3,6 +3,7 @@ export { command, type DerivedCommand } from "./command.js";
 export type { Database } from "./database.js";
 export type { CommandOptions, Declaration, EmitOptions, HandlerOptions } from "./declaration.js";
 export type { Delivery } from "./dispatch.js";
+export type { RecordHeaders } from "./record-headers.js";
 export {
   Defer,
   InvalidMessage,

@@ -13,6 +13,7 @@ import { redact } from "./driver-errors.js";
 import { type Log, refuseUnknown, UsageError } from "./errors.js";
 import { holders } from "./fast-path.js";
 import { type CommandType, encode, type Message, type MessageType } from "./message.js";
+import { asMember, type RecordHeaders } from "./record-headers.js";
 import type { Pending } from "./replies.js";
 import { RunningAttempts } from "./running.js";
 import type { Saga } from "./saga/builder.js";
@@ -41,6 +42,8 @@ export interface PublishOptions {
   id?: string;
   /** CloudEvents attributes, such as `correlationid`. */
   headers?: Record<string, string>;
+  /** Headers of the Kafka record, under their exact names, such as `tenant-id`. The database refuses a reserved name. */
+  recordHeaders?: RecordHeaders;
 }
 
 export type Handler<Data, Tx, Result = unknown> = (
@@ -232,7 +235,13 @@ export class Service<Tx extends object> {
         throw new NeedsOwnTransaction();
       }
       // In a handler or request the source is known, and a call without headers is faster.
-      const attributes = { ...(!scope?.role && { source: this.name }), ...activeTrace(), ...options.headers, ...own };
+      const attributes = {
+        ...(!scope?.role && { source: this.name }),
+        ...activeTrace(),
+        ...options.headers,
+        ...own,
+        ...asMember(options.recordHeaders),
+      };
       const headers = Object.keys(attributes).length > 0 ? JSON.stringify(attributes) : undefined;
       if (scope?.position && scope.tx === tx && !scope.guard.ended && (dueAt ?? options.id) === undefined) {
         const id = holders

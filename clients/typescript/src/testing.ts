@@ -3,6 +3,7 @@ import { encodeEvent } from "./bytes.js";
 import { dispatch, routeOf } from "./dispatch.js";
 import { parse } from "./json.js";
 import { decode, type Message } from "./message.js";
+import { readRecordHeaders, type RecordHeaders } from "./record-headers.js";
 import { isFunctionEffect } from "./replies.js";
 import type { Service } from "./service.js";
 import { trustedIn, trusting } from "./validated.js";
@@ -16,6 +17,8 @@ export interface Published extends Message {
   /** Set for a scheduled message. */
   dueAt: Date | undefined;
   isReply: boolean;
+  /** Set if the message has any. */
+  recordHeaders?: RecordHeaders;
 }
 
 export interface DeliverOptions {
@@ -23,6 +26,8 @@ export interface DeliverOptions {
   id?: string;
   /** CloudEvents attributes for the handler's third argument. `maloteeffectkey` is the key that an effect's undo gets. */
   attributes?: Record<string, string>;
+  /** The Kafka record's own headers, for the handler's third argument. */
+  recordHeaders?: RecordHeaders;
 }
 
 interface Row extends Record<"id" | "type" | "topic" | "key" | "payload", string> {
@@ -41,6 +46,12 @@ const PUBLISHED_WITH_BYTES = `(SELECT coalesce(json_agg(json_build_object(
         SELECT id, type, topic, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled) AS e
   WHERE headers ->> 'causationid' = $1::text::uuid::text)`;
 
+/** By event ID. strpos spares parsing the headers of other tests' events. */
+const RECORD_HEADERS = `(SELECT coalesce(json_object_agg(id, headers ->> 'maloterecordheaders'), '{}')
+  FROM (SELECT id, headers FROM malote.outbox UNION ALL SELECT id, headers FROM malote.scheduled) AS e,
+       CAST($1::text::uuid AS text) AS cause
+  WHERE CASE WHEN strpos(headers::text, cause) > 0 THEN headers ->> 'causationid' = cause END)`;
+
 /**
  * Delivers an event or command without a sidecar, and commits. Returns what the handler published, or throws its error.
  *
@@ -53,7 +64,7 @@ const PUBLISHED_WITH_BYTES = `(SELECT coalesce(json_agg(json_build_object(
 export async function deliver<Tx extends object>(
   service: Service<Tx>,
   { type, data }: Message,
-  { id = randomUUID(), attributes }: DeliverOptions = {},
+  { id = randomUUID(), attributes, recordHeaders }: DeliverOptions = {},
 ): Promise<Published[]> {
   const { name, registry, transactions } = service;
   const select = async (sql: string, ...parameters: string[]) =>
@@ -67,7 +78,15 @@ export async function deliver<Tx extends object>(
   const defaults = { id, type, source: "test", time: new Date().toISOString(), partitionkey: key, correlationid: id };
   if (isFunctionEffect(route) && route.step?.isUndo) Object.assign(defaults, { maloteeffectkey: randomUUID() });
   const [json, base64] = route.type.isBytes ? [undefined, payload] : [parse(payload), undefined];
-  const event = { id, type, key, data: json, attributes: { ...defaults, ...attributes, ...headers }, trace: {} };
+  const event = {
+    id,
+    type,
+    key,
+    data: json,
+    attributes: { ...defaults, ...attributes, ...headers },
+    recordHeaders: readRecordHeaders(JSON.stringify(recordHeaders)),
+    trace: {},
+  };
   if (!(await dispatch(service, { attempts: [{ event, base64, token, idempotencyKey: id }], isBatch: false })))
     return [];
 
@@ -79,12 +98,14 @@ export async function deliver<Tx extends object>(
   ) as Row[];
   // These carry a saga's start, signals and cancellation.
   const rows = all.filter((row) => !row.type.endsWith(".saga-timer.v1"));
+  const headersById = JSON.parse(await select(RECORD_HEADERS, id)) as Record<string, string | null>;
   return Promise.all(
     rows.map(async ({ payload: text, due_at, is_reply, content_type: contentType, ...row }) => {
       const known = row.type === route.replies?.done.type ? route.replies.done : registry.emitted.get(row.type)?.type;
       const given = known?.isBytes ? { key: row.key, data: Buffer.from(text, "base64"), contentType } : parse(text);
       const decoded = known ? await decode(trusting(known, is_reply && route.step ? "all" : []), given) : given;
-      return { ...row, data: decoded, dueAt: due_at ? new Date(due_at) : undefined, isReply: is_reply };
+      const own = headersById[row.id] ? { recordHeaders: readRecordHeaders(headersById[row.id]) } : {};
+      return { ...row, data: decoded, dueAt: due_at ? new Date(due_at) : undefined, isReply: is_reply, ...own };
     }),
   );
 }

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from typing import Any
 
-from . import _failure_details, _signature
+from . import _failure_details, _record_headers, _signature
 from ._attempts import Attempt, AttemptRunning
 from ._errors import Defer, Reject
 from ._handler import Delivery, Incoming, NeedsOwnTransaction, RefusalWithheld
@@ -20,7 +20,7 @@ from ._payload import Encoded
 from ._redaction import redact
 from ._service import BaseService
 
-_NO_ATTRIBUTES = {"data", "data_base64", "maloteattempt", "maloteidempotencykey"}
+_NO_ATTRIBUTES = {"data", "data_base64", "maloteattempt", "maloteidempotencykey", _record_headers.MEMBER}
 
 logger = logging.getLogger("malote")
 
@@ -188,7 +188,10 @@ def _incoming(event: object, position: int | None) -> Incoming:
     # a producer's attribute with that name is a string
     run = event.pop("maloterun") if isinstance(event.get("maloterun"), list) else []
     attributes = {name: str(event[name]) for name in event.keys() - _NO_ATTRIBUTES}
-    delivery = Delivery(attributes.get("id", ""), event["type"], attributes.get("partitionkey", ""), attributes)
+    headers = _record_headers.read(event.get(_record_headers.MEMBER))
+    delivery = Delivery(
+        attributes.get("id", ""), event["type"], attributes.get("partitionkey", ""), attributes, headers
+    )
     token, key = event.get("maloteattempt"), event.get("maloteidempotencykey", "")
     followers = [_incoming(step, position) for step in run]
     data = Encoded(str(event["data_base64"])) if "data_base64" in event else event.get("data", b"")

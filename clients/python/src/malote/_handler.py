@@ -55,6 +55,8 @@ class Delivery:
     key: str
     attributes: Mapping[str, str]
     """All CloudEvents attributes, such as source, time, correlationid and the publisher's headers."""
+    record_headers: Mapping[str, str] = field(default_factory=dict)
+    """The Kafka record's own headers, such as tenant-id. Events that the handler publishes do not inherit them."""
 
 
 @dataclass

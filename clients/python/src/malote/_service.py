@@ -13,7 +13,7 @@ from uuid import UUID
 
 from typing_extensions import Unpack
 
-from . import _times, _tracing
+from . import _record_headers, _times, _tracing
 from ._attempts import Attempts
 from ._command import Command
 from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
@@ -83,6 +83,8 @@ class PublishOptions(TypedDict, total=False):
     """The ID of something that may arrive twice, such as a webhook. A repeat publishes nothing."""
     headers: Mapping[str, str]
     """CloudEvents attributes, such as correlationid."""
+    record_headers: Mapping[str, str]
+    """Headers of the Kafka record, under their exact names, such as tenant-id. The database refuses a reserved name."""
 
 
 class BaseService(Generic[Tx]):
@@ -315,6 +317,7 @@ class BaseService(Generic[Tx]):
         when: datetime | timedelta | None,
         id: str | UUID | None = None,
         headers: Mapping[str, str] = {},
+        record_headers: Mapping[str, str] = {},
     ) -> UUID:
         route = routing(type(message))
         if self._model(route.type) is not type(message):
@@ -333,7 +336,10 @@ class BaseService(Generic[Tx]):
             sql, payload = _PUBLISH_BYTES, b64encode(message.data).decode()
         else:
             sql, payload = _PUBLISH, encode(message)
-        attributes = json.dumps({**own, **headers}) if own or headers else None
+        members: dict[str, object] = {**own, **headers}
+        if record_headers:
+            members[_record_headers.MEMBER] = dict(record_headers)
+        attributes = json.dumps(members) if members else None
         args = (route.type, payload, key_of(message), route.topic, attributes, *_times.due(when))
         held: HeldEvents | None = getattr(tx, "_malote_held", None)
         is_plain = when is None and id is None

@@ -2,8 +2,8 @@
 
 import json
 from base64 import b64decode
-from collections.abc import Coroutine
-from dataclasses import dataclass
+from collections.abc import Coroutine, Mapping
+from dataclasses import dataclass, field
 from datetime import datetime
 from functools import partial
 from typing import Any, overload
@@ -12,6 +12,7 @@ from uuid import UUID, uuid4
 from pydantic import TypeAdapter
 from typing_extensions import Unpack
 
+from . import _record_headers
 from ._database import Tx, run, transact
 from ._handler import Delivery, Incoming
 from ._message import Bytes, Message, dump, key_of, routing
@@ -31,6 +32,11 @@ _PUBLISHED_WITH_BYTES = """SELECT json_agg(json_build_object(
     FROM (SELECT id, type, key, headers, payload, NULL AS due_at, created_at, seq FROM malote.outbox UNION ALL
           SELECT id, type, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled) AS e
     WHERE headers ->> 'causationid' = %s::text::uuid::text"""
+# by event ID; strpos spares parsing the headers of other tests' events
+_RECORD_HEADERS = """SELECT json_object_agg(id, headers ->> 'maloterecordheaders')::text
+    FROM (SELECT id, headers FROM malote.outbox UNION ALL SELECT id, headers FROM malote.scheduled) AS e,
+         CAST(%s::text::uuid AS text) AS cause
+    WHERE CASE WHEN strpos(headers::text, cause) > 0 THEN headers ->> 'causationid' = cause END"""
 
 
 @dataclass
@@ -38,6 +44,7 @@ class Scheduled:
     id: UUID
     message: Message
     due_at: datetime
+    record_headers: Mapping[str, str] = field(default_factory=dict, compare=False)
 
 
 @dataclass
@@ -48,6 +55,8 @@ class Outcome:
     scheduled: list[Scheduled]
     reply: Message | None = None
     is_duplicate: bool = False
+    record_headers: list[Mapping[str, str]] = field(default_factory=list, compare=False)
+    """Those of each message in `published`."""
 
 
 @overload
@@ -86,7 +95,8 @@ def deliver(
     if isinstance(message, Bytes):
         attributes["datacontenttype"] = message.content_type
     data = message.data if isinstance(message, Bytes) else json.loads(dump(message))
-    work = _deliver(service, Delivery(event_id, name, key, attributes), data, tx)
+    delivery = Delivery(event_id, name, key, attributes, dict(options.get("record_headers", {})))
+    work = _deliver(service, delivery, data, tx)
     return run(work) if isinstance(service, Service) else work
 
 
@@ -101,17 +111,20 @@ async def _deliver(service: BaseService[Tx], delivery: Delivery, data: object, o
         rows = await query(_PUBLISHED_WITH_BYTES, json.dumps(of_bytes), delivery.id)
     else:
         rows = await query("SELECT malote.test_published(%s::text::uuid)::text", delivery.id)
+    headers_by_id = json.loads(await query(_RECORD_HEADERS, delivery.id) or "{}")
     for row in json.loads(rows or "[]"):
         if row["type"].endswith(".saga-timer.v1"):
             continue  # a saga's start, signal or cancellation
         message = _read(replies.get(row["type"]) or service._model(row["type"]), row)
+        record_headers = _record_headers.read(headers_by_id.get(row["id"]))
         if row["is_reply"]:
             outcome.reply = message
         elif row["due_at"]:
             due_at = TypeAdapter(datetime).validate_python(row["due_at"])
-            outcome.scheduled.append(Scheduled(UUID(row["id"]), message, due_at))
+            outcome.scheduled.append(Scheduled(UUID(row["id"]), message, due_at, record_headers))
         else:
             outcome.published.append(message)
+            outcome.record_headers.append(record_headers)
     return outcome
 
 

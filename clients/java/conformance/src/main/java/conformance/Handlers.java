@@ -20,6 +20,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 @Emits(value = {Job.Done.class, Job.Blob.class}, terminal = true)
 @Emits(value = Job.Due.class, mustLeadTo = Job.Done.class, within = "30s")
+@Emits(Job.Batch.class)
 class Handlers {
   private final Steps steps;
 

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
 import malote.Bytes;
 import malote.Defer;
@@ -25,6 +26,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 record Steps(Malote malote, Saga<Job.State> saga, Entries entries, JdbcTemplate db, PlatformTransactionManager manager,
@@ -62,6 +64,13 @@ record Steps(Malote malote, Saga<Job.State> saga, Entries entries, JdbcTemplate 
       case "publish" -> malote.publish(done);
       case "publish_bytes" ->
           malote.publish(new Job.Blob(new Bytes(job.key(), HexFormat.of().parseHex(argument), "application/x-job")));
+      case "forward" ->
+          malote.publish(new Job.Batch(job.id(), job.key(), job.number(), List.of("write_record_headers")), null,
+              Map.of(), JsonMapper.shared().readValue(argument, new TypeReference<Map<String, String>>() {}));
+      case "write_record_headers" -> {
+        if (malote.received().attributes().containsKey("maloterecordheaders")) throw new Boom();
+        write(job, JsonMapper.shared().writeValueAsString(malote.received().recordHeaders()));
+      }
       case "schedule" -> write(job, malote.schedule(new Job.Due(job.id(), job.key(), job.number()),
           Instant.now().plusSeconds(Long.parseLong(argument))));
       case "cancel" -> write(job, malote.cancel(UUID.fromString(argument)));

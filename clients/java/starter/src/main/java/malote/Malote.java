@@ -22,6 +22,12 @@ public interface Malote {
    */
   void publish(Object event, String id, Map<String, String> headers);
 
+  /**
+   * Also gives the Kafka record headers under their exact names, such as {@code tenant-id}. The database refuses a
+   * reserved name.
+   */
+  void publish(Object event, String id, Map<String, String> headers, Map<String, String> recordHeaders);
+
   /** Publishes at a later time, and returns the ID for {@link #cancel}. */
   default UUID schedule(Object event, Instant dueAt) {
     return schedule(event, dueAt, null, Map.of());
@@ -29,6 +35,9 @@ public interface Malote {
 
   /** Schedules with the options of {@link #publish(Object, String, Map)}. */
   UUID schedule(Object event, Instant dueAt, String id, Map<String, String> headers);
+
+  /** Schedules with the options of {@link #publish(Object, String, Map, Map)}. */
+  UUID schedule(Object event, Instant dueAt, String id, Map<String, String> headers, Map<String, String> recordHeaders);
 
   /** Cancels a scheduled event. Returns false if it has fired or is unknown. */
   boolean cancel(UUID id);

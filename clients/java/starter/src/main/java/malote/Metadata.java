@@ -2,10 +2,22 @@ package malote;
 
 import java.time.OffsetDateTime;
 import java.util.Map;
+import malote.internal.Attributes;
 import malote.internal.Failure;
 
 /** The CloudEvents attributes of a delivered message, including its publisher's headers. */
 public record Metadata(Map<String, String> attributes) {
+  /** Takes the attribute {@code maloterecordheaders} as the {@link #recordHeaders}. */
+  public Metadata {
+    if (attributes != null && attributes.containsKey(Attributes.RECORD_HEADERS))
+      attributes = new Attributes(attributes);
+  }
+
+  /** The Kafka record's own headers, such as {@code tenant-id}. Events that a handler publishes do not inherit them. */
+  public Map<String, String> recordHeaders() {
+    return attributes instanceof Attributes all ? all.recordHeaders() : Map.of();
+  }
+
   /** The message's ID. */
   public String id() { return attributes.get("id"); }
 

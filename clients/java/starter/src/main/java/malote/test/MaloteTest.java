@@ -14,6 +14,7 @@ import malote.Malote;
 import malote.Metadata;
 import malote.Reply;
 import malote.Saga;
+import malote.internal.Attributes;
 import malote.internal.payload.Json;
 import malote.internal.payload.MessageType;
 import malote.internal.saga.Instances;
@@ -25,19 +26,30 @@ import malote.internal.service.Traces;
 import malote.internal.service.Transactions.Call;
 import org.springframework.test.util.AopTestUtils;
 import tools.jackson.databind.JacksonModule;
+import tools.jackson.databind.JsonNode;
 
 /** Delivers messages in tests, without a sidecar. */
 public final class MaloteTest {
   /** malote.test_published, with the payloads of the listed types in Base64. */
   private static final String PUBLISHED_WITH_BYTES = """
       (SELECT coalesce(json_agg(json_build_object(
-          'type', type, 'key', key, 'content_type', headers ->> 'datacontenttype',
+          'id', id, 'type', type, 'key', key, 'content_type', headers ->> 'datacontenttype',
           'is_reply', headers ->> 'malotesagaoperation' IS NOT NULL,
           'payload', CASE WHEN to_jsonb(type) <@ ?::jsonb THEN encode(payload, 'base64')
                           ELSE convert_from(payload, 'UTF8') END) ORDER BY created_at, seq), '[]')
-        FROM (SELECT type, key, headers, payload, created_at, seq FROM malote.outbox UNION ALL
-              SELECT type, key, headers, payload, created_at, NULL FROM malote.scheduled) AS e
+        FROM (SELECT id, type, key, headers, payload, created_at, seq FROM malote.outbox UNION ALL
+              SELECT id, type, key, headers, payload, created_at, NULL FROM malote.scheduled) AS e
         WHERE headers ->> 'causationid' = ?::text)""";
+
+  /** By event ID. strpos spares parsing the headers of other tests' events. */
+  private static final String RECORD_HEADERS = """
+      (SELECT coalesce(json_object_agg(id, headers ->> 'maloterecordheaders'), '{}')
+        FROM (SELECT id, headers FROM malote.outbox UNION ALL SELECT id, headers FROM malote.scheduled) AS e,
+             CAST(? AS text) AS cause
+        WHERE CASE WHEN strpos(headers::text, cause) > 0 THEN headers ->> 'causationid' = cause END)""";
+
+  /** A message that a handler has published, scheduled or replied. */
+  public record Published(Object message, Map<String, String> recordHeaders) {}
 
   private MaloteTest() {}
 
@@ -57,8 +69,16 @@ public final class MaloteTest {
 
   /** The same with further attributes. A repeated {@code id} makes a duplicate, which publishes nothing. */
   public static List<Object> deliver(Malote malote, Object message, Map<String, String> attributes) throws Exception {
-    return deliver(AopTestUtils.<Service>getUltimateTargetObject(malote), MessageType.ofEither(message.getClass()),
-        message, attributes);
+    return messages(deliverRecord(malote, message, attributes, Map.of()));
+  }
+
+  /** The same with the Kafka record's own headers. It returns each message together with its record headers. */
+  public static List<Published> deliverRecord(Malote malote, Object message, Map<String, String> attributes,
+      Map<String, String> recordHeaders) throws Exception {
+    var service = AopTestUtils.<Service>getUltimateTargetObject(malote);
+    var all = new HashMap<>(attributes);
+    if (!recordHeaders.isEmpty()) all.put(Attributes.RECORD_HEADERS, service.json().text(recordHeaders));
+    return deliver(service, MessageType.ofEither(message.getClass()), message, all);
   }
 
   /**
@@ -71,11 +91,15 @@ public final class MaloteTest {
     require(definition.function(step) != null, "the saga has no function %s", step);
     var all = new HashMap<>(attributes);
     all.putIfAbsent("malotesagaversion", "" + definition.version());
-    return deliver(AopTestUtils.<Service>getUltimateTargetObject(malote), definition.function(step).message(), input,
-        all);
+    var service = AopTestUtils.<Service>getUltimateTargetObject(malote);
+    return messages(deliver(service, definition.function(step).message(), input, all));
   }
 
-  private static List<Object> deliver(Service service, MessageType type, Object payload, Map<String, String> given)
+  private static List<Object> messages(List<Published> published) {
+    return published.stream().map(Published::message).toList();
+  }
+
+  private static List<Published> deliver(Service service, MessageType type, Object payload, Map<String, String> given)
       throws Exception {
     var json = service.json();
     var bytes = type.bytes() == null ? null : type.bytes().unwrap(payload);
@@ -99,17 +123,23 @@ public final class MaloteTest {
         : new Call(PUBLISHED_WITH_BYTES, json.text(ofBytes), id);
     var rows = json.parse(service.transactions().query(published));
     var replies = service.types().handler(delivery.metadata()).message().replies();
+    var headersById = json.parse(service.transactions().query(new Call(RECORD_HEADERS, id)));
     // the others carry a saga's start, signals and cancellation
     return rows.valueStream().filter(row -> service.types().emitted(row.get("type").stringValue()) != null).map(row -> {
-      var emitted = service.types().emitted(row.get("type").stringValue());
-      if (emitted.bytes() != null) {
-        return emitted.bytes().wrap(new Bytes(row.get("key").stringValue(),
-            Base64.getMimeDecoder().decode(row.get("payload").stringValue()), row.get("content_type").stringValue()));
-      }
-      var isDerived = replies != null && replies.areDerived() && row.get("is_reply").booleanValue();
-      var body = isDerived && emitted.type().equals(replies.done().type()) ? replies.done().body() : emitted.body();
-      Object value = json.read(json.parse(row.get("payload").stringValue()), body);
-      return isDerived ? new Reply(emitted.type(), emitted.topic(), value) : value;
+      var headers = headersById.path(row.get("id").stringValue()).stringValue(null);
+      return new Published(message(service, replies, row), Attributes.readRecordHeaders(headers));
     }).toList();
+  }
+
+  private static Object message(Service service, MessageType.Replies replies, JsonNode row) {
+    var emitted = service.types().emitted(row.get("type").stringValue());
+    if (emitted.bytes() != null) {
+      return emitted.bytes().wrap(new Bytes(row.get("key").stringValue(),
+          Base64.getMimeDecoder().decode(row.get("payload").stringValue()), row.get("content_type").stringValue()));
+    }
+    var isDerived = replies != null && replies.areDerived() && row.get("is_reply").booleanValue();
+    var body = isDerived && emitted.type().equals(replies.done().type()) ? replies.done().body() : emitted.body();
+    Object value = service.json().read(service.json().parse(row.get("payload").stringValue()), body);
+    return isDerived ? new Reply(emitted.type(), emitted.topic(), value) : value;
   }
 }

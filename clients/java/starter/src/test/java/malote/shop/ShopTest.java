@@ -114,6 +114,19 @@ class ShopTest {
   }
 
   @Test
+  void aTestDeliversRecordHeadersAndGetsThosePublished() throws Exception {
+    Shop.Handlers.work = key -> {
+      malote.publish(new Noted(key));
+      malote.publish(new Noted(key), null, Map.of(), malote.received().recordHeaders());
+      malote.schedule(new Noted(key), Instant.now().plusSeconds(3600), null, Map.of(), Map.of("Due", "later"));
+    };
+    for (var given : List.of(Map.of("tenant-id", "ação", "__TypeId__", "example.Order"), Map.<String, String>of())) {
+      assertThat(MaloteTest.deliverRecord(malote, new Asked(id), Map.of(), given))
+          .extracting(MaloteTest.Published::recordHeaders).containsExactly(Map.of(), given, Map.of("Due", "later"));
+    }
+  }
+
+  @Test
   void bytesAreOnlyForEvents() {
     var event = new Shop.Scanned(new Bytes(id, new byte[0], "application/avro"));
     assertThatThrownBy(() -> commit(() -> malote.sendReply(id, event))).hasMessageContaining("must be JSON");

@@ -14,6 +14,7 @@ import malote.Malote;
 import malote.Metadata;
 import malote.Reply;
 import malote.SagaBuilder;
+import malote.internal.Attributes;
 import malote.internal.Failure;
 import malote.internal.Members;
 import malote.internal.payload.Json;
@@ -98,11 +99,22 @@ public final class Service implements Malote {
   }
 
   @Override
-  public void publish(Object event, String id, Map<String, String> headers) { send(event, null, id, headers); }
+  public void publish(Object event, String id, Map<String, String> headers) { publish(event, id, headers, Map.of()); }
+
+  @Override
+  public void publish(Object event, String id, Map<String, String> headers, Map<String, String> recordHeaders) {
+    send(event, null, id, headers, recordHeaders);
+  }
 
   @Override
   public UUID schedule(Object event, Instant dueAt, String id, Map<String, String> headers) {
-    var scheduled = send(event, Objects.requireNonNull(dueAt, "dueAt").toString(), id, headers);
+    return schedule(event, dueAt, id, headers, Map.of());
+  }
+
+  @Override
+  public UUID schedule(Object event, Instant dueAt, String id, Map<String, String> headers,
+      Map<String, String> recordHeaders) {
+    var scheduled = send(event, Objects.requireNonNull(dueAt, "dueAt").toString(), id, headers, recordHeaders);
     return scheduled == null ? UUID.randomUUID() : UUID.fromString(scheduled);
   }
 
@@ -125,7 +137,8 @@ public final class Service implements Malote {
     return Delivery.current().metadata();
   }
 
-  private String send(Object event, String dueAt, String id, Map<String, String> given) {
+  private String send(Object event, String dueAt, String id, Map<String, String> given,
+      Map<String, String> recordHeaders) {
     var database = transactions();
     var type = declaration.emitted(MessageType.of(event.getClass()).type());
     if (type == null || type.body() != event.getClass()) {
@@ -137,10 +150,11 @@ public final class Service implements Malote {
     var key = bytes == null ? keyOf(type, payload) : bytes.key();
     if (key == null || key.isBlank())
       throw new Failure("MissingKey", "the key of %s must be a number, or text that is not blank", type.type());
-    var headers = new TreeMap<>(traces.current());
+    var headers = new TreeMap<String, Object>(traces.current());
     if (!database.isInHandler()) headers.put("source", name);
     headers.putAll(given);
     if (bytes != null) headers.put("datacontenttype", bytes.contentType());
+    if (!recordHeaders.isEmpty()) headers.put(Attributes.RECORD_HEADERS, recordHeaders);
     var attributes = headers.isEmpty() ? null : json.text(headers);
     if (attributes != null && !UTF_8.newEncoder().canEncode(attributes))
       throw new Failure("InvalidHeader", "a header has a lone surrogate");
