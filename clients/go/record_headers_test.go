@@ -19,9 +19,9 @@ func TestRecordHeaders(t *testing.T) {
 	service := malote.New("shop", malotepgx.Database(pool))
 	malote.On(service, func(ctx context.Context, tx pgx.Tx, e placed) error {
 		clear(malote.Received(ctx).RecordHeaders()) // only a copy
-		must(0, service.Publish(ctx, tx, billed{e.Order}))
-		must(0, service.Publish(ctx, tx, billed{e.Order}, malote.RecordHeaders(malote.Received(ctx).RecordHeaders())))
-		_, err := service.Schedule(ctx, tx, billed{e.Order}, time.Now().Add(time.Hour),
+		must(0, service.Publish(ctx, tx, billed(e)))
+		must(0, service.Publish(ctx, tx, billed(e), malote.RecordHeaders(malote.Received(ctx).RecordHeaders())))
+		_, err := service.Schedule(ctx, tx, billed(e), time.Now().Add(time.Hour),
 			malote.RecordHeaders(headers{"a": "1"}), malote.RecordHeaders(headers{"b": "2"}))
 		return err
 	}, malote.Emits(billed{}))
