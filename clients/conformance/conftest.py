@@ -10,7 +10,6 @@ from harness.system import System
 # These test the sidecar, the SQL functions, or code that all adapters of a library share. For each commit, only a
 # language's first adapter runs them. Any other scenario, and so any new one, runs on every adapter.
 SHARED = {
-    "test_a_batch_that_publishes_bytes_asks_for_single_deliveries",
     "test_a_cancelled_saga_is_compensated",
     "test_a_command_after_its_compensation_is_not_executed",
     "test_a_command_takes_the_ordinary_functions",

@@ -13,8 +13,7 @@ import (
 //
 //	func (Scanned) MessageType() string { return "parcel.scanned.v1" }
 //
-// The type's schema is empty, and it cannot be a saga's command, reply or signal. A batch in which a handler
-// publishes one is rolled back, and its events are delivered singly.
+// The type's schema is empty, and it cannot be a saga's command, reply or signal.
 type Bytes struct {
 	// Key is the ordering key.
 	Key  string

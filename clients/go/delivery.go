@@ -189,10 +189,7 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparati
 			if admissions != nil {
 				current.admission = &admissions[i]
 			}
-			err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) })
-			if current.needsOwnTransaction.Load() {
-				return errNeedsOwnTransaction
-			} else if err != nil {
+			if err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) }); err != nil {
 				return err
 			}
 			if d.isCommandBatch {

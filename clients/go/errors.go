@@ -83,8 +83,7 @@ func fail(name, format string, args ...any) error {
 // errNotAdmitted rolls back a duplicate or obsolete request.
 var errNotAdmitted = errors.New("malote: not admitted")
 
-// errNeedsOwnTransaction rolls back a batch in which a step is refused or bytes are published, so that the sidecar sends its
-// messages singly.
+// errNeedsOwnTransaction rolls back a batch in which a step is refused, so that the sidecar sends its messages singly.
 var errNeedsOwnTransaction = errors.New("malote: the message needs its own transaction, and will be delivered singly")
 
 // recoverInto must be deferred directly.

@@ -110,10 +110,6 @@ func (s *Service[Tx]) publish(ctx context.Context, tx Tx, event Message, dueAt a
 		if strings.TrimSpace(message.bytes().ContentType) == "" {
 			return "", fail("InvalidPayload", "%T needs a ContentType, such as application/octet-stream", event)
 		}
-		if current.position > 0 { // malote.publish_for takes only text
-			current.needsOwnTransaction.Store(true)
-			return "", errNeedsOwnTransaction
-		}
 		data, p.headers["datacontenttype"] = "decode($2::text, 'base64')", message.bytes().ContentType
 	}
 	headers, err := p.encodeHeaders()

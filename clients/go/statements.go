@@ -21,8 +21,6 @@ type scope struct {
 	isDirect   bool       // no event may be held
 	reply      [3]string  // in a batch of commands: the type, payload and topic, for the closing call
 	isOver     atomic.Bool
-	// The batch fails, even if the handler ignores the error.
-	needsOwnTransaction atomic.Bool
 }
 
 type scopeKey struct{}

@@ -108,10 +108,9 @@ class Handler:
         return str(self.db.execute(query, message).fetchall()[0][0])
 
     def publish_bytes(self, data: bytes) -> None:
-        if self.position:
-            raise Abort(Response(409, {"malote-error": "NeedsOwnTransaction"}))
         headers = json.dumps({"source": "conformance", "datacontenttype": "application/x-job"})
-        query = "SELECT malote.publish('job.blob.v1', %s, %s, topic => 'results', headers => %s::json)"
+        function = f"publish_for({self.position}, " if self.position else "publish("
+        query = f"SELECT malote.{function}'job.blob.v1', %s::bytea, %s, topic => 'results', headers => %s::json)"
         self.db.execute(query, [data, self.job["key"], headers])
 
     def forward(self, record_headers: object) -> None:
@@ -202,8 +201,7 @@ class Handler:
                 try:
                     self.run([argument])
                 except Exception as error:
-                    needs_own = isinstance(error, Abort) and "malote-error" in error.response.headers
-                    if self.position and (needs_own or isinstance(error, psycopg.errors.LockNotAvailable)):
+                    if self.position and isinstance(error, psycopg.errors.LockNotAvailable):
                         raise
             case _:
                 raise Boom("private detail")

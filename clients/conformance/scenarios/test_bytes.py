@@ -4,7 +4,6 @@ import pytest
 
 from harness.jobs import Job
 from harness.system import BATCH, NOTHING, System, signed
-from scenarios.test_batches import send_together
 
 ALL = bytes(range(256))
 REGISTRY_HEADER = b"\0\0\0\1\xff"
@@ -107,12 +106,13 @@ def test_bytes_are_published_exactly_if_the_transaction_commits(system: System) 
 
 
 @pytest.mark.batches
-@pytest.mark.parametrize("step", ["publish_bytes:ff", "try:publish_bytes:ff"])
-def test_a_batch_that_publishes_bytes_asks_for_single_deliveries(system: System, step: str) -> None:
-    jobs = [Job("write", "publish"), Job("write", step)]
-    response = system.request(signed(system.batch_request(jobs)))
-    assert (response.status, response.headers.get("malote-error")) == (409, "NeedsOwnTransaction")
-    assert [system.changes(job) for job in jobs] == [NOTHING, NOTHING]
-    send_together(system, jobs)
-    assert [system.outcome(job)[0] for job in jobs] == ["done", "done"]
-    assert published(system, jobs[1]) == [(b"\xff", "application/x-job", "results")]
+def test_a_batch_publishes_bytes_exactly_and_in_order(system: System) -> None:
+    query = "SELECT type, headers ->> 'causationid' FROM malote.outbox WHERE key = %s ORDER BY seq"
+    # after a first batch, a library holds events back for the fast path
+    for _ in range(2):
+        jobs = [Job("publish", f"publish_bytes:{ALL.hex()}", "publish_bytes:", "publish") for _ in range(2)]
+        assert system.request(signed(system.batch_request(jobs))).status == 204
+        for job in jobs:
+            assert published(system, job) == [(data, "application/x-job", "results") for data in (ALL, b"")]
+            expected = [(f"job.{kind}.v1", job.id) for kind in ("done", "blob", "blob", "done")]
+            assert system.db.execute(query, [job.key]).fetchall() == expected

@@ -34,8 +34,7 @@ const schema: StandardSchemaV1<Bytes<Uint8Array>, Bytes> = {
 /**
  * Defines a type of event whose payload malote does not parse, such as Avro or Protobuf.
  *
- * Its JSON Schema is empty, and it cannot be a saga's command, reply or signal. A batch in which a handler
- * publishes one is rolled back, and its events are delivered singly.
+ * Its JSON Schema is empty, and it cannot be a saga's command, reply or signal.
  */
 export function bytes<Name extends string>(
   type: Name,

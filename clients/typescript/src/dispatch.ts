@@ -74,7 +74,7 @@ class NotAdmitted extends Error {}
 /** A batch has waited too long for a lock. The sidecar sends its events singly. */
 export class BatchLockTimeout extends Error {}
 
-/** A member of a batch is refused or pending, or has published bytes. The sidecar sends the members singly. */
+/** A member of a batch is refused or pending. The sidecar sends the members singly. */
 export class NeedsOwnTransaction extends Error {}
 
 export function routeOf<Tx extends object>(
@@ -137,7 +137,6 @@ async function run<Tx extends object>(
               .supervise(() => route.handle(input, tx, event))
               .finally(() => {
                 giveWayAfter(guard.errors);
-                if (scope.needsOwnTransaction) throw new NeedsOwnTransaction();
                 holder?.held?.throwIfFailed();
               });
           const call = inSpan(`process ${event.type}`, event.trace, handle);

@@ -8,7 +8,7 @@ import {
   type HandlerOptions,
   Registry,
 } from "./declaration.js";
-import { type Delivery, NeedsOwnTransaction, type Route } from "./dispatch.js";
+import { type Delivery, type Route } from "./dispatch.js";
 import { redact } from "./driver-errors.js";
 import { type Log, refuseUnknown, UsageError } from "./errors.js";
 import { holders } from "./fast-path.js";
@@ -229,11 +229,6 @@ export class Service<Tx extends object> {
     return this.transactions.call(tx, String, async (scope) => {
       const type = this.registry.emittedType(message.type);
       const { payload, key, headers: own } = await encodeEvent(type, message.data);
-      // malote.publish_for takes only text.
-      if (type.isBytes && scope?.position) {
-        scope.needsOwnTransaction = true;
-        throw new NeedsOwnTransaction();
-      }
       // In a handler or request the source is known, and a call without headers is faster.
       const attributes = {
         ...(!scope?.role && { source: this.name }),

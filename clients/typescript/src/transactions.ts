@@ -20,8 +20,6 @@ export interface Scope<Tx> {
   role?: "handler" | "request";
   /** The event of a batch that is being handled, from 1. */
   position?: number;
-  /** The batch fails, even if a handler has caught the error. */
-  needsOwnTransaction?: boolean;
 }
 
 /** What all services and copies of the package know about one pool. */

@@ -43,7 +43,7 @@ class RefusalWithheld(Exception):
 
 
 class NeedsOwnTransaction(Exception):
-    """A member of a batch has refused, deferred its reply or published bytes. The sidecar sends the members singly."""
+    """A member of a batch has refused or deferred its reply. The sidecar sends the members singly."""
 
 
 @dataclass(frozen=True)
@@ -78,8 +78,6 @@ class Incoming:
     """Set on the first event of a sidecar's request, and of each later step of its run."""
     followers: list["Incoming"] = field(default_factory=list)
     """The later steps of its run."""
-    needs_own_transaction: bool = False
-    """Its batch fails, even if its handler has caught the exception."""
 
 
 current: ContextVar[Incoming | None] = ContextVar("malote", default=None)
@@ -200,13 +198,7 @@ class Handler:
                     call = _invoke(database, event, self.function, *arguments, *results, tx=given)
                     if event.position:
                         call = _as_member(database, tx, call)
-                    try:
-                        reply = await (isolated(call) if step and event.position else call)
-                    except Exception:
-                        if not event.needs_own_transaction:
-                            raise
-                if event.needs_own_transaction:
-                    raise NeedsOwnTransaction
+                    reply = await (isolated(call) if step and event.position else call)
                 give_way_if_timed_out()
                 reply = self._as_reply(reply, before, arguments, validated)
                 if type(reply) in self.replies:

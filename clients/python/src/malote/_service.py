@@ -19,7 +19,7 @@ from ._command import Command
 from ._database import Adapter, AsyncAdapter, BareConnection, Blocking, T, Tx, run, sqlstate
 from ._errors import NoHandler, NotFound, UnknownSignal, UsageError
 from ._fast_path import HeldEvents
-from ._handler import Handler, Incoming, NeedsOwnTransaction, Pending, current, must_await, route_connections
+from ._handler import Handler, Incoming, Pending, current, must_await, route_connections
 from ._message import (
     Bytes,
     M,
@@ -60,6 +60,8 @@ _PUBLISH = f"SELECT malote.publish(%s::text, %s::text, %s::text, {_OPTIONS})::te
 _PUBLISH_BYTES = f"SELECT malote.publish(%s::text, decode(%s::text, 'base64'), %s::text, {_OPTIONS})::text"
 _PUBLISH_FOR = f"""SELECT malote.publish_for(%s::text::int, %s::text, %s::text, %s::text, %s::text, %s::text::json,
     {_DUE_AT}, %s::text)::text"""
+_PUBLISH_BYTES_FOR = f"""SELECT malote.publish_for(%s::text::int, %s::text, decode(%s::text, 'base64'), %s::text,
+    %s::text, %s::text::json, {_DUE_AT}, %s::text)::text"""
 
 
 class HandlerOptions(TypedDict, total=False):
@@ -328,14 +330,10 @@ class BaseService(Generic[Tx]):
         if isinstance(message, Bytes):
             if not message.content_type.strip():
                 raise UsageError(f"{type(message).__name__} needs a content_type, such as application/octet-stream")
-            # malote.publish_for takes only text
-            if event and event.position:
-                event.needs_own_transaction = True
-                raise NeedsOwnTransaction
             headers = {**headers, "datacontenttype": message.content_type}
-            sql, payload = _PUBLISH_BYTES, b64encode(message.data).decode()
+            sql, in_batch, payload = _PUBLISH_BYTES, _PUBLISH_BYTES_FOR, b64encode(message.data).decode()
         else:
-            sql, payload = _PUBLISH, encode(message)
+            sql, in_batch, payload = _PUBLISH, _PUBLISH_FOR, encode(message)
         members: dict[str, object] = {**own, **headers}
         if record_headers:
             members[_record_headers.MEMBER] = dict(record_headers)
@@ -345,7 +343,7 @@ class BaseService(Generic[Tx]):
         is_plain = when is None and id is None
         if held and is_plain and event and event.position and (derived := held.add(event.position, *args[:5])):
             return derived
-        call = (_PUBLISH_FOR, str(event.position)) if event and event.position else (sql,)
+        call = (in_batch, str(event.position)) if event and event.position else (sql,)
         return UUID(await self._database.query(tx, *call, *args, None if id is None else str(id)))
 
     async def _cancel(self, tx: Tx, id: UUID | str) -> bool:
