@@ -28,7 +28,14 @@ type Metadata struct {
 }
 
 // Attribute returns any attribute, such as one set by [Header], or "".
-func (m Metadata) Attribute(name string) (value string) {
+func (m Metadata) Attribute(name string) string {
+	if name == recordHeadersMember {
+		return ""
+	}
+	return m.member(name)
+}
+
+func (m Metadata) member(name string) (value string) {
 	if m.attributes != nil {
 		value, _ = m.attributes()[name].(string)
 	}
@@ -182,10 +189,7 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparati
 			if admissions != nil {
 				current.admission = &admissions[i]
 			}
-			err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) })
-			if current.needsOwnTransaction.Load() {
-				return errNeedsOwnTransaction
-			} else if err != nil {
+			if err := current.run(contexts[i], func(ctx context.Context) error { return run(ctx, tx) }); err != nil {
 				return err
 			}
 			if d.isCommandBatch {

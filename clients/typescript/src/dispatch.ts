@@ -5,6 +5,7 @@ import { InvalidMessage, NoHandler, Refuse, Reject, UsageError } from "./errors.
 import { takesArguments, throwErrorIn, throwFailedResponseIn, unlessError } from "./failed-results.js";
 import { type Call, HeldEvents, holders } from "./fast-path.js";
 import { decode, isMessage, type MessageType } from "./message.js";
+import type { RecordHeaders } from "./record-headers.js";
 import {
   encodeReply,
   finishWithReplies,
@@ -31,6 +32,11 @@ export interface Delivery<Data = unknown> {
   data: Data;
   /** All CloudEvents attributes, such as `source`, `time` and `correlationid`. */
   attributes: Readonly<Record<string, string | undefined>>;
+  /**
+   * The Kafka record's own headers, such as `tenant-id`. Events that the handler publishes do not inherit them.
+   * malote always sets it; a `Delivery` that a test builds may leave it out.
+   */
+  recordHeaders?: RecordHeaders;
   /** The headers `traceparent` and `tracestate`, for outgoing requests. */
   trace: Trace;
 }
@@ -68,7 +74,7 @@ class NotAdmitted extends Error {}
 /** A batch has waited too long for a lock. The sidecar sends its events singly. */
 export class BatchLockTimeout extends Error {}
 
-/** A member of a batch is refused or pending, or has published bytes. The sidecar sends the members singly. */
+/** A member of a batch is refused or pending. The sidecar sends the members singly. */
 export class NeedsOwnTransaction extends Error {}
 
 export function routeOf<Tx extends object>(
@@ -131,7 +137,6 @@ async function run<Tx extends object>(
               .supervise(() => route.handle(input, tx, event))
               .finally(() => {
                 giveWayAfter(guard.errors);
-                if (scope.needsOwnTransaction) throw new NeedsOwnTransaction();
                 holder?.held?.throwIfFailed();
               });
           const call = inSpan(`process ${event.type}`, event.trace, handle);
