@@ -7,6 +7,7 @@ mod client;
 mod database;
 mod fault;
 mod load;
+pub mod mixed;
 pub mod orders;
 pub mod payments;
 pub mod polyglot;

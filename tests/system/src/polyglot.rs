@@ -28,7 +28,7 @@ pub const SIDECAR: &str = "-sidecar";
 pub(crate) const SECRET: (&str, &str) = ("MALOTE_WEBHOOK_SECRETS", "whsec_b25seSBmb3IgdGhlIHN5c3RlbSB0ZXN0cyBoZXJl");
 
 /// The target folder of the running test.
-fn target() -> PathBuf {
+pub(crate) fn target() -> PathBuf {
     std::env::current_exe().expect("the test's own path").ancestors().nth(3).expect("a target folder").to_owned()
 }
 

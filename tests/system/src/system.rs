@@ -362,7 +362,7 @@ impl Drop for System {
 }
 
 /// The program inherits no settings from whoever runs the tests, except the switch of a mutant.
-fn command(name: &str, settings: &[(String, String)]) -> Command {
+pub(crate) fn command(name: &str, settings: &[(String, String)]) -> Command {
     let mut command = Command::new(program(name));
     for (name, _) in std::env::vars() {
         if (name.starts_with("MALOTE_") || name.starts_with("OTEL_")) && name != "MALOTE_PLANTED" {

@@ -6,6 +6,7 @@
 
 mod db;
 pub mod journal;
+pub mod mixed;
 pub mod orders;
 pub mod payments;
 pub mod topics;

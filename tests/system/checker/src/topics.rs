@@ -8,7 +8,7 @@ use rdkafka::{
     ClientConfig, Message, Offset, TopicPartitionList,
     consumer::{BaseConsumer, Consumer},
     error::KafkaError,
-    message::Headers,
+    message::{BorrowedMessage, Headers},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -122,6 +122,22 @@ fn decode_headers(mut bytes: &[u8]) -> Vec<(String, String)> {
 
 /// Reads every topic of a Kafka from its beginning to its present end.
 pub fn read_kafka(bootstrap: &str) -> Result<Topics, KafkaError> {
+    let mut topics = Topics::default();
+    each_record(bootstrap, |record| {
+        let key = record.key().unwrap_or_default();
+        topics.add(record.topic(), record.partition().into(), key, |name| header(record, name));
+    })?;
+    Ok(topics)
+}
+
+/// A header of a Kafka record, as text.
+pub fn header(record: &impl Message, name: &str) -> Option<String> {
+    let found = record.headers()?.iter().find(|header| header.key == name)?;
+    Some(String::from_utf8_lossy(found.value?).into_owned())
+}
+
+/// Visits every record that a Kafka has now.
+pub fn each_record(bootstrap: &str, mut visit: impl FnMut(&BorrowedMessage<'_>)) -> Result<(), KafkaError> {
     let consumer: BaseConsumer = ClientConfig::new()
         .set("bootstrap.servers", bootstrap)
         .set("group.id", "checker")
@@ -140,7 +156,6 @@ pub fn read_kafka(bootstrap: &str) -> Result<Topics, KafkaError> {
         }
     }
     consumer.assign(&assignment)?;
-    let mut topics = Topics::default();
     while !left.is_empty() {
         let Some(record) = consumer.poll(TIMEOUT) else { break };
         let record = record?;
@@ -148,11 +163,7 @@ pub fn read_kafka(bootstrap: &str) -> Result<Topics, KafkaError> {
         if left.get(&at).is_some_and(|high| record.offset() + 1 >= *high) {
             left.remove(&at);
         }
-        let header = |name: &str| {
-            let found = record.headers()?.iter().find(|header| header.key == name)?;
-            Some(String::from_utf8_lossy(found.value?).into_owned())
-        };
-        topics.add(record.topic(), record.partition().into(), record.key().unwrap_or_default(), header);
+        visit(&record);
     }
-    Ok(topics)
+    Ok(())
 }

@@ -6,3 +6,4 @@ mod harness;
 mod orders;
 mod payments;
 mod provider;
+mod takeover;
