@@ -50,7 +50,7 @@ polyglot: ## Payments in Go, Python, Node and Java, each beside a sidecar, on Po
 soak: ## The soak tests; make soak MINUTES=60
 	@scripts/soak $(MINUTES)
 
-gate: ## Random faults on a replicated PostgreSQL with its log; make gate MINUTES=30 SEED=2, with TRANSPORT=kafka, EXAMPLE=purchase, EXAMPLE=functions or RECONCILE=200
+gate: ## Random faults on a replicated PostgreSQL with its log; make gate MINUTES=30 SEED=2, with TRANSPORT=kafka, EXAMPLE=purchase, EXAMPLE=functions, EXAMPLE=mixed or RECONCILE=200
 	@MALOTE_GATE_TRANSPORT=$(TRANSPORT) MALOTE_GATE_EXAMPLE=$(EXAMPLE) MALOTE_GATE_RECONCILE=$(RECONCILE) scripts/gate $(MINUTES) $(SEED)
 
 bench: ## Whole payments beside their peers, then the parts; make bench BENCH=payments for one

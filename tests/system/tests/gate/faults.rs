@@ -272,15 +272,10 @@ impl Gate {
         let one = self.dice.usize(1..count);
         let victims = if kind == Kind::BrokerOutage { 0..count } else { one..one + 1 };
         self.burst().await;
-        for node in &mut self.brokers().nodes[victims.clone()] {
-            if kind == Kind::FreezeBroker { node.sigstop() } else { node.kill9() }.expect("it stops");
-        }
+        self.brokers().interrupt(victims.clone(), kind == Kind::FreezeBroker);
         self.burst().await;
         self.wait_up_to(8_000).await;
-        for node in &mut self.brokers().nodes[victims] {
-            node.sigcont().and_then(|()| node.start_again()).expect("it is back");
-        }
-        self.brokers().until_in_sync().await;
+        self.brokers().resume(victims).await;
     }
 
     /// Removes records that their reader, which is frozen or down, has not read.

@@ -10,6 +10,7 @@ use rdkafka::{
     client::DefaultClientContext,
     types::RDKafkaErrorCode,
 };
+use std::ops::Range;
 
 pub struct Brokers {
     /// The first is also the controller.
@@ -44,6 +45,20 @@ impl Brokers {
         let end = |partition| admin.inner().fetch_watermarks(topic, partition, STALL_LIMIT).map(|(_, end)| end);
         let sum = async || (0..self.partitions(topic)).map(end).sum::<Result<i64, _>>();
         wait_until("each partition has a leader", sum, Result::is_ok).await.expect("a sum")
+    }
+
+    /// Kills or freezes these nodes.
+    pub fn interrupt(&mut self, victims: Range<usize>, freezes: bool) {
+        for node in &mut self.nodes[victims] {
+            if freezes { node.sigstop() } else { node.kill9() }.expect("it stops");
+        }
+    }
+
+    pub async fn resume(&mut self, victims: Range<usize>) {
+        for node in &mut self.nodes[victims] {
+            node.sigcont().and_then(|()| node.start_again()).expect("it is back");
+        }
+        self.until_in_sync().await;
     }
 
     /// Waits until every partition has three replicas in sync, so that the next fault meets a healthy cluster.

@@ -10,6 +10,7 @@ mod functions;
 mod gate;
 mod handlers;
 mod kafka;
+mod mixed;
 mod operator;
 mod postgres;
 mod reconcile;
@@ -26,6 +27,7 @@ mod own_broker {
         faults::Kind,
         functions,
         gate::Gate,
+        mixed,
         reconcile::{Reconciliation, wanted_runs},
         transport::Setup,
     };
@@ -46,6 +48,16 @@ mod own_broker {
 
     async fn run_on_functions(seed: u64, mut deck: Deck<functions::Kind>) {
         let Some(mut gate) = Box::pin(functions::Gate::start(seed)).await else { return };
+        while let Some(kind) = deck.draw(&mut gate.dice, false, |_| false) {
+            if !Box::pin(gate.round(kind)).await {
+                break;
+            }
+        }
+        gate.finish();
+    }
+
+    async fn run_on_mixed(seed: u64, mut deck: Deck<mixed::Kind>) {
+        let Some(mut gate) = Box::pin(mixed::Gate::start(seed)).await else { return };
         while let Some(kind) = deck.draw(&mut gate.dice, false, |_| false) {
             if !Box::pin(gate.round(kind)).await {
                 break;
@@ -85,6 +97,11 @@ mod own_broker {
     }
 
     #[tokio::test(flavor = "multi_thread")]
+    async fn a_short_gate_on_the_mixed_system_finds_no_violation() {
+        Box::pin(run_on_mixed(6, Deck::new(&mixed::Kind::ALL, "ReplaceCrashed,PutBackCrashed", 0))).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
     #[ignore = "make gate"]
     async fn the_gate_finds_no_violation() {
         let setting = |name| env::var(name).unwrap_or_default();
@@ -101,6 +118,9 @@ mod own_broker {
             ("purchase", "kafka") => Setup::PurchaseOnKafka,
             ("functions", "" | "postgres") if wanted_runs() == 0 => {
                 return Box::pin(run_on_functions(seed, Deck::new(&functions::Kind::ALL, &faults, minutes))).await;
+            }
+            ("mixed", "" | "kafka") if wanted_runs() == 0 => {
+                return Box::pin(run_on_mixed(seed, Deck::new(&mixed::Kind::ALL, &faults, minutes))).await;
             }
             _ => panic!("there is no such mode; see tests/system/README.md for EXAMPLE, TRANSPORT and RECONCILE"),
         };

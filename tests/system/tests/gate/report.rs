@@ -4,7 +4,7 @@ use crate::faults::Kind;
 use checker::{orders::Arrival, payments::MAX_HEALTHY_DELAY};
 use std::{collections::BTreeMap, fmt::Debug, time::Duration};
 
-const SHOWN_VIOLATIONS: usize = 20;
+pub const SHOWN_VIOLATIONS: usize = 20;
 
 /// The times from the end of each fault until no work was left, by the fault's kind.
 pub struct Recoveries<K>(BTreeMap<K, Vec<Duration>>);
@@ -30,11 +30,11 @@ impl<K: Debug + Ord> Recoveries<K> {
     }
 
     pub fn print(&mut self) {
-        println!("\n{:<16}{:>6}{:>18}{:>10}", "FAULT", "COUNT", "RECOVERY, MEDIAN", "LONGEST");
+        println!("\n{:<18}{:>6}{:>18}{:>10}", "FAULT", "COUNT", "RECOVERY, MEDIAN", "LONGEST");
         for (kind, times) in &mut self.0 {
             times.sort();
             let (kind, median, longest) = (format!("{kind:?}"), times[times.len() / 2], times[times.len() - 1]);
-            println!("{kind:<16}{:>6}{median:>18.1?}{longest:>10.1?}", times.len());
+            println!("{kind:<18}{:>6}{median:>18.1?}{longest:>10.1?}", times.len());
         }
     }
 }
