@@ -125,6 +125,7 @@ mod own_broker {
             (ALLOW, WRITE, TOPIC, "only-writable"),
             (DENY, WRITE, TOPIC, "hidden"),
             (ALLOW, READ, TOPIC, "missing"),
+            (ALLOW, WRITE, TOPIC, "missing"),
         ] {
             add_acl(bootstrap, permission, operation, resource, name);
         }

@@ -488,5 +488,5 @@ fn skipping_all_records_of_a_topic_with_a_format_is_a_warning_unless_the_format_
     let facts = "c on:order.placed.v1=t skipped:com.shop.NewPurchase=t";
     assert_eq!(kinds(facts, RecordFormat::spring()), [Kind::UnmatchedSubscription]);
     assert_eq!(kinds(facts, RecordFormat::spring().map_type("com.shop.Rare", "order.placed.v1")), [Kind::NotChecked]);
-    assert_eq!(kinds(&format!("{facts} on:a=t received:a=t"), RecordFormat::spring()), [Kind::NotChecked]);
+    assert_eq!(kinds(&format!("{facts} on:a=t received:a=t"), RecordFormat::spring()), []);
 }
