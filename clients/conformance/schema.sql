@@ -14,3 +14,12 @@ CREATE TABLE marker (n integer UNIQUE DEFERRABLE INITIALLY DEFERRED);
 
 -- For the step `count`. The suite inserts the rows.
 CREATE TABLE tally (id text PRIMARY KEY, number bigint NOT NULL);
+
+-- For `sql` steps: a row makes the server end the connection during COMMIT.
+CREATE TABLE disconnect ();
+CREATE FUNCTION disconnect() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM pg_terminate_backend(pg_backend_pid());
+    RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER disconnect AFTER INSERT ON disconnect INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION disconnect();

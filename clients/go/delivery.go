@@ -171,6 +171,7 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparati
 		ctx = pipeline.ForBatch(ctx)
 	}
 	begin, admissions := s.opening(d)
+	isCommitting := false
 	err = s.db.Transact(share.WithDueTime(ctx, d.due), begin, func(tx Tx, result string) error {
 		admitted, hasFastPath := strings.CutSuffix(result, fastPathMark)
 		if hasFastPath {
@@ -196,6 +197,7 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparati
 				replies = append(replies, current.reply)
 			}
 		}
+		isCommitting = true
 		if d.isCommandBatch {
 			return s.callByCommit(ctx, tx, "malote.finish_with_replies($1::text::json)", jsonText(replies))
 		}
@@ -206,6 +208,9 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparati
 	} else if mayBeOutdated(state) {
 		s.hasFastPath.Store(false)
 		s.accepted.Clear()
+	}
+	if err != nil && isCommitting {
+		return markUnknownCommit(err)
 	}
 	return err
 }

@@ -178,6 +178,9 @@ func statusOf(err error, isBatch bool, header http.Header) int {
 		header.Set("Malote-Error", postponed.name)
 		return retryAfter(postponed.delay, header)
 	}
+	if errors.As(err, &unknownCommit{}) {
+		header.Set("Malote-Commit", "unknown")
+	}
 	header.Set("Malote-Error", cmp.Or(errorName(err), "Error"))
 	return http.StatusInternalServerError
 }

@@ -50,6 +50,19 @@ type postponement struct {
 
 func (p *postponement) Error() string { return "malote: deferred: " + p.name }
 
+// An unknownCommit is a failure of COMMIT that is not the server's refusal, so the transaction may have committed.
+type unknownCommit struct{ error }
+
+func (e unknownCommit) Unwrap() error { return e.error }
+
+func markUnknownCommit(err error) error {
+	state := pipeline.SQLState(err)
+	if state == "" || strings.HasPrefix(state, "08") || strings.HasPrefix(state, "57P") {
+		return unknownCommit{err}
+	}
+	return err
+}
+
 // ErrNotFound means that no saga has the key, or that no command is pending under the reference. The transaction is aborted.
 var ErrNotFound = fail("NotFound", "not found")
 

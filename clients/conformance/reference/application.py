@@ -352,6 +352,8 @@ def respond(request: Request) -> Response:
     except Exception as error:  # noqa: BLE001
         logging.getLogger(__name__).error("the request failed: %s", error if DEFECT == "logs_rows" else type(error))
         response = Response(500, {"malote-error": repr(error) if DEFECT == "leaks_message" else type(error).__name__})
+        if isinstance(error, psycopg.OperationalError) and (error.sqlstate or "08").startswith(("08", "57P")):
+            response.headers["malote-commit"] = "unknown"
         if request.headers.get("malote-failure-details") == "1" and is_signed(request):
             details = {"message": str(error)[:2000], "stack": traceback.format_exc()[:8000]}
             response.headers["content-type"] = "application/vnd.malote.failure+json"

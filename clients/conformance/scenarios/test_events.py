@@ -4,7 +4,7 @@ import pytest
 
 from harness.jobs import FAILURES, MARK, Job
 from harness.process import pgbouncer
-from harness.system import ATTEMPTS, NOTHING, ONCE, System
+from harness.system import ATTEMPTS, NOTHING, ONCE, System, signed
 
 
 def test_an_event_commits_with_what_it_publishes(system: System) -> None:
@@ -112,6 +112,16 @@ def test_a_killed_connection_is_replaced(system: System) -> None:
     assert system.values("SELECT pg_terminate_backend(%s, 60000)", backend) == [True]
     script.release()
     assert system.outcome(job) == ("done", ONCE)
+
+
+def test_only_a_connection_that_breaks_makes_the_commit_unknown(system: System) -> None:
+    for steps, expected in [
+        (["sql:INSERT INTO disconnect DEFAULT VALUES"], "unknown"),
+        (FAILURES["failed_commit"], None),
+        (FAILURES["exception"], None),
+    ]:
+        response = system.request(signed(system.event_request(Job("write", *steps))))
+        assert (response.status, response.headers.get("malote-commit")) == (500, expected), steps
 
 
 def test_a_crash_after_a_commit_in_the_handler_loses_nothing(system: System) -> None:

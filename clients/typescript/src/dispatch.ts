@@ -1,6 +1,6 @@
 import { bytesOf } from "./bytes.js";
 import type { Subscription } from "./declaration.js";
-import { isLockTimeout } from "./driver-errors.js";
+import { isLockTimeout, isServersRefusal } from "./driver-errors.js";
 import { InvalidMessage, NoHandler, Refuse, Reject, UsageError } from "./errors.js";
 import { takesArguments, throwErrorIn, throwFailedResponseIn, unlessError } from "./failed-results.js";
 import { type Call, HeldEvents, holders } from "./fast-path.js";
@@ -21,6 +21,7 @@ import {
 import { replyKeys } from "./reply-keys.js";
 import type { Service } from "./service.js";
 import { inSpan, type Trace } from "./tracing.js";
+import type { Scope } from "./transactions.js";
 import { passingOn, trustedIn, trusting } from "./validated.js";
 
 /** An event or command with its metadata. */
@@ -57,6 +58,8 @@ export interface Work {
   overdueAt?: number;
   /** Receives each call of a handler, which outlasts its transaction if the connection is lost. */
   onCall?: (call: Promise<unknown>) => void;
+  /** Is called if COMMIT fails without the server's refusal, so that the transaction may have committed. */
+  onUnknownCommit?: () => void;
 }
 
 export interface Route<Tx> extends Subscription {
@@ -106,7 +109,7 @@ export async function dispatch<Tx extends object>(service: Service<Tx>, work: Wo
 
 async function run<Tx extends object>(
   service: Service<Tx>,
-  { attempts, isBatch, overdueAt, onCall }: Work,
+  { attempts, isBatch, overdueAt, onCall, onUnknownCommit }: Work,
   routeFor: (event: Delivery) => Route<Tx>,
 ): Promise<boolean> {
   const { transactions } = service;
@@ -118,49 +121,55 @@ async function run<Tx extends object>(
   const giveWayAfter = (errors: unknown[]) => {
     if (attempts.length > 1 && errors.some(isLockTimeout)) throw new BatchLockTimeout();
   };
+  const handleAll = async (scope: Scope<Tx>) => {
+    const { tx, guard } = scope;
+    const select = (...call: Call) => transactions.select(tx, ...call);
+    const admissions = await transactions.opening.admit(select, tokens, isBatch, Boolean(first?.route.replies));
+    if (!admissions) throw new NotAdmitted();
+    const holder = holders.get(guard.track);
+    if (holder && first && admissions.length > 1 && !overtaken.has(first.route)) {
+      holder.held = new HeldEvents(admissions, () => overtaken.add(first.route));
+    }
+    const replies: Reply[] = [];
+    for (const [index, { route, event, input }] of steps.entries()) {
+      if (isBatch) scope.position = index + 1;
+      const handle = () =>
+        guard
+          .supervise(() => route.handle(input, tx, event))
+          .finally(() => {
+            giveWayAfter(guard.errors);
+            holder?.held?.throwIfFailed();
+          });
+      const call = inSpan(`process ${event.type}`, event.trace, handle);
+      onCall?.(call);
+      const result = unlessFailure(service, route, event, await call);
+      if (route.replies && isBatch) {
+        if (result instanceof Pending) throw new NeedsOwnTransaction();
+        replies.push(await encodeReply(route, replyOf(route, result, guard.lastResult)));
+      } else if (route.replies && result instanceof Pending) {
+        await replyLater(service, tx, result, await replyKeys(route.type, event.data, route.replies));
+      } else if (route.replies) return replyAndFinish(service, tx, route, replyOf(route, result, guard.lastResult));
+      else if (result instanceof Pending) throw new UsageError("only a command's handler can return Pending");
+      else if (isMessage(result) && service.registry.emitted.has(result.type)) {
+        throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
+      }
+    }
+    if (replies.length > 0) return finishWithReplies(service, tx, replies);
+    if (!(await holder?.held?.finish(select))) await select("malote.finish_handler()");
+  };
+  let isCommitting = false;
   try {
     await transactions.run(
       async (scope) => {
-        const { tx, guard } = scope;
-        const select = (...call: Call) => transactions.select(tx, ...call);
-        const admissions = await transactions.opening.admit(select, tokens, isBatch, Boolean(first?.route.replies));
-        if (!admissions) throw new NotAdmitted();
-        const holder = holders.get(guard.track);
-        if (holder && first && admissions.length > 1 && !overtaken.has(first.route)) {
-          holder.held = new HeldEvents(admissions, () => overtaken.add(first.route));
-        }
-        const replies: Reply[] = [];
-        for (const [index, { route, event, input }] of steps.entries()) {
-          if (isBatch) scope.position = index + 1;
-          const handle = () =>
-            guard
-              .supervise(() => route.handle(input, tx, event))
-              .finally(() => {
-                giveWayAfter(guard.errors);
-                holder?.held?.throwIfFailed();
-              });
-          const call = inSpan(`process ${event.type}`, event.trace, handle);
-          onCall?.(call);
-          const result = unlessFailure(service, route, event, await call);
-          if (route.replies && isBatch) {
-            if (result instanceof Pending) throw new NeedsOwnTransaction();
-            replies.push(await encodeReply(route, replyOf(route, result, guard.lastResult)));
-          } else if (route.replies && result instanceof Pending) {
-            await replyLater(service, tx, result, await replyKeys(route.type, event.data, route.replies));
-          } else if (route.replies) return replyAndFinish(service, tx, route, replyOf(route, result, guard.lastResult));
-          else if (result instanceof Pending) throw new UsageError("only a command's handler can return Pending");
-          else if (isMessage(result) && service.registry.emitted.has(result.type)) {
-            throw new UsageError("an event handler cannot return a message; pass it to service.publish()");
-          }
-        }
-        if (replies.length > 0) return finishWithReplies(service, tx, replies);
-        if (!(await holder?.held?.finish(select))) await select("malote.finish_handler()");
+        await handleAll(scope);
+        isCommitting = true;
       },
       "handler",
       overdueAt,
     );
     return true;
   } catch (error) {
+    if (isCommitting && !isServersRefusal(error)) onUnknownCommit?.();
     giveWayAfter([error]);
     if (!(error instanceof NotAdmitted)) throw error;
   }

@@ -32,6 +32,9 @@ export function sqlState(error: unknown): string | undefined {
 
 export const isLockTimeout = (error: unknown): boolean => sqlState(error) === "55P03";
 
+/** Whether the server has answered with an error, other than the end of the connection. Node's and Prisma's codes are no SQLSTATEs. */
+export const isServersRefusal = (error: unknown): boolean => /^(?!08|57P|E|P[1-9])\w{5}$/.test(sqlState(error) ?? "");
+
 /** Rethrows the error of one of the library's statements without its parameters, since the application may log it. */
 export function rethrowOwn(error: unknown): never {
   const server = serverError(error);

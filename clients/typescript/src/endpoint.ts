@@ -89,11 +89,15 @@ async function attempt<Tx extends object>(
   const [{ type, id }, { isBatch }] = [event, work];
   const wait = isBatch ? undefined : service.running.retryAfter(idempotencyKey);
   if (wait) return respond(409, { "malote-error": "AttemptRunning", "retry-after": String(wait) });
+  const headers: Record<string, string> = {};
+  const onUnknownCommit = () => void (headers["malote-commit"] = "unknown");
   try {
     // In another replica's release, a later step may be an effect, which acts before it is admitted.
     if (isFollower && routeOf(service, event).call) return false;
-    if (isBatch) return await dispatch(service, work);
-    return await service.running.run(idempotencyKey, (onCall) => dispatch(service, { ...work, onCall }));
+    if (isBatch) return await dispatch(service, { ...work, onUnknownCommit });
+    return await service.running.run(idempotencyKey, (onCall) =>
+      dispatch(service, { ...work, onCall, onUnknownCommit }),
+    );
   } catch (error) {
     if (error instanceof BatchLockTimeout) return respond(409, { "malote-error": "BatchLockTimeout" });
     if (error instanceof NeedsOwnTransaction) return respond(409, { "malote-error": "NeedsOwnTransaction" });
@@ -105,7 +109,7 @@ async function attempt<Tx extends object>(
       return respond(409, { "malote-error": "RefusalWithheld", "retry-after": "10" });
     }
     service.log(`the handler of ${type} failed for ${isBatch ? "a batch" : `event ${id}`}`, error);
-    const headers = { "malote-error": headerValue(className(error)) };
+    headers["malote-error"] = headerValue(className(error));
     if (service.secrets === undefined || request.header("malote-failure-details") !== "1") return respond(500, headers);
     return respond(500, { ...headers, "content-type": FAILURE_MEDIA_TYPE }, failureDetails(error));
   }

@@ -211,6 +211,16 @@ def sqlstate(error: BaseException | None) -> str | None:
     return getattr(error, "sqlstate", None) or getattr(error, "pgcode", None) or sqlstate(error.__cause__)
 
 
+def is_disconnect(error: BaseException | None) -> bool:
+    """Whether the connection has broken. Without a SQLSTATE, drivers and ORMs say so by PEP 249's class names."""
+    if error is None:
+        return False
+    if state := sqlstate(error):
+        return state.startswith(("08", "57P"))
+    names = {cls.__name__ for cls in type(error).__mro__}
+    return bool(names & {"OperationalError", "InterfaceError"}) or is_disconnect(error.__cause__)
+
+
 def as_text(value: Any) -> Any:
     """A driver returns bytes for SQL_ASCII, or if it is configured to."""
     return str(value, "utf-8") if isinstance(value, bytes | memoryview) else value

@@ -10,6 +10,7 @@ from typing import Any
 
 from . import _failure_details, _record_headers, _signature
 from ._attempts import Attempt, AttemptRunning
+from ._database import is_disconnect
 from ._errors import Defer, Reject
 from ._handler import Delivery, Incoming, NeedsOwnTransaction, RefusalWithheld
 from ._http import MAX_BODY_BYTES, Request, Response
@@ -162,10 +163,13 @@ async def _attempt(
     except Exception as error:
         which = f"in a batch of {len(events)}" if first.position else first.delivery.id
         logger.error("%s failed to handle %s %s", service.name, first.delivery.type, which, exc_info=redact(error))
-        name = ("Malote-Error", _header_value(type(error).__name__))
+        headers = [("Malote-Error", _header_value(type(error).__name__))]
+        if is_disconnect(error):
+            headers.append(("Malote-Commit", "unknown"))
         if with_details:
-            return Response(500, [name, ("Content-Type", _failure_details.MEDIA_TYPE)], _failure_details.encode(error))
-        return Response(500, [name])
+            headers.append(("Content-Type", _failure_details.MEDIA_TYPE))
+            return Response(500, headers, _failure_details.encode(error))
+        return Response(500, headers)
 
 
 def parse(request: Request) -> list[Incoming]:

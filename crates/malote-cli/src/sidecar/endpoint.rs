@@ -152,8 +152,11 @@ impl HttpEndpoint {
                         .is_some_and(|it| it.starts_with(FAILURE_MEDIA_TYPE));
                 let step = header_text(response.headers(), "malote-run-step").and_then(|it| it.parse::<usize>().ok());
                 let follower = step.and_then(|number| number.checked_sub(1));
+                let is_commit_unknown =
+                    header_text(response.headers(), "malote-commit").is_some_and(|it| it == "unknown");
+                let exception = has_details.then(|| Exception::parse(&body));
                 let response = interpret(response.status(), response.headers(), SystemTime::now());
-                Exchange { response, is_queued, exception: has_details.then(|| Exception::parse(&body)), follower }
+                Exchange { response, is_queued, exception, follower, is_commit_unknown }
             }
             Err(error) if error.is_connect() => Response::Unreachable(self.application.describe(error, timeout)).into(),
             Err(error) if error.is_timeout() => Response::TimedOut(self.application.describe(error, timeout)).into(),

@@ -105,11 +105,13 @@ pub struct Exchange {
     pub exception: Option<Exception>,
     /// The index among a run's later steps of the one that the response is about. Those before it have committed.
     pub follower: Option<usize>,
+    /// Whether the application has lost its database connection, so that its failure says nothing about the commit.
+    pub is_commit_unknown: bool,
 }
 
 impl From<Response> for Exchange {
     fn from(response: Response) -> Self {
-        Self { response, is_queued: false, exception: None, follower: None }
+        Self { response, is_queued: false, exception: None, follower: None, is_commit_unknown: false }
     }
 }
 
@@ -188,6 +190,8 @@ pub(crate) type MayFollow<'a> = &'a (dyn Fn(&Envelope) -> Option<Lane> + Sync);
 pub(crate) struct PushReport {
     /// The number of the request, if the application has answered it with a failure.
     pub(crate) failed_request: Option<i64>,
+    /// Whether that request may have committed all its work, so that a commit is no incident.
+    pub(crate) is_commit_unknown: bool,
     /// Whether the response suggests a misconfigured endpoint.
     pub(crate) is_refusal: bool,
     /// Whether the application is overloaded, and has asked for a delay.

@@ -321,7 +321,7 @@ impl PostgresApplication {
         report: &mut PushReport,
     ) -> Outcome<Result<(), String>> {
         let sent = Instant::now();
-        let Exchange { response, is_queued, exception, .. } = self.watching(exchange).await;
+        let Exchange { response, is_queued, exception, is_commit_unknown, .. } = self.watching(exchange).await;
         report.exception = exception.map(Arc::new);
         report.load = is_queued.then_some(Load::Queued);
         let failure = match response {
@@ -367,6 +367,7 @@ impl PostgresApplication {
         // a restore may have replaced it
         *self.key.lock().await = None;
         report.failed_request = Some(request);
+        report.is_commit_unknown = is_commit_unknown;
         Err(failure)
     }
 }

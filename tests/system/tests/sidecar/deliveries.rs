@@ -27,8 +27,13 @@ async fn a_commit_is_a_success_whatever_the_response() {
 async fn a_failure_that_has_committed_is_an_incident() {
     const INCIDENTS: &str = "SELECT kind FROM malote.incident";
     let Some(mut scene) = Scene::retrying_soon(&[]).await else { return };
-    let responses: [(u16, Headers); 4] =
-        [(504, &[]), (503, &[]), (200, &[("malote-reject", "no")]), (429, &[("retry-after", "1")])];
+    let responses: [(u16, Headers); 5] = [
+        (504, &[]),
+        (500, &[("malote-error", "EOF"), ("malote-commit", "unknown")]),
+        (503, &[]),
+        (200, &[("malote-reject", "no")]),
+        (429, &[("retry-after", "1")]),
+    ];
     for ((status, headers), is_retry) in
         responses.into_iter().flat_map(|response| [(response, false), (response, true)])
     {
@@ -40,7 +45,7 @@ async fn a_failure_that_has_committed_is_an_incident() {
         scene.admit(&call).await.unwrap().commit().await.unwrap();
         call.answer(status, headers);
         assert_eq!(scene.handle(200).await, 1);
-        let is_incident = status != 504;
+        let is_incident = !matches!(status, 500 | 504);
         scene.until_rows(INCIDENTS, is_incident.into()).await;
         let printed = String::from_utf8(scene.malote(&["status"]).stdout).unwrap();
         assert_eq!(printed.contains("failure-committed"), is_incident, "{printed}");

@@ -110,8 +110,8 @@ fn a_row_that_two_relays_have_sent_has_one_identity_and_one_type() {
         let own = cloud_event(&[("id", id), ("ce_tenant", "a")]);
         let new = event(&format, &own);
         assert_eq!((new.id, &new.source, &new.kind), (old.id, &old.source, &old.kind));
-        assert_eq!(new.header("tenant"), Some("a"));
-        assert_eq!(new.record_headers(), [("id".to_owned(), id.to_owned())]);
+        assert!(new.headers.contains(&("tenant".to_owned(), "a".to_owned())));
+        assert_eq!(new.record_headers(), [("id".to_owned(), id.to_owned())].into());
         assert_eq!(mapped(&format, 7, &own).cloud_event, wire::decode("orders", &own).ok());
     }
 }

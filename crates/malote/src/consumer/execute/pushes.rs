@@ -72,7 +72,8 @@ impl<S: ServiceStore> Consumer<S> {
                 }
             }
             Err(ExecutionError::Handler(error)) => {
-                batch.iter_mut().for_each(|message| message.failed_batch = report.failed_request);
+                let failed_request = report.failed_request.filter(|_| !report.is_commit_unknown);
+                batch.iter_mut().for_each(|message| message.failed_batch = failed_request);
                 if !report.is_throttled {
                     self.adapt_batch_size(route, count, begun, Some(&error.why));
                 }

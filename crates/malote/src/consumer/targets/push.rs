@@ -86,6 +86,7 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                 Err(error) => {
                     let PushReport {
                         failed_request,
+                        is_commit_unknown,
                         is_refusal,
                         is_throttled,
                         exception,
@@ -100,6 +101,7 @@ impl<S: ServiceStore> Target<S> for PushTarget<S> {
                         false => has_given_up.then_some(Doubt::FailedSlowly(error.duration)),
                     };
                     let running_until = running_until.max(doubt.map(|doubt| consumer.may_run_until(event, doubt)));
+                    let failed_request = failed_request.filter(|_| !is_commit_unknown);
                     let error = HandlerError { failed_request, is_refusal, symptom, exception, running_until, ..error };
                     let crashes = message.history().map_or(0, History::crashes);
                     Err(ExecutionError::Handler(if has_crashed { error.crashed(crashes) } else { error }))

@@ -167,6 +167,7 @@ public final class Endpoint {
     LOG.error("the handler of " + delivery.metadata().type() + " failed for " + delivery.metadata().id(),
         Failures.redacted(error));
     var response = Response.of(500, "Malote-Error", Failures.name(error));
+    if (Failures.isDisconnect(error)) response.headers.put("Malote-Commit", "unknown");
     if (!wantsDetails) return response;
     var stack = new StringWriter();
     error.printStackTrace(new PrintWriter(stack));

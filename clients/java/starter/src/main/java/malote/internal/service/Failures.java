@@ -32,6 +32,12 @@ public final class Failures {
     return cause == null ? null : cause.getSQLState();
   }
 
+  /** Whether the database connection has broken, or the server has ended it. */
+  public static boolean isDisconnect(Throwable error) {
+    var state = sqlState(error);
+    return state != null && (state.startsWith("08") || state.startsWith("57P"));
+  }
+
   /** The name by which the sidecar groups failures. */
   public static String name(Throwable error) {
     if (WRAPPERS.contains(error.getClass()) && error.getCause() != null) return name(error.getCause());
