@@ -86,8 +86,14 @@ class Topic:
                 lambda consumed: consumed >= count,
             )
 
+    def rewind(self, group: str) -> None:
+        """Moves a group without members to the first records."""
+        first = [TopicPartition(self.name, number, 0) for number in range(PARTITIONS)]
+        with closing(self._consumer(group)) as consumer:
+            _wait_for_kafka(lambda: consumer.commit(offsets=first, asynchronous=False), bool)
+
     def _consumer(self, group: str) -> Consumer:
-        """It never joins the group, and commits nothing."""
+        """It never joins the group."""
         return Consumer({"bootstrap.servers": KAFKA, "group.id": group, "enable.auto.commit": False})
 
 

@@ -1,10 +1,12 @@
 """malote's side: a service that handles a topic, and one that publishes to it."""
 
 import json
+import subprocess
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from signal import Signals
 from socketserver import ThreadingMixIn
 from threading import Thread
 from typing import NamedTuple
@@ -16,7 +18,7 @@ from malote.psycopg import Database
 from malote.wsgi import Events
 from psycopg_pool import ConnectionPool
 
-from processes import MALOTE, run, running, wait_until
+from processes import MALOTE, TIMEOUT_SECONDS, environment, run, running, wait_until
 from servers import KAFKA, Topic, create_database, unique
 
 PLACED, PAID = "order.placed.v1", "order.paid.v1"
@@ -122,6 +124,17 @@ class Malote:
         settings = 'relay = { table = "outbox", layout = "debezium" }'
         return self._running(["relay", "run"], unique("relay"), store, settings, topic, format)
 
+    def table_relay(self, store: str, topic: Topic, format: str) -> AbstractContextManager[None]:
+        """Only the service's declaration names the topic."""
+        settings = f'relay.table = "outbox"\nemits = [{{ type = "{PLACED}", topic = "{topic.name}" }}]'
+        return self._running(["relay", "run"], unique("relay"), store, settings, topic, format)
+
+    def is_drained(self, handler: Handler) -> bool:
+        command = [MALOTE, "status", "--drained"]
+        status = subprocess.call(command, cwd=self.folder / handler.name, env=environment(), timeout=TIMEOUT_SECONDS)
+        assert status in (0, 1)
+        return status == 0
+
     def _migrated(self, name: str) -> str:
         store = create_database(self.postgres, name)
         run([MALOTE, "migrate", "--store", store])
@@ -136,7 +149,7 @@ class Malote:
             kafka=KAFKA, topic=topic.name, format=format, name=name, store=store, service=service
         )
         (folder / "malote.toml").write_text(settings)
-        return running([MALOTE, *command], folder / f"{name}.log")
+        return running([MALOTE, *command], folder / f"{name}.log", stop=Signals.SIGTERM)
 
 
 def _recording_service(name: str, topic: Topic, pool: ConnectionPool) -> Service[psycopg.Connection]:
@@ -148,8 +161,7 @@ def _recording_service(name: str, topic: Topic, pool: ConnectionPool) -> Service
 
     def record(event: Placed, tx: psycopg.Connection) -> None:
         message = delivery()
-        headers = json.loads(message.attributes.get("maloterecordheaders", "{}"))
-        row = [message.key, event.step, message.type, headers.get("tenant-id")]
+        row = [message.key, event.step, message.type, message.record_headers.get("tenant-id")]
         tx.execute("INSERT INTO effects VALUES (%s, %s, %s, %s)", row)
 
     with pool.connection() as tx:

@@ -61,7 +61,7 @@ pub mod document {
 
 pub mod formats {
     pub use crate::event::format::{
-        Formats, Mapped, MappedRecord, RECORD_TIME, is_encoded_key, is_foreign, topic_source,
+        COPIED_HEADERS, Formats, Mapped, MappedRecord, RECORD_TIME, is_encoded_key, is_foreign, topic_source,
     };
     pub use crate::{
         delivery::{applies_formats, processes_ignoring_formats},

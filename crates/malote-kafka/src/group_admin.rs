@@ -44,7 +44,7 @@ impl GroupAdmin for KafkaShared {
         topic: &'a str,
         ranges: &'a [Range<i64>],
         keep: fn(&RawRecord) -> bool,
-    ) -> BoxFuture<'a, Result<Vec<RawRecord>, TransportError>> {
+    ) -> BoxFuture<'a, Result<Vec<(i64, RawRecord)>, TransportError>> {
         Box::pin(self.topics.scan(topic, ranges, keep))
     }
 

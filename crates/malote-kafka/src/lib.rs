@@ -31,6 +31,7 @@
 //! # }
 //! ```
 
+mod checksum;
 mod claims;
 mod config;
 mod group_admin;

@@ -43,6 +43,12 @@ pub(crate) async fn run<S: ServiceStore>(service: &Service<S>, health: &Health) 
 fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<Key, String> {
     let (name, parts, mut found) = (&service.name, health.parts(), BTreeMap::new());
     let (host, mut reasons) = (this_process().host, BTreeSet::new());
+    let unreadable = service.unreadable_topics.failure();
+    if let Some(why) = &unreadable {
+        // it is also the reason of the consumer's failure
+        reasons.insert(why);
+        found.insert((Kind::TopicUnreadable, name.to_string()), format!("in {name}, {why}"));
+    }
     for task in TASKS {
         let part = format!("{name} {task}");
         if let Some(State::Failing(why)) = parts.get(&part)
@@ -86,7 +92,8 @@ async fn update(
     for ((kind, subject), summary) in current {
         let problem = known.entry((kind, subject.clone())).or_default();
         problem.polls = problem.polls.saturating_add(1);
-        let is_confirmed = problem.polls >= POLLS || matches!(kind, Kind::TypeThrottled | Kind::PartitionBlocked);
+        let is_confirmed = problem.polls >= POLLS
+            || matches!(kind, Kind::TypeThrottled | Kind::PartitionBlocked | Kind::TopicUnreadable);
         if is_confirmed && problem.saved_at.is_none_or(|at| at.elapsed() >= StoredFinding::RENEWAL) {
             store.save_finding(kind, &subject, &summary, None).await?;
             problem.saved_at = Some(Instant::now());

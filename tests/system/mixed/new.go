@@ -33,7 +33,7 @@ func runNew(ctx context.Context, name string, pool *pgxpool.Pool) {
 
 func (r replacement) handle(ctx context.Context, tx pgx.Tx, p Payment) error {
 	event := malote.Received(ctx)
-	if isNew, err := admit(ctx, tx, event.ID, r.name, "new"); err != nil || !isNew {
+	if isNew, err := admit(ctx, tx, event.RecordHeaders()["id"], r.name, "new"); err != nil || !isNew {
 		return err
 	}
 	return services[r.name].handle(ctx, tx, event.Type, p, r.publish)

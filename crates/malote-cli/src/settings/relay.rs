@@ -91,6 +91,8 @@ pub struct Settings {
     pub topic: Option<String>,
     /// Topic for one type; * matches any text, such as 'Shop.Order*=orders'. May be repeated
     ///
+    /// If no option names a topic, each type that the service emits to a topic with a format in malote.toml goes to that topic.
+    ///
     /// An exact type takes precedence, then the longest pattern.
     #[arg(long = "route", value_name = "TYPE=TOPIC", value_parser = route, help_heading = TABLE)]
     #[serde(deserialize_with = "pairs")]
@@ -221,6 +223,12 @@ fn pair(halves: Option<(&str, &str)>) -> Option<(String, String)> {
 }
 
 impl Settings {
+    /// Whether they say where a table's rows go.
+    pub fn names_topics(&self) -> bool {
+        let has_column = self.column(ColumnRole::Topic).is_some() || matches!(self.layout, Some(Layout::Debezium));
+        has_column || self.topic.is_some() || self.topic_prefix.is_some() || !self.routes.is_empty()
+    }
+
     /// The column that was named for a role.
     #[cfg(not(files_only))]
     pub fn column(&self, role: ColumnRole) -> Option<&str> {

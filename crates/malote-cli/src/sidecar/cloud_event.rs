@@ -2,7 +2,10 @@
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use malote::{Envelope, sidecar::Request};
-use malote_core::{internal::framed_json, wire};
+use malote_core::{
+    internal::{formats::topic_source, framed_json},
+    wire,
+};
 use serde::Serialize;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -91,13 +94,16 @@ fn attributes(event: &Envelope) -> BTreeMap<String, String> {
     attributes
 }
 
-fn data(Envelope { content_type, payload, .. }: &Envelope, form: Form) -> Option<Data<'_>> {
+fn data(Envelope { content_type, payload, source, topic, .. }: &Envelope, form: Form) -> Option<Data<'_>> {
+    let framed = framed_json(payload);
+    // only CloudEvents obliges a producer to name the content type correctly
+    let may_be_json = wire::is_json(content_type) || framed.is_some() || *source == topic_source(topic);
+    let json =
+        || serde_json::from_str(str::from_utf8(framed.unwrap_or(payload)).ok()?.trim_start_matches('\u{feff}')).ok();
     let readable = match form {
         Form::Bytes => None,
-        Form::Readable if wire::is_json(content_type) => {
-            let json = str::from_utf8(framed_json(payload).unwrap_or(payload)).ok();
-            json.and_then(|json| serde_json::from_str(json.trim_start_matches('\u{feff}')).ok()).map(Data::Json)
-        }
+        Form::Readable if may_be_json && let Some(json) = json() => Some(Data::Json(json)),
+        Form::Readable if wire::is_json(content_type) => None,
         Form::Readable if content_type.to_ascii_lowercase().starts_with("text/") => {
             str::from_utf8(payload).ok().map(Data::Text)
         }
@@ -112,6 +118,20 @@ mod tests {
     use malote::{Message, SystemClock};
     use malote_core::{RawRecord, Sealer};
     use std::sync::Arc;
+
+    #[test]
+    fn a_mapped_records_json_is_written_as_json_whatever_its_content_type() {
+        let written = |source: &str, content_type: &str, payload: &'static [u8]| {
+            let (kind, topic, key) = ("a.v1".to_owned(), "a".to_owned(), "k".to_owned());
+            let message = Message { kind, topic, key, content_type: content_type.into(), payload: payload.into() };
+            let event = Sealer::new(source, Arc::new(SystemClock)).seal(message).unwrap();
+            serde_json::to_string(&data(&event, Form::Readable)).unwrap()
+        };
+        assert_eq!(written("topic:a", "text/plain", b"{}"), r#"{"data":{}}"#);
+        assert_eq!(written("topic:a", "application/vnd.shop.order", b"{}"), r#"{"data":{}}"#);
+        assert_eq!(written("shop", "text/plain", b"{}"), r#"{"data":"{}"}"#);
+        assert_eq!(written("shop", "application/octet-stream", b"\0\0\0\0\x07{}"), r#"{"data":{}}"#);
+    }
 
     #[test]
     fn json_behind_a_schema_registrys_header_is_written_as_json_and_avro_as_bytes() {

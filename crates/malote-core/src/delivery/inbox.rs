@@ -19,14 +19,13 @@
 //! ```
 
 use crate::event::Envelope;
+use crate::event::GIVEN_ID;
 use chrono::{DateTime, NaiveDate};
 use std::{collections::HashMap, fmt, iter};
 use uuid::{Uuid, Version};
 
 /// Longer sources are stored as a hash.
 const MAX_SOURCE_BYTES: usize = 200;
-/// The attribute with the id that a caller gave to the SQL function `publish`.
-const GIVEN_ID: &str = "malotegivenid";
 
 /// The state of an event that was handled.
 pub const DONE: &str = "done";

@@ -39,6 +39,9 @@ use serde::{
 };
 use std::any::Any;
 
+/// The attribute with the id that a caller gave to the SQL function `publish`.
+pub(crate) const GIVEN_ID: &str = "malotegivenid";
+
 /// A fact with a public contract. [`event!`](crate::event!) implements it in a line.
 pub trait Event: Serialize + DeserializeOwned + Send + Sync + 'static {
     /// The type's name with its version, such as `payment.settled.v1`.

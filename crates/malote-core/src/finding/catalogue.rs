@@ -141,6 +141,9 @@ catalogue! {
     /// A reconciliation rule has had no complete run within its `max_age`.
     RuleOverdue = "rule_overdue", Critical,
         advice: "Differences may go unnoticed. Check the console or job that runs it.";
+    /// A consumer may not read one of its topics, or the topic is missing and it may not create it.
+    TopicUnreadable = "topic_unreadable", Critical,
+        advice: "Grant the right, or create the topic. The consumer then continues without a restart.";
     /// A service's database could not be read.
     DatabaseUnreadable = "database_unreadable", Unknown,
         remedy: "Run `malote doctor`, and repair the database or the network.";
@@ -296,6 +299,11 @@ catalogue! {
     FailureCommitted = "failure-committed", Critical,
         advice: "Check the effects of these events, publish the missing ones anew, then resolve the incident.",
         remedy: "See [the protocol's responses](protocol.md#responses).";
+    /// A service has taken over a consumer group that lacked offsets for some partitions, and reads those from their oldest record.
+    HistoryRead = "history-read", Warning,
+        advice: "If the previous consumer had auto.offset.reset=latest, it never handled the older of these records. Check their \
+                 effects, then resolve the incident.",
+        remedy: "To avoid it, [give each partition an offset](../takeover.md#replace-the-service) first.";
     /// New events of an existing table had the IDs of earlier ones, and were skipped as duplicates.
     IdsReused = "ids-reused", Critical,
         advice: "Events may be missing. Verify, replay what is missing, then resolve the incident.",

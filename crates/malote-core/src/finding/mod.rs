@@ -81,6 +81,7 @@ impl Kind {
             | Self::Overloaded
             | Self::RelayWarning
             | Self::TypeThrottled
+            | Self::TopicUnreadable
             | Self::PartitionBlocked => Some(StoredFinding::RENEWAL * 3),
             // each round of the janitor renews it
             Self::PendingReplies => Some(Duration::from_secs(1_800)),

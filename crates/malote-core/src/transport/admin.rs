@@ -17,14 +17,14 @@ pub trait GroupAdmin: Send + Sync {
         time: SystemTime,
     ) -> BoxFuture<'a, Result<Vec<PartitionBounds>, TransportError>>;
 
-    /// Reads a range of each partition of a topic, and returns the records that `keep` accepts. The index of a range is the
-    /// number of its partition.
+    /// Reads a range of each partition of a topic, and returns the records that `keep` accepts, with their offsets. The index of
+    /// a range is the number of its partition.
     fn scan<'a>(
         &'a self,
         topic: &'a str,
         ranges: &'a [Range<i64>],
         keep: fn(&RawRecord) -> bool,
-    ) -> BoxFuture<'a, Result<Vec<RawRecord>, TransportError>>;
+    ) -> BoxFuture<'a, Result<Vec<(i64, RawRecord)>, TransportError>>;
 
     /// Returns the topics that are compacted, or whose settings are unreadable.
     fn compacted<'a>(&'a self, _topics: &'a [String]) -> BoxFuture<'a, Result<Vec<String>, TransportError>> {

@@ -17,7 +17,7 @@ use super::{
     shared::{self, SharedState, TopicPartition},
     unassigned::UnassignedWatch,
 };
-use crate::config::Credentials;
+use crate::{checksum, config::Credentials};
 use malote_core::{Delivery, RawRecord, RecordOffset, internal::formats::RECORD_TIME};
 use rdkafka::{
     ClientConfig, Message, Offset,
@@ -296,7 +296,8 @@ pub(crate) fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
         headers: message.headers().map_or_else(Vec::new, headers),
         payload: bytes(message.payload()),
     };
-    if !record.headers.iter().any(|(name, _)| name == "ce_specversion") {
+    let is_copied = checksum::mark_if_copied(message.topic(), &mut record);
+    if is_copied || !record.headers.iter().any(|(name, _)| name == "ce_specversion") {
         // a topic's format needs it, also if the record becomes a dead letter before the topic has one
         let millis = message.timestamp().to_millis().unwrap_or(0);
         record.headers.push((RECORD_TIME.to_owned(), millis.to_string().into()));

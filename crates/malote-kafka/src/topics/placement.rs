@@ -171,6 +171,9 @@ impl Topics {
         stored: &StoredPlacements,
     ) -> Result<Placement, String> {
         let (given, before) = (self.given(topic, count, Some(stored))?, stored.topics.get(topic));
+        if self.config.configured_partitioner(topic).is_some() {
+            report(store, topic, None).await;
+        }
         let placement = match given.whole() {
             Some(placement) => {
                 self.compare_in_background(topic, count, given, store.placements());
@@ -186,9 +189,6 @@ impl Topics {
                 }
             },
         };
-        if self.config.configured_partitioner(topic).is_some() {
-            report(store, topic, None).await;
-        }
         if before != Some(&placement.to_stored()) {
             save(store, topic, placement, before).await?;
         }
@@ -211,7 +211,9 @@ impl Topics {
     /// Another producer may have begun to write since the placement was stored. So each process samples the topic once, but only
     /// for a finding.
     fn compare_in_background(&self, topic: &str, count: u32, given: Given, store: Arc<dyn Placements>) {
-        if self.config.configured_partitioner(topic).is_some() || !self.is_first(topic, Risk::OtherPartitioner) {
+        let is_count_settled = given.partitions == Some(count) || self.config.configured_partitions(topic).is_some();
+        let is_settled = is_count_settled && self.config.configured_partitioner(topic).is_some();
+        if is_settled || !self.is_first(topic, Risk::OtherPartitioner) {
             return;
         }
         let (this, topic) = (self.clone(), topic.to_owned());
@@ -246,9 +248,16 @@ impl Topics {
                         "cannot tell which partition count placed the topic's earlier records. If it was another, keys move; \
                          set partitions.{topic} to that count");
                 }
+                let is_unchecked = given.may_adopt && given.partitioner.is_none() && sample.has_hidden_keys();
+                let contradiction = contradiction.or(is_unchecked.then(|| unchecked(topic)));
                 // with a setting, the operator has chosen
-                let contradiction = contradiction.filter(|_| self.config.configured_partitioner(topic).is_none());
-                let summary = contradiction.map(|says| format!("{says}. {}", how_to_choose(topic)));
+                let summary = if self.config.configured_partitioner(topic).is_none() {
+                    contradiction.map(|says| format!("{says}. {}", how_to_choose(topic)))
+                } else {
+                    let is_open = self.config.configured_partitions(topic).is_none();
+                    let differs = is_open && sample.keys_beyond(placement.partitioner, placement.partitions) > 0;
+                    differs.then(|| count_differs(topic, count, placement.partitions))
+                };
                 if let Some(summary) = &summary {
                     tracing::warn!(target: "malote::kafka", topic, "{summary}");
                 }
@@ -285,6 +294,19 @@ impl Topics {
         };
         lock(&self.known).iter().filter(is_outgrown).map(|(topic, known)| (topic.clone(), known.count)).collect()
     }
+}
+
+fn unchecked(topic: &str) -> String {
+    format!(
+        "malote uses the partitioner java for the topic {topic}, but lacks the right Read to compare it with the earlier records"
+    )
+}
+
+fn count_differs(topic: &str, count: u32, used: u32) -> String {
+    format!(
+        "malote uses {used} of the {count} partitions of the topic {topic}, but another producer uses all. Once the topic's consumers \
+         have caught up, add partitions.{topic}={count} to the transport's URL, and restart"
+    )
 }
 
 fn too_few(topic: &str, count: u32, configured: u32) -> String {

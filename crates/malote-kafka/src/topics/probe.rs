@@ -77,9 +77,10 @@ impl Topics {
         topic: &str,
         ranges: &[Range<i64>],
         keep: fn(&RawRecord) -> bool,
-    ) -> Result<Vec<RawRecord>, TransportError> {
+    ) -> Result<Vec<(i64, RawRecord)>, TransportError> {
         let (doing, topic, ranges) = (format!("reading the topic {topic}"), topic.to_owned(), ranges.to_vec());
-        let read = move |probe: &Probe| probe.tail(&topic, &ranges, i64::MAX, |found| Some(found.record).filter(keep));
+        let select = move |Delivery { place, record }| keep(&record).then_some((place.offset, record));
+        let read = move |probe: &Probe| probe.tail(&topic, &ranges, i64::MAX, select);
         let records = self.probe(GROUP, read).await?.map_err(|e| TransportError::transient(&doing, e))?;
         records.ok_or_else(|| TransportError::transient(doing, Code::TopicAuthorizationFailed))
     }

@@ -3,7 +3,10 @@
 use super::probe::Probe;
 use crate::{Partitioner, config::DEFAULT_PARTITIONS};
 use bytes::Bytes;
-use malote_core::{Delivery, internal::formats::is_encoded_key};
+use malote_core::{
+    Delivery,
+    internal::formats::{COPIED_HEADERS, is_encoded_key},
+};
 use rdkafka::error::KafkaResult;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -205,9 +208,22 @@ impl Sample {
             return infer_count(&self.written, &own);
         }
         if is_new && !all.is_empty() {
-            return certain(self.convincing_count(&all).unwrap_or(self.count()));
+            let count = self.convincing_count(&all).filter(|count| self.keys_beyond(partitioner, *count) == 0);
+            return certain(count.unwrap_or(self.count()));
         }
         infer_count(&self.written, &[])
+    }
+
+    /// How many keys another producer has placed beyond the first `used` partitions, by this hash and today's count. However few they
+    /// are, they show that it uses the added partitions.
+    pub(super) fn keys_beyond(&self, partitioner: Partitioner, used: u32) -> usize {
+        let is_beyond = |(hash, partition): PlacedKey| partition >= used && hash % self.count() == partition;
+        self.placed_by(partitioner).filter(|(key, is_own)| !is_own && is_beyond(*key)).count()
+    }
+
+    /// Whether the topic has records whose keys could not be read.
+    pub(super) fn has_hidden_keys(&self) -> bool {
+        self.is_denied && self.written.contains(&true)
     }
 
     /// The count that has placed nearly all these keys, if they are too many for a coincidence.
@@ -222,7 +238,8 @@ impl Sample {
 /// `None` for a record without a key, which clients place at random.
 fn found_key(Delivery { place, record }: Delivery) -> Option<SampledKey> {
     let names = record.headers.iter().map(|(name, _)| name.as_str()).take(6);
-    let is_own = names.eq(["ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "ce_partitionkey"]);
+    let is_own = names.eq(["ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "ce_partitionkey"])
+        && !record.headers.iter().any(|(name, _)| name == COPIED_HEADERS);
     let key = record.key.filter(|key| !key.is_empty())?;
     let hashes = Partitioner::ALL.map(|partitioner| partitioner.hash(&key));
     Some(SampledKey { key: (hashes, place.partition.cast_unsigned()), is_own, is_encoded: is_encoded_key(&key) })
@@ -336,6 +353,13 @@ mod tests {
         assert_eq!(counts, [4, 12]);
         assert_eq!(placed_by(4).contradicting(Partitioner::Librdkafka, 4), 0);
         assert!(placed_by(12).contradicting(Partitioner::Librdkafka, 6) > 20);
+    }
+
+    #[test]
+    fn a_few_keys_in_added_partitions_outweigh_the_earlier_ones() {
+        let place = |number, key: &[u8]| Partitioner::Librdkafka.hash(key) % if number < 600 { 3 } else { 6 };
+        let grown = sample(&mut fastrand::Rng::with_seed(107), 6, 610, place);
+        assert_eq!(grown.count_in_use(Partitioner::Librdkafka, true).count, 6);
     }
 
     #[test]

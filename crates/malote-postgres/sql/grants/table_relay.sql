@@ -9,3 +9,5 @@ GRANT SELECT, INSERT, UPDATE, DELETE ON malote.setting, malote.finding TO :"role
 GRANT SELECT, INSERT ON malote.incident TO :"role";
 -- Store the partitioners of Kafka topics.
 GRANT SELECT, INSERT, UPDATE ON malote.placement TO :"role";
+-- Write the headers of topics' formats.
+GRANT SELECT ON malote.topic_format TO :"role";

@@ -178,12 +178,18 @@ $$;
 
 -- Turns the argument `record_headers` into the attribute that carries them; see malote-core's wire/record_headers.rs.
 CREATE OR REPLACE FUNCTION malote.add_record_headers(headers json, record_headers json) RETURNS json
-LANGUAGE sql STABLE AS $$
-    SELECT CASE
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    -- publish_event would drop it
+    IF json_typeof(record_headers) = 'string' THEN
+        PERFORM malote.check_record_headers(record_headers);
+    END IF;
+    RETURN CASE
         -- publish_event refuses headers that are no object
         WHEN record_headers IS NULL OR json_typeof(headers) NOT IN ('object', 'null') THEN headers
         ELSE concat(CASE WHEN strpos(headers::text, '"') > 0 THEN left(rtrim(headers::text, E' \t\r\n'), -1) || ',' ELSE '{' END,
-                    '"maloterecordheaders":', record_headers, '}')::json END
+                    '"maloterecordheaders":', record_headers, '}')::json END;
+END
 $$;
 
 -- Adds the attributes of an admission that the headers lack.
@@ -342,6 +348,10 @@ BEGIN
                     HINT = 'If they are a string, they may have been encoded twice.';
             END IF;
             headers := '{}';
+        END IF;
+        -- a handler of 0.6.0 takes its event's record headers for an attribute, and may pass that on
+        IF json_typeof(headers -> 'maloterecordheaders') = 'string' THEN
+            headers := headers::jsonb - 'maloterecordheaders';
         END IF;
         IF id_argument IS NOT NULL THEN
             headers := malote.add_id_header(headers, id_argument);

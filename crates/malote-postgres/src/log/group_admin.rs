@@ -31,7 +31,7 @@ impl GroupAdmin for Log {
         topic: &'a str,
         ranges: &'a [Range<i64>],
         keep: fn(&RawRecord) -> bool,
-    ) -> BoxFuture<'a, Result<Vec<RawRecord>, TransportError>> {
+    ) -> BoxFuture<'a, Result<Vec<(i64, RawRecord)>, TransportError>> {
         Box::pin(async move {
             let mut kept = Vec::new();
             for (partition, mut unread) in (0_i32..).zip(ranges.iter().cloned()) {
@@ -42,7 +42,7 @@ impl GroupAdmin for Log {
                     let mut records = Vec::from_iter(batches.into_iter().flat_map(|(_, records)| records));
                     records.retain(|(offset, _)| unread.contains(offset));
                     unread.start = records.last().map_or(unread.end, |(offset, _)| offset + 1);
-                    kept.extend(records.into_iter().map(|(_, record)| record).filter(keep));
+                    kept.extend(records.into_iter().filter(|(_, record)| keep(record)));
                 }
             }
             Ok(kept)

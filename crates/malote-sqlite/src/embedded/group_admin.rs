@@ -27,7 +27,7 @@ impl GroupAdmin for LogInner {
         topic: &'a str,
         ranges: &'a [Range<i64>],
         keep: fn(&RawRecord) -> bool,
-    ) -> BoxFuture<'a, Result<Vec<RawRecord>, TransportError>> {
+    ) -> BoxFuture<'a, Result<Vec<(i64, RawRecord)>, TransportError>> {
         Box::pin(async move {
             let mut kept = Vec::new();
             for (partition, mut unread) in (0..).zip(ranges.iter().cloned()) {
@@ -37,7 +37,7 @@ impl GroupAdmin for LogInner {
                     let mut records = read.map_err(|error| TransportError::transient("reading a topic", error))?;
                     records.retain(|(offset, _)| unread.contains(offset));
                     unread.start = records.last().map_or(unread.end, |(offset, _)| offset + 1);
-                    kept.extend(records.into_iter().map(|(_, record)| record).filter(keep));
+                    kept.extend(records.into_iter().filter(|(_, record)| keep(record)));
                 }
             }
             Ok(kept)

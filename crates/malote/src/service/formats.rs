@@ -67,6 +67,7 @@ impl<S: ServiceStore> Service<S> {
         let mut has_changed = false;
         for (topic, format) in consumed {
             let before = stored.get(topic);
+            let format = &format.with_types_of(before.unwrap_or(format));
             if before == Some(format) {
                 continue;
             }

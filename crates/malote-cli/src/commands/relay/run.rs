@@ -9,7 +9,7 @@ use super::open;
 use crate::{
     connect::{
         database::DatabaseArgs,
-        retry,
+        retry, sources,
         store::Url,
         transport::{self, OpenTransport},
     },
@@ -98,10 +98,27 @@ impl Args {
         }
         let services = services.into_iter().map(|(name, url)| {
             self.database.check(&name, &url)?;
-            Ok(ServiceRelay { settings: settings::get()?.relay_of(&name, &self.settings)?, name, url })
+            let mut settings = settings::get()?.relay_of(&name, &self.settings)?;
+            if settings.table.is_some() && !settings.names_topics() {
+                settings.routes = declared_routes(&name)?;
+            }
+            Ok(ServiceRelay { name, url, settings })
         });
         services.collect()
     }
+}
+
+/// The topics that a service declares for its types, as far as they have a format. A table's rows would otherwise go to a topic of
+/// their type's name, which the format's other programs do not read.
+fn declared_routes(service: &str) -> Result<Vec<(String, String)>, CommandError> {
+    let formats = &settings::get()?.topics;
+    if formats.is_empty() {
+        return Ok(Vec::new());
+    }
+    let services = sources::topology()?.services.into_iter().filter(|declared| declared.name == service);
+    let emitted =
+        services.flat_map(|of| of.emits.into_iter().chain(of.routes.into_iter().flat_map(|route| route.emits)));
+    Ok(emitted.filter(|event| formats.contains_key(&event.topic)).map(|event| (event.name, event.topic)).collect())
 }
 
 impl ServiceRelay {

@@ -1,17 +1,28 @@
 //! `malote status --drained`: the work that would be lost if another program replaced a service.
 
-use crate::output::{Exit, say};
+use super::overtakers;
+use crate::{
+    connect::database::DatabaseArgs,
+    output::{CommandError, Exit, say},
+};
 use malote_core::internal::{
     diagnosis::{Part, ServiceSnapshot, Snapshot},
     text::count,
 };
 
 /// Says on standard error what each service has left.
-pub(super) fn report(snapshot: &Snapshot) -> Exit {
+pub(super) async fn report(
+    snapshot: &Snapshot,
+    database: &DatabaseArgs,
+    transport: Option<&str>,
+) -> Result<Exit, CommandError> {
     let mut has_work = false;
     let mut is_unknown = !snapshot.unreachable.is_empty();
     for service in &snapshot.services {
-        let (name, work) = (&service.name, unfinished(service));
+        let (name, mut work) = (&service.name, unfinished(service));
+        for topic in overtakers::topics(service, database, transport).await? {
+            work.push(format!("handled records of {topic} that have no ID and are beyond the group's offset"));
+        }
         if !work.is_empty() {
             has_work = true;
             say(&format!("malote: {name} is not drained: {}", work.join(", ")));
@@ -22,11 +33,11 @@ pub(super) fn report(snapshot: &Snapshot) -> Exit {
             say(&format!("malote: {name} is drained"));
         }
     }
-    match () {
+    Ok(match () {
         () if is_unknown => Exit::Error,
         () if has_work => Exit::Wrong,
         () => Exit::Fine,
-    }
+    })
 }
 
 fn unfinished(service: &ServiceSnapshot) -> Vec<String> {

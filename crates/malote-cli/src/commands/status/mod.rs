@@ -2,6 +2,7 @@
 
 mod drained;
 mod findings;
+mod overtakers;
 mod tables;
 
 use crate::{
@@ -65,7 +66,8 @@ pub struct Args {
     /// Before a service is replaced: exit with 1 if its database has unfinished work, and with 2 if that is unknown
     ///
     /// Unfinished are unsent events, scheduled and parked messages, dead letters, and sagas that have not ended. Messages on the
-    /// transport do not count, because the next consumer receives them.
+    /// transport do not count, because the next consumer receives them. The exception is a handled record without an ID
+    /// that is beyond the consumer group's offset, because the next consumer would repeat it.
     #[arg(long, conflicts_with = "check")]
     drained: bool,
     /// Also list the partitions of each consumer, with their owners; needs a transport
@@ -108,7 +110,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         say(&format!("malote: {}", findings::headline(finding)));
     }
     if args.drained {
-        return Ok(drained::report(&snapshot));
+        return Box::pin(drained::report(&snapshot, &args.database, transport)).await;
     }
     let has = |severity| args.check && findings.iter().any(|finding| finding.severity == severity);
     Ok(match () {

@@ -1,13 +1,9 @@
 //! Finds the records that the index has missed: expired ones, and those that its group has passed without it.
 
-use super::Index;
+use super::{Index, read};
 use chrono::{DateTime, Utc};
 use malote::{Transport, chain};
-use malote_core::{
-    Envelope, RawRecord, RecordOffset,
-    internal::{formats::Mapped, log::console_group},
-    wire,
-};
+use malote_core::{RecordOffset, internal::log::console_group};
 use std::time::SystemTime;
 use uuid::Uuid;
 
@@ -41,8 +37,9 @@ pub(super) async fn check(
             let mut ranges = Vec::from_iter((0..partition).map(|_| 0..0));
             ranges.push(start..resumes_at.min(start + WINDOW));
             let records = admin.scan(&topic, &ranges, |_| true).await.map_err(|error| chain(&error))?;
-            for record in records {
-                let Some(event) = identify(index, &topic, &record) else { continue };
+            for (offset, record) in records {
+                let place = RecordOffset { topic: topic.clone(), partition, offset, assignment: 0 };
+                let Some(event) = read::decode(&index.0.progress.formats(), &place, &record) else { continue };
                 if event.time >= kept_since && !index.contains(event.id).await.map_err(|error| error.to_string())? {
                     return replace_group(index).await.map(Some);
                 }
@@ -50,17 +47,6 @@ pub(super) async fn check(
         }
     }
     Ok(None)
-}
-
-/// A scan has no offsets, so it cannot identify a record that has no ID.
-fn identify(index: &Index, topic: &str, record: &RawRecord) -> Option<Envelope> {
-    wire::decode(topic, record).ok().or_else(|| {
-        let place = RecordOffset { topic: topic.to_owned(), partition: 0, offset: 0, assignment: 0 };
-        match index.0.progress.formats().get(topic)?.map(&place, record) {
-            Mapped::Record(mapped) if !mapped.is_positional => wire::decode(topic, &mapped.record).ok(),
-            _ => None,
-        }
-    })
 }
 
 async fn replace_group(index: &Index) -> Result<String, String> {

@@ -127,11 +127,11 @@ async fn store_batch(index: &Index, from: &mut dyn Subscription, deliveries: Vec
 }
 
 /// A CloudEvent keeps its own identity, under which its publisher's outbox has it.
-fn decode(formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Option<Envelope> {
-    wire::decode(&place.topic, record).ok().or_else(|| match formats.get(&place.topic)?.map(place, record) {
-        Mapped::Record(mapped) => wire::decode(&place.topic, &mapped.record).ok(),
-        _ => None,
-    })
+pub(super) fn decode(formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Option<Envelope> {
+    match formats.get(&place.topic).map_or(Mapped::Unchanged, |format| format.map(place, record)) {
+        Mapped::Record(mapped) => mapped.cloud_event.or_else(|| wire::decode(&place.topic, &mapped.record).ok()),
+        _ => wire::decode(&place.topic, record).ok(),
+    }
 }
 
 fn kept_since(keep: Duration) -> DateTime<Utc> {

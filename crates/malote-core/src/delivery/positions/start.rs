@@ -7,6 +7,7 @@
 //! | situation | starts at | incident |
 //! |---|---|---|
 //! | a new consumer | the oldest record | |
+//! | another program's group has offsets, but none for this partition | the oldest record | `history-read` |
 //! | a seek, a rebuild, a rename or a retirement | the stored offset | |
 //! | a restart, a rebalance, or a reset of the group | the group's offset | |
 //! | the group's offsets have expired or were deleted | the stored offset | |
@@ -19,7 +20,7 @@
 
 use super::{GroupOffset, PartitionState, StoredOffset};
 use crate::finding::{Incident, IncidentKind};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Where a partition starts, and what an operator needs to know about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,6 +50,8 @@ pub enum Jump {
     NotStored(i64),
     /// The records from this offset up to the start were removed unread.
     Lost(i64),
+    /// Another program has committed offsets of the topic, but none for the records of this partition up to this offset.
+    Uncommitted(i64),
 }
 
 impl Start {
@@ -89,6 +92,24 @@ impl Start {
         let offset = offset.max(first);
         let jumps = jump.into_iter().chain((unread < first).then_some(Jump::Lost(unread))).collect();
         Self { offset, jumps, precedes_inbox: offset < recent && !matches!(group, Some(Tracked(_))) }
+    }
+
+    /// Notes the partitions that the group's previous program may have passed over: with `auto.offset.reset=latest`, it commits
+    /// nothing for a partition until a new record arrives. Each start comes with its stored offset and its state.
+    pub fn note_uncommitted(starts: &mut [(Self, Option<&StoredOffset>, PartitionState)]) {
+        let taken_over = starts
+            .iter()
+            .filter(|(_, row, state)| row.is_none() && matches!(state.group, Some(GroupOffset::External(_))));
+        let topics = BTreeSet::from_iter(taken_over.map(|(.., state)| state.assigned.topic.clone()));
+        for (start, row, state) in starts {
+            if row.is_none()
+                && state.group.is_none()
+                && start.offset < state.end
+                && topics.contains(&state.assigned.topic)
+            {
+                start.jumps.push(Jump::Uncommitted(state.end));
+            }
+        }
     }
 
     /// Returns the incidents for partitions that start together: one for each topic and kind of jump.
@@ -145,6 +166,10 @@ impl Jump {
                  Records are read again as far back as the inbox and the topic keep them; older ones are not.",
             ),
             Self::Lost(_) => (IncidentKind::RecordsLost, "Records were removed before the consumer read them."),
+            Self::Uncommitted(_) => (
+                IncidentKind::HistoryRead,
+                "The consumer group had offsets for only some partitions of the topic. The others are read from their oldest record.",
+            ),
         }
     }
 
@@ -161,6 +186,7 @@ impl Jump {
             | Self::NotStored(at) => {
                 format!("was at offset {at}, starts at {start}")
             }
+            Self::Uncommitted(end) => format!("offsets {start} to {}", end - 1),
             Self::Lost(from) if start - from == 1 => format!("offset {from} (1 record)"),
             Self::Lost(from) => format!("offsets {from} to {} ({} records)", start - 1, start - from),
         }
@@ -188,6 +214,17 @@ mod tests {
             first: 10,
             recent: 30,
             end: 100,
+        }
+    }
+
+    #[test]
+    fn a_partition_without_an_offset_is_noted_only_beside_one_with_another_programs() {
+        for (sibling, expected) in
+            [(Some(External(50)), &[Uncommitted(100)][..]), (Some(Tracked(50)), &[]), (None, &[])]
+        {
+            let mut starts = [None, sibling].map(state).map(|state| (Start::decide(None, &state), None, state));
+            Start::note_uncommitted(&mut starts);
+            assert_eq!(starts[0].0.jumps, expected);
         }
     }
 

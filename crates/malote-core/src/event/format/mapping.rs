@@ -2,7 +2,7 @@
 
 use super::{RecordFormat, Tombstones, TypeSource, Values, values::without_envelope};
 use crate::event::{
-    Envelope, RawRecord, RecordOffset,
+    Envelope, GIVEN_ID, RawRecord, RecordOffset,
     wire::{self, Malformed},
 };
 use bytes::Bytes;
@@ -12,6 +12,8 @@ use uuid::{Builder, Uuid};
 
 /// The header in which a transport passes on the timestamp of a record that may be no CloudEvent, in milliseconds since 1970.
 pub const RECORD_TIME: &str = "malote-record-time";
+/// The header with which a transport marks a record to which another program has copied the headers of one of malote's.
+pub const COPIED_HEADERS: &str = "malote-copied-headers";
 /// Begins the attributes of a saga's messages.
 const SAGA_ATTRIBUTES: &str = "malotesaga";
 
@@ -38,28 +40,45 @@ pub enum Mapped {
 pub struct MappedRecord {
     /// It keeps the original's other headers.
     pub record: RawRecord,
-    /// The original, if that is a CloudEvent too. An inbox may know it by that identity.
+    /// The original, if that is a CloudEvent with another identity. An inbox may know it by that one.
     pub cloud_event: Option<Envelope>,
+    /// A second type that it has, if it is a CloudEvent.
+    pub other_type: Option<OtherType>,
     /// Whether it is identified by its position, because it has no ID.
     pub is_positional: bool,
     /// Whether the format names an ID that this record, which is no tombstone, should have had.
     pub lacks_id: bool,
 }
 
+/// The type that a mapped CloudEvent has not been given.
+#[derive(Debug, PartialEq)]
+pub enum OtherType {
+    /// Its own, which the format has replaced.
+    Own(String),
+    /// The one that the format gives all records. The event may be such a record under a new name, or a different event.
+    Constant(String),
+}
+
 impl MappedRecord {
     /// Gives a CloudEvent its own type back, if only that one `is_handled`. Otherwise a format for another producer's records would
-    /// make the consumer skip events that it has handled so far.
-    pub fn prefer_handled_type(&mut self, is_handled: impl Fn(&str) -> bool) {
-        let Some(own) = self.cloud_event.as_ref().filter(|event| Some(&event.payload) == self.record.payload.as_ref())
-        else {
-            return;
+    /// make the consumer skip events that it has handled so far. Fails if a skip and a delivery could both be wrong.
+    pub fn choose_type(&mut self, is_handled: impl Fn(&str) -> bool) -> Result<(), String> {
+        let Some((_, kind)) = self.record.headers.iter_mut().rfind(|(name, _)| name == "ce_type") else {
+            return Ok(());
         };
-        if let Some((_, kind)) = self.record.headers.iter_mut().find(|(name, _)| name == "ce_type")
-            && !str::from_utf8(kind).is_ok_and(&is_handled)
-            && is_handled(&own.kind)
-        {
-            *kind = own.kind.clone().into();
+        let given = String::from_utf8_lossy(kind).into_owned();
+        match &self.other_type {
+            _ if is_handled(&given) => {}
+            Some(OtherType::Own(own)) if is_handled(own) => *kind = own.clone().into(),
+            Some(OtherType::Constant(constant)) if is_handled(constant) => {
+                return Err(format!(
+                    "the topic's format gives every record the type {constant}, but this is a CloudEvent of the type {given}, which has \
+                     no handler. In the format's `types`, map {given} to {constant} to handle it, or to itself to skip it"
+                ));
+            }
+            _ => {}
         }
+        Ok(())
     }
 }
 
@@ -73,6 +92,10 @@ impl RecordFormat {
     /// Maps the record at `place`.
     #[doc(hidden)]
     pub fn map(&self, place: &RecordOffset, record: &RawRecord) -> Mapped {
+        // A stream processor passes its input's headers on, so their attributes describe another record.
+        if self.values != Values::Unreadable && wire::header(record, COPIED_HEADERS).is_some() {
+            return self.map_plain(place, record);
+        }
         match wire::decode(&place.topic, record) {
             Ok(event) => self.map_cloud_event(record, event),
             Err(Malformed::Missing(wire::SPEC_VERSION)) => self.map_plain(place, record),
@@ -83,34 +106,53 @@ impl RecordFormat {
     /// Suppose that an old relay and malote's have both sent a row. Only malote's record is a CloudEvent, but both have the ID that
     /// the format names, so that ID decides. A saga's message keeps its own identity, on which its proofs depend.
     fn map_cloud_event(&self, record: &RawRecord, event: Envelope) -> Mapped {
-        let is_of_saga = event.headers.iter().any(|(name, _)| name.starts_with(SAGA_ATTRIBUTES));
-        let id = self.id.as_ref().and_then(|id| id.read(record, &event.payload));
-        let (Some(id), false) = (id, is_of_saga) else { return Mapped::Unchanged };
-        let mut mapped = Envelope { source: topic_source(&event.topic), ..event.clone() };
-        mapped.id = wire::event_id(&id, &mapped.source);
-        // the record keeps them as they are
-        mapped.headers.retain(|(name, _)| name != wire::RECORD_HEADERS);
+        if event.headers.iter().any(|(name, _)| name.starts_with(SAGA_ATTRIBUTES)) {
+            return Mapped::Unchanged;
+        }
+        let mut mapped = event.clone();
+        let payload = self.unwrap(&event.payload);
+        let id = self.id.as_ref().and_then(|id| id.read(record, &payload));
+        if let Some(id) = &id {
+            mapped.payload = payload;
+            mapped.key = wire::key_text(&self.unwrap(&event.key.clone().into())).unwrap_or(mapped.key);
+            if !is_only_malotes(&event, id) {
+                mapped.source = topic_source(&event.topic);
+                mapped.id = wire::event_id(id, &mapped.source);
+            }
+        }
+        let other_type;
         match (&record.payload, &self.tombstones) {
             (None, Tombstones::Skip) => return Mapped::Skipped,
             (None, Tombstones::Deliver(kind)) => {
-                (mapped.kind, mapped.payload) = (kind.clone(), key_payload(Some(&event.key)))
+                (mapped.kind, mapped.payload, other_type) = (kind.clone(), key_payload(Some(&mapped.key)), None);
+                mapped.content_type = "application/json".into();
             }
-            _ => {
-                let kind = self.type_name(&event.topic, record, &event.payload);
-                mapped.kind = self.mapped_type(kind.unwrap_or_else(|_| event.kind.clone()));
-            }
+            _ if id.is_none() && self.values == Values::Unreadable => return Mapped::Unchanged,
+            // only an outbox table's row has an ID, but no position in malote's outbox
+            _ => (mapped.kind, other_type) = self.types_of(record, &mapped, id.is_some() && event.sequence.is_none()),
         }
-        let RawRecord { headers, payload, .. } = wire::encode(&mapped);
-        let is_replaced = |name: &str| headers.iter().any(|(new, _)| new.eq_ignore_ascii_case(name));
-        let mut all = Vec::from_iter(own_headers(record).filter(|(name, _)| !is_replaced(name)));
-        all.extend(headers);
-        let record = RawRecord { key: record.key.clone(), headers: all, payload };
+        let record = if mapped == event { record.clone() } else { encode_with_headers_of(record, mapped.clone()) };
+        let cloud_event = (mapped.source != event.source).then_some(event);
         Mapped::Record(Box::new(MappedRecord {
             record,
-            cloud_event: Some(event),
+            cloud_event,
+            other_type,
             is_positional: false,
             lacks_id: false,
         }))
+    }
+
+    /// The type that a CloudEvent gets, and the other one. If it `may_have_plain_copy`, both must get the same.
+    fn types_of(&self, record: &RawRecord, event: &Envelope, may_have_plain_copy: bool) -> (String, Option<OtherType>) {
+        let own = event.kind.clone();
+        let name = match self.constant_type(&event.topic) {
+            Some(constant) if !may_have_plain_copy && !self.types.contains_key(&own) => {
+                return (own, Some(OtherType::Constant(constant.to_owned())));
+            }
+            Some(_) if !may_have_plain_copy => own.clone(),
+            _ => self.type_name(&event.topic, record, &event.payload).unwrap_or_else(|_| own.clone()),
+        };
+        (self.mapped_type(name), Some(OtherType::Own(own)))
     }
 
     fn map_plain(&self, place: &RecordOffset, record: &RawRecord) -> Mapped {
@@ -151,7 +193,7 @@ impl RecordFormat {
         headers.extend(attributes.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.into()))));
         let lacks_id = is_positional && self.id.is_some() && record.payload.is_some();
         let record = RawRecord { key: record.key.clone(), headers, payload: Some(payload) };
-        Mapped::Record(Box::new(MappedRecord { record, cloud_event: None, is_positional, lacks_id }))
+        Mapped::Record(Box::new(MappedRecord { record, cloud_event: None, other_type: None, is_positional, lacks_id }))
     }
 
     fn unwrap(&self, bytes: &Bytes) -> Bytes {
@@ -174,9 +216,30 @@ impl RecordFormat {
     }
 }
 
-/// The headers that are no CloudEvents attributes.
+/// Whether no other program can have sent an event with this `id`, because `publish` has generated it, or has been given it as a key
+/// that events of several types may share. Such an event keeps its identity, which its copies without the format's header have too.
+fn is_only_malotes(event: &Envelope, id: &str) -> bool {
+    let is_events_id = id.parse() == Ok(event.id);
+    match event.headers.iter().find(|(name, _)| name == GIVEN_ID) {
+        Some((_, given)) => given == id && !is_events_id,
+        None => is_events_id && event.sequence.is_some(),
+    }
+}
+
+fn encode_with_headers_of(record: &RawRecord, mut event: Envelope) -> RawRecord {
+    // the record keeps them as they are
+    event.headers.retain(|(name, _)| name != wire::RECORD_HEADERS);
+    let RawRecord { headers, payload, .. } = wire::encode(&event);
+    let is_replaced = |name: &str| headers.iter().any(|(new, _)| new.eq_ignore_ascii_case(name));
+    let mut all = Vec::from_iter(own_headers(record).filter(|(name, _)| !is_replaced(name)));
+    all.extend(headers);
+    RawRecord { key: record.key.clone(), headers: all, payload }
+}
+
+/// The headers that are no CloudEvents attributes, nor a transport's.
 fn own_headers(record: &RawRecord) -> impl Iterator<Item = (String, Bytes)> {
-    record.headers.iter().filter(|(name, _)| wire::attribute(name).is_none() && name != RECORD_TIME).cloned()
+    let is_own = |name: &str| wire::attribute(name).is_none() && ![RECORD_TIME, COPIED_HEADERS].contains(&name);
+    record.headers.iter().filter(move |(name, _)| is_own(name)).cloned()
 }
 
 fn key_payload(key: Option<&str>) -> Bytes {

@@ -10,7 +10,7 @@ mod proposal;
 mod tests;
 mod values;
 
-pub use mapping::{Mapped, MappedRecord, RECORD_TIME, is_foreign, topic_source};
+pub use mapping::{COPIED_HEADERS, Mapped, MappedRecord, RECORD_TIME, is_foreign, topic_source};
 pub use proposal::propose;
 pub use values::is_encoded_key;
 
@@ -179,6 +179,14 @@ impl RecordFormat {
         })
     }
 
+    /// Adds the names that only the `stored` format maps. Otherwise a restart of an earlier deployment would remove them, and the
+    /// later one's processes would skip their records.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_types_of(&self, stored: &Self) -> Self {
+        Self { types: stored.types.clone().into_iter().chain(self.types.clone()).collect(), ..self.clone() }
+    }
+
     /// The type of all records of a topic that have a value and are no CloudEvents, if it does not depend on the record.
     #[doc(hidden)]
     pub fn constant_type<'f>(&'f self, topic: &'f str) -> Option<&'f str> {
@@ -199,6 +207,11 @@ impl RecordFormat {
     #[doc(hidden)]
     pub fn type_of_tombstones(&self) -> Option<&str> {
         if let Tombstones::Deliver(name) = &self.tombstones { Some(name) } else { None }
+    }
+
+    #[doc(hidden)]
+    pub fn has_id(&self) -> bool {
+        self.id.is_some()
     }
 
     /// Whether an event's identity cannot be told without its payload.

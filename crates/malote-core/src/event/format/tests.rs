@@ -117,9 +117,71 @@ fn a_row_that_two_relays_have_sent_has_one_identity_and_one_type() {
 }
 
 #[test]
-fn other_cloud_events_and_damaged_records_are_unchanged() {
+fn copied_attributes_are_ignored() {
+    let copied = [(COPIED_HEADERS, ""), ("ce_partitionkey", "upstream"), ("__TypeId__", "Line"), ("id", ID)];
+    for format in [RecordFormat::spring(), RecordFormat::spring().id_header("id")] {
+        let plain = record("o1", &copied[2..], Some("{}"));
+        assert_eq!(mapped(&format, 7, &cloud_event(&copied)), mapped(&format, 7, &plain));
+    }
+    assert_eq!(RecordFormat::cloud_events().map(&at(7), &cloud_event(&copied)), Mapped::Unchanged);
+}
+
+#[test]
+fn an_event_of_malotes_outbox_keeps_its_identity_unless_its_publisher_chose_the_formats_id() {
+    let source = |more: &[(&str, &str)]| {
+        event(&RecordFormat::debezium(), &cloud_event(&[&[("ce_sequence", "1"), ("ce_id", ID)], more].concat())).source
+    };
+    assert_eq!(source(&[]), "shop");
+    assert_eq!(source(&[("id", ID)]), "shop");
+    assert_eq!(source(&[("id", "request-1"), ("ce_malotegivenid", "request-1")]), "shop");
+    assert_eq!(source(&[("id", ID), ("ce_malotegivenid", ID)]), "topic:orders");
+    assert_eq!(source(&[("id", "17")]), "topic:orders");
+}
+
+#[test]
+fn a_cloud_event_is_neither_skipped_nor_retyped_if_it_contradicts_a_constant_type() {
+    let chosen = |format: &RecordFormat, more: &[(&str, &str)], handled: &[&str]| {
+        let mut mapped = mapped(format, 7, &cloud_event(more));
+        mapped
+            .choose_type(|kind| handled.contains(&kind))
+            .ok()
+            .map(|()| wire::decode("orders", &mapped.record).unwrap().kind)
+    };
+    let format = RecordFormat::debezium();
+    for more in [&[][..], &[("id", ID), ("ce_sequence", "1")]] {
+        assert_eq!(chosen(&format, more, &["orders"]), None);
+        assert_eq!(chosen(&format, more, &["orders", "OrderPlaced"]).unwrap(), "OrderPlaced");
+        for kind in ["orders", "OrderPlaced"] {
+            assert_eq!(chosen(&format.clone().map_type("OrderPlaced", kind), more, &["orders"]).unwrap(), kind);
+        }
+    }
+    assert_eq!(
+        chosen(&format, &[("id", ID)], &["orders", "OrderPlaced"]).unwrap(),
+        "orders",
+        "as its row's other copy"
+    );
+    assert_eq!(chosen(&RecordFormat::spring(), &[("__TypeId__", "Placed")], &["Placed"]).unwrap(), "Placed");
+}
+
+#[test]
+fn a_cloud_event_is_unwrapped_and_can_be_a_tombstone() {
+    let wrapped =
+        RawRecord { payload: Some(r#"{"schema":null,"payload":{"n":1}}"#.into()), ..cloud_event(&[("id", ID)]) };
+    assert_eq!(event(&RecordFormat::debezium(), &wrapped).payload, r#"{"n":1}"#);
+    let tombstone = RawRecord { payload: None, ..cloud_event(&[]) };
+    assert_eq!(event(&RecordFormat::cloud_events().tombstone_type("gone.v1"), &tombstone).kind, "gone.v1");
+}
+
+#[test]
+fn an_id_header_is_preferred_in_its_exact_spelling_and_null_is_no_id() {
+    let format = RecordFormat::debezium();
+    assert_eq!(event(&format, &record("o1", &[("id", ID), ("Id", "7")], Some("{}"))).id.to_string(), ID);
+    assert!(mapped(&format, 7, &record("o1", &[("id", "null")], Some("{}"))).lacks_id);
+}
+
+#[test]
+fn sagas_messages_and_damaged_records_are_unchanged() {
     for record in [
-        cloud_event(&[]),
         cloud_event(&[("id", ID), ("ce_malotesagaid", ID)]),
         record("o1", &[("id", ID), ("ce_specversion", "1.0")], Some("{}")),
         record("o1", &[("id", ID), (wire::DAMAGED, "")], Some("{}")),

@@ -13,8 +13,12 @@ impl Location {
     /// The text at this location; `None` if that is missing or blank, or is a field that is neither a string nor a number.
     pub(super) fn read(&self, record: &RawRecord, payload: &[u8]) -> Option<String> {
         match self {
-            // some serializers write each header as JSON
-            Self::Header(name) => wire::key_text(&without_envelope(wire::header(record, name)?)),
+            Self::Header(name) => {
+                let exact = record.headers.iter().rfind(|(known, _)| known == name).map(|(_, value)| &value[..]);
+                // some serializers write each header as JSON, and a missing value as `null`
+                let value = exact.or_else(|| wire::header(record, name)).filter(|value| *value != b"null")?;
+                wire::key_text(&without_envelope(value))
+            }
             Self::Field(path) => field(payload, path),
         }
     }

@@ -79,11 +79,12 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
             put(name, value);
         }
     }
-    for (name, value) in envelope.record_headers().iter().filter(|(name, _)| !record_headers::is_reserved(name)) {
+    let given = envelope.record_headers();
+    for (name, value) in given.iter().filter(|(name, _)| !record_headers::is_reserved(name)) {
         put(name, value);
     }
     // an adopted row's own id, under the name that Debezium's readers expect; the event's id is `ce_id`
-    if let Some((_, id)) = envelope.headers.iter().find(|(name, _)| name == "id") {
+    if let Some((_, id)) = envelope.headers.iter().find(|(name, _)| name == "id" && !given.contains_key("id")) {
         put("id", id);
     }
 }

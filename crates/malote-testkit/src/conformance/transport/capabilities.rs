@@ -41,7 +41,8 @@ pub async fn a_scan_returns_the_selected_records_of_its_ranges(fixture: &impl Tr
     let is_even =
         |record: &RawRecord| record.payload.as_ref().and_then(|digits| digits.last()).is_some_and(|last| last % 2 == 0);
     let records = admin.scan(&topic, &ranges, is_even).await.expect("the topic is read");
-    let payloads = records.iter().filter_map(|record| record.payload.as_deref()).map(String::from_utf8_lossy);
+    assert!(records.iter().map(|(offset, _)| *offset).eq((4..).step_by(2).take(records.len())));
+    let payloads = records.iter().filter_map(|(_, record)| record.payload.as_deref()).map(String::from_utf8_lossy);
     assert_eq!(Vec::from_iter(payloads), Vec::from_iter(numbers_as_text(4..COUNT - 3).into_iter().step_by(2)));
 }
 

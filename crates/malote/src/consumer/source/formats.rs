@@ -32,6 +32,8 @@ pub(in crate::consumer) struct TopicFormats {
     stored: Mutex<Arc<Formats>>,
     /// When they were last read. It stays locked until they are in force, so that no record is mapped by the previous ones.
     read_at: tokio::sync::Mutex<Option<Instant>>,
+    /// The dead letters that `stored` cannot convert.
+    unconvertible: Mutex<BTreeSet<i64>>,
     /// The topics on which a record has lacked its ID.
     warned: Mutex<BTreeSet<String>>,
 }
@@ -90,6 +92,9 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     async fn adopt_formats(&self, formats: Formats) -> ControlFlow<()> {
+        if formats != **lock(&self.formats.stored) {
+            lock(&self.formats.unconvertible).clear();
+        }
         if let Some(store) = self.service.store.internal().filter(|_| !formats.is_empty()) {
             // first, so that a redrive knows of each newer message that is handled meanwhile
             self.convert_dead_letters(store, &formats).await?;
@@ -110,6 +115,22 @@ impl<S: ServiceStore> Consumer<S> {
         (!has_handler).then(|| format!("the topic's format gives every record the type {kind}, which has no handler"))
     }
 
+    /// Maps a record with regard to this consumer's handlers.
+    fn map(&self, format: &RecordFormat, Delivery { place, record }: &Delivery) -> Mapped {
+        let mut mapped = match format.map(place, record) {
+            Mapped::Record(mapped) => mapped,
+            other => return other,
+        };
+        let mistake = match mapped.other_type {
+            Some(_) => mapped.choose_type(|kind| self.has_handler(&place.topic, kind)).err(),
+            None => self.skips_all(&place.topic, format),
+        };
+        if mapped.lacks_id {
+            self.warn_of_missing_id(place);
+        }
+        mistake.map_or(Mapped::Record(mapped), Mapped::Unreadable)
+    }
+
     /// Breaks when it is stopped while the store is unavailable.
     pub(super) async fn apply_formats(&self, deliveries: Vec<Delivery>) -> ControlFlow<(), Vec<Received>> {
         self.refresh_formats(&deliveries).await?;
@@ -117,29 +138,16 @@ impl<S: ServiceStore> Consumer<S> {
         let (mut received, mut originals) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for (index, mut delivery) in deliveries.into_iter().enumerate() {
             let format = formats.get(&delivery.place.topic);
-            received.push(
-                match format.map_or(Mapped::Unchanged, |format| format.map(&delivery.place, &delivery.record)) {
-                    Mapped::Unchanged => Received::Record(delivery),
-                    Mapped::Skipped => Received::Skipped(delivery.place),
-                    Mapped::Unreadable(why) => Received::Unreadable(delivery, why),
-                    Mapped::Record(mapped)
-                        if mapped.cloud_event.is_none()
-                            && let Some(why) =
-                                format.and_then(|format| self.skips_all(&delivery.place.topic, format)) =>
-                    {
-                        Received::Unreadable(delivery, why)
-                    }
-                    Mapped::Record(mut mapped) => {
-                        mapped.prefer_handled_type(|kind| self.has_handler(&delivery.place.topic, kind));
-                        if mapped.lacks_id {
-                            self.warn_of_missing_id(&delivery.place);
-                        }
-                        let record = std::mem::replace(&mut delivery.record, mapped.record);
-                        originals.extend(mapped.cloud_event.map(|event| Original { index, event, record }));
-                        Received::Record(delivery)
-                    }
-                },
-            );
+            received.push(match format.map_or(Mapped::Unchanged, |format| self.map(format, &delivery)) {
+                Mapped::Unchanged => Received::Record(delivery),
+                Mapped::Skipped => Received::Skipped(delivery.place),
+                Mapped::Unreadable(why) => Received::Unreadable(delivery, why),
+                Mapped::Record(mapped) => {
+                    let record = std::mem::replace(&mut delivery.record, mapped.record);
+                    originals.extend(mapped.cloud_event.map(|event| Original { index, event, record }));
+                    Received::Record(delivery)
+                }
+            });
         }
         for Original { index, record, .. } in self.known_as_cloud_events(originals).await? {
             if let Received::Record(delivery) = &mut received[index] {
@@ -177,7 +185,8 @@ impl<S: ServiceStore> Consumer<S> {
     async fn convert_dead_letters(&self, store: &dyn InternalStore, formats: &Formats) -> ControlFlow<()> {
         let (operator, name) = (Operator::new(store), &*self.service.name);
         let topics = Vec::from_iter(formats.keys().cloned());
-        let ids = self.retry_statement(|| Box::pin(operator.list_unreadable(name, &topics))).await?;
+        let mut ids = self.retry_statement(|| Box::pin(operator.list_unreadable(name, &topics))).await?;
+        ids.retain(|id| !lock(&self.formats.unconvertible).contains(id));
         if ids.is_empty() {
             return ControlFlow::Continue(());
         }
@@ -207,6 +216,7 @@ impl<S: ServiceStore> Consumer<S> {
                 self.retry_statement(|| Box::pin(operator.remove_unreadable(&obsolete))).await?;
                 (converted, removed) = (converted + stored, removed + obsolete.len() - stored);
             }
+            lock(&self.formats.unconvertible).extend(page.iter().filter(|id| !obsolete.contains(id)));
             self.heartbeat.advanced();
         }
         if converted + removed > 0 {

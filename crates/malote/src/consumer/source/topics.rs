@@ -31,7 +31,7 @@ impl UnreadableTopics {
     }
 
     /// Why the consumer is not ready, if there is such a topic.
-    pub(super) fn failure(&self) -> Option<String> {
+    pub(crate) fn failure(&self) -> Option<String> {
         let reasons = lock(&self.reasons);
         let each = reasons.iter().map(|(topic, why)| format!("the topic {topic} is not consumed: {why}"));
         (!reasons.is_empty()).then(|| Vec::from_iter(each).join("; "))

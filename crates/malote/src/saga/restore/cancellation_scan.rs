@@ -112,9 +112,9 @@ impl<S: ServiceStore> Service<S> {
 
 impl<S: ServiceStore> Coordinator<S> {
     /// Returns the rows for these records.
-    async fn check_cancellations(&self, records: &[RawRecord]) -> Result<Vec<AcceptedCancellation>, StoreError> {
+    async fn check_cancellations(&self, records: &[(i64, RawRecord)]) -> Result<Vec<AcceptedCancellation>, StoreError> {
         let (mut tx, mut rows) = (self.outbox.begin().await?, Vec::new());
-        for (envelope, row) in Vec::from_iter(records.iter().filter_map(accepted_cancellation)) {
+        for (envelope, row) in Vec::from_iter(records.iter().filter_map(|(_, record)| accepted_cancellation(record))) {
             let is_proven = self.is_proven(&mut tx, &envelope).await?;
             // a forged text that the database cannot store would fail every scan
             rows.push(AcceptedCancellation {

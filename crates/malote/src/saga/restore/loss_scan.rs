@@ -49,7 +49,7 @@ impl<S: ServiceStore> Service<S> {
             let mut unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
             while let Some(ranges) = take_batch(&mut unread) {
                 let records = admin.scan(&topic, &ranges, has_origin).await?;
-                let events = records.iter().filter_map(|record| wire::decode(&topic, record).ok()).filter(is_ours);
+                let events = records.iter().filter_map(|(_, record)| wire::decode(&topic, record).ok()).filter(is_ours);
                 let events = Vec::from_iter(events);
                 for event in &events {
                     if let Ok(Some(to)) = Incoming::read(&coordinator.timers, event) {

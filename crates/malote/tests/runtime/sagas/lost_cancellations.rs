@@ -80,7 +80,7 @@ impl GroupAdmin for Gated {
         topic: &'a str,
         ranges: &'a [Range<i64>],
         keep: fn(&RawRecord) -> bool,
-    ) -> Reply<'a, Vec<RawRecord>> {
+    ) -> Reply<'a, Vec<(i64, RawRecord)>> {
         Box::pin(async move {
             opened(&self.may_scan).await;
             self.inner.groups().unwrap().scan(topic, ranges, keep).await

@@ -19,7 +19,8 @@ use malote_testkit::{
     wait::STALL_LIMIT,
 };
 use rdkafka::{
-    ClientConfig,
+    ClientConfig, Message as _, Offset, TopicPartitionList,
+    consumer::{Consumer as _, StreamConsumer},
     message::{Header, OwnedHeaders},
     producer::{FutureProducer, FutureRecord},
 };
@@ -27,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 9] = [
+const TOPICS: [&str; 11] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -37,6 +38,8 @@ const TOPICS: [&str; 9] = [
     "rolling-format",
     "not-stale",
     "written",
+    "forwarded",
+    "earlier-deployment",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -344,4 +347,44 @@ async fn a_relay_writes_the_headers_of_a_format_that_another_process_has_stored(
     assert_eq!(own, [("__TypeId__", "com.shop.Placed"), ("eventId", &id), ("tenant-id", "t1")]);
     assert_eq!(record.payload.unwrap(), r#"{"n":1}"#);
     relay.stop().await;
+}
+
+/// Kafka Streams gives each output the headers of its input.
+#[tokio::test(flavor = "multi_thread")]
+async fn records_with_the_copied_headers_of_an_event_are_not_taken_for_that_event() {
+    let Some(mail) = Mail::<Sqlite, 9>::open().await else { return };
+    let running = mail.start(Some(RecordFormat::plain().fixed_type("order.placed.v1")));
+    publish(&mail.store, [malote::Message::of(&Placed::<9> { n: Some(1) }).unwrap()]).await;
+    mail.calls_until(1).await;
+
+    let mut config = ClientConfig::new();
+    config.set("bootstrap.servers", servers::kafka().unwrap()).set("group.id", servers::unique("stream"));
+    let reader: StreamConsumer = config.create().unwrap();
+    let mut partition = TopicPartitionList::new();
+    partition.add_partition_offset(TOPICS[9], 0, Offset::Beginning).unwrap();
+    reader.assign(&partition).unwrap();
+    let headers = reader.recv().await.unwrap().headers().unwrap().detach();
+    // the first is an exact copy, and so a duplicate
+    for value in [r#"{"n":1}"#, r#"{"n":2}"#, r#"{"n":3}"#] {
+        let record = FutureRecord::to(TOPICS[9]).key("o1").payload(value).headers(headers.clone());
+        mail.producer.send(record, STALL_LIMIT).await.unwrap();
+    }
+    mail.send(&[], Some(r#"{"n":4}"#)).await;
+    assert_eq!(mail.calls_until(4).await, [1, 2, 3, 4]);
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restart_of_an_earlier_deployment_removes_no_mapped_name() {
+    let Some(mail) = Mail::<Sqlite, 10>::open().await else { return };
+    let earlier = RecordFormat::spring().map_type("A", "order.placed.v1");
+    for (n, format) in [(1, earlier.clone().map_type("B", "order.placed.v1")), (3, earlier)] {
+        let running = mail.start(Some(format));
+        for (n, name) in [(n, "B"), (n + 1, "A")] {
+            mail.send(&[("__TypeId__", name)], Some(&format!(r#"{{"n":{n}}}"#))).await;
+        }
+        mail.calls_until(n + 1).await;
+        running.stop().await;
+    }
+    assert_eq!(mail.calls.all(), [1, 2, 3, 4]);
 }

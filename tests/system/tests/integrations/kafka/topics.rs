@@ -145,6 +145,8 @@ mod own_broker {
             running.until_failing("reader consumer", &format!("the topic {topic} is not consumed")).await;
         }
 
+        store.until_count("select count(*) from malote.finding where kind = 'topic_unreadable'", 1).await;
+
         for (operation, topic) in [(READ, "only-writable"), (READ, "hidden"), (CREATE, "missing")] {
             add_acl(bootstrap, ALLOW, operation, TOPIC, topic);
         }

@@ -28,12 +28,18 @@ $$;
 
 -- Turns the argument `record_headers` into the attribute that carries them; see malote-core's wire/record_headers.rs.
 CREATE OR REPLACE FUNCTION malote.add_record_headers(headers json, record_headers json) RETURNS json
-LANGUAGE sql STABLE AS $$
-    SELECT CASE
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    -- publish_event would drop it
+    IF json_typeof(record_headers) = 'string' THEN
+        PERFORM malote.check_record_headers(record_headers);
+    END IF;
+    RETURN CASE
         -- publish_event refuses headers that are no object
         WHEN record_headers IS NULL OR json_typeof(headers) NOT IN ('object', 'null') THEN headers
         ELSE concat(CASE WHEN strpos(headers::text, '"') > 0 THEN left(rtrim(headers::text, E' \t\r\n'), -1) || ',' ELSE '{' END,
-                    '"maloterecordheaders":', record_headers, '}')::json END
+                    '"maloterecordheaders":', record_headers, '}')::json END;
+END
 $$;
 
 -- Adds the attributes of an admission that the headers lack.

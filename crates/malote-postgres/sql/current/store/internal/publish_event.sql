@@ -70,6 +70,10 @@ BEGIN
             END IF;
             headers := '{}';
         END IF;
+        -- a handler of 0.6.0 takes its event's record headers for an attribute, and may pass that on
+        IF json_typeof(headers -> 'maloterecordheaders') = 'string' THEN
+            headers := headers::jsonb - 'maloterecordheaders';
+        END IF;
         IF id_argument IS NOT NULL THEN
             headers := malote.add_id_header(headers, id_argument);
         END IF;

@@ -101,6 +101,7 @@ impl<S: ServiceStore> Consumer<S> {
         });
         let mut starts: Vec<_> = starts.collect();
         Box::pin(self.skip_history(&mut starts)).await;
+        Start::note_uncommitted(&mut starts);
         self.retry_statement(|| Box::pin(self.remove_obsolete_seeks(store, &starts))).await?;
         // before the claim, which removes the evidence
         self.report_jumps(store, &starts).await?;

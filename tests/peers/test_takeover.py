@@ -1,0 +1,38 @@
+"""The steps of docs/takeover.md that depend on a topic's format."""
+
+from uuid import uuid4
+
+import psycopg
+from confluent_kafka import Producer
+
+from processes import TIMEOUT_SECONDS
+from servers import KAFKA, Topic, create_database, unique
+from services import PLACED, Event, Malote
+
+
+def produce(topic: Topic, event: Event) -> None:
+    producer = Producer({"bootstrap.servers": KAFKA})
+    producer.produce(topic.name, event.payload, event.key)
+    assert producer.flush(TIMEOUT_SECONDS) == 0
+
+
+def test_a_service_is_not_drained_if_its_successor_would_repeat_a_record_without_an_id(malote: Malote) -> None:
+    topic = Topic(unique("orders"))
+    produce(topic, Event("o1", 1))
+    with malote.handler(topic, f'type = "{PLACED}"') as handler:
+        handler.effects(records=1)
+    produce(topic, Event("o1", 2))
+    assert malote.is_drained(handler), "an unhandled backlog is the successor's"
+
+    topic.rewind(handler.name)
+    assert not malote.is_drained(handler)
+
+
+def test_the_old_outboxs_rows_go_to_the_declared_topic(malote: Malote) -> None:
+    topic, store = Topic(unique("orders")), create_database(malote.postgres, unique("orders"))
+    columns = "id uuid PRIMARY KEY, event_type text, aggregate_id text, payload jsonb, published_at timestamptz"
+    with psycopg.connect(store) as tx:
+        tx.execute(f"CREATE TABLE outbox ({columns}, created_at timestamptz DEFAULT now())")
+        tx.execute("INSERT INTO outbox VALUES (%s, %s, 'o1', '{}')", [uuid4(), PLACED])
+    with malote.table_relay(store, topic, 'id_header = "id"'):
+        assert [record.key() for record in topic.records(1)] == [b"o1"]
