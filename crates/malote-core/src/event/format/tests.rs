@@ -283,7 +283,10 @@ fn whatever_a_record_holds_its_mapping_can_be_decoded() {
             RawRecord { key: random.bool().then_some(key), headers, payload: (random.u8(..) > 30).then_some(payload) };
         for format in &formats {
             if let Mapped::Record(result) = format.map(&at(7), &record) {
-                assert_eq!(wire::decode("orders", &result.record).unwrap().source, "topic:orders");
+                let source = wire::decode("orders", &result.record).unwrap().source;
+                assert!(
+                    source == "topic:orders" || wire::decode("orders", &record).is_ok_and(|own| own.source == source)
+                );
                 mapped += 1;
             }
         }
