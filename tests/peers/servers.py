@@ -86,9 +86,9 @@ class Topic:
                 lambda consumed: consumed >= count,
             )
 
-    def rewind(self, group: str) -> None:
-        """Moves a group without members to the first records."""
-        first = [TopicPartition(self.name, number, 0) for number in range(PARTITIONS)]
+    def rewind(self, group: str, partitions: int = PARTITIONS) -> None:
+        """Moves a group without members to the start of the first so many partitions."""
+        first = [TopicPartition(self.name, number, 0) for number in range(partitions)]
         with closing(self._consumer(group)) as consumer:
             _wait_for_kafka(lambda: consumer.commit(offsets=first, asynchronous=False), bool)
 

@@ -23,7 +23,7 @@ from servers import KAFKA, Topic, create_database, unique
 
 PLACED, PAID = "order.placed.v1", "order.paid.v1"
 SETTINGS = """strict_mode = true
-relay = {{ transport = "kafka://{kafka}", http = "none" }}
+relay = {{ transport = "kafka://{kafka}{options}", http = "none" }}
 
 [topics."{topic}"]
 {format}
@@ -95,8 +95,8 @@ class Malote:
     folder: Path
 
     @contextmanager
-    def handler(self, topic: Topic, format: str) -> Iterator[Handler]:
-        name = unique("mail")
+    def handler(self, topic: Topic, format: str, group: str | None = None) -> Iterator[Handler]:
+        name = group or unique("mail")
         store = self._migrated(name)
         with ConnectionPool(store, min_size=4, open=True) as pool:
             service = _recording_service(name, topic, pool)
@@ -122,11 +122,13 @@ class Malote:
     def debezium_relay(self, store: str, topic: Topic, format: str) -> AbstractContextManager[None]:
         run([MALOTE, "migrate", "--store", store])
         settings = 'relay = { table = "outbox", layout = "debezium" }'
-        return self._running(["relay", "run"], unique("relay"), store, settings, topic, format)
+        # Connect's converter has written the keys as JSON, so the relay waits for this setting
+        return self._running(["relay", "run"], unique("relay"), store, settings, topic, format, "?partitioner=java")
 
     def table_relay(self, store: str, topic: Topic, format: str) -> AbstractContextManager[None]:
         """Only the service's declaration names the topic."""
-        settings = f'relay.table = "outbox"\nemits = [{{ type = "{PLACED}", topic = "{topic.name}" }}]'
+        settings = 'relay = { table = "outbox", routes = { "Old*" = "old" } }\n'
+        settings += f'emits = [{{ type = "{PLACED}", topic = "{topic.name}" }}]'
         return self._running(["relay", "run"], unique("relay"), store, settings, topic, format)
 
     def is_drained(self, handler: Handler) -> bool:
@@ -141,12 +143,12 @@ class Malote:
         return store
 
     def _running(
-        self, command: list[str], name: str, store: str, service: str, topic: Topic, format: str
+        self, command: list[str], name: str, store: str, service: str, topic: Topic, format: str, options: str = ""
     ) -> AbstractContextManager[None]:
         folder = self.folder / name
         folder.mkdir()
         settings = SETTINGS.format(
-            kafka=KAFKA, topic=topic.name, format=format, name=name, store=store, service=service
+            kafka=KAFKA, options=options, topic=topic.name, format=format, name=name, store=store, service=service
         )
         (folder / "malote.toml").write_text(settings)
         return running([MALOTE, *command], folder / f"{name}.log", stop=Signals.SIGTERM)

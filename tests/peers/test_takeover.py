@@ -1,4 +1,4 @@
-"""The steps of docs/takeover.md that depend on a topic's format."""
+"""The steps of docs/takeover.md that a mistake could make lose or repeat records."""
 
 from uuid import uuid4
 
@@ -6,13 +6,13 @@ import psycopg
 from confluent_kafka import Producer
 
 from processes import TIMEOUT_SECONDS
-from servers import KAFKA, Topic, create_database, unique
+from servers import KAFKA, PARTITIONS, Topic, create_database, unique
 from services import PLACED, Event, Malote
 
 
 def produce(topic: Topic, event: Event) -> None:
     producer = Producer({"bootstrap.servers": KAFKA})
-    producer.produce(topic.name, event.payload, event.key)
+    producer.produce(topic.name, event.payload, event.key, partition=PARTITIONS - 1)
     assert producer.flush(TIMEOUT_SECONDS) == 0
 
 
@@ -36,3 +36,13 @@ def test_the_old_outboxs_rows_go_to_the_declared_topic(malote: Malote) -> None:
         tx.execute("INSERT INTO outbox VALUES (%s, %s, 'o1', '{}')", [uuid4(), PLACED])
     with malote.table_relay(store, topic, 'id_header = "id"'):
         assert [record.key() for record in topic.records(1)] == [b"o1"]
+
+
+def test_a_partition_without_the_old_consumers_offset_is_reported(malote: Malote) -> None:
+    topic, group = Topic(unique("orders")), unique("mail")
+    produce(topic, Event("o1", 1))
+    topic.rewind(group, partitions=1)
+    with malote.handler(topic, f'type = "{PLACED}"', group) as handler:
+        handler.effects(records=1)
+    with psycopg.connect(handler.store) as tx:
+        assert tx.execute("SELECT kind FROM malote.incident").fetchall() == [("history-read",)]

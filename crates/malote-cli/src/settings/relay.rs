@@ -91,7 +91,7 @@ pub struct Settings {
     pub topic: Option<String>,
     /// Topic for one type; * matches any text, such as 'Shop.Order*=orders'. May be repeated
     ///
-    /// If no option names a topic, each type that the service emits to a topic with a format in malote.toml goes to that topic.
+    /// If no option names its topic, a type that the service emits to a topic with a format in malote.toml goes to that topic.
     ///
     /// An exact type takes precedence, then the longest pattern.
     #[arg(long = "route", value_name = "TYPE=TOPIC", value_parser = route, help_heading = TABLE)]
@@ -223,10 +223,10 @@ fn pair(halves: Option<(&str, &str)>) -> Option<(String, String)> {
 }
 
 impl Settings {
-    /// Whether they say where a table's rows go.
+    /// Whether they say where a table's rows go if no route applies.
     pub fn names_topics(&self) -> bool {
         let has_column = self.column(ColumnRole::Topic).is_some() || matches!(self.layout, Some(Layout::Debezium));
-        has_column || self.topic.is_some() || self.topic_prefix.is_some() || !self.routes.is_empty()
+        has_column || self.topic.is_some() || self.topic_prefix.is_some()
     }
 
     /// The column that was named for a role.

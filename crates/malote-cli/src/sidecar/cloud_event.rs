@@ -97,7 +97,9 @@ fn attributes(event: &Envelope) -> BTreeMap<String, String> {
 fn data(Envelope { content_type, payload, source, topic, .. }: &Envelope, form: Form) -> Option<Data<'_>> {
     let framed = framed_json(payload);
     // only CloudEvents obliges a producer to name the content type correctly
-    let may_be_json = wire::is_json(content_type) || framed.is_some() || *source == topic_source(topic);
+    let is_mapped_json =
+        matches!(payload.trim_ascii_start().first(), Some(b'{' | b'[')) && *source == topic_source(topic);
+    let may_be_json = wire::is_json(content_type) || framed.is_some() || is_mapped_json;
     let json =
         || serde_json::from_str(str::from_utf8(framed.unwrap_or(payload)).ok()?.trim_start_matches('\u{feff}')).ok();
     let readable = match form {
@@ -129,6 +131,7 @@ mod tests {
         };
         assert_eq!(written("topic:a", "text/plain", b"{}"), r#"{"data":{}}"#);
         assert_eq!(written("topic:a", "application/vnd.shop.order", b"{}"), r#"{"data":{}}"#);
+        assert_eq!(written("topic:a", "text/plain", b"1.10"), r#"{"data":"1.10"}"#);
         assert_eq!(written("shop", "text/plain", b"{}"), r#"{"data":"{}"}"#);
         assert_eq!(written("shop", "application/octet-stream", b"\0\0\0\0\x07{}"), r#"{"data":{}}"#);
     }

@@ -181,6 +181,10 @@ catalogue! {
                  service's keys, choose the partitioner that is in use.",
         remedy: "[Set the topic's partitioner](../operating/deployment.md#kafka-partitioners). The finding ends when the \
                  relay next publishes to the topic.";
+    /// A program has changed the key or value of malote's records, and kept their headers. Kafka Streams does that by default.
+    CopiedHeaders = "copied_headers", Warning,
+        advice: "Give the topic a format, or have that program remove the headers.",
+        remedy: "See [copied headers](../foreign-records.md#copied-headers). The finding ends when the consumer restarts.";
     /// The last contract check rejected stored messages.
     ContractViolation = "contract_violation", Warning,
         advice: "Do not deploy the checked release until `malote check --store` passes.";

@@ -5,7 +5,7 @@ use super::{
     delivery_reports::{DeliveryReports, RecordTag},
     first_records::{Enqueued, FirstRecordGates, PendingRecord, TopicPartition},
 };
-use crate::checksum::{self, Checksum};
+use crate::checksum;
 use crate::{KafkaShared, lock, log::LogLimiter};
 use malote_core::{Envelope, Report, TransportError, wire};
 use rdkafka::{
@@ -138,7 +138,7 @@ impl ProducerState {
         let key = wire::verbatim::key(&envelope);
         out.key = key.as_deref();
         out.payload = wire::verbatim::value(&envelope).map(|value| &value[..]);
-        out.headers = headers(&envelope, Checksum::new(&envelope.topic, out.key, out.payload));
+        out.headers = headers(&envelope, &checksum::of(out.key, out.payload));
         // while this is held the publisher cannot end: nothing is enqueued behind its purge
         let open = self.reports.hold_open();
         if open.has_ended() {
@@ -174,13 +174,12 @@ impl ProducerState {
     }
 }
 
-fn headers(envelope: &Envelope, mut checksum: Checksum) -> Option<OwnedHeaders> {
+fn headers(envelope: &Envelope, checksum: &str) -> Option<OwnedHeaders> {
     let mut headers = Some(OwnedHeaders::new_with_capacity(wire::OWN + envelope.headers.len() + 1));
     wire::headers(envelope, |key, value| {
-        checksum.add_header(key, value.as_bytes());
         headers = headers.take().map(|headers| headers.insert(Header { key, value: Some(value.as_bytes()) }));
     });
-    headers.map(|headers| headers.insert(Header { key: checksum::HEADER, value: Some(&checksum.finish()) }))
+    headers.map(|headers| headers.insert(Header { key: checksum::HEADER, value: Some(checksum) }))
 }
 
 /// The producer's callbacks.

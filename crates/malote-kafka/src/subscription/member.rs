@@ -296,7 +296,7 @@ pub(crate) fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
         headers: message.headers().map_or_else(Vec::new, headers),
         payload: bytes(message.payload()),
     };
-    let is_copied = checksum::mark_if_copied(message.topic(), &mut record);
+    let is_copied = checksum::mark_if_copied(&mut record);
     if is_copied || !record.headers.iter().any(|(name, _)| name == "ce_specversion") {
         // a topic's format needs it, also if the record becomes a dead letter before the topic has one
         let millis = message.timestamp().to_millis().unwrap_or(0);

@@ -20,6 +20,7 @@ use crate::{
 };
 use futures::future::join_all;
 use malote::{Health, Runtime, State, telemetry};
+use malote_core::internal::pattern;
 use tokio_util::sync::CancellationToken;
 
 /// Run a relay until SIGTERM or Ctrl-C
@@ -100,7 +101,9 @@ impl Args {
             self.database.check(&name, &url)?;
             let mut settings = settings::get()?.relay_of(&name, &self.settings)?;
             if settings.table.is_some() && !settings.names_topics() {
-                settings.routes = declared_routes(&name)?;
+                let mut declared = declared_routes(&name)?;
+                declared.retain(|(kind, _)| !settings.routes.iter().any(|(given, _)| pattern::matches(given, kind)));
+                settings.routes.extend(declared);
             }
             Ok(ServiceRelay { name, url, settings })
         });

@@ -8,7 +8,7 @@ use crate::{
     output::CommandError,
 };
 use futures::future::try_join_all;
-use malote::{RecordFormat, Transport, inspect::Inspect};
+use malote::{RecordFormat, inspect::Inspect};
 use malote_core::{
     PartitionLag, RecordOffset, chain,
     inbox::Arrival,
@@ -35,29 +35,25 @@ pub(super) async fn topics(
 ) -> Result<BTreeSet<String>, CommandError> {
     const DOING: &str = "looking for handled records beyond the group's offsets";
     let mut found = BTreeSet::new();
-    if service.formats.values().all(RecordFormat::has_id) {
-        return Ok(found);
-    }
-    let transport = transport::open_existing(transport).await?;
-    let transport = transport.ok_or_else(|| CommandError::new(DOING, "there is no transport; pass --transport"))?;
     // with --store, the service's name need not be its consumer's
     let consumers = BTreeSet::from_iter(service.status.consumers.iter().map(|of| &of.name).chain([&service.name]));
     for (_, url) in database.services().await?.into_iter().filter(|(name, _)| *name == service.name) {
         let (store, _) = url.open().await.map_err(|error| CommandError::new(DOING, error))?;
-        let checked =
-            try_join_all(consumers.iter().map(|consumer| check(consumer, store.inspect(), &*transport))).await;
+        let checked = try_join_all(consumers.iter().map(|consumer| check(consumer, store.inspect(), transport))).await;
         store.close().await;
         found.extend(checked.map_err(|error| CommandError::new(DOING, chain(&*error)))?.into_iter().flatten());
     }
     Ok(found)
 }
 
-async fn check(consumer: &str, store: &dyn Inspect, transport: &dyn Transport) -> Checked<BTreeSet<String>> {
+async fn check(consumer: &str, store: &dyn Inspect, transport: Option<&str>) -> Checked<BTreeSet<String>> {
     let (mut formats, mut found) = (stored_formats(store, Some(consumer)).await?, BTreeSet::new());
     formats.retain(|_, format| !format.has_id());
     if formats.is_empty() {
         return Ok(found);
     }
+    let transport = transport::open_existing(transport).await.map_err(|error| error.to_string())?;
+    let transport = transport.ok_or("there is no transport; pass --transport")?;
     let (store, admin) = store.internal().zip(transport.groups()).ok_or("the transport does not support it")?;
     let topics = Vec::from_iter(formats.keys().cloned());
     for lag in transport.unread(consumer, &topics).await?.ok_or("the transport does not know the backlog")? {

@@ -20,7 +20,7 @@
 
 use super::{GroupOffset, PartitionState, StoredOffset};
 use crate::finding::{Incident, IncidentKind};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Where a partition starts, and what an operator needs to know about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub enum Jump {
     NotStored(i64),
     /// The records from this offset up to the start were removed unread.
     Lost(i64),
-    /// Another program has committed offsets of the topic, but none for the records of this partition up to this offset.
+    /// Another program has committed offsets to the group, but none for the records of this partition up to this offset.
     Uncommitted(i64),
 }
 
@@ -94,21 +94,13 @@ impl Start {
         Self { offset, jumps, precedes_inbox: offset < recent && !matches!(group, Some(Tracked(_))) }
     }
 
-    /// Notes the partitions that the group's previous program may have passed over: with `auto.offset.reset=latest`, it commits
-    /// nothing for a partition until a new record arrives. Each start comes with its stored offset and its state.
+    /// Leaves each start with only the jump that says whether the group's previous program may have passed over its records. With
+    /// `auto.offset.reset=latest`, a program commits nothing for a partition until a new record arrives.
     pub fn note_uncommitted(starts: &mut [(Self, Option<&StoredOffset>, PartitionState)]) {
-        let taken_over = starts
-            .iter()
-            .filter(|(_, row, state)| row.is_none() && matches!(state.group, Some(GroupOffset::External(_))));
-        let topics = BTreeSet::from_iter(taken_over.map(|(.., state)| state.assigned.topic.clone()));
+        let is_taken_over = starts.iter().any(|(.., state)| matches!(state.group, Some(GroupOffset::External(_))));
         for (start, row, state) in starts {
-            if row.is_none()
-                && state.group.is_none()
-                && start.offset < state.end
-                && topics.contains(&state.assigned.topic)
-            {
-                start.jumps.push(Jump::Uncommitted(state.end));
-            }
+            let is_uncommitted = is_taken_over && row.is_none() && state.group.is_none() && start.offset < state.end;
+            start.jumps = Vec::from_iter(is_uncommitted.then_some(Jump::Uncommitted(state.end)));
         }
     }
 
@@ -168,7 +160,7 @@ impl Jump {
             Self::Lost(_) => (IncidentKind::RecordsLost, "Records were removed before the consumer read them."),
             Self::Uncommitted(_) => (
                 IncidentKind::HistoryRead,
-                "The consumer group had offsets for only some partitions of the topic. The others are read from their oldest record.",
+                "The consumer group had offsets for only some of its partitions. The others are read from their oldest record.",
             ),
         }
     }

@@ -1,6 +1,6 @@
 //! Maps a record by its topic's format. Inboxes store the resulting identities, so their derivation can never change.
 
-use super::{RecordFormat, Tombstones, TypeSource, Values, values::without_envelope};
+use super::{Location, RecordFormat, Tombstones, TypeSource, Values, values::without_envelope};
 use crate::event::{
     Envelope, GIVEN_ID, RawRecord, RecordOffset,
     wire::{self, Malformed},
@@ -44,7 +44,7 @@ pub struct MappedRecord {
     pub cloud_event: Option<Envelope>,
     /// A second type that it has, if it is a CloudEvent.
     pub other_type: Option<OtherType>,
-    /// Whether it is identified by its position, because it has no ID.
+    /// Whether it has no ID in the format's place, so that other programs know only its position.
     pub is_positional: bool,
     /// Whether the format names an ID that this record, which is no tombstone, should have had.
     pub lacks_id: bool,
@@ -82,6 +82,11 @@ impl MappedRecord {
     }
 }
 
+/// Whether a transport has found that its attributes belong to another record.
+pub fn has_copied_headers(record: &RawRecord) -> bool {
+    wire::header(record, COPIED_HEADERS).is_some()
+}
+
 /// Whether a record has anything that malote does not write itself, so that a format may apply to it.
 pub fn is_foreign(record: &RawRecord) -> bool {
     let is_own = |name: &str| name.starts_with("ce_") || matches!(name, "content-type" | "traceparent" | "tracestate");
@@ -92,8 +97,13 @@ impl RecordFormat {
     /// Maps the record at `place`.
     #[doc(hidden)]
     pub fn map(&self, place: &RecordOffset, record: &RawRecord) -> Mapped {
+        if wire::header(record, wire::UNMAPPED).is_some() {
+            let mut record = record.clone();
+            record.headers.retain(|(name, _)| !name.eq_ignore_ascii_case(wire::UNMAPPED));
+            return self.map(place, &record);
+        }
         // A stream processor passes its input's headers on, so their attributes describe another record.
-        if self.values != Values::Unreadable && wire::header(record, COPIED_HEADERS).is_some() {
+        if self.reads_plain_records() && has_copied_headers(record) {
             return self.map_plain(place, record);
         }
         match wire::decode(&place.topic, record) {
@@ -111,14 +121,14 @@ impl RecordFormat {
         }
         let mut mapped = event.clone();
         let payload = self.unwrap(&event.payload);
-        let id = self.id.as_ref().and_then(|id| id.read(record, &payload));
+        let read_id = self.id.as_ref().and_then(|id| id.read(record, &payload));
+        let is_positional = read_id.is_none();
+        let id = self.id_of_cloud_event(&event, read_id);
         if let Some(id) = &id {
             mapped.payload = payload;
             mapped.key = wire::key_text(&self.unwrap(&event.key.clone().into())).unwrap_or(mapped.key);
-            if !is_only_malotes(&event, id) {
-                mapped.source = topic_source(&event.topic);
-                mapped.id = wire::event_id(id, &mapped.source);
-            }
+            mapped.source = topic_source(&event.topic);
+            mapped.id = wire::event_id(id, &mapped.source);
         }
         let other_type;
         match (&record.payload, &self.tombstones) {
@@ -133,13 +143,15 @@ impl RecordFormat {
         }
         let record = if mapped == event { record.clone() } else { encode_with_headers_of(record, mapped.clone()) };
         let cloud_event = (mapped.source != event.source).then_some(event);
-        Mapped::Record(Box::new(MappedRecord {
-            record,
-            cloud_event,
-            other_type,
-            is_positional: false,
-            lacks_id: false,
-        }))
+        Mapped::Record(Box::new(MappedRecord { record, cloud_event, other_type, is_positional, lacks_id: false }))
+    }
+
+    /// An event of malote's outbox gets the ID that a relay with this format writes, so that it does not matter which relay has sent it.
+    /// Another relay writes none, or the one that `publish` was given, which events of several types may share.
+    fn id_of_cloud_event(&self, event: &Envelope, read: Option<String>) -> Option<String> {
+        let given = event.headers.iter().find(|(name, _)| name == GIVEN_ID).map(|(_, id)| id);
+        let lacks_header = matches!(self.id, Some(Location::Header(_))) && (read.is_none() || read.as_ref() == given);
+        if lacks_header && event.sequence.is_some() { Some(event.id.to_string()) } else { read }
     }
 
     /// The type that a CloudEvent gets, and the other one. If it `may_have_plain_copy`, both must get the same.
@@ -213,16 +225,6 @@ impl RecordFormat {
 
     fn mapped_type(&self, name: String) -> String {
         self.types.get(&name).cloned().unwrap_or(name)
-    }
-}
-
-/// Whether no other program can have sent an event with this `id`, because `publish` has generated it, or has been given it as a key
-/// that events of several types may share. Such an event keeps its identity, which its copies without the format's header have too.
-fn is_only_malotes(event: &Envelope, id: &str) -> bool {
-    let is_events_id = id.parse() == Ok(event.id);
-    match event.headers.iter().find(|(name, _)| name == GIVEN_ID) {
-        Some((_, given)) => given == id && !is_events_id,
-        None => is_events_id && event.sequence.is_some(),
     }
 }
 

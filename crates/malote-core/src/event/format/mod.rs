@@ -10,7 +10,7 @@ mod proposal;
 mod tests;
 mod values;
 
-pub use mapping::{COPIED_HEADERS, Mapped, MappedRecord, RECORD_TIME, is_foreign, topic_source};
+pub use mapping::{COPIED_HEADERS, Mapped, MappedRecord, RECORD_TIME, has_copied_headers, is_foreign, topic_source};
 pub use proposal::propose;
 pub use values::is_encoded_key;
 
@@ -209,9 +209,15 @@ impl RecordFormat {
         if let Tombstones::Deliver(name) = &self.tombstones { Some(name) } else { None }
     }
 
+    /// Whether the topic's other programs can recognise a duplicate.
     #[doc(hidden)]
     pub fn has_id(&self) -> bool {
-        self.id.is_some()
+        self.id.is_some() || !self.reads_plain_records()
+    }
+
+    #[doc(hidden)]
+    pub fn reads_plain_records(&self) -> bool {
+        self.values != Values::Unreadable
     }
 
     /// Whether an event's identity cannot be told without its payload.

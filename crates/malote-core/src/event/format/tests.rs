@@ -127,15 +127,24 @@ fn copied_attributes_are_ignored() {
 }
 
 #[test]
-fn an_event_of_malotes_outbox_keeps_its_identity_unless_its_publisher_chose_the_formats_id() {
-    let source = |more: &[(&str, &str)]| {
-        event(&RecordFormat::debezium(), &cloud_event(&[&[("ce_sequence", "1"), ("ce_id", ID)], more].concat())).source
+fn an_event_of_malotes_outbox_has_one_identity_whichever_relay_or_program_sends_it() {
+    let identity = |record: RawRecord| {
+        let event = event(&RecordFormat::debezium(), &record);
+        (event.source, event.id)
     };
-    assert_eq!(source(&[]), "shop");
-    assert_eq!(source(&[("id", ID)]), "shop");
-    assert_eq!(source(&[("id", "request-1"), ("ce_malotegivenid", "request-1")]), "shop");
-    assert_eq!(source(&[("id", ID), ("ce_malotegivenid", ID)]), "topic:orders");
-    assert_eq!(source(&[("id", "17")]), "topic:orders");
+    let own = |more: &[(&str, &str)]| cloud_event(&[&[("ce_sequence", "1"), ("ce_id", ID)], more].concat());
+    let plain = identity(record("o1", &[("id", ID)], Some("{}")));
+    for more in [&[][..], &[("id", ID)], &[("id", "request-1"), ("ce_malotegivenid", "request-1")]] {
+        assert_eq!(identity(own(more)), plain, "{more:?}");
+    }
+    assert_eq!(identity(own(&[("id", "17")])), identity(record("o1", &[("id", "17")], Some("{}"))));
+}
+
+#[test]
+fn only_a_format_reads_a_cloud_event_that_a_format_has_rejected() {
+    let rejected = cloud_event(&[(wire::UNMAPPED, "")]);
+    assert_eq!(wire::decode("orders", &rejected), Err(wire::Malformed::Unmapped));
+    assert_eq!(event(&RecordFormat::plain().map_type("OrderPlaced", "orders"), &rejected).kind, "orders");
 }
 
 #[test]

@@ -46,6 +46,11 @@ pub use structured::is_json;
 /// original headers, and [`decode`] rejects the record.
 pub const DAMAGED: &str = "malote-damaged";
 
+/// The header with which a consumer marks a CloudEvent that its topic's format rejects. [`decode`] rejects it too, so that a redrive
+/// cannot bypass the format.
+#[doc(hidden)]
+pub const UNMAPPED: &str = "malote-unmapped";
+
 /// The header that every CloudEvent in binary mode has.
 pub(super) const SPEC_VERSION: &str = "ce_specversion";
 
@@ -53,6 +58,9 @@ pub(super) const SPEC_VERSION: &str = "ce_specversion";
 pub fn decode(topic: &str, record: &RawRecord) -> Result<Envelope, Malformed> {
     if record.headers.iter().any(|(name, _)| name == DAMAGED) {
         return Err(Malformed::Damaged);
+    }
+    if record.headers.iter().any(|(name, _)| name == UNMAPPED) {
+        return Err(Malformed::Unmapped);
     }
     let content_type = header(record, "content-type").and_then(|text| str::from_utf8(text).ok()).unwrap_or_default();
     match media_type(content_type).strip_prefix("application/cloudevents") {
@@ -127,4 +135,7 @@ pub enum Malformed {
     /// A structured event in another format than JSON.
     #[error("a CloudEvent in the format {0}: only JSON can be read (application/cloudevents+json)")]
     Format(String),
+    /// Its topic's format has rejected it.
+    #[error("its topic's format cannot read it; correct the format, and restart the consumer")]
+    Unmapped,
 }

@@ -7,7 +7,7 @@ use malote_core::{
     inspect::Letter,
     internal::{
         InternalStore,
-        formats::{Formats, Mapped, is_foreign, stored_formats},
+        formats::{Formats, Mapped, has_copied_headers, is_foreign, stored_formats},
         operator::Operator,
         routing::Activity,
     },
@@ -68,7 +68,9 @@ impl<S: ServiceStore> Consumer<S> {
     /// In a rolling deploy, another process stores a format while this one keeps its partitions. That process waits until this
     /// cache has expired.
     async fn refresh_formats(&self, deliveries: &[Delivery]) -> ControlFlow<()> {
-        if !deliveries.iter().any(|delivery| is_foreign(&delivery.record)) {
+        let stored = lock(&self.formats.stored).clone();
+        if !deliveries.iter().any(|Delivery { place, record }| is_foreign(record) || stored.contains_key(&place.topic))
+        {
             return ControlFlow::Continue(());
         }
         let mut read_at = self.formats.read_at.lock().await;
@@ -138,10 +140,18 @@ impl<S: ServiceStore> Consumer<S> {
         let (mut received, mut originals) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for (index, mut delivery) in deliveries.into_iter().enumerate() {
             let format = formats.get(&delivery.place.topic);
+            if has_copied_headers(&delivery.record) && !format.is_some_and(RecordFormat::reads_plain_records) {
+                lock(&self.service.topics_with_copies).insert(delivery.place.topic.clone());
+            }
             received.push(match format.map_or(Mapped::Unchanged, |format| self.map(format, &delivery)) {
                 Mapped::Unchanged => Received::Record(delivery),
                 Mapped::Skipped => Received::Skipped(delivery.place),
-                Mapped::Unreadable(why) => Received::Unreadable(delivery, why),
+                Mapped::Unreadable(why) => {
+                    if wire::decode(&delivery.place.topic, &delivery.record).is_ok() {
+                        delivery.record.headers.push((wire::UNMAPPED.to_owned(), "".into()));
+                    }
+                    Received::Unreadable(delivery, why)
+                }
                 Mapped::Record(mapped) => {
                     let record = std::mem::replace(&mut delivery.record, mapped.record);
                     originals.extend(mapped.cloud_event.map(|event| Original { index, event, record }));

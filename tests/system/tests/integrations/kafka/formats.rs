@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 11] = [
+const TOPICS: [&str; 12] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -40,6 +40,7 @@ const TOPICS: [&str; 11] = [
     "written",
     "forwarded",
     "earlier-deployment",
+    "ambiguous",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -372,6 +373,11 @@ async fn records_with_the_copied_headers_of_an_event_are_not_taken_for_that_even
     mail.send(&[], Some(r#"{"n":4}"#)).await;
     assert_eq!(mail.calls_until(4).await, [1, 2, 3, 4]);
     running.stop().await;
+
+    let without_format = Mail::<Sqlite, 9>::open().await.unwrap();
+    let running = without_format.start(None);
+    without_format.store.until_count("select count(*) from malote.finding where kind = 'copied_headers'", 1).await;
+    running.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -387,4 +393,23 @@ async fn a_restart_of_an_earlier_deployment_removes_no_mapped_name() {
         running.stop().await;
     }
     assert_eq!(mail.calls.all(), [1, 2, 3, 4]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cloud_event_that_contradicts_the_format_can_be_redriven_only_once_its_type_is_mapped() {
+    let Some(mail) = Mail::<Sqlite, 11>::open().await else { return };
+    let format = RecordFormat::plain().fixed_type("order.placed.v1");
+    let running = mail.start(Some(format.clone()));
+    let attributes = [("ce_specversion", "1.0"), ("ce_id", "1"), ("ce_source", "shop"), ("ce_type", "placed.v2")];
+    mail.send(&attributes, Some(r#"{"n":1}"#)).await;
+    mail.store.until_count("select count(*) from malote.dead where reason like '%map placed.v2 to%'", 1).await;
+    assert_eq!(mail.redrive(false).await, (1, 0));
+    mail.store.until_count("select count(*) from malote.dead where reason like '%correct the format%'", 1).await;
+    running.stop().await;
+
+    let running = mail.start(Some(format.map_type("placed.v2", "order.placed.v1")));
+    mail.store.until_count("select count(*) from malote.dead where type = 'order.placed.v1'", 1).await;
+    assert_eq!(mail.redrive(true).await, (1, 0));
+    mail.calls_until(1).await;
+    running.stop().await;
 }

@@ -10,7 +10,7 @@ use malote_core::{
 use std::{
     collections::BTreeSet,
     ops::ControlFlow,
-    time::{Duration, Instant},
+    time::{Duration, Instant, SystemTime},
 };
 
 /// How long joining the group, or starting a partition, may take before it counts as a failure.
@@ -93,15 +93,16 @@ impl<S: ServiceStore> Consumer<S> {
         // once a partition is another's, the group's offset moves on and would look like a restore
         let is_owned = |at: &AssignedPartition| tracker.control.owns(&at.topic, at.partition, at.assignment);
         let starts = states.into_iter().filter(|state| is_owned(&state.assigned)).map(|state| {
-            let at = &state.assigned;
-            let row = rows.iter().find(|row| row.topic == at.topic && row.partition == at.partition);
-            let mut start = Start::decide(row, &state);
+            let (mut start, row, state) = decide(&rows, state);
             start.jumps.retain(|jump| !lock(&self.positions).explains(&state, *jump));
             (start, row, state)
         });
         let mut starts: Vec<_> = starts.collect();
         Box::pin(self.skip_history(&mut starts)).await;
-        Start::note_uncommitted(&mut starts);
+        // any process that has claimed a partition with records has been here before
+        if rows.iter().all(|row| row.offset == 0) && starts.iter().any(|(.., state)| state.end > 0) {
+            Box::pin(self.report_uncommitted(tracker, store, &rows)).await?;
+        }
         self.retry_statement(|| Box::pin(self.remove_obsolete_seeks(store, &starts))).await?;
         // before the claim, which removes the evidence
         self.report_jumps(store, &starts).await?;
@@ -117,6 +118,39 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(started.and(left.map_or(Ok(()), |AssignedPartition { topic, partition, .. }| {
             Err(TransportError::transient(format!("starting partition {partition} of {topic}"), "it is unavailable"))
         })))
+    }
+
+    /// Compares all partitions of the group, also those of other processes, before the first claim hides that it was another program's.
+    async fn report_uncommitted(
+        &self,
+        tracker: &Tracker,
+        store: &dyn InternalStore,
+        rows: &[StoredOffset],
+    ) -> ControlFlow<()> {
+        let service = &self.service;
+        // malote's logs have no other programs
+        let Some(admin) = service.transport.groups().filter(|_| service.transport.system() == "kafka") else {
+            return ControlFlow::Continue(());
+        };
+        let inspect = async {
+            let all = admin.bounds(&service.name, &service.readable_topics(), SystemTime::now()).await?.into_iter();
+            let all = all.map(|at| AssignedPartition {
+                topic: at.topic,
+                partition: at.partition,
+                assignment: 0,
+                rejected: false,
+            });
+            tracker.control.inspect(&Vec::from_iter(all), service.settings.retention.remembered()).await
+        };
+        let states = inspect.await.unwrap_or_else(|error| {
+            tracing::warn!(service = %service.name, "cannot tell whether each partition has an offset: {}", chain(&error));
+            Vec::new()
+        });
+        let mut starts = Vec::from_iter(states.into_iter().map(|state| decide(rows, state)));
+        Box::pin(self.skip_history(&mut starts)).await;
+        Start::note_uncommitted(&mut starts);
+        starts.retain(|(start, ..)| !start.jumps.is_empty());
+        self.report_jumps(store, &starts).await
     }
 
     async fn report_jumps(&self, store: &dyn InternalStore, starts: &[Decided<'_>]) -> ControlFlow<()> {
@@ -168,6 +202,12 @@ impl<S: ServiceStore> Consumer<S> {
         });
         ControlFlow::Continue(started.collect())
     }
+}
+
+fn decide(rows: &[StoredOffset], state: PartitionState) -> Decided<'_> {
+    let at = &state.assigned;
+    let row = rows.iter().find(|row| row.topic == at.topic && row.partition == at.partition);
+    (Start::decide(row, &state), row, state)
 }
 
 /// A partition's start, with what it was decided from.
