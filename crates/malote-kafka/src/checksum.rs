@@ -1,32 +1,36 @@
 //! Tells malote's own records from those to which another program has copied their headers, as Kafka Streams does by default.
 //!
-//! Each record gets a checksum of its key and value. A mirror or a retry changes neither, so its record is still the same event.
+//! Each record gets a checksum of its key and value, and one of its topic. A mirror or a filter changes only the second.
 
 use crc::{CRC_32_ISCSI, Crc, Table};
-use malote_core::{RawRecord, internal::formats::COPIED_HEADERS};
+use malote_core::{
+    RawRecord,
+    internal::formats::{COPIED_HEADERS, FORWARDED},
+};
 
 pub(crate) const HEADER: &str = "malote-checksum";
 
 static CRC_32C: Crc<u32, Table<16>> = Crc::<u32, Table<16>>::new(&CRC_32_ISCSI);
 
 /// Records stay in topics, so this computation can never change.
-pub(crate) fn of(key: Option<&[u8]>, value: Option<&[u8]>) -> String {
-    let mut digest = CRC_32C.digest();
+pub(crate) fn of(topic: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> String {
+    let mut content = CRC_32C.digest();
     for part in [key, value].map(Option::unwrap_or_default) {
-        digest.update(&(part.len() as u64).to_be_bytes());
-        digest.update(part);
+        content.update(&(part.len() as u64).to_be_bytes());
+        content.update(part);
     }
-    format!("{:08x}", digest.finalize())
+    format!("{:08x}{:08x}", content.finalize(), CRC_32C.checksum(topic.as_bytes()))
 }
 
-/// Removes a received record's checksum, and marks the record if that belongs to another. Returns whether it does.
-pub(crate) fn mark_if_copied(record: &mut RawRecord) -> bool {
-    let Some((_, sent)) = record.headers.extract_if(.., |(name, _)| name == HEADER).last() else { return false };
-    let is_copied = of(record.key.as_deref(), record.payload.as_deref()).as_bytes() != sent;
-    if is_copied {
-        record.headers.push((COPIED_HEADERS.to_owned(), bytes::Bytes::new()));
+/// Removes a received record's checksum, and marks the record if that does not match.
+pub(crate) fn verify(topic: &str, record: &mut RawRecord) {
+    const CONTENT_DIGITS: usize = 8;
+    let Some((_, sent)) = record.headers.extract_if(.., |(name, _)| name == HEADER).last() else { return };
+    let own = of(topic, record.key.as_deref(), record.payload.as_deref());
+    if own.as_bytes() != sent {
+        let mark = if sent.starts_with(&own.as_bytes()[..CONTENT_DIGITS]) { FORWARDED } else { COPIED_HEADERS };
+        record.headers.push((mark.to_owned(), bytes::Bytes::new()));
     }
-    is_copied
 }
 
 #[cfg(test)]
@@ -34,12 +38,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_key_or_value_makes_a_record_a_copy() {
-        let is_copied = |key: &'static str, value: &'static str| {
-            let headers = vec![(HEADER.to_owned(), "7517c870".into())];
-            mark_if_copied(&mut RawRecord { key: Some(key.into()), headers, payload: Some(value.into()) })
+    fn another_key_or_value_makes_a_record_a_copy_and_another_topic_a_forwarded_one() {
+        let mark = |topic, key: &'static str, value: &'static str| {
+            let headers = vec![(HEADER.to_owned(), "7517c87009a7c08a".into())];
+            let mut record = RawRecord { key: Some(key.into()), headers, payload: Some(value.into()) };
+            verify(topic, &mut record);
+            record.headers.pop().map(|(name, _)| name)
         };
-        assert!(!is_copied("o1", "{}"));
-        assert!(is_copied("o2", "{}") && is_copied("o1", "[]") && is_copied("o1{", "}"));
+        assert_eq!(mark("orders", "o1", "{}"), None);
+        assert_eq!(mark("large", "o1", "{}").unwrap(), FORWARDED);
+        for (key, value) in [("o2", "{}"), ("o1", "[]"), ("o1{", "}")] {
+            assert_eq!(mark("large", key, value).unwrap(), COPIED_HEADERS);
+        }
     }
 }

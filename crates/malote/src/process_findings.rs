@@ -68,12 +68,6 @@ fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<K
         let subject = format!("{}{host}", StoredFinding::throttle_prefix(name, kind));
         found.insert((Kind::TypeThrottled, subject), format!("{kind} is waiting for its limits"));
     }
-    for topic in lock(&service.topics_with_copies).iter() {
-        let summary = format!(
-            "records of {topic} have the CloudEvents headers of other records, so {name} may skip them as duplicates"
-        );
-        found.insert((Kind::CopiedHeaders, format!("{name} {topic}")), summary);
-    }
     for PartitionLag { topic, partition, offset, records } in lock(&service.blocked_partitions).iter() {
         let summary = format!(
             "an open transaction blocks partition {partition} of {topic} at offset {offset}; {name} cannot read {records} records"

@@ -58,8 +58,6 @@ pub struct Service<S: Store> {
     pub(crate) saga_marks: Vec<String>,
     /// When each throttled type was last seen waiting for its limits.
     pub(crate) reached_limits: std::sync::Mutex<BTreeMap<String, std::time::Instant>>,
-    /// The topics that lack a format for their records with copied headers.
-    pub(crate) topics_with_copies: std::sync::Mutex<std::collections::BTreeSet<String>>,
     /// The partitions that an open transaction has blocked for too long.
     pub(crate) blocked_partitions: std::sync::Mutex<Vec<malote_core::PartitionLag>>,
     /// As they are set in this process. The consumer uses the stored ones.
@@ -145,7 +143,6 @@ impl<S: Store> Service<S> {
             transactional: Vec::new(),
             saga_marks: Vec::new(),
             reached_limits: Default::default(),
-            topics_with_copies: Default::default(),
             blocked_partitions: Default::default(),
             unreadable_topics: Default::default(),
             formats: Default::default(),

@@ -181,10 +181,6 @@ catalogue! {
                  service's keys, choose the partitioner that is in use.",
         remedy: "[Set the topic's partitioner](../operating/deployment.md#kafka-partitioners). The finding ends when the \
                  relay next publishes to the topic.";
-    /// A program has changed the key or value of malote's records, and kept their headers. Kafka Streams does that by default.
-    CopiedHeaders = "copied_headers", Warning,
-        advice: "Give the topic a format, or have that program remove the headers.",
-        remedy: "See [copied headers](../foreign-records.md#copied-headers). The finding ends when the consumer restarts.";
     /// The last contract check rejected stored messages.
     ContractViolation = "contract_violation", Warning,
         advice: "Do not deploy the checked release until `malote check --store` passes.";
@@ -292,6 +288,12 @@ catalogue! {
                  when the handler runs again, so other services handle them twice. \
                  <br>A service may answer a command for a second time, with a reply of the same type but a different \
                  payload.";
+    /// A program has changed the key or value of malote's records, and kept their headers, as Kafka Streams does by default. The
+    /// consumer takes each for the original event.
+    CopiedHeaders = "copied-headers", Warning,
+        advice: "If one input had several outputs, all but the first were skipped as duplicates. Give the topic a format other than \
+                 cloudevents, check the effects of its records, then resolve the incident.",
+        remedy: "See [copied headers](../foreign-records.md#copied-headers).";
     /// A database with sagas of functions was restored or moved, or had a failover that no process has seen to be synchronous.
     /// What those sagas did in lost commits is unknown.
     DatabaseRestored = "database-restored", Critical,

@@ -82,7 +82,6 @@ impl Kind {
             | Self::RelayWarning
             | Self::TypeThrottled
             | Self::TopicUnreadable
-            | Self::CopiedHeaders
             | Self::PartitionBlocked => Some(StoredFinding::RENEWAL * 3),
             // each round of the janitor renews it
             Self::PendingReplies => Some(Duration::from_secs(1_800)),

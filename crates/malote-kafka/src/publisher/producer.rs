@@ -138,7 +138,7 @@ impl ProducerState {
         let key = wire::verbatim::key(&envelope);
         out.key = key.as_deref();
         out.payload = wire::verbatim::value(&envelope).map(|value| &value[..]);
-        out.headers = headers(&envelope, &checksum::of(out.key, out.payload));
+        out.headers = headers(&envelope, &checksum::of(&envelope.topic, out.key, out.payload));
         // while this is held the publisher cannot end: nothing is enqueued behind its purge
         let open = self.reports.hold_open();
         if open.has_ended() {

@@ -18,7 +18,10 @@ use super::{
     unassigned::UnassignedWatch,
 };
 use crate::{checksum, config::Credentials};
-use malote_core::{Delivery, RawRecord, RecordOffset, internal::formats::RECORD_TIME};
+use malote_core::{
+    Delivery, RawRecord, RecordOffset,
+    internal::formats::{RECORD_TIME, has_copied_headers},
+};
 use rdkafka::{
     ClientConfig, Message, Offset,
     consumer::{BaseConsumer, Consumer, base_consumer::PartitionQueue},
@@ -296,8 +299,8 @@ pub(crate) fn delivery(message: &BorrowedMessage<'_>) -> Delivery {
         headers: message.headers().map_or_else(Vec::new, headers),
         payload: bytes(message.payload()),
     };
-    let is_copied = checksum::mark_if_copied(&mut record);
-    if is_copied || !record.headers.iter().any(|(name, _)| name == "ce_specversion") {
+    checksum::verify(message.topic(), &mut record);
+    if has_copied_headers(&record) || !record.headers.iter().any(|(name, _)| name == "ce_specversion") {
         // a topic's format needs it, also if the record becomes a dead letter before the topic has one
         let millis = message.timestamp().to_millis().unwrap_or(0);
         record.headers.push((RECORD_TIME.to_owned(), millis.to_string().into()));

@@ -5,7 +5,7 @@ use crate::{Partitioner, config::DEFAULT_PARTITIONS};
 use bytes::Bytes;
 use malote_core::{
     Delivery,
-    internal::formats::{COPIED_HEADERS, is_encoded_key},
+    internal::formats::{COPIED_HEADERS, FORWARDED, is_encoded_key},
 };
 use rdkafka::error::KafkaResult;
 use std::{
@@ -239,7 +239,7 @@ impl Sample {
 fn found_key(Delivery { place, record }: Delivery) -> Option<SampledKey> {
     let names = record.headers.iter().map(|(name, _)| name.as_str()).take(6);
     let is_own = names.eq(["ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "ce_partitionkey"])
-        && !record.headers.iter().any(|(name, _)| name == COPIED_HEADERS);
+        && !record.headers.iter().any(|(name, _)| name == COPIED_HEADERS || name == FORWARDED);
     let key = record.key.filter(|key| !key.is_empty())?;
     let hashes = Partitioner::ALL.map(|partitioner| partitioner.hash(&key));
     Some(SampledKey { key: (hashes, place.partition.cast_unsigned()), is_own, is_encoded: is_encoded_key(&key) })

@@ -48,7 +48,7 @@ pub(super) async fn topics(
 
 async fn check(consumer: &str, store: &dyn Inspect, transport: Option<&str>) -> Checked<BTreeSet<String>> {
     let (mut formats, mut found) = (stored_formats(store, Some(consumer)).await?, BTreeSet::new());
-    formats.retain(|_, format| !format.has_id());
+    formats.retain(|_, format| format.reads_plain_records());
     if formats.is_empty() {
         return Ok(found);
     }

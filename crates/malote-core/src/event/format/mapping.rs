@@ -14,6 +14,8 @@ use uuid::{Builder, Uuid};
 pub const RECORD_TIME: &str = "malote-record-time";
 /// The header with which a transport marks a record to which another program has copied the headers of one of malote's.
 pub const COPIED_HEADERS: &str = "malote-copied-headers";
+/// The same for one of malote's records that another program has passed on to this topic, with its key and value.
+pub const FORWARDED: &str = "malote-forwarded";
 /// Begins the attributes of a saga's messages.
 const SAGA_ATTRIBUTES: &str = "malotesaga";
 
@@ -36,7 +38,7 @@ pub enum Mapped {
 }
 
 /// A record in malote's own wire format.
-#[derive(Debug, PartialEq)]
+#[derive(Debug, Default, PartialEq)]
 pub struct MappedRecord {
     /// It keeps the original's other headers.
     pub record: RawRecord,
@@ -100,7 +102,10 @@ impl RecordFormat {
         if wire::header(record, wire::UNMAPPED).is_some() {
             let mut record = record.clone();
             record.headers.retain(|(name, _)| !name.eq_ignore_ascii_case(wire::UNMAPPED));
-            return self.map(place, &record);
+            return match self.map(place, &record) {
+                Mapped::Unchanged => Mapped::Record(Box::new(MappedRecord { record, ..MappedRecord::default() })),
+                mapped => mapped,
+            };
         }
         // A stream processor passes its input's headers on, so their attributes describe another record.
         if self.reads_plain_records() && has_copied_headers(record) {
@@ -123,14 +128,14 @@ impl RecordFormat {
         let payload = self.unwrap(&event.payload);
         let read_id = self.id.as_ref().and_then(|id| id.read(record, &payload));
         let is_positional = read_id.is_none();
-        let id = self.id_of_cloud_event(&event, read_id);
+        let id = self.id_of_cloud_event(record, &event, read_id);
         if let Some(id) = &id {
             mapped.payload = payload;
             mapped.key = wire::key_text(&self.unwrap(&event.key.clone().into())).unwrap_or(mapped.key);
             mapped.source = topic_source(&event.topic);
             mapped.id = wire::event_id(id, &mapped.source);
         }
-        let other_type;
+        let mut other_type;
         match (&record.payload, &self.tombstones) {
             (None, Tombstones::Skip) => return Mapped::Skipped,
             (None, Tombstones::Deliver(kind)) => {
@@ -141,15 +146,21 @@ impl RecordFormat {
             // only an outbox table's row has an ID, but no position in malote's outbox
             _ => (mapped.kind, other_type) = self.types_of(record, &mapped, id.is_some() && event.sequence.is_none()),
         }
+        // As another type on another topic, it is another message: a service may consume both.
+        let is_derived = mapped.kind != event.kind && wire::header(record, FORWARDED).is_some();
+        if is_derived {
+            (mapped.source, other_type) = (topic_source(&event.topic), None);
+        }
         let record = if mapped == event { record.clone() } else { encode_with_headers_of(record, mapped.clone()) };
-        let cloud_event = (mapped.source != event.source).then_some(event);
+        let cloud_event = (mapped.source != event.source && !is_derived).then_some(event);
         Mapped::Record(Box::new(MappedRecord { record, cloud_event, other_type, is_positional, lacks_id: false }))
     }
 
     /// An event of malote's outbox gets the ID that a relay with this format writes, so that it does not matter which relay has sent it.
     /// Another relay writes none, or the one that `publish` was given, which events of several types may share.
-    fn id_of_cloud_event(&self, event: &Envelope, read: Option<String>) -> Option<String> {
+    fn id_of_cloud_event(&self, record: &RawRecord, event: &Envelope, read: Option<String>) -> Option<String> {
         let given = event.headers.iter().find(|(name, _)| name == GIVEN_ID).map(|(_, id)| id);
+        let given = given.filter(|_| wire::header(record, wire::CHOSEN_ID).is_none());
         let lacks_header = matches!(self.id, Some(Location::Header(_))) && (read.is_none() || read.as_ref() == given);
         if lacks_header && event.sequence.is_some() { Some(event.id.to_string()) } else { read }
     }
@@ -240,7 +251,8 @@ fn encode_with_headers_of(record: &RawRecord, mut event: Envelope) -> RawRecord 
 
 /// The headers that are no CloudEvents attributes, nor a transport's.
 fn own_headers(record: &RawRecord) -> impl Iterator<Item = (String, Bytes)> {
-    let is_own = |name: &str| wire::attribute(name).is_none() && ![RECORD_TIME, COPIED_HEADERS].contains(&name);
+    let is_own =
+        |name: &str| wire::attribute(name).is_none() && ![RECORD_TIME, COPIED_HEADERS, FORWARDED].contains(&name);
     record.headers.iter().filter(move |(name, _)| is_own(name)).cloned()
 }
 

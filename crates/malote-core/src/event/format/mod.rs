@@ -10,7 +10,9 @@ mod proposal;
 mod tests;
 mod values;
 
-pub use mapping::{COPIED_HEADERS, Mapped, MappedRecord, RECORD_TIME, has_copied_headers, is_foreign, topic_source};
+pub use mapping::{
+    COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, RECORD_TIME, has_copied_headers, is_foreign, topic_source,
+};
 pub use proposal::propose;
 pub use values::is_encoded_key;
 
@@ -207,12 +209,6 @@ impl RecordFormat {
     #[doc(hidden)]
     pub fn type_of_tombstones(&self) -> Option<&str> {
         if let Tombstones::Deliver(name) = &self.tombstones { Some(name) } else { None }
-    }
-
-    /// Whether the topic's other programs can recognise a duplicate.
-    #[doc(hidden)]
-    pub fn has_id(&self) -> bool {
-        self.id.is_some() || !self.reads_plain_records()
     }
 
     #[doc(hidden)]

@@ -137,7 +137,21 @@ fn an_event_of_malotes_outbox_has_one_identity_whichever_relay_or_program_sends_
     for more in [&[][..], &[("id", ID)], &[("id", "request-1"), ("ce_malotegivenid", "request-1")]] {
         assert_eq!(identity(own(more)), plain, "{more:?}");
     }
-    assert_eq!(identity(own(&[("id", "17")])), identity(record("o1", &[("id", "17")], Some("{}"))));
+    let plain = identity(record("o1", &[("id", "17")], Some("{}")));
+    assert_eq!(identity(own(&[("id", "17")])), plain);
+    let mut chosen = wire::decode("orders", &own(&[("id", "17"), ("ce_malotegivenid", "17")])).unwrap();
+    chosen.headers.push(("id".into(), "17".into()));
+    assert_eq!(identity(wire::encode(&chosen)), plain);
+}
+
+#[test]
+fn a_forwarded_event_keeps_its_identity_unless_it_gets_another_type() {
+    let forwarded = cloud_event(&[(FORWARDED, "")]);
+    assert_eq!(event(&RecordFormat::plain(), &forwarded).source, "shop");
+    let format = RecordFormat::plain().map_type("OrderPlaced", "orders");
+    assert_eq!(event(&format, &forwarded).source, "topic:orders");
+    assert_eq!(mapped(&format, 7, &forwarded).cloud_event, None);
+    assert_eq!(event(&format, &cloud_event(&[])).source, "shop");
 }
 
 #[test]
@@ -145,6 +159,7 @@ fn only_a_format_reads_a_cloud_event_that_a_format_has_rejected() {
     let rejected = cloud_event(&[(wire::UNMAPPED, "")]);
     assert_eq!(wire::decode("orders", &rejected), Err(wire::Malformed::Unmapped));
     assert_eq!(event(&RecordFormat::plain().map_type("OrderPlaced", "orders"), &rejected).kind, "orders");
+    assert_eq!(event(&RecordFormat::cloud_events(), &rejected).kind, "OrderPlaced");
 }
 
 #[test]

@@ -51,6 +51,9 @@ pub const DAMAGED: &str = "malote-damaged";
 #[doc(hidden)]
 pub const UNMAPPED: &str = "malote-unmapped";
 
+/// Says that the header `id` is a record header, although it equals the ID that was given to `publish`.
+pub(super) const CHOSEN_ID: &str = "malote-chosen-id";
+
 /// The header that every CloudEvent in binary mode has.
 pub(super) const SPEC_VERSION: &str = "ce_specversion";
 

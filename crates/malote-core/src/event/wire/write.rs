@@ -1,6 +1,6 @@
 //! Encodes envelopes as records, always in binary mode.
 
-use super::{RECORD_HEADERS, record_headers, verbatim};
+use super::{CHOSEN_ID, RECORD_HEADERS, record_headers, verbatim};
 use crate::event::{Envelope, RawRecord};
 use bytes::Bytes;
 use chrono::SecondsFormat;
@@ -84,8 +84,10 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
         put(name, value);
     }
     // an adopted row's own id, under the name that Debezium's readers expect; the event's id is `ce_id`
-    if let Some((_, id)) = envelope.headers.iter().find(|(name, _)| name == "id" && !given.contains_key("id")) {
-        put("id", id);
+    match (envelope.headers.iter().find(|(name, _)| name == "id"), given.get("id")) {
+        (Some((_, id)), None) => put("id", id),
+        (Some((_, id)), Some(chosen)) if id == chosen => put(CHOSEN_ID, "true"),
+        _ => {}
     }
 }
 

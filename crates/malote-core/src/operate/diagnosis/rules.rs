@@ -95,7 +95,8 @@ fn outbox_stopped(service: &ServiceSnapshot) -> Option<Finding> {
 
 fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     use IncidentKind::{
-        FailureCommitted, HistoryRead, LateSuccess, MissingExpired, SagaIdReused, SagaRewound, SeekIgnored,
+        CopiedHeaders, FailureCommitted, HistoryRead, LateSuccess, MissingExpired, SagaIdReused, SagaRewound,
+        SeekIgnored,
     };
     let Incident { kind, topic, detail, .. } = incident;
     let topic = topic.as_ref().filter(|topic| !detail.contains(*topic)).map(|topic| format!(" on {topic}"));
@@ -105,7 +106,9 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let finding = Finding::from_entry(Kind::Incident, kind.entry(), summary);
     let finding = match kind {
         SagaIdReused => finding.command(&["saga", "list", "--stuck"]),
-        FailureCommitted | HistoryRead | MissingExpired | SeekIgnored | SagaRewound | LateSuccess => finding,
+        CopiedHeaders | FailureCommitted | HistoryRead | MissingExpired | SeekIgnored | SagaRewound | LateSuccess => {
+            finding
+        }
         // without a period: a loss precedes its incident by an unknown time
         _ => finding.global_command(&["verify"]),
     };

@@ -6,7 +6,7 @@ use malote_core::{
     inbox::{Arrival, Identity},
     inspect::Letter,
     internal::{
-        InternalStore,
+        Incident, IncidentKind, InternalStore,
         formats::{Formats, Mapped, has_copied_headers, is_foreign, stored_formats},
         operator::Operator,
         routing::Activity,
@@ -34,6 +34,8 @@ pub(in crate::consumer) struct TopicFormats {
     read_at: tokio::sync::Mutex<Option<Instant>>,
     /// The dead letters that `stored` cannot convert.
     unconvertible: Mutex<BTreeSet<i64>>,
+    /// The topics whose copied headers have been reported.
+    with_copies: Mutex<BTreeSet<String>>,
     /// The topics on which a record has lacked its ID.
     warned: Mutex<BTreeSet<String>>,
 }
@@ -106,7 +108,9 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     fn has_handler(&self, topic: &str, kind: &str) -> bool {
-        self.engine.route(Some(topic), kind).is_some()
+        // routing alone would give the record to the handler of its type on another topic
+        let mut consumed = self.service.topology().routes.iter().map(|route| &route.consumes);
+        self.engine.route(Some(topic), kind).is_some() && !consumed.any(|of| of.name == kind && of.topic != topic)
     }
 
     /// Says so if no record that the format maps could have a handler. That is a mistake, and a skip would lose the records.
@@ -141,7 +145,7 @@ impl<S: ServiceStore> Consumer<S> {
         for (index, mut delivery) in deliveries.into_iter().enumerate() {
             let format = formats.get(&delivery.place.topic);
             if has_copied_headers(&delivery.record) && !format.is_some_and(RecordFormat::reads_plain_records) {
-                lock(&self.service.topics_with_copies).insert(delivery.place.topic.clone());
+                Box::pin(self.report_copied_headers(&delivery.place)).await?;
             }
             received.push(match format.map_or(Mapped::Unchanged, |format| self.map(format, &delivery)) {
                 Mapped::Unchanged => Received::Record(delivery),
@@ -181,6 +185,19 @@ impl<S: ServiceStore> Consumer<S> {
             Arrival::of(event).places().iter().filter_map(|row| entries.get(row)).any(|entry| entry.is_from(&source))
         });
         ControlFlow::Continue(originals)
+    }
+
+    async fn report_copied_headers(
+        &self,
+        RecordOffset { topic, partition, offset, .. }: &RecordOffset,
+    ) -> ControlFlow<()> {
+        let is_first = lock(&self.formats.with_copies).insert(topic.clone());
+        let Some(store) = self.service.store.internal().filter(|_| is_first) else { return ControlFlow::Continue(()) };
+        let (service, detail) = (&*self.service.name, "records have the CloudEvents headers of other records");
+        tracing::warn!(service, topic, partition, offset, "{detail}");
+        let incident = Incident::new(IncidentKind::CopiedHeaders, service, detail.into()).on(topic);
+        self.retry_statement(|| store.record_incident(&incident)).await?;
+        ControlFlow::Continue(())
     }
 
     fn warn_of_missing_id(&self, RecordOffset { topic, partition, offset, .. }: &RecordOffset) {

@@ -376,7 +376,7 @@ async fn records_with_the_copied_headers_of_an_event_are_not_taken_for_that_even
 
     let without_format = Mail::<Sqlite, 9>::open().await.unwrap();
     let running = without_format.start(None);
-    without_format.store.until_count("select count(*) from malote.finding where kind = 'copied_headers'", 1).await;
+    without_format.store.until_count("select count(*) from malote.incident where kind = 'copied-headers'", 1).await;
     running.stop().await;
 }
 
