@@ -14,7 +14,8 @@ use uuid::{Builder, Uuid};
 pub const RECORD_TIME: &str = "malote-record-time";
 /// The header with which a transport marks a record to which another program has copied the headers of one of malote's.
 pub const COPIED_HEADERS: &str = "malote-copied-headers";
-/// The same for one of malote's records that another program has passed on to this topic, with its key and value.
+/// The same for one of malote's records that another program has passed on to this topic, with its key and value. It holds the
+/// original topic.
 pub const FORWARDED: &str = "malote-forwarded";
 /// Begins the attributes of a saga's messages.
 const SAGA_ATTRIBUTES: &str = "malotesaga";
@@ -62,6 +63,11 @@ pub enum OtherType {
 }
 
 impl MappedRecord {
+    /// The type that it has been given.
+    pub fn kind(&self) -> Option<&str> {
+        str::from_utf8(wire::header(&self.record, "ce_type")?).ok()
+    }
+
     /// Gives a CloudEvent its own type back, if only that one `is_handled`. Otherwise a format for another producer's records would
     /// make the consumer skip events that it has handled so far. Fails if a skip and a delivery could both be wrong.
     pub fn choose_type(&mut self, is_handled: impl Fn(&str) -> bool) -> Result<(), String> {
@@ -87,6 +93,11 @@ impl MappedRecord {
 /// Whether a transport has found that its attributes belong to another record.
 pub fn has_copied_headers(record: &RawRecord) -> bool {
     wire::header(record, COPIED_HEADERS).is_some()
+}
+
+/// The topic to which malote has published it, if another program has passed it on unchanged.
+pub fn forwarded_from(record: &RawRecord) -> Option<&str> {
+    str::from_utf8(wire::header(record, FORWARDED)?).ok()
 }
 
 /// Whether a record has anything that malote does not write itself, so that a format may apply to it.
@@ -135,7 +146,7 @@ impl RecordFormat {
             mapped.source = topic_source(&event.topic);
             mapped.id = wire::event_id(id, &mapped.source);
         }
-        let mut other_type;
+        let other_type;
         match (&record.payload, &self.tombstones) {
             (None, Tombstones::Skip) => return Mapped::Skipped,
             (None, Tombstones::Deliver(kind)) => {
@@ -146,13 +157,12 @@ impl RecordFormat {
             // only an outbox table's row has an ID, but no position in malote's outbox
             _ => (mapped.kind, other_type) = self.types_of(record, &mapped, id.is_some() && event.sequence.is_none()),
         }
-        // As another type on another topic, it is another message: a service may consume both.
-        let is_derived = mapped.kind != event.kind && wire::header(record, FORWARDED).is_some();
-        if is_derived {
-            (mapped.source, other_type) = (topic_source(&event.topic), None);
+        // a service may consume both topics
+        if self.reads_plain_records() && forwarded_from(record).is_some() {
+            mapped.source = topic_source(&event.topic);
         }
         let record = if mapped == event { record.clone() } else { encode_with_headers_of(record, mapped.clone()) };
-        let cloud_event = (mapped.source != event.source && !is_derived).then_some(event);
+        let cloud_event = (mapped.source != event.source).then_some(event);
         Mapped::Record(Box::new(MappedRecord { record, cloud_event, other_type, is_positional, lacks_id: false }))
     }
 
@@ -160,7 +170,8 @@ impl RecordFormat {
     /// Another relay writes none, or the one that `publish` was given, which events of several types may share.
     fn id_of_cloud_event(&self, record: &RawRecord, event: &Envelope, read: Option<String>) -> Option<String> {
         let given = event.headers.iter().find(|(name, _)| name == GIVEN_ID).map(|(_, id)| id);
-        let given = given.filter(|_| wire::header(record, wire::CHOSEN_ID).is_none());
+        let is_named_id = matches!(&self.id, Some(Location::Header(name)) if name.eq_ignore_ascii_case("id"));
+        let given = given.filter(|_| is_named_id && wire::header(record, wire::CHOSEN_ID).is_none());
         let lacks_header = matches!(self.id, Some(Location::Header(_))) && (read.is_none() || read.as_ref() == given);
         if lacks_header && event.sequence.is_some() { Some(event.id.to_string()) } else { read }
     }

@@ -145,13 +145,12 @@ fn an_event_of_malotes_outbox_has_one_identity_whichever_relay_or_program_sends_
 }
 
 #[test]
-fn a_forwarded_event_keeps_its_identity_unless_it_gets_another_type() {
-    let forwarded = cloud_event(&[(FORWARDED, "")]);
-    assert_eq!(event(&RecordFormat::plain(), &forwarded).source, "shop");
-    let format = RecordFormat::plain().map_type("OrderPlaced", "orders");
-    assert_eq!(event(&format, &forwarded).source, "topic:orders");
-    assert_eq!(mapped(&format, 7, &forwarded).cloud_event, None);
-    assert_eq!(event(&format, &cloud_event(&[])).source, "shop");
+fn a_forwarded_event_gets_its_topics_source_whatever_its_type() {
+    let forwarded = cloud_event(&[(FORWARDED, "all-orders")]);
+    for format in [RecordFormat::plain(), RecordFormat::plain().map_type("OrderPlaced", "orders")] {
+        assert_eq!(event(&format, &forwarded).source, "topic:orders");
+        assert_eq!(event(&format, &cloud_event(&[])).source, "shop");
+    }
 }
 
 #[test]

@@ -7,7 +7,7 @@ use malote_core::{
     inspect::Letter,
     internal::{
         Incident, IncidentKind, InternalStore,
-        formats::{Formats, Mapped, has_copied_headers, is_foreign, stored_formats},
+        formats::{Formats, Mapped, forwarded_from, has_copied_headers, is_foreign, stored_formats},
         operator::Operator,
         routing::Activity,
     },
@@ -34,7 +34,7 @@ pub(in crate::consumer) struct TopicFormats {
     read_at: tokio::sync::Mutex<Option<Instant>>,
     /// The dead letters that `stored` cannot convert.
     unconvertible: Mutex<BTreeSet<i64>>,
-    /// The topics whose copied headers have been reported.
+    /// The topics whose copied headers have been logged.
     with_copies: Mutex<BTreeSet<String>>,
     /// The topics on which a record has lacked its ID.
     warned: Mutex<BTreeSet<String>>,
@@ -108,9 +108,13 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     fn has_handler(&self, topic: &str, kind: &str) -> bool {
-        // routing alone would give the record to the handler of its type on another topic
+        self.engine.route(Some(topic), kind).is_some() && !self.belongs_elsewhere(topic, kind)
+    }
+
+    /// Routing alone would give a record to the handler of its type on another topic.
+    fn belongs_elsewhere(&self, topic: &str, kind: &str) -> bool {
         let mut consumed = self.service.topology().routes.iter().map(|route| &route.consumes);
-        self.engine.route(Some(topic), kind).is_some() && !consumed.any(|of| of.name == kind && of.topic != topic)
+        consumed.any(|of| of.name == kind && of.topic != topic)
     }
 
     /// Says so if no record that the format maps could have a handler. That is a mistake, and a skip would lose the records.
@@ -134,19 +138,33 @@ impl<S: ServiceStore> Consumer<S> {
         if mapped.lacks_id {
             self.warn_of_missing_id(place);
         }
-        mistake.map_or(Mapped::Record(mapped), Mapped::Unreadable)
+        if let Some(why) = mistake {
+            return Mapped::Unreadable(why);
+        }
+        let origin = forwarded_from(record);
+        if origin
+            .is_some_and(|origin| self.service.topology().routes.iter().any(|route| route.consumes.topic == origin))
+        {
+            // the inbox knows the original, which is another message
+            mapped.cloud_event = None;
+        }
+        let is_unwanted =
+            |kind: &str| (origin.is_some() || format.names_type(kind)) && self.belongs_elsewhere(&place.topic, kind);
+        if mapped.other_type.is_some() && mapped.kind().is_some_and(is_unwanted) {
+            Mapped::Skipped
+        } else {
+            Mapped::Record(mapped)
+        }
     }
 
     /// Breaks when it is stopped while the store is unavailable.
     pub(super) async fn apply_formats(&self, deliveries: Vec<Delivery>) -> ControlFlow<(), Vec<Received>> {
         self.refresh_formats(&deliveries).await?;
         let formats = lock(&self.formats.stored).clone();
+        Box::pin(self.report_copied_headers(&deliveries, &formats)).await?;
         let (mut received, mut originals) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for (index, mut delivery) in deliveries.into_iter().enumerate() {
             let format = formats.get(&delivery.place.topic);
-            if has_copied_headers(&delivery.record) && !format.is_some_and(RecordFormat::reads_plain_records) {
-                Box::pin(self.report_copied_headers(&delivery.place)).await?;
-            }
             received.push(match format.map_or(Mapped::Unchanged, |format| self.map(format, &delivery)) {
                 Mapped::Unchanged => Received::Record(delivery),
                 Mapped::Skipped => Received::Skipped(delivery.place),
@@ -187,16 +205,20 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(originals)
     }
 
-    async fn report_copied_headers(
-        &self,
-        RecordOffset { topic, partition, offset, .. }: &RecordOffset,
-    ) -> ControlFlow<()> {
-        let is_first = lock(&self.formats.with_copies).insert(topic.clone());
-        let Some(store) = self.service.store.internal().filter(|_| is_first) else { return ControlFlow::Continue(()) };
-        let (service, detail) = (&*self.service.name, "records have the CloudEvents headers of other records");
-        tracing::warn!(service, topic, partition, offset, "{detail}");
-        let incident = Incident::new(IncidentKind::CopiedHeaders, service, detail.into()).on(topic);
-        self.retry_statement(|| store.record_incident(&incident)).await?;
+    /// It does so for each fetch, because an operator may have resolved the incident.
+    async fn report_copied_headers(&self, deliveries: &[Delivery], formats: &Formats) -> ControlFlow<()> {
+        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
+        let copies = deliveries.iter().filter(|delivery| has_copied_headers(&delivery.record));
+        let mut topics = BTreeSet::from_iter(copies.map(|delivery| &delivery.place.topic));
+        topics.retain(|topic| !formats.get(*topic).is_some_and(RecordFormat::reads_plain_records));
+        for topic in topics {
+            let (service, detail) = (&*self.service.name, "records have the CloudEvents headers of other records");
+            if lock(&self.formats.with_copies).insert(topic.clone()) {
+                tracing::warn!(service, topic, "{detail}");
+            }
+            let incident = Incident::new(IncidentKind::CopiedHeaders, service, detail.into()).on(topic);
+            self.retry_statement(|| store.record_incident(&incident)).await?;
+        }
         ControlFlow::Continue(())
     }
 
