@@ -157,9 +157,9 @@ impl RecordFormat {
             // only an outbox table's row has an ID, but no position in malote's outbox
             _ => (mapped.kind, other_type) = self.types_of(record, &mapped, id.is_some() && event.sequence.is_none()),
         }
-        // a service may consume both topics
-        if self.reads_plain_records() && forwarded_from(record).is_some() {
-            mapped.source = topic_source(&event.topic);
+        // a service may consume both topics, and two publishers may use one ID
+        if id.is_none() && self.reads_plain_records() && forwarded_from(record).is_some() {
+            mapped.source = format!("{}/{}", topic_source(&event.topic), event.source);
         }
         let record = if mapped == event { record.clone() } else { encode_with_headers_of(record, mapped.clone()) };
         let cloud_event = (mapped.source != event.source).then_some(event);

@@ -165,6 +165,9 @@ impl RecordFormat {
     /// effect a second time.
     #[doc(hidden)]
     pub fn conflict_with(&self, stored: &Self) -> Option<String> {
+        if stored.reads_plain_records() && !self.reads_plain_records() {
+            return Some("records with copied headers would now be identified by those".to_owned());
+        }
         let is_same = match (&self.id, &stored.id) {
             (Some(Location::Header(new)), Some(Location::Header(old))) => new.eq_ignore_ascii_case(old),
             // only the envelope decides what such a field is

@@ -148,7 +148,7 @@ fn an_event_of_malotes_outbox_has_one_identity_whichever_relay_or_program_sends_
 fn a_forwarded_event_gets_its_topics_source_whatever_its_type() {
     let forwarded = cloud_event(&[(FORWARDED, "all-orders")]);
     for format in [RecordFormat::plain(), RecordFormat::plain().map_type("OrderPlaced", "orders")] {
-        assert_eq!(event(&format, &forwarded).source, "topic:orders");
+        assert_eq!(event(&format, &forwarded).source, "topic:orders/shop");
         assert_eq!(event(&format, &cloud_event(&[])).source, "shop");
     }
 }
@@ -235,6 +235,8 @@ fn only_a_change_of_identity_conflicts() {
     for changed in [RecordFormat::plain(), stored.clone().id_header("eventId"), stored.clone().id_field("id")] {
         assert!(changed.conflict_with(&stored).is_some() && stored.conflict_with(&changed).is_some());
     }
+    assert!(RecordFormat::cloud_events().conflict_with(&RecordFormat::plain()).is_some());
+    assert_eq!(RecordFormat::plain().conflict_with(&RecordFormat::cloud_events()), None);
     assert!(stored.id_field("id").conflict_with(&RecordFormat::plain().id_field("id")).is_some());
 }
 

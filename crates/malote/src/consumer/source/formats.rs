@@ -7,7 +7,9 @@ use malote_core::{
     inspect::Letter,
     internal::{
         Incident, IncidentKind, InternalStore,
-        formats::{Formats, Mapped, forwarded_from, has_copied_headers, is_foreign, stored_formats},
+        formats::{
+            FORWARDED, Formats, Mapped, MappedRecord, forwarded_from, has_copied_headers, is_foreign, stored_formats,
+        },
         operator::Operator,
         routing::Activity,
     },
@@ -126,7 +128,8 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Maps a record with regard to this consumer's handlers.
-    fn map(&self, format: &RecordFormat, Delivery { place, record }: &Delivery) -> Mapped {
+    fn map(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
+        let Some(format) = formats.get(&place.topic) else { return Mapped::Unchanged };
         let mut mapped = match format.map(place, record) {
             Mapped::Record(mapped) => mapped,
             other => return other,
@@ -142,18 +145,32 @@ impl<S: ServiceStore> Consumer<S> {
             return Mapped::Unreadable(why);
         }
         let origin = forwarded_from(record);
-        if origin
-            .is_some_and(|origin| self.service.topology().routes.iter().any(|route| route.consumes.topic == origin))
-        {
-            // the inbox knows the original, which is another message
-            mapped.cloud_event = None;
-        }
         let is_unwanted =
             |kind: &str| (origin.is_some() || format.names_type(kind)) && self.belongs_elsewhere(&place.topic, kind);
         if mapped.other_type.is_some() && mapped.kind().is_some_and(is_unwanted) {
-            Mapped::Skipped
-        } else {
-            Mapped::Record(mapped)
+            return Mapped::Skipped;
+        }
+        let is_consumed =
+            |origin: &&str| self.service.topology().routes.iter().any(|route| route.consumes.topic == *origin);
+        if let Some(origin) = origin.filter(is_consumed) {
+            match self.map_original(formats, &RecordOffset { topic: origin.to_owned(), ..place.clone() }, record) {
+                // one handler gets both, so they need one identity
+                Some(original) if original.kind() == mapped.kind() => mapped = original,
+                // the inbox knows the original, which is another message
+                _ => mapped.cloud_event = None,
+            }
+        }
+        Mapped::Record(mapped)
+    }
+
+    /// What a forwarded record has become on its original topic.
+    fn map_original(&self, formats: &Formats, origin: &RecordOffset, record: &RawRecord) -> Option<Box<MappedRecord>> {
+        let mut record = record.clone();
+        record.headers.retain(|(name, _)| !name.eq_ignore_ascii_case(FORWARDED));
+        match self.map(formats, origin, &record) {
+            Mapped::Record(mapped) => Some(mapped),
+            Mapped::Unchanged => Some(Box::new(MappedRecord { record, ..MappedRecord::default() })),
+            Mapped::Skipped | Mapped::Unreadable(_) => None,
         }
     }
 
@@ -164,8 +181,7 @@ impl<S: ServiceStore> Consumer<S> {
         Box::pin(self.report_copied_headers(&deliveries, &formats)).await?;
         let (mut received, mut originals) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for (index, mut delivery) in deliveries.into_iter().enumerate() {
-            let format = formats.get(&delivery.place.topic);
-            received.push(match format.map_or(Mapped::Unchanged, |format| self.map(format, &delivery)) {
+            received.push(match self.map(&formats, &delivery.place, &delivery.record) {
                 Mapped::Unchanged => Received::Record(delivery),
                 Mapped::Skipped => Received::Skipped(delivery.place),
                 Mapped::Unreadable(why) => {

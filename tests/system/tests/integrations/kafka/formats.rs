@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 12] = [
+const TOPICS: [&str; 14] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -41,6 +41,8 @@ const TOPICS: [&str; 12] = [
     "forwarded",
     "earlier-deployment",
     "ambiguous",
+    "branch",
+    "trunk",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -350,6 +352,40 @@ async fn a_relay_writes_the_headers_of_a_format_that_another_process_has_stored(
     relay.stop().await;
 }
 
+async fn first_headers(topic: &str) -> OwnedHeaders {
+    let mut config = ClientConfig::new();
+    config.set("bootstrap.servers", servers::kafka().unwrap()).set("group.id", servers::unique("stream"));
+    let reader: StreamConsumer = config.create().unwrap();
+    let mut partition = TopicPartitionList::new();
+    partition.add_partition_offset(topic, 0, Offset::Beginning).unwrap();
+    reader.assign(&partition).unwrap();
+    reader.recv().await.unwrap().headers().unwrap().detach()
+}
+
+#[derive(Serialize, Deserialize)]
+struct OnTrunk {}
+malote::event!(OnTrunk = "trunk"; key = |_| "o1");
+
+/// A handler also gets the events of its type that are on the service's other topics.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_event_that_reaches_its_handler_from_two_topics_takes_effect_once() {
+    async fn ignore<T: Send>(_: OnTrunk, _: &mut T) -> Outcome {
+        Ok(())
+    }
+    let Some(mail) = Mail::<Sqlite, 12>::open().await else { return };
+    let service =
+        mail.service().on(ignore).topic_format(TOPICS[12], RecordFormat::plain().fixed_type("order.placed.v1"));
+    let running = serve(service).await;
+    publish(&mail.store, [malote::Message::of(&Placed::<13> { n: Some(1) }).unwrap()]).await;
+    mail.calls_until(1).await;
+    let forwarded =
+        FutureRecord::to(TOPICS[12]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[13]).await);
+    mail.producer.send(forwarded, STALL_LIMIT).await.unwrap();
+    mail.send(&[], Some(r#"{"n":2}"#)).await;
+    assert_eq!(mail.calls_until(2).await, [1, 2]);
+    running.stop().await;
+}
+
 /// Kafka Streams gives each output the headers of its input.
 #[tokio::test(flavor = "multi_thread")]
 async fn records_with_the_copied_headers_of_an_event_are_not_taken_for_that_event() {
@@ -358,13 +394,7 @@ async fn records_with_the_copied_headers_of_an_event_are_not_taken_for_that_even
     publish(&mail.store, [malote::Message::of(&Placed::<9> { n: Some(1) }).unwrap()]).await;
     mail.calls_until(1).await;
 
-    let mut config = ClientConfig::new();
-    config.set("bootstrap.servers", servers::kafka().unwrap()).set("group.id", servers::unique("stream"));
-    let reader: StreamConsumer = config.create().unwrap();
-    let mut partition = TopicPartitionList::new();
-    partition.add_partition_offset(TOPICS[9], 0, Offset::Beginning).unwrap();
-    reader.assign(&partition).unwrap();
-    let headers = reader.recv().await.unwrap().headers().unwrap().detach();
+    let headers = first_headers(TOPICS[9]).await;
     // the first is an exact copy, and so a duplicate
     for value in [r#"{"n":1}"#, r#"{"n":2}"#, r#"{"n":3}"#] {
         let record = FutureRecord::to(TOPICS[9]).key("o1").payload(value).headers(headers.clone());
