@@ -4,18 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import jakarta.persistence.Entity;
 import java.math.BigDecimal;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +92,65 @@ class PayloadTest {
     public boolean isPublic() { return isPublic; }
   }
 
+  /** As Lombok generates it for a value class with a forced empty constructor. */
+  public static class Forced {
+    private final long cents = Long.parseLong("0");
+
+    public long getCents() { return cents; }
+  }
+
+  public static class Identified {
+    private final UUID eventId = UUID.randomUUID();
+  }
+
+  public static class Inheriting extends Identified {
+    public String order;
+  }
+
+  public static final class Built {
+    private final String id;
+
+    Built(String id, boolean isFromBuilder) { this.id = id; }
+
+    public String getId() { return id; }
+  }
+
+  public static class Hidden {
+    long cents;
+
+    @Override
+    public boolean equals(Object other) { return other instanceof Hidden; }
+
+    @Override
+    public int hashCode() { return 0; }
+  }
+
+  record Hiding(List<Hidden> list, Set<Hidden> set) {}
+
+  public static class Deriving {
+    private final int version = Integer.parseInt("2");
+    private transient String cache;
+    private String note;
+    private long cents;
+    private long doubled;
+
+    public int getVersion() { return version; }
+
+    @JsonIgnore
+    public String getNote() { return note; }
+
+    public long getCents() { return cents; }
+
+    public void setCents(long cents) {
+      this.cents = cents;
+      doubled = 2 * cents;
+    }
+
+    public long getDoubled() { return doubled; }
+  }
+
+  record Dated(Date at) {}
+
   private final Json json = new Json(List.of());
 
   @ParameterizedTest
@@ -145,6 +207,36 @@ class PayloadTest {
         new Measured(Double.NaN), "value must be of the type number", new Line("\ud800", 1), "lone surrogate",
         new Line(null, 1), "sku is required")
         .forEach((value, message) -> assertThatThrownBy(() -> json.write(value)).hasMessageContaining(message));
+  }
+
+  @Test
+  void aClassThatIsSureToLoseAValueIsRefusedAtTheStart() {
+    Map.of(Forced.class, "the final field cents", Inheriting.class, "the final field eventId", Built.class,
+        "nor a constructor")
+        .forEach(
+            (type, message) -> assertThatThrownBy(() -> json.shape(type), "%s", type).hasMessageContaining(message));
+  }
+
+  @Test
+  void aFieldThatJacksonCannotSetIsRefusedWhateverEqualsSays() {
+    assertThatThrownBy(() -> json.read(json.parse("{\"list\": [{\"cents\": 1999}], \"set\": []}"), Hiding.class))
+        .isInstanceOf(Mismatch.class).hasMessageContaining("Hidden.cents would arrive changed");
+    var hidden = new Hidden();
+    hidden.cents = 1999;
+    for (var value : List.of(hidden, new Hiding(List.of(hidden), Set.of()), new Hiding(List.of(), Set.of(hidden)))) {
+      assertThatThrownBy(() -> json.write(value)).hasMessageContaining("cents would arrive changed");
+    }
+  }
+
+  @Test
+  void constantTransientIgnoredAndDerivedFieldsAndALoadedDateAreAllowed() {
+    var value = new Deriving();
+    value.setCents(5);
+    value.cache = "c";
+    value.note = "n";
+    assertThat(json.read(json.write(value).tree(), Deriving.class).getDoubled()).isEqualTo(10);
+    var loaded = Timestamp.from(Instant.parse("2026-03-01T12:00:00.123456Z"));
+    assertThat(json.read(json.write(new Dated(loaded)).tree(), Dated.class).at()).hasTime(loaded.getTime());
   }
 
   @Test

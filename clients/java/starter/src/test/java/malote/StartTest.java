@@ -9,12 +9,21 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import malote.internal.spring.MaloteAutoConfiguration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
@@ -90,6 +99,35 @@ class StartTest {
     void again(Ping ping) {}
   }
 
+  static class Retrying {
+    @MessageHandler
+    @Retryable
+    void on(Ping ping) {}
+  }
+
+  static class RetryingEffect {
+    @EffectHandler
+    @Retryable
+    void on(Ping ping, String key) {}
+  }
+
+  static class Caching {
+    @MessageHandler
+    @Cacheable("pings")
+    public Ping on(Ping ping) { return null; }
+  }
+
+  @EnableResilientMethods
+  @EnableCaching
+  static class Advising {}
+
+  abstract static class Generic<T> {
+    @MessageHandler
+    void on(T message) {}
+  }
+
+  static class Specific extends Generic<Ping> {}
+
   @Emits(Keyless.class)
   static class Unordered {}
   @Emits(Misspelt.class)
@@ -147,6 +185,34 @@ class StartTest {
     assertFails(runner.withBean(OnPrimary.class).withBean("primary", PlatformTransactionManager.class, WithoutJdbc::new,
         bean -> bean.setPrimary(true)),
         "another transaction manager");
+  }
+
+  @Test
+  void adviceThatWouldRepeatOrSkipWritesIsRefusedOnlyIfItIsEnabled() {
+    var advising = runner.withUserConfiguration(Advising.class).withBean(NoOpCacheManager.class);
+    assertFails(advising.withBean(Retrying.class), "is @Retryable, so the writes of its failed attempts");
+    assertFails(advising.withBean(Caching.class), "is @Cacheable");
+    List.of(runner.withBean(Retrying.class), advising.withBean(RetryingEffect.class))
+        .forEach(start -> start.run(context -> assertThat(context).hasNotFailed()));
+  }
+
+  @Test
+  void aGenericBaseClassHandlesItsSubclasssType() {
+    runner.withBean(Specific.class)
+        .run(context -> assertThat(context.getBean(Malote.class).declaration()).contains("ping.v1"));
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void aRoutingDataSourceWithoutAnInterceptorGetsAWarning(CapturedOutput log) {
+    var router = new IsolationLevelDataSourceRouter();
+    router.setTargetDataSources(Map.of());
+    router.afterPropertiesSet();
+    var routing = runner.withPropertyValues("malote.transaction-manager=routing").withBean(Fine.class)
+        .withBean("routing", PlatformTransactionManager.class, () -> new DataSourceTransactionManager(router));
+    routing.withBean(MessageInterceptor.class, () -> (message, invocation) -> invocation.proceed())
+        .run(context -> assertThat(log).doesNotContain("no MessageInterceptor"));
+    routing.run(context -> assertThat(log).contains("a routing DataSource, but no MessageInterceptor"));
   }
 
   @Test

@@ -30,6 +30,7 @@ import malote.Functions.Action;
 import malote.Malote;
 import malote.Message;
 import malote.MessageHandler;
+import malote.MessageInterceptor;
 import malote.Refuse;
 import malote.Saga;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +160,11 @@ class Shop {
   }
 
   final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+
+  static volatile MessageInterceptor interceptor = (message, invocation) -> invocation.proceed();
+
+  @Bean
+  MessageInterceptor interceptor() { return (message, invocation) -> interceptor.around(message, invocation); }
 
   @Bean
   Tracer tracer() {

@@ -2,9 +2,11 @@ package malote.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.tracing.Tracer;
+import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,12 +15,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import malote.Bytes;
 import malote.Databases;
 import malote.Functions.Action;
 import malote.Malote;
+import malote.MessageInterceptor;
 import malote.Reply;
 import malote.Saga;
 import malote.SagaStatus;
@@ -29,6 +33,8 @@ import malote.shop.Shop.Cart;
 import malote.shop.Shop.Noted;
 import malote.shop.Shop.Reserve;
 import malote.test.MaloteTest;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -37,12 +43,14 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Transactions and sagas in an application with JPA. Its sidecar needs only the data source. */
@@ -175,6 +183,62 @@ class ShopTest {
   }
 
   @Test
+  void aSwallowedFailureOfAnApplicationEventFailsTheCommit() {
+    assertThatThrownBy(() -> commit(() -> {
+      accounts.save(Account.of(id));
+      assertThatThrownBy(() -> events.publishEvent(new Noted(null)));
+    })).hasMessageContaining("could not be published");
+    assertThat(accounts.existsById(id)).isFalse();
+  }
+
+  @Test
+  void anInterceptorRunsBeforeTheTransactionOfAHandlerAnEffectAndAStep() throws Exception {
+    var seen = new CopyOnWriteArrayList<>();
+    Shop.Handlers.work = key -> {};
+    intercept((message, invocation) -> {
+      if (!TransactionSynchronizationManager.isActualTransactionActive()) seen.add(message);
+      invocation.proceed();
+    });
+    MaloteTest.deliver(malote, new Asked(id));
+    MaloteTest.deliver(malote, new Shop.Called(id));
+    MaloteTest.deliver(malote, edit, "label", cart(), Map.of());
+    assertThat(seen).containsSubsequence(new Asked(id), new Shop.Called(id), cart());
+  }
+
+  @Test
+  void anInterceptorCannotChangeTheHandlersOutcome() throws Exception {
+    intercept((message, invocation) -> {});
+    assertThatThrownBy(() -> deliver(key -> {})).hasMessageContaining("did not call proceed");
+    intercept((message, invocation) -> catchThrowable(invocation::proceed));
+    assertThatThrownBy(() -> deliver(ShopTest::failChecked)).isInstanceOf(IOException.class);
+    intercept((message,
+        invocation) -> commit(() -> assertThatThrownBy(invocation::proceed).hasMessageContaining("of its own")));
+    assertThatThrownBy(() -> deliver(key -> {})).hasMessageContaining("did not call proceed");
+    intercept((message, invocation) -> {
+      invocation.proceed();
+      invocation.proceed();
+    });
+    assertThat(deliver(key -> malote.publish(new Noted(key)))).containsExactly(new Noted(id));
+  }
+
+  @Test
+  void awaitReturnsTheConnectionThatOpenInViewHolds(@Autowired EntityManagerFactory factory) throws Exception {
+    var entities = factory.createEntityManager();
+    TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(entities));
+    try (entities) {
+      var connection = entities.unwrap(SessionImplementor.class).getJdbcCoordinator().getLogicalConnection();
+      commit(() -> older.start(cart()));
+      assertThat(connection.isPhysicallyConnected()).isTrue();
+      older.await(id, LIMIT);
+      assertThat(connection.isPhysicallyConnected()).isFalse();
+      commit(() -> accounts.save(Account.of(id)));
+    } finally {
+      TransactionSynchronizationManager.unbindResource(factory);
+    }
+    assertThat(accounts.existsById(id)).isTrue();
+  }
+
+  @Test
   void anEntitysRowIsLockedBeforeItsEventIsWritten() {
     accounts.save(Account.of(id));
     commit(() -> {
@@ -297,6 +361,18 @@ class ShopTest {
     assertThatThrownBy(() -> MaloteTest.deliver(malote, edit, "rekey", cart(), Map.of()))
         .hasMessageContaining("changed the saga's key");
   }
+
+  /** Only on this thread, because the sidecar delivers the messages of other tests. */
+  private static void intercept(MessageInterceptor interceptor) {
+    var test = Thread.currentThread();
+    Shop.interceptor = (message, invocation) -> {
+      if (Thread.currentThread() == test) interceptor.around(message, invocation);
+      else invocation.proceed();
+    };
+  }
+
+  @AfterEach
+  void removeInterceptor() { Shop.interceptor = (message, invocation) -> invocation.proceed(); }
 
   private Cart cart(String... skus) { return new Cart(id, List.of(skus), Map.of(), null); }
 

@@ -1,11 +1,13 @@
 package malote.internal.payload;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +19,31 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.JsonNode;
 
-/** Compares a value with the one that was read back. Arrays and many classes have no useful {@code equals}. */
+/** Compares a value with the one that was read back. A class's {@code equals} may be missing, or leave fields out. */
 final class Equality {
-  private Equality() {}
+  private final Map<Class<?>, Set<String>> ignoredByBean;
+  /** A bean may refer to its parent. */
+  private final Set<Object> comparing = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  static void require(Object sent, Object read, String path) {
-    if (Objects.deepEquals(sent, read) || sent instanceof JsonNode) return;
+  /** Only the {@code equals} of a class that is no bean is trusted. */
+  Equality(Map<Class<?>, Set<String>> ignoredByBean) {
+    this.ignoredByBean = ignoredByBean;
+  }
+
+  static boolean holds(Object sent, Object read) {
+    try {
+      new Equality(Map.of()).require(sent, read, "");
+      return true;
+    } catch (Mismatch mismatch) {
+      return false;
+    }
+  }
+
+  void require(Object sent, Object read, String path) {
+    if (sent == read || sent instanceof JsonNode || !mayHoldBean(sent) && Objects.deepEquals(sent, read)) return;
+    // a Date that was loaded from a database is a Timestamp, which equals no Date
+    if (sent instanceof Date a && read instanceof Date b && b.getClass() == Date.class && a.getTime() == b.getTime())
+      return;
     if (sent instanceof Number a && read instanceof Number b && Double.isFinite(a.doubleValue())
         && new BigDecimal(a.toString()).compareTo(new BigDecimal(b.toString())) == 0) {
       return;
@@ -32,25 +53,44 @@ final class Equality {
     } else if (sent instanceof Map<?, ?> a && read instanceof Map<?, ?> b && a.keySet().equals(b.keySet())) {
       a.forEach((key, value) -> require(value, b.get(key), path + "[]"));
     } else if (sent instanceof Set<?> a && read instanceof Set<?> b && a.size() == b.size()) {
+      var equal = new HashMap<Object, Object>();
+      b.forEach(item -> equal.put(item, item));
       var unpaired = new LinkedList<Object>(b);
-      unpaired.removeAll(a);
-      a.stream().filter(item -> !b.contains(item)).forEach(item -> pair(item, unpaired, path + "[]"));
+      unpaired.removeIf(a::contains);
+      for (var item : a) {
+        if (equal.containsKey(item)) require(item, equal.get(item), path + "[]");
+        else pair(item, unpaired, path + "[]");
+      }
     } else if (items(sent) != null && items(read) != null && items(sent).size() == items(read).size()) {
       var others = items(read).iterator();
       items(sent).forEach(item -> require(item, others.next(), path + "[]"));
     } else if (!isPlatform(sent) && read != null && sent.getClass() == read.getClass()) {
-      ReflectionUtils.doWithFields(sent.getClass(), field -> {
-        ReflectionUtils.makeAccessible(field);
-        require(field.get(sent), field.get(read), path.isEmpty() ? field.getName() : path + "." + field.getName());
-      }, field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !field.getName().contains("$")
-          && !field.isAnnotationPresent(JsonIgnore.class) && !field.getDeclaringClass().getName().startsWith("java."));
+      requireFields(sent, read, path);
     } else if (!(sent == null && Optional.empty().equals(read))) {
       throw changed(sent, path);
     }
   }
 
+  private void requireFields(Object sent, Object read, String path) {
+    if (!comparing.add(sent)) return;
+    try {
+      for (var field : UnsetFields.stateOf(sent.getClass())) {
+        if (ignoredByBean.getOrDefault(sent.getClass(), Set.of()).contains(field.getName())) continue;
+        require(ReflectionUtils.getField(field, sent), ReflectionUtils.getField(field, read),
+            path.isEmpty() ? field.getName() : path + "." + field.getName());
+      }
+    } finally {
+      comparing.remove(sent);
+    }
+  }
+
+  private boolean mayHoldBean(Object value) {
+    return value instanceof Optional || value instanceof Map || value instanceof Collection || value instanceof Object[]
+        || value != null && ignoredByBean.containsKey(value.getClass());
+  }
+
   /** Removes the element that was read back for one whose class may lack {@code equals}. */
-  private static void pair(Object sent, List<Object> unpaired, String path) {
+  private void pair(Object sent, List<Object> unpaired, String path) {
     var last = changed(sent, path);
     for (var others = unpaired.iterator(); others.hasNext();) {
       try {

@@ -33,6 +33,7 @@ public final class Json {
   /** A value as text, and as the tree that its consumers read. */
   public record Written(String text, JsonNode tree) {}
 
+  private final UnsetFields unsetFields = new UnsetFields();
   private final JsonMapper mapper;
   private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
 
@@ -46,7 +47,8 @@ public final class Json {
         .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
         .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
     // in its order, so that a set of objects without `equals` is compared in linear time
-    builder.addModule(new SimpleModule("malote").addAbstractTypeMapping(Set.class, LinkedHashSet.class));
+    builder.addModule(new SimpleModule("malote").addAbstractTypeMapping(Set.class, LinkedHashSet.class)
+        .setDeserializerModifier(unsetFields));
     if (HAS_KOTLIN_MODULE) {
       var module = ClassUtils.resolveClassName(KOTLIN_MODULE, Json.class.getClassLoader());
       builder.addModule((JacksonModule) BeanUtils.instantiateClass(module));
@@ -88,6 +90,7 @@ public final class Json {
     try {
       return mapper.treeToValue(shape(type).check(data, ""), type);
     } catch (JacksonException error) {
+      if (error.getCause() instanceof Mismatch mismatch) throw mismatch;
       // its message quotes the value, and its path the keys of maps
       var path = error.getPath().stream().filter(step -> !(step.from() instanceof Map))
           .map(step -> step.getPropertyName() == null ? "" + step.getIndex() : step.getPropertyName());
@@ -105,7 +108,7 @@ public final class Json {
       // Java reads a lone surrogate back, but UTF-8 cannot hold it
       if (!UTF_8.newEncoder().canEncode(text)) throw new Mismatch("", "has a lone surrogate");
       var tree = parse(text);
-      Equality.require(value, read(tree, value.getClass()), "");
+      new Equality(unsetFields.beans()).require(value, read(tree, value.getClass()), "");
       return new Written(text, tree);
     } catch (Mismatch mismatch) {
       throw new Failure("InvalidPayload", "cannot send %s: %s", name, mismatch.getMessage());

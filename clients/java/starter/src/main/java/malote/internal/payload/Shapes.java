@@ -2,20 +2,24 @@ package malote.internal.payload;
 
 import static malote.internal.Failure.require;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Array;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +32,11 @@ import kotlin.reflect.full.KClasses;
 import malote.Bytes;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.BeanUtils;
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyName;
@@ -96,6 +103,7 @@ final class Shapes {
     var config = mapper.deserializationConfig();
     var introspector = config.classIntrospectorInstance().forOperation(config);
     var description = introspector.introspectForDeserialization(type, introspector.introspectClassAnnotations(type));
+    requireRestorable(shape.type, description, UnsetFields.of(config, description).values());
     for (var property : description.findProperties()) {
       if (!property.couldDeserialize()) continue;
       var annotations = annotations(property);
@@ -114,6 +122,30 @@ final class Shapes {
       shape.fields.put(property.getName(),
           new Shape.Field(property.getName(), content, isNullable, inKotlin != null && inKotlin.hasDefault, aliases));
     }
+  }
+
+  /** Refuses the classes that are sure to lose values. {@link UnsetFields} finds the others when they do. */
+  private static void requireRestorable(Class<?> type, BeanDescription description, Collection<Field> unset) {
+    if (unset.isEmpty() || description.findProperties().stream().anyMatch(it -> it.hasConstructorParameter())) return;
+    var empty = description.findDefaultConstructor();
+    require(empty != null || hasOwnCreator(type), "Jackson cannot create %s, because it uses neither a builder nor a "
+        + "constructor that is not public; use a record, or a @JsonCreator", type.getName());
+    if (empty == null) return;
+    for (var field : unset) {
+      if (!Modifier.isFinal(field.getModifiers())) continue;
+      var first = ReflectionUtils.getField(field, BeanUtils.instantiateClass(empty.getAnnotated()));
+      var second = ReflectionUtils.getField(field, BeanUtils.instantiateClass(empty.getAnnotated()));
+      // a constant needs no restoring, and a getter may fill a collection
+      var isBlank = first == null || first.equals(Array.get(Array.newInstance(field.getType(), 1), 0));
+      require(!isBlank && (Equality.holds(first, second) || !BeanUtils.isSimpleValueType(field.getType())),
+          "Jackson cannot set the final field %s of %s, so it would arrive changed; " + UnsetFields.REMEDY,
+          field.getName(), type.getName());
+    }
+  }
+
+  private static boolean hasOwnCreator(Class<?> type) {
+    return Stream.concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
+        .anyMatch(it -> it.isAnnotationPresent(JsonCreator.class)) || type.getConstructors().length > 0;
   }
 
   private static boolean holdsNull(JavaType type) {

@@ -65,7 +65,7 @@ public final class BoundFunction {
 
   Handler handler() {
     return new Handler(message, function.isEffect() ? Handler.Kind.SAGA_EFFECT : Handler.Kind.TRANSACTIONAL, null,
-        this::prepare);
+        isEmpty() ? null : this::input, this::prepare);
   }
 
   void declare(Declaration types) {
@@ -94,25 +94,34 @@ public final class BoundFunction {
     return schema.containsKey("$defs") ? Map.of() : schema;
   }
 
-  private Callable<?> prepare(Delivery delivery) {
-    if (isEmpty()) return None::new;
-    Object input;
-    Object extra = null;
+  private Object input(Delivery delivery) {
+    var data = delivery.data().deepCopy();
+    if (data instanceof ObjectNode members) {
+      defaults.forEach((name, value) -> members.set(name, members.hasNonNull(name) ? members.get(name) : value));
+    }
+    return read(data, function.input());
+  }
+
+  /** The function's second argument, or null. */
+  private Object extra(JsonNode data) {
+    if (function.role() != Role.END)
+      return function.element() == null ? null : read(data.path(ELEMENT), function.element());
+    var status = SagaStatus.valueOf(data.path("malote_status").asString().toUpperCase(Locale.ROOT));
+    return new Ending(status, data.path("malote_reason").stringValue(null));
+  }
+
+  private Object read(JsonNode data, Class<?> type) {
     try {
-      var data = delivery.data().deepCopy();
-      if (data instanceof ObjectNode members) {
-        defaults.forEach((name, value) -> members.set(name, members.hasNonNull(name) ? members.get(name) : value));
-      }
-      input = json.read(data, function.input());
-      if (function.element() != null) extra = json.read(data.path(ELEMENT), function.element());
-      if (function.role() == Role.END) {
-        var status = SagaStatus.valueOf(data.path("malote_status").asString().toUpperCase(Locale.ROOT));
-        extra = new Ending(status, data.path("malote_reason").stringValue(null));
-      }
+      return json.read(data, type);
     } catch (Mismatch mismatch) {
       throw new Reject("invalid payload: " + mismatch.getMessage());
     }
-    var argument = extra;
+  }
+
+  private Callable<?> prepare(Delivery delivery) {
+    if (isEmpty()) return None::new;
+    var input = input(delivery);
+    var argument = extra(delivery.data());
     // nothing reads the state after the end, so no change can be lost
     if (function.role() == Role.END) return () -> function.body().run(input, argument, null);
     return () -> call(input, argument, delivery.key());

@@ -23,6 +23,7 @@ import malote.internal.payload.MessageType;
 import malote.internal.payload.Shape.Mismatch;
 import malote.internal.service.Service;
 import malote.internal.service.Transactions.Call;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.JsonNode;
@@ -109,6 +110,19 @@ public final class Instances<S> implements Saga<S> {
       throw new Failure("WrongTransaction",
           "await cannot run in a transaction, whose start would not have committed; wait after it, or use read");
     }
+    var holdsConnection = !service.transactions().releaseIdleConnection();
+    try {
+      return poll(key, limit, step);
+    } catch (CannotGetJdbcConnectionException error) {
+      if (!holdsConnection) throw error;
+      var failure = new Failure("PoolExhausted",
+          "await found no free connection while open-in-view holds this request's; set spring.jpa.open-in-view=false");
+      failure.initCause(error);
+      throw failure;
+    }
+  }
+
+  private Optional<SagaInstance<S>> poll(Object key, Duration limit, String step) throws InterruptedException {
     var began = System.nanoTime();
     for (var pause = FIRST_PAUSE_MILLIS;; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
       var left = limit.minusNanos(System.nanoTime() - began).toMillis();

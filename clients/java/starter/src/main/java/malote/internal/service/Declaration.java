@@ -75,6 +75,8 @@ public final class Declaration {
     ofVersions.put(List.of(handler.message().type(), "" + version), handler);
   }
 
+  public boolean hasHandlers() { return !handlers.isEmpty(); }
+
   /** Null for a type without a handler. */
   public Handler handler(Metadata message) {
     var version = message.attributes().getOrDefault("malotesagaversion", "");

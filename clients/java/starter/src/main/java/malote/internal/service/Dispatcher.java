@@ -30,10 +30,15 @@ public final class Dispatcher {
       throw new Failure("NoHandler", "%s has no handler for %s", service.name(), delivery.metadata().type());
     Delivery.CURRENT.set(delivery);
     try {
-      return service.traces().within(delivery, () -> deliver(delivery, handler));
+      return service.traces().within(delivery, () -> intercept(delivery, handler));
     } finally {
       Delivery.CURRENT.remove();
     }
+  }
+
+  private boolean intercept(Delivery delivery, Handler handler) throws Exception {
+    if (service.interceptors().isEmpty() || handler.input() == null) return deliver(delivery, handler);
+    return Interception.run(service.interceptors(), handler.input().apply(delivery), () -> deliver(delivery, handler));
   }
 
   private boolean deliver(Delivery delivery, Handler handler) throws Exception {

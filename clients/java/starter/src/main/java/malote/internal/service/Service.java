@@ -5,12 +5,14 @@ import static malote.internal.Failure.require;
 
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import malote.Malote;
+import malote.MessageInterceptor;
 import malote.Metadata;
 import malote.Reply;
 import malote.SagaBuilder;
@@ -34,6 +36,7 @@ public final class Service implements Malote {
   private final Versions sagas = new Versions();
   private volatile String text;
   private volatile Transactions transactions;
+  private volatile List<MessageInterceptor> interceptors = List.of();
   private volatile boolean hasStarted;
 
   public Service(String name, Json json, Traces traces) {
@@ -52,6 +55,10 @@ public final class Service implements Malote {
   public Versions sagas() { return sagas; }
 
   Traces traces() { return traces; }
+
+  List<MessageInterceptor> interceptors() { return interceptors; }
+
+  public void intercept(List<MessageInterceptor> all) { interceptors = all; }
 
   /** Ends the registration. The transactions come last, so that the beans behind their manager can depend on this one. */
   public void declare(Transactions database) {

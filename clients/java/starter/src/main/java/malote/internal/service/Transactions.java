@@ -2,6 +2,8 @@ package malote.internal.service;
 
 import static malote.internal.Failure.require;
 
+import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -10,6 +12,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import malote.NotFound;
 import malote.internal.Failure;
+import malote.internal.sidecar.Pool;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -18,6 +21,7 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
@@ -43,6 +47,10 @@ public final class Transactions {
     private final TransactionStatus status;
     private Call closing;
     private boolean hasEnded;
+    private final List<Object> savepoints = new ArrayList<>();
+    /** It prevents the commit, unless one of the savepoints that precede it is restored. */
+    private RuntimeException failure;
+    private int savepointsBeforeFailure;
 
     Mark(TransactionStatus status) { this.status = status; }
 
@@ -53,6 +61,14 @@ public final class Transactions {
 
     @Override
     public void afterCommit() { hasEnded = true; }
+
+    @Override
+    public void savepoint(Object savepoint) { savepoints.add(savepoint); }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+      if (savepoints.subList(0, savepointsBeforeFailure).contains(savepoint)) failure = null;
+    }
   }
 
   /** It is no bean, because Spring Boot would add that to every manager. */
@@ -69,15 +85,25 @@ public final class Transactions {
     @Override
     public void beforeCommit(TransactionExecution transaction) {
       var mark = transaction.isNewTransaction() ? current() : null;
-      if (mark == null || mark.closing == null) return;
-      if (mark == ofHandler.get()) mark.status.flush();
-      query(mark.closing);
+      if (mark == null) return;
+      if (mark.failure != null) throw rolledBack("an application event could not be published", mark.failure);
+      if (mark.closing == null) return;
+      try {
+        if (mark == ofHandler.get()) mark.status.flush();
+        query(withoutTimeout, mark.closing);
+      } catch (TransactionException error) {
+        // Spring would not roll back after this class, and restoring auto-commit would commit
+        throw rolledBack("its last statement failed", error);
+      }
     }
   }
 
   private final PlatformTransactionManager manager;
   private final JdbcTemplate jdbc;
+  /** Spring checks a transaction's timeout only at a statement, so one that has just expired commits. */
+  private final JdbcTemplate withoutTimeout;
   private final boolean hasOrm;
+  private final boolean isRouting;
   private final ThreadLocal<Mark> ofHandler = new ThreadLocal<>();
   private final Set<String> functions = ConcurrentHashMap.newKeySet();
   private volatile boolean discards;
@@ -90,9 +116,16 @@ public final class Transactions {
         manager.getClass().getName());
     this.manager = manager;
     jdbc = new JdbcTemplate((DataSource) source);
+    withoutTimeout = new JdbcTemplate((DataSource) source) {
+      @Override
+      protected void applyStatementSettings(Statement statement) {}
+    };
+    isRouting = new Pool((DataSource) source).isRouting();
     hasOrm = !(manager instanceof DataSourceTransactionManager);
     ((ConfigurableTransactionManager) manager).addListener(new Marker());
   }
+
+  public boolean isRouting() { return isRouting; }
 
   public PlatformTransactionManager manager() { return manager; }
 
@@ -120,15 +153,28 @@ public final class Transactions {
     }
     if (hasOrm) lockRows(mark);
     if (discards) return null;
-    if (mark.closing == null) mark.closing = PROBE;
+    if (mark.closing == null) {
+      if (isRouting) requireRelay();
+      mark.closing = PROBE;
+    }
     return query(call);
   }
 
+  /** Makes the caller's transaction fail at its commit, because the caller may never see this error. */
+  public void preventCommit(RuntimeException error) {
+    var mark = current();
+    if (mark == null || mark.status.isReadOnly() || mark.failure != null) return;
+    mark.failure = error;
+    mark.savepointsBeforeFailure = mark.savepoints.size();
+  }
+
   /** Uses the caller's transaction if there is one. */
-  public String query(Call call) {
+  public String query(Call call) { return query(jdbc, call); }
+
+  private String query(JdbcTemplate template, Call call) {
     if (discards) throw new Failure("NoPostgreSQL", "only a test on PostgreSQL can deliver a message or read a saga");
     try {
-      return jdbc.query("SELECT " + call.sql(), statement -> {
+      return template.query("SELECT " + call.sql(), statement -> {
         for (int i = 0; i < call.arguments().length; i++) statement.setString(i + 1, call.arguments()[i]);
       }, rows -> rows.next() ? rows.getString(1) : null);
     } catch (DataAccessException error) {
@@ -139,6 +185,11 @@ public final class Transactions {
       if (!"P0002".equals(Failures.sqlState(error))) throw error;
       throw new NotFound(error.getMostSpecificCause().getMessage().lines().findFirst().orElse(""));
     }
+  }
+
+  /** Lets a thread wait without the connection that open-in-view holds. Returns false if it may still hold one. */
+  public boolean releaseIdleConnection() {
+    return !hasOrm || OpenInView.release();
   }
 
   /** Whether the schema has a function that earlier releases lack. */
@@ -209,6 +260,25 @@ public final class Transactions {
       clearEntities();
       jdbc.execute((isHandled ? "" : "ROLLBACK TO malote_delivery; ") + "RELEASE malote_delivery");
     }
+  }
+
+  /** A router may have chosen a database that was only migrated. A restricted role cannot tell. */
+  private void requireRelay() {
+    var mayRead =
+        "has_table_privilege('malote.relay', 'SELECT') AND has_table_privilege('malote.declaration', 'SELECT')";
+    var hasRun = "EXISTS (SELECT FROM malote.relay) OR EXISTS (SELECT FROM malote.declaration)";
+    if (holds(mayRead) && !holds(hasRun)) {
+      throw new Failure("NoRelay", "the routing DataSource has chosen a database on which no sidecar or relay has run, "
+          + "so nothing would be delivered; run `malote relay run` for that database");
+    }
+  }
+
+  private boolean holds(String condition) { return "true".equals(query(new Call("(" + condition + ")::text"))); }
+
+  private static Failure rolledBack(String why, RuntimeException cause) {
+    var failure = new Failure("RolledBack", "the transaction is rolled back, because %s", why);
+    failure.initCause(cause);
+    return failure;
   }
 
   private static Failure rollbackOnly() {

@@ -55,6 +55,8 @@ public final class Pool {
         : DEFAULT_SIZE;
   }
 
+  public boolean isRouting() { return isRouting; }
+
   boolean isEmbedded() {
     return source instanceof EmbeddedDatabase
         || String.valueOf(setting("jdbcUrl", "url")).matches("(?s)jdbc:(h2|hsqldb|derby|sqlite):.*");

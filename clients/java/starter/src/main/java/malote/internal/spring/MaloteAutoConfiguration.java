@@ -5,6 +5,7 @@ import static malote.internal.Failure.require;
 import io.micrometer.tracing.Tracer;
 import malote.Malote;
 import malote.Message;
+import malote.MessageInterceptor;
 import malote.internal.payload.Json;
 import malote.internal.service.MicrometerTraces;
 import malote.internal.service.Service;
@@ -34,6 +35,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.JacksonModule;
 
@@ -73,7 +75,10 @@ public class MaloteAutoConfiguration {
       ConfigurableListableBeanFactory beans) {
     return () -> {
       new Scanner(own.service(), transactions.manager(), beans).scan();
+      var interceptors = beans.getBeanProvider(MessageInterceptor.class).orderedStream().toList();
+      own.service().intercept(interceptors);
       own.service().declare(transactions);
+      if (interceptors.isEmpty() && own.service().types().hasHandlers()) Tenancy.warnIfUsed(transactions);
     };
   }
 
@@ -92,20 +97,28 @@ public class MaloteAutoConfiguration {
   }
 
   @Bean
-  static ApplicationEvents maloteApplicationEvents(ObjectProvider<Malote> malote) {
-    return new ApplicationEvents(malote);
+  static ApplicationEvents maloteApplicationEvents(ObjectProvider<Malote> malote,
+      ObjectProvider<Transactions> transactions) {
+    return new ApplicationEvents(malote, transactions);
   }
 
   /** Publishes each application event that is a {@link Message}, in its publisher's transaction. */
   record ApplicationEvents(
-      ObjectProvider<Malote> malote) implements ApplicationListener<ApplicationEvent>, Ordered {
+      ObjectProvider<Malote> malote,
+      ObjectProvider<Transactions> transactions) implements ApplicationListener<ApplicationEvent>, Ordered {
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
       var payload = event instanceof PayloadApplicationEvent<?> wrapper ? wrapper.getPayload() : event;
       // A handler may pass its own message on to local listeners. For a subclass of a message, publish fails.
       if (payload == Scanner.HANDLED.get() || AnnotationUtils.findAnnotation(payload.getClass(), Message.class) == null)
         return;
-      malote.getObject().publish(payload);
+      try {
+        malote.getObject().publish(payload);
+      } catch (RuntimeException error) {
+        // a multicaster's error handler may only log it
+        if (TransactionSynchronizationManager.isSynchronizationActive()) transactions.getObject().preventCommit(error);
+        throw error;
+      }
     }
 
     @Override

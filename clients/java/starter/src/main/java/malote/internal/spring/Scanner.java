@@ -34,6 +34,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Component;
@@ -91,11 +92,12 @@ record Scanner(Service service, Object ownManager, ConfigurableListableBeanFacto
     require(!AnnotatedElementUtils.hasAnnotation(method, EventListener.class),
         "%s is also an event listener, so it would run twice; remove that annotation", name);
     requireOwnThread(name, type, method);
+    if (effect == null) Advice.requireHarmless(name, bean, type, method);
     require(effect == null ? method.getParameterCount() == 1
         : method.getParameterCount() == 2 && method.getParameterTypes()[1] == String.class,
         "%s must take one message%s; Malote.received() has its attributes", name,
         effect == null ? "" : " and a String for its idempotency key");
-    var message = MessageType.ofEither(method.getParameterTypes()[0]);
+    var message = MessageType.ofEither(ResolvableType.forMethodParameter(method, 0, type).toClass());
     var events = new ArrayList<>(List.of(effect == null ? plain.emits() : effect.emits()));
     if (message.replies() == null) events.addAll(returnedEvents(name, method, effect != null));
     var emitted =
@@ -117,8 +119,9 @@ record Scanner(Service service, Object ownManager, ConfigurableListableBeanFacto
       return result instanceof Runnable recording ? Executors.callable(recording) : () -> result;
     };
     var kind = effect == null ? Handler.Kind.TRANSACTIONAL : Handler.Kind.EFFECT;
-    service.types()
-        .subscribe(new Handler(message, kind, transactionOf(name, type, method, effect != null), preparation), options);
+    var transaction = transactionOf(name, type, method, effect != null);
+    service.types().subscribe(new Handler(message, kind, transaction, delivery -> read(delivery, message), preparation),
+        options);
   }
 
   /** The transaction of another thread would commit apart from the inbox row. */
