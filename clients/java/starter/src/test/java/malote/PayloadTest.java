@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -133,6 +134,16 @@ class PayloadTest {
     private String note;
     private long cents;
     private long doubled;
+    private int hash;
+
+    @Override
+    public boolean equals(Object other) { return other instanceof Deriving that && cents == that.cents; }
+
+    @Override
+    public int hashCode() {
+      if (hash == 0) hash = Long.hashCode(cents);
+      return hash;
+    }
 
     public int getVersion() { return version; }
 
@@ -147,6 +158,16 @@ class PayloadTest {
     }
 
     public long getDoubled() { return doubled; }
+  }
+
+  @JsonIgnoreProperties(value = "version", allowGetters = true)
+  public static class Versioned {
+    private final int version = Integer.parseInt("2");
+    private final BigDecimal rate = new BigDecimal("1.50");
+
+    public int getVersion() { return version; }
+
+    public BigDecimal getRate() { return rate; }
   }
 
   record Dated(Date at) {}
@@ -201,7 +222,7 @@ class PayloadTest {
     var flagged = new Flagged();
     flagged.isPublic = true;
     var zoned = new Zoned(Instant.EPOCH.atZone(ZoneId.of("America/Sao_Paulo")));
-    Map.of(flagged, "isPublic would arrive changed", new Holder(new Line("a", 1)), "value would arrive changed", zoned,
+    Map.of(flagged, "public would arrive changed", new Holder(new Line("a", 1)), "value would arrive changed", zoned,
         "use OffsetDateTime",
         new Slots(Set.of(zoned)), "slots[].at would arrive changed",
         new Measured(Double.NaN), "value must be of the type number", new Line("\ud800", 1), "lone surrogate",
@@ -221,6 +242,8 @@ class PayloadTest {
   void aFieldThatJacksonCannotSetIsRefusedWhateverEqualsSays() {
     assertThatThrownBy(() -> json.read(json.parse("{\"list\": [{\"cents\": 1999}], \"set\": []}"), Hiding.class))
         .isInstanceOf(Mismatch.class).hasMessageContaining("Hidden.cents would arrive changed");
+    assertThatThrownBy(() -> json.read(json.parse("{\"public\": true}"), Flagged.class))
+        .hasMessageContaining("Flagged.public");
     var hidden = new Hidden();
     hidden.cents = 1999;
     for (var value : List.of(hidden, new Hiding(List.of(hidden), Set.of()), new Hiding(List.of(), Set.of(hidden)))) {
@@ -234,7 +257,9 @@ class PayloadTest {
     value.setCents(5);
     value.cache = "c";
     value.note = "n";
+    assertThat(value.hashCode()).isEqualTo(5);
     assertThat(json.read(json.write(value).tree(), Deriving.class).getDoubled()).isEqualTo(10);
+    assertThat(json.read(json.parse("{\"version\": 1, \"rate\": \"1.5\"}"), Versioned.class).getVersion()).isEqualTo(2);
     var loaded = Timestamp.from(Instant.parse("2026-03-01T12:00:00.123456Z"));
     assertThat(json.read(json.write(new Dated(loaded)).tree(), Dated.class).at()).hasTime(loaded.getTime());
   }

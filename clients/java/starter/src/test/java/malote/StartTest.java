@@ -16,6 +16,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.support.GenericApplicationContext;
@@ -26,6 +27,7 @@ import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
@@ -105,20 +107,35 @@ class StartTest {
     void on(Ping ping) {}
   }
 
+  static class RollingBack {
+    @MessageHandler
+    @Retryable
+    @Transactional("own")
+    void on(Ping ping) {}
+  }
+
+  static class RetryingChecked {
+    @MessageHandler
+    @Retryable
+    @Transactional("own")
+    void on(Ping ping) throws Exception {}
+  }
+
   static class RetryingEffect {
     @EffectHandler
     @Retryable
     void on(Ping ping, String key) {}
   }
 
-  static class Caching {
+  static class Cached {
     @MessageHandler
-    @Cacheable("pings")
+    @Caching(cacheable = @Cacheable("pings"))
     public Ping on(Ping ping) { return null; }
   }
 
   @EnableResilientMethods
   @EnableCaching
+  @EnableTransactionManagement
   static class Advising {}
 
   abstract static class Generic<T> {
@@ -191,8 +208,10 @@ class StartTest {
   void adviceThatWouldRepeatOrSkipWritesIsRefusedOnlyIfItIsEnabled() {
     var advising = runner.withUserConfiguration(Advising.class).withBean(NoOpCacheManager.class);
     assertFails(advising.withBean(Retrying.class), "is @Retryable, so the writes of its failed attempts");
-    assertFails(advising.withBean(Caching.class), "is @Cacheable");
-    List.of(runner.withBean(Retrying.class), advising.withBean(RetryingEffect.class))
+    assertFails(advising.withBean(RetryingChecked.class), "is @Retryable");
+    assertFails(advising.withBean(Cached.class), "is @Cacheable");
+    List.of(runner.withBean(Retrying.class), advising.withBean(RetryingEffect.class),
+        advising.withBean(RollingBack.class))
         .forEach(start -> start.run(context -> assertThat(context).hasNotFailed()));
   }
 

@@ -229,6 +229,10 @@ class ShopTest {
       var connection = entities.unwrap(SessionImplementor.class).getJdbcCoordinator().getLogicalConnection();
       commit(() -> older.start(cart()));
       assertThat(connection.isPhysicallyConnected()).isTrue();
+      try (var rows = entities.createNativeQuery("SELECT generate_series(1, 2)").getResultStream()) {
+        older.await(id, LIMIT);
+        assertThat(rows.count()).isEqualTo(2);
+      }
       older.await(id, LIMIT);
       assertThat(connection.isPhysicallyConnected()).isFalse();
       commit(() -> accounts.save(Account.of(id)));

@@ -21,13 +21,13 @@ import tools.jackson.databind.JsonNode;
 
 /** Compares a value with the one that was read back. A class's {@code equals} may be missing, or leave fields out. */
 final class Equality {
-  private final Map<Class<?>, Set<String>> ignoredByBean;
+  private final Map<Class<?>, UnsetFields.Bean> beans;
   /** A bean may refer to its parent. */
   private final Set<Object> comparing = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** Only the {@code equals} of a class that is no bean is trusted. */
-  Equality(Map<Class<?>, Set<String>> ignoredByBean) {
-    this.ignoredByBean = ignoredByBean;
+  /** A bean's {@code equals} is trusted only for its internal fields. */
+  Equality(Map<Class<?>, UnsetFields.Bean> beans) {
+    this.beans = beans;
   }
 
   static boolean holds(Object sent, Object read) {
@@ -73,9 +73,12 @@ final class Equality {
 
   private void requireFields(Object sent, Object read, String path) {
     if (!comparing.add(sent)) return;
+    var bean = beans.getOrDefault(sent.getClass(), new UnsetFields.Bean(Set.of(), List.of()));
+    // if a getter exposes such a field, reading has checked it
+    var trusted = !bean.internal().isEmpty() && sent.equals(read) ? bean.internal() : List.of();
     try {
       for (var field : UnsetFields.stateOf(sent.getClass())) {
-        if (ignoredByBean.getOrDefault(sent.getClass(), Set.of()).contains(field.getName())) continue;
+        if (bean.ignored().contains(field.getName()) || trusted.contains(field)) continue;
         require(ReflectionUtils.getField(field, sent), ReflectionUtils.getField(field, read),
             path.isEmpty() ? field.getName() : path + "." + field.getName());
       }
@@ -86,7 +89,7 @@ final class Equality {
 
   private boolean mayHoldBean(Object value) {
     return value instanceof Optional || value instanceof Map || value instanceof Collection || value instanceof Object[]
-        || value != null && ignoredByBean.containsKey(value.getClass());
+        || value != null && beans.containsKey(value.getClass());
   }
 
   /** Removes the element that was read back for one whose class may lack {@code equals}. */
@@ -116,6 +119,7 @@ final class Equality {
 
   private static Mismatch changed(Object sent, String path) {
     return new Mismatch(path, "would arrive changed"
-        + (sent instanceof ZonedDateTime ? "; use OffsetDateTime" : "; use a record, or a @JsonCreator"));
+        + (sent instanceof ZonedDateTime ? "; use OffsetDateTime"
+            : "; use a record or a @JsonCreator, or make the field transient"));
   }
 }

@@ -33,7 +33,7 @@ public final class Json {
   /** A value as text, and as the tree that its consumers read. */
   public record Written(String text, JsonNode tree) {}
 
-  private final UnsetFields unsetFields = new UnsetFields();
+  private final UnsetFields unsetFields = new UnsetFields(this::tree);
   private final JsonMapper mapper;
   private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
 

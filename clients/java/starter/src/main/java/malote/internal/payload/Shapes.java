@@ -128,24 +128,28 @@ final class Shapes {
   private static void requireRestorable(Class<?> type, BeanDescription description, Collection<Field> unset) {
     if (unset.isEmpty() || description.findProperties().stream().anyMatch(it -> it.hasConstructorParameter())) return;
     var empty = description.findDefaultConstructor();
-    require(empty != null || hasOwnCreator(type), "Jackson cannot create %s, because it uses neither a builder nor a "
-        + "constructor that is not public; use a record, or a @JsonCreator", type.getName());
-    if (empty == null) return;
+    require(empty != null || hasAnnotatedCreator(type) || type.getConstructors().length > 0,
+        "Jackson cannot create %s, because it uses neither a builder nor a "
+            + "constructor that is not public; use a record, or a @JsonCreator",
+        type.getName());
+    if (empty == null || hasAnnotatedCreator(type)) return;
+    var setsNothing = description.findProperties().stream().noneMatch(it -> it.couldDeserialize());
     for (var field : unset) {
       if (!Modifier.isFinal(field.getModifiers())) continue;
       var first = ReflectionUtils.getField(field, BeanUtils.instantiateClass(empty.getAnnotated()));
       var second = ReflectionUtils.getField(field, BeanUtils.instantiateClass(empty.getAnnotated()));
       // a constant needs no restoring, and a getter may fill a collection
       var isBlank = first == null || first.equals(Array.get(Array.newInstance(field.getType(), 1), 0));
-      require(!isBlank && (Equality.holds(first, second) || !BeanUtils.isSimpleValueType(field.getType())),
+      require(
+          !(isBlank && setsNothing) && (Equality.holds(first, second) || !BeanUtils.isSimpleValueType(field.getType())),
           "Jackson cannot set the final field %s of %s, so it would arrive changed; " + UnsetFields.REMEDY,
           field.getName(), type.getName());
     }
   }
 
-  private static boolean hasOwnCreator(Class<?> type) {
+  private static boolean hasAnnotatedCreator(Class<?> type) {
     return Stream.concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
-        .anyMatch(it -> it.isAnnotationPresent(JsonCreator.class)) || type.getConstructors().length > 0;
+        .anyMatch(it -> it.isAnnotationPresent(JsonCreator.class));
   }
 
   private static boolean holdsNull(JavaType type) {

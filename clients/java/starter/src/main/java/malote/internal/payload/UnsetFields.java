@@ -3,19 +3,23 @@ package malote.internal.payload;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import malote.internal.payload.Shape.Mismatch;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
@@ -26,9 +30,21 @@ import tools.jackson.databind.deser.std.DelegatingDeserializer;
  * that is read must agree with its payload.
  */
 final class UnsetFields extends ValueDeserializerModifier {
-  static final String REMEDY = "use a record, a setter or a @JsonCreator, or make the field transient";
+  static final String REMEDY =
+      "use a record, a setter or a @JsonCreator, or list it in @JsonIgnoreProperties with allowGetters";
 
-  private final transient Map<Class<?>, Set<String>> ignoredByBean = new ConcurrentHashMap<>();
+  /**
+   * A class that Jackson reads property by property.
+   *
+   * @param ignored the properties that it is told to ignore
+   * @param internal its private fields that no property sets, such as a cache
+   */
+  record Bean(Set<String> ignored, Collection<Field> internal) {}
+
+  private final transient Map<Class<?>, Bean> beans = new ConcurrentHashMap<>();
+  private final transient Function<Object, JsonNode> writer;
+
+  UnsetFields(Function<Object, JsonNode> writer) { this.writer = writer; }
 
   /** The fields that hold an object's value. */
   static List<Field> stateOf(Class<?> type) {
@@ -63,10 +79,7 @@ final class UnsetFields extends ValueDeserializerModifier {
     return names;
   }
 
-  /** The classes that Jackson has read property by property, each with the properties that it is told to ignore. */
-  Map<Class<?>, Set<String>> beans() {
-    return ignoredByBean;
-  }
+  Map<Class<?>, Bean> beans() { return beans; }
 
   @Override
   public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config, BeanDescription.Supplier description,
@@ -75,21 +88,29 @@ final class UnsetFields extends ValueDeserializerModifier {
         || bean.getPropertyCount() == 0 && !bean.getValueInstantiator().canCreateUsingDefault())
       return deserializer;
     var unset = of(config, description.get());
-    ignoredByBean.put(description.getBeanClass(), ignored(config, description.get()));
-    return unset.isEmpty() ? deserializer : new Checked(deserializer, unset);
+    var ignored = ignored(config, description.get());
+    var internal = unset.values().stream().filter(field -> Modifier.isPrivate(field.getModifiers())).toList();
+    beans.put(description.getBeanClass(), new Bean(ignored, internal));
+    var exempt = new HashSet<>(ignored);
+    description.get().findProperties().stream().filter(it -> it.couldDeserialize())
+        .forEach(it -> exempt.add(it.getName()));
+    return unset.isEmpty() ? deserializer : new Checked(deserializer, unset, exempt);
   }
 
-  private static final class Checked extends DelegatingDeserializer {
+  private final class Checked extends DelegatingDeserializer {
     private final Map<String, Field> unset;
+    /** The properties that are set or ignored. */
+    private final Set<String> exempt;
 
-    Checked(ValueDeserializer<?> inner, Map<String, Field> unset) {
+    Checked(ValueDeserializer<?> inner, Map<String, Field> unset, Set<String> exempt) {
       super(inner);
       this.unset = unset;
+      this.exempt = exempt;
     }
 
     @Override
     protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> inner) {
-      return new Checked(inner, unset);
+      return new Checked(inner, unset, exempt);
     }
 
     @Override
@@ -98,16 +119,38 @@ final class UnsetFields extends ValueDeserializerModifier {
       try (var again = context.treeAsTokens(tree)) {
         again.nextToken();
         var value = _delegatee.deserialize(again, context);
-        unset.forEach((name, field) -> {
-          if (!tree.hasNonNull(name) || !field.getDeclaringClass().isInstance(value)) return;
-          var sent = context.readTreeAsValue(tree.get(name), context.constructType(field.getGenericType()));
-          if (!Equality.holds(sent, ReflectionUtils.getField(field, value))) {
-            throw new Mismatch(field.getDeclaringClass().getSimpleName() + "." + field.getName(),
-                "would arrive changed, because Jackson cannot set it; " + REMEDY);
-          }
-        });
+        if (value != null) requireAgreement(tree, value, context);
         return value;
       }
     }
+
+    private void requireAgreement(JsonNode tree, Object value, DeserializationContext context) {
+      var written = writer.apply(value);
+      for (var member : tree.properties()) {
+        var name = member.getKey();
+        if (exempt.contains(name) || member.getValue().isNull()) continue;
+        var agrees = written.has(name) ? written.get(name).equals(UnsetFields::compare, member.getValue())
+            : !unset.containsKey(name) || holds(unset.get(name), value, member.getValue(), context);
+        if (!agrees) {
+          throw new Mismatch(value.getClass().getSimpleName() + "." + name,
+              "would arrive changed, because Jackson cannot set it; " + REMEDY);
+        }
+      }
+    }
+  }
+
+  private static boolean holds(Field field, Object value, JsonNode sent, DeserializationContext context) {
+    return Equality.holds(context.readTreeAsValue(sent, context.constructType(field.getGenericType())),
+        ReflectionUtils.getField(field, value));
+  }
+
+  /** Zero if they are equal, however a number is spelt. A BigDecimal is a string. */
+  private static int compare(JsonNode a, JsonNode b) {
+    if (a.equals(b)) return 0;
+    return isNumber(a) && isNumber(b) ? new BigDecimal(a.asString()).compareTo(new BigDecimal(b.asString())) : 1;
+  }
+
+  private static boolean isNumber(JsonNode node) {
+    return node.isNumber() || node.isString() && node.asString().matches("-?[0-9]{1,100}(\\.[0-9]{1,100})?");
   }
 }

@@ -22,6 +22,9 @@ final class OpenInView {
   private static boolean release(Object session) {
     try {
       var connection = new BeanWrapperImpl(session).getPropertyValue("jdbcCoordinator.logicalConnection");
+      // the request may be reading a stream of results
+      var resources = new BeanWrapperImpl(connection).getPropertyValue("resourceRegistry");
+      if ((boolean) resources.getClass().getMethod("hasRegisteredResources").invoke(resources)) return false;
       connection.getClass().getMethod("manualDisconnect").invoke(connection);
       return true;
     } catch (ReflectiveOperationException | RuntimeException unsupported) {
