@@ -63,11 +63,6 @@ pub enum OtherType {
 }
 
 impl MappedRecord {
-    /// The type that it has been given.
-    pub fn kind(&self) -> Option<&str> {
-        str::from_utf8(wire::header(&self.record, "ce_type")?).ok()
-    }
-
     /// Gives a CloudEvent its own type back, if only that one `is_handled`. Otherwise a format for another producer's records would
     /// make the consumer skip events that it has handled so far. Fails if a skip and a delivery could both be wrong.
     pub fn choose_type(&mut self, is_handled: impl Fn(&str) -> bool) -> Result<(), String> {
@@ -93,6 +88,11 @@ impl MappedRecord {
 /// Whether a transport has found that its attributes belong to another record.
 pub fn has_copied_headers(record: &RawRecord) -> bool {
     wire::header(record, COPIED_HEADERS).is_some()
+}
+
+/// The type of a CloudEvent in binary mode.
+pub fn cloud_event_type(record: &RawRecord) -> Option<&str> {
+    str::from_utf8(wire::header(record, "ce_type")?).ok()
 }
 
 /// The topic to which malote has published it, if another program has passed it on unchanged.

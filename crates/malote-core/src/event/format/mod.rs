@@ -11,8 +11,8 @@ mod tests;
 mod values;
 
 pub use mapping::{
-    COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, RECORD_TIME, forwarded_from, has_copied_headers, is_foreign,
-    topic_source,
+    COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, RECORD_TIME, cloud_event_type, forwarded_from, has_copied_headers,
+    is_foreign, topic_source,
 };
 pub use proposal::propose;
 pub use values::is_encoded_key;

@@ -7,9 +7,7 @@ use malote_core::{
     inspect::Letter,
     internal::{
         Incident, IncidentKind, InternalStore,
-        formats::{
-            FORWARDED, Formats, Mapped, MappedRecord, forwarded_from, has_copied_headers, is_foreign, stored_formats,
-        },
+        formats::{Formats, Mapped, cloud_event_type, forwarded_from, has_copied_headers, is_foreign, stored_formats},
         operator::Operator,
         routing::Activity,
     },
@@ -129,7 +127,11 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Maps a record with regard to this consumer's handlers.
     fn map(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
-        let Some(format) = formats.get(&place.topic) else { return Mapped::Unchanged };
+        let Some(format) = formats.get(&place.topic) else {
+            let is_unwanted =
+                cloud_event_type(record).is_some_and(|kind| self.has_format_elsewhere(formats, &place.topic, kind));
+            return if is_unwanted { Mapped::Skipped } else { Mapped::Unchanged };
+        };
         let mut mapped = match format.map(place, record) {
             Mapped::Record(mapped) => mapped,
             other => return other,
@@ -145,33 +147,35 @@ impl<S: ServiceStore> Consumer<S> {
             return Mapped::Unreadable(why);
         }
         let origin = forwarded_from(record);
-        let is_unwanted =
-            |kind: &str| (origin.is_some() || format.names_type(kind)) && self.belongs_elsewhere(&place.topic, kind);
-        if mapped.other_type.is_some() && mapped.kind().is_some_and(is_unwanted) {
+        let is_unwanted = |kind: &str| {
+            self.has_format_elsewhere(formats, &place.topic, kind)
+                || (origin.is_some() || format.names_type(kind)) && self.belongs_elsewhere(&place.topic, kind)
+        };
+        let kind = cloud_event_type(&mapped.record);
+        if mapped.other_type.is_some() && kind.is_some_and(is_unwanted) {
             return Mapped::Skipped;
         }
         let is_consumed =
-            |origin: &&str| self.service.topology().routes.iter().any(|route| route.consumes.topic == *origin);
-        if let Some(origin) = origin.filter(is_consumed) {
-            match self.map_original(formats, &RecordOffset { topic: origin.to_owned(), ..place.clone() }, record) {
-                // one handler gets both, so they need one identity
-                Some(original) if original.kind() == mapped.kind() => mapped = original,
-                // the inbox knows the original, which is another message
-                _ => mapped.cloud_event = None,
-            }
+            |origin: &str| self.service.topology().routes.iter().any(|route| route.consumes.topic == origin);
+        if origin.is_some_and(|origin| {
+            is_consumed(origin) && (kind != cloud_event_type(record) || formats.contains_key(origin))
+        }) {
+            // the inbox may know the original as a message of another type
+            mapped.cloud_event = None;
         }
         Mapped::Record(mapped)
     }
 
-    /// What a forwarded record has become on its original topic.
-    fn map_original(&self, formats: &Formats, origin: &RecordOffset, record: &RawRecord) -> Option<Box<MappedRecord>> {
-        let mut record = record.clone();
-        record.headers.retain(|(name, _)| !name.eq_ignore_ascii_case(FORWARDED));
-        match self.map(formats, origin, &record) {
-            Mapped::Record(mapped) => Some(mapped),
-            Mapped::Unchanged => Some(Box::new(MappedRecord { record, ..MappedRecord::default() })),
-            Mapped::Skipped | Mapped::Unreadable(_) => None,
-        }
+    /// Whether a type's handler consumes another topic, whose format gives a forwarded copy of an event an identity of its own. The
+    /// handler must then not get the original too.
+    fn has_format_elsewhere(&self, formats: &Formats, topic: &str, kind: &str) -> bool {
+        let mut consumed = self.service.topology().routes.iter().map(|route| &route.consumes);
+        !formats.is_empty()
+            && consumed.any(|of| {
+                of.name == kind
+                    && of.topic != topic
+                    && formats.get(&of.topic).is_some_and(RecordFormat::reads_plain_records)
+            })
     }
 
     /// Breaks when it is stopped while the store is unavailable.

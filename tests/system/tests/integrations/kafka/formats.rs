@@ -366,23 +366,29 @@ async fn first_headers(topic: &str) -> OwnedHeaders {
 struct OnTrunk {}
 malote::event!(OnTrunk = "trunk"; key = |_| "o1");
 
-/// A handler also gets the events of its type that are on the service's other topics.
+/// Without a format, a handler also gets the events of its type that are on the service's other topics.
 #[tokio::test(flavor = "multi_thread")]
-async fn an_event_that_reaches_its_handler_from_two_topics_takes_effect_once() {
-    async fn ignore<T: Send>(_: OnTrunk, _: &mut T) -> Outcome {
+async fn an_event_that_is_on_two_consumed_topics_takes_effect_once() {
+    async fn note<T: Send>(_: OnTrunk, _: &mut T, calls: &Log<i64>) -> Outcome {
+        calls.add(3);
         Ok(())
     }
     let Some(mail) = Mail::<Sqlite, 12>::open().await else { return };
-    let service =
-        mail.service().on(ignore).topic_format(TOPICS[12], RecordFormat::plain().fixed_type("order.placed.v1"));
+    let service = mail
+        .service()
+        .on(with(mail.calls.clone(), note))
+        .topic_format(TOPICS[12], RecordFormat::plain().fixed_type("order.placed.v1"));
+    let topics = [TOPICS[13].to_owned()];
+    wait_until("the topic exists", async || mail.kafka.ensure(&topics).await, Result::is_ok).await.unwrap();
     let running = serve(service).await;
-    publish(&mail.store, [malote::Message::of(&Placed::<13> { n: Some(1) }).unwrap()]).await;
-    mail.calls_until(1).await;
+    let events = [malote::Message::of(&Placed::<13> { n: Some(1) }), malote::Message::of(&OnTrunk {})];
+    publish(&mail.store, events.map(Result::unwrap)).await;
+    mail.calls_until(3).await;
     let forwarded =
         FutureRecord::to(TOPICS[12]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[13]).await);
     mail.producer.send(forwarded, STALL_LIMIT).await.unwrap();
     mail.send(&[], Some(r#"{"n":2}"#)).await;
-    assert_eq!(mail.calls_until(2).await, [1, 2]);
+    assert_eq!(mail.calls_until(2).await, [3, 1, 2]);
     running.stop().await;
 }
 
