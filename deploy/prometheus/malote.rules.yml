@@ -346,7 +346,7 @@ groups:
           runbook: docs/operating/alarms.md#maloteservicedown
 
       - alert: MaloteTaskFailing
-        expr: max by (service) (malote_findings{kind="task_failing"}) > 0
+        expr: max by (service) (malote_findings{kind=~"task_failing|topic_unreadable"}) > 0
         for: 5m
         labels:
           severity: critical

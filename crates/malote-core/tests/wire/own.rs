@@ -57,7 +57,9 @@ fn the_headers_are_those_of_the_kafka_binding() {
 fn an_attribute_among_the_headers_changes_nothing() {
     let mut sent = envelope();
     sent.headers.extend([("id".into(), "7".into()), ("Type".into(), "other".into())]);
-    assert_eq!(wire::decode(&sent.topic, &wire::encode(&sent)).unwrap(), envelope());
+    // the row's ID is a header of the record
+    let expected = envelope().with_record_headers(&[("id", "7")]).unwrap();
+    assert_eq!(wire::decode(&sent.topic, &wire::encode(&sent)).unwrap(), expected);
 }
 
 /// The libraries for Java, Go and .NET refuse an event with other names.

@@ -210,6 +210,12 @@ impl RecordFormat {
         self.types.values().any(|name| name == kind) || self.type_of_tombstones() == Some(kind)
     }
 
+    /// That is how a format says that a CloudEvent of this type is to be skipped.
+    #[doc(hidden)]
+    pub fn maps_to_itself(&self, kind: &str) -> bool {
+        self.types.get(kind).is_some_and(|mapped| mapped == kind)
+    }
+
     #[doc(hidden)]
     pub fn type_of_tombstones(&self) -> Option<&str> {
         if let Tombstones::Deliver(name) = &self.tombstones { Some(name) } else { None }

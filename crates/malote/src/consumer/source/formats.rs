@@ -7,7 +7,10 @@ use malote_core::{
     inspect::Letter,
     internal::{
         Incident, IncidentKind, InternalStore,
-        formats::{Formats, Mapped, cloud_event_type, forwarded_from, has_copied_headers, is_foreign, stored_formats},
+        formats::{
+            FORWARDED, Formats, Mapped, cloud_event_type, forwarded_from, has_copied_headers, is_foreign,
+            stored_formats,
+        },
         operator::Operator,
         routing::Activity,
     },
@@ -127,11 +130,39 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Maps a record with regard to this consumer's handlers.
     fn map(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
-        let Some(format) = formats.get(&place.topic) else {
-            let is_unwanted =
-                cloud_event_type(record).is_some_and(|kind| self.has_format_elsewhere(formats, &place.topic, kind));
-            return if is_unwanted { Mapped::Skipped } else { Mapped::Unchanged };
-        };
+        if formats.is_empty() {
+            return Mapped::Unchanged;
+        }
+        let mut mapped = self.map_by_format(formats, place, record);
+        let Some(kind) = type_of_cloud_event(&mapped, record) else { return mapped };
+        let (origin, routes) = (forwarded_from(record), &self.service.topology().routes);
+        if self.belongs_elsewhere(&place.topic, &kind) {
+            let format = formats.get(&place.topic);
+            if format.is_some_and(|format| origin.is_some() || format.maps_to_itself(&kind)) {
+                return Mapped::Skipped;
+            }
+            // A copy may be forwarded to its handler's topic, so it gets the identity of such a copy.
+            let home = routes.iter().map(|route| &route.consumes).find(|of| of.name == kind);
+            let mut copy = record.clone();
+            copy.headers.push((FORWARDED.to_owned(), place.topic.clone().into()));
+            let as_copy = home.map(|home| self.map_by_format(formats, &on_topic(&home.topic, place), &copy));
+            let is_same = |as_copy: &Mapped| {
+                matches!(as_copy, Mapped::Record(_)) && type_of_cloud_event(as_copy, &copy).as_ref() == Some(&kind)
+            };
+            return as_copy.filter(is_same).unwrap_or(mapped);
+        }
+        if let Mapped::Record(mapped) = &mut mapped
+            && let Some(origin) = origin.filter(|origin| routes.iter().any(|route| route.consumes.topic == *origin))
+            && type_of_cloud_event(&self.map_by_format(formats, &on_topic(origin, place), record), record) != Some(kind)
+        {
+            // the inbox knows the original as a message of another type
+            mapped.cloud_event = None;
+        }
+        mapped
+    }
+
+    fn map_by_format(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
+        let Some(format) = formats.get(&place.topic) else { return Mapped::Unchanged };
         let mut mapped = match format.map(place, record) {
             Mapped::Record(mapped) => mapped,
             other => return other,
@@ -143,39 +174,7 @@ impl<S: ServiceStore> Consumer<S> {
         if mapped.lacks_id {
             self.warn_of_missing_id(place);
         }
-        if let Some(why) = mistake {
-            return Mapped::Unreadable(why);
-        }
-        let origin = forwarded_from(record);
-        let is_unwanted = |kind: &str| {
-            self.has_format_elsewhere(formats, &place.topic, kind)
-                || (origin.is_some() || format.names_type(kind)) && self.belongs_elsewhere(&place.topic, kind)
-        };
-        let kind = cloud_event_type(&mapped.record);
-        if mapped.other_type.is_some() && kind.is_some_and(is_unwanted) {
-            return Mapped::Skipped;
-        }
-        let is_consumed =
-            |origin: &str| self.service.topology().routes.iter().any(|route| route.consumes.topic == origin);
-        if origin.is_some_and(|origin| {
-            is_consumed(origin) && (kind != cloud_event_type(record) || formats.contains_key(origin))
-        }) {
-            // the inbox may know the original as a message of another type
-            mapped.cloud_event = None;
-        }
-        Mapped::Record(mapped)
-    }
-
-    /// Whether a type's handler consumes another topic, whose format gives a forwarded copy of an event an identity of its own. The
-    /// handler must then not get the original too.
-    fn has_format_elsewhere(&self, formats: &Formats, topic: &str, kind: &str) -> bool {
-        let mut consumed = self.service.topology().routes.iter().map(|route| &route.consumes);
-        !formats.is_empty()
-            && consumed.any(|of| {
-                of.name == kind
-                    && of.topic != topic
-                    && formats.get(&of.topic).is_some_and(RecordFormat::reads_plain_records)
-            })
+        mistake.map_or(Mapped::Record(mapped), Mapped::Unreadable)
     }
 
     /// Breaks when it is stopped while the store is unavailable.
@@ -341,6 +340,20 @@ impl<S: ServiceStore> Consumer<S> {
         tx.commit().await?;
         Ok(stored)
     }
+}
+
+/// The type with which a record is delivered, if it was a CloudEvent before its mapping.
+fn type_of_cloud_event(mapped: &Mapped, record: &RawRecord) -> Option<String> {
+    let delivered = match mapped {
+        Mapped::Record(mapped) if mapped.other_type.is_some() => &mapped.record,
+        Mapped::Unchanged => record,
+        _ => return None,
+    };
+    cloud_event_type(delivered).map(str::to_owned)
+}
+
+fn on_topic(topic: &str, place: &RecordOffset) -> RecordOffset {
+    RecordOffset { topic: topic.to_owned(), ..place.clone() }
 }
 
 fn map_letter(formats: &Formats, Letter { dead, .. }: &Letter) -> Mapped {

@@ -366,7 +366,7 @@ async fn first_headers(topic: &str) -> OwnedHeaders {
 struct OnTrunk {}
 malote::event!(OnTrunk = "trunk"; key = |_| "o1");
 
-/// Without a format, a handler also gets the events of its type that are on the service's other topics.
+/// A handler also gets the events of its type that are on the service's other topics.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_event_that_is_on_two_consumed_topics_takes_effect_once() {
     async fn note<T: Send>(_: OnTrunk, _: &mut T, calls: &Log<i64>) -> Outcome {
@@ -388,7 +388,7 @@ async fn an_event_that_is_on_two_consumed_topics_takes_effect_once() {
         FutureRecord::to(TOPICS[12]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[13]).await);
     mail.producer.send(forwarded, STALL_LIMIT).await.unwrap();
     mail.send(&[], Some(r#"{"n":2}"#)).await;
-    assert_eq!(mail.calls_until(2).await, [3, 1, 2]);
+    assert_eq!(mail.calls_until(2).await, [1, 3, 2]);
     running.stop().await;
 }
 
