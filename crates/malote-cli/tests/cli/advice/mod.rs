@@ -104,7 +104,7 @@ fn every_kind_that_prints_a_command_has_a_case() {
             BrokerUnreachable | IdentityConflict | IdentityContested | IdentityPending | ServiceDown | TaskFailing
             | Overloaded | RelayWarning | ContractViolation | SettingsWarning | UnownedPartitions | NoSagaCode
             | PendingActions | PendingReplies | OldTransaction | LargeWal | NewerTables | UnorderedTypes
-            | NotChecked | PartitionBlocked | PartitionerUnknown | PartitionerDiffers => false,
+            | NotChecked | PartitionBlocked | PartitionerUnknown | PartitionerDiffers | TopicUnreadable => false,
             _ => true,
         };
         assert_eq!(cases.iter().any(|case| case.kind == kind.as_str()), needs_case, "{kind:?}");

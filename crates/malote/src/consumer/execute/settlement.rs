@@ -48,7 +48,8 @@ impl<S: ServiceStore> Consumer<S> {
             Content::Invalid(_, why) => Some(HandlerError::new(Class::Final, why)),
             Content::Event(_) => HandlerError::after_crashes(message.runs)
                 .or_else(|| self.lacks_handler(message))
-                .or_else(|| self.precedes_return(message)),
+                .or_else(|| self.precedes_return(message))
+                .or_else(|| self.is_on_other_topic(message)),
         }
     }
 

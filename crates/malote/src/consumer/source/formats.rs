@@ -1,19 +1,25 @@
 //! Applies the stored formats of topics to received records, and to the dead letters from before a topic had its format.
 
-use crate::consumer::{Consumer, execute::ExecutionError, lock};
+use crate::consumer::{
+    Consumer,
+    execute::{ExecutionError, HandlerError},
+    lock,
+    message::RoutedMessage,
+};
 use malote_core::{
-    DeadLetter, Delivery, Envelope, Lane, RawRecord, RecordFormat, RecordOffset, ServiceStore, Transaction,
+    Class, DeadLetter, Delivery, Envelope, Lane, RawRecord, RecordFormat, RecordOffset, ServiceStore, Transaction,
     inbox::{Arrival, Identity},
     inspect::Letter,
     internal::{
         Incident, IncidentKind, InternalStore,
         formats::{
-            FORWARDED, Formats, Mapped, cloud_event_type, forwarded_from, has_copied_headers, is_foreign,
+            Formats, Mapped, MappedRecord, cloud_event_type, forwarded_from, has_copied_headers, is_foreign,
             stored_formats,
         },
         operator::Operator,
         routing::Activity,
     },
+    saga::Address,
     wire,
 };
 use std::{
@@ -120,6 +126,33 @@ impl<S: ServiceStore> Consumer<S> {
         consumed.any(|of| of.name == kind && of.topic != topic)
     }
 
+    /// The topic of a type's handler, if that is another one, and either topic has a format. A record's identity then depends on its
+    /// topic, so the inbox could not tell that the handler has also got a copy.
+    fn other_topic_of_handler(&self, formats: &Formats, topic: &str, kind: &str) -> Option<&str> {
+        let mut consumed = self.service.topology().routes.iter().map(|route| &route.consumes);
+        let home = consumed.find(|of| of.name == kind && of.topic != topic)?.topic.as_str();
+        let has_format = |topic: &str| {
+            formats.get(topic).or(self.service.formats.get(topic)).is_some_and(RecordFormat::reads_plain_records)
+        };
+        (has_format(topic) || has_format(home)).then_some(home)
+    }
+
+    /// The failure of an event that is not on its handler's topic. Its type may have moved, or it may be the input of a program that
+    /// writes that topic, so both a delivery and a skip could be wrong. A redrive delivers it.
+    pub(in crate::consumer) fn is_on_other_topic(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
+        let formats = lock(&self.formats.stored).clone();
+        if (formats.is_empty() && self.service.formats.is_empty()) || message.is_redriven() {
+            return None;
+        }
+        let event @ Envelope { topic, kind, .. } = message.envelope()?;
+        let home = self.other_topic_of_handler(&formats, topic, kind)?;
+        let why = format!(
+            "{kind} is subscribed on the topic {home}, but this event is on {topic}. Redrive it unless {home} has it too. To skip \
+             such events, map {kind} to itself in `types` of the topic {topic}"
+        );
+        matches!(Address::of(event), Ok(None)).then(|| HandlerError::new(Class::Final, &why))
+    }
+
     /// Says so if no record that the format maps could have a handler. That is a mistake, and a skip would lose the records.
     fn skips_all(&self, topic: &str, format: &RecordFormat) -> Option<String> {
         let kind = format.constant_type(topic)?;
@@ -134,26 +167,17 @@ impl<S: ServiceStore> Consumer<S> {
             return Mapped::Unchanged;
         }
         let mut mapped = self.map_by_format(formats, place, record);
-        let Some(kind) = type_of_cloud_event(&mapped, record) else { return mapped };
-        let (origin, routes) = (forwarded_from(record), &self.service.topology().routes);
-        if self.belongs_elsewhere(&place.topic, &kind) {
-            let format = formats.get(&place.topic);
-            if format.is_some_and(|format| origin.is_some() || format.maps_to_itself(&kind)) {
-                return Mapped::Skipped;
-            }
-            // A copy may be forwarded to its handler's topic, so it gets the identity of such a copy.
-            let home = routes.iter().map(|route| &route.consumes).find(|of| of.name == kind);
-            let mut copy = record.clone();
-            copy.headers.push((FORWARDED.to_owned(), place.topic.clone().into()));
-            let as_copy = home.map(|home| self.map_by_format(formats, &on_topic(&home.topic, place), &copy));
-            let is_same = |as_copy: &Mapped| {
-                matches!(as_copy, Mapped::Record(_)) && type_of_cloud_event(as_copy, &copy).as_ref() == Some(&kind)
-            };
-            return as_copy.filter(is_same).unwrap_or(mapped);
+        let Some(kind) = delivered_type(&mapped, record) else { return mapped };
+        let origin = forwarded_from(record);
+        if let Some(home) = self.other_topic_of_handler(formats, &place.topic, &kind) {
+            let is_unwanted = formats.get(&place.topic).is_some_and(|format| format.maps_to_itself(&kind));
+            let is_copy = origin == Some(home) && !has_copied_headers(record);
+            return if is_unwanted || is_copy { Mapped::Skipped } else { mapped };
         }
+        let routes = &self.service.topology().routes;
         if let Mapped::Record(mapped) = &mut mapped
             && let Some(origin) = origin.filter(|origin| routes.iter().any(|route| route.consumes.topic == *origin))
-            && type_of_cloud_event(&self.map_by_format(formats, &on_topic(origin, place), record), record) != Some(kind)
+            && delivered_type(&self.map_by_format(formats, &on_topic(origin, place), record), record) != Some(kind)
         {
             // the inbox knows the original as a message of another type
             mapped.cloud_event = None;
@@ -168,13 +192,26 @@ impl<S: ServiceStore> Consumer<S> {
             other => return other,
         };
         let mistake = match mapped.other_type {
-            Some(_) => mapped.choose_type(|kind| self.has_handler(&place.topic, kind)).err(),
+            Some(_) => self.choose_type(&mut mapped, &place.topic).err(),
             None => self.skips_all(&place.topic, format),
         };
         if mapped.lacks_id {
             self.warn_of_missing_id(place);
         }
         mistake.map_or(Mapped::Record(mapped), Mapped::Unreadable)
+    }
+
+    /// Prefers a type that has a handler on this topic, and then one that has a handler on another.
+    fn choose_type(&self, mapped: &mut MappedRecord, topic: &str) -> Result<(), String> {
+        let has_type = |mapped: &MappedRecord, test: fn(&Self, &str, &str) -> bool| {
+            cloud_event_type(&mapped.record).is_some_and(|kind| test(self, topic, kind))
+        };
+        let chosen = mapped.choose_type(|kind| self.has_handler(topic, kind));
+        if has_type(mapped, Self::has_handler) {
+            return chosen;
+        }
+        mapped.choose_type(|kind| self.belongs_elsewhere(topic, kind))?;
+        if has_type(mapped, Self::belongs_elsewhere) { Ok(()) } else { chosen }
     }
 
     /// Breaks when it is stopped while the store is unavailable.
@@ -342,10 +379,10 @@ impl<S: ServiceStore> Consumer<S> {
     }
 }
 
-/// The type with which a record is delivered, if it was a CloudEvent before its mapping.
-fn type_of_cloud_event(mapped: &Mapped, record: &RawRecord) -> Option<String> {
+/// The type with which a record is delivered.
+fn delivered_type(mapped: &Mapped, record: &RawRecord) -> Option<String> {
     let delivered = match mapped {
-        Mapped::Record(mapped) if mapped.other_type.is_some() => &mapped.record,
+        Mapped::Record(mapped) => &mapped.record,
         Mapped::Unchanged => record,
         _ => return None,
     };

@@ -366,9 +366,9 @@ async fn first_headers(topic: &str) -> OwnedHeaders {
 struct OnTrunk {}
 malote::event!(OnTrunk = "trunk"; key = |_| "o1");
 
-/// A handler also gets the events of its type that are on the service's other topics.
+/// The event on the handler's own topic is a copy, as after a filter.
 #[tokio::test(flavor = "multi_thread")]
-async fn an_event_that_is_on_two_consumed_topics_takes_effect_once() {
+async fn an_event_on_another_topic_than_its_handlers_is_a_dead_letter_until_it_is_redriven() {
     async fn note<T: Send>(_: OnTrunk, _: &mut T, calls: &Log<i64>) -> Outcome {
         calls.add(3);
         Ok(())
@@ -388,7 +388,9 @@ async fn an_event_that_is_on_two_consumed_topics_takes_effect_once() {
         FutureRecord::to(TOPICS[12]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[13]).await);
     mail.producer.send(forwarded, STALL_LIMIT).await.unwrap();
     mail.send(&[], Some(r#"{"n":2}"#)).await;
-    assert_eq!(mail.calls_until(2).await, [1, 3, 2]);
+    assert_eq!(mail.calls_until(2).await, [3, 1, 2]);
+    assert_eq!(mail.redrive(true).await, (1, 0));
+    mail.calls.until(|all| all == [3, 1, 2, 1]).await;
     running.stop().await;
 }
 
