@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"malote.invalid/malote/internal/payload"
@@ -57,6 +58,7 @@ type Sagas[Tx, S any] struct {
 	documents    map[bool]string // by whether the service has a higher version
 	built        *sagaBuilder
 	checkedStart optionalFunction
+	explainedAt  atomic.Pointer[time.Time]
 }
 
 // AddSaga declares a saga for the sidecar to coordinate, and registers the functions of its steps.

@@ -8,6 +8,10 @@ import (
 
 const firstPause, longestPause = 10 * time.Millisecond, 250 * time.Millisecond
 
+const explanationInterval = time.Minute
+
+const explainWait = "to_json(coalesce(malote.explain_wait($1::text, $2::text, $3::text), ''))"
+
 type waitSettings struct{ step *string }
 
 // A WaitOption configures [Sagas.Wait].
@@ -21,7 +25,8 @@ func UntilStep(name string) WaitOption {
 // Wait polls until the saga has ended, and holds no connection in between. Call it after the start has committed.
 //
 // It returns the last instance that it has read, also when the limit has passed, so inspect its Status or Passed.
-// That is nil if the key is still unknown. If ctx ends first, Wait returns its error.
+// That is nil if the key is still unknown. If ctx ends first, Wait returns its error. If the limit passes while a step
+// cannot be delivered, the log gets the cause.
 //
 // Wait refuses the context of a handler, a step or an idempotent route, but cannot notice a transaction of your own.
 func (s *Sagas[Tx, S]) Wait(ctx context.Context, key string, limit time.Duration, options ...WaitOption) (*SagaInstance[S], error) {
@@ -50,7 +55,13 @@ func (s *Sagas[Tx, S]) Wait(ctx context.Context, key string, limit time.Duration
 		if instance != nil && until.step != nil && instance.Passed == nil {
 			return nil, fail("OutdatedSchema", "UntilStep needs a newer database; upgrade malote, and migrate the schema with `malote migrate`")
 		}
-		if isLast || instance != nil && until.isOver(instance.Status, s.passed(instance)) {
+		if instance != nil && until.isOver(instance.Status, s.passed(instance)) {
+			return s.complete(instance), nil
+		}
+		if isLast {
+			if instance != nil {
+				s.explain(ctx, key, instance.ID)
+			}
 			return s.complete(instance), nil
 		}
 		select {
@@ -59,6 +70,21 @@ func (s *Sagas[Tx, S]) Wait(ctx context.Context, key string, limit time.Duration
 		case <-time.After(min(pause, time.Until(deadline))):
 		}
 	}
+}
+
+// explain logs why a saga has not advanced, at most once in each interval.
+func (s *Sagas[Tx, S]) explain(ctx context.Context, key, id string) {
+	now := time.Now()
+	if last := s.explainedAt.Load(); last != nil && now.Sub(*last) < explanationInterval {
+		return
+	}
+	var why string
+	// The caller has its result, and an older schema lacks the function.
+	if err := s.service.queryJSON(ctx, &why, explainWait, s.service.name, s.name, key); err != nil || why == "" {
+		return
+	}
+	s.explainedAt.Store(&now)
+	s.service.logger().WarnContext(ctx, "a wait for a saga has expired: "+why, "saga", s.name, "id", id)
 }
 
 func (s waitSettings) isOver(status SagaStatus, passed []string) bool {

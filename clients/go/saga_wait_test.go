@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -22,7 +23,10 @@ type scriptedReads struct {
 	times   []time.Time
 }
 
-func (db *scriptedReads) Transact(_ context.Context, _ malote.Query, work func(any, string) error, _ string) error {
+func (db *scriptedReads) Transact(_ context.Context, query malote.Query, work func(any, string) error, _ string) error {
+	if strings.Contains(query.SQL, "explain_wait") {
+		return errors.New("an older schema lacks this function")
+	}
 	result := db.results[min(len(db.times), len(db.results)-1)]
 	db.times = append(db.times, time.Now())
 	return work(nil, base64.StdEncoding.EncodeToString([]byte(result)))
@@ -113,7 +117,7 @@ func TestReadManyAndWait(t *testing.T) { onEachAdapter(t, testReadManyAndWait, t
 
 func testReadManyAndWait[Tx any](t *testing.T, db malote.Database[Tx], _ *sql.DB) {
 	var statements int
-	s, _ := loggedService[Tx](counting[Tx]{db, &statements})
+	s, log := loggedService[Tx](counting[Tx]{db, &statements})
 	trips, keys := malote.AddSaga(s, pausing), []string{"t1", `é "2"`}
 	malote.On(s, func(ctx context.Context, tx Tx, _ placed) error {
 		for _, key := range keys {
@@ -133,4 +137,5 @@ func testReadManyAndWait[Tx any](t *testing.T, db malote.Database[Tx], _ *sql.DB
 	must(s.TestDeliver(t.Context(), placed{"o1"}))
 	expect(t, must(trips.Wait(t.Context(), keys[1], 0)).State.ID, keys[1])
 	expect(t, must(trips.Wait(t.Context(), "t1", 0, malote.UntilStep("paid"))).Status, malote.SagaRunning)
+	expect(t, strings.Count(log.String(), "has expired: no sidecar relays"), 1)
 }

@@ -66,7 +66,7 @@ build_jars() {
     unpack_command "$(basename "$archive" .tar.gz)"
     folders+=("$TMPDIR/$(basename "$archive" .tar.gz)")
   done
-  JAVA_PROFILE=release pack_jars "${folders[@]}"
+  pack_jars "${folders[@]}"
 }
 
 # pack_jars FOLDER…: each folder has a command and its licences, and the name of their archive.
@@ -79,7 +79,7 @@ pack_jars() {
     cp -R "$folder" "$root/cli/src/main/resources/malote/cli/$system-${machine/arm64/aarch64}"
   done
   cp LICENSE-APACHE LICENSE-MIT "$root/starter/src/main/resources/META-INF"
-  maven --file "$root" package -Dmaven.test.skip ${JAVA_PROFILE:+--activate-profiles "$JAVA_PROFILE"} >&2
+  maven --file "$root" package -Dmaven.test.skip --activate-profiles release >&2
   rm -f "$DIST"/malote-*.{jar,pom}
   cp "$root"/*/target/*.jar "$DIST"
   for module in .:parent cli:cli starter:spring-boot-starter; do

@@ -103,6 +103,15 @@ def test_the_last_read_is_at_the_limit(script: Script) -> None:
     assert reading(script, None).wait("c1", timedelta(microseconds=-1)) is None
 
 
+def test_an_expired_wait_logs_its_cause_once(service: Service[Tx], caplog: pytest.LogCaptureFixture) -> None:
+    carts, cart = service.saga(SAGA), CART.model_copy(update={"id": new_key()})
+    store_sagas(service)
+    service.transaction(lambda tx: carts.start(tx, cart))
+    for _ in range(2):
+        assert carts.wait(cart.id, "1ms")
+    assert caplog.text.count("has expired: no sidecar relays") == 1
+
+
 def test_mistakes_are_refused(script: Script) -> None:
     with pytest.raises(UsageError, match=r"it has pay, sleep$"):
         reading(script).wait("c1", "3s", step="pay.when")

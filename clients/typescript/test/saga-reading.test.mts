@@ -12,7 +12,8 @@ const pool = new Pool({ connectionString: database.url });
 after(() => pool.end().then(() => database.drop()));
 
 const adapter = pgDatabase(pool);
-const service = new Service("shop", adapter);
+const logged: string[] = [];
+const service = new Service("shop", adapter, { log: (text) => logged.push(text) });
 const orders = service.saga(
   new Saga("order", 1, z.strictObject({ id: z.int() }), { key: "id" })
     .parallel((group) => group.effect("paid", () => {}, { when: () => true, nothingToUndo: true }))
@@ -45,9 +46,11 @@ test("readMany reads the keys that exist with one statement", async (t) => {
   });
 });
 
-test("wait returns the last instance after its time limit", async () => {
+test("wait returns the last instance after its time limit, and logs the cause once", async () => {
+  await orders.wait(2, "0s");
   assert.equal((await orders.wait(1, "1ms", { step: "paid" }))?.status, "running");
   assert.equal(await orders.wait(7, "0s"), undefined);
+  assert.match(logged.join("\n"), /^a wait for saga order \S+ has expired: no sidecar relays.*$/);
 });
 
 test("wait continues until the end, and holds no connection in between", async (t) => {

@@ -106,7 +106,7 @@ pub mod restore {
 }
 
 pub mod routing {
-    pub use crate::operate::actions::{SKIP_OUTCOME, SkipEnd, UnhandledLetters};
+    pub use crate::operate::actions::{MissedType, SKIP_OUTCOME, SkipEnd, UnhandledLetters};
     pub use crate::routing::*;
 }
 

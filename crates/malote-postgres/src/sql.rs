@@ -97,6 +97,7 @@ static STORE: LazyLock<NamedStatements> = LazyLock::new(|| {
         include_str!("../sql/inbox.sql"),
         include_str!("../sql/lanes.sql"),
         include_str!("../sql/migration.sql"),
+        include_str!("../sql/missed_types.sql"),
         include_str!("../sql/offsets.sql"),
         include_str!("../sql/operations.sql"),
         include_str!("../sql/outbox.sql"),

@@ -15,6 +15,7 @@ pub(crate) static STORE: LazyLock<NamedStatements> = LazyLock::new(|| {
         include_str!("../sql/identity.sql"),
         include_str!("../sql/inbox.sql"),
         include_str!("../sql/lanes.sql"),
+        include_str!("../sql/missed_types.sql"),
         include_str!("../sql/offsets.sql"),
         include_str!("../sql/operations.sql"),
         include_str!("../sql/outbox.sql"),

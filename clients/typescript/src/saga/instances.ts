@@ -34,6 +34,7 @@ interface Row extends Pick<SagaInstance<unknown>, "id" | "version" | "status" | 
 }
 
 const [FIRST_PAUSE, LONGEST_PAUSE] = [10, 250];
+const EXPLANATION_INTERVAL = 60_000;
 
 const isTrue = (text: string) => text === "true";
 const dateOf = (text: string | null) => (text ? new Date(text) : undefined);
@@ -58,6 +59,7 @@ function identityOf(key: string, isInteger: boolean): string {
 export class Sagas<Tx extends object, Input, State> {
   /** For the highest version, and for a lower one. */
   readonly #documents: string[];
+  #explainedAt = -Infinity;
 
   constructor(
     private readonly service: Service<Tx>,
@@ -129,7 +131,7 @@ export class Sagas<Tx extends object, Input, State> {
    * Returns the last instance that it has read, also after the time limit; undefined if the key is still unknown.
    *
    * Call it after the start has committed. It is refused in a handler, an idempotent route and `service.transaction`.
-   * The option `signal` cancels it.
+   * The option `signal` cancels it. If the limit passes while a step cannot be delivered, the log gets the cause.
    */
   async wait(
     key: Key,
@@ -156,13 +158,28 @@ export class Sagas<Tx extends object, Input, State> {
       if (row && step && !row.passed) {
         throw new UsageError('to wait for a "step", migrate the schema: upgrade malote, and run `malote migrate`');
       }
-      if (isLast || isEnd(row?.status) || (step && row && this.#passed(row).includes(step))) {
+      if (row && (isEnd(row.status) || (step && this.#passed(row).includes(step)))) return this.#instance(row);
+      if (isLast) {
+        if (row) await this.#explain(key, row.id);
         return row ? this.#instance(row) : undefined;
       }
       const left = Math.max(Math.ceil(limit - performance.now()), 0);
       // After an abort, the next round throws the signal's own reason.
       await sleep(Math.min(pause, left), undefined, { signal }).catch(() => {});
     }
+  }
+
+  /** Logs why a saga has not advanced, at most once in each interval. */
+  async #explain(key: Key, id: string): Promise<void> {
+    if (performance.now() - this.#explainedAt < EXPLANATION_INTERVAL) return;
+    const sql = "coalesce(malote.explain_wait($1::text, $2::text, $3::text), '')";
+    // The caller has its result, and an older schema lacks the function.
+    const why = await this.service.transactions
+      .run(({ tx }) => this.#call(tx, sql, String, async () => [textOf(key)]))
+      .catch(() => "");
+    if (!why) return;
+    this.#explainedAt = performance.now();
+    this.service.log(`a wait for saga ${this.saga.name} ${id} has expired: ${why}`);
   }
 
   #row(tx: Tx, key: Key): Promise<Row | null> {

@@ -6,7 +6,7 @@ use std::{
     collections::BTreeMap,
     fs::{self, File, TryLockError},
     io::{self, BufReader},
-    path::Path,
+    path::{Path, PathBuf},
 };
 
 /// The directory of `malote dev`, beside `malote.toml`.
@@ -26,8 +26,17 @@ pub struct Overrides {
 pub struct ServiceOverrides {
     pub store: Option<String>,
     pub to: Option<String>,
+    /// The application may write its endpoint's URL here, which then replaces `to`.
+    pub endpoint_file: Option<PathBuf>,
     pub secrets: Option<String>,
     pub connections: Option<u32>,
+}
+
+impl ServiceOverrides {
+    /// The URL in the endpoint file, once its line is complete.
+    pub fn announced_endpoint(&self) -> Option<String> {
+        Some(fs::read_to_string(self.endpoint_file.as_ref()?).ok()?.strip_suffix('\n')?.to_owned())
+    }
 }
 
 impl Overrides {
@@ -57,10 +66,11 @@ impl Overrides {
         }
         for (name, own) in self.services {
             let Some(service) = settings.services.get_mut(&name) else { continue };
+            let announced = own.announced_endpoint();
             service.store = own.store.or(service.store.take());
             service.connections = service.connections.or(own.connections);
             let sidecar = service.sidecar.get_or_insert_default();
-            sidecar.to = own.to.or(sidecar.to.take());
+            sidecar.to = announced.or(own.to).or(sidecar.to.take());
             sidecar.secrets = own.secrets.or(sidecar.secrets.take());
         }
     }

@@ -158,6 +158,21 @@ async fn after_sigkill_no_process_remains_and_the_next_run_has_the_data() {
     until_ended(&cli, &processes);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_sidecar_follows_the_endpoint_that_the_application_announces() {
+    let Some((cli, _)) = project().await else { return };
+    let settings = read(&cli, "malote.toml");
+    let to = settings.lines().find(|line| line.starts_with("sidecar.to")).unwrap();
+    let url = to.split('\'').nth(1).unwrap();
+    let announce = format!(r#"echo {url} >"$MALOTE_DEV_ENDPOINT_FILE"; echo listening"#);
+    cli.write("malote.toml", settings.replace(to, "").replace("echo listening", &announce));
+    let dev = Dev::start(&cli);
+    cli.ends(0, "publish placed.v1 {} --key a");
+    dev.prints("shop   | handled placed.v1 (key a)");
+    cli.ends(0, "declaration --check");
+    dev.stop(Signal::INT);
+}
+
 #[test]
 fn a_given_server_replaces_the_private_one() {
     let Some(url) = servers::fresh_database("dev") else { return };

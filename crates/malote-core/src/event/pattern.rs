@@ -24,6 +24,11 @@ pub fn key(EventType { name, topic }: &EventType) -> String {
     if is_pattern(name) { format!("{name}={topic}") } else { name.clone() }
 }
 
+/// Returns the type or the pattern in a [`key`].
+pub fn name(key: &str) -> &str {
+    key.rsplit_once('=').map(|(name, _)| name).filter(|name| is_pattern(name)).unwrap_or(key)
+}
+
 /// Returns whether the subscription with this [`key`] includes the type `kind` on `topic`, or on any topic for `None`.
 pub fn covers(key: &str, topic: Option<&str>, kind: &str) -> bool {
     let pattern =

@@ -300,6 +300,10 @@ catalogue! {
         advice: "Unless no commit was lost, compare the calls that effects have made since then with the sagas, and repeat lost \
                  signals and cancellations. Then resolve the incident.",
         remedy: "See [function steps after a restore](../function-steps.md#after-a-restore).";
+    /// A service skipped events while no process had their handler, and a process with that handler has returned.
+    EventsSkipped = "events-skipped", Critical,
+        advice: "Unless the events are unwanted, replay them from the publisher's database. Then resolve the incident.",
+        remedy: "See [how to run a worker](../operating/releases.md#run-a-web-process-and-a-worker).";
     /// A sidecar's application committed its transaction, but reported a failure. The event counts as handled, and its effect
     /// may be missing.
     FailureCommitted = "failure-committed", Critical,

@@ -160,6 +160,11 @@ impl<'a> Releases<'a> {
         self.iter().flat_map(|of| of.given_up.keys()).filter(is_skipped)
     }
 
+    /// Whether a skipped message is known to be unwanted: an operator has said so, or another service answers it.
+    pub fn is_unwanted(self, message: UnhandledMessage<'_>) -> bool {
+        message.role == Role::Moved || self.skipped().any(|kind| kind == message.kind)
+    }
+
     /// How long the consumer has run without the functions of this version of a saga. `None` if they run, or are about to: a message
     /// for them is only `age` old.
     pub fn absence_of_version(self, saga: &str, version: u32, age: Duration) -> Option<Duration> {

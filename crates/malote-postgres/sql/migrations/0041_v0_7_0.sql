@@ -26,6 +26,16 @@ CREATE TABLE malote.topic_format (
     format   text NOT NULL,
     PRIMARY KEY (consumer, topic)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+CREATE TABLE malote.missed_type (
+    consumer text        NOT NULL,
+    topic    text        NOT NULL,
+    -- the type, or the pattern of the former handler
+    type     text        NOT NULL,
+    events   bigint      NOT NULL,
+    -- the time of the oldest event
+    first_at timestamptz NOT NULL,
+    PRIMARY KEY (consumer, topic, type)
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- BEGIN GENERATED functions
 -- A function may call one that is created after it.
@@ -449,6 +459,39 @@ LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to
 CREATE OR REPLACE FUNCTION malote.publish_payload(text, bytea, text, text, json, timestamptz, text) RETURNS uuid
 LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, $2, $3, $4, $5, $6, $7)$$;
 
+-- From current/store/internal/saga_waits.sql.
+-- The parts of explain_wait.
+
+-- The unanswered commands of a saga that its own service handles, as it does those of its functions.
+CREATE OR REPLACE FUNCTION malote.own_commands(service text, instance malote.saga) RETURNS TABLE (step text, type text, topic text)
+LANGUAGE sql STABLE ROWS 10 AS $$
+    SELECT outline ->> 'name', command ->> 'name', command ->> 'topic'
+      FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
+      JOIN malote.saga_steps(instance) AS outline ON outline ->> 'name' = split_part(leg ->> 'id', '#', 1),
+           jsonb_path_query(outline, CASE leg #>> '{state,is}' WHEN 'asked' THEN '$.asks.command'::jsonpath
+                                                               WHEN 'undoing' THEN '$.undone_by[*].asks.command' END) AS command
+     WHERE EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND command ->> 'name' = ANY (r.types))
+$$;
+
+-- What keeps a consumer from getting its messages. With a type, also what keeps its application from getting that type.
+-- SECURITY DEFINER, because an application's role cannot read these tables. It returns nothing of their content.
+CREATE OR REPLACE FUNCTION malote.delivery_obstacle(consumer text, type text) RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT CASE
+        WHEN NOT EXISTS (SELECT FROM malote.relay r WHERE r.name NOT LIKE 'janitor %' AND r.expires_at > now)
+            THEN 'no sidecar relays this database''s outbox; run `malote status`'
+        WHEN EXISTS (SELECT FROM malote.pause p WHERE p.consumer = $1)
+            THEN format('the consumer %s is paused', $1)
+        WHEN EXISTS (SELECT FROM malote.type_limit l WHERE l.consumer = $1 AND l.type = $2 AND l.paused)
+            THEN format('the type %s is paused', $2)
+        WHEN $2 IS NOT NULL AND EXISTS (SELECT FROM malote.finding f WHERE f.kind = 'overloaded' AND f.expires_at > now)
+            THEN 'the application has told its sidecar that it is overloaded'
+        WHEN $2 IS NOT NULL AND EXISTS (SELECT FROM malote.finding f WHERE f.kind = 'task_failing' AND f.expires_at > now)
+            THEN 'a sidecar cannot reach the application, or one of its tasks is failing; run `malote status`'
+        END
+      FROM malote.clock() AS now
+$$;
+
 -- From current/store/public/batches.sql.
 -- Several events in one transaction of an application.
 --
@@ -688,6 +731,137 @@ BEGIN
 END
 $do$;
 
+-- From current/store/public/sagas.sql.
+-- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
+-- writes a message to the outbox instead: see saga/messages.rs in malote-core.
+
+CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    hash constant bytea := substr(sha256(convert_to(saga || chr(10) || coalesce(malote.key_as_uuid(key)::text, key), 'UTF8')), 1, 16);
+BEGIN
+    RETURN encode(set_byte(set_byte(hash, 6, get_byte(hash, 6) & 15 | 128), 8, get_byte(hash, 8) & 63 | 128), 'hex')::uuid;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.start_saga(service text, saga text, state text, version integer DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN malote.start_instance(service, saga, state, version, false);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
+    awaited text[];
+    is_accepted boolean := false;
+BEGIN
+    -- the type is split because a migration replaces this prefix by the schema's name
+    SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
+      FROM malote.saga_steps(instance) AS step, unnest('{done,refused}'::text[]) AS member
+     WHERE step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
+    -- test_saga() stores no outline
+    IF awaited IS NULL THEN
+        SELECT array_remove(array_agg(step ->> member), NULL) INTO awaited
+          FROM malote.saga_document d, json_array_elements(malote.readable_json(d.document) -> 'steps') AS stage,
+               json_array_elements(coalesce(stage -> 'parallel', json_build_array(stage))) AS step, unnest('{wait,refused_by}'::text[]) AS member
+         WHERE d.definition = instance.definition AND d.version = instance.version;
+    END IF;
+    IF (type = ANY (awaited)) IS NOT TRUE THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('version %s of saga "%s" never waits for %s; %s', instance.version, saga,
+            coalesce(type, 'NULL'),
+            coalesce('its signals are ' || nullif(array_to_string(awaited, ', '), ''), 'it has no step that waits for a signal'));
+    END IF;
+    -- before the message is written, so that the first signal also comes first in the outbox
+    IF instance.ended_at IS NULL AND malote.accepts_signal(instance, type) THEN
+        is_accepted := malote.claim_wait(instance, type);
+    END IF;
+    IF NOT instance.removed THEN
+        PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
+        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
+    END IF;
+    RETURN is_accepted;
+END
+$$;
+
+-- The coordinator decides, and records a request that it denies.
+CREATE OR REPLACE FUNCTION malote.cancel_saga(service text, saga text, key text, reason text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.require_saga(service, saga, key);
+    message uuid;
+    is_accepted boolean;
+BEGIN
+    is_accepted := instance.ended_at IS NULL AND (instance.heading = 'undo' OR NOT EXISTS (
+        SELECT FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE step ->> 'kind' = 'pivot' AND step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' <> 'refused'));
+    IF NOT instance.removed THEN
+        message := malote.send_to_saga(service, instance, json_build_object('timer', false, 'cancel', json_build_object(
+            'reason', left(reason, 1000),
+            'denied', CASE WHEN instance.ended_at IS NOT NULL THEN 'the saga has ended'
+                           WHEN NOT is_accepted THEN 'the saga is past the pivot and can only go forward' END)));
+    END IF;
+    INSERT INTO malote.saga_cancellation SELECT instance.id, message, coalesce(left($4, 1000), '') WHERE is_accepted;
+    RETURN is_accepted;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
+LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
+    SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
+               SELECT coalesce(json_agg(json_build_object('step', leg ->> 'id', 'since', asked.at, 'until', (
+                          -- at most 1,000 years, which every client can parse
+                          SELECT asked.at + least((step ->> 'deadline_ms')::float8, 3e13) * interval '1 millisecond' FROM malote.saga_steps(s) AS step
+                           WHERE step ->> 'name' = split_part(leg ->> 'id', '#', 1) AND leg #>> '{state,is}' = 'asked')) ORDER BY n), '[]')
+                 FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n),
+                      LATERAL (SELECT coalesce(max(l.at), s.changed_at) AS at FROM malote.saga_log l
+                                WHERE l.saga = s.id AND l.leg = legs.leg ->> 'id' AND l.what = 'asked') AS asked
+                WHERE malote.readable_json(s.steps)::jsonb ? (leg ->> 'id')),
+           'passed', ARRAY(
+               SELECT step FROM json_array_elements(malote.readable_json(s.legs)) WITH ORDINALITY AS legs (leg, n), split_part(leg ->> 'id', '#', 1) AS step
+                WHERE s.heading = 'do' AND NOT starts_with(step, '@')
+                GROUP BY step HAVING bool_and(leg #>> '{state,is}' IN ('done', 'skipped', 'left_out') AND leg #>> '{doing,answer}' IS DISTINCT FROM 'refused')
+                ORDER BY min(n)))
+      FROM malote.saga_by_key($1, $2, $3) AS s WHERE s.id IS NOT NULL
+$$;
+
+-- Says why a saga has not advanced, for a library whose `wait` has expired. NULL if nothing is known to be wrong, as while a step
+-- waits for a signal or for another service. The text has no business key.
+CREATE OR REPLACE FUNCTION malote.explain_wait(service text, saga text, key text) RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.saga_by_key($1, $2, $3);
+    age constant bigint := floor(extract(epoch FROM malote.clock() - instance.changed_at));
+    obstacle text;
+    own record;
+BEGIN
+    IF instance.id IS NULL OR instance.status NOT IN ('running', 'compensating') THEN
+        RETURN NULL;
+    END IF;
+    obstacle := malote.delivery_obstacle($1 || '.sagas', NULL);
+    IF obstacle IS NOT NULL THEN
+        RETURN obstacle;
+    ELSIF instance.entries = 0 AND age > 0 THEN
+        RETURN format('its coordinator has not begun it after %s s, so the outbox or the transport has a backlog; run `malote status`', age);
+    END IF;
+    FOR own IN SELECT * FROM malote.own_commands($1, instance) LOOP
+        obstacle := malote.delivery_obstacle($1, own.type);
+        IF obstacle IS NOT NULL THEN
+            RETURN format('step "%s" cannot be delivered: %s', own.step, obstacle);
+        ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic AND p.key IN (instance.key, $3)) THEN
+            RETURN format('step "%s" is parked, as after a failure; run `malote parked`', own.step);
+        ELSIF age > 0 THEN
+            RETURN format('step "%s" has had no reply for %s s. It is still running, or the application has no free worker for it. '
+                          'Under gunicorn and similar servers, each request that waits occupies a worker that steps need', own.step, age);
+        END IF;
+    END LOOP;
+    RETURN NULL;
+END
+$$;
+
 SET LOCAL check_function_bodies = DEFAULT;
 -- END GENERATED
 
@@ -717,7 +891,7 @@ BEGIN
                 WHEN object.name = 'given_id' THEN 'malote.outbox'
                 WHEN object.name IN ('consumer_name', 'consumer_offset', 'consumer_seek', 'consumer_start', 'registration', 'store_identity')
                     THEN 'malote.custody'
-                WHEN object.name IN ('declaration', 'traffic') THEN 'malote.release'
+                WHEN object.name IN ('declaration', 'missed_type', 'traffic') THEN 'malote.release'
                 WHEN object.name IN ('difference', 'type_limit') THEN 'malote.pause'
                 WHEN object.name = 'placement' THEN 'malote.setting'
                 WHEN object.name = 'saga_document' THEN 'malote.saga_definition'
@@ -730,7 +904,7 @@ BEGIN
         -- Read-only roles are granted their tables by name, and would lack these. They hold no payloads, and a reader still needs
         -- USAGE on the schema. pg_dump reads the sequence, and the views check their caller.
         IF object.name IN ('consumer_offset', 'consumer_seek', 'consumer_start', 'declaration', 'notify_until', 'registration', 'traffic',
-                           'pending_operation', 'placement', 'topic_format', 'type_limit', 'visible_finding') THEN
+                           'missed_type', 'pending_operation', 'placement', 'topic_format', 'type_limit', 'visible_finding') THEN
             EXECUTE format('GRANT SELECT ON %s TO PUBLIC', object.id);
         ELSIF object.name = 'publisher_given_id' THEN
             EXECUTE format('GRANT SELECT, INSERT ON %s TO PUBLIC', object.id);

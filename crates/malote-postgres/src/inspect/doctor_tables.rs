@@ -52,6 +52,7 @@ const TABLES: &[&str] = &[
     "difference",
     "placement",
     "topic_format",
+    "missed_type",
     "consumer_offset",
     "store_identity",
     "registration",

@@ -198,3 +198,43 @@ async fn the_functions_work_in_another_schema() {
     let calls = [START, READ, CANCEL, SIGNAL].join(";").replace("malote.", "other.");
     assert_eq!(Session::of(&store).await.run(&calls).await, "t");
 }
+
+#[tokio::test]
+async fn an_expired_wait_is_explained_unless_the_saga_waits_for_others() {
+    const EXPLAIN: &str = "SELECT malote.explain_wait('shop', 'purchase', '42')";
+    let Some(store) = open().await else { return };
+    let document = r#"{"saga": "purchase", "version": 1, "key": "order", "state": {"order": "integer"}, "steps": [
+        {"name": "hold", "send": "hold.v1", "done": "held.v1", "undo": [{"send": "free.v1", "done": "freed.v1"}]},
+        {"name": "ship", "send": "ship.v1", "done": "shipped.v1", "pivot": true}]}"#;
+    store.store_saga_documents("shop", &[Document::parse(document).unwrap()]).await.unwrap();
+    let mut db = Session::of(&store).await;
+    assert_eq!(db.run(EXPLAIN).await, "");
+    db.run(START).await;
+    let at = |step: &str, state: &str| {
+        format!(r#"UPDATE malote.saga SET entries = 1, legs = '[{{"id": "{step}", "state": {{"is": "{state}"}}}}]'"#)
+    };
+    for (change, expected) in [
+        ("UPDATE malote.saga SET changed_at = changed_at - interval '1 min'", "no sidecar relays"),
+        ("INSERT INTO malote.relay (name, expires_at) VALUES ('shop', 'infinity')", "its coordinator has not begun it"),
+        ("INSERT INTO malote.release (consumer, id, types) VALUES ('shop', gen_random_uuid(), '{hold.v1,free.v1}')", "not begun"),
+        (&at("ship", "asked"), ""),
+        (&at("hold", "undoing"), "step \"hold\" has had no reply"),
+        (&at("hold", "asked"), "no free worker"),
+        (
+            "INSERT INTO malote.lane (consumer, topic, key) VALUES ('shop', 'hold.v1', '42');
+             INSERT INTO malote.parked (consumer, topic, key, what, header_names, header_values) VALUES ('shop', 'hold.v1', '42', '', '{}', '{}')",
+            "is parked",
+        ),
+        ("INSERT INTO malote.finding VALUES ('task_failing', '', '', now(), 'infinity')", "cannot reach the application"),
+        ("INSERT INTO malote.finding VALUES ('overloaded', '', '', now(), 'infinity')", "overloaded"),
+        ("INSERT INTO malote.type_limit (consumer, type, paused, actor, reason) VALUES ('shop', 'hold.v1', true, '', '')", "hold.v1 is paused"),
+        ("INSERT INTO malote.pause (consumer, actor, reason) VALUES ('shop', '', '')", "shop is paused"),
+        (&at("ship", "asked"), ""),
+        ("UPDATE malote.pause SET consumer = 'shop.sagas'", "shop.sagas is paused"),
+        ("UPDATE malote.saga SET status = 'stuck'", ""),
+    ] {
+        db.run(change).await;
+        let text = db.run(EXPLAIN).await;
+        assert!(text.contains(expected) && text.is_empty() == expected.is_empty(), "{change}: {text}");
+    }
+}

@@ -515,6 +515,19 @@ CREATE TABLE malote_topic_format (
     PRIMARY KEY (consumer, topic)
 ) WITHOUT ROWID;
 
+-- Events that a consumer has skipped, although one of its releases has had their handler. A process with that handler turns the
+-- row into an incident.
+CREATE TABLE malote_missed_type (
+    consumer TEXT NOT NULL,
+    topic    TEXT NOT NULL,
+    -- the type, or the pattern of the former handler
+    type     TEXT NOT NULL,
+    events   INTEGER NOT NULL,
+    -- the time of the oldest event
+    first_at INTEGER NOT NULL,
+    PRIMARY KEY (consumer, topic, type)
+) WITHOUT ROWID;
+
 -- What commands and running processes have found, for the diagnosis.
 CREATE TABLE malote_finding (
     kind       TEXT NOT NULL,

@@ -9,8 +9,8 @@
 //! ```
 //!
 //! [`routing::Releases::fate`] decides. Each process announces its types before it takes its first message. The types of other releases are looked up when
-//! an unknown one arrives, and cached briefly, so that skipping foreign messages is cheap. A new release waits for
-//! those caches to expire.
+//! an unknown one arrives, and cached briefly, so that skipping foreign messages is cheap. A new or returning release
+//! waits for those caches to expire.
 
 use super::{
     Consumer,
@@ -97,17 +97,17 @@ impl<S: ServiceStore> Consumer<S> {
         // after this time, all processes know of a release
         let propagation = self.timing().release_cache * 2;
         let (own, mut age, mut others) = (Release::id(&self.service.types()), propagation, false);
-        for StoredRelease { release, .. } in &self.releases.known().releases {
+        for StoredRelease { release, returned, .. } in &self.releases.known().releases {
             match Release::id(&release.types) == own {
-                true => age = release.age,
+                true => age = returned.unwrap_or(release.age),
                 false => others |= release.silent < Release::AT_WORK,
             }
         }
         if others && age < propagation {
             let known = self.stop.run_until_cancelled(tokio::time::sleep(propagation - age)).await;
-            return known.map_or(ControlFlow::Break(()), ControlFlow::Continue);
+            known.map_or(ControlFlow::Break(()), ControlFlow::Continue)?;
         }
-        ControlFlow::Continue(())
+        self.retry_store(|| Box::pin(self.report_missed_types())).await
     }
 
     async fn record_release(&self) -> Result<(), ExecutionError> {
@@ -212,8 +212,8 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(store.releases(name).await?.into_iter().map(stored).collect())
     }
 
-    /// What becomes of a message without a handler here, according to the cache.
-    fn fate(&self, message: &RoutedMessage<'_, S>) -> Option<Fate> {
+    /// `None` for a message that has a handler here.
+    fn as_unhandled<'m>(&self, message: &'m RoutedMessage<'_, S>) -> Option<UnhandledMessage<'m>> {
         let (kind, event, topic) = (message.unhandled()?, message.envelope()?, &*message.lane.topic);
         let has_moved = || self.service.foreign_commands.iter().any(|of| of.name == kind && of.topic == topic);
         let role = match Address::of(event) {
@@ -222,8 +222,19 @@ impl<S: ServiceStore> Consumer<S> {
             Ok(Some(_)) => Role::OfSaga,
             _ => Role::Event,
         };
-        let message = UnhandledMessage { topic, kind, role };
+        Some(UnhandledMessage { topic, kind, role })
+    }
+
+    /// What becomes of a message without a handler here, according to the cache.
+    fn fate(&self, message: &RoutedMessage<'_, S>) -> Option<Fate> {
+        let message = self.as_unhandled(message)?;
         Some(routing::Releases::of(&self.releases.known().releases, &self.service.name).fate(message))
+    }
+
+    pub(super) fn is_unwanted(&self, message: &RoutedMessage<'_, S>) -> bool {
+        self.as_unhandled(message).is_some_and(|message| {
+            routing::Releases::of(&self.releases.known().releases, &self.service.name).is_unwanted(message)
+        })
     }
 
     /// Whether the message is meant for some release of this service.
@@ -262,6 +273,8 @@ impl<S: ServiceStore> Consumer<S> {
         };
         if announce {
             self.record_release().await?;
+            // a process that was frozen returns without a start
+            Box::pin(self.report_missed_types()).await?;
         }
         if !claim {
             return Ok(None);

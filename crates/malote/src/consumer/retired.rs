@@ -3,13 +3,18 @@
 //! Other skipped types are meant for other consumers of the topic. A release may be forgotten, so each type is
 //! also stored as a setting, which stays.
 
-use super::{Consumer, message::RoutedMessage};
+use super::{Consumer, execute::ExecutionError, message::RoutedMessage};
 use malote_core::{
-    ServiceStore, StoreError,
-    internal::{pattern, routing::StoredRelease},
+    EventType, ServiceStore, StoreError,
+    internal::{
+        operator::Operator,
+        pattern,
+        routing::{MissedType, StoredRelease},
+    },
 };
 use std::{
     collections::{BTreeSet, HashMap},
+    ops::ControlFlow,
     sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
@@ -53,23 +58,59 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(())
     }
 
-    /// Counts and logs a message that no release handles, if one did.
-    pub(super) fn report_skipped(&self, message: &RoutedMessage<'_, S>) {
+    /// Reports those of these skipped messages that once had a handler. Their counts are stored before they are acknowledged. Breaks
+    /// when it is stopped while the store is unavailable.
+    pub(super) async fn report_skipped(&self, messages: &[RoutedMessage<'_, S>]) -> ControlFlow<()> {
+        let mut missed: Vec<MissedType> = Vec::new();
+        for message in messages {
+            let Some(event) = self.log_skipped(message) else { continue };
+            let Some(envelope) = message.envelope() else { continue };
+            if self.is_unwanted(message) {
+                continue;
+            }
+            match missed.iter_mut().find(|known| known.event == event) {
+                Some(known) => {
+                    known.events += 1;
+                    known.first = known.first.min(envelope.time);
+                }
+                None => missed.push(MissedType { event, events: 1, first: envelope.time }),
+            }
+        }
+        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
+        for missed in &missed {
+            let add = async || Ok(Operator::new(store).add_missed_events(&self.service.name, missed).await?);
+            self.retry_store(|| Box::pin(add())).await?;
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Opens an incident for each type of this process that another one has skipped.
+    pub(super) async fn report_missed_types(&self) -> Result<(), ExecutionError> {
+        let Some(store) = self.service.store.internal() else { return Ok(()) };
+        let service = &self.service.name;
+        for incident in Operator::new(store).report_missed_types(service, &self.service.types()).await? {
+            tracing::error!(%service, "{}", incident.detail);
+        }
+        Ok(())
+    }
+
+    /// Counts and logs a message that no release handles, if one did. Returns the subscription of that handler.
+    fn log_skipped(&self, message: &RoutedMessage<'_, S>) -> Option<EventType> {
+        let kind = message.unhandled()?;
+        let service = &self.service.name;
+        let topic = &message.lane.topic;
         let mut known = self.former_types.known();
-        let (service, topic, Some(kind)) = (&self.service.name, &message.lane.topic, message.unhandled()) else {
-            return;
-        };
-        let Some((kind, logged)) = known.iter_mut().find(|(key, _)| pattern::covers(key, Some(topic), kind)) else {
-            return;
-        };
-        let labels = [("consumer", service.to_string()), ("type", kind.to_owned())];
+        let matching = known.iter_mut().filter(|(key, _)| pattern::covers(key, Some(topic), kind));
+        let (key, logged) = matching.min_by_key(|(key, _)| (pattern::is_pattern(key), *key))?;
+        let labels = [("consumer", service.to_string()), ("type", key.to_owned())];
         metrics::counter!("malote_skipped_messages_total", &labels).increment(1);
         if super::releases::is_due(logged, LOG_INTERVAL) {
             tracing::warn!(
-                %service, r#type = kind, %topic, id = message.message_ref(),
+                %service, r#type = key, %topic, id = message.message_ref(),
                 "skipping messages of a type that this service no longer handles; to handle them, add a handler or a \
                  conversion, and replay them"
             );
         }
+        Some(EventType { name: pattern::name(key).to_owned(), topic: topic.to_string() })
     }
 }

@@ -2,9 +2,11 @@
 
 import asyncio
 import json
+import logging
 import re
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from decimal import Decimal
@@ -63,6 +65,7 @@ class Instance(Generic[S]):
 _READ_MANY = """SELECT json_agg(malote.read_saga(%s::text, %s::text, k) ORDER BY n)::text
     FROM json_array_elements_text(%s::text::json) WITH ORDINALITY AS keys (k, n)"""
 _FIRST_PAUSE, _LONGEST_PAUSE = 0.01, 0.25
+_EXPLANATION_INTERVAL = 60
 _WAITING = TypeAdapter(list[Waiting])
 _UUID = "[0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U".replace("U", "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 
@@ -126,6 +129,7 @@ class _Sagas(Generic[Tx, S]):
         self._steps = saga._step_names()
         consequence = f"saga {saga.name} starts without a comparison with its stored document"
         self._checked_start = OptionalFunction("start_checked_saga", consequence)
+        self._explained_at: float | None = None
 
     async def _call(self, tx: Tx, function: str, *args: str | None) -> str | None:
         return await self._service._call(tx, function, self._saga.name, *args)
@@ -182,14 +186,29 @@ class _Sagas(Generic[Tx, S]):
             raise UsageError(WAITS_IN_TRANSACTION)
         deadline, pause = time.monotonic() + seconds, _FIRST_PAUSE
         while True:
-            row = await self._poll(text)
+            row = json.loads(await self._select("read_saga", text) or "null")
             if row and step and "passed" not in row:
                 raise UsageError("wait needs a newer schema for step=...; migrate the schema with `malote migrate`")
             is_reached = row and (row["status"] in get_args(EndStatus) or step in self._passed(row))
-            if is_reached or (left := deadline - time.monotonic()) <= 0:
+            if is_reached:
+                return self._instance(row)
+            if (left := deadline - time.monotonic()) <= 0:
+                if row:
+                    await self._explain(text, row["id"])
                 return self._instance(row) if row else None
             await sleep(min(pause, left))
             pause = min(pause * 2, _LONGEST_PAUSE)
+
+    async def _explain(self, key: str, instance: str) -> None:
+        """Logs why a saga has not advanced, at most once in each interval."""
+        now = time.monotonic()
+        if self._explained_at is not None and now - self._explained_at < _EXPLANATION_INTERVAL:
+            return
+        # the caller has its result, and an older schema lacks the function
+        with suppress(Exception):
+            if why := await self._select("explain_wait", key):
+                self._explained_at = now
+                logging.getLogger("malote").warning("a wait for saga %s %s has expired: %s", self._saga.name, instance, why)
 
     def _passed(self, row: dict[str, Any]) -> list[str]:
         """Under this version's names, and without the steps of conditions, also those of another version."""
@@ -197,11 +216,11 @@ class _Sagas(Generic[Tx, S]):
         names = versions.renamed(row.get("passed", []), row["version"], self._saga.version)
         return [name for name in names if name in self._steps or not name.endswith(WHEN)]
 
-    async def _poll(self, key: str) -> Any:
-        args = "SELECT malote.read_saga(%s::text, %s::text, %s::text)::text", self._service.name, self._saga.name, key
+    async def _select(self, function: str, key: str) -> str | None:
+        """Calls it in a transaction of its own."""
+        args = f"SELECT malote.{function}(%s::text, %s::text, %s::text)::text", self._service.name, self._saga.name, key
         with apart(self._service._database) as database:
-            text = await transact(database, None, lambda tx: database.query(tx, *args))
-        return json.loads(text or "null")
+            return await transact(database, None, lambda tx: database.query(tx, *args))
 
     def _instance(self, row: dict[str, Any]) -> Instance[S]:
         messages = self._saga._messages
@@ -248,6 +267,8 @@ class Sagas(_Sagas[Tx, S]):
 
         It holds no connection between its reads. It raises UsageError in a handler, a step, an idempotent route,
         `service.transaction` or Django's `atomic()`. With an AsyncService, cancelling its task ends the wait.
+
+        If the time limit passes while a step cannot be delivered, the logger `malote` gets the cause.
 
         After the time limit, check the result's `status` or `passed`. The list `passed` includes the steps that were
         left out because their condition was false, and is empty once the saga compensates.

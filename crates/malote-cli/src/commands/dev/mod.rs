@@ -122,7 +122,8 @@ async fn serve(
     let console = console::Console::new(state)?;
     let declarations = Vec::from_iter(names.iter().filter_map(|name| file.declared(name).file));
     let (changes, drained) = (watch::Sender::new(()), CancellationToken::new());
-    let sidecars = Vec::from_iter(names.iter().map(|name| sidecar::Supervisor::new(file, name, &changes)));
+    let supervisor = |name| sidecar::Supervisor::new(file, name, overrides.services.get(name), &changes);
+    let sidecars = Vec::from_iter(names.iter().copied().map(supervisor));
 
     let run_sidecars = async {
         join_all(sidecars.iter().map(|sidecar| Box::pin(sidecar.run(&sidecars, stop)))).await;

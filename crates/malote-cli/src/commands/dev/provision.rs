@@ -18,7 +18,7 @@ use crate::{
 };
 use malote::{Health, TransportUrl};
 use sqlx::postgres::PgConnectOptions;
-use std::{env, net::IpAddr};
+use std::{env, net::IpAddr, path};
 use url::Url;
 
 /// The smallest budget of a sidecar, so that several services fit into PostgreSQL's default of 100 connections.
@@ -162,7 +162,17 @@ fn application(
     };
     own.secrets = Some(secrets.clone());
     let port = url.port_or_known_default().unwrap_or_default().to_string();
-    let variables = [database_variables(store), vec![("PORT", port), ("MALOTE_WEBHOOK_SECRETS", secrets)]].concat();
+    let mut variables = [database_variables(store), vec![("PORT", port), ("MALOTE_WEBHOOK_SECRETS", secrets)]].concat();
+    if endpoint(service).is_none() && own.to.is_some() {
+        let file = format!("{name}.endpoint");
+        // an application that was started by hand may still listen where it has said
+        if service.run.is_some() {
+            state.write(&file, "")?;
+        }
+        let path = path::absolute(state.path(&file)).map_err(|error| state.error(error))?;
+        variables.push(("MALOTE_DEV_ENDPOINT_FILE", path.display().to_string()));
+        own.endpoint_file = Some(path);
+    }
     let lines = variables.iter().map(|(name, value)| format!("export {name}={}\n", quoted(value)));
     state.write(&format!("{name}.env"), &String::from_iter(lines))?;
     log::line(name, &format!("application: {}, variables in .malote/{name}.env", url.origin().ascii_serialization()));

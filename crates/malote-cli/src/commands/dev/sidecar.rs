@@ -9,12 +9,12 @@ use crate::{
     },
     input::{clock, files::Current},
     output::CommandError,
-    settings::{Settings, declaration::Declared, sagas::label, sidecar, strict},
+    settings::{Settings, declaration::Declared, dev::ServiceOverrides, sagas::label, sidecar, strict},
     sidecar::{Sidecar, application::Application, declaration},
     topology::delivery::Delivery,
 };
 use malote::Health;
-use std::time::Duration;
+use std::{path::Path, time::Duration};
 use tokio::{
     sync::watch,
     time::{Instant, sleep, timeout},
@@ -34,6 +34,7 @@ const GRACE: Duration = Duration::from_secs(6);
 pub struct Supervisor<'a> {
     file: &'a Settings,
     name: &'a str,
+    overrides: Option<&'a ServiceOverrides>,
     /// Signals a change of any service's declaration file, since those give the others their default topics.
     changes: &'a watch::Sender<()>,
     /// Set once the file agrees with the application.
@@ -43,10 +44,16 @@ pub struct Supervisor<'a> {
 }
 
 impl<'a> Supervisor<'a> {
-    pub fn new(file: &'a Settings, name: &'a str, changes: &'a watch::Sender<()>) -> Self {
+    pub fn new(
+        file: &'a Settings,
+        name: &'a str,
+        overrides: Option<&'a ServiceOverrides>,
+        changes: &'a watch::Sender<()>,
+    ) -> Self {
         Self {
             file,
             name,
+            overrides,
             changes,
             declared: CancellationToken::new(),
             started: CancellationToken::new(),
@@ -77,11 +84,23 @@ impl<'a> Supervisor<'a> {
     fn settings(&self) -> Result<sidecar::Settings, CommandError> {
         let settings = self.file.sidecar_of(self.name, &sidecar::Settings::default())?;
         Ok(sidecar::Settings {
+            to: self.announced_endpoint().or(settings.to),
             grace: settings.grace.or(Some(GRACE)),
             failure_details: true,
             is_development: true,
             ..settings
         })
+    }
+
+    fn announced_endpoint(&self) -> Option<String> {
+        self.overrides?.announced_endpoint()
+    }
+
+    /// Waits until the application announces another endpoint than this one.
+    async fn until_moved(&self, from: Option<&str>) {
+        while self.announced_endpoint().is_none_or(|announced| Some(&*announced) == from) {
+            sleep(clock::poll(POLL)).await;
+        }
     }
 
     /// Prints a problem unless it is the same as the last.
@@ -97,14 +116,24 @@ impl<'a> Supervisor<'a> {
             self.declared.cancel();
             return Ok(());
         };
-        let application = Application::new(&self.settings()?, REQUEST_TIMEOUT)?;
+        loop {
+            let settings = self.settings()?;
+            let application = Application::new(&settings, REQUEST_TIMEOUT)?;
+            tokio::select! {
+                () = self.keep_declaration_current(path, &application) => {}
+                () = self.until_moved(settings.to.as_deref()) => {}
+            }
+        }
+    }
+
+    async fn keep_declaration_current(&self, path: &Path, application: &Application) {
         let modified = || self.file.folder().join(path).metadata().and_then(|file| file.modified()).ok();
         let (began, mut compared, mut problem) = (Instant::now(), None, String::new());
         loop {
             match application.declaration_hash().await {
                 // the file may change too, as by `git checkout`
                 Ok(hash) if compared != Some((hash.clone(), modified())) => {
-                    match declaration::update(self.file, self.name, &application).await {
+                    match declaration::update(self.file, self.name, application).await {
                         Ok(changes) => {
                             if !changes.is_empty() {
                                 log::line(self.name, &format!("wrote {}: {}", path.display(), changes.join(", ")));
@@ -266,6 +295,10 @@ impl<'a> Supervisor<'a> {
             {}
             stop.cancel();
         };
+        let stop_when_moved = async {
+            self.until_moved(settings.to.as_deref()).await;
+            stop.cancel();
+        };
         let print_sagas = async {
             if has_sagas {
                 stop.run_until_cancelled(history.follow(self.name, &server)).await;
@@ -279,7 +312,8 @@ impl<'a> Supervisor<'a> {
             running,
             print_sagas,
             stop.run_until_cancelled(announce),
-            stop.run_until_cancelled(stop_when_outdated)
+            stop.run_until_cancelled(stop_when_outdated),
+            stop.run_until_cancelled(stop_when_moved)
         );
         if has_sagas {
             // the transitions since the last poll; a database that hangs must not prevent the stop

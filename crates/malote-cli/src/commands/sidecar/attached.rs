@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!   migrate ─▶ store the application's declaration ─▶ report on standard output ─▶ deliver
-//!   end of input, or SIGTERM ─▶ stop delivery ─▶ exit
+//!   end of input, or SIGTERM ─▶ relay the outbox, if it only publishes ─▶ stop delivery ─▶ exit
 //! ```
 
 use super::{
@@ -15,16 +15,27 @@ use crate::{
     shared::process,
     sidecar::{Parent, application::Application, child::Signals},
 };
-use malote::{postgres::Postgres, telemetry};
+use malote::{inspect::Inspect as _, postgres::Postgres, telemetry};
 use rustix::process::getppid;
 use sqlx::Row as _;
-use std::{io, thread, time::Duration};
-use tokio::{sync::watch, time::sleep};
+use std::{
+    io,
+    sync::atomic::{AtomicBool, Ordering::Relaxed},
+    thread,
+    time::{Duration, Instant},
+};
+use tokio::{
+    sync::watch,
+    time::{sleep, timeout},
+};
 use tokio_util::sync::CancellationToken;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long it may outlast its application. It then only releases its leases, unless the database is down.
 const FINISH: Duration = Duration::from_secs(2);
+/// How long a job's last events may take to leave the outbox.
+const DRAIN: Duration = Duration::from_secs(10);
+const DRAIN_POLL: Duration = Duration::from_millis(100);
 const POLL: Duration = Duration::from_millis(20);
 
 pub async fn run(args: &Args) -> Result<Exit, CommandError> {
@@ -42,6 +53,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
     let http = file.http(args.process.http.as_deref(), configured.http.as_deref());
     let serving = process::serve(http, container.health.clone(), &container.stop).await?;
     let (crashed, crash) = watch::channel(None);
+    let only_publishes = AtomicBool::new(false);
 
     let work = async {
         let declare = async {
@@ -53,6 +65,7 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         let Some((sidecar, database)) = container.stop.run_until_cancelled(declare).await.transpose()? else {
             return Ok(());
         };
+        only_publishes.store(sidecar.delivery.subscriptions().next().is_none(), Relaxed);
         print(&format!(
             "{}\n",
             serde_json::json!({"http": serving.map(|serving| serving.address), "database": database})
@@ -63,6 +76,9 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         tokio::select! {
             () = closed.cancelled() => {}
             () = signals.terminate() => {}
+        }
+        if only_publishes.load(Relaxed) {
+            Box::pin(drain(&container)).await;
         }
         container.stop.cancel();
         // an application that stops in order answers the running requests, and waits for this process
@@ -77,6 +93,24 @@ pub async fn run(args: &Args) -> Result<Exit, CommandError> {
         () = orphaned => {}
     }
     Ok(Exit::Fine)
+}
+
+/// Waits until a relay has sent the events that are in the outbox now. A job has no later chance.
+async fn drain(container: &Container<'_>) {
+    let began = Instant::now();
+    let relayed = container.with_store(async |store| {
+        loop {
+            let waited = began.elapsed().as_secs_f64();
+            // younger events are those of other processes
+            if store.status().await?.outbox.oldest_seconds.is_none_or(|age| age < waited) {
+                return Ok(());
+            }
+            sleep(DRAIN_POLL).await;
+        }
+    });
+    if !matches!(timeout(DRAIN, relayed).await, Ok(Ok(()))) {
+        tracing::warn!("stopping with unsent events; the outbox keeps them until this service or its relay runs again");
+    }
 }
 
 /// The server's start and the database's name, so that the application can notice that it uses another, even a copy.

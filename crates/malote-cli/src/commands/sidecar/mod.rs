@@ -50,8 +50,8 @@ pub struct Args {
     ///
     /// The declaration is the one that the application serves. The database defaults to DATABASE_URL, and the transport to a log
     /// in that database. Once the declaration is stored, it prints one line of JSON, whose `http` is the address of /ready and whose
-    /// `database` identifies the database. It
-    /// ignores Ctrl-C, which also reaches the application. The Spring Boot starter uses this mode.
+    /// `database` identifies the database. If the service consumes nothing, the sidecar relays the outbox for up to 10 seconds
+    /// before it stops. It ignores Ctrl-C, which also reaches the application. The Spring Boot starter uses this mode.
     #[cfg(unix)]
     #[arg(long, requires = "to", conflicts_with_all = ["all", "application", "types", "commands"])]
     attached: bool,

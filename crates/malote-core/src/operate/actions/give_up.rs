@@ -1,6 +1,6 @@
 //! Gives a handler up for an operator, and counts the dead letters that lack one.
 
-use super::Operator;
+use super::{MissedType, Operator, missed_types::remove_missed_type};
 use crate::{
     port::{AuditInfo, Columns, FromRow, StoreError, Unreadable},
     routing::{GiveUp, Release, StoredRelease},
@@ -69,14 +69,17 @@ impl Operator<'_> {
         kind: &str,
         choice: GiveUp,
     ) -> Result<(), StoreError> {
-        let (choice, outcome) = match choice {
+        let (name, outcome) = match choice {
             GiveUp::Dead => ("dead", "its messages become dead letters"),
             GiveUp::Skip => ("skip", SKIP_OUTCOME),
         };
         let mut action = self.begin(audit, "giving up a handler").await?;
         for StoredRelease { release, .. } in releases {
             let query = Query::new("give_up_handler").bind(consumer).bind(Release::id(&release.types));
-            action.execute(query.bind(kind).bind(choice)).await?;
+            action.execute(query.bind(kind).bind(name)).await?;
+        }
+        if choice == GiveUp::Skip {
+            action.fetch::<MissedType>(remove_missed_type(consumer, kind, None)).await?;
         }
         action.note("give-up", &format!("consumer {consumer}, type {kind}"), outcome);
         action.commit().await

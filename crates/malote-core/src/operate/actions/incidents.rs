@@ -9,11 +9,9 @@ use crate::{
 
 impl<S: Executor> Incidents for S {
     fn record_incident<'a>(&'a self, incident: &'a Incident) -> InspectFuture<'a, ()> {
-        let Incident { kind, service, topic, detail } = incident;
-        let insert = Query::new("insert_incident").bind(kind).bind(service).bind(topic.as_ref()).bind(detail);
         Box::pin(async move {
             let mut tx = self.begin_action("recording an incident").await?;
-            tx.execute(insert).await?;
+            tx.execute(insert_incident(incident)).await?;
             tx.end(true).await
         })
     }
@@ -25,6 +23,10 @@ impl<S: Executor> Incidents for S {
     fn resolve_incidents<'a>(&'a self, audit: &'a AuditInfo, ids: &'a [i64], dry: bool) -> InspectFuture<'a, u64> {
         Box::pin(Operator::new(self).resolve_batch(audit, ids, dry))
     }
+}
+
+pub(super) fn insert_incident(Incident { kind, service, topic, detail }: &Incident) -> Query {
+    Query::new("insert_incident").bind(kind).bind(service).bind(topic.as_ref()).bind(detail)
 }
 
 fn page(span: Span, limit: u32, ids: Option<&[i64]>) -> Query {

@@ -95,8 +95,8 @@ fn outbox_stopped(service: &ServiceSnapshot) -> Option<Finding> {
 
 fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     use IncidentKind::{
-        CopiedHeaders, FailureCommitted, HistoryRead, LateSuccess, MissingExpired, SagaIdReused, SagaRewound,
-        SeekIgnored,
+        CopiedHeaders, EventsSkipped, FailureCommitted, HistoryRead, LateSuccess, MissingExpired, SagaIdReused,
+        SagaRewound, SeekIgnored,
     };
     let Incident { kind, topic, detail, .. } = incident;
     let topic = topic.as_ref().filter(|topic| !detail.contains(*topic)).map(|topic| format!(" on {topic}"));
@@ -106,9 +106,8 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let finding = Finding::from_entry(Kind::Incident, kind.entry(), summary);
     let finding = match kind {
         SagaIdReused => finding.command(&["saga", "list", "--stuck"]),
-        CopiedHeaders | FailureCommitted | HistoryRead | MissingExpired | SeekIgnored | SagaRewound | LateSuccess => {
-            finding
-        }
+        CopiedHeaders | EventsSkipped | FailureCommitted | HistoryRead | MissingExpired | SeekIgnored | SagaRewound
+        | LateSuccess => finding,
         // without a period: a loss precedes its incident by an unknown time
         _ => finding.global_command(&["verify"]),
     };

@@ -21,7 +21,7 @@ BEGIN
                 WHEN object.name = 'given_id' THEN 'malote.outbox'
                 WHEN object.name IN ('consumer_name', 'consumer_offset', 'consumer_seek', 'consumer_start', 'registration', 'store_identity')
                     THEN 'malote.custody'
-                WHEN object.name IN ('declaration', 'traffic') THEN 'malote.release'
+                WHEN object.name IN ('declaration', 'missed_type', 'traffic') THEN 'malote.release'
                 WHEN object.name IN ('difference', 'type_limit') THEN 'malote.pause'
                 WHEN object.name = 'placement' THEN 'malote.setting'
                 WHEN object.name = 'saga_document' THEN 'malote.saga_definition'
@@ -34,7 +34,7 @@ BEGIN
         -- Read-only roles are granted their tables by name, and would lack these. They hold no payloads, and a reader still needs
         -- USAGE on the schema. pg_dump reads the sequence, and the views check their caller.
         IF object.name IN ('consumer_offset', 'consumer_seek', 'consumer_start', 'declaration', 'notify_until', 'registration', 'traffic',
-                           'pending_operation', 'placement', 'topic_format', 'type_limit', 'visible_finding') THEN
+                           'missed_type', 'pending_operation', 'placement', 'topic_format', 'type_limit', 'visible_finding') THEN
             EXECUTE format('GRANT SELECT ON %s TO PUBLIC', object.id);
         ELSIF object.name = 'publisher_given_id' THEN
             EXECUTE format('GRANT SELECT, INSERT ON %s TO PUBLIC', object.id);

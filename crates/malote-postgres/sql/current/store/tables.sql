@@ -648,6 +648,19 @@ CREATE TABLE malote.topic_format (
     PRIMARY KEY (consumer, topic)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
+-- Events that a consumer has skipped, although one of its releases has had their handler. A process with that handler turns the
+-- row into an incident.
+CREATE TABLE malote.missed_type (
+    consumer text        NOT NULL,
+    topic    text        NOT NULL,
+    -- the type, or the pattern of the former handler
+    type     text        NOT NULL,
+    events   bigint      NOT NULL,
+    -- the time of the oldest event
+    first_at timestamptz NOT NULL,
+    PRIMARY KEY (consumer, topic, type)
+) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+
 -- What commands and running processes have found, for the diagnosis.
 CREATE TABLE malote.finding (
     kind       text        NOT NULL,

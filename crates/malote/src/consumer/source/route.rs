@@ -47,7 +47,7 @@ impl<S: ServiceStore> Consumer<S> {
         if messages.iter().any(|message| message.unhandled().is_some()) {
             self.retry_store(|| Box::pin(self.refresh_releases())).await?;
             let (ours, others): (Vec<_>, Vec<_>) = messages.into_iter().partition(|message| self.is_ours(message));
-            others.iter().for_each(|message| self.report_skipped(message));
+            Box::pin(self.report_skipped(&others)).await?;
             self.service
                 .traffic
                 .count(others.iter().filter_map(|of| Some((Activity::Skipped, &*of.lane.topic, of.kind()?))));

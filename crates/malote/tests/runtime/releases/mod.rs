@@ -10,6 +10,11 @@ use malote::{
     retry::Policy,
     with,
 };
+use malote_core::internal::{
+    operator::{Operator, Span},
+    routing::GiveUp,
+};
+use malote_testkit::conformance::messages::act;
 use std::{
     sync::{
         Arc,
@@ -26,6 +31,7 @@ on_each_store!(
     what_a_release_that_was_rolled_back_handled_waits_for_it,
     what_the_next_release_does_without_is_given_up,
     an_old_process_that_restarts_gives_nothing_up,
+    a_returning_worker_reports_its_skipped_events_unless_they_were_given_up,
     a_rollback_frees_its_keys_after_an_hour_and_skips_nothing,
     a_rollback_after_more_than_a_week_skips_nothing,
     the_rollback_of_a_handler_that_has_returned_skips_nothing,
@@ -130,6 +136,43 @@ async fn run_older_for<S: TestStore>(rollout: &Rollout<S>, minutes: u64) {
         rollout.store.advance_clock(Duration::from_secs(4 * 60)).await;
         rollout.store.note_release("worker", &[Known::TYPE.into()]).await.unwrap();
     }
+}
+
+/// The worker has started first, so its absence looks like the removal of its handler.
+async fn a_returning_worker_reports_its_skipped_events_unless_they_were_given_up<S: TestStore>(rollout: Rollout<S>) {
+    let operator = Operator::of(&rollout.store).unwrap();
+    let incidents = async || operator.page_incidents(Span::ALL, 10).await.unwrap();
+    serve(rollout.newer()).await.stop().await;
+    run_older_for(&rollout, 10).await;
+    let web = serve(rollout.older()).await;
+    rollout.publish(0..21, added).await;
+    rollout.publish(22..25, foreign).await;
+    rollout.until_done(13).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.missed_type WHERE events = 10", 1).await;
+    assert_eq!(incidents().await, []);
+    web.stop().await;
+
+    serve(rollout.newer()).await.stop().await;
+    let reported = incidents().await;
+    let expected = "worker skipped 10 events of thing.added.v1 while no process had the handler";
+    assert!(matches!(&reported[..], [only] if only.incident.detail.starts_with(expected)), "{reported:?}");
+
+    // the operator's choice also covers the events from before it
+    run_older_for(&rollout, 10).await;
+    let web = serve(rollout.older()).await;
+    rollout.publish(30..32, added).await;
+    rollout.store.until_count("SELECT count(*) FROM malote.missed_type", 1).await;
+    web.stop().await;
+    let releases = rollout.store.internal().unwrap().stored_releases(Some("worker")).await.unwrap();
+    let releases = Vec::from_iter(releases.iter().filter(|release| release.handles(Added::TYPE)));
+    operator.give_up(&act(), "worker", &releases, Added::TYPE, GiveUp::Skip).await.unwrap();
+    let web = serve(rollout.older()).await;
+    rollout.publish(41..42, added).await;
+    rollout.publish(40..41, added).await;
+    rollout.until_done(15).await;
+    stop_all([web, serve(rollout.newer()).await]).await;
+    assert_eq!(incidents().await, reported);
+    rollout.nothing_is_left().await;
 }
 
 /// While the new release is down for ten minutes, and after both were down for two hours.

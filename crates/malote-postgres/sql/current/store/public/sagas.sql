@@ -93,3 +93,37 @@ LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp A
                 ORDER BY min(n)))
       FROM malote.saga_by_key($1, $2, $3) AS s WHERE s.id IS NOT NULL
 $$;
+
+-- Says why a saga has not advanced, for a library whose `wait` has expired. NULL if nothing is known to be wrong, as while a step
+-- waits for a signal or for another service. The text has no business key.
+CREATE OR REPLACE FUNCTION malote.explain_wait(service text, saga text, key text) RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance constant malote.saga := malote.saga_by_key($1, $2, $3);
+    age constant bigint := floor(extract(epoch FROM malote.clock() - instance.changed_at));
+    obstacle text;
+    own record;
+BEGIN
+    IF instance.id IS NULL OR instance.status NOT IN ('running', 'compensating') THEN
+        RETURN NULL;
+    END IF;
+    obstacle := malote.delivery_obstacle($1 || '.sagas', NULL);
+    IF obstacle IS NOT NULL THEN
+        RETURN obstacle;
+    ELSIF instance.entries = 0 AND age > 0 THEN
+        RETURN format('its coordinator has not begun it after %s s, so the outbox or the transport has a backlog; run `malote status`', age);
+    END IF;
+    FOR own IN SELECT * FROM malote.own_commands($1, instance) LOOP
+        obstacle := malote.delivery_obstacle($1, own.type);
+        IF obstacle IS NOT NULL THEN
+            RETURN format('step "%s" cannot be delivered: %s', own.step, obstacle);
+        ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic AND p.key IN (instance.key, $3)) THEN
+            RETURN format('step "%s" is parked, as after a failure; run `malote parked`', own.step);
+        ELSIF age > 0 THEN
+            RETURN format('step "%s" has had no reply for %s s. It is still running, or the application has no free worker for it. '
+                          'Under gunicorn and similar servers, each request that waits occupies a worker that steps need', own.step, age);
+        END IF;
+    END LOOP;
+    RETURN NULL;
+END
+$$;

@@ -37,6 +37,8 @@ public final class Endpoint {
   private static final Log LOG = LogFactory.getLog("malote");
   private static final int MAX_REQUEST_BYTES = 8 << 20;
   private static final long DRAIN_POLL_NANOS = 10_000_000;
+  /** How long a request waits for the application's start. It is shorter than the sidecar's timeout for a probe. */
+  private static final Duration PATIENCE = Duration.ofSeconds(4);
 
   /** Its headers are Latin-1. */
   public record Response(int status, Map<String, String> headers, byte[] body) {
@@ -101,8 +103,7 @@ public final class Endpoint {
   }
 
   private Response route(String method, UnaryOperator<String> header, byte[] body) throws GeneralSecurityException {
-    if (method.equals("HEAD"))
-      return isExhausted() ? Response.of(503, "Malote-Error", "CapacityExhausted") : Response.of(200);
+    if (method.equals("HEAD")) return probe();
     if (!method.equals("GET") && !method.equals("POST")) return Response.of(405, "Allow", "GET, HEAD, POST");
     if (body.length > MAX_REQUEST_BYTES) return Response.of(413);
     var problem = signatures.problem(header, body);
@@ -117,6 +118,12 @@ public final class Endpoint {
     if (run.isEmpty())
       return refuse(400, "expected one CloudEvent with a token; do not use batches or --at-least-once");
     return deliver(run, "1".equals(header.apply("Malote-Failure-Details")));
+  }
+
+  private Response probe() {
+    if (!service.onlyPublishes() && !service.startup().awaitEnd(PATIENCE))
+      return Response.of(503, "Malote-Error", "Starting");
+    return isExhausted() ? Response.of(503, "Malote-Error", "CapacityExhausted") : Response.of(200);
   }
 
   /** Handles the steps in turn, until one does not commit. */
@@ -144,6 +151,8 @@ public final class Endpoint {
     if (began != null) throw new Postponement("AttemptRunning",
         Math.min(60, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began) / 4));
     try {
+      // an external sidecar may have probed the previous process
+      if (!service.startup().awaitEnd(PATIENCE)) throw new Postponement("Starting", 1);
       if (isDraining) throw new Postponement("Stopping", 1);
       return dispatcher.deliver(delivery);
     } finally {

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Serves the endpoint on a port of its own, so that no filter, context path or web server concerns it. */
@@ -12,12 +13,17 @@ public final class Listener {
 
   private final HttpServer server;
 
-  /** Its thread keeps an application without a web server alive. */
-  public Listener(InetSocketAddress address, Endpoint endpoint, Executor threads) throws IOException {
+  /** With {@code keepsAlive}, its thread keeps an application without a web server running. */
+  public Listener(InetSocketAddress address, Endpoint endpoint, Executor threads, boolean keepsAlive) throws IOException {
     server = HttpServer.create(address, BACKLOG);
     server.createContext("/", exchange -> serve(endpoint, exchange));
     server.setExecutor(threads);
-    server.start();
+    // the server's thread is a daemon if the thread that starts it is one
+    CompletableFuture.runAsync(server::start, start -> {
+      var thread = new Thread(start, "malote-listener");
+      thread.setDaemon(!keepsAlive);
+      thread.start();
+    }).join();
   }
 
   public int port() { return server.getAddress().getPort(); }

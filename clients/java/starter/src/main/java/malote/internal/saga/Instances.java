@@ -23,6 +23,8 @@ import malote.internal.payload.MessageType;
 import malote.internal.payload.Shape.Mismatch;
 import malote.internal.service.Service;
 import malote.internal.service.Transactions.Call;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
@@ -30,8 +32,10 @@ import tools.jackson.databind.JsonNode;
 
 /** The implementation of {@link Saga}. */
 public final class Instances<S> implements Saga<S> {
+  private static final Log LOG = LogFactory.getLog("malote");
   private static final long FIRST_PAUSE_MILLIS = 10;
   private static final long LONGEST_PAUSE_MILLIS = 250;
+  private static final Duration EXPLANATION_INTERVAL = Duration.ofMinutes(1);
 
   private final Service service;
   private final Definition definition;
@@ -39,6 +43,7 @@ public final class Instances<S> implements Saga<S> {
   private final Class<S> stateType;
   private final Json json;
   private final Supplier<String> documentForStart = SingletonSupplier.of(this::commented);
+  private volatile Long explainedAt;
 
   public Instances(Service service, Definition definition, Class<S> stateType) {
     this.service = service;
@@ -110,6 +115,7 @@ public final class Instances<S> implements Saga<S> {
       throw new Failure("WrongTransaction",
           "await cannot run in a transaction, whose start would not have committed; wait after it, or use read");
     }
+    service.startup().end();
     var holdsConnection = !service.transactions().releaseIdleConnection();
     try {
       return poll(key, limit, step);
@@ -127,10 +133,29 @@ public final class Instances<S> implements Saga<S> {
     for (var pause = FIRST_PAUSE_MILLIS;; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
       var left = limit.minusNanos(System.nanoTime() - began).toMillis();
       var instance = read(key);
-      if (left <= 0
-          || instance.filter(it -> it.status().hasEnded() || step != null && it.passed().contains(step)).isPresent())
+      if (instance.filter(it -> it.status().hasEnded() || step != null && it.passed().contains(step)).isPresent())
         return instance;
+      if (left <= 0) {
+        instance.ifPresent(it -> explain(key, it.id()));
+        return instance;
+      }
       Thread.sleep(Math.min(pause, left));
+    }
+  }
+
+  /** Logs why a saga has not advanced, at most once in each interval. */
+  private void explain(Object key, UUID id) {
+    var last = explainedAt;
+    if (last != null && System.nanoTime() - last < EXPLANATION_INTERVAL.toNanos()) return;
+    try {
+      var why = service.transactions()
+          .query(new Call("malote.explain_wait(?::text, ?::text, ?::text)", service.name(), draft.name, text(key)));
+      if (why == null) return;
+      explainedAt = System.nanoTime();
+      LOG.warn("a wait for saga " + draft.name + " " + id + " has expired: " + why);
+    } catch (RuntimeException error) {
+      // the caller has its result, and an older schema lacks the function
+      LOG.debug("could not explain an expired wait: " + error.getClass().getName());
     }
   }
 

@@ -34,6 +34,7 @@ public final class Service implements Malote {
   private final Traces traces;
   private final Declaration declaration;
   private final Versions sagas = new Versions();
+  private final Startup startup = new Startup();
   private volatile String text;
   private volatile Transactions transactions;
   private volatile List<MessageInterceptor> interceptors = List.of();
@@ -54,6 +55,11 @@ public final class Service implements Malote {
 
   public Versions sagas() { return sagas; }
 
+  public Startup startup() { return startup; }
+
+  /** A job that has neither handlers nor sagas may exit once its work is done. */
+  public boolean onlyPublishes() { return !declaration.hasHandlers() && sagas.documents().isEmpty(); }
+
   Traces traces() { return traces; }
 
   List<MessageInterceptor> interceptors() { return interceptors; }
@@ -70,7 +76,10 @@ public final class Service implements Malote {
   }
 
   /** Call it once the tables exist. */
-  public void start() { hasStarted = true; }
+  public void start() {
+    hasStarted = true;
+    startup.begin();
+  }
 
   public void discardChanges() { transactions.discardChanges(); }
 

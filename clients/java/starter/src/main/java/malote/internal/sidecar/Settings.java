@@ -2,6 +2,7 @@ package malote.internal.sidecar;
 
 import static malote.internal.Failure.require;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -16,8 +17,8 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 /** The properties that concern the sidecar. Null selects a default that depends on the circumstances. */
 public record Settings(Boolean isEnabled, Boolean isDevelopment, String command, String store, String transport,
     List<String> options,
-    Duration startTimeout, String secrets, String path, String listen, boolean isServlet) {
-  private static final List<String> NAMES =
+    Duration startTimeout, String secrets, String path, String listen, Path endpointFile, boolean isServlet) {
+  static final List<String> NAMES =
       List.of("listen", "path", "service", "transaction-manager", "webhook-secrets", "sidecar.command",
           "sidecar.development", "sidecar.enabled", "sidecar.options", "sidecar.start-timeout", "sidecar.store",
           "sidecar.transport");
@@ -33,7 +34,14 @@ public record Settings(Boolean isEnabled, Boolean isDevelopment, String command,
         binder.bind("malote.sidecar.start-timeout", Duration.class).orElse(Duration.ofMinutes(2)),
         binder.bind("malote.webhook-secrets", String.class).orElse(null),
         binder.bind("malote.path", String.class).orElse("/events"),
-        text(binder, "malote.listen"), isServlet);
+        text(binder, "malote.listen"), endpointFile(environment), isServlet);
+  }
+
+  /** Where `malote dev` reads the endpoint's URL. Null if the URL that it assumes, without a context path, is right. */
+  private static Path endpointFile(Environment environment) {
+    var file = environment.getProperty("MALOTE_DEV_ENDPOINT_FILE");
+    var contextPath = text(Binder.get(environment), "server.servlet.context-path");
+    return file == null || contextPath == null || contextPath.equals("/") ? null : Path.of(file);
   }
 
   /** The environment's variables are exempt, because the command has further ones. */

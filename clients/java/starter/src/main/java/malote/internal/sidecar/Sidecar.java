@@ -2,6 +2,7 @@ package malote.internal.sidecar;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +83,8 @@ public final class Sidecar implements SmartLifecycle {
   /** The path on the application's own web server, or null. */
   public String servletPath() {
     var isExternal = !isAttached() && settings.secrets() != null;
-    return isExternal && settings.listen() == null && settings.isServlet() ? settings.path() : null;
+    var hasListener = settings.listen() != null || settings.endpointFile() != null;
+    return isExternal && !hasListener && settings.isServlet() ? settings.path() : null;
   }
 
   /** After the migrations and before the web server. So it stops after the web server, while the pool is still open. */
@@ -169,9 +171,8 @@ public final class Sidecar implements SmartLifecycle {
   }
 
   private void attach() throws Exception {
-    listener = new Listener(new InetSocketAddress("127.0.0.1", 0), endpoint, threads);
-    var arguments = new ArrayList<>(List.of("sidecar", "--attached", "--service", service.name(), "--to",
-        "http://127.0.0.1:" + listener.port() + "/events"));
+    listener = new Listener(new InetSocketAddress("127.0.0.1", 0), endpoint, threads, !service.onlyPublishes());
+    var arguments = new ArrayList<>(List.of("sidecar", "--attached", "--service", service.name(), "--to", listenerUrl()));
     var isDevelopment = settings.isDevelopment() != null ? settings.isDevelopment()
         : isTest || BUILD_FOLDER.matcher(System.getProperty("java.class.path", "")).find();
     if (isDevelopment) {
@@ -184,6 +185,8 @@ public final class Sidecar implements SmartLifecycle {
     var database = supervisor.start();
     if (variables().get("MALOTE_STORE") != null) pool.requireDatabase(database);
   }
+
+  private String listenerUrl() { return "http://127.0.0.1:" + listener.port() + "/events"; }
 
   private void discard() {
     LOG.warn(
@@ -200,13 +203,18 @@ public final class Sidecar implements SmartLifecycle {
       if (!isRunning || secrets.isBlank() || endpoint.hasBeenCalled()) return;
       LOG.warn("MALOTE_WEBHOOK_SECRETS is set, so no sidecar runs here, but no external one has sent a request yet");
     });
+    if (settings.endpointFile() != null) {
+      listener = new Listener(new InetSocketAddress("127.0.0.1", 0), endpoint, threads, true);
+      Files.writeString(settings.endpointFile(), listenerUrl() + "\n");
+      return;
+    }
     if (servletPath() != null) {
       LOG.info("an external sidecar delivers to " + servletPath());
       return;
     }
     var address = URI.create("http://" + (settings.listen() != null ? settings.listen()
         : "127.0.0.1:" + System.getenv().getOrDefault("PORT", "8000")));
-    listener = new Listener(new InetSocketAddress(address.getHost(), address.getPort()), endpoint, threads);
+    listener = new Listener(new InetSocketAddress(address.getHost(), address.getPort()), endpoint, threads, true);
     LOG.info("an external sidecar delivers to port " + listener.port());
   }
 }

@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
@@ -85,7 +86,24 @@ public class MaloteAutoConfiguration {
   @Bean
   Sidecar maloteSidecar(Own own, Transactions transactions, ApplicationContext context) {
     var settings = Settings.read(context.getEnvironment(), context.containsBean("maloteEventsFilter"));
+    // only SpringApplication registers that bean, calls runners, and announces their end
+    if (!context.containsLocalBean("springApplicationArguments")) own.service().startup().end();
     return new Sidecar(own.service(), settings, new Pool(transactions.dataSource()));
+  }
+
+  @Bean
+  static Readiness maloteReadiness(ApplicationContext context) { return new Readiness(context); }
+
+  /** Lets the handlers begin after the application's runners. */
+  record Readiness(ApplicationContext context) implements ApplicationListener<ApplicationReadyEvent>, Ordered {
+    @Override
+    public void onApplicationEvent(ApplicationReadyEvent event) {
+      if (event.getApplicationContext() == context) context.getBean(Own.class).service().startup().end();
+    }
+
+    /** Another listener may wait for a handler. */
+    @Override
+    public int getOrder() { return HIGHEST_PRECEDENCE; }
   }
 
   @Bean

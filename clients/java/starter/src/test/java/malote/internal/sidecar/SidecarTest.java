@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,13 +17,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import malote.Databases;
+import malote.Emits;
 import malote.Malote;
+import malote.Message;
 import malote.Saga;
 import malote.SagaStatus;
+import malote.internal.service.Service;
 import malote.internal.spring.MaloteAutoConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -30,10 +38,15 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.JdbcTemplateAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContextManager;
@@ -41,6 +54,7 @@ import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The sidecar as the application's child. */
 class SidecarTest {
@@ -69,6 +83,14 @@ class SidecarTest {
       }).build();
     }
   }
+
+  @Message(type = "prices.imported.v1", key = "id")
+  record Imported(String id) {}
+
+  @Emits(Imported.class)
+  @ImportAutoConfiguration({DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
+      MaloteAutoConfiguration.class})
+  static class Publisher {}
 
   @SpringJUnitConfig(Application.class)
   static class Cached {
@@ -135,6 +157,71 @@ class SidecarTest {
       await().atMost(LIMIT).until(() -> health(context).getStatus().equals(Status.DOWN));
       assertThat(health(context).getDetails().get("sidecar").toString()).contains("malote.sidecar.command");
     }
+  }
+
+  @Test
+  void handlersBeginAfterTheRunnersOrAtTheFirstAwait() throws Exception {
+    ApplicationContextInitializer<GenericApplicationContext> runner =
+        context -> context.registerBean(ApplicationRunner.class, () -> arguments -> {
+          var startup = ((Service) context.getBean(Malote.class)).startup();
+          begin(context, "early");
+          assertThat(startup.awaitEnd(Duration.ZERO)).isFalse();
+          assertThat(context.getBean(Sidecar.class).endpoint().respond("HEAD", name -> null, new byte[0]).status())
+              .isEqualTo(503);
+          assertThat(context.getBean(Application.class).entered.availablePermits()).isZero();
+          saga(context).await("unknown", Duration.ZERO);
+          assertThat(startup.awaitEnd(Duration.ZERO)).isTrue();
+        });
+    try (var context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
+        .properties(Databases.create()).initializers(runner).run()) {
+      assertThat(saga(context).await("early", LIMIT).orElseThrow().status()).isEqualTo(SagaStatus.COMPLETED);
+    }
+  }
+
+  @Test
+  void aJobThatOnlyPublishesRelaysItsEventsAndKeepsNoThread() {
+    var database = Databases.create();
+    var before = Thread.getAllStackTraces().keySet();
+    try (var context =
+        new SpringApplicationBuilder(Publisher.class).web(WebApplicationType.NONE).properties(database).run()) {
+      assertThat(Thread.getAllStackTraces().keySet()).filteredOn(it -> !before.contains(it)).allMatch(Thread::isDaemon);
+      new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+          .executeWithoutResult(status -> context.getBean(Malote.class).publish(new Imported("today")));
+    }
+    var db = new JdbcTemplate(new DriverManagerDataSource((String) database.get("spring.datasource.url")));
+    assertThat(db.queryForObject("SELECT max(high) FROM malote.relay", Long.class)).isEqualTo(1);
+  }
+
+  @Test
+  void withAContextPathItTellsMaloteDevOfAPortOfItsOwn(@TempDir Path folder) throws Exception {
+    var file = folder.resolve("endpoint");
+    try (var context = start(Databases.create(), "malote.webhook-secrets=whsec_" + "A".repeat(32),
+        "MALOTE_DEV_ENDPOINT_FILE=" + file, "server.servlet.context-path=/shop")) {
+      var probe = (HttpURLConnection) URI.create(Files.readString(file).strip()).toURL().openConnection(Proxy.NO_PROXY);
+      probe.setRequestMethod("HEAD");
+      assertThat(probe.getResponseCode()).isEqualTo(200);
+      assertThat(context.getBean(Sidecar.class).endpoint().hasBeenCalled()).isTrue();
+    }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void anExpiredWaitLogsItsCauseOnce(CapturedOutput output) throws Exception {
+    try (var context = start(Databases.create())) {
+      context.getBean(Sidecar.class).stop();
+      begin(context, "unsent");
+      saga(context).await("unsent", Duration.ZERO);
+      saga(context).await("unsent", Duration.ZERO);
+      assertThat(output.getAll()).containsOnlyOnce("has expired: no sidecar relays");
+    }
+  }
+
+  @Test
+  void theConfigurationMetadataHasEveryProperty() throws IOException {
+    var file = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
+    var properties = JsonMapper.shared().readTree(Files.readString(file)).get("properties");
+    assertThat(properties.valueStream().map(it -> it.get("name").stringValue()))
+        .containsExactlyInAnyOrderElementsOf(Settings.NAMES.stream().map("malote."::concat).toList());
   }
 
   @Test

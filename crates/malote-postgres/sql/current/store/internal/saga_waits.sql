@@ -1,0 +1,31 @@
+-- The parts of explain_wait.
+
+-- The unanswered commands of a saga that its own service handles, as it does those of its functions.
+CREATE OR REPLACE FUNCTION malote.own_commands(service text, instance malote.saga) RETURNS TABLE (step text, type text, topic text)
+LANGUAGE sql STABLE ROWS 10 AS $$
+    SELECT outline ->> 'name', command ->> 'name', command ->> 'topic'
+      FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
+      JOIN malote.saga_steps(instance) AS outline ON outline ->> 'name' = split_part(leg ->> 'id', '#', 1),
+           jsonb_path_query(outline, CASE leg #>> '{state,is}' WHEN 'asked' THEN '$.asks.command'::jsonpath
+                                                               WHEN 'undoing' THEN '$.undone_by[*].asks.command' END) AS command
+     WHERE EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND command ->> 'name' = ANY (r.types))
+$$;
+
+-- What keeps a consumer from getting its messages. With a type, also what keeps its application from getting that type.
+-- SECURITY DEFINER, because an application's role cannot read these tables. It returns nothing of their content.
+CREATE OR REPLACE FUNCTION malote.delivery_obstacle(consumer text, type text) RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT CASE
+        WHEN NOT EXISTS (SELECT FROM malote.relay r WHERE r.name NOT LIKE 'janitor %' AND r.expires_at > now)
+            THEN 'no sidecar relays this database''s outbox; run `malote status`'
+        WHEN EXISTS (SELECT FROM malote.pause p WHERE p.consumer = $1)
+            THEN format('the consumer %s is paused', $1)
+        WHEN EXISTS (SELECT FROM malote.type_limit l WHERE l.consumer = $1 AND l.type = $2 AND l.paused)
+            THEN format('the type %s is paused', $2)
+        WHEN $2 IS NOT NULL AND EXISTS (SELECT FROM malote.finding f WHERE f.kind = 'overloaded' AND f.expires_at > now)
+            THEN 'the application has told its sidecar that it is overloaded'
+        WHEN $2 IS NOT NULL AND EXISTS (SELECT FROM malote.finding f WHERE f.kind = 'task_failing' AND f.expires_at > now)
+            THEN 'a sidecar cannot reach the application, or one of its tasks is failing; run `malote status`'
+        END
+      FROM malote.clock() AS now
+$$;
