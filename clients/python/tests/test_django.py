@@ -1,7 +1,9 @@
 from base64 import b64encode
 from collections.abc import AsyncIterator, Iterator
 from contextlib import suppress
+from contextvars import ContextVar
 from datetime import timedelta
+from functools import partial
 from typing import Any
 from uuid import uuid4
 
@@ -19,7 +21,7 @@ from django.views import View
 from psycopg.conninfo import conninfo_to_dict
 from shop import SECRET, Confirmed, Placed, Tx, deliver_batch, new_key, orders, sidecar_request
 
-from malote import Command, Refuse, Saga, Service, UsageError
+from malote import Command, Refuse, Saga, Service, UsageError, delivery
 from malote._database import run
 from malote._locks import BatchLockTimeout
 from malote.django import Database, idempotent, middleware
@@ -410,3 +412,76 @@ def test_no_batch_recovers_from_its_lock_timeout(db: Tx, way: str) -> None:
     db.execute("SELECT pg_advisory_lock(7)")
     with pytest.raises(BatchLockTimeout):
         run(deliver_batch(batched, db))
+
+
+def test_a_failed_callback_skips_only_those_of_its_own_event(db: Tx) -> None:
+    batched, called = Service("shop", Database()), list[str]()
+
+    def fail() -> None:
+        raise LookupError
+
+    @batched.on(Placed)
+    def notify(event: Placed, tx: object) -> None:
+        transaction.on_commit(fail, robust=True)
+        transaction.on_commit(partial(called.append, "before"))
+        transaction.on_commit(fail)
+        transaction.on_commit(partial(called.append, "after"))
+
+    with pytest.raises(LookupError):
+        run(deliver_batch(batched, db))
+    assert called == ["before", "before"]
+
+
+@pytest.fixture
+def tenants(monkeypatch: pytest.MonkeyPatch) -> Any:
+    """The connection, with the members that the backend of django-tenants adds."""
+    wrapper = connections["default"]
+
+    def set_tenant(tenant: str, include_public: bool = True) -> None:
+        vars(wrapper).update(tenant=tenant, include_public_schema=include_public)
+
+    members = {"set_tenant": set_tenant, "set_schema_to_public": partial(set_tenant, "public")}
+    for name, value in {**members, "tenant": "public", "include_public_schema": True}.items():
+        monkeypatch.setattr(wrapper, name, value, raising=False)
+    return wrapper
+
+
+def test_a_callback_has_the_context_in_which_it_was_registered(tenants: Any) -> None:
+    own, user, seen = Service("shop", Database()), ContextVar("user", default="nobody"), list[str]()
+
+    @own.on(Placed)
+    def notify(event: Placed, tx: object) -> None:
+        tenants.set_tenant("acme")
+        previous = user.set("ada")
+        transaction.on_commit(lambda: seen.extend([tenants.tenant, user.get(), delivery().key]))
+        user.reset(previous)
+        tenants.set_schema_to_public()
+
+    deliver(own, Placed())
+    assert (seen, tenants.tenant) == (["acme", "ada", "o1"], "public")
+
+
+@pytest.mark.parametrize(("has_tenant", "expected"), [(False, "public"), (True, "acme")])
+def test_a_handler_does_not_inherit_an_earlier_tenant(db: Tx, tenants: Any, has_tenant: bool, expected: str) -> None:
+    own = Service("shop", Database(), secrets=SECRET)
+    own.on(Placed)(lambda event, tx: Order(id=tenants.tenant).save())
+    body, headers = sidecar_request(db)
+    request: Any = RequestFactory().post("/events", body, "application/json", headers=headers)
+    tenants.set_tenant("acme")
+    if has_tenant:
+        request.tenant = "acme"
+    middleware(own)(place)(request)
+    assert orders(db) == [expected]
+
+
+def test_a_callback_can_wait_for_the_saga_that_its_transaction_started(db: Tx) -> None:
+    shop, instances = Service("shop", Database()), []
+    sagas = shop.saga(Saga("committed", 1, Placed, key="order").sleep("1s"))
+    store_sagas(shop)
+
+    def start(tx: Any) -> None:
+        sagas.start(tx, Placed())
+        transaction.on_commit(lambda: instances.append(sagas.wait("o1", timedelta())))
+
+    shop.transaction(start)
+    assert instances[0]

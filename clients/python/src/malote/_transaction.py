@@ -33,6 +33,8 @@ async def run_transaction(database: AsyncAdapter[Tx], function: Callable[[Tx], A
             raise UsageError("the transaction did not await publish, a statement, or another call")
         # after a swallowed SQL error, COMMIT would roll back silently
         await database.query(tx, "SELECT ''")
+        # a callback after the commit may wait for a saga
+        _open.get().clear()
         return result
 
     calls, opened = route_calls.set([]), _open.set([function])

@@ -2,7 +2,7 @@
 
 import logging
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from functools import cache
 from typing import Any, TypeVar, cast
 
@@ -16,6 +16,7 @@ from django.utils.deprecation import MiddlewareMixin
 from typing_extensions import override
 
 from ._database import Capacity, Hooks, as_text, run
+from ._django_callbacks import Callbacks
 from ._django_views import call, read, render, replace
 from ._endpoint import respond
 from ._errors import WAITS_IN_TRANSACTION, UsageError
@@ -43,8 +44,9 @@ class Database(Hooks):
     The test database needs malote's schema, so apply it in a migration, and again after each upgrade.
     `TransactionTestCase` does not empty malote's tables, so use new keys and IDs in each test.
 
-    `on_commit` callbacks are not retried. If one raises an exception after a handler has committed, `malote status`
-    reports an incident.
+    A handler's `on_commit` callbacks run after it has returned, with the context variables and the django-tenants
+    tenant that they were registered in. They are not retried. If one raises an exception, the later callbacks of its
+    event are skipped, and `malote status` reports an incident.
     """
 
     _notes_lock_timeouts = True
@@ -54,10 +56,15 @@ class Database(Hooks):
 
     @contextmanager
     def transaction(self, outer: BaseDatabaseWrapper | None) -> Iterator[BaseDatabaseWrapper]:
-        with transaction.atomic(self._using), _guard(self._using):
-            yield connections[self._using]
+        wrapper = connections[self._using]
+        callbacks = Callbacks(wrapper)
+        # in an enclosing block, as in a TestCase, its owner runs the callbacks
+        binding = nullcontext() if wrapper.in_atomic_block else _replacing(wrapper, "on_commit", callbacks.on_commit)
+        with transaction.atomic(self._using), _guard(self._using), binding:
+            yield wrapper
             # with needs_rollback set, atomic() would roll back without an exception
-            connections[self._using].validate_no_broken_transaction()
+            wrapper.validate_no_broken_transaction()
+        callbacks.raise_failure()
 
     def query(self, tx: BaseDatabaseWrapper, sql: str, *args: str | None) -> Any:
         if tx.vendor in _OTHER_VENDORS:
@@ -169,11 +176,20 @@ def middleware(service: Service[Any], path: str = "/events") -> type[MiddlewareM
         def process_request(self, request: HttpRequest) -> HttpResponse | None:
             if not is_same_path(request.path_info, path):
                 return None
+            if not hasattr(request, "tenant"):
+                _leave_tenant()
             # unlike `body`, read() is not subject to DATA_UPLOAD_MAX_MEMORY_SIZE
             content = _request(request, request.read(MAX_BODY_BYTES + 1))
             return _response(run(respond(service, content, occupies_worker=isinstance(request, WSGIRequest))))
 
     return Events
+
+
+def _leave_tenant() -> None:
+    """django-tenants leaves a request's tenant on the thread's connection, until its own middleware runs again."""
+    for wrapper in connections.all(initialized_only=True):
+        if hasattr(wrapper, "set_schema_to_public"):
+            wrapper.set_schema_to_public()
 
 
 def _check_unused(path: str) -> None:
