@@ -3,14 +3,17 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
-from shop import Base, Confirmed, Order, Placed, Tx, orders
-from sqlalchemy import Engine, NullPool, create_engine, event, make_url, text
-from sqlalchemy.exc import DBAPIError
+from shop import Base, Confirmed, Order, Placed, Tx, deliver_batch, orders
+from sqlalchemy import Connection, Engine, NullPool, create_engine, event, make_url, text
+from sqlalchemy.exc import DBAPIError, SAWarning
 from sqlalchemy.ext.asyncio import AsyncSession, async_sessionmaker, create_async_engine
 from sqlalchemy.orm import Session, sessionmaker
 from sqlalchemy.util import await_only
 
 from malote import AsyncService, Service, UsageError
+from malote._database import run
+from malote._http import Request, Response
+from malote._idempotency import run_once
 from malote.sqlalchemy import AsyncDatabase, Database
 from malote.testing import deliver
 
@@ -146,3 +149,61 @@ def test_a_router_can_expect_a_mapper_in_a_flush(url: str, db: Tx) -> None:
 def test_an_engine_in_place_of_a_session_factory_is_reported(adapter: Any) -> None:
     with pytest.warns(UserWarning, match=r"sessionmaker\(engine\)"):
         adapter(create_engine("postgresql+psycopg://"))
+
+
+def set_tenant(session: Session, _transaction: object, connection: Connection) -> None:
+    connection.execute(text("SELECT set_config('shop.tenant', :tenant, true)"), {"tenant": session.info.get("tenant")})
+
+
+def store_tenant(tenant: str, tx: Session) -> None:
+    tx.info["tenant"] = tenant
+    tx.execute(text("INSERT INTO orders VALUES (current_setting('shop.tenant'))"))
+
+
+@pytest.mark.parametrize("way", ["single", "savepoint", "batch", "route"])
+def test_after_begin_sees_the_tenant_that_a_handler_sets(url: str, db: Tx, way: str) -> None:
+    sessions, tenants = sessionmaker(engine_for(url)), iter("ab")
+    # a second run of this listener would fail
+    event.listen(sessions, "after_begin", lambda _, tx, db: tx.nested or db.execute(text("CREATE TEMP TABLE once ()")))
+    event.listen(sessions, "after_begin", set_tenant)
+    service = Service("shop", Database(sessions))
+    service.on(Placed)(lambda event, tx: store_tenant(next(tenants), tx))
+
+    async def route(tx: Session) -> Response:
+        store_tenant("a", tx)
+        return Response(201)
+
+    if way == "batch":
+        run(deliver_batch(service, db))
+    elif way == "route":
+        run(run_once(service, Request("POST", "/", {"idempotency-key": uuid4().hex}, b""), None, route))
+    elif way == "savepoint":
+        with sessions.begin() as outer:
+            deliver(service, Placed(), outer)
+    else:
+        deliver(service, Placed())
+    assert orders(db) == (["a", "b"] if way == "batch" else ["a"])
+
+
+@pytest.mark.anyio
+async def test_a_handler_chooses_the_schema_of_its_own_event(url: str, db: Tx) -> None:
+    schema = f"tenant_{uuid4().hex}"
+    db.execute(f"CREATE SCHEMA {schema} CREATE TABLE orders (id text)")
+    engine = create_async_engine(make_url(url).set(drivername="postgresql+asyncpg"), poolclass=NullPool)
+    service, tenants = AsyncService("shop", AsyncDatabase(async_sessionmaker(engine))), iter([schema, None])
+
+    @service.on(Placed)
+    async def store(event: Placed, tx: AsyncSession) -> None:
+        if tenant := next(tenants):
+            await tx.connection(execution_options={"schema_translate_map": {None: tenant}})
+        tx.add(Order(id=tenant or "shared"))
+
+    await deliver_batch(service, db)
+    assert (orders(db), db.execute(f"TABLE {schema}.orders").fetchall()) == (["shared"], [(schema,)])
+
+
+def test_an_isolation_level_comes_too_late_and_is_reported(url: str, db: Tx) -> None:
+    service = Service("shop", Database(sessionmaker(engine_for(url))))
+    service.on(Placed)(lambda event, tx: tx.connection(execution_options={"isolation_level": "SERIALIZABLE"}))
+    with pytest.warns(SAWarning, match="execution_options ignored"):
+        deliver(service, Placed())

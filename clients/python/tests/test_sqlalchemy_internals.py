@@ -1,6 +1,6 @@
 """Each private attribute of SQLAlchemy that malote uses exists, and means what malote assumes."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import pytest
@@ -71,3 +71,39 @@ def test_a_transaction_tells_which_connections_it_commits(engine: Engine, mode: 
         assert internals.connections(session) == {}
         session.connection()
         assert internals.connections(session) == {connection: commits}
+
+
+def test_each_use_of_a_connection_is_seen(engine: Engine) -> None:
+    seen = []
+
+    def hook(bind: object, options: Mapping[str, Any]) -> Mapping[str, Any]:
+        seen.append(dict(options))
+        return {}
+
+    with Session(engine) as session:
+        internals.before_each_use(session.begin(), hook)
+        connection = session.connection(execution_options={"a": 1})
+        session.add(Order(id="a"))
+        session.flush()
+        assert (seen[:2], connection.get_execution_options()) == ([{"a": 1}, {}], {})
+
+
+def test_execution_options_can_be_restored(engine: Engine) -> None:
+    with engine.connect() as connection:
+        initial = connection.get_execution_options()
+        internals.replace_options(connection.execution_options(a=1), initial)
+        assert connection.get_execution_options() == {}
+
+
+def test_a_session_tells_its_listeners() -> None:
+    session, seen = Session(), list[object]()
+    event.listen(session, "after_begin", lambda *args: seen.extend(args))
+    for listener in internals.after_begin_listeners(session):
+        listener(1, 2, 3)
+    assert seen == [1, 2, 3]
+
+
+def test_a_dialect_tells_which_options_reach_the_driver(engine: Engine) -> None:
+    with engine.connect() as connection:
+        assert internals.is_characteristic(connection, "isolation_level")
+        assert not internals.is_characteristic(connection, "schema_translate_map")

@@ -100,6 +100,9 @@ class Hooks:
         """Encloses a transaction that must not join the application's, or keep its connection. May yield a copy."""
         return nullcontext()
 
+    def _hand_over(self, tx: Any) -> None:
+        """Precedes each handler or route, to which `tx` should look new despite malote's opening call."""
+
     async def _end_event(self, tx: Any) -> None:
         """Writes the pending changes of a batch's event, and forgets the rows that it has loaded."""
 

@@ -194,6 +194,7 @@ class Handler:
             replies = []
             for event, (arguments, before, validated) in zip(events, inputs, strict=True):
                 with _handling(event, await database.connection(tx)):
+                    hooks_of(database)._hand_over(tx)
                     given = tx if not step or step.takes_transaction else None
                     call = _invoke(database, event, self.function, *arguments, *results, tx=given)
                     if event.position:

@@ -95,6 +95,7 @@ async def run_in_slot(
             return Response(stored["status"], [tuple(pair) for pair in stored["headers"]], b64decode(stored["body"]))
         if response is None:
             with _in_route(service, await database.connection(tx)):
+                hooks_of(database)._hand_over(tx)
                 response = await (transact(database, tx, run_route, is_success) if has_savepoint else run_route(tx))
             if response.is_failure or (response.status >= 400 and not has_savepoint):
                 raise _Discard(response)

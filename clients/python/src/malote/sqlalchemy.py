@@ -23,6 +23,7 @@ from ._handler import must_await
 from ._redaction import own_statement
 from ._sqlalchemy import internals
 from ._sqlalchemy.expiry import remember
+from ._sqlalchemy.first_use import set_up_at_first_use
 from ._sqlalchemy.guard import BY_THREAD, guard, refuse_stray_writes, seal, unseal
 from ._sqlalchemy.ownership import Nested, Ownership, Private, Purpose, Scoped, Shared
 from ._statements import ENDED
@@ -138,6 +139,10 @@ class _Sessions(Hooks):
         return RequestScope(separate, None, partial(refuse_stray_writes, proxy))
 
     @override
+    def _hand_over(self, tx: Any) -> None:
+        set_up_at_first_use(_unwrap(tx))
+
+    @override
     async def _end_event(self, tx: Any) -> None:
         session = _unwrap(tx)
         if isinstance(self, AsyncDatabase):
@@ -224,6 +229,9 @@ class Database(_Sessions):
 
     Pass `engine` if `binds` leaves that open. The session can read from other engines, such as a replica, but a write
     there raises UsageError.
+
+    malote begins the transaction before the handler runs. So that a handler can choose its tenant, `after_begin` fires
+    again when the handler first uses the session. That second call ends at any statement that writes or creates.
 
     For SQLModel, pass `sessionmaker(engine, class_=sqlmodel.Session)`. On a database in SQL_ASCII, give a Psycopg
     engine `client_encoding="utf8"`.

@@ -1,11 +1,11 @@
 """Every use of SQLAlchemy's private attributes. `test_sqlalchemy_internals.py` fails if a version lacks one."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
 
 from sqlalchemy import Connection, Engine, QueuePool
-from sqlalchemy.orm import InstanceState, Session
+from sqlalchemy.orm import InstanceState, Session, SessionTransaction
 
 
 def max_overflow(pool: QueuePool) -> int:
@@ -51,3 +51,29 @@ def connections(session: Session) -> dict[Connection, bool]:
     transaction = session.get_transaction()
     entries = transaction._connections.values() if transaction else ()
     return {connection: commits for connection, _, commits, _ in entries}
+
+
+def before_each_use(
+    transaction: SessionTransaction, hook: Callable[[Engine | Connection, Mapping[str, Any]], Mapping[str, Any]]
+) -> None:
+    """Whenever the session asks for a connection, `hook` gets the execution options, and returns those to pass on."""
+
+    def connect(bind: Engine | Connection, execution_options: Mapping[str, Any] | None) -> Connection:
+        return type(transaction)._connection_for_bind(transaction, bind, hook(bind, execution_options or {}))
+
+    vars(transaction)["_connection_for_bind"] = connect
+
+
+def replace_options(connection: Connection, options: Any) -> None:
+    """Takes an earlier result of `get_execution_options`."""
+    connection._execution_options = options
+
+
+def after_begin_listeners(session: Session) -> list[Callable[..., object]]:
+    return list(session.dispatch.after_begin)
+
+
+def is_characteristic(connection: Connection, option: str) -> bool:
+    """Whether an execution option is set on the driver's connection, as the isolation level is."""
+    dialect: Any = connection.dialect
+    return option in dialect.connection_characteristics
