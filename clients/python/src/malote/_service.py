@@ -33,6 +33,7 @@ from ._message import (
     warn_of_risks,
     without_defaults,
 )
+from ._retries import warn_of_retry
 from ._signature import parse_secrets
 from ._transaction import run_transaction
 from .saga._builder import S, Saga
@@ -280,6 +281,8 @@ class BaseService(Generic[Tx]):
         self.emits(*emits, *replies)
         entry = _entry(model, schema=schema(model, "validation"), **options, transactional=step and done and not call)
         note_handled(model)
+        if not step or step.takes_transaction:
+            warn_of_retry(function, name)
         self._handlers[name] = Handler(model, function, call, replies, entry, step)
         return function
 
