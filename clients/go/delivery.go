@@ -170,6 +170,7 @@ func (s *Service[Tx]) attempt(ctx context.Context, d delivery, prepare preparati
 	if len(d.events) > 1 {
 		ctx = pipeline.ForBatch(ctx)
 	}
+	ctx = pipeline.WithLogger(ctx, s.logger())
 	begin, admissions := s.opening(d)
 	isCommitting := false
 	err = s.db.Transact(share.WithDueTime(ctx, d.due), begin, func(tx Tx, result string) error {

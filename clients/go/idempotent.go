@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"go.opentelemetry.io/otel/trace"
+
+	"malote.invalid/malote/internal/pipeline"
 )
 
 // errRefused rolls back a route that has answered with 400 or more.
@@ -106,7 +108,7 @@ func (s *Service[Tx]) runRoute(route Route[Tx], w *recorder, r *http.Request, bo
 
 // respondOnce returns the database's response to a repeat, or else stores the result of respond.
 func (s *Service[Tx]) respondOnce(ctx context.Context, begin Query, respond func(Tx) (response, error)) (res response, err error) {
-	err = s.db.Transact(ctx, begin, func(tx Tx, stored string) (err error) {
+	err = s.db.Transact(pipeline.WithLogger(ctx, s.logger()), begin, func(tx Tx, stored string) (err error) {
 		if stored != "" {
 			res, err = loadResponse(stored)
 			return cmp.Or(err, errNotAdmitted)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"regexp"
 	"strings"
 
@@ -14,7 +15,8 @@ import (
 
 // Guard wraps a connector for [database/sql.OpenDB]. It refuses COMMIT and ROLLBACK statements in the transactions of
 // handlers and idempotent routes. database/sql does not notice them, and would commit each later statement on its own.
-// It also lets a batch give way when it waits for a lock.
+// It also lets a batch give way when it waits for a lock, and warns if a deadline may have prevented the rollback of a
+// savepoint.
 //
 //	connector, err := pq.NewConnector(url) // or pgx's stdlib.GetConnector
 //	db := sql.OpenDB(malotesql.Guard(connector))
@@ -71,11 +73,17 @@ type guardedTx struct {
 	givesWay bool
 	// The error that has aborted it was not that timeout.
 	mayRecover bool
+	savepoints savepoints
+	log        *slog.Logger
 }
 
 func (tx *guardedTx) Commit() error {
 	if tx.err != nil {
 		return errors.Join(tx.err, tx.Rollback())
+	}
+	if tx.savepoints.hasExpired() {
+		tx.log.Warn("malote: a savepoint's deadline has passed, so its writes commit even if it has failed; " +
+			"with GORM, set the deadline inside the function that you pass to Transaction")
 	}
 	tx.conn.tx = nil
 	return tx.Tx.Commit()
@@ -93,7 +101,7 @@ func (c *guardedConn) BeginTx(ctx context.Context, options driver.TxOptions) (dr
 		return tx, err
 	}
 	*givesWay = pipeline.IsBatch(ctx) && !c.hidesRecovery
-	c.tx = &guardedTx{Tx: tx, conn: c, givesWay: *givesWay}
+	c.tx = &guardedTx{Tx: tx, conn: c, givesWay: *givesWay, log: pipeline.Logger(ctx)}
 	return c.tx, nil
 }
 
@@ -157,6 +165,9 @@ func (c *guardedConn) ExecContext(ctx context.Context, sql string, args []driver
 		return nil, err
 	}
 	result, err := c.contextConn.ExecContext(ctx, sql, args)
+	if err == nil && c.tx != nil {
+		c.tx.savepoints.note(ctx, sql)
+	}
 	return result, c.note(err)
 }
 

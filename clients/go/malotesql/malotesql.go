@@ -8,6 +8,9 @@
 //	session.Statement.ConnPool = tx
 //	return session.Create(&invoice).Error
 //
+// The session's Transaction is a savepoint. Set a deadline inside its function: GORM cannot roll back with a context
+// that has expired. The session ignores dbresolver and sql.TxOptions.
+//
 // A hook publishes in GORM's transaction. With SkipDefaultTransaction, it needs that session or db.Transaction.
 //
 //	func (i *Invoice) AfterCreate(db *gorm.DB) error {

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strconv"
 	"strings"
@@ -85,6 +86,21 @@ func ForBatch(ctx context.Context) context.Context { return context.WithValue(ct
 
 // IsBatch reports whether ctx comes from [ForBatch].
 func IsBatch(ctx context.Context) bool { return ctx.Value(batchKey{}) != nil }
+
+type loggerKey struct{}
+
+// WithLogger gives an adapter the service's log.
+func WithLogger(ctx context.Context, log *slog.Logger) context.Context {
+	return context.WithValue(ctx, loggerKey{}, log)
+}
+
+// Logger returns the log of [WithLogger], or else the default.
+func Logger(ctx context.Context) *slog.Logger {
+	if log, ok := ctx.Value(loggerKey{}).(*slog.Logger); ok {
+		return log
+	}
+	return slog.Default()
+}
 
 // LimitLocks makes a batch's opening statement set the lock timeout first. Only an adapter that notices a caught
 // timeout may use it.
