@@ -465,12 +465,12 @@ LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, $2, $3, $4, $5, $6, $
 -- The unanswered commands of a saga that its own service handles, as it does those of its functions.
 CREATE OR REPLACE FUNCTION malote.own_commands(service text, instance malote.saga) RETURNS TABLE (step text, type text, topic text)
 LANGUAGE sql STABLE ROWS 10 AS $$
-    SELECT outline ->> 'name', command ->> 'name', command ->> 'topic'
+    SELECT outline ->> 'name', command ->> 'type', command ->> 'topic'
       FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
       JOIN malote.saga_steps(instance) AS outline ON outline ->> 'name' = split_part(leg ->> 'id', '#', 1),
            jsonb_path_query(outline, CASE leg #>> '{state,is}' WHEN 'asked' THEN '$.asks.command'::jsonpath
                                                                WHEN 'undoing' THEN '$.undone_by[*].asks.command' END) AS command
-     WHERE EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND command ->> 'name' = ANY (r.types))
+     WHERE EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND command ->> 'type' = ANY (r.types))
 $$;
 
 -- What keeps a consumer from getting its messages. With a type, also what keeps its application from getting that type.

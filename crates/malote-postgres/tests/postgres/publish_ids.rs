@@ -99,7 +99,9 @@ async fn another_source_type_or_topic_makes_another_event() {
     assert_eq!(rows[3].envelope.as_ref().unwrap().id.to_string(), "3522bbe0-cc30-8cfa-8f4b-62bc117196a3");
     for row in rows {
         let event = wire::decode("a", &wire::encode(&row.envelope.unwrap())).unwrap();
-        assert_eq!(event.headers, [("malotegivenid".into(), event.correlation_id.clone().unwrap())]);
+        let given = event.correlation_id.clone().unwrap();
+        let record_headers = json!({ "id": given }).to_string();
+        assert_eq!(event.headers, [("malotegivenid".into(), given), ("maloterecordheaders".into(), record_headers)]);
         assert!(!is_sealed(&event), "another database may be given the same UUID");
     }
 }

@@ -203,9 +203,9 @@ async fn the_functions_work_in_another_schema() {
 async fn an_expired_wait_is_explained_unless_the_saga_waits_for_others() {
     const EXPLAIN: &str = "SELECT malote.explain_wait('shop', 'purchase', '42')";
     let Some(store) = open().await else { return };
-    let document = r#"{"saga": "purchase", "version": 1, "key": "order", "state": {"order": "integer"}, "steps": [
-        {"name": "hold", "send": "hold.v1", "done": "held.v1", "undo": [{"send": "free.v1", "done": "freed.v1"}]},
-        {"name": "ship", "send": "ship.v1", "done": "shipped.v1", "pivot": true}]}"#;
+    let document = r#"{"saga": "purchase", "version": 1, "key": "order", "state": {"order": "integer"},
+        "messages": {"hold.v1": {"done": "held.v1"}, "free.v1": {"done": "freed.v1"}, "ship.v1": {"done": "shipped.v1"}},
+        "steps": [{"name": "hold", "send": "hold.v1", "undo": [{"send": "free.v1"}]}, {"name": "ship", "send": "ship.v1", "pivot": true}]}"#;
     store.store_saga_documents("shop", &[Document::parse(document).unwrap()]).await.unwrap();
     let mut db = Session::of(&store).await;
     assert_eq!(db.run(EXPLAIN).await, "");

@@ -92,7 +92,7 @@ async fn an_existing_trigger_keeps_its_path_through_the_upgrade() {
 #[tokio::test]
 async fn every_entry_point_fixes_its_path() {
     // inlined into the caller's statement; they name built-in functions exactly, and call those that fix their path
-    const WRAPPERS: [&str; 3] = ["clock", "publish", "reply"];
+    const WRAPPERS: [&str; 4] = ["clock", "publish", "publish_for", "reply"];
     let Some(store) = open().await else { return };
     let text = |folder: &str| {
         let entries = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("sql").join(folder)).unwrap();

@@ -147,8 +147,8 @@ impl<S: ServiceStore> Consumer<S> {
         let event @ Envelope { topic, kind, .. } = message.envelope()?;
         let home = self.other_topic_of_handler(&formats, topic, kind)?;
         let why = format!(
-            "{kind} is subscribed on the topic {home}, but this event is on {topic}. Redrive it unless {home} has it too. To skip \
-             such events, map {kind} to itself in `types` of the topic {topic}"
+            "{kind} is subscribed on the topic {home}, but this event is on {topic}. A redrive delivers it, and an unchanged copy on \
+             {home} is skipped as its duplicate. To skip such events instead, map {kind} to itself in `types` of the topic {topic}"
         );
         matches!(Address::of(event), Ok(None)).then(|| HandlerError::new(Class::Final, &why))
     }

@@ -366,7 +366,7 @@ async fn first_headers(topic: &str) -> OwnedHeaders {
 struct OnTrunk {}
 malote::event!(OnTrunk = "trunk"; key = |_| "o1");
 
-/// The event on the handler's own topic is a copy, as after a filter.
+/// The event on the handler's own topic is a copy, as after a mirror. The two take effect once.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_event_on_another_topic_than_its_handlers_is_a_dead_letter_until_it_is_redriven() {
     async fn note<T: Send>(_: OnTrunk, _: &mut T, calls: &Log<i64>) -> Outcome {
@@ -388,9 +388,9 @@ async fn an_event_on_another_topic_than_its_handlers_is_a_dead_letter_until_it_i
         FutureRecord::to(TOPICS[12]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[13]).await);
     mail.producer.send(forwarded, STALL_LIMIT).await.unwrap();
     mail.send(&[], Some(r#"{"n":2}"#)).await;
-    assert_eq!(mail.calls_until(2).await, [3, 1, 2]);
+    assert_eq!(mail.calls_until(2).await, [3, 2]);
     assert_eq!(mail.redrive(true).await, (1, 0));
-    mail.calls.until(|all| all == [3, 1, 2, 1]).await;
+    mail.calls.until(|all| all == [3, 2, 1]).await;
     running.stop().await;
 }
 

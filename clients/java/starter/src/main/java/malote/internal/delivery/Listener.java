@@ -14,7 +14,8 @@ public final class Listener {
   private final HttpServer server;
 
   /** With {@code keepsAlive}, its thread keeps an application without a web server running. */
-  public Listener(InetSocketAddress address, Endpoint endpoint, Executor threads, boolean keepsAlive) throws IOException {
+  public Listener(InetSocketAddress address, Endpoint endpoint, Executor threads, boolean keepsAlive)
+      throws IOException {
     server = HttpServer.create(address, BACKLOG);
     server.createContext("/", exchange -> serve(endpoint, exchange));
     server.setExecutor(threads);

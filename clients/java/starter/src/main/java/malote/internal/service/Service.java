@@ -58,7 +58,9 @@ public final class Service implements Malote {
   public Startup startup() { return startup; }
 
   /** A job that has neither handlers nor sagas may exit once its work is done. */
-  public boolean onlyPublishes() { return !declaration.hasHandlers() && sagas.documents().isEmpty(); }
+  public boolean onlyPublishes() {
+    return !declaration.hasHandlers() && sagas.documents().isEmpty();
+  }
 
   Traces traces() { return traces; }
 

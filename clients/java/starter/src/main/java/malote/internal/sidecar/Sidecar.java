@@ -172,7 +172,8 @@ public final class Sidecar implements SmartLifecycle {
 
   private void attach() throws Exception {
     listener = new Listener(new InetSocketAddress("127.0.0.1", 0), endpoint, threads, !service.onlyPublishes());
-    var arguments = new ArrayList<>(List.of("sidecar", "--attached", "--service", service.name(), "--to", listenerUrl()));
+    var arguments =
+        new ArrayList<>(List.of("sidecar", "--attached", "--service", service.name(), "--to", listenerUrl()));
     var isDevelopment = settings.isDevelopment() != null ? settings.isDevelopment()
         : isTest || BUILD_FOLDER.matcher(System.getProperty("java.class.path", "")).find();
     if (isDevelopment) {
