@@ -25,7 +25,8 @@ for (const id of [1, 2]) await service.transaction((tx) => orders.start(tx, { id
 /** Answers successive reads, since nothing advances a saga without a sidecar. Returns the rows that are left. */
 function script(t: TestContext, ...rows: (object | null)[]): unknown[] {
   const base = { id: "s1", version: 1, status: "running", reason: null, state: '{"id":1}', waiting: [] };
-  t.mock.method(adapter, "query", async () => {
+  t.mock.method(adapter, "query", async (_: unknown, sql: string) => {
+    if (sql.includes("explain_wait")) return "";
     assert(rows.length > 0, "one read too many");
     const row = rows.shift();
     return JSON.stringify(row && { ...base, ...row });

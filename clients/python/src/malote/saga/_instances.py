@@ -208,7 +208,9 @@ class _Sagas(Generic[Tx, S]):
         with suppress(Exception):
             if why := await self._select("explain_wait", key):
                 self._explained_at = now
-                logging.getLogger("malote").warning("a wait for saga %s %s has expired: %s", self._saga.name, instance, why)
+                logging.getLogger("malote").warning(
+                    "a wait for saga %s %s has expired: %s", self._saga.name, instance, why
+                )
 
     def _passed(self, row: dict[str, Any]) -> list[str]:
         """Under this version's names, and without the steps of conditions, also those of another version."""
