@@ -474,6 +474,19 @@ def test_a_handler_does_not_inherit_an_earlier_tenant(db: Tx, tenants: Any, has_
     assert orders(db) == [expected]
 
 
+def test_a_handler_does_not_inherit_the_tenant_of_an_earlier_one_in_its_request(db: Tx, tenants: Any) -> None:
+    own, seen = Service("shop", Database()), list[str]()
+
+    @own.on(Placed)
+    def choose(event: Placed, tx: object) -> None:
+        seen.append(tenants.tenant)
+        tenants.set_tenant("acme")
+
+    deliver(own, Placed())
+    run(deliver_batch(own, db))
+    assert seen == ["public"] * 3
+
+
 def test_a_callback_can_wait_for_the_saga_that_its_transaction_started(db: Tx) -> None:
     shop, instances = Service("shop", Database()), []
     sagas = shop.saga(Saga("committed", 1, Placed, key="order").sleep("1s"))

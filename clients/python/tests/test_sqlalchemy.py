@@ -14,6 +14,7 @@ from malote import AsyncService, Service, UsageError
 from malote._database import run
 from malote._http import Request, Response
 from malote._idempotency import run_once
+from malote._sqlalchemy import first_use
 from malote.sqlalchemy import AsyncDatabase, Database
 from malote.testing import deliver
 
@@ -163,10 +164,8 @@ def store_tenant(tenant: str, tx: Session) -> None:
 @pytest.mark.parametrize("way", ["single", "savepoint", "batch", "route"])
 def test_after_begin_sees_the_tenant_that_a_handler_sets(url: str, db: Tx, way: str) -> None:
     sessions, tenants = sessionmaker(engine_for(url)), iter("ab")
-    # a second run of this listener would fail
-    event.listen(sessions, "after_begin", lambda _, tx, db: tx.nested or db.execute(text("CREATE TEMP TABLE once ()")))
     event.listen(sessions, "after_begin", set_tenant)
-    service = Service("shop", Database(sessions))
+    service = Service("shop", Database(sessions, repeat_after_begin=True))
     service.on(Placed)(lambda event, tx: store_tenant(next(tenants), tx))
 
     async def route(tx: Session) -> Response:
@@ -183,6 +182,18 @@ def test_after_begin_sees_the_tenant_that_a_handler_sets(url: str, db: Tx, way: 
     else:
         deliver(service, Placed())
     assert orders(db) == (["a", "b"] if way == "batch" else ["a"])
+
+
+@pytest.mark.parametrize("repeat", [None, False])
+def test_after_begin_otherwise_fires_once(url: str, caplog: pytest.LogCaptureFixture, repeat: bool | None) -> None:
+    sessions, calls = sessionmaker(engine_for(url)), list[object]()
+    event.listen(sessions, "after_begin", lambda *args: calls.append(args))
+    service = Service("shop", Database(sessions, repeat_after_begin=repeat))
+    service.on(Placed)(lambda event, tx: tx.execute(text("SELECT 1")).close())
+    first_use._warn_once.cache_clear()
+    deliver(service, Placed())
+    assert len(calls) == 1
+    assert ("repeat_after_begin" in caplog.text) == (repeat is None)
 
 
 @pytest.mark.anyio

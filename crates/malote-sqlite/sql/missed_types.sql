@@ -11,6 +11,6 @@ ON CONFLICT (consumer, topic, type) DO UPDATE
 SELECT topic, type, events, first_at FROM malote_missed_type WHERE consumer = $1
 
 -- name: remove_missed_type
--- Removes type $2 of consumer $1 on topic $3, or on all topics if that is NULL.
-DELETE FROM malote_missed_type WHERE consumer = $1 AND type = $2 AND ($3 IS NULL OR topic = $3)
+-- Removes type $2 of consumer $1 on topic $3.
+DELETE FROM malote_missed_type WHERE consumer = $1 AND type = $2 AND topic = $3
 RETURNING topic, type, events, first_at

@@ -100,6 +100,10 @@ class Hooks:
         """Encloses a transaction that must not join the application's, or keep its connection. May yield a copy."""
         return nullcontext()
 
+    def _keeping_tenant(self) -> "AbstractContextManager[None]":
+        """Encloses the handling of an event, whose choice of a tenant must not reach the next one."""
+        return nullcontext()
+
     def _hand_over(self, tx: Any) -> None:
         """Precedes each handler or route, to which `tx` should look new despite malote's opening call."""
 

@@ -29,7 +29,8 @@ class Callbacks:
             if event in self._failures:
                 return
             try:
-                with _in_tenant(self._connection, tenant):
+                with keeping_tenant(self._connection):
+                    _set_tenant(self._connection, tenant)
                     context.run(func)
             except Exception as error:
                 if robust:
@@ -53,14 +54,16 @@ def _tenant_of(connection: Any) -> tuple[object, bool] | None:
     return (connection.tenant, connection.include_public_schema) if hasattr(connection, "set_tenant") else None
 
 
-@contextmanager
-def _in_tenant(connection: Any, tenant: tuple[object, bool] | None) -> Iterator[None]:
-    previous = _tenant_of(connection)
-    if tenant and previous and tenant != previous:
+def _set_tenant(connection: Any, tenant: tuple[object, bool] | None) -> None:
+    # each call clears caches
+    if tenant and tenant != _tenant_of(connection):
         connection.set_tenant(*tenant)
-        try:
-            yield
-        finally:
-            connection.set_tenant(*previous)
-    else:
+
+
+@contextmanager
+def keeping_tenant(connection: Any) -> Iterator[None]:
+    previous = _tenant_of(connection)
+    try:
         yield
+    finally:
+        _set_tenant(connection, previous)

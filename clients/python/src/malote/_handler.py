@@ -141,7 +141,8 @@ class Handler:
     async def handle(self, database: AsyncAdapter[Tx], events: Sequence[Incoming], outer: Tx | None = None) -> bool:
         """Returns whether the events were admitted."""
         try:
-            return await self._run(database, events, outer)
+            with hooks_of(database)._keeping_tenant():
+                return await self._run(database, events, outer)
         except Refuse as refuse:
             if self.step and not self.step.is_step:
                 raise UsageError(f"{self.step.type} raised Refuse, but {self.step.kind} cannot refuse") from None
@@ -193,7 +194,9 @@ class Handler:
                 held = tx._malote_held = HeldEvents(database, admissions, self.opening)
             replies = []
             for event, (arguments, before, validated) in zip(events, inputs, strict=True):
-                with _handling(event, await database.connection(tx)):
+                # A lone event keeps its tenant until the commit.
+                tenant = hooks_of(database)._keeping_tenant() if event.position else nullcontext()
+                with _handling(event, await database.connection(tx)), tenant:
                     hooks_of(database)._hand_over(tx)
                     given = tx if not step or step.takes_transaction else None
                     call = _invoke(database, event, self.function, *arguments, *results, tx=given)

@@ -9,6 +9,13 @@ _LIBRARIES = {"backoff", "retrying", "stamina", "tenacity"}
 _SAVEPOINTS = {"atomic", "begin_nested", "transaction", "_recreate_cm"}
 
 
+def _may_take_savepoint(names: set[str]) -> bool:
+    if "on_commit" in names:
+        # there, `transaction` is Django's module
+        names.discard("transaction")
+    return not names.isdisjoint(_SAVEPOINTS)
+
+
 def warn_of_retry(function: Callable[..., Any], type: str) -> None:
     library = None
     layer: Any = function
@@ -17,7 +24,7 @@ def warn_of_retry(function: Callable[..., Any], type: str) -> None:
         package = layer.__globals__.get("__name__", "").partition(".")[0]
         if package in _LIBRARIES:
             library = package
-        elif _SAVEPOINTS.intersection(layer.__code__.co_names):
+        elif _may_take_savepoint(set(layer.__code__.co_names)):
             library = None
         layer = getattr(layer, "__wrapped__", None)
     if library:

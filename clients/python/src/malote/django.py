@@ -2,7 +2,7 @@
 
 import logging
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from functools import cache
 from typing import Any, TypeVar, cast
 
@@ -16,7 +16,7 @@ from django.utils.deprecation import MiddlewareMixin
 from typing_extensions import override
 
 from ._database import Capacity, Hooks, as_text, run
-from ._django_callbacks import Callbacks
+from ._django_callbacks import Callbacks, keeping_tenant
 from ._django_views import call, read, render, replace
 from ._endpoint import respond
 from ._errors import WAITS_IN_TRANSACTION, UsageError
@@ -92,6 +92,10 @@ class Database(Hooks):
         finally:
             if getattr(wrapper, "pool", None) and not wrapper.in_atomic_block:
                 wrapper.close()
+
+    @override
+    def _keeping_tenant(self) -> AbstractContextManager[None]:
+        return keeping_tenant(connections[self._using])
 
     @override
     def _capacity(self) -> Capacity | None:

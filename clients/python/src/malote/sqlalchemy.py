@@ -45,6 +45,7 @@ class _Sessions(Hooks):
 
     _sessions: Callable[[], Any]
     _engine: Engine | None = None
+    _repeat_after_begin: bool | None = None
     # the cautious assumption, until the factory has been sampled
     _ownership: Ownership = Scoped()
     _connects_eagerly = False
@@ -140,7 +141,7 @@ class _Sessions(Hooks):
 
     @override
     def _hand_over(self, tx: Any) -> None:
-        set_up_at_first_use(_unwrap(tx))
+        set_up_at_first_use(_unwrap(tx), self._repeat_after_begin)
 
     @override
     async def _end_event(self, tx: Any) -> None:
@@ -230,17 +231,21 @@ class Database(_Sessions):
     Pass `engine` if `binds` leaves that open. The session can read from other engines, such as a replica, but a write
     there raises UsageError.
 
-    malote begins the transaction before the handler runs. So that a handler can choose its tenant, `after_begin` fires
-    again when the handler first uses the session. That second call ends at any statement that writes or creates.
+    malote begins the transaction before the handler runs. With `repeat_after_begin=True`, `after_begin` fires again
+    when the handler first uses the session, so that a listener sees the tenant that the handler has set. By default,
+    a listener causes a warning, which `False` silences.
 
     For SQLModel, pass `sessionmaker(engine, class_=sqlmodel.Session)`. On a database in SQL_ASCII, give a Psycopg
     engine `client_encoding="utf8"`.
     """
 
-    def __init__(self, sessions: Callable[[], Session], *, engine: Engine | None = None) -> None:
+    def __init__(
+        self, sessions: Callable[[], Session], *, engine: Engine | None = None, repeat_after_begin: bool | None = None
+    ) -> None:
         if not callable(sessions):
             warnings.warn("handlers need a factory of sessions, such as sessionmaker(engine)", stacklevel=2)
         self._sessions, self._engine = sessions, engine
+        self._repeat_after_begin = repeat_after_begin
 
     @contextmanager
     def transaction(self, outer: Session | None) -> Iterator[Session]:
@@ -257,12 +262,19 @@ class Database(_Sessions):
 
 
 class AsyncDatabase(_Sessions):
-    """For an AsyncService. Takes an async_sessionmaker, and `engine` as `Database` does."""
+    """For an AsyncService. Takes an async_sessionmaker, and the options of `Database`."""
 
-    def __init__(self, sessions: Callable[[], AsyncSession], *, engine: AsyncEngine | None = None) -> None:
+    def __init__(
+        self,
+        sessions: Callable[[], AsyncSession],
+        *,
+        engine: AsyncEngine | None = None,
+        repeat_after_begin: bool | None = None,
+    ) -> None:
         if not callable(sessions):
             warnings.warn("handlers need a factory of sessions, such as async_sessionmaker(engine)", stacklevel=2)
         self._sessions, self._engine = sessions, engine.sync_engine if engine else None
+        self._repeat_after_begin = repeat_after_begin
 
     @asynccontextmanager
     async def transaction(self, outer: AsyncSession | None) -> AsyncIterator[AsyncSession]:

@@ -470,7 +470,10 @@ LANGUAGE sql STABLE ROWS 10 AS $$
       JOIN malote.saga_steps(instance) AS outline ON outline ->> 'name' = split_part(leg ->> 'id', '#', 1),
            jsonb_path_query(outline, CASE leg #>> '{state,is}' WHEN 'asked' THEN '$.asks.command'::jsonpath
                                                                WHEN 'undoing' THEN '$.undone_by[*].asks.command' END) AS command
-     WHERE EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND command ->> 'type' = ANY (r.types))
+     -- only the latest releases count, because a command may have moved to another service
+     WHERE command ->> 'type' IN (
+        SELECT unnest(types) FROM malote.release
+         WHERE consumer = $1 AND seen_at > (SELECT max(seen_at) - interval '5 minutes' FROM malote.release WHERE consumer = $1))
 $$;
 
 -- What keeps a consumer from getting its messages. With a type, also what keeps its application from getting that type.
@@ -851,9 +854,10 @@ BEGIN
         obstacle := malote.delivery_obstacle($1, own.type);
         IF obstacle IS NOT NULL THEN
             RETURN format('step "%s" cannot be delivered: %s', own.step, obstacle);
-        ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic AND p.key IN (instance.key, $3)) THEN
+        ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic
+                         AND p.key IN ($3, instance.id::text, format('%s (saga %s)', $3, instance.id))) THEN
             RETURN format('step "%s" is parked, as after a failure; run `malote parked`', own.step);
-        ELSIF age > 0 THEN
+        ELSIF age > 0 AND NOT EXISTS (SELECT FROM malote.pending_operation o WHERE o.saga = instance.id::text) THEN
             RETURN format('step "%s" has had no reply for %s s. It is still running, or the application has no free worker for it. '
                           'Under gunicorn and similar servers, each request that waits occupies a worker that steps need', own.step, age);
         END IF;

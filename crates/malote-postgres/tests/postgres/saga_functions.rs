@@ -7,7 +7,7 @@ use crate::{
 };
 use malote_core::{
     Class, chain,
-    internal::document::Document,
+    internal::{LaneKey, document::Document},
     saga::{SagaStore, id_for_key},
 };
 use malote_postgres::{Grants, Postgres};
@@ -213,6 +213,11 @@ async fn an_expired_wait_is_explained_unless_the_saga_waits_for_others() {
     let at = |step: &str, state: &str| {
         format!(r#"UPDATE malote.saga SET entries = 1, legs = '[{{"id": "{step}", "state": {{"is": "{state}"}}}}]'"#)
     };
+    let lane = LaneKey::of("42", db.run("SELECT id FROM malote.saga").await.parse().unwrap());
+    let park = format!(
+        "INSERT INTO malote.lane (consumer, topic, key) VALUES ('shop', 'hold.v1', '{lane}');
+         INSERT INTO malote.parked (consumer, topic, key, what, header_names, header_values) VALUES ('shop', 'hold.v1', '{lane}', '', '{{}}', '{{}}')"
+    );
     for (change, expected) in [
         ("UPDATE malote.saga SET changed_at = changed_at - interval '1 min'", "no sidecar relays"),
         ("INSERT INTO malote.relay (name, expires_at) VALUES ('shop', 'infinity')", "its coordinator has not begun it"),
@@ -221,10 +226,11 @@ async fn an_expired_wait_is_explained_unless_the_saga_waits_for_others() {
         (&at("hold", "undoing"), "step \"hold\" has had no reply"),
         (&at("hold", "asked"), "no free worker"),
         (
-            "INSERT INTO malote.lane (consumer, topic, key) VALUES ('shop', 'hold.v1', '42');
-             INSERT INTO malote.parked (consumer, topic, key, what, header_names, header_values) VALUES ('shop', 'hold.v1', '42', '', '{}', '{}')",
-            "is parked",
+            "INSERT INTO malote.operation (consumer, id, at, reference, route)
+             SELECT 'shop', '', '9999-01-01', '', jsonb_build_object('address', jsonb_build_object('malotesagaid', id)) FROM malote.saga",
+            "",
         ),
+        (&park, "is parked"),
         ("INSERT INTO malote.finding VALUES ('task_failing', '', '', now(), 'infinity')", "cannot reach the application"),
         ("INSERT INTO malote.finding VALUES ('overloaded', '', '', now(), 'infinity')", "overloaded"),
         ("INSERT INTO malote.type_limit (consumer, type, paused, actor, reason) VALUES ('shop', 'hold.v1', true, '', '')", "hold.v1 is paused"),

@@ -22,13 +22,29 @@ use std::{
 /// How often the skipped messages of one type are logged.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
 
-/// The types that the service has handled, and when each was last logged as skipped.
+/// How many types a process counts separately. A pattern may match types that contain IDs.
+const MAX_COUNTED_TYPES: usize = 1000;
+
 #[derive(Default)]
-pub(super) struct FormerTypes(Mutex<HashMap<String, Option<Instant>>>);
+pub(super) struct FormerTypes {
+    /// The types and patterns that the service has handled, and when each was last logged as skipped.
+    known: Mutex<HashMap<String, Option<Instant>>>,
+    /// The skipped types that have their own count.
+    counted: Mutex<BTreeSet<String>>,
+}
 
 impl FormerTypes {
     fn known(&self) -> MutexGuard<'_, HashMap<String, Option<Instant>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The name under which a skipped type of this former subscription is counted.
+    fn counted_as(&self, kind: &str, subscription: &str) -> String {
+        let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);
+        if counted.len() < MAX_COUNTED_TYPES {
+            counted.insert(kind.to_owned());
+        }
+        if counted.contains(kind) { kind.to_owned() } else { pattern::name(subscription).to_owned() }
     }
 
     pub(super) fn add(&self, releases: &[StoredRelease]) {
@@ -68,12 +84,13 @@ impl<S: ServiceStore> Consumer<S> {
             if self.is_unwanted(message) {
                 continue;
             }
+            let time = envelope.time.min(self.now());
             match missed.iter_mut().find(|known| known.event == event) {
                 Some(known) => {
                     known.events += 1;
-                    known.first = known.first.min(envelope.time);
+                    known.first = known.first.min(time);
                 }
-                None => missed.push(MissedType { event, events: 1, first: envelope.time }),
+                None => missed.push(MissedType { event, events: 1, first: time }),
             }
         }
         let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
@@ -94,7 +111,7 @@ impl<S: ServiceStore> Consumer<S> {
         Ok(())
     }
 
-    /// Counts and logs a message that no release handles, if one did. Returns the subscription of that handler.
+    /// Counts and logs a message that no release handles, if one did. Returns the type under which its count is stored.
     fn log_skipped(&self, message: &RoutedMessage<'_, S>) -> Option<EventType> {
         let kind = message.unhandled()?;
         let service = &self.service.name;
@@ -111,6 +128,21 @@ impl<S: ServiceStore> Consumer<S> {
                  conversion, and replay them"
             );
         }
-        Some(EventType { name: pattern::name(key).to_owned(), topic: topic.to_string() })
+        Some(EventType { name: self.former_types.counted_as(kind, key), topic: topic.to_string() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_patterns_types_are_counted_separately_up_to_a_limit() {
+        let former = FormerTypes::default();
+        let counted_as = |n: usize| former.counted_as(&format!("order.{n}"), "order.*=orders");
+        for n in 0..MAX_COUNTED_TYPES {
+            assert_eq!(counted_as(n), format!("order.{n}"));
+        }
+        assert_eq!([counted_as(MAX_COUNTED_TYPES), counted_as(0)], ["order.*", "order.0"]);
     }
 }

@@ -1,22 +1,20 @@
 """Lets a handler set up a transaction, such as for its tenant, although malote's opening call has begun it."""
 
+import logging
 from collections.abc import Mapping
-from contextlib import suppress
+from functools import cache
 from typing import Any
 
-from sqlalchemy import Connection, Engine, event
-from sqlalchemy.orm import Session, SessionTransaction
+from sqlalchemy import Connection, Engine
+from sqlalchemy.orm import Session
 
-from .._statements import is_write
 from . import guard, internals
 
 
-class _NotRepeatable(Exception):
-    pass
-
-
-def set_up_at_first_use(session: Session) -> None:
-    """The session's next use of each connection applies its execution options, and fires `after_begin` again."""
+def set_up_at_first_use(session: Session, repeat_after_begin: bool | None) -> None:
+    """The session's next use of each connection applies its execution options, and may fire `after_begin` again."""
+    if repeat_after_begin is None:
+        _warn_of_listener(session)
     transaction = session.get_nested_transaction() or session.get_transaction()
     if transaction is None:
         return
@@ -33,27 +31,27 @@ def set_up_at_first_use(session: Session) -> None:
         late = {name: options[name] for name in options if internals.is_characteristic(connection, name)}
         if timely := {name: options[name] for name in options if name not in late}:
             connection.execution_options(**timely)
-        _repeat_after_begin(session, transaction, connection)
+        if repeat_after_begin:
+            for listener in internals.after_begin_listeners(session):
+                if not _is_own(listener):
+                    listener(session, transaction, connection)
         return late
 
     internals.before_each_use(transaction, set_up)
 
 
-def _repeat_after_begin(session: Session, transaction: SessionTransaction, connection: Connection) -> None:
-    """Settings can be repeated, but a listener stops where it would write a second time."""
+def _is_own(listener: object) -> bool:
+    return getattr(listener, "__module__", None) == guard.__name__
 
-    def refuse_write(_connection: object, _cursor: object, statement: str, *_: object) -> None:
-        if is_write(statement) or statement.lstrip().upper().startswith("CREATE"):
-            raise _NotRepeatable
 
-    listeners = internals.after_begin_listeners(session)
-    # the usual case, in which only the guard listens
-    if all(getattr(listener, "__module__", None) == guard.__name__ for listener in listeners):
-        return
-    event.listen(connection, "before_cursor_execute", refuse_write)
-    try:
-        for listener in listeners:
-            with suppress(_NotRepeatable):
-                listener(session, transaction, connection)
-    finally:
-        event.remove(connection, "before_cursor_execute", refuse_write)
+def _warn_of_listener(session: Session) -> None:
+    if not all(map(_is_own, internals.after_begin_listeners(session))):
+        _warn_once()
+
+
+@cache
+def _warn_once() -> None:
+    logging.getLogger("malote").warning(
+        "after_begin listeners run before the handler, so they cannot see a tenant that it sets; "
+        "pass repeat_after_begin=True to the adapter if they must, or False to silence this warning"
+    )

@@ -71,6 +71,9 @@ impl Args {
             consumer.operator().give_up(&audit, name, &handling, kind, choice).await?;
             // a process that still has the releases cached would park the messages again
             tokio::time::sleep(clock::timing().release_cache * 2).await;
+            if self.skip {
+                consumer.operator().forget_missed_types(name, kind).await?;
+            }
             let class = Some(Class::Unhandled.as_str().to_owned());
             let filter = Filter { by: Some(name.to_owned()), kind: Some(kind.to_owned()), class, ..Filter::default() };
             effect.details["keys"] = consumer.operator().retry_now(&audit, &filter, false).await?.done.into();

@@ -18,7 +18,11 @@ use crate::{
 };
 use malote::{Health, TransportUrl};
 use sqlx::postgres::PgConnectOptions;
-use std::{env, net::IpAddr, path};
+use std::{
+    env,
+    net::{IpAddr, Ipv4Addr, TcpStream},
+    path,
+};
 use url::Url;
 
 /// The smallest budget of a sidecar, so that several services fit into PostgreSQL's default of 100 connections.
@@ -165,13 +169,13 @@ fn application(
     let mut variables = [database_variables(store), vec![("PORT", port), ("MALOTE_WEBHOOK_SECRETS", secrets)]].concat();
     if endpoint(service).is_none() && own.to.is_some() {
         let file = format!("{name}.endpoint");
-        // an application that was started by hand may still listen where it has said
-        if service.run.is_some() {
-            state.write(&file, "")?;
-        }
         let path = path::absolute(state.path(&file)).map_err(|error| state.error(error))?;
         variables.push(("MALOTE_DEV_ENDPOINT_FILE", path.display().to_string()));
         own.endpoint_file = Some(path);
+        // an application that was started by hand may still listen where it has said
+        if service.run.is_some() || !own.announced_endpoint().is_some_and(|url| is_listening(&url)) {
+            state.write(&file, "")?;
+        }
     }
     let lines = variables.iter().map(|(name, value)| format!("export {name}={}\n", quoted(value)));
     state.write(&format!("{name}.env"), &String::from_iter(lines))?;
@@ -208,4 +212,9 @@ mod tests {
         }
         assert!(!is_remote("embedded:log.db") && !is_remote("postgres:///a?host=/run/postgresql"));
     }
+}
+
+fn is_listening(url: &str) -> bool {
+    let port = Url::parse(url).ok().and_then(|url| url.port());
+    port.is_some_and(|port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok())
 }

@@ -1,6 +1,6 @@
 //! Gives a handler up for an operator, and counts the dead letters that lack one.
 
-use super::{MissedType, Operator, missed_types::remove_missed_type};
+use super::Operator;
 use crate::{
     port::{AuditInfo, Columns, FromRow, StoreError, Unreadable},
     routing::{GiveUp, Release, StoredRelease},
@@ -77,9 +77,6 @@ impl Operator<'_> {
         for StoredRelease { release, .. } in releases {
             let query = Query::new("give_up_handler").bind(consumer).bind(Release::id(&release.types));
             action.execute(query.bind(kind).bind(name)).await?;
-        }
-        if choice == GiveUp::Skip {
-            action.fetch::<MissedType>(remove_missed_type(consumer, kind, None)).await?;
         }
         action.note("give-up", &format!("consumer {consumer}, type {kind}"), outcome);
         action.commit().await

@@ -11,12 +11,15 @@ use crate::{
     store::Query,
     text::count,
 };
-use chrono::{DateTime, SecondsFormat, Utc};
+use chrono::{DateTime, SecondsFormat, TimeDelta, Utc};
+
+/// A replay selects by the clock of the publisher's database, which may be behind the one that gave the events their times.
+const CLOCK_MARGIN: TimeDelta = TimeDelta::minutes(5);
 
 /// The skipped events of one type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MissedType {
-    /// The type, or the pattern of the former handler.
+    /// The type. If a former handler's pattern has matched too many types, the others are counted under that pattern.
     pub event: EventType,
     /// A redelivery after a crash counts again.
     pub events: i64,
@@ -27,13 +30,12 @@ pub struct MissedType {
 impl MissedType {
     fn is_among(&self, subscriptions: &[String]) -> bool {
         let EventType { name, topic } = &self.event;
-        let is_one_of_its_types = |key: &str| !pattern::is_pattern(key) && pattern::matches(name, key);
-        subscriptions.iter().any(|key| pattern::covers(key, Some(topic), name) || is_one_of_its_types(key))
+        subscriptions.iter().any(|key| pattern::covers(key, Some(topic), name))
     }
 
     fn incident(&self, consumer: &str) -> Incident {
         let EventType { name, topic } = &self.event;
-        let since = self.first.to_rfc3339_opts(SecondsFormat::Secs, true);
+        let since = (self.first - CLOCK_MARGIN).to_rfc3339_opts(SecondsFormat::Secs, true);
         let mut replay = vec!["malote", "replay", "--consumer", consumer, "--topic", topic];
         if !pattern::is_pattern(name) {
             replay.extend(["--type", name]);
@@ -54,9 +56,8 @@ impl FromRow for MissedType {
     }
 }
 
-/// Removes the counts of a type on one topic, or on all.
-pub(super) fn remove_missed_type(consumer: &str, kind: &str, topic: Option<&str>) -> Query {
-    Query::new("remove_missed_type").bind(consumer).bind(kind).bind(topic)
+fn remove_missed_type(consumer: &str, event: &EventType) -> Query {
+    Query::new("remove_missed_type").bind(consumer).bind(&event.name).bind(&event.topic)
 }
 
 impl Operator<'_> {
@@ -64,6 +65,20 @@ impl Operator<'_> {
     pub async fn add_missed_events(self, consumer: &str, missed: &MissedType) -> Result<(), StoreError> {
         let add = Query::new("add_missed_events").bind(consumer).bind(&missed.event.topic).bind(&missed.event.name);
         self.write_unaudited("counting skipped events", add.bind(missed.events).bind(missed.first)).await
+    }
+
+    /// Removes the counts of a type that an operator has given up.
+    pub async fn forget_missed_types(self, consumer: &str, kind: &str) -> Result<(), StoreError> {
+        let doing = "forgetting skipped events";
+        let listed: Vec<MissedType> = self.fetch(doing, Query::new("list_missed_types").bind(consumer)).await?;
+        for MissedType { event, .. } in listed {
+            if event.name == kind {
+                let mut tx = self.0.begin_action(doing).await?;
+                tx.fetch(remove_missed_type(consumer, &event), &mut Vec::<MissedType>::new()).await?;
+                tx.end(true).await?;
+            }
+        }
+        Ok(())
     }
 
     /// Turns the counts for these subscriptions into incidents, and returns them.
@@ -79,7 +94,7 @@ impl Operator<'_> {
             let mut tx = self.0.begin_action(doing).await?;
             // empty if another process was quicker
             let mut removed: Vec<MissedType> = Vec::new();
-            tx.fetch(remove_missed_type(consumer, &event.name, Some(&event.topic)), &mut removed).await?;
+            tx.fetch(remove_missed_type(consumer, event), &mut removed).await?;
             if let Some(missed) = removed.first() {
                 let incident = missed.incident(consumer);
                 tx.execute(insert_incident(&incident)).await?;
@@ -97,14 +112,15 @@ mod tests {
 
     fn missed(name: &str) -> MissedType {
         let event = EventType { name: name.into(), topic: "orders".into() };
-        MissedType { event, events: 2, first: DateTime::from_timestamp_millis(1_900).unwrap() }
+        MissedType { event, events: 2, first: DateTime::from_timestamp_millis(301_900).unwrap() }
     }
 
     #[test]
     fn a_returning_handler_may_be_a_type_or_a_pattern() {
         let is_among = |name, key: &str| missed(name).is_among(&[key.to_owned()]);
+        assert!(is_among("order.paid", "order.paid"));
         for name in ["order.paid", "order.*"] {
-            assert!(is_among(name, "order.paid") && is_among(name, "order.*=orders"), "{name}");
+            assert!(is_among(name, "order.*=orders") && !is_among(name, "order.placed"), "{name}");
             assert!(!is_among(name, "invoice.sent") && !is_among(name, "*=invoices"), "{name}");
         }
     }

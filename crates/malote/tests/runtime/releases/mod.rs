@@ -31,7 +31,8 @@ on_each_store!(
     what_a_release_that_was_rolled_back_handled_waits_for_it,
     what_the_next_release_does_without_is_given_up,
     an_old_process_that_restarts_gives_nothing_up,
-    a_returning_worker_reports_its_skipped_events_unless_they_were_given_up,
+    a_returning_worker_reports_its_skipped_events,
+    a_skipped_type_opens_no_incident_once_it_is_given_up,
     a_rollback_frees_its_keys_after_an_hour_and_skips_nothing,
     a_rollback_after_more_than_a_week_skips_nothing,
     the_rollback_of_a_handler_that_has_returned_skips_nothing,
@@ -139,7 +140,7 @@ async fn run_older_for<S: TestStore>(rollout: &Rollout<S>, minutes: u64) {
 }
 
 /// The worker has started first, so its absence looks like the removal of its handler.
-async fn a_returning_worker_reports_its_skipped_events_unless_they_were_given_up<S: TestStore>(rollout: Rollout<S>) {
+async fn a_returning_worker_reports_its_skipped_events<S: TestStore>(rollout: Rollout<S>) {
     let operator = Operator::of(&rollout.store).unwrap();
     let incidents = async || operator.page_incidents(Span::ALL, 10).await.unwrap();
     serve(rollout.newer()).await.stop().await;
@@ -156,8 +157,13 @@ async fn a_returning_worker_reports_its_skipped_events_unless_they_were_given_up
     let reported = incidents().await;
     let expected = "worker skipped 10 events of thing.added.v1 while no process had the handler";
     assert!(matches!(&reported[..], [only] if only.incident.detail.starts_with(expected)), "{reported:?}");
+    rollout.nothing_is_left().await;
+}
 
-    // the operator's choice also covers the events from before it
+/// The operator's choice also covers the events from before it.
+async fn a_skipped_type_opens_no_incident_once_it_is_given_up<S: TestStore>(rollout: Rollout<S>) {
+    let operator = Operator::of(&rollout.store).unwrap();
+    serve(rollout.newer()).await.stop().await;
     run_older_for(&rollout, 10).await;
     let web = serve(rollout.older()).await;
     rollout.publish(30..32, added).await;
@@ -166,12 +172,13 @@ async fn a_returning_worker_reports_its_skipped_events_unless_they_were_given_up
     let releases = rollout.store.internal().unwrap().stored_releases(Some("worker")).await.unwrap();
     let releases = Vec::from_iter(releases.iter().filter(|release| release.handles(Added::TYPE)));
     operator.give_up(&act(), "worker", &releases, Added::TYPE, GiveUp::Skip).await.unwrap();
+    operator.forget_missed_types("worker", Added::TYPE).await.unwrap();
     let web = serve(rollout.older()).await;
     rollout.publish(41..42, added).await;
     rollout.publish(40..41, added).await;
-    rollout.until_done(15).await;
+    rollout.until_done(2).await;
     stop_all([web, serve(rollout.newer()).await]).await;
-    assert_eq!(incidents().await, reported);
+    assert_eq!(operator.page_incidents(Span::ALL, 10).await.unwrap(), []);
     rollout.nothing_is_left().await;
 }
 

@@ -8,7 +8,10 @@ LANGUAGE sql STABLE ROWS 10 AS $$
       JOIN malote.saga_steps(instance) AS outline ON outline ->> 'name' = split_part(leg ->> 'id', '#', 1),
            jsonb_path_query(outline, CASE leg #>> '{state,is}' WHEN 'asked' THEN '$.asks.command'::jsonpath
                                                                WHEN 'undoing' THEN '$.undone_by[*].asks.command' END) AS command
-     WHERE EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND command ->> 'type' = ANY (r.types))
+     -- only the latest releases count, because a command may have moved to another service
+     WHERE command ->> 'type' IN (
+        SELECT unnest(types) FROM malote.release
+         WHERE consumer = $1 AND seen_at > (SELECT max(seen_at) - interval '5 minutes' FROM malote.release WHERE consumer = $1))
 $$;
 
 -- What keeps a consumer from getting its messages. With a type, also what keeps its application from getting that type.

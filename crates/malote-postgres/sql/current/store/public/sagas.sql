@@ -117,9 +117,10 @@ BEGIN
         obstacle := malote.delivery_obstacle($1, own.type);
         IF obstacle IS NOT NULL THEN
             RETURN format('step "%s" cannot be delivered: %s', own.step, obstacle);
-        ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic AND p.key IN (instance.key, $3)) THEN
+        ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic
+                         AND p.key IN ($3, instance.id::text, format('%s (saga %s)', $3, instance.id))) THEN
             RETURN format('step "%s" is parked, as after a failure; run `malote parked`', own.step);
-        ELSIF age > 0 THEN
+        ELSIF age > 0 AND NOT EXISTS (SELECT FROM malote.pending_operation o WHERE o.saga = instance.id::text) THEN
             RETURN format('step "%s" has had no reply for %s s. It is still running, or the application has no free worker for it. '
                           'Under gunicorn and similar servers, each request that waits occupies a worker that steps need', own.step, age);
         END IF;
