@@ -62,7 +62,7 @@ pub mod document {
 pub mod formats {
     pub use crate::event::format::{
         COPIED_HEADERS, FORWARDED, Formats, Mapped, MappedRecord, RECORD_TIME, cloud_event_type, forwarded_from,
-        has_copied_headers, is_encoded_key, is_foreign, topic_source,
+        has_copied_headers, is_encoded_key, is_foreign, map_as_on, topic_source,
     };
     pub use crate::{
         delivery::{applies_formats, processes_ignoring_formats},

@@ -42,8 +42,8 @@ impl RecordFormat {
     #[doc(hidden)]
     pub fn type_warning(&self, topic: &str, kind: &str) -> Option<String> {
         let TypeSource::At(Location::Header(header)) = &self.kind else { return None };
-        let why = match self.types.values().filter(|mapped| *mapped == kind).count() {
-            0 if !self.types.is_empty() => "has no name",
+        let why = match self.foreign_names(kind).count() {
+            0 if !self.types.is_empty() && !self.maps_to_itself(kind) => "has no name",
             2.. => "has several names",
             _ => return None,
         };
@@ -56,6 +56,11 @@ impl RecordFormat {
 
     /// The name that other programs have for a type; the first, if they have several.
     fn foreign_type<'n>(&'n self, kind: &'n str) -> &'n str {
-        self.types.iter().find(|(_, mapped)| *mapped == kind).map_or(kind, |(name, _)| name)
+        self.foreign_names(kind).next().unwrap_or(kind)
+    }
+
+    /// A type that is mapped to itself gets no name by that, because a consumer may have done so to skip it.
+    fn foreign_names<'n>(&'n self, kind: &'n str) -> impl Iterator<Item = &'n str> {
+        self.types.iter().filter(move |(name, mapped)| *mapped == kind && *name != kind).map(|(name, _)| name.as_str())
     }
 }

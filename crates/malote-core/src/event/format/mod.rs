@@ -3,6 +3,7 @@
 //! A record is mapped once, when it is received, to a record in malote's own [wire format](super::wire). That one is parked or becomes
 //! a dead letter, so its identity never has to be computed again.
 
+mod copies;
 mod headers;
 mod mapping;
 mod proposal;
@@ -10,6 +11,7 @@ mod proposal;
 mod tests;
 mod values;
 
+pub use copies::map_as_on;
 pub use mapping::{
     COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, RECORD_TIME, cloud_event_type, forwarded_from, has_copied_headers,
     is_foreign, topic_source,

@@ -1,25 +1,20 @@
 //! Applies the stored formats of topics to received records, and to the dead letters from before a topic had its format.
 
-use crate::consumer::{
-    Consumer,
-    execute::{ExecutionError, HandlerError},
-    lock,
-    message::RoutedMessage,
-};
+use super::other_topics::History;
+use crate::consumer::{Consumer, execute::ExecutionError, lock};
 use malote_core::{
-    Class, DeadLetter, Delivery, Envelope, Lane, RawRecord, RecordFormat, RecordOffset, ServiceStore, Transaction,
+    DeadLetter, Delivery, Envelope, Lane, RawRecord, RecordFormat, RecordOffset, ServiceStore, Transaction,
     inbox::{Arrival, Identity},
     inspect::Letter,
     internal::{
         Incident, IncidentKind, InternalStore,
         formats::{
-            Formats, Mapped, MappedRecord, cloud_event_type, forwarded_from, has_copied_headers, is_foreign,
+            Formats, Mapped, MappedRecord, cloud_event_type, forwarded_from, has_copied_headers, is_foreign, map_as_on,
             stored_formats,
         },
         operator::Operator,
         routing::Activity,
     },
-    saga::Address,
     wire,
 };
 use std::{
@@ -38,7 +33,8 @@ const CONVERTED_STALE: &str = "its topic's format can now read it; it counts as 
 #[derive(Default)]
 pub(in crate::consumer) struct TopicFormats {
     /// Those of the consumed topics.
-    stored: Mutex<Arc<Formats>>,
+    pub(super) stored: Mutex<Arc<Formats>>,
+    history: Mutex<Arc<History>>,
     /// When they were last read. It stays locked until they are in force, so that no record is mapped by the previous ones.
     read_at: tokio::sync::Mutex<Option<Instant>>,
     /// The dead letters that `stored` cannot convert.
@@ -57,8 +53,8 @@ pub(super) enum Received {
     Skipped(RecordOffset),
 }
 
-/// A mapped record that was a CloudEvent already.
-struct Original {
+/// Another identity under which the inbox may know a received CloudEvent.
+struct Alias {
     /// Its index among the received records.
     index: usize,
     event: Envelope,
@@ -71,6 +67,7 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn load_formats(&self) -> ControlFlow<()> {
         let mut read_at = self.formats.read_at.lock().await;
         let (began, formats) = (Instant::now(), self.read_formats().await?);
+        *lock(&self.formats.history) = Arc::new(Box::pin(self.read_history()).await?);
         self.adopt_formats(formats).await?;
         *read_at = Some(began);
         ControlFlow::Continue(())
@@ -126,33 +123,6 @@ impl<S: ServiceStore> Consumer<S> {
         consumed.any(|of| of.name == kind && of.topic != topic)
     }
 
-    /// The topic of a type's handler, if that is another one, and either topic has a format. A record's identity then depends on its
-    /// topic, so the inbox could not tell that the handler has also got a copy.
-    fn other_topic_of_handler(&self, formats: &Formats, topic: &str, kind: &str) -> Option<&str> {
-        let mut consumed = self.service.topology().routes.iter().map(|route| &route.consumes);
-        let home = consumed.find(|of| of.name == kind && of.topic != topic)?.topic.as_str();
-        let has_format = |topic: &str| {
-            formats.get(topic).or(self.service.formats.get(topic)).is_some_and(RecordFormat::reads_plain_records)
-        };
-        (has_format(topic) || has_format(home)).then_some(home)
-    }
-
-    /// The failure of an event that is not on its handler's topic. Its type may have moved, or it may be the input of a program that
-    /// writes that topic, so both a delivery and a skip could be wrong. A redrive delivers it.
-    pub(in crate::consumer) fn is_on_other_topic(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
-        let formats = lock(&self.formats.stored).clone();
-        if (formats.is_empty() && self.service.formats.is_empty()) || message.is_redriven() {
-            return None;
-        }
-        let event @ Envelope { topic, kind, .. } = message.envelope()?;
-        let home = self.other_topic_of_handler(&formats, topic, kind)?;
-        let why = format!(
-            "{kind} is subscribed on the topic {home}, but this event is on {topic}. A redrive delivers it, and an unchanged copy on \
-             {home} is skipped as its duplicate. To skip such events instead, map {kind} to itself in `types` of the topic {topic}"
-        );
-        matches!(Address::of(event), Ok(None)).then(|| HandlerError::new(Class::Final, &why))
-    }
-
     /// Says so if no record that the format maps could have a handler. That is a mistake, and a skip would lose the records.
     fn skips_all(&self, topic: &str, format: &RecordFormat) -> Option<String> {
         let kind = format.constant_type(topic)?;
@@ -168,21 +138,35 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let mut mapped = self.map_by_format(formats, place, record);
         let Some(kind) = delivered_type(&mapped, record) else { return mapped };
-        let origin = forwarded_from(record);
         if let Some(home) = self.other_topic_of_handler(formats, &place.topic, &kind) {
-            let is_unwanted = formats.get(&place.topic).is_some_and(|format| format.maps_to_itself(&kind));
-            let is_copy = origin == Some(home) && !has_copied_headers(record);
-            return if is_unwanted || is_copy { Mapped::Skipped } else { mapped };
+            // by this process's settings, because a stored mapping cannot be removed
+            if self.service.formats.get(&place.topic).is_some_and(|format| format.maps_to_itself(&kind)) {
+                return Mapped::Skipped;
+            }
+            // Its dead letter and a copy on the handler's topic then meet in the inbox, whichever arrives first.
+            return match map_as_on(home, formats.get(home), place, record, &kind) {
+                Some(record) => Mapped::Record(Box::new(MappedRecord { record, ..MappedRecord::default() })),
+                None => mapped,
+            };
         }
-        let routes = &self.service.topology().routes;
         if let Mapped::Record(mapped) = &mut mapped
-            && let Some(origin) = origin.filter(|origin| routes.iter().any(|route| route.consumes.topic == *origin))
-            && delivered_type(&self.map_by_format(formats, &on_topic(origin, place), record), record) != Some(kind)
+            && self.is_known_as_other_type(formats, place, record, &kind)
         {
-            // the inbox knows the original as a message of another type
             mapped.cloud_event = None;
         }
         mapped
+    }
+
+    /// Whether this is a forwarded event whose original the inbox may know as a message of another type than `kind`.
+    fn is_known_as_other_type(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord, kind: &str) -> bool {
+        let Some(origin) = forwarded_from(record) else { return false };
+        if cloud_event_type(record).is_some_and(|own| own != kind && self.belongs_elsewhere(&place.topic, own)) {
+            return true;
+        }
+        let is_consumed = self.service.topology().routes.iter().any(|route| route.consumes.topic == origin);
+        is_consumed
+            && delivered_type(&self.map_by_format(formats, &on_topic(origin, place), record), record).as_deref()
+                != Some(kind)
     }
 
     fn map_by_format(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
@@ -203,25 +187,32 @@ impl<S: ServiceStore> Consumer<S> {
 
     /// Prefers a type that has a handler on this topic, and then one that has a handler on another.
     fn choose_type(&self, mapped: &mut MappedRecord, topic: &str) -> Result<(), String> {
-        let has_type = |mapped: &MappedRecord, test: fn(&Self, &str, &str) -> bool| {
-            cloud_event_type(&mapped.record).is_some_and(|kind| test(self, topic, kind))
-        };
-        let chosen = mapped.choose_type(|kind| self.has_handler(topic, kind));
-        if has_type(mapped, Self::has_handler) {
-            return chosen;
+        mapped.choose_type(|kind| self.has_handler(topic, kind))?;
+        if cloud_event_type(&mapped.record).is_some_and(|kind| self.has_handler(topic, kind)) {
+            return Ok(());
         }
-        mapped.choose_type(|kind| self.belongs_elsewhere(topic, kind))?;
-        if has_type(mapped, Self::belongs_elsewhere) { Ok(()) } else { chosen }
+        mapped.choose_type(|kind| self.belongs_elsewhere(topic, kind))
     }
 
     /// Breaks when it is stopped while the store is unavailable.
     pub(super) async fn apply_formats(&self, deliveries: Vec<Delivery>) -> ControlFlow<(), Vec<Received>> {
         self.refresh_formats(&deliveries).await?;
         let formats = lock(&self.formats.stored).clone();
+        let history = lock(&self.formats.history).clone();
         Box::pin(self.report_copied_headers(&deliveries, &formats)).await?;
-        let (mut received, mut originals) = (Vec::with_capacity(deliveries.len()), Vec::new());
+        let mut received = Vec::with_capacity(deliveries.len());
+        let mut aliases = Vec::new();
         for (index, mut delivery) in deliveries.into_iter().enumerate() {
-            received.push(match self.map(&formats, &delivery.place, &delivery.record) {
+            let mapped = self.map(&formats, &delivery.place, &delivery.record);
+            if (history.has_formats() || !formats.is_empty())
+                && let Some(kind) = delivered_type(&mapped, &delivery.record)
+            {
+                for record in self.on_other_topics(&history, &formats, &delivery, &kind) {
+                    let event = wire::decode(&delivery.place.topic, &record).ok();
+                    aliases.extend(event.map(|event| Alias { index, event, record }));
+                }
+            }
+            received.push(match mapped {
                 Mapped::Unchanged => Received::Record(delivery),
                 Mapped::Skipped => Received::Skipped(delivery.place),
                 Mapped::Unreadable(why) => {
@@ -232,12 +223,12 @@ impl<S: ServiceStore> Consumer<S> {
                 }
                 Mapped::Record(mapped) => {
                     let record = std::mem::replace(&mut delivery.record, mapped.record);
-                    originals.extend(mapped.cloud_event.map(|event| Original { index, event, record }));
+                    aliases.extend(mapped.cloud_event.map(|event| Alias { index, event, record }));
                     Received::Record(delivery)
                 }
             });
         }
-        for Original { index, record, .. } in self.known_as_cloud_events(originals).await? {
+        for Alias { index, record, .. } in self.known_aliases(aliases).await? {
             if let Received::Record(delivery) = &mut received[index] {
                 delivery.record = record;
             }
@@ -245,20 +236,20 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(received)
     }
 
-    /// Returns the events that arrived before their topic had a format. They keep the identity under which the inbox knows them, so
-    /// that they are skipped as duplicates, or reopened by a rebuild.
-    async fn known_as_cloud_events(&self, mut originals: Vec<Original>) -> ControlFlow<(), Vec<Original>> {
-        let Some(store) = self.service.store.internal().filter(|_| !originals.is_empty()) else {
+    /// Returns those that the inbox knows, because the event has arrived before its topic had a format, or on another topic. The event
+    /// takes that identity, so that it is skipped as a duplicate, or reopened by a rebuild.
+    async fn known_aliases(&self, mut aliases: Vec<Alias>) -> ControlFlow<(), Vec<Alias>> {
+        let Some(store) = self.service.store.internal().filter(|_| !aliases.is_empty()) else {
             return ControlFlow::Continue(Vec::new());
         };
-        let rows = Vec::from_iter(originals.iter().flat_map(|original| Arrival::of(&original.event).places()));
+        let rows = Vec::from_iter(aliases.iter().flat_map(|alias| Arrival::of(&alias.event).places()));
         let entries = self.retry_statement(|| store.inbox_entries(&self.service.name, &rows)).await?;
         let entries: HashMap<_, _> = entries.into_iter().map(|entry| (entry.row, entry)).collect();
-        originals.retain(|Original { event, .. }| {
+        aliases.retain(|Alias { event, .. }| {
             let source = Identity::of(event).source;
             Arrival::of(event).places().iter().filter_map(|row| entries.get(row)).any(|entry| entry.is_from(&source))
         });
-        ControlFlow::Continue(originals)
+        ControlFlow::Continue(aliases)
     }
 
     /// It does so for each fetch, because an operator may have resolved the incident.

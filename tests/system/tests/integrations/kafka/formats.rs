@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 14] = [
+const TOPICS: [&str; 16] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -43,6 +43,8 @@ const TOPICS: [&str; 14] = [
     "ambiguous",
     "branch",
     "trunk",
+    "mirrored",
+    "mirror",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -391,6 +393,25 @@ async fn an_event_on_another_topic_than_its_handlers_is_a_dead_letter_until_it_i
     assert_eq!(mail.calls_until(2).await, [3, 2]);
     assert_eq!(mail.redrive(true).await, (1, 0));
     mail.calls.until(|all| all == [3, 2, 1]).await;
+    running.stop().await;
+}
+
+/// The first topic's format names an ID, so the event's identity there differs from that of its copy.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_handler_that_moves_to_a_mirror_does_not_repeat_the_events_of_its_former_topic() {
+    let Some(mail) = Mail::<Sqlite, 14>::open().await else { return };
+    let running = mail.start(Some(RecordFormat::debezium()));
+    publish(&mail.store, [malote::Message::of(&Placed::<14> { n: Some(1) }).unwrap()]).await;
+    mail.calls_until(1).await;
+    running.stop().await;
+
+    let Some(mirror) = Mail::<Sqlite, 15>::open().await else { return };
+    let mirror = Mail { name: mail.name, store: mail.store, calls: mail.calls, ..mirror };
+    let copy = FutureRecord::to(TOPICS[15]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[14]).await);
+    mirror.producer.send(copy, STALL_LIMIT).await.unwrap();
+    publish(&mirror.store, [malote::Message::of(&Placed::<15> { n: Some(2) }).unwrap()]).await;
+    let running = mirror.start(None);
+    assert_eq!(mirror.calls_until(2).await, [1, 2]);
     running.stop().await;
 }
 

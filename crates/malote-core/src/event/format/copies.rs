@@ -1,0 +1,37 @@
+//! An event and its unchanged copies on other topics, as a mirror or a filter writes them.
+//!
+//! A format makes an event's identity depend on its topic. So the inbox recognises a copy only if it is asked for the identity that the
+//! event has on the other topic.
+
+use super::{FORWARDED, Mapped, RecordFormat, cloud_event_type, forwarded_from, has_copied_headers};
+use crate::event::{RawRecord, RecordOffset};
+
+/// Maps the CloudEvent at `place` as if it had been received on `topic`, which has this format. `None` if the record is no unchanged
+/// CloudEvent, or if it could not have the type `kind` there.
+pub fn map_as_on(
+    topic: &str,
+    format: Option<&RecordFormat>,
+    place: &RecordOffset,
+    record: &RawRecord,
+    kind: &str,
+) -> Option<RawRecord> {
+    if cloud_event_type(record).is_none() || has_copied_headers(record) {
+        return None;
+    }
+    let origin = forwarded_from(record).unwrap_or(&place.topic);
+    let mut copy = record.clone();
+    copy.headers.retain(|(name, _)| name != FORWARDED);
+    if topic != origin {
+        copy.headers.push((FORWARDED.to_owned(), origin.to_owned().into()));
+    }
+    let there = RecordOffset { topic: topic.to_owned(), ..place.clone() };
+    let mapped = match format.map_or(Mapped::Unchanged, |format| format.map(&there, &copy)) {
+        Mapped::Unchanged => copy,
+        Mapped::Record(mut mapped) => {
+            mapped.choose_type(|candidate| candidate == kind).ok()?;
+            mapped.record
+        }
+        Mapped::Skipped | Mapped::Unreadable(_) => return None,
+    };
+    (cloud_event_type(&mapped) == Some(kind)).then_some(mapped)
+}
