@@ -104,7 +104,7 @@ def test_the_last_read_is_at_the_limit(script: Script) -> None:
 
 
 def test_an_expired_wait_logs_its_cause_once(service: Service[Tx], caplog: pytest.LogCaptureFixture) -> None:
-    carts, cart = service.saga(SAGA), CART.model_copy(update={"id": new_key()})
+    carts, cart = service.saga(SAGA), CART.model_copy(update={"id": str(uuid4())})
     store_sagas(service)
     service.transaction(lambda tx: carts.start(tx, cart))
     for _ in range(2):

@@ -105,7 +105,7 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn report_missed_types(&self) -> Result<(), ExecutionError> {
         let Some(store) = self.service.store.internal() else { return Ok(()) };
         let service = &self.service.name;
-        for incident in Operator::new(store).report_missed_types(service, &self.service.types()).await? {
+        for incident in Operator::new(store).report_missed_types(service, &self.service.types(), self.now()).await? {
             tracing::error!(%service, "{}", incident.detail);
         }
         Ok(())

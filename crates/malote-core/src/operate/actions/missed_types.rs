@@ -15,6 +15,8 @@ use chrono::{DateTime, SecondsFormat, TimeDelta, Utc};
 
 /// A replay selects by the clock of the publisher's database, which may be behind the one that gave the events their times.
 const CLOCK_MARGIN: TimeDelta = TimeDelta::minutes(5);
+/// An outbox keeps its rows for a day by default, and the operator needs time.
+const REPLAYABLE: TimeDelta = TimeDelta::hours(18);
 
 /// The skipped events of one type.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,18 +35,24 @@ impl MissedType {
         subscriptions.iter().any(|key| pattern::covers(key, Some(topic), name))
     }
 
-    fn incident(&self, consumer: &str) -> Incident {
+    fn incident(&self, consumer: &str, now: DateTime<Utc>) -> Incident {
         let EventType { name, topic } = &self.event;
         let since = (self.first - CLOCK_MARGIN).to_rfc3339_opts(SecondsFormat::Secs, true);
-        let mut replay = vec!["malote", "replay", "--consumer", consumer, "--topic", topic];
+        let (advice, mut command) = if now - self.first < REPLAYABLE {
+            let replay = vec!["malote", "replay", "--consumer", consumer, "--topic", topic, "--since", &since];
+            ("To replay them, within a day of the oldest", replay)
+        } else {
+            let seek = vec!["malote", "consumer", "seek", consumer, "--topic", topic, "--to", &since];
+            ("They may be too old for a replay. To read them again, pause the consumer, and resume it after", seek)
+        };
         if !pattern::is_pattern(name) {
-            replay.extend(["--type", name]);
+            command.extend(["--type", name]);
         }
-        replay.extend(["--since", &since, "--reason", "TEXT"]);
-        let replay = shlex::try_join(replay).unwrap_or_default();
+        command.extend(["--reason", "TEXT"]);
+        let command = shlex::try_join(command).unwrap_or_default();
         let events = count(self.events.cast_unsigned(), "event");
         let detail =
-            format!("{consumer} skipped {events} of {name} while no process had the handler. To replay: {replay}");
+            format!("{consumer} skipped {events} of {name} while no process had the handler. {advice}: {command}");
         Incident::new(IncidentKind::EventsSkipped, consumer, detail).on(topic)
     }
 }
@@ -86,6 +94,7 @@ impl Operator<'_> {
         self,
         consumer: &str,
         subscriptions: &[String],
+        now: DateTime<Utc>,
     ) -> Result<Vec<Incident>, StoreError> {
         let doing = "reporting skipped events";
         let listed: Vec<MissedType> = self.fetch(doing, Query::new("list_missed_types").bind(consumer)).await?;
@@ -96,7 +105,7 @@ impl Operator<'_> {
             let mut removed: Vec<MissedType> = Vec::new();
             tx.fetch(remove_missed_type(consumer, event), &mut removed).await?;
             if let Some(missed) = removed.first() {
-                let incident = missed.incident(consumer);
+                let incident = missed.incident(consumer, now);
                 tx.execute(insert_incident(&incident)).await?;
                 incidents.push(incident);
             }
@@ -125,11 +134,21 @@ mod tests {
         }
     }
 
+    fn command(name: &str, age: TimeDelta) -> String {
+        let missed = missed(name);
+        missed.incident("mail", missed.first + age).detail.split_once(": malote ").unwrap().1.to_owned()
+    }
+
     #[test]
     fn the_replay_line_is_quoted_and_begins_before_the_oldest_event() {
-        let line = |name| missed(name).incident("mail").detail.split_once("To replay: ").unwrap().1.to_owned();
-        let start = "malote replay --consumer mail --topic orders";
-        assert_eq!(line("a b"), format!("{start} --type 'a b' --since 1970-01-01T00:00:01Z --reason TEXT"));
-        assert_eq!(line("a.*"), format!("{start} --since 1970-01-01T00:00:01Z --reason TEXT"));
+        let start = "replay --consumer mail --topic orders --since 1970-01-01T00:00:01Z";
+        assert_eq!(command("a b", TimeDelta::hours(1)), format!("{start} --type 'a b' --reason TEXT"));
+        assert_eq!(command("a.*", TimeDelta::hours(1)), format!("{start} --reason TEXT"));
+    }
+
+    #[test]
+    fn events_that_an_outbox_may_have_deleted_need_a_seek() {
+        let expected = "consumer seek mail --topic orders --to 1970-01-01T00:00:01Z --type a --reason TEXT";
+        assert_eq!(command("a", TimeDelta::days(2)), expected);
     }
 }

@@ -243,6 +243,33 @@ class ShopTest {
   }
 
   @Test
+  void awaitReloadsTheEntitiesThatOpenInViewHolds(@Autowired EntityManagerFactory factory) throws Exception {
+    accounts.saveAll(List.of(Account.of(id), Account.of(id + "-deleted")));
+    var entities = factory.createEntityManager();
+    TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(entities));
+    try (entities) {
+      var deleted = entities.find(Account.class, id + "-deleted");
+      var changed = entities.find(Account.class, id);
+      commit(() -> older.start(cart()));
+      db.update("UPDATE account SET balance = 7 WHERE id = ?", id);
+      db.update("DELETE FROM account WHERE id = ?", id + "-deleted");
+      older.await(id, LIMIT);
+      assertThat(changed.balance).isEqualTo(7);
+      assertThat(entities.contains(deleted)).isFalse();
+    } finally {
+      TransactionSynchronizationManager.unbindResource(factory);
+    }
+  }
+
+  @Test
+  void aReadKeepsNoConnectionInAScopeWithoutATransaction() {
+    with(Propagation.NOT_SUPPORTED, () -> {
+      older.read(id);
+      assertThat(TransactionSynchronizationManager.hasResource(db.getDataSource())).isFalse();
+    });
+  }
+
+  @Test
   void anEntitysRowIsLockedBeforeItsEventIsWritten() {
     accounts.save(Account.of(id));
     commit(() -> {

@@ -26,6 +26,7 @@ import malote.internal.service.Transactions.Call;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.jdbc.CannotGetJdbcConnectionException;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.JsonNode;
@@ -118,8 +119,10 @@ public final class Instances<S> implements Saga<S> {
     service.startup().end();
     var holdsConnection = !service.transactions().releaseIdleConnection();
     try {
-      return poll(key, limit, step);
-    } catch (CannotGetJdbcConnectionException error) {
+      var instance = poll(key, limit, step);
+      service.transactions().refreshEntities();
+      return instance;
+    } catch (CannotGetJdbcConnectionException | CannotCreateTransactionException error) {
       if (!holdsConnection) throw error;
       var failure = new Failure("PoolExhausted",
           "await found no free connection while open-in-view holds this request's; set spring.jpa.open-in-view=false");

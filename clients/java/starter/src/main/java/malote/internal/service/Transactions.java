@@ -27,6 +27,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Calls malote's SQL functions in the transactions of one manager. It marks each of them with a synchronization, which
@@ -169,7 +170,14 @@ public final class Transactions {
   }
 
   /** Uses the caller's transaction if there is one. */
-  public String query(Call call) { return query(jdbc, call); }
+  public String query(Call call) {
+    // under NOT_SUPPORTED or SUPPORTS, Spring would keep the query's connection until that method returns
+    var wouldKeepConnection = TransactionSynchronizationManager.isSynchronizationActive()
+        && !TransactionSynchronizationManager.isActualTransactionActive()
+        && !TransactionSynchronizationManager.hasResource(dataSource());
+    if (!wouldKeepConnection) return query(jdbc, call);
+    return new TransactionTemplate(new DataSourceTransactionManager(dataSource())).execute(status -> query(jdbc, call));
+  }
 
   private String query(JdbcTemplate template, Call call) {
     if (discards) throw new Failure("NoPostgreSQL", "only a test on PostgreSQL can deliver a message or read a saga");
@@ -190,6 +198,11 @@ public final class Transactions {
   /** Lets a thread wait without the connection that open-in-view holds. Returns false if it may still hold one. */
   public boolean releaseIdleConnection() {
     return !hasOrm || OpenInView.release();
+  }
+
+  /** After a wait, reloads the entities that open-in-view holds. */
+  public void refreshEntities() {
+    if (hasOrm) OpenInView.refresh();
   }
 
   /** Whether the schema has a function that earlier releases lack. */
