@@ -139,14 +139,12 @@ async fn no_migration_gives_the_token_key_to_a_viewer_or_undoes_a_revoke() {
     let Some(server) = server() else { return };
     let shell = Shell::new(&server, &server);
     let ([_, _, all_tables], [dump, _, _]) = (blocks(PAGE, "A backup role"), blocks(PAGE, "Back up"));
-    // version 16 lacks these tables
+    // version 16 has no saga documents or differences
     let viewer = Grants::VIEWER
         .sql("malote_viewer", None)
         .unwrap()
         .replace("saga_document", "saga")
-        .replace("difference", "saga")
-        .replace("topic_format", "saga")
-        .replace("placement", "saga");
+        .replace("difference", "saga");
     shell.as_owner(&(script_until(16, 1) + all_tables + "GRANT SELECT ON ALL TABLES IN SCHEMA malote TO PUBLIC"));
     server.psql("shop", &format!("CREATE ROLE malote_viewer; {viewer}")).unwrap();
     // as 0.3.0 left it

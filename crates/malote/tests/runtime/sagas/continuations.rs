@@ -6,7 +6,7 @@ use super::{
 };
 use crate::common::*;
 use malote::{
-    Event,
+    Event, Outcome, Received,
     postgres::Postgres,
     saga::{Saga, SagaAction, Sagas, Status, step},
     with,
@@ -296,10 +296,17 @@ async fn a_lost_sagas_cause_starts_nothing_under_another_key<S: TestStore>(shop:
 }
 
 async fn a_lost_end_event_reaches_its_own_service_only_with_its_saga<S: TestStore>(shop: Shop<S>) {
+    /// A call is repeated if another event of its transaction fails, so each event is noted once.
+    async fn hear_once<T: Send>(end: Received<Pong>, _: &mut T, ends: &Log<(Uuid, Pong)>) -> Outcome {
+        if ends.all().iter().all(|(id, _)| *id != end.envelope.id) {
+            ends.add((end.envelope.id, end.event));
+        }
+        Ok(())
+    }
     let (sagas, [same, other]) = (shop.sagas([order(false)]), [(); 2].map(|()| Uuid::now_v7()));
     let listen = async || {
         let ends = Log::default();
-        let coordinator = shop.coordinator(&sagas).on(with(ends.clone(), hear::<S::Tx>));
+        let coordinator = shop.coordinator(&sagas).on(with(ends.clone(), hear_once::<S::Tx>));
         (start(shop.participants().with(coordinator)).await, ends)
     };
     let (running, ends) = listen().await;
@@ -316,7 +323,7 @@ async fn a_lost_end_event_reaches_its_own_service_only_with_its_saga<S: TestStor
     ends.until(|ends| ends.len() == 1).await;
     begin(&shop, &sagas, other, true, None).await;
     sagas.act(&act(), other, &SagaAction::Compensate).await.unwrap();
-    let ends = Vec::from_iter(ends.until(|ends| ends.len() == 2).await.into_iter().map(|end| (end.key, end.n)));
+    let ends = Vec::from_iter(ends.until(|ends| ends.len() == 2).await.into_iter().map(|(_, end)| (end.key, end.n)));
     running.stop().await;
     assert_eq!(ends, [(same.to_string(), 1), (other.to_string(), 2)]);
     assert_eq!(shop.order.count(&format!("{DEAD} WHERE reason LIKE '%ends a lost saga%'")).await, 1);

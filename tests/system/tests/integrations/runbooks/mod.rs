@@ -22,6 +22,7 @@ async fn run_all(transport: Transport) {
     let scenarios: Vec<LocalBoxFuture<'_, ()>> = vec![
         repairs::replay(&setup).boxed_local(),
         releases::rollback(&setup).boxed_local(),
+        releases::stopped_worker(&setup).boxed_local(),
         releases::unanswered_command(&setup).boxed_local(),
         releases::moved_command(&setup).boxed_local(),
         consumers::start(&setup).boxed_local(),

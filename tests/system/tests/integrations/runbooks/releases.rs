@@ -57,6 +57,25 @@ pub async fn rollback(setup: &Setup) {
     scene.assert_audited(&["give-up"]).await;
 }
 
+pub async fn stopped_worker(setup: &Setup) {
+    let mut scene = Scene::start(setup, "Run a web process and a worker", Role::Publisher).await;
+    scene.deploy("mail", Role::Consumer, 1).await;
+    scene.until_flowing().await;
+    scene.stop_consumer().await;
+    let earlier = if matches!(setup.transport, Transport::Embedded) { "600000" } else { "interval '10 minutes'" };
+    let outage = format!("UPDATE malote.release SET since = since - {earlier}, seen_at = seen_at - {earlier}");
+    scene.consumer.execute(&outage).await.unwrap();
+    scene.deploy("mail", Role::OldConsumer, 1).await;
+    until_at_least(&scene.consumer, "malote.missed_type", 1).await;
+    replace(&mut scene, Role::Consumer).await;
+    until_at_least(&scene.consumer, "malote.incident", 1).await;
+    let status = scene.malote(&["status", "--check"], 1).await;
+    let since = status.split_whitespace().skip_while(|word| *word != "--since").nth(1).expect("a replay line");
+    scene.run_with("replay", &[("2026-03-02T09:00:00Z", since)], 0).await;
+    scene.run("resolve").await;
+    scene.finish(|event| if event.kind == "order.paid.v1" { OnceUnordered } else { Once }).await;
+}
+
 pub async fn unanswered_command(setup: &Setup) {
     let mut scene = Scene::start(setup, "Restore a command's handler", Role::Coordinator).await;
     scene.write(FIXED, "");

@@ -10,6 +10,7 @@ import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -391,6 +392,15 @@ class ShopTest {
         .hasMessageContaining("changed skus in its input");
     assertThatThrownBy(() -> MaloteTest.deliver(malote, edit, "rekey", cart(), Map.of()))
         .hasMessageContaining("changed the saga's key");
+  }
+
+  @Test
+  void anInterceptorTakesTheTenantFromARecordHeader() throws Exception {
+    intercept(new Tenants().tenants(malote));
+    var seen = new ArrayList<String>();
+    Shop.Handlers.work = key -> seen.add(Tenants.TENANT.get());
+    MaloteTest.deliver(malote, new Asked(id), Map.of("maloterecordheaders", "{\"tenant-id\": \"acme\"}"));
+    assertThat(seen).containsExactly("acme");
   }
 
   /** Only on this thread, because the sidecar delivers the messages of other tests. */

@@ -30,8 +30,9 @@ final class OpenInView {
   static void refresh() {
     for (var resource : TransactionSynchronizationManager.getResourceMap().values()) {
       if (resource instanceof EntityManagerHolder holder && !refresh(holder.getEntityManager())) {
-        LogFactory.getLog("malote").warn("await could not reload the request's entities, so an update of one could undo "
-            + "a step's writes; save pending changes before await, or set spring.jpa.open-in-view=false");
+        LogFactory.getLog("malote")
+            .warn("await could not reload the request's entities, so an update of one could undo "
+                + "a step's writes; save pending changes before await, or set spring.jpa.open-in-view=false");
       }
     }
   }
