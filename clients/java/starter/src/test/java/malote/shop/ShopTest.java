@@ -251,9 +251,11 @@ class ShopTest {
     try (entities) {
       var deleted = entities.find(Account.class, id + "-deleted");
       var changed = entities.find(Account.class, id);
-      commit(() -> older.start(cart()));
-      db.update("UPDATE account SET balance = 7 WHERE id = ?", id);
-      db.update("DELETE FROM account WHERE id = ?", id + "-deleted");
+      commit(() -> {
+        older.start(cart());
+        db.update("UPDATE account SET balance = 7 WHERE id = ?", id);
+        db.update("DELETE FROM account WHERE id = ?", id + "-deleted");
+      });
       older.await(id, LIMIT);
       assertThat(changed.balance).isEqualTo(7);
       assertThat(entities.contains(deleted)).isFalse();

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import malote.internal.Failure;
+import org.springframework.transaction.TransactionSystemException;
 
 /** Describes exceptions without the values that a driver or a parser quotes. */
 public final class Failures {
@@ -35,7 +36,9 @@ public final class Failures {
   /** Whether the database connection has broken, or the server has ended it. */
   public static boolean isDisconnect(Throwable error) {
     var state = sqlState(error);
-    return state != null && (state.startsWith("08") || state.startsWith("57P"));
+    // after a failed commit, Spring reports only its rollback's error, which a pool that has closed the connection raises
+    if (state == null) return error instanceof TransactionSystemException && error.getCause() instanceof SQLException;
+    return state.startsWith("08") || state.startsWith("57P");
   }
 
   /** The name by which the sidecar groups failures. */
