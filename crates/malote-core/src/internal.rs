@@ -14,7 +14,7 @@ pub use crate::{
     operate::{failure_details, reconcile},
     port::{Failovers, NamedStatements},
     relay::anchor::*,
-    saga::lane::LaneKey,
+    saga::protocol::lane::LaneKey,
     store::{
         AcceptedCancellation, AdmissionRequest, Admissions, AdmittedBatch, AnchoredOutbox, AnsweredRequest, AnyTx,
         CallCheck, Calls, Deferral, DeferredOperation, DeferredReplies, Deliveries, Evidence, Extent, HasPolls,
@@ -31,7 +31,7 @@ pub use crate::{
 };
 
 pub mod coordinator {
-    pub use crate::saga::{
+    pub use crate::saga::coordinator::{
         history::*,
         incoming::*,
         messages::{GIVEN_UP, GivenUp, seal, timer},
@@ -71,7 +71,7 @@ pub mod formats {
 }
 
 pub mod functions {
-    pub use crate::saga::functions::*;
+    pub use crate::saga::protocol::functions::*;
 }
 
 pub mod identity {
@@ -85,7 +85,7 @@ pub mod log {
 pub mod operator {
     pub use crate::operate::actions::*;
     pub use crate::{
-        saga::messages::coordinator_of,
+        saga::coordinator::messages::coordinator_of,
         store::{
             Param, Query, Replayed,
             executor::{Executor, RowSink, Transaction},
@@ -111,15 +111,15 @@ pub mod routing {
 }
 
 pub mod saga_proofs {
-    pub use crate::saga::proofs::*;
+    pub use crate::saga::coordinator::proofs::*;
 }
 
 pub mod saga_timers {
-    pub use crate::saga::timers::*;
+    pub use crate::saga::machine::timers::*;
 }
 
 pub mod signals {
-    pub use crate::saga::messages::*;
+    pub use crate::saga::coordinator::messages::*;
 }
 
 pub mod text {

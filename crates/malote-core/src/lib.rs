@@ -88,7 +88,7 @@ pub use handler::{
 pub use port::{BoxFuture, StoreError, TransportError};
 pub use relay::exchange::{Lease, LeaseOutcome, ProcessId, Read, Row, SaveOutcome};
 pub use routing::Release;
-pub use saga::deferred_reply::{Deferrable, ReplyOutcome};
+pub use saga::protocol::deferred_reply::{Deferrable, ReplyOutcome};
 pub use store::{
     ClaimExclusions, ClaimSource, ClaimedRow, ClaimedRows, IdempotencyStore, ParkingStore, Prune, Pruned, ReadRow,
     RequestClaim, RequestKey, RetentionStore, ServiceStore, Store, StoredResponse, TableStatus, TimerStore,

@@ -6,7 +6,7 @@ use crate::{
     finding::Kind,
     port::{Columns, FromRow, Unreadable},
     routing::coordinator_name,
-    saga::messages::timer_type,
+    saga::coordinator::messages::timer_type,
 };
 use std::{
     collections::BTreeMap,

@@ -7,7 +7,7 @@ use super::{
 use crate::{
     event::{EventType, Reaction, pattern},
     port::{Columns, FromRow, Unreadable},
-    saga::messages::timer_type,
+    saga::coordinator::messages::timer_type,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -14,71 +14,43 @@
 //!  compensated ◀── release ◀── void        after the pivot: forward only, or stuck until a person acts
 //! ```
 
-// A saga decides in `advance.rs`, which applies an input (`input.rs`) and lets `next_steps.rs` choose what follows.
-// Both write to a `Transition` (`working_state.rs`), which collects the `Decision` (`output.rs`).
-// Around it, a coordinator decodes a message (`incoming.rs`), checks it (`restore`), and seals the result (`turn.rs`).
+// `machine` advances an `instance` by its `definition`. Around that, `coordinator` decodes the input and seals the result, and
+// `restore` checks the input first. `document` compiles JSON to a definition, and `outline` describes one as data.
 
-mod acts;
-mod address;
-mod advance;
-mod allowed_acts;
-mod check;
-mod command;
-pub(crate) mod deferred_reply;
+pub(crate) mod coordinator;
 mod definition;
 #[allow(missing_docs, reason = "it is not public API")]
 pub(crate) mod document;
-mod draw;
-mod ending;
-mod erased;
-mod exchange;
-mod faults;
-mod fields;
-pub(crate) mod functions;
-pub(crate) mod history;
-pub(crate) mod incoming;
-mod input;
 mod instance;
-mod key;
-pub(crate) mod lane;
-pub(crate) mod messages;
-mod next_steps;
-mod operation;
+pub(crate) mod machine;
 mod outline;
-mod output;
-pub(crate) mod proofs;
+pub(crate) mod protocol;
 pub(crate) mod restore;
-mod routes;
-mod rows;
-mod signals;
-mod step;
-pub(crate) mod timers;
-pub(crate) mod turn;
-mod wait;
-mod working_state;
 
 pub use crate::store::SagaStore;
-pub use address::{Address, BadAddress, DEFINITION, Disposition, INSTANCE, OPERATION, Presence, UNDOES, VERSION};
-pub use check::{BadDefinition, DefinitionError};
-pub use command::{Answer, Command, CommandType, Never};
+pub use definition::check::{BadDefinition, DefinitionError};
+pub use definition::command::{Answer, Command, CommandType, Never};
+pub use definition::erased::ErasedSaga;
+pub use definition::step::{Compensation, PerPart, Step, Whole, compensation, compensation_each, each, step};
+pub use definition::wait::{Sleep, Wait, sleep, wait_for};
 pub use definition::{Group, Saga};
-pub use erased::ErasedSaga;
-pub use input::{Input, Reply, SagaAction};
-pub use instance::{Answered, Instance, Leg, Sent, Status, StepRequest, StepState, Stored, UnreadableState};
-pub use key::id_for_key;
-pub use operation::{Direction, LegId, NoOperation, OperationId};
-pub use outline::{Outline, StepKind, StepOutline, UndoOutline};
-pub use output::{Decision, Entry, EntryKind, IgnoredReason, Send, Timer, Verdict, timer_id};
-pub use rows::{
+pub use instance::key::id_for_key;
+pub use instance::rows::{
     ActionOutcome, Loaded, LogRow, OpenAction, OperationState, RequestedAction, SagaChange, SagaCount, SagaFilter,
     SagaRow, SagaVersion,
 };
-pub use step::{Compensation, PerPart, Step, Whole, compensation, compensation_each, each, step};
-pub use wait::{Sleep, Wait, sleep, wait_for};
+pub use instance::{Answered, Instance, Leg, Sent, Status, StepRequest, StepState, Stored, UnreadableState};
+pub use machine::input::{Input, Reply, SagaAction};
+pub use machine::output::{Decision, Entry, EntryKind, IgnoredReason, Send, Timer, Verdict, timer_id};
+pub use outline::{Outline, StepKind, StepOutline, UndoOutline};
+pub use protocol::address::{
+    Address, BadAddress, DEFINITION, Disposition, INSTANCE, OPERATION, Presence, UNDOES, VERSION,
+};
+pub use protocol::operation::{Direction, LegId, NoOperation, OperationId};
 
 // for definitions that are built at run time
-use exchange::Exchange;
-use step::{StepDef, Undo};
+use definition::exchange::Exchange;
+use definition::step::{StepDef, Undo};
 
 // their former names; see `former_names.rs`
 #[deprecated]

@@ -4,7 +4,7 @@ use crate::{
     event::{Causation, Envelope, Event, Message, Sealer, TraceContext},
     failure::Class,
     port::{Columns, FromRow, InspectFuture, StoreError, Unreadable, text},
-    saga::{Address, CommandType, OperationId, deferred_reply::ReplyOutcome, restore::Origin},
+    saga::{Address, CommandType, OperationId, protocol::deferred_reply::ReplyOutcome, restore::Origin},
 };
 use serde::{Deserialize, Serialize};
 use std::{any::Any, collections::BTreeMap, error::Error, time::Duration};

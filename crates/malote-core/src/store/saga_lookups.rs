@@ -5,8 +5,8 @@ use crate::{
     port::InspectFuture,
     saga::{
         OperationId,
+        coordinator::proofs::SagaKey,
         document::Document,
-        proofs::SagaKey,
         restore::{Fingerprint, Origin, Provenance},
     },
 };

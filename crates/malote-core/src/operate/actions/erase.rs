@@ -3,7 +3,7 @@
 use super::{Action, Operator, batch::Conflicts};
 use crate::{
     port::{AuditInfo, StoreError},
-    saga::lane::LaneKey,
+    saga::protocol::lane::LaneKey,
     store::{
         Query,
         inspect::{Acted, hidden_key},

@@ -4,7 +4,7 @@ use super::{Operator, saga_details::HISTORY_BATCH};
 use crate::{
     port::{Columns, FromRow, StoreError, Unreadable},
     routing::topology::Topology,
-    saga::{Entry, EntryKind, IgnoredReason, messages::coordinator_of, restore::Origin},
+    saga::{Entry, EntryKind, IgnoredReason, coordinator::messages::coordinator_of, restore::Origin},
     store::Query,
 };
 use serde::Serialize;

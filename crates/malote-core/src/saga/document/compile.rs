@@ -13,7 +13,7 @@ use super::{
 use crate::{
     event::{EventType, Message, from_json},
     failure::retry::Policy,
-    saga::{Answered, Exchange, Saga, StepDef, Undo, exchange::Asked},
+    saga::{Answered, Exchange, Saga, StepDef, Undo, definition::exchange::Asked},
 };
 use std::sync::Arc;
 

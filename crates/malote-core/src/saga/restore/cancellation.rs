@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     finding::IncidentKind,
-    saga::{Direction, ErasedSaga, Input, Status, Stored, Verdict, incoming::cancellation},
+    saga::{Direction, ErasedSaga, Input, Status, Stored, Verdict, coordinator::incoming::cancellation},
 };
 
 /// A cancellation that an input would overtake.

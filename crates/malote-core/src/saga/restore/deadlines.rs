@@ -8,10 +8,10 @@ use crate::{
     delivery::{Lane, deadlines::LAG},
     saga::{
         Answered, CommandType, Direction, ErasedSaga, OperationId, Stored,
-        incoming::Incoming,
-        lane::LaneKey,
+        coordinator::incoming::Incoming,
+        machine::timers::{Purpose, StepTimer},
+        protocol::lane::LaneKey,
         timer_id,
-        timers::{Purpose, StepTimer},
     },
 };
 use std::{collections::BTreeSet, time::Duration};

@@ -10,7 +10,7 @@ use crate::{
     finding::IncidentKind,
     saga::{
         Answered, Direction, EntryKind, Input, LegId, Loaded, OperationId, SagaChange, Status, Stored,
-        incoming::Incoming,
+        coordinator::incoming::Incoming,
     },
 };
 use std::fmt;

@@ -15,9 +15,8 @@ use crate::{
     finding::IncidentKind,
     saga::{
         Answered, Direction, ErasedSaga, Input, Leg, LegId, OperationId, Reply, Send, Status, StepState, Stored,
-        functions::{LATE, attribute},
-        history::ignored_prefix,
-        incoming::Incoming,
+        coordinator::{history::ignored_prefix, incoming::Incoming},
+        protocol::functions::{LATE, attribute},
     },
 };
 use std::{cmp::Ordering, fmt, time::Duration};

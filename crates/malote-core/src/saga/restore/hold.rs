@@ -3,8 +3,9 @@
 //! The hold is only a status and a reason, so that earlier releases can read the instance.
 
 use crate::saga::{
-    Direction, EntryKind, Instance, SagaAction, SagaChange, Status, Stored, history,
-    working_state::{LegIndex, Transition},
+    Direction, EntryKind, Instance, SagaAction, SagaChange, Status, Stored,
+    coordinator::history,
+    machine::working_state::{LegIndex, Transition},
 };
 use std::fmt;
 use uuid::Uuid;

@@ -5,7 +5,7 @@ use super::{LostInput, Origin, Relation};
 use crate::{
     event::Envelope,
     port::{Columns, FromRow, Unreadable},
-    saga::{Input, incoming::saga_of},
+    saga::{Input, coordinator::incoming::saga_of},
 };
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};

@@ -10,7 +10,10 @@ use super::{
 use crate::{
     finding::IncidentKind,
     port::AuditInfo,
-    saga::{Direction, ErasedSaga, Input, Leg, OperationId, SagaAction, Status, StepState, Stored, incoming::Incoming},
+    saga::{
+        Direction, ErasedSaga, Input, Leg, OperationId, SagaAction, Status, StepState, Stored,
+        coordinator::incoming::Incoming,
+    },
 };
 use std::time::Duration;
 

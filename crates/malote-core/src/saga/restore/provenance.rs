@@ -6,7 +6,7 @@ use crate::{
     port::{Columns, FromRow, Unreadable},
     saga::{
         Direction, OperationId, Status, Stored, VERSION,
-        functions::{SEED, VALIDATED},
+        protocol::functions::{SEED, VALIDATED},
     },
 };
 use std::fmt;

@@ -11,8 +11,8 @@ use crate::{
     failure::{Failure, Outcome},
     finding::IncidentKind,
     saga::{
-        Address, Direction, Disposition, Input, Loaded, SagaAction, Stored, UnreadableState, history::Note,
-        incoming::Incoming, messages::GIVEN_UP,
+        Address, Direction, Disposition, Input, Loaded, SagaAction, Stored, UnreadableState,
+        coordinator::{history::Note, incoming::Incoming, messages::GIVEN_UP},
     },
 };
 

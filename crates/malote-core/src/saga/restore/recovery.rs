@@ -6,7 +6,10 @@ use crate::{
     event::Envelope,
     finding::IncidentKind,
     port::{Columns, FromRow, Unreadable},
-    saga::{ErasedSaga, Input, OperationId, history::Note, incoming::Incoming},
+    saga::{
+        ErasedSaga, Input, OperationId,
+        coordinator::{history::Note, incoming::Incoming},
+    },
 };
 use std::time::Duration;
 

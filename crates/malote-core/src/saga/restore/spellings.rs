@@ -3,12 +3,16 @@
 use super::{divergence::Recheck, origins::tests::origin, *};
 use crate::saga::{
     Direction, LegId, OperationId, SagaAction,
-    faults::REPLY_FAULT,
-    functions::{LATE, NOT_CALLED, RUN, SEED, VALIDATED},
-    history::ignored_prefix,
-    lane::LaneKey,
-    signals::MISSED,
-    timers::{Purpose, StepTimer},
+    coordinator::history::ignored_prefix,
+    machine::{
+        faults::REPLY_FAULT,
+        signals::MISSED,
+        timers::{Purpose, StepTimer},
+    },
+    protocol::{
+        functions::{LATE, NOT_CALLED, RUN, SEED, VALIDATED},
+        lane::LaneKey,
+    },
 };
 use uuid::Uuid;
 

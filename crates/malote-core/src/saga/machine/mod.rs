@@ -1,0 +1,13 @@
+//! The state machine. `advance.rs` applies an input (`input.rs`), and lets `next_steps.rs` choose what follows. Both write to a
+//! `Transition` (`working_state.rs`), which collects the `Decision` (`output.rs`).
+
+pub(crate) mod acts;
+pub(crate) mod advance;
+pub(crate) mod ending;
+pub(crate) mod faults;
+pub(crate) mod input;
+pub(crate) mod next_steps;
+pub(crate) mod output;
+pub(crate) mod signals;
+pub(crate) mod timers;
+pub(crate) mod working_state;
