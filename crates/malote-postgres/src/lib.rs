@@ -27,70 +27,39 @@
 //! ```
 
 mod adopted;
-mod append;
-mod atomic;
-mod caller_tx;
-mod claim;
 mod connect;
-mod connect_failure;
-mod connection_string;
 mod control;
-mod crash_tracking;
-mod credentials;
-mod dead_letters;
-mod encoding;
+mod delivery;
 mod error;
-mod executor;
-mod failover;
-mod flow;
-mod grants;
-mod handover;
-mod horizon;
-mod hosts;
-mod idempotency;
-mod identifier;
-mod inbox;
 mod inspect;
 mod internal;
 mod log;
 mod migrate;
 mod outbox;
-mod parking;
 mod pool;
-mod record;
-mod relay;
-mod retention;
-mod rule_source;
-#[doc(hidden)]
-pub mod runs;
 mod saga;
-mod settings;
-mod settle;
+mod sidecar;
 mod sql;
 mod store;
-mod timer;
-mod tls;
-#[doc(hidden)]
-pub mod tokens;
 mod tx;
-mod upkeep;
 mod url;
-mod wake;
 
 #[doc(hidden)]
 pub use adopted::catalog;
 pub use adopted::{Adopted, Adoption, Layout, Mark, Topic};
 pub use connect::Builder;
 #[doc(hidden)]
-pub use connect_failure::{is_unavailable, lacks_connection};
+pub use connect::failure::{is_unavailable, lacks_connection};
 pub use error::Problem;
 #[doc(hidden)]
-pub use grants::Grants;
+pub use inspect::rule_source::RuleSource;
 #[doc(hidden)]
 pub use log::{GroupStatus, LogStatus, TopicStatus};
 pub use log::{Log, LogBuilder};
 #[doc(hidden)]
-pub use rule_source::RuleSource;
+pub use migrate::grants::Grants;
+#[doc(hidden)]
+pub use sidecar::{runs, tokens};
 pub use store::Postgres;
 pub use tx::Tx;
 #[doc(hidden)]

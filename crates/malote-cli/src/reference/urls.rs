@@ -21,9 +21,9 @@ fn normalized(name: &str) -> String {
 #[test]
 fn the_reference_lists_the_url_parameters_that_are_parsed() {
     let postgres = [
-        literals("malote-postgres/src/url.rs", "const PASSED_ON", "\n];"),
-        literals("malote-postgres/src/url.rs", "match key.as_str()", "_ => match"),
-        literals("malote-postgres/src/tls.rs", "const VARIABLES", "\n];"),
+        literals("malote-postgres/src/url/mod.rs", "const PASSED_ON", "\n];"),
+        literals("malote-postgres/src/url/mod.rs", "match key.as_str()", "_ => match"),
+        literals("malote-postgres/src/url/tls.rs", "const VARIABLES", "\n];"),
     ];
     let page = read("urls.md");
     for (heading, parsed) in [

@@ -1,7 +1,7 @@
 //! Stores the log's receipts as settings: `log-receipt:TABLE:INCARNATION:TOPIC:PARTITION:END`, with the time as value.
 
 use super::Adopted;
-use crate::{record::text, sql::Query};
+use crate::sql::{Query, record::text};
 use chrono::DateTime;
 use malote_core::{
     BoxFuture, StoreError,

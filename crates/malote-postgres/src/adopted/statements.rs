@@ -6,10 +6,7 @@ use super::{
     mark::{self, Marking},
     roles::Roles,
 };
-use crate::{
-    identifier::Identifier,
-    sql::{self, Statement},
-};
+use crate::sql::{self, Statement, identifier::Identifier};
 use malote_core::Read;
 use std::cmp::Reverse;
 

@@ -2,7 +2,7 @@
 
 use crate::{
     Log, Postgres,
-    credentials::{BoxError, Password},
+    connect::credentials::{BoxError, Password},
 };
 use futures::FutureExt;
 use malote_core::StoreError;

@@ -2,7 +2,10 @@
 
 mod budget;
 mod builder;
+pub(crate) mod credentials;
 mod cutoff;
+pub(crate) mod failover;
+pub(crate) mod failure;
 mod pooler;
 mod pools;
 
@@ -13,17 +16,17 @@ pub(crate) use pooler::shares_backend;
 
 use crate::{
     Problem,
-    append::AppendStatements,
+    connect::credentials::{Credentials, Password},
     control::{Connector, Control, Target},
-    credentials::{Credentials, Password},
-    failover,
-    hosts::{Hosts, ServerRun},
-    identifier::Identifier,
+    outbox::{append::AppendStatements, wake::Wake},
     pool::Pool,
-    sql::{AnchoredStatements, Statements},
+    sql::{AnchoredStatements, Statements, identifier::Identifier},
     store::{Inner, Postgres},
-    url::{Url, invalid, search_path_in},
-    wake::Wake,
+    url::{
+        Url,
+        hosts::{Hosts, ServerRun},
+        invalid, search_path_in,
+    },
 };
 use builder::Source;
 use malote_core::{Expectations, StoreError};

@@ -1,6 +1,6 @@
 //! Opens control connections.
 
-use crate::{credentials::Credentials, hosts::ServerRun};
+use crate::{connect::credentials::Credentials, url::hosts::ServerRun};
 use sqlx::{
     AssertSqlSafe, Executor, PgPool,
     postgres::{PgConnectOptions, PgListener, PgPoolOptions},

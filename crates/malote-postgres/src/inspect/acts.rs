@@ -1,6 +1,6 @@
 //! Auditing for actions that run in the store's own transactions.
 
-use crate::{pool::Session, record::text, store::Inner};
+use crate::{pool::Session, sql::record::text, store::Inner};
 use malote_core::inspect::AuditInfo;
 use sqlx::PgConnection;
 

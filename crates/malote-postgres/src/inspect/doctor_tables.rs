@@ -1,7 +1,7 @@
 //! Checks of malote's tables, and of other sessions' effects on them.
 
 use super::doctor::{fault, fine, warning};
-use crate::{migrate, record, store::Inner};
+use crate::{migrate, sql::record, store::Inner};
 use malote_core::{BoxFuture, inspect::Finding, internal::Extent};
 use sqlx::Row;
 

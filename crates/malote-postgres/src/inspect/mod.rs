@@ -6,6 +6,7 @@ mod doctor;
 mod doctor_tables;
 mod headroom;
 pub(crate) mod large_counts;
+pub(crate) mod rule_source;
 mod saga;
 mod status;
 
@@ -14,7 +15,8 @@ pub(crate) use acts::end;
 use crate::{
     Postgres,
     error::sqlstate,
-    migrate, record, sql,
+    migrate,
+    sql::{self, record},
     store::{Inner, Session},
 };
 use futures::TryFutureExt;

@@ -2,10 +2,12 @@
 
 use super::combined::{Combined, Part};
 use crate::{
-    migrate, record,
-    settings::{PUBLISHES, table_relay},
-    sql::Statement,
-    store::Inner,
+    migrate,
+    sql::{Statement, record},
+    store::{
+        Inner,
+        settings::{PUBLISHES, table_relay},
+    },
 };
 use malote_core::{
     inspect::{Holder, LeaderProcess, OutboxStatus, RelayStatus, Status},

@@ -2,11 +2,11 @@
 
 use crate::{
     Postgres, Tx,
-    atomic::{array_literal, literal, substitute},
+    delivery::inbox::{in_lock_order, which_are_new},
     error::sqlstate,
-    inbox::{in_lock_order, which_are_new},
-    record,
+    sql::record,
     store::TxTimeouts,
+    tx::atomic::{array_literal, literal, substitute},
 };
 use chrono::NaiveDate;
 use malote_core::{

@@ -2,8 +2,8 @@
 
 use crate::{
     Postgres,
-    inbox::{admission, columns},
-    record::{self, column, text},
+    delivery::inbox::{admission, columns},
+    sql::record::{self, column, text},
 };
 use malote_core::{
     inbox::Sources,

@@ -2,7 +2,7 @@
 
 use crate::{
     Postgres,
-    record::{self, column, text},
+    sql::record::{self, column, text},
 };
 use malote_core::{
     Admission,

@@ -4,7 +4,7 @@ use crate::{
     Postgres,
     error::sqlstate,
     inspect::end,
-    record::{read_all, text},
+    sql::record::{read_all, text},
     store::Inner,
 };
 use malote_core::{

@@ -2,8 +2,8 @@
 
 use crate::{
     Postgres,
-    parking::names,
-    record::{self, text},
+    delivery::parking::names,
+    sql::record::{self, text},
     store::micros,
 };
 use malote_core::{

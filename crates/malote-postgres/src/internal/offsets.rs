@@ -1,6 +1,9 @@
 //! The table `consumer_offset`.
 
-use crate::{Postgres, record, sql::Query};
+use crate::{
+    Postgres,
+    sql::{Query, record},
+};
 use malote_core::{
     inspect::InspectFuture,
     internal::{OffsetClaim, OffsetSave, Offsets, StoredOffset},

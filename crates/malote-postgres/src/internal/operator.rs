@@ -4,7 +4,7 @@ use crate::{
     Postgres,
     outbox::unanchored,
     pool::Session,
-    record, sql,
+    sql::{self, record},
     store::{Inner, micros},
 };
 use malote_core::{

@@ -1,6 +1,10 @@
 //! The relay's anchored reads and saves, and the reset of an outbox whose positions have gone back.
 
-use crate::{Postgres, record, sql::Query, store::Inner};
+use crate::{
+    Postgres,
+    sql::{Query, record},
+    store::Inner,
+};
 use chrono::{DateTime, Utc};
 use malote_core::{
     BoxFuture, Lease, Read, SaveOutcome,

@@ -2,9 +2,9 @@
 
 use crate::{
     Postgres,
-    record::texts,
+    outbox::timer::schedule,
+    sql::record::texts,
     store::{Inner, micros},
-    timer::schedule,
 };
 use chrono::{DateTime, Utc};
 use malote_core::{

@@ -3,9 +3,8 @@
 use crate::{
     Postgres, Tx,
     error::unwritable,
-    idempotency::name,
-    record::{self, column, text},
-    store::Inner,
+    sql::record::{self, column, text},
+    store::{Inner, idempotency::name},
 };
 use malote_core::{
     RequestClaim, RequestKey,

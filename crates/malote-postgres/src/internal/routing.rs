@@ -2,7 +2,7 @@
 
 use crate::{
     Postgres,
-    record::{self, column},
+    sql::record::{self, column},
     store::micros,
 };
 use malote_core::{

@@ -1,7 +1,7 @@
 //! See [`SagaLookups`].
 
 use super::operator::decode;
-use crate::{Postgres, Problem, Tx, error::sqlstate, record::column, saga::connection};
+use crate::{Postgres, Problem, Tx, error::sqlstate, saga::connection, sql::record::column};
 use malote_core::{
     StoreError,
     inspect::InspectFuture,

@@ -1,7 +1,7 @@
 //! [`LogBuilder`]: the settings of a log.
 
 use super::{Log, LogInner, Settings, database::Database, migrate::script};
-use crate::{Builder, identifier::Identifier, url::invalid};
+use crate::{Builder, sql::identifier::Identifier, url::invalid};
 use malote_core::TransportError;
 use std::{
     error::Error,
@@ -25,7 +25,7 @@ pub struct LogBuilder {
 
 impl LogBuilder {
     pub(super) fn new(url: String) -> Self {
-        let url = crate::connection_string::to_url(&url).unwrap_or(url);
+        let url = crate::url::connection_string::to_url(&url).unwrap_or(url);
         let (place, query) = url.split_once('?').unwrap_or((&url, ""));
         let value = |name: &str| query.split('&').find_map(|pair| pair.strip_prefix(name)).map(str::to_owned);
         let (url_schema, url_partitions) = (value("log_schema="), value("partitions="));

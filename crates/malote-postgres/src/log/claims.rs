@@ -1,7 +1,7 @@
 //! The claims of running processes; see [`ClaimRegistry`].
 
 use super::LogInner;
-use crate::{record::text, store::micros};
+use crate::{sql::record::text, store::micros};
 use malote_core::{
     BoxFuture, TransportError,
     internal::identity::{Claim, ClaimRegistry, Roster, TransportIdentity},

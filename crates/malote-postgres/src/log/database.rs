@@ -3,8 +3,7 @@
 use crate::{
     Builder, Log, Problem,
     error::sqlstate,
-    identifier::Identifier,
-    sql::{LOG, Query, Statement, statements},
+    sql::{LOG, Query, Statement, identifier::Identifier, statements},
     store::{Inner, Session, TxTimeouts},
     url::invalid,
 };

@@ -4,7 +4,6 @@ use super::{Log, database::transport_error};
 use crate::{
     Postgres,
     error::sqlstate,
-    identifier::Identifier,
     migrate::{
         locks::{
             Lock::{self, Exclusive, Maintenance, Topics, Writes},
@@ -12,7 +11,7 @@ use crate::{
         },
         script::{head, step},
     },
-    sql::Statement,
+    sql::{Statement, identifier::Identifier},
     url::invalid,
 };
 use malote_core::{Store, TransportError};

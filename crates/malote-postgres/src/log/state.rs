@@ -1,7 +1,7 @@
 //! Reads the log's state for the diagnosis.
 
 use super::{LogInner, admin::OVERDUE_SECONDS, retention::RetentionState};
-use crate::record;
+use crate::sql::record;
 use malote_core::{
     TransportError,
     inspect::Backlog,

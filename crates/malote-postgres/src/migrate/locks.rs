@@ -7,10 +7,7 @@
 //! the application's order.
 
 use super::create_migration_table;
-use crate::{
-    identifier::Identifier,
-    sql::{self, Statement},
-};
+use crate::sql::{self, Statement, identifier::Identifier};
 use sqlx::postgres::PgDatabaseError;
 
 /// What a migration locks. Names are separated by spaces, and a table includes its partitions.

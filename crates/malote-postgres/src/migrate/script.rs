@@ -6,9 +6,8 @@ use super::{
 };
 use crate::{
     Postgres,
-    identifier::Identifier,
     log::migrate as log,
-    sql::{self, Statement},
+    sql::{self, Statement, identifier::Identifier},
     url::invalid,
 };
 use malote_core::StoreError;

@@ -1,6 +1,6 @@
 //! Operators' actions on saga instances, and their outcomes.
 
-use crate::{Tx, record, store::Inner};
+use crate::{Tx, sql::record, store::Inner};
 use malote_core::{
     cut_reason,
     saga::{ActionOutcome, RequestedAction},

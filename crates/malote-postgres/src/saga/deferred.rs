@@ -1,7 +1,7 @@
 //! Operations whose replies are sent from a later transaction.
 
 use super::operation_id;
-use crate::{Postgres, Problem, Tx, record, store::Inner};
+use crate::{Postgres, Problem, Tx, sql::record, store::Inner};
 use malote_core::{
     Envelope, Event, Message, ReplyOutcome, StoreError, Transaction,
     inspect::InspectFuture,

@@ -3,8 +3,10 @@
 use crate::{
     Tx,
     error::unwritable,
-    record::{self, column, text},
-    sql::{Query, Statement},
+    sql::{
+        Query, Statement,
+        record::{self, column, text},
+    },
     store::{Inner, micros},
 };
 use malote_core::{

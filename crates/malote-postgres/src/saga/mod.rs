@@ -9,7 +9,7 @@ mod operation;
 pub(crate) use deferred::connection;
 pub(crate) use operation::id as operation_id;
 
-use crate::{Postgres, Tx, record::column};
+use crate::{Postgres, Tx, sql::record::column};
 use malote_core::{
     Message, StoreError, Transaction,
     internal::saga_timers::SagaTimers,

@@ -2,7 +2,7 @@
 
 use crate::{
     Tx,
-    record::{self, column, text},
+    sql::record::{self, column, text},
     store::Inner,
 };
 use malote_core::{

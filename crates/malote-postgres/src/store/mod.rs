@@ -1,8 +1,11 @@
 //! [`Postgres`]: the store.
 
 mod control;
+pub(crate) mod idempotency;
 mod recovery;
+pub(crate) mod retention;
 mod session;
+pub(crate) mod settings;
 mod store_trait;
 mod timeouts;
 
@@ -11,16 +14,13 @@ pub(crate) use timeouts::{SessionDefaults, TxTimeouts};
 
 use crate::{
     Builder, Tx,
-    append::AppendStatements,
     connect::ConnectionCutoff,
     control::Control,
-    horizon::HorizonSchedule,
-    hosts::ServerRun,
-    identifier::Identifier,
+    outbox::{append::AppendStatements, horizon::HorizonSchedule, wake::Wake},
     pool::Pool,
-    retention::PruneProgress,
-    sql::{AnchoredStatements, Statements},
-    wake::Wake,
+    sql::{AnchoredStatements, Statements, identifier::Identifier},
+    store::retention::PruneProgress,
+    url::hosts::ServerRun,
 };
 use malote_core::{Expectations, Sealer, StoreError};
 use sqlx::PgPool;
@@ -65,7 +65,7 @@ pub(crate) struct Inner {
     pub(crate) schema: Identifier,
     pub(crate) wake: Wake,
     pub(crate) cutoff: Arc<ConnectionCutoff>,
-    pub(crate) connect_failure: crate::connect_failure::ConnectFailure,
+    pub(crate) connect_failure: crate::connect::failure::ConnectFailure,
     pub(crate) defaults: Arc<SessionDefaults>,
     pub(crate) behind_pooler: bool,
     /// Sets the pool's search path for one transaction.

@@ -1,6 +1,6 @@
 //! The timeouts of a transaction, and the session's defaults that they may only shorten.
 
-use crate::{encoding::Encoding, sql};
+use crate::sql::{self, encoding::Encoding};
 use sqlx::{Executor, PgConnection, Row};
 use std::{
     sync::atomic::{AtomicBool, AtomicI64, Ordering},
