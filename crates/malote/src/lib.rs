@@ -193,46 +193,28 @@
 //! # }
 //! ```
 
-mod any_handler;
-mod backlog;
-mod batch_effect;
-mod clock;
-mod combiner;
+mod batching;
 mod consumer;
-mod decoder;
+mod context;
 #[cfg(feature = "http")]
 pub mod edge;
-mod flow_rules;
-mod gathering;
+mod handler;
 mod health;
 mod identity;
-mod janitor;
-mod no_connection;
-mod observer;
 mod outbox;
-mod pause;
-mod process_findings;
 mod relay;
-mod retention;
-mod routing;
 mod runtime;
 pub mod saga;
 mod service;
-mod shutdown;
 #[doc(hidden)]
 pub mod sidecar;
 #[doc(hidden)]
 pub mod snapshot;
-mod supervise;
 mod tasks;
 pub mod telemetry;
-mod timeout;
-mod timer;
-mod timing;
-mod transport;
-mod work_poll;
+mod time;
 
-pub use clock::SystemClock;
+pub use context::retention::Retention;
 pub use health::{Health, State};
 #[doc(inline)]
 pub use malote_core::internal::positions::StartPosition;
@@ -250,15 +232,15 @@ pub use malote_core::{
 pub use malote_core::{Cause, Dead, FullStore, Record, Unfit};
 pub use outbox::{Outbox, OutboxSql, Statement};
 pub use relay::AdoptedRelay;
-pub use retention::Retention;
+pub use runtime::shutdown::shutdown_signal;
+#[doc(hidden)]
+pub use runtime::transport::TransportUrl;
+pub use runtime::transport::connect_transport;
 pub use runtime::{Runtime, RuntimeError};
 pub use service::{HandlerLimits, Service};
-pub use shutdown::shutdown_signal;
+pub use time::clock::SystemClock;
 #[doc(hidden)]
-pub use timing::Timing;
-#[doc(hidden)]
-pub use transport::TransportUrl;
-pub use transport::connect_transport;
+pub use time::timing::Timing;
 
 #[cfg(feature = "kafka")]
 pub use malote_kafka as kafka;

@@ -38,7 +38,7 @@ pub(crate) use engine::Engine;
 pub(crate) use releases::ANNOUNCE_INTERVAL;
 pub(crate) use source::{MAX_FETCHES, UnreadableTopics};
 
-use crate::{Outbox, Timing, service::Service, supervise::Heartbeat};
+use crate::{Outbox, Timing, health::supervise::Heartbeat, service::Service};
 use chrono::{DateTime, Utc};
 use execute::{CallChecks, Measurements};
 use malote_core::{

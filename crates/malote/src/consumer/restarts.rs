@@ -4,7 +4,7 @@ use super::{
     Consumer,
     standstill::{Job, consumer, job, record},
 };
-use crate::{Failure, IdempotencyKey, Outcome, retry::Policy, supervise::Heartbeat, with};
+use crate::{Failure, IdempotencyKey, Outcome, health::supervise::Heartbeat, retry::Policy, with};
 use malote_core::internal::delivery::Origin;
 use malote_testkit::wait::wait_until;
 use std::{

@@ -1,7 +1,9 @@
 //! Tests: a message that takes its time is no standstill, nor are many of them, nor is waiting for the write lock.
 
 use super::{Consumer, Engine, source::OwnedPartitions};
-use crate::{IdempotencyKey, Message, Outcome, Service, SystemClock, supervise::Heartbeat, tasks::attempt_limit, with};
+use crate::{
+    IdempotencyKey, Message, Outcome, Service, SystemClock, health::supervise::Heartbeat, tasks::attempt_limit, with,
+};
 use malote_core::{Delivery, Envelope, ProcessId, RecordOffset, Sealer, internal::delivery::Origin, wire};
 use malote_sqlite::{Embedded, Sqlite, Tx};
 use malote_testkit::wait::wait_until;

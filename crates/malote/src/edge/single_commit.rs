@@ -6,7 +6,7 @@
 //! ```
 
 use super::running::{Registration, RunningRequests};
-use crate::combiner::{Combiner, GroupLimits};
+use crate::batching::combiner::{Combiner, GroupLimits};
 use malote_core::{Class, RequestClaim, RequestKey, StoreError, chain, internal::InternalStore};
 use std::time::Duration;
 

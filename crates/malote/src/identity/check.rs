@@ -4,7 +4,7 @@ use super::{
     Access, IdentityGate,
     outage::{OutageMonitor, Read},
 };
-use crate::{State, Timing, relay::this_process, supervise::Heartbeat};
+use crate::{State, Timing, health::supervise::Heartbeat, relay::this_process};
 use malote_core::{
     Transport, chain,
     internal::{

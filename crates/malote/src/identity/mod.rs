@@ -9,8 +9,8 @@ mod outage;
 pub(crate) use check::{IdentityCheck, Subject};
 
 use crate::{
-    pause::StartTask,
-    supervise::{Ended, Heartbeat},
+    health::supervise::{Ended, Heartbeat},
+    tasks::pause::StartTask,
 };
 use std::sync::Arc;
 use tokio::sync::{RwLock, watch};

@@ -5,7 +5,7 @@ use super::{
     sender::{refusal, unreadable},
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
-use crate::{no_connection, saga};
+use crate::{saga, time::no_connection};
 use malote_core::{Causation, DeadLetter, Sealer, Store, StoreError, Transaction, chain, relay::Window};
 use std::collections::BTreeMap;
 

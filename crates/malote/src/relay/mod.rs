@@ -32,11 +32,10 @@ mod dead_letters;
 mod formats;
 mod leader;
 mod notifications;
-mod poll_interval;
+pub(crate) mod poll_interval;
 mod position;
 mod reads;
 mod sender;
-mod settings;
 mod signer;
 mod store_task;
 #[cfg(all(test, feature = "sqlite"))]
@@ -44,7 +43,8 @@ mod tests;
 mod topic_senders;
 mod upkeep;
 
-use crate::{Outbox, service::Service, supervise::Heartbeat};
+pub(crate) use crate::service::relay::RelaySettings;
+use crate::{Outbox, health::supervise::Heartbeat, service::Service};
 pub use adopted::AdoptedRelay;
 use counters::Counters;
 use leader::End;
@@ -52,7 +52,6 @@ use malote_core::{
     Causation, Failure, Lease, LeaseOutcome, ProcessId, Store, StoreError, TransportError, inspect::LeaderProcess,
 };
 pub(crate) use position::Position;
-pub(crate) use settings::RelaySettings;
 use std::{convert::Infallible, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;
 

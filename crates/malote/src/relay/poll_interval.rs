@@ -4,7 +4,7 @@ use super::notifications::IDLE_AFTER;
 use std::time::Duration;
 use tokio::time::Instant;
 
-pub(super) const SHORTEST_POLL: Duration = Duration::from_millis(5);
+pub(crate) const SHORTEST_POLL: Duration = Duration::from_millis(5);
 /// How long a silent writer is expected to write again.
 const SILENT_FOR: Duration = Duration::from_secs(60);
 

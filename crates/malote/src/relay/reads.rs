@@ -8,8 +8,8 @@ use super::{
 };
 use crate::{
     Timing,
-    gathering::{Arrivals, Gathering},
-    work_poll::WorkPoll,
+    batching::gathering::{Arrivals, Gathering},
+    time::work_poll::WorkPoll,
 };
 use malote_core::{
     Envelope, Read, Row, Store, StoreError,

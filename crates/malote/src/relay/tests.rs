@@ -3,7 +3,7 @@
 use super::Relay;
 use crate::{
     Health, Service, State,
-    supervise::{Part, Supervisor},
+    health::supervise::{Part, Supervisor},
 };
 use malote_core::{
     Admission, BoxFuture, Class, DeadLetter, Envelope, Lease, LeaseOutcome, Message, ProcessId, Publisher, Read,
@@ -188,7 +188,7 @@ fn lead(store: &StalledStore, transport: &UnconfirmingTransport) -> (Health, Sup
     let mut service = service.lease(LEASE).upkeep_every(Duration::ZERO);
     service.settings.idle_poll = Some(LEASE / 10);
     let (service, health) = (Arc::new(service), Health::default());
-    let mut tasks = Supervisor::new(health.clone(), crate::supervise::Grace::new(Duration::ZERO, LEASE));
+    let mut tasks = Supervisor::new(health.clone(), crate::health::supervise::Grace::new(Duration::ZERO, LEASE));
     let part = Part { service: "asker".into(), task: "relay", limit: STALL_LIMIT, backoff: Backoff::default() };
     tasks.keep(part, move |heartbeat| {
         let position = super::Position::new(service.store.clone(), |_| None);

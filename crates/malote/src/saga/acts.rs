@@ -4,7 +4,11 @@
 //! them applies it, in one transaction with the instance and the audit log.
 
 use super::{UnitOfWork, coordinator::Coordinator, local::LocalMode, upgrade::Obstacle};
-use crate::{supervise::Heartbeat, telemetry, timeout::with_timeout, work_poll::WorkPoll};
+use crate::{
+    health::supervise::Heartbeat,
+    telemetry,
+    time::{timeout::with_timeout, work_poll::WorkPoll},
+};
 use malote_core::{
     Causation, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
     inspect::AuditInfo,

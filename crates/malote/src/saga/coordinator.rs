@@ -1,10 +1,9 @@
 //! The coordinator: a service's saga definitions and local steps. `receive.rs`, `start.rs` and `acts.rs` advance its sagas.
 
 use super::{
-    HandleCommand, notice, proofs::CachedKey, restore::ScanState, strays::StrayReplies, unit_of_work::save_sagas,
-    versions::UnknownVersions,
+    HandleCommand, notice, proofs::CachedKey, restore::ScanState, strays::StrayReplies, versions::UnknownVersions,
 };
-use crate::Outbox;
+use crate::{Outbox, handler::unit_of_work::save_sagas};
 use malote_core::{
     Class, EventType, Failure, Lane, ServiceStore, Store, StoreError, Transaction,
     internal::{coordinator::TurnOutput, document::Document},

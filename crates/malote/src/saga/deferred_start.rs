@@ -3,7 +3,7 @@
 //! That transaction writes the instance, and a message that makes the coordinator take the first turn.
 
 use super::Sagas;
-use crate::{Outbox, any_handler::rejected};
+use crate::{Outbox, handler::erased::rejected};
 use malote_core::{
     Envelope, Outcome, Sealer, ServiceStore, StoreError,
     internal::{coordinator::timer, restore::Provenance},

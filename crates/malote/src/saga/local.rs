@@ -11,7 +11,7 @@
 //! stuck.
 
 use super::{HandleCommand, coordinator::Coordinator};
-use crate::any_handler::rejected;
+use crate::handler::erased::rejected;
 use malote_core::{
     Class, Envelope, Failure, Message, Outcome, Sealer, ServiceStore, Transaction, cut_reason,
     saga::{Input, Reply, Send},

@@ -28,10 +28,10 @@ mod runs;
 mod signal;
 mod start;
 mod strays;
-mod unit_of_work;
 mod upgrade;
 mod versions;
 
+pub(crate) use crate::handler::unit_of_work::{Prefetch, UnitOfWork};
 pub(crate) use acts::ActionWorker;
 pub(crate) use malote_core::internal::{coordinator::GIVEN_UP, restore::FIRST};
 #[cfg(feature = "postgres")]
@@ -42,7 +42,6 @@ pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleC
 pub(crate) use participant::{answer_external, begin_external};
 pub(crate) use receive::CoordinatorHandler;
 pub(crate) use repeats::{is_repeat, require_own_saga};
-pub(crate) use unit_of_work::{Prefetch, UnitOfWork};
 
 use coordinator::Coordinator;
 use malote_core::internal::{LaneKey, coordinator::saga_of, signals::Cancellation};

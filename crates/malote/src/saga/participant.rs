@@ -17,9 +17,11 @@ use super::{
 };
 use crate::{
     Outbox,
-    any_handler::{Call, CallResult, Handle, RecordResult, rejected},
-    decoder::Decoder,
-    no_connection,
+    handler::{
+        decoder::Decoder,
+        erased::{Call, CallResult, Handle, RecordResult, rejected},
+    },
+    time::no_connection,
 };
 use malote_core::{
     BoxFuture, Causation, Deferrable, Effect, EffectResultHandler, Envelope, Failure, Handler, IdempotencyKey, Message,

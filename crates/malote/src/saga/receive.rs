@@ -8,7 +8,7 @@
 //! ```
 
 use super::{Prefetch, UnitOfWork, coordinator::Coordinator, local::LocalMode, runs::Taken};
-use crate::any_handler::Handle;
+use crate::handler::erased::Handle;
 use malote_core::{
     BoxFuture, Class, Envelope, Failure, Outcome, ServiceStore, Store, Transaction, chain,
     internal::{

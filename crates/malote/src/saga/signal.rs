@@ -1,7 +1,7 @@
 //! Sends signals. The sender only reads the saga and writes to the outbox, so it never waits for a coordinator.
 
 use super::Sagas;
-use crate::any_handler::rejected;
+use crate::handler::erased::rejected;
 use malote_core::{
     Envelope, Event, Failure, Outcome, Sealer, ServiceStore, StoreError, Transaction,
     internal::{SignalTarget, signals::Signal},

@@ -1,6 +1,7 @@
 //! Starts a saga in one of malote's transactions, with its first turn.
 
-use super::{coordinator::Coordinator, local::LocalMode, unit_of_work::save_sagas};
+use super::{coordinator::Coordinator, local::LocalMode};
+use crate::handler::unit_of_work::save_sagas;
 use malote_core::{
     Failure, Outcome, ServiceStore, StoreError,
     internal::restore::{Facts, Next, Trigger},

@@ -4,7 +4,7 @@
 //! with and without the conversion agree on its lane, its inbox row and its idempotency key.
 
 use super::{Registration, Service};
-use crate::decoder::Conversion;
+use crate::handler::decoder::Conversion;
 use malote_core::{
     Event, EventType, Store,
     topology::{Contract, Reaction, Route},

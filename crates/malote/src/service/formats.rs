@@ -1,7 +1,7 @@
 //! The formats of topics that other programs write or read.
 
 use super::Service;
-use crate::supervise::Ended;
+use crate::health::supervise::Ended;
 use malote_core::{
     RecordFormat, ServiceStore, Store,
     inspect::ConsumerProcess,

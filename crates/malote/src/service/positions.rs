@@ -1,7 +1,7 @@
 //! Start positions and projections.
 
 use super::Service;
-use crate::supervise::Ended;
+use crate::health::supervise::Ended;
 use malote_core::{
     Event, ServiceStore, Store, StoreError,
     internal::{InternalStore, identity::overlap, operator::Operator, pattern, positions::StartPosition},

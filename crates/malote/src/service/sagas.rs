@@ -2,7 +2,7 @@
 
 use super::{Registration, Service};
 use crate::{
-    any_handler::AnyHandler,
+    handler::erased::AnyHandler,
     saga::{CommandFn, CommandHandler, CoordinatorHandler, ExternalCommand, GIVEN_UP, ReplyTo, Sagas, timer_type},
 };
 use malote_core::{

@@ -13,8 +13,6 @@
 
 #![cfg_attr(not(feature = "postgres"), allow(dead_code))]
 
-mod availability;
-pub(crate) mod coordinator;
 mod declared;
 #[cfg(feature = "postgres")]
 mod functions;
@@ -29,7 +27,7 @@ mod runs;
 #[cfg(feature = "postgres")]
 mod versions;
 
-pub(crate) use availability::Availability;
+pub(crate) use crate::handler::availability::Availability;
 pub use declared::{must_lead_to, report_drift};
 #[cfg(feature = "postgres")]
 pub use mount::{
@@ -37,7 +35,7 @@ pub use mount::{
     set_transactional,
 };
 
-use crate::any_handler::CallResult;
+use crate::handler::erased::CallResult;
 use malote_core::{
     Admission, BoxFuture, Envelope, Failure, Lane, Outcome, Store, StoreError, TraceContext,
     internal::{delivery::Load, failure_details::Exception},

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     Outbox, Service,
-    any_handler::{CallResult, cause_of, rejected},
+    handler::erased::{CallResult, cause_of, rejected},
     saga::{answer_external, begin_external, not_called},
 };
 use malote_core::{

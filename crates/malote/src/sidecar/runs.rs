@@ -8,7 +8,7 @@
 //! Either reply makes the coordinator take the steps that have committed. `sql/current/store/internal/runs.sql` admits them.
 
 use super::{Follower, MayFollow, Plan, RunSettings, functions::mark_validated, run_failures::RunFailures};
-use crate::{Outbox, Service, any_handler::set_cause, consumer::lock, saga::seal};
+use crate::{Outbox, Service, consumer::lock, handler::erased::set_cause, saga::seal};
 use malote_core::{
     Envelope, Outcome, StoreError, Transaction, chain,
     internal::{

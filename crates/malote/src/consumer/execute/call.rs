@@ -7,9 +7,9 @@
 
 use super::{Consumer, ExecutionError, RoutedMessage};
 use crate::{
-    any_handler::CallResult,
-    combiner::{Combiner, GroupLimits},
+    batching::combiner::{Combiner, GroupLimits},
     consumer::schedule::CallSlot,
+    handler::erased::CallResult,
 };
 use malote_core::{
     Class, Envelope, ServiceStore,

@@ -1,6 +1,6 @@
 //! Why a transaction did not commit, and how an attempt failed.
 
-use crate::no_connection;
+use crate::time::no_connection;
 use chrono::{DateTime, Utc};
 use malote_core::{
     Class, Failure, Store, StoreError, cut_reason,

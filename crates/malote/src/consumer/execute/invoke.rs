@@ -3,7 +3,7 @@
 use super::{Consumer, HandlerError};
 use crate::{
     telemetry::{self, metrics::messaging},
-    timeout::with_timeout,
+    time::timeout::with_timeout,
 };
 use malote_core::{Envelope, Outcome, ServiceStore, internal::delivery::Symptom};
 use std::{future::Future, time::Instant};

@@ -1,6 +1,6 @@
 //! What the executor has observed, from which the scheduler sizes its steps.
 
-use crate::gathering::Gathering;
+use crate::batching::gathering::Gathering;
 use malote_core::{internal::delivery::Concurrency, isolation::TransactionSize};
 use std::time::{Duration, Instant};
 

@@ -15,7 +15,7 @@
 
 use super::{Consumer, ExecutionError, RoutedMessage};
 use crate::{
-    any_handler::RecordResult,
+    handler::erased::RecordResult,
     saga::{FIRST, is_repeat, require_own_saga},
 };
 use malote_core::{

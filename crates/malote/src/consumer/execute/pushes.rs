@@ -10,8 +10,8 @@
 
 use super::{Consumer, ExecutionError, RoutedMessage, report::Report, settlement::Outcome, transaction::Member};
 use crate::{
-    any_handler::CallResult,
     consumer::{lock, message::Suspicion, routes::Route, schedule::CallSlot},
+    handler::erased::CallResult,
     sidecar::{EarlyEnd, Plan, PushReport},
 };
 use malote_core::{

@@ -14,9 +14,9 @@
 
 use super::{Consumer, ExecutionError, Plan, RoutedMessage};
 use crate::{
-    any_handler::CallResult,
-    combiner::{Combiner, GroupLimits},
+    batching::combiner::{Combiner, GroupLimits},
     consumer::lock,
+    handler::erased::CallResult,
 };
 use malote_core::{
     ServiceStore, Store,

@@ -6,8 +6,8 @@ use super::{
     transaction::{Emitted, Member},
 };
 use crate::{
-    any_handler::cause_of,
     consumer::{encoding::storable_notice, message::Content},
+    handler::erased::cause_of,
 };
 use malote_core::{
     AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,

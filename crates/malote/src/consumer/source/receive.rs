@@ -32,7 +32,7 @@ enum Ended {
 
 impl<S: ServiceStore> Consumer<S> {
     /// Runs until stopped; an error of the transport or a refused format ends it, and its supervisor starts it again.
-    pub(crate) async fn consume(&self) -> crate::supervise::Ended {
+    pub(crate) async fn consume(&self) -> crate::health::supervise::Ended {
         let Some(checked) = self.stop.run_until_cancelled(Box::pin(self.check_topics())).await else { return Ok(()) };
         checked?;
         if Box::pin(self.end_skips()).await.is_break() || self.announce_release().await.is_break() {

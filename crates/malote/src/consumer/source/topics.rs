@@ -56,7 +56,7 @@ impl<S: Store> Service<S> {
 
 impl<S: ServiceStore> Consumer<S> {
     /// Creates the missing topics, and finds those that cannot be read. Fails if none can be.
-    pub(super) async fn check_topics(&self) -> crate::supervise::Ended {
+    pub(super) async fn check_topics(&self) -> crate::health::supervise::Ended {
         let Service { transport, unreadable_topics, .. } = &*self.service;
         let topics = self.service.topology().topics();
         let refusal = match transport.ensure(&topics).await {

@@ -6,10 +6,12 @@ use super::{
     Applied, Consumer, ExecutionError, HandlerError, Messages, RoutedMessage, Target, Traits, clear_cause, not_called,
 };
 use crate::{
-    any_handler::{Call, CallResult, set_cause},
-    batch_effect::RecordBatch,
+    handler::{
+        batch_effect::RecordBatch,
+        erased::{Call, CallResult, set_cause},
+    },
     saga::UnitOfWork,
-    timeout::with_timeout,
+    time::timeout::with_timeout,
 };
 use malote_core::{
     BoxFuture, Envelope, Failure, IdempotencyKey, Outcome, ServiceStore, Store, Transaction, inbox::is_sealed,

@@ -2,7 +2,7 @@
 
 use super::{Applied, Consumer, Messages, Target, Traits};
 use crate::{
-    any_handler::{Handle, set_cause},
+    handler::erased::{Handle, set_cause},
     saga::{Prefetch, UnitOfWork},
 };
 use malote_core::{BoxFuture, Envelope, Failure, ServiceStore, Store, Transaction};

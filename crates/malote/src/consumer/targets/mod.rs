@@ -18,7 +18,7 @@ use super::{
     message::RoutedMessage,
 };
 use crate::{
-    any_handler::{AnyHandler, CallResult},
+    handler::erased::{AnyHandler, CallResult},
     saga::{Prefetch, UnitOfWork},
     telemetry,
 };

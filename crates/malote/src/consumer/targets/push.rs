@@ -2,8 +2,8 @@
 
 use super::{Applied, Consumer, ExecutionError, HandlerError, Messages, RoutedMessage, Target, Traits};
 use crate::{
-    any_handler::{CallResult, set_cause},
     consumer::message::Suspicion,
+    handler::erased::{CallResult, set_cause},
     saga::UnitOfWork,
     sidecar::{Application, Push, PushKind, PushReport},
 };

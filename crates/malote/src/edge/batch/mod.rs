@@ -18,7 +18,7 @@ use super::{
     stored_response::BufferedResponse,
 };
 use crate::{
-    combiner::{Combiner, GroupLimits},
+    batching::combiner::{Combiner, GroupLimits},
     consumer::lock,
     telemetry,
 };

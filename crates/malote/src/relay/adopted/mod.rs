@@ -25,7 +25,7 @@ use super::{
     counters::Counters,
     sender::{refusal, unreadable},
 };
-use crate::{SystemClock, identity::Subject, supervise::Heartbeat};
+use crate::{SystemClock, health::supervise::Heartbeat, identity::Subject};
 use leader_record::LeaderRecord;
 use losses::Losses;
 use malote_core::{

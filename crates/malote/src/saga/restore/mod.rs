@@ -9,8 +9,8 @@ pub(super) use cancellation_scan::ScanState;
 use super::{
     coordinator::Coordinator,
     notes::{execute, fetch, notes},
-    unit_of_work::save_sagas,
 };
+use crate::handler::unit_of_work::save_sagas;
 use malote_core::{
     Envelope, LaneState, Outcome, ServiceStore, StoreError, Transaction, When,
     inbox::Identity,

@@ -2,7 +2,8 @@
 //!
 //! Readiness means progress, measured by the age of the oldest unpublished row, whichever process runs the relay.
 
-use crate::{Health, State, routing::RoutingWriter, service::Service, snapshot, supervise::sleep_in_steps, telemetry};
+use super::routing::RoutingWriter;
+use crate::{Health, State, health::supervise::sleep_in_steps, service::Service, snapshot, telemetry};
 use malote_core::{
     ServiceStore, Store, StoreError,
     inspect::{FlowStatus, Status, UnhandledType},
@@ -54,7 +55,7 @@ impl<S: ServiceStore> Observer<S> {
                 ended.inspect_err(|_| record_finding(&self.service.name, Kind::DatabaseUnreadable, 1))
             }
             never = self.poll_broker(&broker) => match never {},
-            never = Box::pin(crate::process_findings::run(&self.service, health)) => match never {},
+            never = Box::pin(super::process_findings::run(&self.service, health)) => match never {},
         }
     }
 

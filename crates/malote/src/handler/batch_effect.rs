@@ -1,8 +1,8 @@
 //! An effect whose results are recorded in batches, with its types erased.
 
-use crate::{
-    any_handler::{AnyHandler, Call, CallResult, seal_for_each},
+use super::{
     decoder::Decoder,
+    erased::{AnyHandler, Call, CallResult, seal_for_each},
 };
 use malote_core::{BatchResultHandler, BoxFuture, Effect, Envelope, ForEach, IdempotencyKey, Outcome, Store};
 use std::{any::Any, marker::PhantomData, sync::Arc, time::Duration};

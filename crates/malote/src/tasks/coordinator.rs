@@ -2,15 +2,14 @@
 //!
 //! The consumer is rebuilt whenever the stored documents change. It shares the sidecar's connections, relay, janitor and polls.
 
+use super::{TaskContext, process_findings, routing::RoutingWriter};
 use crate::{
     Service,
+    health::supervise::{Ended, Heartbeat, Part, Supervisor},
     identity::{IdentityGate, Subject},
-    process_findings,
-    routing::RoutingWriter,
     saga::{Sagas, timer_type},
     service::Settings,
-    supervise::{Ended, Heartbeat, Part, Supervisor},
-    tasks::{self, TaskContext},
+    tasks,
 };
 use malote_core::{
     BoxFuture, ServiceStore, Store, StoreError, chain,

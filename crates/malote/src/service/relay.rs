@@ -1,6 +1,6 @@
 //! The relay's settings, and the methods of [`Service`] that set them.
 
-use crate::service::Service;
+use super::Service;
 use malote_core::Store;
 use std::time::Duration;
 
@@ -43,7 +43,8 @@ impl<S: Store> Service<S> {
     ///
     /// By default it polls every 50 ms, or about once a second while PostgreSQL notifies it of commits.
     pub fn idle_poll(mut self, interval: Duration) -> Self {
-        self.settings.idle_poll = Some(interval.clamp(super::poll_interval::SHORTEST_POLL, Duration::from_secs(3600)));
+        self.settings.idle_poll =
+            Some(interval.clamp(crate::relay::poll_interval::SHORTEST_POLL, Duration::from_secs(3600)));
         self
     }
 

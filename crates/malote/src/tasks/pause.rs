@@ -5,8 +5,8 @@
 
 use crate::{
     consumer::{ANNOUNCE_INTERVAL, Engine},
+    health::supervise::{Ended, Heartbeat},
     service::Service,
-    supervise::{Ended, Heartbeat},
 };
 use malote_core::{
     BoxFuture, ServiceStore, StoreError, chain,

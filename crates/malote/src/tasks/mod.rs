@@ -1,20 +1,31 @@
 //! The background tasks of a service: the relay publishes its outbox, the consumer handles incoming messages, and others
 //! retry, fire timers, delete old rows and record metrics. `supervise.rs` restarts them when they fail.
 
+pub(crate) mod backlog;
+pub(crate) mod coordinator;
+pub(crate) mod janitor;
+pub(crate) mod observer;
+pub(crate) mod pause;
+pub(crate) mod process_findings;
+pub(crate) mod routing;
+pub(crate) mod timer;
+
 use crate::{
     AdoptedRelay, Timing,
-    backlog::BacklogMonitor,
     consumer::{Consumer, Engine},
+    health::supervise::{Ended, Heartbeat, Part, Supervisor},
     identity::{IdentityCheck, IdentityGate, Role, Subject},
-    janitor::Janitor,
-    observer::Observer,
-    pause::{PauseGate, StartTask},
     relay::{Position, Relay},
     saga::ActionWorker,
     service::Service,
-    sidecar::{Availability, coordinator},
-    supervise::{Ended, Heartbeat, Part, Supervisor},
-    timer::TimerTask,
+    sidecar::Availability,
+    tasks::{
+        backlog::BacklogMonitor,
+        janitor::Janitor,
+        observer::Observer,
+        pause::{PauseGate, StartTask},
+        timer::TimerTask,
+    },
 };
 use malote_core::{BoxFuture, ClaimSource, ProcessId, ServiceStore, Store, internal::delivery::Origin, retry::Backoff};
 use std::{

@@ -8,7 +8,8 @@
 //! that an answer cancels, so one also waits until the messages that arrived before its due time are handled
 //! ([`malote_core::deadlines`]).
 
-use crate::{backlog, saga::timer_type, service::Service, supervise::Heartbeat};
+use super::backlog;
+use crate::{health::supervise::Heartbeat, saga::timer_type, service::Service};
 use chrono::{DateTime, Utc};
 use malote_core::{
     Fired, ServiceStore, Store, StoreError, chain,

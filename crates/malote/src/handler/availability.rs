@@ -1,9 +1,9 @@
 //! Whether the application is up. While it is down the consumer leaves its group, so another replica takes its partitions.
 
-use super::{Endpoint, FailedProbe};
 use crate::{
-    pause::StartTask,
-    supervise::{Ended, Heartbeat},
+    health::supervise::{Ended, Heartbeat},
+    sidecar::{Endpoint, FailedProbe},
+    tasks::pause::StartTask,
 };
 use std::{
     collections::BTreeMap,
@@ -51,7 +51,7 @@ impl Availability {
     }
 
     /// The application is overloaded, and has asked for this delay.
-    pub(super) fn overloaded(&self, kind: &str, delay: Duration, why: &str) {
+    pub(crate) fn overloaded(&self, kind: &str, delay: Duration, why: &str) {
         // long enough for the next request to be answered
         let until = Instant::now().checked_add(delay.saturating_add(self.request_timeout).saturating_mul(2));
         self.overload.send_modify(|types| {
@@ -78,7 +78,7 @@ impl Availability {
     }
 
     /// Asks for a probe. There is none while requests get their responses.
-    pub(super) fn doubt(&self) {
+    pub(crate) fn doubt(&self) {
         self.doubt.notify_one();
     }
 

@@ -6,8 +6,8 @@
 
 use crate::{
     consumer::{self, lock},
+    health::supervise::sleep_in_steps,
     service::Service,
-    supervise::sleep_in_steps,
 };
 use malote_core::{BoxFuture, PartitionBacklog, PartitionLag, ServiceStore, TransportError, internal::OpenTransaction};
 use std::{
@@ -190,7 +190,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
         Ok(Some(Measurement { waiting, open_transactions }))
     }
 
-    /// Leaves the partitions that have long been blocked for [`crate::process_findings`].
+    /// Leaves the partitions that have long been blocked for [`super::process_findings`].
     fn note_blocked(&self, unread: &[PartitionLag], heads: &PartitionHeads) {
         let grace = self.service.settings.timing.blocked_grace;
         let blocked = with_heads(unread, heads).filter(|(_, head)| head.blocked_for > grace);

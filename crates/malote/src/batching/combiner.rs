@@ -9,7 +9,7 @@
 //! One group runs at a time, and the next forms meanwhile. Under load its leader also waits briefly for more operations
 //! (`gathering.rs`). An operation that comes alone does not wait.
 
-use crate::gathering::{Arrivals, Gathering};
+use super::gathering::{Arrivals, Gathering};
 use std::{
     collections::BTreeMap,
     sync::{Mutex, MutexGuard, PoisonError},

@@ -1,9 +1,12 @@
 //! The [`Runtime`]: checks the definitions of its services, starts their background tasks, and stops them gracefully.
 
+pub(crate) mod shutdown;
+pub(crate) mod transport;
+
 use crate::{
     AdoptedRelay, Health, Timing,
+    health::supervise::{Grace, Supervisor},
     service::Service,
-    supervise::{Grace, Supervisor},
     tasks::{TaskContext, start, start_claims},
 };
 use futures::{StreamExt, stream::FuturesUnordered};

@@ -1,6 +1,6 @@
 //! Reads a handler's event from an envelope, which may hold an earlier version.
 
-use crate::any_handler::rejected;
+use super::erased::rejected;
 use malote_core::{Envelope, Event, Message, Outcome};
 use std::{
     any::Any,

@@ -1,9 +1,11 @@
 //! Handlers and effects with their types erased: each reads its event from the envelope, calls the service's function, and
 //! seals what that returns.
 
-use crate::{
+use super::{
     batch_effect::{AnyResult, RecordBatch},
     decoder::Decoder,
+};
+use crate::{
     saga::{Prefetch, UnitOfWork},
     sidecar::Application,
     telemetry,

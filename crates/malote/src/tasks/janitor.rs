@@ -7,7 +7,7 @@
 //! The janitor has its own schedule and budget. One process at a time runs it, fenced by a lease that is renewed
 //! between steps. The relay deletes published outbox rows.
 
-use crate::{service::Service, supervise::sleep_in_steps};
+use crate::{health::supervise::sleep_in_steps, service::Service};
 use malote_core::{
     Lease, LeaseOutcome, ProcessId, Prune, Pruned, ServiceStore, StoreError, chain,
     internal::{PendingReplies, diagnosis::Kind, text},

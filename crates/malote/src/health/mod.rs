@@ -10,6 +10,8 @@
 //!                                      └────────── fails ────────┘  (the period doubles)
 //! ```
 
+pub(crate) mod supervise;
+
 use malote_core::{
     outage::{Notice, Outage},
     retry::Backoff,

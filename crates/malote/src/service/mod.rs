@@ -4,6 +4,7 @@ mod convert;
 mod formats;
 mod limits;
 mod positions;
+pub(crate) mod relay;
 mod sagas;
 mod settings;
 
@@ -12,13 +13,15 @@ pub(crate) use settings::Settings;
 
 use crate::{
     Outbox,
-    any_handler::{self, AnyHandler},
-    batch_effect,
-    decoder::Decoder,
-    routing::TrafficMeter,
+    handler::{
+        batch_effect,
+        decoder::Decoder,
+        erased::{self, AnyHandler},
+    },
     saga::{self, ReplyTo, Sagas},
-    sidecar::{Application, coordinator::LoadDocuments},
-    work_poll::WorkPoll,
+    sidecar::Application,
+    tasks::{coordinator::LoadDocuments, routing::TrafficMeter},
+    time::work_poll::WorkPoll,
 };
 use convert::PendingConversion;
 use malote_core::{
@@ -194,7 +197,7 @@ impl<S: Store> Service<S> {
     /// ```
     pub fn on<M: 'static, H: Handler<S, M>>(self, handler: H) -> Self {
         let policy = handler.policy();
-        let handler = any_handler::handler(handler, self.decoder.clone());
+        let handler = erased::handler(handler, self.decoder.clone());
         self.route::<H::Consumes, H::Emits>(Reaction::Handler, handler, policy)
     }
 
@@ -220,7 +223,7 @@ impl<S: Store> Service<S> {
     /// ```
     pub fn on_batch<M: 'static, H: BatchHandler<S, M>>(self, handler: H) -> Self {
         let policy = handler.policy();
-        let handler = any_handler::batch_handler(handler, self.decoder.clone());
+        let handler = erased::batch_handler(handler, self.decoder.clone());
         self.route::<H::Consumes, H::Emits>(Reaction::Handler, handler, policy)
     }
 
@@ -256,7 +259,7 @@ impl<S: Store> Service<S> {
         O: Events,
     {
         let policy = effect.policy();
-        let handler = any_handler::effect::<_, M, _, _, O>(effect, record, self.decoder.clone());
+        let handler = erased::effect::<_, M, _, _, O>(effect, record, self.decoder.clone());
         self.route::<E::Consumes, O>(Reaction::Effect, handler, policy)
     }
 

@@ -21,19 +21,19 @@ use uuid::Uuid;
 /// The rows that the messages of a transaction are going to read.
 #[derive(Default)]
 pub(crate) struct Prefetch {
-    pub(super) sagas: BTreeSet<Uuid>,
-    pub(super) operations: BTreeSet<OperationId>,
+    pub(crate) sagas: BTreeSet<Uuid>,
+    pub(crate) operations: BTreeSet<OperationId>,
 }
 
 /// Rows that are read and locked, and changes that are not written yet. It must not outlive a rollback to a savepoint.
 pub(crate) struct UnitOfWork<'s, S> {
-    pub(super) store: &'s S,
-    pub(super) service: &'s str,
-    pub(super) begun: Instant,
+    pub(crate) store: &'s S,
+    pub(crate) service: &'s str,
+    pub(crate) begun: Instant,
     /// Whether an operator has redriven the message that is being handled.
-    pub(super) is_redriven: bool,
+    pub(crate) is_redriven: bool,
     /// By saga, the held replies of its run.
-    pub(super) held_replies: HashMap<Uuid, Vec<Reply>>,
+    pub(crate) held_replies: HashMap<Uuid, Vec<Reply>>,
     sagas: HashMap<Uuid, Loaded>,
     operations: HashMap<OperationId, OperationState>,
     changes: Vec<SagaChange>,
@@ -53,7 +53,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
     }
 
     /// Reads a compensation's operation and the one that it undoes together, unless that could return a stale row.
-    pub(super) async fn prefetch_pair(&mut self, tx: &mut S::Tx, pair: [&OperationId; 2]) -> Result<(), StoreError> {
+    pub(crate) async fn prefetch_pair(&mut self, tx: &mut S::Tx, pair: [&OperationId; 2]) -> Result<(), StoreError> {
         if !self.answers.is_empty() || pair.iter().any(|operation| self.operations.contains_key(operation)) {
             return Ok(());
         }
@@ -74,7 +74,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
         Ok(())
     }
 
-    pub(super) async fn load(&mut self, tx: &mut S::Tx, id: Uuid) -> Result<Loaded, StoreError> {
+    pub(crate) async fn load(&mut self, tx: &mut S::Tx, id: Uuid) -> Result<Loaded, StoreError> {
         if let Some(loaded) = self.sagas.remove(&id) {
             return Ok(loaded);
         }
@@ -85,12 +85,12 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
     }
 
     /// The locked sagas whose messages are still to come.
-    pub(super) fn prefetched_sagas(&self) -> impl Iterator<Item = &Stored> {
+    pub(crate) fn prefetched_sagas(&self) -> impl Iterator<Item = &Stored> {
         self.sagas.values().filter_map(Loaded::instance)
     }
 
     /// A message can change its saga twice without loading it again.
-    pub(super) fn save_at_flush(&mut self, change: SagaChange) {
+    pub(crate) fn save_at_flush(&mut self, change: SagaChange) {
         self.held_replies.remove(&change.instance.id);
         match self.changes.last_mut().filter(|earlier| earlier.instance.id == change.instance.id) {
             Some(earlier) => earlier.extend(change),
@@ -98,7 +98,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
         }
     }
 
-    pub(super) async fn recall(
+    pub(crate) async fn recall(
         &mut self,
         tx: &mut S::Tx,
         operation: &OperationId,
@@ -109,12 +109,12 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
         }
     }
 
-    pub(super) async fn call_off(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<(), StoreError> {
+    pub(crate) async fn call_off(&mut self, tx: &mut S::Tx, operation: &OperationId) -> Result<(), StoreError> {
         self.take(tx, operation).await?;
         self.store.call_off(tx, self.service, operation).await
     }
 
-    pub(super) fn remember(&mut self, operation: OperationId, answer: Message) {
+    pub(crate) fn remember(&mut self, operation: OperationId, answer: Message) {
         self.answers.push((operation, answer));
     }
 
@@ -140,7 +140,7 @@ impl<'s, S: ServiceStore> UnitOfWork<'s, S> {
 }
 
 /// Writes changes now. An instance with another revision is a conflict.
-pub(super) async fn save_sagas<S: ServiceStore>(
+pub(crate) async fn save_sagas<S: ServiceStore>(
     store: &S,
     tx: &mut S::Tx,
     changes: &[SagaChange],
