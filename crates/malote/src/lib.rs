@@ -201,6 +201,7 @@ pub mod edge;
 mod handler;
 mod health;
 mod identity;
+mod lock;
 mod outbox;
 mod relay;
 mod runtime;
@@ -214,6 +215,7 @@ mod tasks;
 pub mod telemetry;
 mod time;
 
+pub use context::limits::HandlerLimits;
 pub use context::retention::Retention;
 pub use health::{Health, State};
 #[doc(inline)]
@@ -237,7 +239,7 @@ pub use runtime::shutdown::shutdown_signal;
 pub use runtime::transport::TransportUrl;
 pub use runtime::transport::connect_transport;
 pub use runtime::{Runtime, RuntimeError};
-pub use service::{HandlerLimits, Service};
+pub use service::Service;
 pub use time::clock::SystemClock;
 #[doc(hidden)]
 pub use time::timing::Timing;

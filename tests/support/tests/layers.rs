@@ -23,6 +23,26 @@ const CORE: &Layers = &[
     "failure",
     "text",
 ];
+const RUNTIME: &Layers = &[
+    "runtime",
+    "sidecar",
+    "service",
+    "tasks",
+    "edge",
+    "consumer",
+    "relay",
+    "snapshot",
+    "identity",
+    "context",
+    "saga",
+    "handler",
+    "outbox",
+    "health",
+    "telemetry",
+    "batching",
+    "time",
+    "lock",
+];
 const CONSOLE: &Layers = &["pages", "operate", "access"];
 const COMMAND: &Layers = &[
     "reference",
@@ -43,7 +63,9 @@ const ROOTS: [&str; 5] = ["lib", "main", "internal", "former_names", "planted"];
 #[test]
 fn imports_point_one_way() {
     let mut found = Vec::new();
-    for (package, layers) in [("malote-core", CORE), ("malote-console", CONSOLE), ("malote-cli", COMMAND)] {
+    for (package, layers) in
+        [("malote-core", CORE), ("malote", RUNTIME), ("malote-console", CONSOLE), ("malote-cli", COMMAND)]
+    {
         visit(&root().join("crates").join(package).join("src"), layers, &[], &mut found);
     }
     assert!(
@@ -69,6 +91,8 @@ fn each_form_of_a_forbidden_import_is_detected() {
         ("output", "// crate::Cli\npub(crate) fn f() {}\nmod tests {\n    use super::*;\n}", 0),
         ("output", "pub use crate::connect::Released;\nmacro_rules! m { () => { $crate::Cli } }", 0),
         ("output", "pub(crate) use crate::connect::Private;", 1),
+        ("output", "use crate::Service;", 1),
+        ("output/tests", "use crate::{Service, connect};", 1),
         ("unlisted", "", 1),
     ] {
         assert_eq!(violations(COMMAND, &Vec::from_iter(module.split('/')), source).len(), expected, "{source}");
@@ -98,7 +122,11 @@ fn violations(layers: &Layers, module: &[&str], source: &str) -> Vec<String> {
         Some(&"commands") => path.get(..2) == module.get(..2),
         first => lower().any(|layer| Some(layer) == first),
     };
-    let all = [imports(module, code), imports(&[module, &["tests"]].concat(), tests)].concat();
+    let mut all = [imports(module, code), imports(&[module, &["tests"]].concat(), tests)].concat();
+    // a part's tests may define their service with the public builder
+    if module.ends_with(&["tests"]) || source.starts_with("//! Tests: ") {
+        all.retain(|path| path != &["Service"]);
+    }
     let forbidden = all.into_iter().filter(|path| !is_allowed(path));
     forbidden.map(|path| format!("{} imports {}", module.join("::"), path.join("::"))).collect()
 }

@@ -4,12 +4,12 @@
 //! dead letter in the usual way. The record is stored as bytes, so a redrive sees the original.
 
 use super::message::{Content, RoutedMessage};
-use crate::service::Service;
+use crate::context::ServiceContext;
 use malote_core::{Envelope, Identity, ServiceStore};
 
 impl<S: ServiceStore> RoutedMessage<'_, S> {
     /// Routes it to a dead letter if the store cannot hold its key or source.
-    pub(super) fn check_encoding(&mut self, service: &Service<S>) {
+    pub(super) fn check_encoding(&mut self, service: &ServiceContext<S>) {
         let Some((store, event)) = service.store.internal().zip(self.envelope()) else { return };
         let key = store.escaped_key(&event.key);
         // a long source is stored as a hash

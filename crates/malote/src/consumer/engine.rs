@@ -6,7 +6,7 @@ use super::{
     source::Claims,
     store::Capabilities,
 };
-use crate::service::Service;
+use crate::context::ServiceContext;
 use malote_core::{ProcessId, ServiceStore, Store};
 use std::{
     hash::RandomState,
@@ -19,7 +19,7 @@ use std::{
 use tokio::sync::Notify;
 
 pub(crate) struct Engine<S: Store> {
-    pub(super) service: Arc<Service<S>>,
+    pub(super) service: Arc<ServiceContext<S>>,
     pub(super) process_id: ProcessId,
     pub(super) capabilities: Capabilities,
     pub(super) routes: Routes<S>,
@@ -41,7 +41,7 @@ pub(crate) struct Engine<S: Store> {
 }
 
 impl<S: ServiceStore> Engine<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId) -> Arc<Self> {
+    pub(crate) fn new(service: Arc<ServiceContext<S>>, process_id: ProcessId) -> Arc<Self> {
         let capabilities = Capabilities::resolve(&service);
         let routes = Routes::new(&service, capabilities.has_breakers);
         let checks_ahead = routes.iter().any(|route| route.traits.is_idempotent);

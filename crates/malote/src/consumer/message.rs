@@ -1,7 +1,7 @@
 //! A message in the engine: its record, its route, its source and its state.
 
-use super::{engine::Engine, execute::HandlerError, lock, routes::Route, source::Claim, targets::Traits};
-use crate::{handler::erased::CallResult, saga::GIVEN_UP};
+use super::{engine::Engine, execute::HandlerError, routes::Route, source::Claim, targets::Traits};
+use crate::{handler::erased::CallResult, lock::lock, saga::GIVEN_UP};
 use malote_core::{
     Admission, Admitted, DeadLetter, Delivery, Envelope, GivenUpBy, History, Identity, Lane, Parked, RawRecord,
     RecordOffset, RetryState, ServiceStore, Store, ToPark, cut_reason,

@@ -36,9 +36,9 @@ mod targets;
 
 pub(crate) use engine::Engine;
 pub(crate) use releases::ANNOUNCE_INTERVAL;
-pub(crate) use source::{MAX_FETCHES, UnreadableTopics};
+pub(crate) use source::MAX_FETCHES;
 
-use crate::{Outbox, Timing, health::supervise::Heartbeat, service::Service};
+use crate::{context::ServiceContext, health::supervise::Heartbeat, lock::lock, outbox::Outbox, time::timing::Timing};
 use chrono::{DateTime, Utc};
 use execute::{CallChecks, Measurements};
 use malote_core::{
@@ -50,7 +50,7 @@ use retired::FormerTypes;
 use schedule::TaskPermits;
 use source::Tracker;
 use std::{
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{Arc, Mutex, MutexGuard},
     time::{Duration, Instant},
 };
 use tokio_util::sync::CancellationToken;
@@ -58,7 +58,7 @@ use tokio_util::sync::CancellationToken;
 /// One run of a task that delivers the messages of one source.
 pub(crate) struct Consumer<S: Store> {
     engine: Arc<Engine<S>>,
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     origin: Origin,
     outbox: Outbox<S>,
     heartbeat: Heartbeat,
@@ -157,9 +157,4 @@ impl<S: ServiceStore> Consumer<S> {
     fn now(&self) -> DateTime<Utc> {
         self.outbox.clock().now()
     }
-}
-
-/// No code that holds one of these locks leaves its value inconsistent by a panic.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -17,7 +17,7 @@ use super::{
     execute::{ExecutionError, HandlerError},
     message::RoutedMessage,
 };
-use crate::{relay::this_process, saga::FIRST};
+use crate::{identity::this_process, saga::FIRST};
 use malote_core::{
     ClaimDue, Due, Parked, Release, ServiceStore, StoreError, chain,
     inspect::{ConsumerProcess, RetryLimits, UnhandledType},

@@ -4,8 +4,8 @@ use super::{
     Consumer,
     standstill::{Job, consumer, job, record},
 };
-use crate::{Failure, IdempotencyKey, Outcome, health::supervise::Heartbeat, retry::Policy, with};
-use malote_core::internal::delivery::Origin;
+use crate::health::supervise::Heartbeat;
+use malote_core::{Failure, IdempotencyKey, Outcome, internal::delivery::Origin, retry::Policy, with};
 use malote_testkit::wait::wait_until;
 use std::{
     sync::{
@@ -30,7 +30,7 @@ async fn dead_letters_after(aborts: usize, follows_crash: bool, is_suspended: bo
     let policy = Policy::default().backoff(brief, brief).deadline(Duration::from_secs(3600));
     let first = consumer(&folder, Heartbeat::detached(), |mut service| {
         // with a lease, each takeover waits for seconds, and a stranded claim would expire by itself
-        service.settings.timing.claim_lease = Duration::MAX;
+        service.context.settings.timing.claim_lease = Duration::MAX;
         service.effect(with(calls.clone(), call), record).retry(policy)
     })
     .await;

@@ -2,11 +2,10 @@
 //! its own circuit breaker.
 
 use super::{
-    lock,
     schedule::Gate,
     targets::{self, Target, Traits},
 };
-use crate::service::Service;
+use crate::{context::ServiceContext, lock::lock};
 use malote_core::{
     EventType, ServiceStore, Store,
     internal::{delivery::BatchSize, pattern},
@@ -60,7 +59,7 @@ pub(super) struct Route<S: Store> {
 }
 
 impl<S: ServiceStore> Routes<S> {
-    pub(super) fn new(service: &Service<S>, has_breakers: bool) -> Self {
+    pub(super) fn new(service: &ServiceContext<S>, has_breakers: bool) -> Self {
         let mut keys = Vec::from_iter(service.routes.keys());
         keys.sort();
         let (mut subscribed, mut patterns, mut gates) = (Vec::new(), Vec::new(), HashMap::new());
@@ -78,7 +77,7 @@ impl<S: ServiceStore> Routes<S> {
     }
 
     /// An exact subscription takes precedence over a pattern.
-    pub(super) fn find(&self, service: &Service<S>, topic: Option<&str>, kind: &str) -> Option<&Route<S>> {
+    pub(super) fn find(&self, service: &ServiceContext<S>, topic: Option<&str>, kind: &str) -> Option<&Route<S>> {
         if let Ok(index) = self.subscribed.binary_search_by(|route| route.kind.as_str().cmp(kind)) {
             return Some(&self.subscribed[index]);
         }
@@ -122,7 +121,7 @@ impl<S: Store> Index<usize> for Routes<S> {
 }
 
 impl<S: ServiceStore> Route<S> {
-    fn new(service: &Service<S>, index: usize, kind: &str, subscription: &str, gate: Arc<Gate>) -> Self {
+    fn new(service: &ServiceContext<S>, index: usize, kind: &str, subscription: &str, gate: Arc<Gate>) -> Self {
         let registration = &service.routes[subscription];
         let consumed = || service.topology().routes.iter().map(|route| &route.consumes);
         let topic = consumed().find(|own| pattern::key(own) == subscription).map(|own| &own.topic);
@@ -153,6 +152,6 @@ impl<S: ServiceStore> Route<S> {
 }
 
 /// The version of a type that its handler takes.
-fn latest<'a, S: Store>(service: &'a Service<S>, kind: &'a str) -> &'a str {
+fn latest<'a, S: Store>(service: &'a ServiceContext<S>, kind: &'a str) -> &'a str {
     service.contracts.versions_from(kind).last().unwrap_or(kind)
 }

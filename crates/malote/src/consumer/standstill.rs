@@ -2,9 +2,14 @@
 
 use super::{Consumer, Engine, source::OwnedPartitions};
 use crate::{
-    IdempotencyKey, Message, Outcome, Service, SystemClock, health::supervise::Heartbeat, tasks::attempt_limit, with,
+    Service,
+    health::supervise::{Heartbeat, attempt_limit},
+    time::clock::SystemClock,
 };
-use malote_core::{Delivery, Envelope, ProcessId, RecordOffset, Sealer, internal::delivery::Origin, wire};
+use malote_core::{
+    Delivery, Envelope, IdempotencyKey, Message, Outcome, ProcessId, RecordOffset, Sealer, internal::delivery::Origin,
+    wire, with,
+};
 use malote_sqlite::{Embedded, Sqlite, Tx};
 use malote_testkit::wait::wait_until;
 use serde::{Deserialize, Serialize};
@@ -20,7 +25,7 @@ use uuid::Uuid;
 pub(super) struct Job {
     key: String,
 }
-crate::event!(Job = "job.v1"; key = |job| job.key);
+malote_core::event!(Job = "job.v1"; key = |job| job.key);
 
 pub(super) fn job() -> Envelope {
     Sealer::new("maker", Arc::new(SystemClock)).seal(Message::of(&Job { key: "k".into() }).unwrap()).unwrap()
@@ -35,7 +40,7 @@ pub(super) async fn consumer(
     store.migrate().await.unwrap();
     let log = Embedded::builder().lease(Duration::from_secs(3600)).open(folder.path().join("log.db")).await.unwrap();
     let service = define(Service::new("worker", store, Arc::new(log)));
-    Consumer::new(Engine::new(Arc::new(service), ProcessId(Uuid::now_v7())), Origin::Transport, heartbeat)
+    Consumer::new(Engine::new(Arc::new(service.context), ProcessId(Uuid::now_v7())), Origin::Transport, heartbeat)
 }
 
 /// For each run: its time, and that of the last heartbeat before it.

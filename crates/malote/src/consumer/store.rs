@@ -1,7 +1,7 @@
 //! What the engine can use of its store and transport, and the fallbacks for a store that malote does not ship.
 
 use super::{Consumer, execute::ExecutionError, message::RoutedMessage};
-use crate::service::Service;
+use crate::context::ServiceContext;
 use malote_core::{Envelope, LaneState, ServiceStore, Transaction, TransportError, internal::Tracked};
 use std::sync::Once;
 
@@ -15,7 +15,7 @@ pub(super) struct Capabilities {
 }
 
 impl Capabilities {
-    pub(super) fn resolve<S: ServiceStore>(Service { name, store, settings, .. }: &Service<S>) -> Self {
+    pub(super) fn resolve<S: ServiceStore>(ServiceContext { name, store, settings, .. }: &ServiceContext<S>) -> Self {
         if store.internal().is_none() {
             tracing::warn!(
                 service = %name,
@@ -40,7 +40,7 @@ impl Capabilities {
 impl<S: ServiceStore> Consumer<S> {
     /// Subscribes, with control over the partitions' offsets if the store can keep them.
     pub(super) async fn subscribe(&self, topics: &[String]) -> Result<Tracked, TransportError> {
-        let Service { name, store, transport, .. } = &*self.service;
+        let ServiceContext { name, store, transport, .. } = &*self.service;
         if store.internal().is_none() {
             return Ok((transport.subscribe(name, topics).await?, None));
         }
@@ -63,7 +63,7 @@ impl<S: ServiceStore> Consumer<S> {
         message: &RoutedMessage<'_, S>,
         event: &Envelope,
     ) -> Result<bool, ExecutionError> {
-        let Service { name, store, .. } = &*self.service;
+        let ServiceContext { name, store, .. } = &*self.service;
         if message.claim().is_some() {
             return Ok(true);
         }

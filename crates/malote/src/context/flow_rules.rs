@@ -1,7 +1,7 @@
 //! Stores a service's `must_lead_to` rules in its database, where PostgreSQL's `track_flows` applies them to events that
 //! are written through SQL.
 
-use crate::Service;
+use super::ServiceContext;
 use malote_core::{Expectation, Store, StoreError};
 use serde_json::json;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use std::time::Duration;
 /// A longer time limit would overflow PostgreSQL's timestamps.
 const LONGEST: Duration = Duration::from_secs(1000 * 365 * 24 * 3600);
 
-impl<S: Store> Service<S> {
+impl<S: Store> ServiceContext<S> {
     /// Replaces the stored rules. A process without rules or handlers leaves them alone: it may be the service's relay or
     /// HTTP tier.
     pub(crate) async fn store_flow_rules(&self) -> Result<(), StoreError> {

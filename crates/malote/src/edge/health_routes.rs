@@ -1,7 +1,7 @@
 //! The liveness, readiness and metrics endpoints.
 
 use super::{Body, Problem};
-use crate::{Health, State};
+use crate::health::{Health, State};
 use axum::{
     Router, extract,
     response::{IntoResponse, Response},

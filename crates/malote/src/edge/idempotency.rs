@@ -4,7 +4,7 @@ use super::{
     Problem, buffer, claim_queue::ClaimQueue, fingerprint, routes::Routes, service::IdempotencyService,
     single_commit::SingleCommit,
 };
-use crate::{Outbox, telemetry};
+use crate::{outbox::Outbox, telemetry};
 use http::request::Parts;
 use malote_core::{Causation, IdempotencyStore, StoreError, inspect::Inspect, internal::InternalStore};
 use std::{sync::Arc, time::Duration};

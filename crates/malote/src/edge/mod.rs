@@ -110,6 +110,6 @@ pub type Unsound = InvalidLimits;
 /// The former name of [`health_routes`].
 #[deprecated(note = "is called `health_routes`")]
 #[doc(hidden)]
-pub fn operations(health: crate::Health) -> axum::Router {
+pub fn operations(health: crate::health::Health) -> axum::Router {
     health_routes(health)
 }

@@ -1,9 +1,10 @@
 //! Whether the application is up. While it is down the consumer leaves its group, so another replica takes its partitions.
 
+#![cfg_attr(not(feature = "postgres"), allow(dead_code))]
+
 use crate::{
-    health::supervise::{Ended, Heartbeat},
-    sidecar::{Endpoint, FailedProbe},
-    tasks::pause::StartTask,
+    handler::endpoint::{Endpoint, FailedProbe},
+    health::supervise::{Ended, Heartbeat, StartTask},
 };
 use std::{
     collections::BTreeMap,

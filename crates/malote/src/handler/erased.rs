@@ -6,8 +6,10 @@ use super::{
     decoder::Decoder,
 };
 use crate::{
-    saga::{Prefetch, UnitOfWork},
-    sidecar::Application,
+    handler::{
+        application::Application,
+        unit_of_work::{Prefetch, UnitOfWork},
+    },
     telemetry,
 };
 use malote_core::{

@@ -9,7 +9,7 @@
 //!              └───────── pause, longer each time ◀───────┘
 //! ```
 
-use crate::{Health, State};
+use crate::health::{Health, State};
 use malote_core::{BoxFuture, Failure, retry::Backoff};
 use std::{
     error::Error,
@@ -385,6 +385,15 @@ impl Heartbeat {
     fn last(&self) -> MutexGuard<'_, LastHeartbeat> {
         self.0.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Creates a task.
+pub(crate) type StartTask = Arc<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> + Send + Sync>;
+
+/// How long a task that runs handlers may go without a heartbeat. An attempt may use its whole deadline, and then wait as
+/// long again to finish.
+pub(crate) fn attempt_limit(deadline: Duration, stall: Duration) -> Duration {
+    deadline.saturating_mul(2).saturating_add(stall)
 }
 
 #[cfg(test)]

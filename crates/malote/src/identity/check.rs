@@ -4,7 +4,11 @@ use super::{
     Access, IdentityGate,
     outage::{OutageMonitor, Read},
 };
-use crate::{State, Timing, health::supervise::Heartbeat, relay::this_process};
+use crate::{
+    health::{State, supervise::Heartbeat},
+    identity::this_process,
+    time::timing::Timing,
+};
 use malote_core::{
     Transport, chain,
     internal::{

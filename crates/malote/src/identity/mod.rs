@@ -8,10 +8,8 @@ mod outage;
 
 pub(crate) use check::{IdentityCheck, Subject};
 
-use crate::{
-    health::supervise::{Ended, Heartbeat},
-    tasks::pause::StartTask,
-};
+use crate::health::supervise::{Ended, Heartbeat, StartTask};
+use malote_core::inspect::LeaderProcess;
 use std::sync::Arc;
 use tokio::sync::{RwLock, watch};
 
@@ -118,4 +116,9 @@ impl IdentityGate {
     async fn drained(&self) {
         drop(self.running.write().await);
     }
+}
+
+/// This host and process.
+pub(crate) fn this_process() -> LeaderProcess {
+    LeaderProcess { host: whoami::hostname().unwrap_or_default(), pid: std::process::id(), only_relay: false }
 }

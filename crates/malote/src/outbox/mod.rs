@@ -8,7 +8,7 @@ mod sqlite;
 
 pub use sql::{OutboxSql, Statement};
 
-use crate::{SystemClock, telemetry};
+use crate::{telemetry, time::clock::SystemClock};
 use malote_core::{Causation, Class, Clock, Envelope, Event, InvalidEvent, Message, Sealer, Store, StoreError};
 use std::sync::Arc;
 
@@ -52,6 +52,12 @@ impl<S: Store> Outbox<S> {
     /// Begins a transaction whose events have exactly this cause.
     pub async fn begin_after(&self, cause: Causation) -> Result<S::Tx, StoreError> {
         self.store.begin(self.sealer(cause)).await
+    }
+
+    /// Seals events in the trace of the current span.
+    #[cfg(any(feature = "postgres", feature = "sqlite"))]
+    pub(crate) fn current_sealer(&self) -> Sealer {
+        self.origin.current_sealer()
     }
 
     /// The service's database.

@@ -105,7 +105,7 @@ impl OutboxSql {
         Statement { id, sql, params: vec![id.to_string()] }
     }
 
-    pub(super) fn append(&self, envelope: &Envelope) -> Statement {
+    pub(crate) fn append(&self, envelope: &Envelope) -> Statement {
         let sql = format!("SELECT {}.append_event({COLUMNS})", self.schema);
         Statement { id: envelope.id, sql, params: columns(envelope, &Attributes::of(envelope)) }
     }

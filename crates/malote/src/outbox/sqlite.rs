@@ -1,9 +1,8 @@
 //! Writes in the caller's own sqlx transaction, on SQLite.
 
 use super::Outbox;
-use crate::{saga::Sagas, sqlite::Sqlite};
 use malote_core::{Event, ReplyOutcome, StoreError, When, internal::reply_message};
-use serde::Serialize;
+use malote_sqlite::Sqlite;
 use sqlx::SqliteTransaction;
 use uuid::Uuid;
 
@@ -63,48 +62,5 @@ impl Outbox<Sqlite> {
     /// Fails if the statement fails.
     pub async fn cancel_in(&self, tx: &mut SqliteTransaction<'_>, id: Uuid) -> Result<bool, StoreError> {
         self.store.cancel_in(tx, id).await
-    }
-}
-
-impl Sagas<Sqlite> {
-    /// Starts a saga in your own transaction, under the newest version of its definition. Returns `false` and writes
-    /// nothing if a saga with this id was started before.
-    ///
-    /// The instance commits with the transaction. Unlike with [`start`](Self::start), its first step runs afterwards, in
-    /// the coordinator, even if that step is local.
-    ///
-    /// # Errors
-    /// Fails on a store error, an unknown definition, or a state that does not serialize. The transaction must then be
-    /// rolled back.
-    pub async fn start_in<T: Serialize + Sync>(
-        &self,
-        tx: &mut SqliteTransaction<'_>,
-        saga: &str,
-        id: Uuid,
-        state: &T,
-    ) -> Result<bool, StoreError> {
-        let outbox = self.outbox();
-        let (instance, sealer) = (self.new_instance(saga, id, state)?, outbox.origin.current_sealer());
-        let Some(inserted) = outbox.store.insert_caused_saga_in(tx, &instance, sealer.cause.causation_id).await? else {
-            return Ok(false);
-        };
-        let start = self.seal_start(&sealer, &instance, &inserted)?;
-        outbox.store.append_in(tx, &start).await.map(|()| true)
-    }
-
-    /// Like [`signal`](Self::signal), in your own transaction.
-    pub async fn signal_in<E: Event>(
-        &self,
-        tx: &mut SqliteTransaction<'_>,
-        id: Uuid,
-        signal: &E,
-    ) -> Result<bool, StoreError> {
-        let outbox = self.outbox();
-        let target = outbox.store.signal_target_in(tx, id).await?;
-        let sealed = self.seal_signal(&outbox.origin.current_sealer(), id, target, signal)?;
-        if let Some(envelope) = &sealed.envelope {
-            outbox.store.append_in(tx, envelope).await?;
-        }
-        Ok(!sealed.has_ended)
     }
 }

@@ -43,8 +43,7 @@ mod tests;
 mod topic_senders;
 mod upkeep;
 
-pub(crate) use crate::service::relay::RelaySettings;
-use crate::{Outbox, health::supervise::Heartbeat, service::Service};
+use crate::{context::ServiceContext, health::supervise::Heartbeat, identity::this_process, outbox::Outbox};
 pub use adopted::AdoptedRelay;
 use counters::Counters;
 use leader::End;
@@ -57,7 +56,7 @@ use tokio_util::sync::CancellationToken;
 
 /// Moves the outbox of one service, when it holds the lease.
 pub(crate) struct Relay<S: Store> {
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     outbox: Outbox<S>,
     position: Position<S>,
     process_id: ProcessId,
@@ -83,7 +82,7 @@ pub(crate) enum RelayError {
 
 impl<S: Store> Relay<S> {
     pub(crate) fn new(
-        service: Arc<Service<S>>,
+        service: Arc<ServiceContext<S>>,
         position: Position<S>,
         process_id: ProcessId,
         heartbeat: Heartbeat,
@@ -180,9 +179,4 @@ impl<S: Store> Relay<S> {
             tracing::debug!("could not release the relay's lease, so it is left to expire: {}", Failure::from(error));
         }
     }
-}
-
-/// This host and process.
-pub(crate) fn this_process() -> LeaderProcess {
-    LeaderProcess { host: whoami::hostname().unwrap_or_default(), pid: std::process::id(), only_relay: false }
 }

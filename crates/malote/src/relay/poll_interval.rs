@@ -61,7 +61,7 @@ mod tests {
     fn waits(poll: &mut PollInterval, reads: &[Found]) -> Vec<u128> {
         let mut now = Instant::now();
         let wait = |found: &Found| {
-            let wait = poll.after(*found, crate::Timing::default().outbox_poll, now);
+            let wait = poll.after(*found, crate::time::timing::Timing::default().outbox_poll, now);
             now += wait;
             wait.as_millis()
         };

@@ -7,9 +7,8 @@ use super::{
     store_task::{STORE_TIMEOUT, StoreTask, with_deadline},
 };
 use crate::{
-    Timing,
     batching::gathering::{Arrivals, Gathering},
-    time::work_poll::WorkPoll,
+    time::{timing::Timing, work_poll::WorkPoll},
 };
 use malote_core::{
     Envelope, Read, Row, Store, StoreError,

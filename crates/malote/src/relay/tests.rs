@@ -2,8 +2,11 @@
 
 use super::Relay;
 use crate::{
-    Health, Service, State,
-    health::supervise::{Part, Supervisor},
+    Service,
+    health::{
+        Health, State,
+        supervise::{Part, Supervisor},
+    },
 };
 use malote_core::{
     Admission, BoxFuture, Class, DeadLetter, Envelope, Lease, LeaseOutcome, Message, ProcessId, Publisher, Read,
@@ -186,8 +189,8 @@ impl Publisher for UnconfirmingTransport {
 fn lead(store: &StalledStore, transport: &UnconfirmingTransport) -> (Health, Supervisor) {
     let service = Service::new("asker", store.clone(), Arc::new(transport.clone()));
     let mut service = service.lease(LEASE).upkeep_every(Duration::ZERO);
-    service.settings.idle_poll = Some(LEASE / 10);
-    let (service, health) = (Arc::new(service), Health::default());
+    service.context.settings.idle_poll = Some(LEASE / 10);
+    let (service, health) = (Arc::new(service.context), Health::default());
     let mut tasks = Supervisor::new(health.clone(), crate::health::supervise::Grace::new(Duration::ZERO, LEASE));
     let part = Part { service: "asker".into(), task: "relay", limit: STALL_LIMIT, backoff: Backoff::default() };
     tasks.keep(part, move |heartbeat| {
@@ -206,7 +209,7 @@ fn row(seq: i64) -> Row {
         content_type: "application/json".into(),
         payload: "{}".into(),
     };
-    let sealed = Sealer::new("asker", Arc::new(crate::SystemClock)).seal(message);
+    let sealed = Sealer::new("asker", Arc::new(crate::time::clock::SystemClock)).seal(message);
     Row { seq, envelope: sealed.map_err(|invalid| invalid.to_string()) }
 }
 

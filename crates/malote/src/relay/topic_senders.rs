@@ -5,7 +5,7 @@
 use super::counters::Counters;
 use super::formats::RelayFormats;
 use super::sender::{SenderEvent, SenderMessage, send_all};
-use crate::{health::supervise::Heartbeat, tasks::routing::TrafficMeter};
+use crate::{context::traffic::TrafficMeter, health::supervise::Heartbeat};
 use malote_core::{
     Row, Transport,
     internal::{Placements, Producer},

@@ -4,10 +4,14 @@ pub(crate) mod shutdown;
 pub(crate) mod transport;
 
 use crate::{
-    AdoptedRelay, Health, Timing,
-    health::supervise::{Grace, Supervisor},
+    health::{
+        Health,
+        supervise::{Grace, Supervisor},
+    },
+    relay::AdoptedRelay,
     service::Service,
     tasks::{TaskContext, start, start_claims},
+    time::timing::Timing,
 };
 use futures::{StreamExt, stream::FuturesUnordered};
 use malote_core::{
@@ -89,17 +93,17 @@ impl Runtime {
     /// Adds a service.
     pub fn with<S: ServiceStore>(mut self, mut service: Service<S>) -> Self {
         // a sidecar checks its own declaration, in which a type or pattern may have several topics
-        let is_sidecar = !service.settings.declares_topics && !service.settings.only_relay;
+        let is_sidecar = !service.context.settings.declares_topics && !service.context.settings.only_relay;
         if !is_sidecar {
-            self.map.add(service.topology().clone(), service.contracts.clone());
+            self.map.add(service.topology().clone(), service.context.contracts.clone());
         }
         self.faults.extend(service.mistakes());
-        let (name, store) = (service.name.clone(), service.store.clone());
+        let (name, store) = (service.context.name.clone(), service.context.store.clone());
         self.read_only_checks.push(Box::new(move |retry| Box::pin(fail_if_read_only(name, store, retry))));
         self.starts.push(Box::new(move |tasks, context| {
-            service.settings.set_timing(context.timing);
+            service.context.settings.set_timing(context.timing);
             log_start(&service);
-            start(&Arc::new(service), tasks, *context);
+            start(&Arc::new(service.context), tasks, *context);
         }));
         self
     }
@@ -218,12 +222,12 @@ impl Runtime {
 
 /// Logs the topics that a service consumes and publishes. A relay alone and a sidecar do not know them all.
 fn log_start<S: ServiceStore>(service: &Service<S>) {
-    if !service.settings.declares_topics {
+    if !service.context.settings.declares_topics {
         return;
     }
-    let (topology, transport) = (service.topology(), service.transport.system());
+    let (topology, transport) = (service.topology(), service.context.transport.system());
     let (consumes, publishes) = (topology.topics(), topology.emitted_topics());
-    tracing::info!(service = %service.name, transport, ?consumes, ?publishes, "the service now publishes and consumes");
+    tracing::info!(service = %service.context.name, transport, ?consumes, ?publishes, "the service now publishes and consumes");
 }
 
 /// Resolves if the database turns out to be read-only when it is first reached.

@@ -54,17 +54,17 @@ impl<'a> TransportUrl<'a> {
         match self {
             #[cfg(feature = "postgres")]
             Self::Log(url) => {
-                let log = crate::postgres::Log::connect(url).await?;
+                let log = malote_postgres::Log::connect(url).await?;
                 log.migrate().await?;
                 Ok(Arc::new(log))
             }
             #[cfg(feature = "kafka")]
             Self::Kafka(url) => {
-                let kafka = crate::kafka::Kafka::connect(url);
+                let kafka = malote_kafka::Kafka::connect(url);
                 Ok(Arc::new(kafka.map_err(|error| TransportError::permanent(OPENING, error))?))
             }
             #[cfg(feature = "sqlite")]
-            Self::Embedded(path) => Ok(Arc::new(crate::sqlite::Embedded::open(path).await?)),
+            Self::Embedded(path) => Ok(Arc::new(malote_sqlite::Embedded::open(path).await?)),
             #[cfg(not(feature = "postgres"))]
             Self::Log(_) => Err(TransportError::permanent(OPENING, "malote was built without the feature `postgres`")),
             #[cfg(not(feature = "kafka"))]

@@ -3,8 +3,9 @@
 //! The requester (the command line, an admin API) needs no definitions. It stores the action, and a process that has
 //! them applies it, in one transaction with the instance and the audit log.
 
-use super::{UnitOfWork, coordinator::Coordinator, local::LocalMode, upgrade::Obstacle};
+use super::{coordinator::Coordinator, local::LocalMode, upgrade::Obstacle};
 use crate::{
+    handler::unit_of_work::UnitOfWork,
     health::supervise::Heartbeat,
     telemetry,
     time::{timeout::with_timeout, work_poll::WorkPoll},

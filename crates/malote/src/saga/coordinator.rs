@@ -3,7 +3,7 @@
 use super::{
     HandleCommand, notice, proofs::CachedKey, restore::ScanState, strays::StrayReplies, versions::UnknownVersions,
 };
-use crate::{Outbox, handler::unit_of_work::save_sagas};
+use crate::{handler::unit_of_work::save_sagas, outbox::Outbox};
 use malote_core::{
     Class, EventType, Failure, Lane, ServiceStore, Store, StoreError, Transaction,
     internal::{coordinator::TurnOutput, document::Document},

@@ -13,9 +13,9 @@
 //! ```
 
 mod acts;
-mod coordinator;
 #[cfg(any(feature = "postgres", feature = "sqlite"))]
-mod deferred_start;
+mod caller_tx;
+mod coordinator;
 mod local;
 mod notes;
 mod notice;
@@ -31,7 +31,6 @@ mod strays;
 mod upgrade;
 mod versions;
 
-pub(crate) use crate::handler::unit_of_work::{Prefetch, UnitOfWork};
 pub(crate) use acts::ActionWorker;
 pub(crate) use malote_core::internal::{coordinator::GIVEN_UP, restore::FIRST};
 #[cfg(feature = "postgres")]
@@ -42,6 +41,10 @@ pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleC
 pub(crate) use participant::{answer_external, begin_external};
 pub(crate) use receive::CoordinatorHandler;
 pub(crate) use repeats::{is_repeat, require_own_saga};
+pub(crate) use restore::{
+    own_ends::{check_ends, own_end},
+    scanner::Scanner,
+};
 
 use coordinator::Coordinator;
 use malote_core::internal::{LaneKey, coordinator::saga_of, signals::Cancellation};

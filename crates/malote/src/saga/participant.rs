@@ -10,17 +10,17 @@
 //! ```
 
 use super::{
-    Prefetch, UnitOfWork,
     notes::execute,
     repeats::{repeat_reply, require_own_saga},
     seal,
 };
 use crate::{
-    Outbox,
     handler::{
         decoder::Decoder,
         erased::{Call, CallResult, Handle, RecordResult, rejected},
+        unit_of_work::{Prefetch, UnitOfWork},
     },
+    outbox::Outbox,
     time::no_connection,
 };
 use malote_core::{

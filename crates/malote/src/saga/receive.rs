@@ -7,8 +7,11 @@
 //!   … then save, if the revision is still the one that was loaded
 //! ```
 
-use super::{Prefetch, UnitOfWork, coordinator::Coordinator, local::LocalMode, runs::Taken};
-use crate::handler::erased::Handle;
+use super::{coordinator::Coordinator, local::LocalMode, runs::Taken};
+use crate::handler::{
+    erased::Handle,
+    unit_of_work::{Prefetch, UnitOfWork},
+};
 use malote_core::{
     BoxFuture, Class, Envelope, Failure, Outcome, ServiceStore, Store, Transaction, chain,
     internal::{

@@ -1,10 +1,10 @@
 //! A participant's checks of a command whose operation it has stored already.
 
 use super::{
-    UnitOfWork,
     notes::{execute, notes},
     seal,
 };
+use crate::handler::unit_of_work::UnitOfWork;
 use malote_core::{
     Envelope, Failure, Message, Outcome, ServiceStore,
     internal::{

@@ -3,7 +3,8 @@
 //! That precedes the run's reply, and any input that could turn the saga away from it. The saga's row is locked by then, so no
 //! further step of the run is admitted. At most one still runs, and that is the one which the saga awaits afterwards.
 
-use super::{UnitOfWork, coordinator::Coordinator, notes::fetch};
+use super::{coordinator::Coordinator, notes::fetch};
+use crate::handler::unit_of_work::UnitOfWork;
 use malote_core::{
     Outcome, ServiceStore, StoreError, Transaction,
     internal::{

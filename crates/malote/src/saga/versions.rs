@@ -4,7 +4,7 @@
 //! so nothing is lost.
 
 use super::coordinator::Coordinator;
-use crate::State;
+use crate::health::State;
 use malote_core::{
     Class, ServiceStore, Store, StoreError,
     saga::{ErasedSaga, SagaCount, Stored},

@@ -3,7 +3,8 @@
 //! A message keeps its type wherever it is stored or counted, and is converted just before its handler runs. So releases
 //! with and without the conversion agree on its lane, its inbox row and its idempotency key.
 
-use super::{Registration, Service};
+use super::Service;
+use crate::context::Registration;
 use crate::handler::decoder::Conversion;
 use malote_core::{
     Event, EventType, Store,
@@ -40,7 +41,7 @@ impl<S: Store> Service<S> {
     /// # }
     /// ```
     pub fn convert<Old: Event, New: Event>(mut self, convert: impl Fn(Old) -> New + Send + Sync + 'static) -> Self {
-        self.contracts.add_consumed::<Old>();
+        self.context.contracts.add_consumed::<Old>();
         let (from, to) = (EventType::of::<Old>(), EventType::of::<New>());
         self.conversions.push(PendingConversion { from, to, conversion: Conversion::new(convert) });
         self.add_conversions()
@@ -49,15 +50,15 @@ impl<S: Store> Service<S> {
     /// Adds a route for each conversion whose later version has one by now.
     pub(super) fn add_conversions(mut self) -> Self {
         let ready = self.conversions.iter().enumerate().find_map(|(index, PendingConversion { to, .. })| {
-            let route = self.topology.routes.iter().find(|route| route.consumes.name == to.name)?;
-            Some((index, route.clone(), self.routes.get(&to.name)?))
+            let route = self.context.topology.routes.iter().find(|route| route.consumes.name == to.name)?;
+            Some((index, route.clone(), self.context.routes.get(&to.name)?))
         });
         let Some((index, route, later)) = ready else { return self };
         let PendingConversion { from, to, conversion } = self.conversions.remove(index);
         let entry =
             Registration { handler: later.handler.clone(), policy: later.policy, reply_to: later.reply_to.clone() };
-        let (service, old, new) = (&self.name, &from.name, &to.name);
-        let mistake = if self.routes.contains_key(old) {
+        let (service, old, new) = (&self.context.name, &from.name, &to.name);
+        let mistake = if self.context.routes.contains_key(old) {
             Some(format!("it already handles or converts {old}; remove one of the two"))
         } else if route.by == Reaction::Saga {
             Some("a saga awaits it; define a new version of the saga instead".to_owned())
@@ -72,21 +73,24 @@ impl<S: Store> Service<S> {
         };
         if let Some(why) = mistake {
             let mistake = format!("service {service} cannot convert {old} to {new}: {why}");
-            self.topology.mistakes.push(mistake.clone());
-            self.faults.push(mistake);
+            self.context.topology.mistakes.push(mistake.clone());
+            self.context.faults.push(mistake);
             return self.add_conversions();
         }
         self.decoder.add(&from.name, conversion);
         let mut contract = Contract::default();
         contract.converts_to = Some(to.name);
-        self.contracts.declare(&from.name, contract);
+        self.context.contracts.declare(&from.name, contract);
         self.add_route(Route { consumes: from, ..route }, entry)
     }
 
     /// The errors for conversions whose later version has no handler.
     pub(super) fn unused_conversions(&self) -> impl Iterator<Item = String> {
         self.conversions.iter().map(|PendingConversion { from, to, .. }| {
-            format!("service {} converts {} to {}, which has no handler; add one", self.name, from.name, to.name)
+            format!(
+                "service {} converts {} to {}, which has no handler; add one",
+                self.context.name, from.name, to.name
+            )
         })
     }
 }

@@ -4,30 +4,12 @@ use super::Service;
 use malote_core::Store;
 use std::time::Duration;
 
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct RelaySettings {
-    /// The most senders; further topics share them.
-    pub senders: usize,
-    /// How long to wait for the transport's answer.
-    pub deadline: Duration,
-    /// The most rows resent per second.
-    pub resend_rate: u32,
-    /// How often published rows are deleted.
-    pub upkeep: Duration,
-}
-
-impl Default for RelaySettings {
-    fn default() -> Self {
-        Self { senders: 8, deadline: Duration::from_secs(60), resend_rate: 2_000, upkeep: Duration::from_secs(10) }
-    }
-}
-
 /// Relay settings.
 impl<S: Store> Service<S> {
     /// Sets how many topics get their own sender, with its own publisher and in-flight limit, so that a stalled topic
     /// blocks no other. Further topics share senders. Defaults to 8.
     pub fn senders(mut self, max: usize) -> Self {
-        self.settings.sending.senders = max.max(1);
+        self.context.settings.sending.senders = max.max(1);
         self
     }
 
@@ -43,7 +25,7 @@ impl<S: Store> Service<S> {
     ///
     /// By default it polls every 50 ms, or about once a second while PostgreSQL notifies it of commits.
     pub fn idle_poll(mut self, interval: Duration) -> Self {
-        self.settings.idle_poll =
+        self.context.settings.idle_poll =
             Some(interval.clamp(crate::relay::poll_interval::SHORTEST_POLL, Duration::from_secs(3600)));
         self
     }
@@ -51,21 +33,21 @@ impl<S: Store> Service<S> {
     /// Sets how long the relay waits for a delivery report before it resends through a new publisher. Should exceed the
     /// transport's own timeout. Defaults to 60 s.
     pub fn answered_within(mut self, deadline: Duration) -> Self {
-        self.settings.sending.deadline = deadline;
+        self.context.settings.sending.deadline = deadline;
         self
     }
 
     /// Limits how many rows per second are resent after an outage. Only one replica leads, so the limit holds for the
     /// whole service. Defaults to 2,000.
     pub fn resent_per_second(mut self, rows: u32) -> Self {
-        self.settings.sending.resend_rate = rows.max(1);
+        self.context.settings.sending.resend_rate = rows.max(1);
         self
     }
 
     /// Sets how often the relay deletes published rows, regardless of load. Defaults to
     /// 10 s; the minimum is 100 ms.
     pub fn upkeep_every(mut self, interval: Duration) -> Self {
-        self.settings.sending.upkeep = interval.max(Duration::from_millis(100));
+        self.context.settings.sending.upkeep = interval.max(Duration::from_millis(100));
         self
     }
 }

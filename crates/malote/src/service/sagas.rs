@@ -1,9 +1,10 @@
 //! A service as a participant and as the coordinator of sagas.
 
-use super::{Registration, Service};
+use super::Service;
+use crate::context::Registration;
 use crate::{
     handler::erased::AnyHandler,
-    saga::{CommandFn, CommandHandler, CoordinatorHandler, ExternalCommand, GIVEN_UP, ReplyTo, Sagas, timer_type},
+    saga::{CommandFn, CommandHandler, ExternalCommand, ReplyTo, Sagas},
 };
 use malote_core::{
     Deferrable, Effect, EffectResultHandler, Event, EventType, Handler, ServiceStore,
@@ -45,8 +46,8 @@ impl<S: ServiceStore> Service<S> {
     {
         let policy = effect.policy();
         let external = ExternalCommand::<S, M, E, R, Answer<E::Consumes>>::new(
-            &self.name,
-            &self.store,
+            &self.context.name,
+            &self.context.store,
             effect,
             record,
             self.decoder.clone(),
@@ -80,14 +81,14 @@ impl<S: ServiceStore> Service<S> {
     {
         let policy = effect.policy();
         let external: ExternalCommand<S, M, E, R, Deferrable<Answer<E::Consumes>>> =
-            ExternalCommand::new(&self.name, &self.store, effect, record, self.decoder.clone());
+            ExternalCommand::new(&self.context.name, &self.context.store, effect, record, self.decoder.clone());
         self.on_command::<E::Consumes>(Reaction::Effect, AnyHandler::Effect(Arc::new(external)), policy)
     }
 
     fn on_command<C: Command>(mut self, by: Reaction, handler: AnyHandler<S>, policy: Option<Policy>) -> Self {
         let types = CommandType::of::<C>();
         let emits = types.answers().cloned().collect();
-        self.contracts.add_command::<C>();
+        self.context.contracts.add_command::<C>();
         if types.refused.is_none() {
             self = self.cannot_fail::<C>();
         }
@@ -113,26 +114,7 @@ impl<S: ServiceStore> Service<S> {
     /// # }
     /// ```
     pub fn sagas(mut self, sagas: Sagas<S>) -> Self {
-        let coordinator = sagas.coordinator().clone();
-        let mistakes = coordinator.check(self.source());
-        self.faults.extend(mistakes.iter().cloned());
-        self.topology.mistakes.extend(mistakes);
-        self.topology.sagas.extend(coordinator.outlines());
-        if self.sagas.is_some() {
-            self.faults.push(format!("service {} calls sagas twice; put all definitions in one `Sagas`", self.name));
-        }
-        let timers = timer_type(self.source()).topic;
-        let entry = || {
-            let handler = AnyHandler::Handler(Arc::new(CoordinatorHandler(coordinator.clone())));
-            Registration { handler, policy: None, reply_to: Some(Box::new(ReplyTo::Coordinator(timers.clone()))) }
-        };
-        self.register(GIVEN_UP, entry());
-        self.topology.emits.extend(coordinator.emits());
-        self.contracts.extend(coordinator.contracts());
-        for route in coordinator.routes() {
-            self = self.add_route(route, entry());
-        }
-        self.sagas = Some(sagas);
-        self
+        self.context.add_sagas(sagas);
+        self.add_conversions()
     }
 }

@@ -1,99 +1,25 @@
-//! How a service is run, and the methods that set it.
+//! The methods that set how a service is run.
 
 use super::Service;
-use crate::{Retention, Timing};
+use crate::context::retention::Retention;
 use malote_core::{
     Budget, Envelope, Outcome, Store,
     retry::{Backoff, Policy},
 };
 use std::time::Duration;
 
-/// How a service is run.
-#[derive(Clone, Copy)]
-pub(crate) struct Settings {
-    /// How long a relay's lease lasts without being renewed.
-    pub lease: Duration,
-    /// Maximum number of records in one consumer transaction.
-    pub batch: usize,
-    /// Maximum interval between polls of an idle outbox.
-    pub idle_poll: Option<Duration>,
-    /// Backoff while the store or the transport is unavailable.
-    pub backoff: Backoff,
-    /// Retry policy of handlers that have none of their own.
-    pub retry: Policy,
-    /// Rate limit on retries, shared by all processes of the service.
-    pub budget: Budget,
-    /// How long data is kept.
-    pub retention: Retention,
-    /// Maximum number of concurrent effects.
-    pub effects: usize,
-    /// Maximum number of concurrent transactions for first attempts; `None` for the store's default.
-    pub handlers: Option<usize>,
-    /// The bytes of messages that each of consumer, retries and relay may hold.
-    pub buffer: usize,
-    /// Whether handlers have circuit breakers.
-    pub circuit_breaker: bool,
-    /// Whether this process runs a relay.
-    pub relay: bool,
-    /// Whether this process runs only the relay.
-    pub only_relay: bool,
-    /// Whether the topology has all that the service publishes. If not, a topic is created on first use.
-    pub declares_topics: bool,
-    /// Whether suspected mistakes in the set-up are errors.
-    pub strict_mode: bool,
-    /// The relay's settings.
-    pub sending: crate::relay::RelaySettings,
-    /// Polling intervals and internal time limits.
-    pub timing: Timing,
-}
-
-impl Settings {
-    /// Replaces the timing, and the settings that still have their value from it.
-    pub(crate) fn set_timing(&mut self, timing: Timing) {
-        if self.lease == self.timing.lease {
-            self.lease = timing.lease;
-        }
-        self.timing = timing;
-    }
-}
-
-impl Default for Settings {
-    fn default() -> Self {
-        let timing = Timing::default();
-        Self {
-            lease: timing.lease,
-            batch: 500,
-            idle_poll: None,
-            backoff: Backoff::default(),
-            retry: Policy::default(),
-            budget: Budget::default(),
-            retention: Retention::default(),
-            effects: 16,
-            handlers: None,
-            buffer: 32 << 20,
-            circuit_breaker: true,
-            relay: true,
-            only_relay: false,
-            declares_topics: true,
-            strict_mode: false,
-            sending: crate::relay::RelaySettings::default(),
-            timing,
-        }
-    }
-}
-
 /// Settings.
 impl<S: Store> Service<S> {
     /// Sets how long the relay's lease lasts without renewal, which is how long a standby waits for a killed relay.
     /// Defaults to 5 s; the minimum is 500 ms.
     pub fn lease(mut self, duration: Duration) -> Self {
-        self.settings.lease = duration.max(Duration::from_millis(500));
+        self.context.settings.lease = duration.max(Duration::from_millis(500));
         self
     }
 
     /// Sets the maximum number of records in one transaction. Defaults to 500.
     pub fn batch(mut self, max: usize) -> Self {
-        self.settings.batch = max.max(1);
+        self.context.settings.batch = max.max(1);
         self
     }
 
@@ -101,7 +27,7 @@ impl<S: Store> Service<S> {
     ///
     /// Retries count against it, and use at most three quarters of it.
     pub fn effects_at_once(mut self, max: usize) -> Self {
-        self.settings.effects = max.max(1);
+        self.context.settings.effects = max.max(1);
         self
     }
 
@@ -110,20 +36,20 @@ impl<S: Store> Service<S> {
     ///
     /// On PostgreSQL it defaults to a third of the pool, at most 4, and is capped at the pool's size less two. SQLite has one.
     pub fn handlers_at_once(mut self, max: usize) -> Self {
-        self.settings.handlers = Some(max.max(1));
+        self.context.settings.handlers = Some(max.max(1));
         self
     }
 
     /// Sets how many bytes of messages the process holds for each of first attempts, retries and the relay. Defaults to 32 MiB;
     /// the minimum is 1 MiB. One read from the transport or the database may exceed it.
     pub fn buffer_bytes(mut self, max: usize) -> Self {
-        self.settings.buffer = max.max(1 << 20);
+        self.context.settings.buffer = max.max(1 << 20);
         self
     }
 
     /// Switches the circuit breakers off. Every failure then uses an attempt, even if a handler fails for all keys.
     pub fn without_circuit_breaker(mut self) -> Self {
-        self.settings.circuit_breaker = false;
+        self.context.settings.circuit_breaker = false;
         self
     }
 
@@ -142,54 +68,54 @@ impl<S: Store> Service<S> {
     /// # }
     /// ```
     pub fn retry(mut self, policy: Policy) -> Self {
-        self.settings.retry = policy;
+        self.context.settings.retry = policy;
         self
     }
 
     /// Limits the rate of retries across all processes of the service, so that an outage does not end in a retry storm.
     /// Defaults to 100 per second. Retries that succeed do not count.
     pub fn retry_budget(mut self, budget: Budget) -> Self {
-        self.settings.budget = budget;
+        self.context.settings.budget = budget;
         self
     }
 
     /// Sets how long data is kept.
     pub fn retention(mut self, retention: Retention) -> Self {
-        self.settings.retention = retention;
+        self.context.settings.retention = retention;
         self
     }
 
     /// Calls `guard` before each handler and effect, and treats its failure as theirs. Use it, for example, for a
     /// switch that pauses a service.
     pub fn guard(mut self, guard: impl Fn(&Envelope) -> Outcome + Send + Sync + 'static) -> Self {
-        self.guard = Some(Box::new(guard));
+        self.context.guard = Some(Box::new(guard));
         self
     }
 
     /// Sets the backoff used while the store or the transport is unavailable. Defaults to 50 ms, growing to 10 s.
     pub fn backoff(mut self, backoff: Backoff) -> Self {
-        self.settings.backoff = backoff;
+        self.context.settings.backoff = backoff;
         self
     }
 
     /// Treats suspected mistakes in the set-up as errors. They fail `malote status --check`, and the SQL function
     /// `malote.publish()` refuses a type or topic that the service does not [declare](Self::emits).
     pub fn strict_mode(mut self) -> Self {
-        self.settings.strict_mode = true;
+        self.context.settings.strict_mode = true;
         self
     }
 
     /// Disables the relay in this process. Another process must publish the outbox.
     pub fn without_relay(mut self) -> Self {
-        self.settings.relay = false;
+        self.context.settings.relay = false;
         self
     }
 
     /// Runs only the relay, and leaves everything else to the service's own processes. Missing topics are created on
     /// first use.
     pub fn only_relay(mut self) -> Self {
-        (self.settings.relay, self.settings.only_relay) = (true, true);
-        self.settings.declares_topics = false;
+        (self.context.settings.relay, self.context.settings.only_relay) = (true, true);
+        self.context.settings.declares_topics = false;
         self
     }
 }

@@ -1,10 +1,7 @@
 //! Completes the requests for the function steps of a sidecar's own sagas, so that every library gets the same guarantees.
 
-use super::{
-    Push,
-    versions::{Verdict, Versions},
-};
-use crate::{Outbox, Service};
+use super::versions::{Verdict, Versions};
+use crate::{context::ServiceContext, handler::application::Push, outbox::Outbox};
 use malote_core::{
     Envelope, Message, StoreError,
     inspect::Inspect,
@@ -49,7 +46,7 @@ impl FunctionCall {
 }
 
 impl Functions {
-    pub(super) fn new(service: &Service<Postgres>, deployed: Deployed) -> Self {
+    pub(super) fn new(service: &ServiceContext<Postgres>, deployed: Deployed) -> Self {
         Self { service: service.name.clone(), outbox: service.outbox(), versions: Versions::new(service, deployed) }
     }
 

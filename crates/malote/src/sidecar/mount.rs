@@ -1,7 +1,7 @@
 //! Turns a service into a sidecar, as its settings say.
 
-use super::{Endpoint, postgres::PostgresApplication};
-use crate::{HandlerLimits, Service};
+use super::postgres::PostgresApplication;
+use crate::{context::limits::HandlerLimits, handler::endpoint::Endpoint, service::Service};
 use malote_core::{
     EventType,
     internal::{document::Deployed, routing::saga_mark},
@@ -62,21 +62,22 @@ pub fn mount(
     endpoint: Arc<dyn Endpoint>,
     subscriptions: Subscriptions,
 ) -> Service<Postgres> {
-    let application = PostgresApplication::new(&service, endpoint, &subscriptions);
+    let application = PostgresApplication::new(&service.context, endpoint, &subscriptions);
     let Subscriptions { events, commands, by_type, deployed, .. } = subscriptions;
     let mut service = mount_publisher(service).push_to(Arc::new(application), events, commands);
-    service.saga_marks = deployed.versions().into_iter().map(|(saga, version)| saga_mark(saga, version)).collect();
+    service.context.saga_marks =
+        deployed.versions().into_iter().map(|(saga, version)| saga_mark(saga, version)).collect();
     for (kind, TypeSettings { policy, limits, .. }) in by_type {
-        service.routes.get_mut(&kind).into_iter().for_each(|registration| registration.policy = Some(policy));
-        service.limits.insert(kind, limits);
+        service.context.routes.get_mut(&kind).into_iter().for_each(|registration| registration.policy = Some(policy));
+        service.context.limits.insert(kind, limits);
     }
     service
 }
 
 /// Makes `service` the sidecar of an application that consumes nothing.
 pub fn mount_publisher(mut service: Service<Postgres>) -> Service<Postgres> {
-    service.settings.declares_topics = false;
-    service.load_documents = Some(|store, name| Box::pin(store.saga_documents(name)));
+    service.context.settings.declares_topics = false;
+    service.context.load_documents = Some(|store, name| Box::pin(store.saga_documents(name)));
     service
 }
 
@@ -102,20 +103,20 @@ pub struct Declaration {
 pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Service<Postgres> {
     let Declaration { topology: declared, undelivered, warnings, sagas, has_saga_files, foreign_commands, keys } =
         declaration;
-    service.is_declared = declared != ServiceTopology::default();
-    let topology = &mut service.topology;
+    service.context.is_declared = declared != ServiceTopology::default();
+    let topology = &mut service.context.topology;
     (topology.emits, topology.terminal) = (declared.emits, declared.terminal);
     for route in declared.routes {
         let own = topology.routes.iter_mut().find(|own| own.consumes == route.consumes);
         own.map_or(&mut topology.emits, |own| &mut own.emits).extend(route.emits);
     }
-    (service.undelivered, service.warnings) = (undelivered, warnings);
-    (service.declared_sagas, service.foreign_commands) = (sagas, foreign_commands);
-    service.has_saga_files = has_saga_files;
+    (service.context.undelivered, service.context.warnings) = (undelivered, warnings);
+    (service.context.declared_sagas, service.context.foreign_commands) = (sagas, foreign_commands);
+    service.context.has_saga_files = has_saga_files;
     for (kind, key) in keys {
         let mut contract = Contract::default();
         contract.key = Some(key);
-        service.contracts.declare(&kind, contract);
+        service.context.contracts.declare(&kind, contract);
     }
     service
 }
@@ -124,19 +125,19 @@ pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Serv
 pub fn set_position(
     service: &mut Service<Postgres>,
     key: &str,
-    start: Option<crate::StartPosition>,
+    start: Option<malote_core::internal::positions::StartPosition>,
     projection: Option<String>,
 ) {
-    service.positions.starts.extend(start.map(|start| (key.to_owned(), start)));
-    service.positions.projections.extend(projection.map(|name| (key.to_owned(), name)));
+    service.context.positions.starts.extend(start.map(|start| (key.to_owned(), start)));
+    service.context.positions.projections.extend(projection.map(|name| (key.to_owned(), name)));
 }
 
 /// Sends up to `max` events of the subscription with this key in one request.
 pub fn set_batch(service: &mut Service<Postgres>, key: &str, max: usize) {
-    service.batch_sizes.insert(key.to_owned(), max.min(MAX_BATCH));
+    service.context.batch_sizes.insert(key.to_owned(), max.min(MAX_BATCH));
 }
 
 /// Names the commands whose handlers have no effect outside their transaction, so that a compensation need not wait for their success.
 pub fn set_transactional(service: &mut Service<Postgres>, commands: Vec<String>) {
-    service.transactional = commands;
+    service.context.transactional = commands;
 }

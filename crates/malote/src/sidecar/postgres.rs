@@ -1,14 +1,19 @@
 //! Pushes events to an application that shares the service's PostgreSQL database.
 
 use super::{
-    Application, Availability, Endpoint, Exchange, Follower, MayFollow, Plan, Push, PushKind, PushReport, Request,
-    Response, Subscriptions, TIMEOUT_ADVICE,
+    Subscriptions,
     functions::{FunctionCall, Functions},
     runs::Runs,
 };
 use crate::{
-    Outbox, Service,
-    handler::erased::{CallResult, cause_of, rejected},
+    context::ServiceContext,
+    handler::{
+        application::{Application, Follower, MayFollow, Plan, Push, PushKind, PushReport},
+        availability::Availability,
+        endpoint::{Endpoint, Exchange, Request, Response, TIMEOUT_ADVICE},
+        erased::{CallResult, cause_of, rejected},
+    },
+    outbox::Outbox,
     saga::{answer_external, begin_external, not_called},
 };
 use malote_core::{
@@ -57,7 +62,11 @@ pub(super) struct PostgresApplication {
 }
 
 impl PostgresApplication {
-    pub(super) fn new(service: &Service<Postgres>, endpoint: Arc<dyn Endpoint>, subscriptions: &Subscriptions) -> Self {
+    pub(super) fn new(
+        service: &ServiceContext<Postgres>,
+        endpoint: Arc<dyn Endpoint>,
+        subscriptions: &Subscriptions,
+    ) -> Self {
         let Subscriptions { at_least_once, timeout, ref by_type, .. } = *subscriptions;
         Self {
             service: service.name.clone(),

@@ -3,8 +3,13 @@
 //! That command's first attempt then ends with it, and sends no request. So attempts, delays and rejections count as for a
 //! single step. If the failure is not here, as in another process, the function is called once more.
 
-use super::{EarlyEnd, Exchange, Plan, Response};
-use crate::consumer::lock;
+use crate::{
+    handler::{
+        application::{EarlyEnd, Plan},
+        endpoint::{Exchange, Response},
+    },
+    lock::lock,
+};
 use malote_core::saga::OperationId;
 use std::{collections::VecDeque, sync::Mutex, time::Duration};
 use tokio::time::Instant;

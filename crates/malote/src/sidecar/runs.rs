@@ -7,8 +7,17 @@
 //!
 //! Either reply makes the coordinator take the steps that have committed. `sql/current/store/internal/runs.sql` admits them.
 
-use super::{Follower, MayFollow, Plan, RunSettings, functions::mark_validated, run_failures::RunFailures};
-use crate::{Outbox, Service, consumer::lock, handler::erased::set_cause, saga::seal};
+use super::{RunSettings, functions::mark_validated, run_failures::RunFailures};
+use crate::{
+    context::ServiceContext,
+    handler::{
+        application::{Follower, MayFollow, Plan},
+        erased::set_cause,
+    },
+    lock::lock,
+    outbox::Outbox,
+    saga::seal,
+};
 use malote_core::{
     Envelope, Outcome, StoreError, Transaction, chain,
     internal::{
@@ -62,7 +71,7 @@ struct Step<'r> {
 }
 
 impl Runs {
-    pub(super) fn new(service: &Service<Postgres>, deployed: &Deployed, settings: Option<RunSettings>) -> Self {
+    pub(super) fn new(service: &ServiceContext<Postgres>, deployed: &Deployed, settings: Option<RunSettings>) -> Self {
         let sagas = deployed.highest_versions().map(|it| (it.name().to_owned(), (it.clone(), it.saga()))).collect();
         let (permitted, requests, failures) = Default::default();
         Self { service: service.name.clone(), outbox: service.outbox(), settings, sagas, permitted, requests, failures }
@@ -85,7 +94,7 @@ impl Runs {
         Address::of(command).ok()?.filter(|_| is_first)
     }
 
-    /// See [`Application::plan`](super::Application::plan). Without `may_follow`, the plans have no followers.
+    /// See [`Application::plan`](crate::handler::application::Application::plan). Without `may_follow`, the plans have no followers.
     pub(super) async fn plan(
         &self,
         commands: &[&Envelope],
@@ -222,7 +231,7 @@ impl Runs {
         Ok(tx.commit().await.map(|()| true)?)
     }
 
-    /// See [`Application::unsent_replies`](super::Application::unsent_replies). Another release may have sent the runs.
+    /// See [`Application::unsent_replies`](crate::handler::application::Application::unsent_replies). Another release may have sent the runs.
     pub(super) async fn unsent_replies(&self, tx: &mut Tx, commands: &[&Envelope]) -> Outcome<Vec<Envelope>> {
         let steps = Vec::from_iter(commands.iter().filter_map(|it| Some((*it, self.first_sending(it)?))));
         if steps.is_empty() {

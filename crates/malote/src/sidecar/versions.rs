@@ -1,6 +1,6 @@
 //! Keeps a sidecar from calling a function on a state that the steps of its version could not have produced.
 
-use crate::{Outbox, Service};
+use crate::{context::ServiceContext, outbox::Outbox};
 use malote_core::{
     Envelope, StoreError,
     inspect::Inspect,
@@ -44,7 +44,7 @@ pub(super) enum Verdict {
 }
 
 impl Versions {
-    pub(super) fn new(service: &Service<Postgres>, deployed: Deployed) -> Self {
+    pub(super) fn new(service: &ServiceContext<Postgres>, deployed: Deployed) -> Self {
         let (documents, fits, releases) = Default::default();
         Self { service: service.name.clone(), outbox: service.outbox(), deployed, documents, fits, releases }
     }

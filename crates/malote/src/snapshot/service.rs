@@ -5,9 +5,9 @@ use super::{
     processes::{processes, silent_consumers},
     read_processes,
 };
-use crate::{Clock as _, SystemClock};
+use crate::time::clock::SystemClock;
 use malote_core::{
-    StoreError, chain,
+    Clock as _, StoreError, chain,
     inspect::{ConsumerProcess, Inspect, Status},
     internal::{
         Overview, ParkedWait,

@@ -4,11 +4,7 @@
 //! the oldest unacknowledged record of a partition stays the same, no process of the service is ready. The exception is a
 //! record behind a producer's open transaction: no restart would help, so that is a finding instead.
 
-use crate::{
-    consumer::{self, lock},
-    health::supervise::sleep_in_steps,
-    service::Service,
-};
+use crate::{consumer, context::ServiceContext, health::supervise::sleep_in_steps, lock::lock};
 use malote_core::{BoxFuture, PartitionBacklog, PartitionLag, ServiceStore, TransportError, internal::OpenTransaction};
 use std::{
     collections::HashMap,
@@ -24,7 +20,7 @@ const TICK: Duration = Duration::from_secs(1);
 
 /// Monitors the backlog of one service.
 pub(crate) struct BacklogMonitor<S: ServiceStore> {
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     stop: CancellationToken,
 }
 
@@ -128,14 +124,14 @@ impl CheckIntervals {
 }
 
 impl<S: ServiceStore> BacklogMonitor<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, stop: CancellationToken) -> Self {
+    pub(crate) fn new(service: Arc<ServiceContext<S>>, stop: CancellationToken) -> Self {
         Self { service, stop }
     }
 
     /// Runs until stopped. Calls `heartbeat` regularly, and `report` after each check: with the reason, if a partition
     /// is stalled.
     pub(crate) async fn run(&self, heartbeat: impl Fn(), report: impl Fn(Option<&str>)) {
-        let Service { name, settings, .. } = &*self.service;
+        let ServiceContext { name, settings, .. } = &*self.service;
         // a handler may use its whole deadline, and so may the commit after it
         let limit = settings.retention.lag.saturating_add(self.service.longest() * 2);
         let limit = |unread: &[PartitionLag]| limit.saturating_add(self.effect_queue_time(unread));
@@ -179,7 +175,7 @@ impl<S: ServiceStore> BacklogMonitor<S> {
 
     /// `None` if the transport cannot tell.
     async fn measure(&self, topics: &[String], heads: &PartitionHeads) -> Result<Option<Measurement>, TransportError> {
-        let Service { name, transport, .. } = &*self.service;
+        let ServiceContext { name, transport, .. } = &*self.service;
         let Some(waiting) = transport.waiting(name, topics).await? else { return Ok(None) };
         let unread = PartitionBacklog::unread(waiting.clone());
         let has_not_advanced = with_heads(&unread, heads).any(|(lag, head)| lag.offset == head.offset);

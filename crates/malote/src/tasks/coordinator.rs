@@ -4,30 +4,23 @@
 
 use super::{TaskContext, process_findings, routing::RoutingWriter};
 use crate::{
-    Service,
+    context::{LoadDocuments, ServiceContext, settings::Settings},
     health::supervise::{Ended, Heartbeat, Part, Supervisor},
     identity::{IdentityGate, Subject},
     saga::{Sagas, timer_type},
-    service::Settings,
     tasks,
 };
 use malote_core::{
-    BoxFuture, ServiceStore, Store, StoreError, chain,
+    ServiceStore, chain,
     internal::{document::Document, routing::coordinator_name},
     retry::Policy,
 };
 use std::sync::Arc;
 use tokio::{sync::watch, time::sleep};
 
-/// The parts of a sidecar that fail or rest while its application is down.
-const DELIVERY_PARTS: [&str; 5] = ["application", "endpoint", "consumer", "retries", "backlog"];
-
-/// Reads all stored versions of a sidecar's sagas.
-pub(crate) type LoadDocuments<S> = for<'a> fn(&'a S, &'a str) -> BoxFuture<'a, Result<Vec<Document>, StoreError>>;
-
 /// Runs the coordinator of the stored documents, if there are any, until the shutdown.
 pub(crate) async fn run<S: ServiceStore>(
-    sidecar: Arc<Service<S>>,
+    sidecar: Arc<ServiceContext<S>>,
     load: LoadDocuments<S>,
     identity: IdentityGate,
     context: TaskContext,
@@ -53,7 +46,7 @@ pub(crate) async fn run<S: ServiceStore>(
 
 /// Waits until the documents differ from those with the hash `known`. After an error, the running ones continue.
 async fn next_documents<S: ServiceStore>(
-    sidecar: &Service<S>,
+    sidecar: &ServiceContext<S>,
     load: LoadDocuments<S>,
     known: &mut Option<i64>,
     heartbeat: &Heartbeat,
@@ -87,7 +80,7 @@ async fn next_documents<S: ServiceStore>(
 }
 
 fn check_identity<S: ServiceStore>(
-    sidecar: &Service<S>,
+    sidecar: &ServiceContext<S>,
     checks: &mut Supervisor,
     context: TaskContext,
 ) -> IdentityGate {
@@ -104,20 +97,21 @@ fn check_identity<S: ServiceStore>(
 }
 
 /// Its faults are not read: each document was checked before it was stored, and versions may have one reply on two topics.
-fn build<S: ServiceStore>(sidecar: &Arc<Service<S>>, documents: &[Document]) -> Service<S> {
+fn build<S: ServiceStore>(sidecar: &Arc<ServiceContext<S>>, documents: &[Document]) -> ServiceContext<S> {
     let name = coordinator_name(&sidecar.name);
     let versions = Vec::from_iter(documents.iter().map(|of| format!("{} version {}", of.name(), of.version())));
     tracing::info!(service = %name, "coordinates {}", versions.join(", "));
     let sagas = Sagas::new(&sidecar.name, sidecar.store.clone()).consumed_as(&name);
-    let mut service = Service::new(&name, sidecar.store.clone(), sidecar.transport.clone());
+    let mut service = ServiceContext::new(&name, sidecar.store.clone(), sidecar.transport.clone());
     // the sidecar's retry settings are meant for requests
     service.settings = Settings { retry: Policy::default(), ..sidecar.settings };
     service.parent = Some(sidecar.clone());
-    service.sagas(documents.iter().fold(sagas, Sagas::define_document))
+    service.add_sagas(documents.iter().fold(sagas, Sagas::define_document));
+    service
 }
 
 /// Stores a coordinator's declaration, traffic and findings, from the polls of its sidecar's observer.
-pub(crate) async fn observe<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
+pub(crate) async fn observe<S: ServiceStore>(service: Arc<ServiceContext<S>>, heartbeat: Heartbeat) -> Ended {
     let (Some(sidecar), Some(writer)) = (&service.parent, RoutingWriter::start(&service).await) else { return Ok(()) };
     heartbeat.working();
     let mut shared = sidecar.routing.subscribe();
@@ -131,17 +125,5 @@ pub(crate) async fn observe<S: ServiceStore>(service: Arc<Service<S>>, heartbeat
     tokio::select! {
         _ = heartbeat.idle(Box::pin(futures::future::join(forward, writer.run(polls)))) => Ok(()),
         never = Box::pin(process_findings::run(&service, heartbeat.health())) => match never {},
-    }
-}
-
-impl<S: Store> Service<S> {
-    /// The parts of the process whose failure is no outage of this service.
-    pub(crate) fn unrelated_parts(&self) -> Vec<String> {
-        self.parent.iter().flat_map(|sidecar| DELIVERY_PARTS.map(|part| format!("{} {part}", sidecar.name))).collect()
-    }
-
-    /// The `source` of its events.
-    pub(crate) fn source(&self) -> &str {
-        self.parent.as_ref().map_or(&self.name, |sidecar| &sidecar.name)
     }
 }

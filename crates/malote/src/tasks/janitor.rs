@@ -7,7 +7,7 @@
 //! The janitor has its own schedule and budget. One process at a time runs it, fenced by a lease that is renewed
 //! between steps. The relay deletes published outbox rows.
 
-use crate::{health::supervise::sleep_in_steps, service::Service};
+use crate::{context::ServiceContext, health::supervise::sleep_in_steps};
 use malote_core::{
     Lease, LeaseOutcome, ProcessId, Prune, Pruned, ServiceStore, StoreError, chain,
     internal::{PendingReplies, diagnosis::Kind, text},
@@ -28,7 +28,7 @@ const OVERDUE: Duration = Duration::from_secs(7 * 86_400);
 
 /// Cleans up for one service in one process.
 pub(crate) struct Janitor<S: ServiceStore> {
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     process_id: ProcessId,
     stop: CancellationToken,
 }
@@ -44,7 +44,7 @@ struct Round {
 }
 
 impl<S: ServiceStore> Janitor<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, process_id: ProcessId, stop: CancellationToken) -> Self {
+    pub(crate) fn new(service: Arc<ServiceContext<S>>, process_id: ProcessId, stop: CancellationToken) -> Self {
         Self { service, process_id, stop }
     }
 
@@ -195,12 +195,13 @@ mod tests {
                    INSERT INTO malote_audit (at, actor, act, target, reason, outcome) VALUES (0, '', '', '', '', ''); \
                    CREATE TRIGGER another AFTER DELETE ON malote_idempotency BEGIN \
                    UPDATE malote_relay SET incarnation = 'another', epoch = epoch + 1, expires_at = expires_at * 2; END";
-        let mut tx = store.begin(crate::Outbox::new("asker", store.clone()).sealer(Default::default())).await.unwrap();
+        let mut tx =
+            store.begin(crate::outbox::Outbox::new("asker", store.clone()).sealer(Default::default())).await.unwrap();
         sqlx::Executor::execute(&mut *tx, old).await.expect("old rows");
         tx.commit().await.expect("committed");
 
         let log = Embedded::open(&path("log.db")).await.expect("opened");
-        let service = Service::new("asker", store.clone(), Arc::new(log));
+        let service = ServiceContext::new("asker", store.clone(), Arc::new(log));
         let janitor = Janitor::new(Arc::new(service), ProcessId(Uuid::now_v7()), CancellationToken::new());
         let taken = store.take_lease("janitor asker", janitor.process_id, LEASE).await.expect("asked");
         let LeaseOutcome::Mine { lease, .. } = taken else { panic!("{taken:?}") };

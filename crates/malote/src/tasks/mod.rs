@@ -11,23 +11,18 @@ pub(crate) mod routing;
 pub(crate) mod timer;
 
 use crate::{
-    AdoptedRelay, Timing,
     consumer::{Consumer, Engine},
-    health::supervise::{Ended, Heartbeat, Part, Supervisor},
+    context::ServiceContext,
+    handler::availability::Availability,
+    health::supervise::{Ended, Heartbeat, Part, StartTask, Supervisor, attempt_limit},
     identity::{IdentityCheck, IdentityGate, Role, Subject},
-    relay::{Position, Relay},
+    relay::{AdoptedRelay, Position, Relay},
     saga::ActionWorker,
-    service::Service,
-    sidecar::Availability,
-    tasks::{
-        backlog::BacklogMonitor,
-        janitor::Janitor,
-        observer::Observer,
-        pause::{PauseGate, StartTask},
-        timer::TimerTask,
-    },
+    tasks::{backlog::BacklogMonitor, janitor::Janitor, observer::Observer, pause::PauseGate, timer::TimerTask},
+    time::timing::Timing,
 };
 use malote_core::{BoxFuture, ClaimSource, ProcessId, ServiceStore, Store, internal::delivery::Origin, retry::Backoff};
+use std::convert::Infallible;
 use std::{
     sync::{
         Arc,
@@ -47,13 +42,13 @@ pub(crate) struct TaskContext {
 
 // These compile all tasks for each store in this crate, or every program would at each of its builds (docs/design/code.md).
 #[cfg(feature = "sqlite")]
-static _SQLITE: fn(&Arc<Service<crate::sqlite::Sqlite>>, &mut Supervisor, TaskContext) = start;
+static _SQLITE: fn(&Arc<ServiceContext<malote_sqlite::Sqlite>>, &mut Supervisor, TaskContext) = start;
 #[cfg(feature = "postgres")]
-static _POSTGRES: fn(&Arc<Service<crate::postgres::Postgres>>, &mut Supervisor, TaskContext) = start;
+static _POSTGRES: fn(&Arc<ServiceContext<malote_postgres::Postgres>>, &mut Supervisor, TaskContext) = start;
 
 /// Starts the tasks of a service. Never inlined, so that other crates can link to the precompiled copies.
 #[inline(never)]
-pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supervisor, context: TaskContext) {
+pub(crate) fn start<S: ServiceStore>(service: &Arc<ServiceContext<S>>, tasks: &mut Supervisor, context: TaskContext) {
     let TaskContext { process_id, stall, timing } = context;
     let attempt = attempt_limit(service.longest(), stall);
     // a step of the janitor works through many rows
@@ -103,7 +98,7 @@ pub(crate) fn start<S: ServiceStore>(service: &Arc<Service<S>>, tasks: &mut Supe
 
 /// Starts the tasks that a sidecar's coordinator does not share with it.
 pub(crate) fn start_coordinator<S: ServiceStore>(
-    service: &Arc<Service<S>>,
+    service: &Arc<ServiceContext<S>>,
     tasks: &mut Supervisor,
     identity: IdentityGate,
     context: TaskContext,
@@ -123,7 +118,7 @@ pub(crate) fn start_coordinator<S: ServiceStore>(
 
 /// Starts the tasks that handle messages, saga actions and timers.
 fn start_consumer<S: ServiceStore>(
-    service: &Arc<Service<S>>,
+    service: &Arc<ServiceContext<S>>,
     tasks: &mut StoreTasks<'_, S>,
     engine: Option<Arc<Engine<S>>>,
     TaskContext { stall, timing, .. }: TaskContext,
@@ -165,7 +160,7 @@ fn start_consumer<S: ServiceStore>(
             async move {
                 tokio::select! {
                     ended = Box::pin(worker.run()) => Ok(ended?),
-                    never = Box::pin(service.serve_cancellation_scans()) => match never {},
+                    never = Box::pin(serve_cancellation_scans(&service)) => match never {},
                 }
             }
         });
@@ -259,12 +254,6 @@ async fn until_failover<S: ServiceStore>(store: S, task: BoxFuture<'static, Ende
     }
 }
 
-/// How long a task that runs handlers may go without a heartbeat. An attempt may use its whole deadline, and then wait as
-/// long again to finish.
-pub(crate) fn attempt_limit(deadline: Duration, stall: Duration) -> Duration {
-    deadline.saturating_mul(2).saturating_add(stall)
-}
-
 pub(crate) fn start_claims<C: ClaimSource>(
     name: &Arc<str>,
     relay: &Arc<AdoptedRelay<C>>,
@@ -293,7 +282,7 @@ pub(crate) fn start_claims<C: ClaimSource>(
 }
 
 async fn relay<S: Store>(
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     position: Position<S>,
     process_id: ProcessId,
     heartbeat: Heartbeat,
@@ -306,7 +295,7 @@ async fn relay<S: Store>(
     Ok(Relay::new(service, position, process_id, heartbeat).run().await?)
 }
 
-async fn store_formats<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
+async fn store_formats<S: ServiceStore>(service: Arc<ServiceContext<S>>, heartbeat: Heartbeat) -> Ended {
     service.store_relay_formats().await?;
     heartbeat.working();
     heartbeat.idle(heartbeat.stop().cancelled()).await;
@@ -322,12 +311,16 @@ async fn retry<S: ServiceStore>(engine: Arc<Engine<S>>, heartbeat: Heartbeat) ->
     Ok(())
 }
 
-async fn fire_timers<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
+async fn fire_timers<S: ServiceStore>(service: Arc<ServiceContext<S>>, heartbeat: Heartbeat) -> Ended {
     TimerTask::new(service, heartbeat).run().await;
     Ok(())
 }
 
-async fn run_janitor<S: ServiceStore>(service: Arc<Service<S>>, process_id: ProcessId, heartbeat: Heartbeat) -> Ended {
+async fn run_janitor<S: ServiceStore>(
+    service: Arc<ServiceContext<S>>,
+    process_id: ProcessId,
+    heartbeat: Heartbeat,
+) -> Ended {
     let report = |why: Option<&str>| match why {
         None => heartbeat.working(),
         Some(why) => heartbeat.failing(why),
@@ -335,7 +328,7 @@ async fn run_janitor<S: ServiceStore>(service: Arc<Service<S>>, process_id: Proc
     Ok(Janitor::new(service, process_id, heartbeat.stop().clone()).run(|| heartbeat.advanced(), report).await?)
 }
 
-async fn monitor_backlog<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
+async fn monitor_backlog<S: ServiceStore>(service: Arc<ServiceContext<S>>, heartbeat: Heartbeat) -> Ended {
     let report_stall = |why: Option<&str>| match why {
         None => heartbeat.working(),
         Some(why) => heartbeat.failing(why),
@@ -346,11 +339,18 @@ async fn monitor_backlog<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: H
     Ok(())
 }
 
-async fn observe<S: ServiceStore>(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Ended {
+async fn observe<S: ServiceStore>(service: Arc<ServiceContext<S>>, heartbeat: Heartbeat) -> Ended {
     Ok(Observer::new(service, heartbeat.stop().clone()).run(heartbeat.health(), || heartbeat.working()).await?)
 }
 
-async fn ensure<S: Store>(service: &Service<S>, topics: Vec<String>, heartbeat: &Heartbeat) -> Ended {
+async fn ensure<S: Store>(service: &ServiceContext<S>, topics: Vec<String>, heartbeat: &Heartbeat) -> Ended {
     let there = heartbeat.stop().run_until_cancelled(service.transport.ensure(&topics)).await;
     Ok(there.unwrap_or(Ok(()))?)
+}
+
+async fn serve_cancellation_scans<S: ServiceStore>(service: &ServiceContext<S>) -> Infallible {
+    match service.scanner() {
+        Some(scanner) => scanner.serve_cancellation_scans(service.settings.backoff).await,
+        None => std::future::pending().await,
+    }
 }

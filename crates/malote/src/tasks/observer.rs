@@ -3,7 +3,12 @@
 //! Readiness means progress, measured by the age of the oldest unpublished row, whichever process runs the relay.
 
 use super::routing::RoutingWriter;
-use crate::{Health, State, health::supervise::sleep_in_steps, service::Service, snapshot, telemetry};
+use crate::{
+    context::ServiceContext,
+    health::{Health, State, supervise::sleep_in_steps},
+    snapshot,
+    telemetry::{self, findings::record_finding},
+};
 use malote_core::{
     ServiceStore, Store, StoreError,
     inspect::{FlowStatus, Status, UnhandledType},
@@ -36,12 +41,12 @@ type BrokerState = (Broker, Option<snapshot::Group>, Option<Result<LogState, Str
 
 /// Watches one service's store in one process.
 pub(crate) struct Observer<S: Store> {
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     stop: CancellationToken,
 }
 
 impl<S: ServiceStore> Observer<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, stop: CancellationToken) -> Self {
+    pub(crate) fn new(service: Arc<ServiceContext<S>>, stop: CancellationToken) -> Self {
         Self { service, stop }
     }
 
@@ -60,7 +65,7 @@ impl<S: ServiceStore> Observer<S> {
     }
 
     async fn poll_broker(&self, state: &watch::Sender<BrokerState>) -> Infallible {
-        let Service { name, transport, settings, .. } = &*self.service;
+        let ServiceContext { name, transport, settings, .. } = &*self.service;
         let topics = if settings.only_relay { Vec::new() } else { self.service.topology().topics() };
         let (mut log, mut polls) = (None, 0);
         loop {
@@ -244,11 +249,6 @@ fn record_findings(mut service: ServiceSnapshot, (broker, group, log): BrokerSta
     for kind in Kind::ALL {
         record_finding(&name, *kind, findings.iter().filter(|finding| finding.kind == *kind).count());
     }
-}
-
-pub(crate) fn record_finding(service: &str, kind: Kind, count: usize) {
-    let (service, kind, severity) = (service.to_owned(), kind.as_str(), kind.entry().severity.as_str());
-    metrics::gauge!("malote_findings", "service" => service, "kind" => kind, "severity" => severity).set(count as f64);
 }
 
 /// Records every type that was ever unhandled, with zero once it no longer is.

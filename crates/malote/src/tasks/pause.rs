@@ -5,11 +5,11 @@
 
 use crate::{
     consumer::{ANNOUNCE_INTERVAL, Engine},
-    health::supervise::{Ended, Heartbeat},
-    service::Service,
+    context::ServiceContext,
+    health::supervise::{Ended, Heartbeat, StartTask},
 };
 use malote_core::{
-    BoxFuture, ServiceStore, StoreError, chain,
+    ServiceStore, StoreError, chain,
     internal::{Restrictions, operator::Operator},
 };
 use std::{sync::Arc, time::Duration};
@@ -18,12 +18,9 @@ use tokio::{
     time::{Instant, sleep},
 };
 
-/// Creates a task.
-pub(crate) type StartTask = Arc<dyn Fn(Heartbeat) -> BoxFuture<'static, Ended> + Send + Sync>;
-
 /// Whether a service's consumer is paused. Its tasks share the polls.
 pub(crate) struct PauseGate<S: ServiceStore> {
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     engine: Option<Arc<Engine<S>>>,
     interval: Duration,
     last_poll: Mutex<Option<(Instant, Restrictions)>>,
@@ -31,7 +28,7 @@ pub(crate) struct PauseGate<S: ServiceStore> {
 }
 
 impl<S: ServiceStore> PauseGate<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, engine: Option<Arc<Engine<S>>>) -> Arc<Self> {
+    pub(crate) fn new(service: Arc<ServiceContext<S>>, engine: Option<Arc<Engine<S>>>) -> Arc<Self> {
         let (last_poll, last_announcement) = (Mutex::new(None), Mutex::new(None));
         Arc::new(Self { interval: service.settings.timing.pause_poll, service, engine, last_poll, last_announcement })
     }

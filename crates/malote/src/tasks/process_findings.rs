@@ -2,7 +2,12 @@
 //!
 //! A healthy process runs no statement here. The findings of one that has ended expire.
 
-use crate::{Health, Service, State, consumer::lock, relay::this_process};
+use crate::{
+    context::ServiceContext,
+    health::{Health, State},
+    identity::this_process,
+    lock::lock,
+};
 use malote_core::{
     PartitionLag, ServiceStore, StoreError, chain,
     internal::{InternalStore, StoredFinding, diagnosis::Kind},
@@ -28,7 +33,7 @@ struct Problem {
     saved_at: Option<Instant>,
 }
 
-pub(crate) async fn run<S: ServiceStore>(service: &Service<S>, health: &Health) -> Infallible {
+pub(crate) async fn run<S: ServiceStore>(service: &ServiceContext<S>, health: &Health) -> Infallible {
     let Some(store) = service.store.internal() else { return std::future::pending().await };
     let mut known = BTreeMap::new();
     loop {
@@ -40,7 +45,7 @@ pub(crate) async fn run<S: ServiceStore>(service: &Service<S>, health: &Health) 
     }
 }
 
-fn current<S: ServiceStore>(service: &Service<S>, health: &Health) -> BTreeMap<Key, String> {
+fn current<S: ServiceStore>(service: &ServiceContext<S>, health: &Health) -> BTreeMap<Key, String> {
     let (name, parts, mut found) = (&service.name, health.parts(), BTreeMap::new());
     let (host, mut reasons) = (this_process().host, BTreeSet::new());
     let unreadable = service.unreadable_topics.failure();

@@ -1,90 +1,21 @@
-//! Stores the declaration of a process, and counts the types that it publishes, receives and skips.
+//! Stores the declaration of a process, and the counts of the types that it publishes, receives and skips.
 //!
 //! The observer's poll reads both tables, so a process writes only when something has changed.
 
-use crate::Service;
+use crate::context::{ServiceContext, traffic::TrafficMeter};
 use malote_core::{
-    Envelope, Release, ServiceStore, StoreError, chain,
-    inspect::ONLY_FOR,
+    Release, ServiceStore, StoreError, chain,
     internal::{
         InternalStore,
-        routing::{Activity, Declaration, Drift, Novelty, Routing, TrafficCounter},
+        routing::{Declaration, Drift, Routing},
     },
     topology::ServiceTopology,
 };
-use std::{
-    collections::BTreeSet,
-    sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
-        atomic::{AtomicI64, Ordering::Relaxed},
-    },
-    time::Instant,
-};
+use std::time::Instant;
 use tokio::sync::watch;
 
-/// The counts of one service in this process.
-pub(crate) struct TrafficMeter {
-    service: Arc<str>,
-    counter: Mutex<TrafficCounter>,
-    resent_until: AtomicI64,
-}
-
-impl TrafficMeter {
-    pub(crate) fn new(service: &str) -> Arc<Self> {
-        Arc::new(Self { service: service.into(), counter: Mutex::default(), resent_until: AtomicI64::new(0) })
-    }
-
-    fn counter(&self) -> MutexGuard<'_, TrafficCounter> {
-        self.counter.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Counts events, each given by its topic and type. Logs the first skipped event of each.
-    pub(crate) fn count<'e>(&self, events: impl Iterator<Item = (Activity, &'e str, &'e str)>) {
-        let (service, now, mut counter) = (&*self.service, Instant::now(), self.counter());
-        for (activity, topic, kind) in events {
-            match counter.add(activity, topic, kind, now) {
-                Some(Novelty::NewType) if activity == Activity::Skipped => {
-                    tracing::info!(service, topic, r#type = kind, "skipping a type that no subscription matches");
-                }
-                Some(Novelty::NewType) if activity == Activity::Excluded => {
-                    tracing::info!(
-                        service,
-                        topic,
-                        r#type = kind,
-                        "skipping events because of a start position or a seek"
-                    );
-                }
-                Some(Novelty::Overflow) => {
-                    let activity = activity.as_str();
-                    tracing::warn!(service, topic, "some {activity} types are not tracked: too many, or too long");
-                }
-                _ => {}
-            }
-        }
-    }
-
-    /// The topics on which this process has counted such an event.
-    pub(crate) fn topics(&self, activity: Activity) -> BTreeSet<String> {
-        self.counter().topics(activity).cloned().collect()
-    }
-
-    /// The rows up to this position were counted before. Counting them again would revive a repaired routing mistake.
-    pub(crate) fn set_resent_until(&self, position: i64) {
-        self.resent_until.store(position, Relaxed);
-    }
-
-    /// Counts rows of the outbox, each with its position.
-    pub(crate) fn count_published<'e>(&self, rows: impl Iterator<Item = (i64, &'e Envelope)>) {
-        let resent_until = self.resent_until.load(Relaxed);
-        self.count(rows.filter(|(position, _)| *position > resent_until).map(|(_, event)| {
-            let is_replay = event.headers.iter().any(|(name, _)| name == ONLY_FOR);
-            (if is_replay { Activity::Replayed } else { Activity::Published }, &*event.topic, &*event.kind)
-        }));
-    }
-}
-
 /// A sidecar's coordinator runs all stored versions, so only its sidecar declares some.
-fn declared_sagas<S: ServiceStore>(service: &Service<S>) -> Vec<(String, u32)> {
+fn declared_sagas<S: ServiceStore>(service: &ServiceContext<S>) -> Vec<(String, u32)> {
     let defined = service.topology().sagas.iter().filter(|_| service.parent.is_none());
     let mut sagas = Vec::from_iter(defined.map(|outline| (outline.saga.clone(), outline.version)));
     sagas.extend_from_slice(&service.declared_sagas);
@@ -104,7 +35,7 @@ pub(crate) struct RoutingWriter<'s> {
 
 impl<'s> RoutingWriter<'s> {
     /// Stores the declaration. Returns `None` for a store that malote does not ship.
-    pub(crate) async fn start<S: ServiceStore>(service: &'s Service<S>) -> Option<Self> {
+    pub(crate) async fn start<S: ServiceStore>(service: &'s ServiceContext<S>) -> Option<Self> {
         let store = service.store.internal()?;
         let declaration = (!service.settings.only_relay).then(|| Declaration {
             topology: ServiceTopology { sagas: Vec::new(), ..service.topology().clone() },

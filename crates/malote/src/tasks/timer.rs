@@ -9,7 +9,7 @@
 //! ([`malote_core::deadlines`]).
 
 use super::backlog;
-use crate::{health::supervise::Heartbeat, saga::timer_type, service::Service};
+use crate::{context::ServiceContext, health::supervise::Heartbeat, saga::timer_type};
 use chrono::{DateTime, Utc};
 use malote_core::{
     Fired, ServiceStore, Store, StoreError, chain,
@@ -25,7 +25,7 @@ const MAX_BATCH: u32 = 500;
 
 /// Fires one service's timers in one process.
 pub(crate) struct TimerTask<S: Store> {
-    service: Arc<Service<S>>,
+    service: Arc<ServiceContext<S>>,
     heartbeat: Heartbeat,
     idle_poll: Duration,
     /// The poll interval while a due envelope is held back.
@@ -33,7 +33,7 @@ pub(crate) struct TimerTask<S: Store> {
 }
 
 impl<S: ServiceStore> TimerTask<S> {
-    pub(crate) fn new(service: Arc<Service<S>>, heartbeat: Heartbeat) -> Self {
+    pub(crate) fn new(service: Arc<ServiceContext<S>>, heartbeat: Heartbeat) -> Self {
         let idle_poll = service.settings.timing.timer_poll;
         Self { service, heartbeat, idle_poll, held_poll: idle_poll / 5 }
     }
@@ -97,7 +97,7 @@ impl<S: ServiceStore> TimerTask<S> {
 
     /// A sidecar and its coordinator each wait for their own backlog, so each fires only its own messages.
     async fn fire_own(&self, until: DateTime<Utc>, most: u32) -> Result<Fired, StoreError> {
-        let Service { store, parent, load_documents, .. } = &*self.service;
+        let ServiceContext { store, parent, load_documents, .. } = &*self.service;
         let polls = store.internal().and_then(|store| store.polls());
         match polls.filter(|_| parent.is_some() || load_documents.is_some()) {
             Some(polls) => {
@@ -147,13 +147,13 @@ mod tests {
         let path = |name: &str| folder.path().join(name).to_str().expect("text").to_owned();
         let store = Sqlite::open(&path("asker.db")).await.expect("opened");
         store.migrate().await.expect("migrated");
-        let mut tx = crate::Outbox::new("asker", store.clone()).begin().await.expect("begun");
+        let mut tx = crate::outbox::Outbox::new("asker", store.clone()).begin().await.expect("begun");
         sqlx::Executor::execute(&mut *tx, OVERDUE).await.expect("written");
         tx.commit().await.expect("committed");
 
         let log = Embedded::open(&path("log.db")).await.expect("opened");
         let timer =
-            TimerTask::new(Arc::new(Service::new("asker", store.clone(), Arc::new(log))), Heartbeat::detached());
+            TimerTask::new(Arc::new(ServiceContext::new("asker", store.clone(), Arc::new(log))), Heartbeat::detached());
         for (most, left) in [(Some(3), 1197), (Some(700), 497), (None, 0)] {
             let wait = timer.fire(Firing { until: chrono::Utc::now(), most }).await.expect("fired");
             assert_eq!(store.scheduled(2000).await.expect("listed").len(), left);

@@ -15,6 +15,7 @@
 use malote_core::{Envelope, TraceContext, Tracer};
 use std::sync::Arc;
 
+pub(crate) mod findings;
 mod log;
 pub mod metrics;
 #[cfg(not(feature = "otel"))]

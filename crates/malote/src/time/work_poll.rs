@@ -3,8 +3,7 @@
 //! The timer task runs it, because it polls most often. The other tasks skip their own queries while a recent result shows no
 //! work for them. Without such a result they poll by themselves, so none depends on the timer task.
 
-use crate::service::Service;
-use malote_core::{Schedule, ServiceStore, StoreError, internal::PendingWork};
+use malote_core::{Schedule, internal::PendingWork};
 use std::time::Duration;
 use tokio::{
     sync::watch,
@@ -12,11 +11,11 @@ use tokio::{
 };
 
 #[derive(Clone, Copy)]
-struct Poll {
+pub(crate) struct Poll {
     /// When its query began.
-    asked: Instant,
-    schedule: Schedule,
-    work: PendingWork,
+    pub(crate) asked: Instant,
+    pub(crate) schedule: Schedule,
+    pub(crate) work: PendingWork,
 }
 
 /// The latest result.
@@ -24,6 +23,15 @@ struct Poll {
 pub(crate) struct WorkPoll(watch::Sender<Option<Poll>>);
 
 impl WorkPoll {
+    pub(crate) fn share(&self, poll: Poll) {
+        self.0.send_replace(Some(poll));
+    }
+
+    pub(crate) async fn next_result(&self) {
+        // `self` keeps the channel open
+        let _ = self.0.subscribe().changed().await;
+    }
+
     /// Whether a result younger than `max_age` shows no work.
     pub(crate) fn is_idle(&self, max_age: Duration, has_work: impl Fn(PendingWork) -> bool) -> bool {
         self.idle_until(max_age, has_work).is_some()
@@ -38,7 +46,7 @@ impl WorkPoll {
     }
 
     /// A sidecar's recent result, if it shows that its coordinator needs no query of its own.
-    fn for_coordinator(&self, interval: Duration) -> Option<Poll> {
+    pub(crate) fn for_coordinator(&self, interval: Duration) -> Option<Poll> {
         let (poll, max_age) = ((*self.0.borrow())?, interval.saturating_mul(2));
         let is_idle = !poll.work.coordinator && poll.schedule.next.is_none_or(|next| next > max_age);
         let work = PendingWork { retries: false, pause: false, ..poll.work };
@@ -48,42 +56,6 @@ impl WorkPoll {
     fn idle_until(&self, max_age: Duration, has_work: impl Fn(PendingWork) -> bool) -> Option<Instant> {
         let Poll { asked, work, .. } = (*self.0.borrow())?;
         asked.checked_add(max_age).filter(|expiry| !has_work(work) && Instant::now() < *expiry)
-    }
-}
-
-impl<S: ServiceStore> Service<S> {
-    /// Returns the state of the scheduled messages, and shares what else is pending.
-    pub(crate) async fn poll_work(&self) -> Result<Schedule, StoreError> {
-        if let Some(poll) =
-            self.parent.as_ref().and_then(|sidecar| sidecar.work.for_coordinator(self.settings.timing.timer_poll))
-        {
-            self.work.0.send_replace(Some(poll));
-            return Ok(poll.schedule);
-        }
-        let asked = Instant::now();
-        let (schedule, work) = self.query_work().await?;
-        if let Some(work) = work {
-            self.work.0.send_replace(Some(Poll { asked, schedule, work }));
-        }
-        Ok(schedule)
-    }
-
-    pub(crate) async fn query_work(&self) -> Result<(Schedule, Option<PendingWork>), StoreError> {
-        let Some(polls) = self.store.internal().and_then(|store| store.polls()) else {
-            return Ok((self.store.due().await?, None));
-        };
-        // the retry task relies on a result for one interval, and must then still be ahead of the retry
-        let horizon = self.settings.timing.retry_poll.saturating_mul(2);
-        let (schedule, work) = polls.pending_work(&self.name, &self.types(), horizon).await?;
-        Ok((schedule, Some(work)))
-    }
-
-    /// Waits until the next poll is due. A coordinator's follows that of its sidecar at once.
-    pub(crate) async fn until_next_poll(&self, wait: Duration) {
-        match &self.parent {
-            Some(sidecar) => _ = tokio::time::timeout(wait, sidecar.work.0.subscribe().changed()).await,
-            None => tokio::time::sleep(wait).await,
-        }
     }
 }
 

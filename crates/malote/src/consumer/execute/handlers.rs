@@ -8,7 +8,8 @@ use super::{
 };
 use crate::{
     consumer::{ANNOUNCE_INTERVAL, targets::Applied},
-    saga::{Prefetch, UnitOfWork},
+    handler::unit_of_work::{Prefetch, UnitOfWork},
+    saga::check_ends,
 };
 use malote_core::{
     LaneState, ServiceStore, Transaction,
@@ -104,7 +105,7 @@ impl<S: ServiceStore> Consumer<S> {
         };
         let ends = Vec::from_iter(members.iter().filter_map(|member| self.own_end(member.message)));
         if !route.traits.has_call && !ends.is_empty() {
-            let checked = Box::pin(self.service.check_ends(tx, &ends)).await?;
+            let checked = Box::pin(check_ends(&self.service.store, self.service.source(), tx, &ends)).await?;
             checked.map_err(|failure| HandlerError::from_failure(&self.service.store, failure))?;
         }
         let applied = route.target.apply(self, tx, &messages, unit).await;

@@ -1,13 +1,14 @@
 //! Keeps the end event of a lost saga from its own service's handlers; `saga/restore/own_ends.rs` decides.
 
 use super::{Consumer, ExecutionError, HandlerError, RoutedMessage};
+use crate::saga;
 use malote_core::{ServiceStore, Transaction, internal::restore::Origin};
 use uuid::Uuid;
 
 impl<S: ServiceStore> Consumer<S> {
     /// An operator's redrive overrules the check.
     pub(super) fn own_end(&self, message: &RoutedMessage<'_, S>) -> Option<(Uuid, Origin)> {
-        self.service.own_end(message.envelope()?).filter(|_| !message.is_redriven())
+        saga::own_end(self.service.source(), message.envelope()?).filter(|_| !message.is_redriven())
     }
 
     /// The check for calls, in a transaction of its own.
@@ -20,7 +21,7 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(None);
         }
         let mut tx = Box::pin(self.begin()).await?;
-        let checked = Box::pin(self.service.check_ends(&mut tx, &ends)).await?;
+        let checked = Box::pin(saga::check_ends(&self.service.store, self.service.source(), &mut tx, &ends)).await?;
         tx.rollback().await?;
         Ok(checked.err().map(|failure| HandlerError::from_failure(&self.service.store, failure)))
     }

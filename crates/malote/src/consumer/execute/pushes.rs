@@ -10,9 +10,12 @@
 
 use super::{Consumer, ExecutionError, RoutedMessage, report::Report, settlement::Outcome, transaction::Member};
 use crate::{
-    consumer::{lock, message::Suspicion, routes::Route, schedule::CallSlot},
-    handler::erased::CallResult,
-    sidecar::{EarlyEnd, Plan, PushReport},
+    consumer::{message::Suspicion, routes::Route, schedule::CallSlot},
+    handler::{
+        application::{EarlyEnd, Plan, PushReport},
+        erased::CallResult,
+    },
+    lock::lock,
 };
 use malote_core::{
     Envelope, LaneState, ServiceStore,

@@ -1,7 +1,7 @@
 //! What a transaction has done, and what follows from its commit.
 
 use super::{Consumer, RoutedMessage, retries::SettledClaim, settlement::Outcome, transaction::Member};
-use crate::consumer::lock;
+use crate::lock::lock;
 use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, Lane, LaneState, ServiceStore, Store, chain,
@@ -166,7 +166,7 @@ impl<S: ServiceStore> Consumer<S> {
         if std::mem::replace(&mut *is_refused, refused.is_some()) != refused.is_some() {
             let why =
                 refused.map(|gate| format!("the endpoint accepts no event, and seems misconfigured: {}", gate.cause()));
-            let state = why.map_or(crate::State::Working, crate::State::Failing);
+            let state = why.map_or(crate::health::State::Working, crate::health::State::Failing);
             self.heartbeat.health().set(&format!("{} endpoint", self.service.name), state);
         }
     }

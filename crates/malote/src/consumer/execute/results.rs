@@ -15,8 +15,8 @@
 use super::{Consumer, ExecutionError, Plan, RoutedMessage};
 use crate::{
     batching::combiner::{Combiner, GroupLimits},
-    consumer::lock,
     handler::erased::CallResult,
+    lock::lock,
 };
 use malote_core::{
     ServiceStore, Store,

@@ -3,7 +3,7 @@
 use super::{Consumer, ExecutionError, HandlerError, RoutedMessage, transaction::Member};
 use crate::{
     consumer::{message::Suspicion, routes::Route},
-    sidecar::{Follower, Plan, PushReport},
+    handler::application::{Follower, Plan, PushReport},
 };
 use malote_core::{
     Envelope, Lane, ServiceStore,

@@ -1,9 +1,6 @@
 //! The slots for the calls of a service's effects or pushes. First attempts and retries share them.
 
-use crate::{
-    consumer::{execute::ExecutionError, lock},
-    sidecar::Availability,
-};
+use crate::{consumer::execute::ExecutionError, handler::availability::Availability, lock::lock};
 use malote_core::internal::delivery::{self, Call, Demand, Load, Symptom};
 use std::{
     convert::Infallible,
@@ -162,7 +159,7 @@ impl CallSlots {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sidecar::{Endpoint, Exchange, FailedProbe, Request};
+    use crate::handler::endpoint::{Endpoint, Exchange, FailedProbe, Request};
     use futures::FutureExt;
     use malote_core::BoxFuture;
     use std::{future::pending, pin::pin, sync::Arc};

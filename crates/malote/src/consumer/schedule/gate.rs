@@ -1,10 +1,7 @@
 //! What one handler's messages must pass: its circuit breaker, and its concurrency and rate limits.
 
 use super::{calls::max_steps, limiter::Limiter};
-use crate::{
-    consumer::{lock, message::RoutedMessage},
-    service::Service,
-};
+use crate::{consumer::message::RoutedMessage, context::ServiceContext, lock::lock};
 use malote_core::{
     Store,
     internal::{
@@ -34,7 +31,7 @@ pub(in crate::consumer) struct Gate {
 }
 
 impl Gate {
-    pub fn new<S: Store>(service: &Service<S>, handler: usize, kind: &str, has_breaker: bool) -> Self {
+    pub fn new<S: Store>(service: &ServiceContext<S>, handler: usize, kind: &str, has_breaker: bool) -> Self {
         let timing = &service.settings.timing;
         let timing = BreakerTiming {
             interval: timing.probe_interval,

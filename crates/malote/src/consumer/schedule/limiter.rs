@@ -1,6 +1,6 @@
 //! The concurrency and rate limits of one handler. An operator can tighten them, or pause the handler, while steps wait.
 
-use crate::{HandlerLimits, health::supervise::Heartbeat};
+use crate::{context::limits::HandlerLimits, health::supervise::Heartbeat};
 use malote_core::internal::{Limits, RateLimit, delivery::Rate};
 use std::time::{Duration, Instant};
 use tokio::sync::{Mutex, MutexGuard, watch};

@@ -30,10 +30,10 @@ pub(super) use permits::TaskPermits;
 use super::{
     Consumer,
     execute::CallResults,
-    lock,
     message::{RoutedMessage, Suspicion},
     source::Progress,
 };
+use crate::lock::lock;
 use futures::{FutureExt, StreamExt, stream::FuturesUnordered};
 use malote_core::{
     BoxFuture, ServiceStore, Store,

@@ -1,7 +1,7 @@
 //! Decides when the next shared transaction starts, and how many keys it takes.
 
 use super::{Class, Scheduler, Step};
-use crate::{batching::gathering::Arrivals, consumer::lock};
+use crate::{batching::gathering::Arrivals, lock::lock};
 use malote_core::{
     ServiceStore,
     internal::delivery::{BatchLimits, Origin, Retries},

@@ -1,6 +1,9 @@
 //! The claims of this process on lanes. They are registered in the engine, so that a task that restarts releases them.
 
-use crate::consumer::{Consumer, execute::ExecutionError, lock};
+use crate::{
+    consumer::{Consumer, execute::ExecutionError},
+    lock::lock,
+};
 use malote_core::{Attempted, Lane, Parked, ServiceStore, Transaction};
 use std::{
     collections::HashMap,

@@ -1,7 +1,10 @@
 //! Applies the stored formats of topics to received records, and to the dead letters from before a topic had its format.
 
 use super::other_topics::History;
-use crate::consumer::{Consumer, execute::ExecutionError, lock};
+use crate::{
+    consumer::{Consumer, execute::ExecutionError},
+    lock::lock,
+};
 use malote_core::{
     DeadLetter, Delivery, Envelope, Lane, RawRecord, RecordFormat, RecordOffset, ServiceStore, Transaction,
     inbox::{Arrival, Identity},

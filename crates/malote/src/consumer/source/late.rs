@@ -1,7 +1,10 @@
 //! While due lanes or first attempts are late, the retries of a handler that keeps failing give way. Otherwise it would use up the
 //! budget, the slots or the connections.
 
-use crate::consumer::{Consumer, lock, message::RoutedMessage, releases::is_due};
+use crate::{
+    consumer::{Consumer, message::RoutedMessage, releases::is_due},
+    lock::lock,
+};
 use malote_core::{
     ServiceStore,
     internal::delivery::{Retries, State},

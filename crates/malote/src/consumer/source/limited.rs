@@ -3,7 +3,10 @@
 //! Their lanes are not due. They are claimed by type, and only as fast as they can run, so a backlog of any size delays no
 //! retry of another type, and follows a new limit at once.
 
-use crate::consumer::{Consumer, Engine, execute::ExecutionError, lock, message::RoutedMessage, routes::Route};
+use crate::{
+    consumer::{Consumer, Engine, execute::ExecutionError, message::RoutedMessage, routes::Route},
+    lock::lock,
+};
 use malote_core::{
     ClaimDue, Due, ServiceStore,
     internal::{Limits, Restrictions},

@@ -28,4 +28,3 @@ pub(super) use formats::TopicFormats;
 pub(super) use offsets::Tracker;
 pub(super) use progress::Progress;
 pub(crate) use receive::MAX_FETCHES;
-pub(crate) use topics::UnreadableTopics;

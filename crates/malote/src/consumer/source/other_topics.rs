@@ -4,7 +4,10 @@
 //! its handler's topic becomes a dead letter, under the identity that it would have there. And each event is compared with its
 //! identities on the topics from which the consumer has received its type before.
 
-use crate::consumer::{Consumer, execute::HandlerError, lock, message::RoutedMessage};
+use crate::{
+    consumer::{Consumer, execute::HandlerError, message::RoutedMessage},
+    lock::lock,
+};
 use malote_core::{
     Class, Delivery, Envelope, RawRecord, RecordFormat, ServiceStore,
     internal::{

@@ -1,7 +1,10 @@
 //! Applies start times, seeks and rebuilds; see [`malote_core::internal::positions`].
 
 use super::offsets::Decided;
-use crate::consumer::{Consumer, lock, message::RoutedMessage};
+use crate::{
+    consumer::{Consumer, message::RoutedMessage},
+    lock::lock,
+};
 use malote_core::{
     Identity, RecordOffset, ServiceStore, StoreError, chain,
     internal::{

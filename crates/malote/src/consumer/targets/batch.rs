@@ -1,7 +1,7 @@
 //! A handler of several messages of one type.
 
 use super::{Applied, Consumer, Messages, Target, Traits, clear_cause};
-use crate::{handler::erased::HandleBatch, saga::UnitOfWork};
+use crate::handler::{erased::HandleBatch, unit_of_work::UnitOfWork};
 use malote_core::{BoxFuture, Failure, ServiceStore, Store, Transaction};
 use std::sync::Arc;
 

@@ -9,8 +9,8 @@ use crate::{
     handler::{
         batch_effect::RecordBatch,
         erased::{Call, CallResult, set_cause},
+        unit_of_work::UnitOfWork,
     },
-    saga::UnitOfWork,
     time::timeout::with_timeout,
 };
 use malote_core::{

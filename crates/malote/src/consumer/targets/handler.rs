@@ -1,9 +1,9 @@
 //! A handler of one message.
 
 use super::{Applied, Consumer, Messages, Target, Traits};
-use crate::{
-    handler::erased::{Handle, set_cause},
-    saga::{Prefetch, UnitOfWork},
+use crate::handler::{
+    erased::{Handle, set_cause},
+    unit_of_work::{Prefetch, UnitOfWork},
 };
 use malote_core::{BoxFuture, Envelope, Failure, ServiceStore, Store, Transaction};
 use std::sync::{Arc, atomic::Ordering::Relaxed};

@@ -18,8 +18,10 @@ use super::{
     message::RoutedMessage,
 };
 use crate::{
-    handler::erased::{AnyHandler, CallResult},
-    saga::{Prefetch, UnitOfWork},
+    handler::{
+        erased::{AnyHandler, CallResult},
+        unit_of_work::{Prefetch, UnitOfWork},
+    },
     telemetry,
 };
 use malote_core::{BoxFuture, Causation, Class, Envelope, ServiceStore, Store, StoreError, Transaction};

@@ -3,9 +3,11 @@
 use super::{Applied, Consumer, ExecutionError, HandlerError, Messages, RoutedMessage, Target, Traits};
 use crate::{
     consumer::message::Suspicion,
-    handler::erased::{CallResult, set_cause},
-    saga::UnitOfWork,
-    sidecar::{Application, Push, PushKind, PushReport},
+    handler::{
+        application::{Application, Push, PushKind, PushReport},
+        erased::{CallResult, set_cause},
+        unit_of_work::UnitOfWork,
+    },
 };
 use chrono::{DateTime, Utc};
 use malote_core::{

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     batching::combiner::{Combiner, GroupLimits},
-    consumer::lock,
+    lock::lock,
     telemetry,
 };
 use axum::response::{IntoResponse, Response};

@@ -1,6 +1,6 @@
 //! Records which process publishes an adopted table. This is informational, for operators.
 
-use crate::relay::this_process;
+use crate::identity::this_process;
 use malote_core::{ClaimSource, Failure, inspect::LeaderProcess};
 use std::time::Duration;
 use tokio::time::{Instant, timeout};

@@ -25,7 +25,7 @@ use super::{
     counters::Counters,
     sender::{refusal, unreadable},
 };
-use crate::{SystemClock, health::supervise::Heartbeat, identity::Subject};
+use crate::{health::supervise::Heartbeat, identity::Subject, time::clock::SystemClock};
 use leader_record::LeaderRecord;
 use losses::Losses;
 use malote_core::{

@@ -1,7 +1,11 @@
 //! Polls an adopted table, and reports its state as metrics and readiness.
 
 use super::AdoptedRelay;
-use crate::{Retention, State, health::supervise::Heartbeat, telemetry};
+use crate::{
+    context::retention::Retention,
+    health::{State, supervise::Heartbeat},
+    telemetry,
+};
 use malote_core::{ClaimSource, GivenUpBy, StoreError, TableStatus, internal::diagnosis::Kind};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -39,7 +43,7 @@ impl<C: ClaimSource> AdoptedRelay<C> {
         metrics::gauge!("malote_outbox_pending", "service" => name.clone()).set(standing.pending as f64);
         let oldest = standing.oldest_seconds.unwrap_or(0.0);
         metrics::gauge!("malote_outbox_oldest_age_seconds", "service" => name).set(oldest);
-        crate::tasks::observer::record_finding(service, Kind::RelayWarning, standing.warning.is_some().into());
+        crate::telemetry::findings::record_finding(service, Kind::RelayWarning, standing.warning.is_some().into());
         let by = GivenUpBy::Relay(self.source.name().to_owned()).to_string();
         metrics::gauge!("malote_dead_letters", "by" => by).set(standing.dead as f64);
     }

@@ -1,16 +1,15 @@
 //! Stores the cancellations in a coordinator's backlog again, because a restore or a failover may have lost their rows.
 //! docs/design/restores.md has the reasons.
 
-use crate::{
-    Service,
-    saga::{coordinator::Coordinator, timer_type},
-};
+use super::scanner::Scanner;
+use crate::saga::coordinator::Coordinator;
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction, chain,
     internal::{
         AcceptedCancellation, InternalStore, coordinator::saga_of, positions::GroupAdmin, restore::Origin,
         signals::Cancellation,
     },
+    retry::Backoff,
     wire,
 };
 use std::{
@@ -50,23 +49,23 @@ impl ScanState {
     }
 }
 
-impl<S: ServiceStore> Service<S> {
+impl<S: ServiceStore> Scanner<'_, S> {
     /// `None` if the service has no cancellations, or cannot read a topic outside its group.
-    fn scanner(&self) -> Option<(&ScanState, &dyn InternalStore, &dyn GroupAdmin)> {
-        let state = &self.sagas.as_ref()?.coordinator().scan;
+    fn parts(&self) -> Option<(&ScanState, &dyn InternalStore, &dyn GroupAdmin)> {
+        let state = &self.coordinator.scan;
         Some((state, self.store.internal().filter(|store| store.has_cancellations())?, self.transport.groups()?))
     }
 
     /// Keeps all sagas before their pivot until a later scan has finished.
     pub(crate) fn request_cancellation_scan(&self) {
-        if let Some((state, ..)) = self.scanner() {
+        if let Some((state, ..)) = self.parts() {
             state.0.send_modify(|requests| requests.made += 1);
         }
     }
 
     /// Scans on request, also while the consumer is paused or has no partition.
-    pub(crate) async fn serve_cancellation_scans(&self) -> Infallible {
-        let Some((state, ..)) = self.scanner() else { return std::future::pending().await };
+    pub(crate) async fn serve_cancellation_scans(&self, backoff: Backoff) -> Infallible {
+        let Some((state, ..)) = self.parts() else { return std::future::pending().await };
         let mut failures = 0_u32;
         loop {
             state.until_pending(true).await;
@@ -76,28 +75,27 @@ impl<S: ServiceStore> Service<S> {
             };
             if failures == 0 {
                 let why = chain(&*error);
-                tracing::warn!(service = %self.name, "no saga sends its pivot until the timer topic is scanned for cancellations: {why}");
+                tracing::warn!(service = %self.consumer, "no saga sends its pivot until the timer topic is scanned for cancellations: {why}");
             }
             failures = failures.saturating_add(1);
-            tokio::time::sleep(self.settings.backoff.wait(failures, fastrand::f64())).await;
+            tokio::time::sleep(backoff.wait(failures, fastrand::f64())).await;
         }
     }
 
     /// Reads all partitions of the timer topic, because a saga's replies may go to another process than its timers.
     pub(crate) async fn scan_cancellations(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
-        let Some((state, store, admin)) = self.scanner() else { return Ok(()) };
-        let Some(coordinator) = self.sagas.as_ref().map(|sagas| sagas.coordinator()) else { return Ok(()) };
-        let (made, topics) = (state.0.borrow().made, [timer_type(self.source()).topic]);
-        let stored = store.offsets(&self.name).await?;
-        let mut bounds = admin.bounds(&self.name, &topics, SystemTime::now()).await?;
+        let Some((state, store, admin)) = self.parts() else { return Ok(()) };
+        let (made, topics) = (state.0.borrow().made, [self.coordinator.timers.topic.clone()]);
+        let stored = store.offsets(self.consumer).await?;
+        let mut bounds = admin.bounds(self.consumer, &topics, SystemTime::now()).await?;
         bounds.sort_by_key(|bounds| bounds.partition);
         let ranges = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
         if !ranges.iter().all(Range::is_empty) {
             let records = admin.scan(&topics[0], &ranges, |record| accepted_cancellation(record).is_some()).await?;
             for batch in records.chunks(BATCH) {
-                let count = store.restore_cancellations(&coordinator.check_cancellations(batch).await?).await?;
+                let count = store.restore_cancellations(&self.coordinator.check_cancellations(batch).await?).await?;
                 if count > 0 {
-                    tracing::warn!(service = %self.name, count, "restored cancellations that the database had lost");
+                    tracing::warn!(service = %self.consumer, count, "restored cancellations that the database had lost");
                 }
             }
         }

@@ -1,10 +1,8 @@
 //! After a restore, reads a coordinator's backlog once before handling it. Its topics and lanes run in any order, so a saga
 //! would otherwise act before it has seen what was lost.
 
-use crate::{
-    Service,
-    saga::{coordinator::Coordinator, notes::execute},
-};
+use super::scanner::Scanner;
+use crate::saga::{coordinator::Coordinator, notes::execute};
 use chrono::{DateTime, Utc};
 use malote_core::{
     Envelope, RawRecord, ServiceStore, StoreError, Transaction,
@@ -28,23 +26,22 @@ use std::{
 /// The most records of one read, and the most rows of one transaction.
 const BATCH: usize = 5_000;
 
-impl<S: ServiceStore> Service<S> {
+impl<S: ServiceStore> Scanner<'_, S> {
     /// Reads all partitions, because a saga's messages may go to different processes.
     pub(crate) async fn scan_lost_sagas(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
-        let (Some(sagas), Some(store), Some(admin)) = (&self.sagas, self.store.internal(), self.transport.groups())
-        else {
+        let (Some(store), Some(admin)) = (self.store.internal(), self.transport.groups()) else {
             return Ok(());
         };
-        let coordinator = sagas.coordinator();
+        let coordinator = self.coordinator;
         let is_ours = |event: &Envelope| {
             event.headers.iter().any(|(name, value)| name == DEFINITION && coordinator.newest(value).is_some())
         };
         let consumed = coordinator.routes().into_iter().map(|route| (route.consumes.name, route.consumes.topic));
         let (types, topics): (BTreeSet<_>, BTreeSet<_>) = consumed.unzip();
-        let (stored, mut losses) = (store.offsets(&self.name).await?, Losses::default());
+        let (stored, mut losses) = (store.offsets(self.consumer).await?, Losses::default());
         let mut versions = BTreeMap::new();
         for topic in topics {
-            let mut bounds = admin.bounds(&self.name, std::slice::from_ref(&topic), SystemTime::now()).await?;
+            let mut bounds = admin.bounds(self.consumer, std::slice::from_ref(&topic), SystemTime::now()).await?;
             bounds.sort_by_key(|bounds| bounds.partition);
             let mut unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
             while let Some(ranges) = take_batch(&mut unread) {
@@ -66,7 +63,7 @@ impl<S: ServiceStore> Service<S> {
         let mut rows = losses.into_rows().peekable();
         while rows.peek().is_some() {
             let mut tx = coordinator.outbox.begin().await?;
-            save_lost(&self.store, &mut tx, rows.by_ref().take(BATCH).collect()).await?;
+            save_lost(self.store, &mut tx, rows.by_ref().take(BATCH).collect()).await?;
             tx.commit().await?;
         }
         Ok(())

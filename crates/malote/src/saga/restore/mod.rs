@@ -2,7 +2,8 @@
 
 mod cancellation_scan;
 mod loss_scan;
-mod own_ends;
+pub(super) mod own_ends;
+pub(super) mod scanner;
 
 pub(super) use cancellation_scan::ScanState;
 

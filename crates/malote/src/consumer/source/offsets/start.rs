@@ -1,7 +1,7 @@
 //! Follows the member's status: starts its partitions, and reports whether it is in its group.
 
 use super::{Claimed, Consumer, Exclusive, Tracker};
-use crate::consumer::lock;
+use crate::lock::lock;
 use malote_core::{
     ServiceStore, TransportError, chain,
     internal::{AssignedPartition, InternalStore, Jump, Membership, OffsetClaim, PartitionState, Start, StoredOffset},
@@ -86,7 +86,8 @@ impl<S: ServiceStore> Consumer<S> {
             Err(error) => return ControlFlow::Continue(Err(error)),
         };
         if !states.is_empty()
-            && let Err(error) = Box::pin(self.service.scan_cancellations()).await
+            && let Some(scanner) = self.service.scanner()
+            && let Err(error) = Box::pin(scanner.scan_cancellations()).await
         {
             return ControlFlow::Continue(Err(TransportError::transient("scanning for cancellations", error)));
         }
@@ -108,7 +109,8 @@ impl<S: ServiceStore> Consumer<S> {
         self.report_jumps(store, &starts).await?;
         let is_restore = |jump: &Jump| matches!(jump, Jump::Rewound(_) | Jump::NotStored(_));
         if starts.iter().any(|(start, ..)| start.jumps.iter().any(is_restore))
-            && let Err(error) = self.heartbeat.idle(Box::pin(self.service.scan_lost_sagas())).await
+            && let Some(scanner) = self.service.scanner()
+            && let Err(error) = self.heartbeat.idle(Box::pin(scanner.scan_lost_sagas())).await
         {
             return ControlFlow::Continue(Err(TransportError::transient("scanning for lost sagas", error)));
         }

@@ -2,8 +2,13 @@
 //!
 //! That transaction writes the instance, and a message that makes the coordinator take the first turn.
 
+#[cfg(feature = "postgres")]
+mod postgres;
+#[cfg(feature = "sqlite")]
+mod sqlite;
+
 use super::Sagas;
-use crate::{Outbox, handler::erased::rejected};
+use crate::{handler::erased::rejected, outbox::Outbox};
 use malote_core::{
     Envelope, Outcome, Sealer, ServiceStore, StoreError,
     internal::{coordinator::timer, restore::Provenance},
