@@ -14,7 +14,7 @@ pub use crate::{
     operate::{failure_details, reconcile},
     port::{Failovers, NamedStatements},
     relay::anchor::*,
-    saga::protocol::lane::LaneKey,
+    saga::{machine::upgrade_request::UpgradeRequest, protocol::lane::LaneKey},
     store::{
         AcceptedCancellation, AdmissionRequest, Admissions, AdmittedBatch, AnchoredOutbox, AnsweredRequest, AnyTx,
         CallCheck, Calls, Deferral, DeferredOperation, DeferredReplies, Deliveries, Evidence, Extent, HasPolls,
@@ -71,7 +71,10 @@ pub mod formats {
 }
 
 pub mod functions {
-    pub use crate::saga::protocol::functions::*;
+    pub use crate::saga::{
+        instance::reason::{NOT_CALLED, StepReason},
+        protocol::functions::*,
+    };
 }
 
 pub mod identity {

@@ -10,6 +10,7 @@
 
 mod commands;
 mod declaration;
+mod entry;
 mod moves;
 mod order;
 mod release;
@@ -21,6 +22,7 @@ mod traffic;
 
 pub use commands::*;
 pub use declaration::*;
+pub use entry::*;
 pub use moves::*;
 pub use order::*;
 pub use release::Release;

@@ -3,6 +3,7 @@
 //! During a rolling deployment, processes of two releases read the same topics. A type unknown to one of them may be
 //! meant for another service or for the other release. To tell which, each process records the types it handles.
 
+use super::ReleaseEntry;
 use crate::event::pattern;
 use std::time::Duration;
 use uuid::Uuid;
@@ -37,7 +38,7 @@ impl Release {
         self.types
             .iter()
             .map(String::as_str)
-            .filter(|kind| !kind.starts_with("flow ") && !kind.starts_with(super::releases::SAGA_MARK))
+            .filter(|entry| matches!(ReleaseEntry::parse(entry), ReleaseEntry::Subscription(_)))
     }
 
     /// Whether a running release handles this type, or the newest one, which may be restarting or temporarily rolled

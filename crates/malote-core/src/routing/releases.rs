@@ -1,6 +1,6 @@
 //! Decides what becomes of a message that a process has no handler for, from the releases of its service.
 
-use super::Release;
+use super::{Release, ReleaseEntry};
 use crate::{
     event::pattern,
     port::{Columns, FromRow, Unreadable},
@@ -15,15 +15,8 @@ const MAX_RECHECK: Duration = Duration::from_secs(600);
 /// Heartbeats are a minute apart, so an earlier decision would be the same.
 const MIN_RECHECK: Duration = Duration::from_secs(60);
 
-/// Begins the entry among a release's types that names its highest version of a saga with functions.
-pub(super) const SAGA_MARK: &str = "malote.saga-version.";
 /// How long a new release may take to announce itself, once its application can start sagas.
 const ANNOUNCEMENT_DELAY: Duration = Duration::from_secs(120);
-
-/// Returns that entry.
-pub fn saga_mark(saga: &str, version: u32) -> String {
-    format!("{SAGA_MARK}{version}.{saga}")
-}
 
 /// A row of the table `release`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -99,8 +92,10 @@ impl StoredRelease {
 
     /// Whether it has the functions of this version of a saga, or of a higher one.
     fn has_version(&self, saga: &str, version: u32) -> bool {
-        let mut marks = self.release.types.iter().filter_map(|kind| kind.strip_prefix(SAGA_MARK)?.split_once('.'));
-        marks.any(|(number, name)| name == saga && number.parse().is_ok_and(|number: u32| number >= version))
+        self.release.types.iter().any(|entry| match ReleaseEntry::parse(entry) {
+            ReleaseEntry::SagaVersion { saga: name, version: highest } => name == saga && highest >= version,
+            ReleaseEntry::Subscription(_) | ReleaseEntry::Flow(_) => false,
+        })
     }
 
     /// Whether it answers this type, which is known to be a command.
@@ -218,10 +213,11 @@ impl FromRow for StoredRelease {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::routing::saga_mark;
 
     const DAY: u64 = 24 * 60;
 
-    /// It is stored, and two SQL statements look for it.
+    /// It is stored.
     #[test]
     fn the_mark_of_a_saga_version_keeps_its_spelling() {
         assert_eq!(saga_mark("booking", 2), "malote.saga-version.2.booking");

@@ -21,7 +21,7 @@ pub(crate) mod coordinator;
 mod definition;
 #[allow(missing_docs, reason = "it is not public API")]
 pub(crate) mod document;
-mod instance;
+pub(crate) mod instance;
 pub(crate) mod machine;
 mod outline;
 pub(crate) mod protocol;

@@ -7,7 +7,7 @@ use malote_core::{
     inspect::Inspect,
     internal::{
         document::{Deployed, Function},
-        functions::{NOT_CALLED, VALIDATED, attribute, own_key},
+        functions::{StepReason, VALIDATED, attribute, own_key},
     },
     saga::{Address, OperationId, OperationState, SagaStore},
 };
@@ -71,7 +71,7 @@ impl Functions {
         let event = match self.versions.judge(push.event, address).await? {
             Verdict::Run(event) => event,
             Verdict::Unsafe(why) if push.is_transactional || !(push.was_attempted || may_overlap) => {
-                return Ok(FunctionCall::Unsafe(format!("{NOT_CALLED}{why}")));
+                return Ok(FunctionCall::Unsafe(StepReason::NotCalled(&why).to_string()));
             }
             Verdict::Unsafe(why) => {
                 return Ok(FunctionCall::Unsafe(format!("its function is not called again: {why}")));

@@ -9,7 +9,7 @@ use crate::operate::{
     text::{quoted, unseen},
 };
 use malote::saga::{Leg, Outline, SagaAction, Stored};
-use malote_core::internal::{functions::NOT_CALLED, operator::SagaDetails, restore::Hold};
+use malote_core::internal::{operator::SagaDetails, restore::Hold};
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -214,9 +214,8 @@ pub fn saga_acts_for(argument: &str, saga: &Stored, outline: &Outline) -> Vec<Sa
         SagaAct { deed, arguments, meaning }
     };
     // neither a document nor the state can change, so a retry would repeat the fault; a service's functions can
-    let was_not_called = |leg: &Leg| leg.state.reason().is_some_and(|reason| reason.starts_with(NOT_CALLED));
     let has_fault = |step: &String| {
-        saga.open().any(|leg| leg.is_step() && leg.has_fault() && !was_not_called(leg) && leg.id.to_string() == *step)
+        saga.open().any(|leg| leg.is_step() && leg.has_fault() && !leg.was_not_called() && leg.id.to_string() == *step)
     };
     let helps = |deed: &SagaAction| !matches!(deed, SagaAction::Retry { step: Some(step) } if has_fault(step));
     outline.possible(saga).into_iter().filter(helps).map(act).collect()

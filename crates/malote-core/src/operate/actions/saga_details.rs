@@ -177,7 +177,7 @@ fn advice(saga: &Stored) -> Option<&'static str> {
             "The compensation cannot be built from the saga's state, and was not sent. Undo the step manually, then skip it.",
         ),
         _ if !leg.has_fault() => None,
-        _ if leg.state.reason().is_some_and(|reason| reason.starts_with(crate::saga::protocol::functions::NOT_CALLED)) => Some(
+        _ if leg.was_not_called() => Some(
             "No deployed function fits this saga's version. Move it to another version with `malote saga upgrade`, or deploy \
              the functions of its own and retry.",
         ),

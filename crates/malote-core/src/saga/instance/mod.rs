@@ -1,6 +1,7 @@
 //! One run of a saga as plain data: what a store keeps in one row.
 
 pub(crate) mod key;
+pub(crate) mod reason;
 pub(crate) mod rows;
 
 use super::{

@@ -3,7 +3,7 @@
 use crate::{
     event::{Envelope, Message, TraceContext},
     port::AuditInfo,
-    saga::{Entry, LegId, SagaAction, Status, Stored},
+    saga::{Entry, LegId, SagaAction, Status, Stored, machine::upgrade_request::UpgradeRequest},
 };
 use chrono::{DateTime, Utc};
 use serde::Serialize;
@@ -108,14 +108,12 @@ impl RequestedAction {
 
     /// The action's target in the audit log.
     pub fn target(&self) -> String {
-        match (self.deed.step(), self.deed.upgrade_target()) {
-            (Some(step), _) => format!("saga {}, step {step}", self.saga),
-            (_, Some(version)) => {
-                let kept =
-                    self.deed.kept_conditions().into_iter().map(|step| format!(", keeping the condition of {step}"));
-                format!("saga {}, to version {version}{}", self.saga, String::from_iter(kept))
-            }
-            _ => format!("saga {}", self.saga),
+        if let Some(upgrade) = UpgradeRequest::of(&self.deed) {
+            return format!("saga {}, to version {}{}", self.saga, upgrade.version, upgrade.describe_kept_conditions());
+        }
+        match self.deed.step() {
+            Some(step) => format!("saga {}, step {step}", self.saga),
+            None => format!("saga {}", self.saga),
         }
     }
 }

@@ -18,7 +18,8 @@ use crate::{
         StepState,
         coordinator::history::ignored_prefix,
         definition::exchange::{Asked, DecodedReply, Exchange},
-        protocol::functions::{LONGEST_ATTEMPT, NOT_CALLED},
+        instance::reason::StepReason,
+        protocol::functions::LONGEST_ATTEMPT,
         restore::Refusal,
     },
 };
@@ -250,7 +251,9 @@ impl<'a, S> Transition<'a, S> {
 
     fn on_given_up(&mut self, operation: &OperationId, reason: String) {
         match self.reply_target(operation) {
-            Ok((at, Direction::Do)) if reason.starts_with(NOT_CALLED) && self.has_one_open_sending(at) => {
+            Ok((at, Direction::Do))
+                if matches!(StepReason::parse(&reason), StepReason::NotCalled(_)) && self.has_one_open_sending(at) =>
+            {
                 self.unsend(at, reason);
                 self.proceed();
             }

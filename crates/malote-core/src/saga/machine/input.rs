@@ -1,5 +1,6 @@
 //! The inputs of the saga state machine.
 
+use super::upgrade_request::UpgradeRequest;
 use crate::{port::AuditInfo, saga::OperationId};
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
@@ -66,37 +67,30 @@ pub enum SagaAction {
     Abandon,
 }
 
-/// Begins the step of the retry that stands for an upgrade. Programs match on the variants, so there can be no further one, and an
-/// earlier release denies the retry of an unknown step.
-const UPGRADE: &str = "@version ";
-
 impl SagaAction {
     /// Moves an instance of a saga document to another version.
     #[doc(hidden)]
     pub fn upgrade(version: u32, kept_conditions: &[String]) -> Self {
-        // a step's name has no control characters
-        let lines = kept_conditions.iter().fold(format!("{UPGRADE}{version}"), |lines, step| lines + "\n" + step);
-        Self::Retry { step: Some(lines) }
+        UpgradeRequest { version, kept_conditions: kept_conditions.to_vec() }.into_action()
     }
 
     /// The steps whose conditions keep their results in an upgrade.
     #[doc(hidden)]
     pub fn kept_conditions(&self) -> Vec<String> {
-        let Self::Retry { step: Some(step) } = self else { return Vec::new() };
-        step.lines().skip(1).map(str::to_owned).collect()
+        UpgradeRequest::of(self).map(|upgrade| upgrade.kept_conditions).unwrap_or_default()
     }
 
     /// The version to which it moves the instance.
     #[doc(hidden)]
     pub fn upgrade_target(&self) -> Option<u32> {
-        let Self::Retry { step: Some(step) } = self else { return None };
-        step.strip_prefix(UPGRADE)?.lines().next()?.parse().ok()
+        UpgradeRequest::of(self).map(|upgrade| upgrade.version)
     }
 
     /// The step that it names.
     pub fn step(&self) -> Option<&str> {
         match self {
-            Self::Retry { step } => step.as_deref().filter(|_| self.upgrade_target().is_none()),
+            _ if UpgradeRequest::of(self).is_some() => None,
+            Self::Retry { step } => step.as_deref(),
             Self::Skip { step, .. } => Some(step),
             Self::Compensate | Self::TurnBack | Self::Abandon => None,
         }
@@ -105,7 +99,7 @@ impl SagaAction {
     /// Returns the name used in output for operators and scripts.
     pub fn as_str(&self) -> &'static str {
         match self {
-            _ if self.upgrade_target().is_some() => "upgrade",
+            _ if UpgradeRequest::of(self).is_some() => "upgrade",
             Self::Retry { .. } => "retry",
             Self::Skip { .. } => "skip",
             Self::Compensate => "compensate",

@@ -10,4 +10,5 @@ pub(crate) mod next_steps;
 pub(crate) mod output;
 pub(crate) mod signals;
 pub(crate) mod timers;
+pub(crate) mod upgrade_request;
 pub(crate) mod working_state;

@@ -14,6 +14,7 @@ use crate::saga::{
         exchange::{Asked, DecodedReply},
         wait::duration_text,
     },
+    instance::reason::StepReason,
 };
 use bytes::Bytes;
 use uuid::Uuid;
@@ -21,14 +22,18 @@ use uuid::Uuid;
 /// Not a valid step name.
 pub(in crate::saga) const SIGNAL: &str = "@signal";
 
-/// Begins the stored reason of a wait that has missed its deadline, so it must not change. The SQL function `accepts_signal` reads it too.
-pub(in crate::saga) const MISSED: &str = "no signal within ";
-
 impl Leg {
     /// Whether a signal would still decide this wait. One that has missed its deadline blocks a saga that cannot turn back.
     fn takes_signal(&self) -> bool {
-        self.state.is_pending() || matches!(&self.state, StepState::Refused { reason } if reason.starts_with(MISSED))
+        match &self.state {
+            StepState::Refused { reason } => is_missed_signal(reason),
+            state => state.is_pending(),
+        }
     }
+}
+
+fn is_missed_signal(reason: &str) -> bool {
+    matches!(StepReason::parse(reason), StepReason::MissedSignal(_))
 }
 
 impl Input {
@@ -76,7 +81,7 @@ impl<S> Transition<'_, S> {
     /// Nothing was sent, so the outcome is definite, unlike that of a command's timeout.
     pub fn on_wait_elapsed(&mut self, at: LegIndex) {
         let Some(exchange) = self.exchange(at, Direction::Do) else { return };
-        let missed = || format!("{MISSED}{}", duration_text(exchange.deadline.unwrap_or_default()));
+        let missed = || StepReason::MissedSignal(&duration_text(exchange.deadline.unwrap_or_default())).to_string();
         self.end_wait(at, exchange.types.is_wait().then(missed));
     }
 
@@ -126,7 +131,8 @@ impl<S> Transition<'_, S> {
         let Some(exchange) = self.exchange(at, Direction::Do) else { return };
         match exchange.apply_reply(&mut self.instance.state, Asked::default(), kind, payload) {
             DecodedReply::Done => self.end_wait(at, None),
-            DecodedReply::Refused(reason) if reason.starts_with(MISSED) => {
+            // a signal's own reason must not pass for a missed deadline
+            DecodedReply::Refused(reason) if is_missed_signal(&reason) => {
                 self.end_wait(at, Some(format!("{kind}: {reason}")))
             }
             DecodedReply::Refused(reason) => self.end_wait(at, Some(reason)),

@@ -17,10 +17,6 @@ pub const LATE: &str = "malotesagalate";
 /// On the reply of a run: the names of the steps before its own, as a JSON array.
 pub const RUN: &str = "malotesagarun";
 
-/// Begins the reason in a sidecar's notice that it has never called a function for this sending. It is stored, so it must not change.
-/// An earlier coordinator takes that notice for a dead letter's.
-pub const NOT_CALLED: &str = "its function was not called: ";
-
 /// The longest time limit that an attempt gets without a setting.
 pub const LONGEST_ATTEMPT: Duration = Duration::from_secs(600);
 /// A call may continue at the provider for a while after its caller has died.

@@ -4,13 +4,13 @@ use super::{divergence::Recheck, origins::tests::origin, *};
 use crate::saga::{
     Direction, LegId, OperationId, SagaAction,
     coordinator::history::ignored_prefix,
+    instance::reason::{MISSED, NOT_CALLED},
     machine::{
         faults::REPLY_FAULT,
-        signals::MISSED,
         timers::{Purpose, StepTimer},
     },
     protocol::{
-        functions::{LATE, NOT_CALLED, RUN, SEED, VALIDATED},
+        functions::{LATE, RUN, SEED, VALIDATED},
         lane::LaneKey,
     },
 };

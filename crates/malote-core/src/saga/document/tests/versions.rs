@@ -5,7 +5,7 @@ use crate::{
     saga::{
         Direction, ErasedSaga, Input, OperationId, Reply, SagaAction, Status, Stored,
         document::{Deployed, Document, Fit, Hazard, Upgrade},
-        protocol::functions::NOT_CALLED,
+        instance::reason::NOT_CALLED,
     },
 };
 use serde_json::{Value, json};
