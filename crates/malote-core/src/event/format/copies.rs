@@ -4,10 +4,10 @@
 //! event has on the other topic.
 
 use super::{FORWARDED, Mapped, RecordFormat, cloud_event_type, forwarded_from, has_copied_headers};
-use crate::event::{RawRecord, RecordOffset};
+use crate::event::{RawRecord, RecordOffset, wire};
 
 /// Maps the CloudEvent at `place` as if it had been received on `topic`, which has this format. `None` if the record is no unchanged
-/// CloudEvent, or if it could not have the type `kind` there.
+/// CloudEvent, if it could not have the type `kind` there, or if another event could have that identity.
 pub fn map_as_on(
     topic: &str,
     format: Option<&RecordFormat>,
@@ -33,5 +33,8 @@ pub fn map_as_on(
         }
         Mapped::Skipped | Mapped::Unreadable(_) => return None,
     };
-    (cloud_event_type(&mapped) == Some(kind)).then_some(mapped)
+    // Two topics may each number their records from 1, so such an ID identifies the event only on a topic that it has been on.
+    let has_been_there = topic == origin || topic == place.topic;
+    let keeps_its_id = wire::header(&mapped, "ce_id") == wire::header(record, "ce_id");
+    (cloud_event_type(&mapped) == Some(kind) && (has_been_there || keeps_its_id)).then_some(mapped)
 }

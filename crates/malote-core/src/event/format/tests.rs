@@ -154,6 +154,18 @@ fn a_forwarded_event_gets_its_topics_source_whatever_its_type() {
 }
 
 #[test]
+fn a_serial_id_identifies_an_event_only_on_the_topics_that_it_has_been_on() {
+    let format = RecordFormat::plain().id_header("id");
+    let on = |topic, more: &[(&str, &str)]| {
+        map_as_on(topic, Some(&format), &at(7), &cloud_event(more), "OrderPlaced").is_some()
+    };
+    assert!(on("orders", &[("id", "7")]));
+    assert!(on("invoices", &[("id", "7"), (FORWARDED, "invoices")]));
+    assert!(on("invoices", &[("id", ID), ("ce_id", ID)]));
+    assert!(!on("invoices", &[("id", "7")]));
+}
+
+#[test]
 fn only_a_format_reads_a_cloud_event_that_a_format_has_rejected() {
     let rejected = cloud_event(&[(wire::UNMAPPED, "")]);
     assert_eq!(wire::decode("orders", &rejected), Err(wire::Malformed::Unmapped));

@@ -91,8 +91,8 @@ impl<S: ServiceStore> Consumer<S> {
         let event @ Envelope { topic, kind, .. } = message.envelope()?;
         let home = self.other_topic_of_handler(&formats, topic, kind)?;
         let why = format!(
-            "{kind} is subscribed on the topic {home}, but this event is on {topic}. A redrive delivers it. If it is a CloudEvent, an \
-             unchanged copy on {home} is skipped as its duplicate. To skip further such events, map {kind} to itself in `types` of the topic {topic}"
+            "{kind} is subscribed on the topic {home}, but this event is on {topic}. Redrive it unless its effect is there already, as \
+             after a rebuild or from a second relay. To skip further such events, map {kind} to itself in `types` of the topic {topic}"
         );
         matches!(Address::of(event), Ok(None)).then(|| HandlerError::new(Class::Final, &why))
     }
