@@ -1,4 +1,12 @@
 -- The identity of the store, and the processes that use it.
+--
+-- Suppose that a production database is copied to staging, and both services then read one consumer group. Each would get half of the
+-- messages. To notice that, a store has a random ID in `store_identity`, and its server is an *instance*, which a copy does not share.
+-- Each process compares both with the claims on the transport, and notes the result in `registration`. A *hold* there keeps a service
+-- back because of a rival, until an operator requests a takeover or detaches the copy.
+--
+-- Likewise, a service under a new name would handle all events again. `consumer_name` records an operator's choice for that name.
+-- A process refreshes its rows once a minute, so one that was seen within 150 seconds counts as running.
 
 -- name: accept_consumer
 -- Lets $1 start as a new consumer.
@@ -40,11 +48,12 @@ UPDATE malote.store_identity SET id = $1, takeover_instance = NULL, takeover_at 
 UPDATE malote.lane SET due_at = malote.clock() WHERE consumer = $1 AND topic = $2 AND key = $3 AND epoch = $4 AND due_at IS NOT NULL
 
 -- name: list_consumer_histories
--- The history of consumer $1 and of all others. A standalone relay's lease says nothing about the consumer of its name.
--- Earlier releases do not register, so their lease shows their activity.
+-- For consumer $1 and all others: what it has handled, and whether it still runs. That tells a renamed consumer from an added one.
+-- Earlier releases do not register (`is_legacy`), so their relay's lease shows their activity. A standalone relay's lease says
+-- nothing about the consumer of its name.
 SELECT c.name, n.original, lease.name IS NOT NULL AS has_lease,
        to_json(ARRAY(SELECT DISTINCT each.value FROM malote.release, unnest(types) AS each (value)
-                      WHERE consumer = c.name AND strpos(each.value, '.saga-version.') = 0 ORDER BY 1))::text AS types,
+                      WHERE consumer = c.name ORDER BY 1))::text AS types,
        EXISTS (SELECT FROM malote.consumer_offset WHERE consumer = c.name AND next_offset > 0)
            OR EXISTS (SELECT FROM malote.inbox WHERE consumer = c.name) AS has_handled,
        coalesce(extract(epoch FROM greatest(c.seen_at, coalesce(r.seen_at, lease.expires_at))) * 1000, 0)::int8 AS activity,
@@ -70,7 +79,9 @@ SELECT service, consumes, transport_id, transport, problem, summary, earlier FRO
  ORDER BY service, consumes, transport_id
 
 -- name: load_identity
--- The store's identity, as service $1 needs it. to_jsonb: the check also runs on the schema of 0.4.0, which has no holds.
+-- What the identity check of service $1 reads: the store's ID and instance, a takeover of the last 10 minutes, the store's consumers,
+-- and the holds that apply. `is_probed` says that another process waits to see whether this name is still in use. The holds are read
+-- through to_jsonb, because the check also runs on the schema of 0.4.0, which lacks their columns.
 SELECT i.id, instance, n.original, n.successor,
        current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') NOT IN ('local', 'off') AS is_synchronous,
        CASE WHEN takeover_instance = instance AND takeover_at > malote.clock() - interval '10 minutes'

@@ -1,4 +1,14 @@
 -- A participant's operations and deferred replies.
+--
+-- A saga may send "charge the card" several times, and its compensation may even arrive first. All those sendings are one *operation*,
+-- with one row here, so that the charge takes effect at most once. The row's columns tell its state:
+--   * `type` is set: it was executed, and a repeated command gets this stored reply. With `is_held`, the reply was not sent, because
+--     a later step of the same request (a *run*) replies for it;
+--   * `route` is set, and `type` is not: it is pending, and the application replies later under `reference`. Its `at` lies 1000 years
+--     ahead, so that retention keeps it;
+--   * neither is set: its compensation came first, and the command is skipped.
+--
+-- A write that has `WHERE current_setting('transaction_deferrable')` stores nothing once a handler has ended malote's transaction.
 
 -- name: cancel_operation
 -- Cancels an operation whose command has not arrived yet, or marks a pending one as compensated; a stored answer stays.
@@ -11,8 +21,9 @@ ON CONFLICT (consumer, id) DO UPDATE SET compensated = true, at = excluded.at WH
 SELECT route IS NOT NULL FROM malote.operation WHERE consumer = $1 AND id = $2
 
 -- name: check_skip
--- Whether claimed command $1 is transactional ($2) or has had no call, and its compensation is parked in its lane. An incident or
--- a restart may be a restore that has lost the trace of a call. coalesce: as in `uncount_runs`.
+-- Whether the claimed command $1 may be skipped, because its compensation is already parked in its lane. That is safe only if the
+-- command has had no effect: its handler is transactional ($2), or it was never called. An incident or a restart since it was parked
+-- may be a restore that has lost the trace of a call. The calls of coalesce only steer the planner, as in `uncount_runs`.
 SELECT FROM malote.parked p
  WHERE p.n = $1
    AND ($2 OR coalesce(p.uncalled AND p.begun = 1 AND p.history = '[]', false)
@@ -22,8 +33,8 @@ SELECT FROM malote.parked p
          WHERE q.consumer = p.consumer AND q.topic = p.topic AND q.key = p.key ORDER BY q.n LIMIT 1000)
 
 -- name: defer_reply
--- Stores operation $2 of consumer $1 as pending (see migration 36), with reference $3, route $4 and fingerprint $5. It has a row
--- only if its compensation has arrived during its call. WHERE: as in `store_operations`.
+-- Stores operation $2 of consumer $1 as pending, with reference $3, route $4 and fingerprint $5. It has a row
+-- only if its compensation has arrived during its call.
 INSERT INTO malote.operation (consumer, id, reference, route, fingerprint, at)
 SELECT $1, $2, $3, $4::jsonb, $5, malote.clock() + interval '8760000 hours' WHERE current_setting('transaction_deferrable')::bool
 ON CONFLICT (consumer, id) DO UPDATE SET reference = excluded.reference, route = excluded.route, fingerprint = excluded.fingerprint, compensated = true
@@ -35,7 +46,7 @@ SELECT id, route::text AS route, type, compensated FROM malote.operation o WHERE
 
 -- name: list_held_replies
 -- Those of the operations $2 of consumer $1 that have committed within a run, without sending their replies. It waits for no
--- step. LIMIT and the subquery: as in `check_calls`.
+-- step. The LIMIT and the subquery make the planner look up each row by its key.
 SELECT o.id, o.fingerprint
   FROM unnest((SELECT $2::text[])) AS wanted,
        LATERAL (SELECT id, fingerprint, is_held FROM malote.operation WHERE consumer = $1 AND id = wanted LIMIT 1) AS o
@@ -81,32 +92,42 @@ UPDATE malote.operation SET type = $3, topic = $4, key = $5, content_type = $6, 
 
 -- name: store_operations
 -- Records the answers of consumer $1 to operations; what is known already stays.
--- WHERE: as in `append_outbox`. An answer must not outlive work that a later handler's ROLLBACK has undone.
+-- An answer must not outlive work that a later handler's ROLLBACK has undone.
 INSERT INTO malote.operation (consumer, id, type, topic, key, content_type, payload, fingerprint)
 SELECT $1, * FROM unnest($2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::bytea[], $8::text[])
  WHERE current_setting('transaction_deferrable')::bool
 ON CONFLICT (consumer, id) DO NOTHING
 
 -- name: wake_commands
--- Makes these lanes of consumer $1 due if their head is an unclaimed command: of a type in $4, with its compensation behind it, or
--- of the consumer's own saga, with a resend behind it. A resend does not end a deferral, which has no such symptom.
--- `asked`: as in `pin_lanes`. The epoch and the upsert: as in `retry_now`.
+-- Suppose that a command has failed and waits for its next attempt, and that its saga gives up and sends the compensation. That is
+-- parked behind the command, and would have to wait too. So this makes the lanes $2, $3 of consumer $1 due at once if their first
+-- message is such a command, and a later one makes its wait pointless:
+--   * its compensation, if the command's type is in $4, whose handlers have no effect outside their transaction; or
+--   * a resend, if the command is from the consumer's own saga, and has failed or timed out. A deferral does neither, and continues.
+-- `asked` has a LIMIT for the planner, as in `pin_lanes`. The upsert and the comparison of epochs keep a lane that was claimed
+-- meanwhile unchanged, as in `retry_now`.
 INSERT INTO malote.lane (consumer, topic, key, due_at)
 SELECT a.consumer, a.topic, a.key, malote.clock()
   FROM (SELECT $1 AS consumer, unnest($2::text[]) AS topic, unnest($3::text[]) AS key LIMIT (SELECT cardinality($2))) AS asked
   JOIN malote.lane a USING (consumer, topic, key)
- CROSS JOIN LATERAL (SELECT p.n, p.begun = 0 AND p.class NOT IN ('limited', 'unhandled') AS has_failed, p.type = ANY ($4::text[]) AS is_transactional,
-                            p.header_values[array_position(p.header_names, 'ce_source')] = convert_to($1, 'UTF8')
-                                AND p.history ~ '"symptom":"(error|slow)"' AS is_own,
-                            p.header_values[array_position(p.header_names, 'ce_malotesagaoperation')] AS operation
+ CROSS JOIN LATERAL (SELECT p.n,
+                            p.header_values[array_position(p.header_names, 'ce_malotesagaoperation')] AS operation,
+                            p.begun = 0 AND p.class NOT IN ('limited', 'unhandled') AS awaits_retry,
+                            p.type = ANY ($4::text[]) AS is_transactional,
+                            p.header_values[array_position(p.header_names, 'ce_source')] = convert_to($1, 'UTF8') AS is_of_own_saga,
+                            p.history ~ '"symptom":"(error|slow)"' AS has_failed_or_timed_out
                        FROM malote.parked p WHERE p.consumer = a.consumer AND p.topic = a.topic AND p.key = a.key
                       ORDER BY p.n LIMIT 1) AS head
  CROSS JOIN LATERAL (SELECT FROM malote.lane l
                       WHERE l.consumer = a.consumer AND l.topic = a.topic AND l.key = a.key
-                        AND coalesce(head.has_failed AND l.epoch = a.epoch AND l.due_at = a.due_at AND NOT l.held, false)
+                        AND coalesce(head.awaits_retry AND l.epoch = a.epoch AND l.due_at = a.due_at AND NOT l.held, false)
                         FOR NO KEY UPDATE SKIP LOCKED) AS locked
- WHERE true IN (
-        SELECT head.is_transactional AND head.operation = q.header_values[array_position(q.header_names, 'ce_malotesagaundoes')]
-               OR head.is_own AND q.n <> head.n AND head.operation = q.header_values[array_position(q.header_names, 'ce_malotesagaoperation')]
-          FROM malote.parked q WHERE q.consumer = a.consumer AND q.topic = a.topic AND q.key = a.key ORDER BY q.n LIMIT 1000)
+ WHERE EXISTS (
+        SELECT FROM (SELECT q.n,
+                            q.header_values[array_position(q.header_names, 'ce_malotesagaundoes')] AS undoes,
+                            q.header_values[array_position(q.header_names, 'ce_malotesagaoperation')] AS operation
+                       FROM malote.parked q WHERE q.consumer = a.consumer AND q.topic = a.topic AND q.key = a.key
+                      ORDER BY q.n LIMIT 1000) AS later
+         WHERE (head.is_transactional AND later.undoes = head.operation)
+            OR (head.is_of_own_saga AND head.has_failed_or_timed_out AND later.n <> head.n AND later.operation = head.operation))
 ON CONFLICT (consumer, topic, key) DO UPDATE SET due_at = excluded.due_at

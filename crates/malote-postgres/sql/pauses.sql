@@ -5,9 +5,9 @@
 INSERT INTO malote.pause (consumer, actor, reason) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING
 
 -- name: list_known_types
--- The types that consumer $1 has subscribed to, received, or limits for. Releases also list patterns, and marks of flows and saga versions.
+-- The types that consumer $1 has subscribed to, received, or limits for. Patterns are left out, and the caller removes a release's marks.
 SELECT each.value AS type FROM malote.release, unnest(types) AS each (value)
- WHERE consumer = $1 AND each.value NOT LIKE '%*%' AND substr(each.value, 1, 5) <> 'flow ' AND strpos(each.value, '.saga-version.') = 0
+ WHERE consumer = $1 AND each.value NOT LIKE '%*%'
 UNION
 SELECT type FROM malote.traffic WHERE service = $1 AND activity = 'received'
 UNION

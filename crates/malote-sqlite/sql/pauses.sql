@@ -5,9 +5,9 @@
 INSERT INTO malote_pause (consumer, at, actor, reason) VALUES ($1, (SELECT now FROM malote_clock), $2, $3) ON CONFLICT DO NOTHING
 
 -- name: list_known_types
--- The types that consumer $1 has subscribed to, received, or limits for. Releases also list patterns, and marks of flows.
+-- The types that consumer $1 has subscribed to, received, or limits for. Patterns are left out, and the caller removes a release's marks.
 SELECT each.value AS type FROM malote_release, json_each(types) AS each
- WHERE consumer = +$1 AND each.value NOT LIKE '%*%' AND substr(each.value, 1, 5) <> 'flow '
+ WHERE consumer = +$1 AND each.value NOT LIKE '%*%'
 UNION
 SELECT type FROM malote_traffic WHERE service = +$1 AND activity = 'received'
 UNION

@@ -5,7 +5,7 @@ use crate::{
     event::pattern,
     finding::Kind,
     port::{Columns, FromRow, Unreadable},
-    routing::coordinator_name,
+    routing::{ReleaseEntry, coordinator_name},
     saga::coordinator::messages::timer_type,
 };
 use std::{
@@ -57,7 +57,9 @@ impl ConsumerHistory {
 
 impl FromRow for ConsumerHistory {
     fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        let (name, types): (String, Vec<String>) = (row.get("name")?, row.json("types")?);
+        let name: String = row.get("name")?;
+        let mut types: Vec<String> = row.json("types")?;
+        types.retain(|entry| !matches!(ReleaseEntry::parse(entry), ReleaseEntry::SagaVersion { .. }));
         let has_timers = |service: &str| types.contains(&timer_type(service).name);
         let coordinates = has_timers(&name) || name.strip_suffix(".sagas").is_some_and(has_timers);
         Ok(Self {

@@ -41,6 +41,174 @@ CREATE TABLE malote.missed_type (
 -- A function may call one that is created after it.
 SET LOCAL check_function_bodies = off;
 
+-- From current/store/internal/admission.sql.
+-- Parts of admit() and begin_batch().
+
+-- With autocommit, an event would count as handled before the application's work has begun. A statement that also does the work
+-- needs no BEGIN, so this refuses only a single SELECT that calls no other function.
+CREATE OR REPLACE FUNCTION malote.refuse_autocommit(statement text) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    query constant text := regexp_replace(statement, '--[^\n]*|/\*([^*]|\*+[^*/])*\*+/', ' ', 'g');
+BEGIN
+    IF query ~* '^\s*select\M[^;]*\madmit"?\s*\([^;]*[\s;]*$' AND query !~* '\m(?!(admit|cast|from|select)\M)\w+"?\s*\(' THEN
+        RAISE no_active_sql_transaction USING MESSAGE = 'admit() was called outside a transaction',
+            HINT = 'Call it after BEGIN, in the transaction that handles the event.';
+    END IF;
+END
+$$;
+
+-- Returns false. An application that ignores this result must not repeat the effect.
+CREATE OR REPLACE FUNCTION malote.refuse_request() RETURNS boolean
+LANGUAGE sql VOLATILE AS $$ SELECT set_config('transaction_read_only', 'on', true) IS NULL $$;
+
+-- Keeps the order between an admitted event and redrives in its lane, which the caller has locked.
+CREATE OR REPLACE FUNCTION malote.enter_lane(admission jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF (admission ->> 'id')::uuid <> (
+        SELECT p.event_id FROM malote.parked p
+         WHERE p.consumer = admission ->> 'consumer' AND p.topic = admission ->> 'topic' AND p.key = admission ->> 'lane'
+         ORDER BY p.n LIMIT 1)
+    THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'admit(): an earlier event with this key has just been redriven',
+            HINT = 'Roll back. The sidecar retries this event after that one.';
+    END IF;
+    -- as in record_overtaking.sql; a retry is counted when the sidecar settles it
+    UPDATE malote.lane l SET passed = l.passed + 1
+     WHERE l.consumer = admission ->> 'consumer' AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane'
+       AND l.dead > 0 AND admission ? 'own_id';
+END
+$$;
+
+-- Sets a timeout for the rest of the transaction, unless the application has set a shorter one.
+CREATE OR REPLACE FUNCTION malote.limit_timeout(setting text, milliseconds text) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN CASE WHEN current_setting(setting)::interval NOT BETWEEN interval '1 millisecond' AND milliseconds::bigint * interval '1 millisecond'
+                THEN set_config(setting, milliseconds, true) END;
+END
+$$;
+
+-- A token is SIGNATURE.BODY. A sidecar signs it with the key in token_key, which proves that it uses this database.
+-- The planner inlines this function, so it sets no search path.
+CREATE OR REPLACE FUNCTION malote.token_signature(secret bytea, body bytea) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$ SELECT encode(sha256(secret || sha256(secret || body)), 'hex') $$;
+
+-- Does not check the signature.
+CREATE OR REPLACE FUNCTION malote.token_fields(token text) RETURNS text
+LANGUAGE sql STABLE AS $$ SELECT convert_from(decode(split_part(token, '.', 2), 'base64'), 'UTF8') $$;
+
+-- Keeps the fields of a batch's tokens for publish_for, and returns the batch's own admission.
+CREATE OR REPLACE FUNCTION malote.store_batch(fields text[]) RETURNS text
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    PERFORM set_config('malote_admission.batch_' || n % 16, string_agg(line, E'\n' ORDER BY n), true)
+       FROM unnest(fields) WITH ORDINALITY AS t (line, n) GROUP BY n % 16;
+    RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true);
+END
+$$;
+
+-- From current/store/internal/flows.sql.
+-- The rules of must_lead_to, for events that are published or admitted in SQL.
+
+-- SECURITY DEFINER, so that a writer needs no privileges beyond the outbox. It acts only on the row that the calling
+-- transaction has just inserted.
+--
+-- A rule is a row of `setting` named flow:["SERVICE","FIRST TYPE",["END TYPE",…]], and its value is the time limit in
+-- microseconds.
+CREATE OR REPLACE FUNCTION malote.track_flows(event_type text) RETURNS void
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    rule record;
+    event record;
+    last_seq bigint;
+BEGIN
+    -- most types have no rule; a backslash may be an escape in the type
+    PERFORM FROM malote.setting WHERE strpos(name, event_type) > 0 OR name LIKE E'%\\\\%';
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    FOR rule IN
+        SELECT r ->> 0 AS consumer, r ->> 1 AS begins, r -> 2 ? event_type AS ends, within
+          -- OFFSET keeps the planner from repeating the cast for each use
+          FROM (SELECT substr(name, 6)::jsonb, value FROM malote.setting WHERE left(name, 5) = 'flow:' ORDER BY name OFFSET 0) AS s (r, within)
+         WHERE r ->> 1 = event_type OR r -> 2 ? event_type
+    LOOP
+        last_seq := currval('malote.outbox_seq_seq');
+        SELECT o.id, coalesce(o.key, o.id::text) AS key INTO event
+          FROM malote.outbox o WHERE o.seq = last_seq AND o.tx = pg_current_xact_id() AND o.type = event_type;
+        EXIT WHEN NOT FOUND;
+        -- the store shortens such keys with a hash that PostgreSQL lacks
+        IF octet_length(event.key) > 1024 THEN
+            RAISE WARNING 'must_lead_to does not track event %: its key is longer than 1024 bytes', event.id;
+            EXIT;
+        END IF;
+        -- it would run as the owner, whoever has created it
+        LOCK TABLE malote.flow IN ROW EXCLUSIVE MODE;
+        IF EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'malote.flow'::regclass AND NOT tgisinternal) THEN
+            RAISE object_not_in_prerequisite_state USING MESSAGE = 'the table malote.flow has a trigger; drop it';
+        END IF;
+        IF rule.ends THEN
+            WITH ended AS (
+                DELETE FROM malote.flow f
+                 WHERE f.ended_at IS NULL AND f.key = event.key AND f.consumer = rule.consumer AND f.type = rule.begins
+                RETURNING f.*
+            )
+            INSERT INTO malote.flow (consumer, type, key, event_id, begun_at, due_at, ended_at)
+            SELECT consumer, type, key, event_id, begun_at, due_at, malote.clock() FROM ended WHERE due_at <= malote.clock();
+        END IF;
+        IF rule.begins = event_type THEN
+            INSERT INTO malote.flow (consumer, type, key, event_id, begun_at, due_at)
+            SELECT rule.consumer, rule.begins, event.key, event.id, at, at + rule.within * interval '1 microsecond'
+              FROM malote.clock() AS at;
+        END IF;
+    END LOOP;
+END
+$$;
+
+-- False if track_flows has nothing to do for this type.
+CREATE OR REPLACE FUNCTION malote.may_have_flows(event_type text) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM FROM malote.setting WHERE left(name, 5) = 'flow:' AND (strpos(name, event_type) > 0 OR name LIKE E'%\\\\%');
+    RETURN FOUND;
+END
+$$;
+
+-- As end_flows.sql, for the flows that a token names, in the application's transaction. If the sidecar ended them afterwards, a
+-- crash would leave them open, and it would also end a flow that the handler has just begun.
+--
+-- SECURITY DEFINER, so that the application's role needs no further grant. An application's connection would keep a generic
+-- plan from when the table was empty (docs/design/speed.md).
+CREATE OR REPLACE FUNCTION malote.end_flows(token text) RETURNS void
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    admission jsonb;
+BEGIN
+    PERFORM FROM malote.token_key k
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'end_flows(): the token is not from a sidecar of this database';
+    END IF;
+    -- a trigger would run as the owner
+    LOCK TABLE malote.flow IN ROW EXCLUSIVE MODE;
+    IF EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'malote.flow'::regclass AND NOT tgisinternal) THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'the table malote.flow has a trigger; drop it';
+    END IF;
+    admission := convert_from(decode(body, 'base64'), 'UTF8');
+    WITH ended AS (
+        DELETE FROM malote.flow f
+         WHERE f.ended_at IS NULL AND f.key = admission -> 'flows' ->> 'key' AND f.consumer = admission ->> 'consumer'
+           AND admission -> 'flows' -> 'types' ? f.type
+        RETURNING f.*
+    )
+    INSERT INTO malote.flow (consumer, type, key, event_id, begun_at, due_at, ended_at)
+    SELECT consumer, type, key, event_id, begun_at, due_at, malote.clock() FROM ended WHERE due_at <= malote.clock();
+END
+$$;
+
 -- From current/store/internal/header_checks.sql.
 -- Detects headers that are valid, but evidently not what the caller meant.
 
@@ -495,6 +663,122 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
       FROM malote.clock() AS now
 $$;
 
+-- From current/store/public/admit.sql.
+-- Writes the inbox row of a sidecar's request, and leaves the admission in the setting malote_admission.current, for publish
+-- and reply. A token is SIGNATURE.BASE64, and src/tokens.rs has its fields.
+--
+-- The inbox row is the lock on an event. The sidecar writes or updates it before it parks an event, gives it up or goes on to
+-- the next, so a late transaction either commits before that, or is not admitted.
+CREATE OR REPLACE FUNCTION malote.admit(token text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    fields text;
+    admission jsonb;
+    service text;
+    request_id bigint;
+    operation_id text;
+    is_admitted boolean;
+    ignored text;
+BEGIN
+    IF coalesce(token, '') = '' THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'admit() needs a token', HINT = 'Pass the request''s Malote-Attempt header.';
+    END IF;
+    -- returning false would skip work that no retry makes up for
+    IF current_setting('malote_admission.current', true) <> '' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'admit() was called twice in one transaction',
+            HINT = 'Call it once for each request. A connection must not return to its pool with an open transaction.';
+    END IF;
+    PERFORM FROM malote.token_key k
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'admit(): the token is not from a sidecar of this database',
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    -- in the simple query protocol, the first statement has the transaction's time
+    IF statement_timestamp() = transaction_timestamp() THEN
+        PERFORM malote.refuse_autocommit(current_query());
+    END IF;
+    -- unlike PERFORM, an assignment does not start the executor
+    ignored := set_config('malote_admission.statement', current_query(), true);
+    fields := convert_from(decode(body, 'base64'), 'UTF8');
+    admission := fields;
+    service := admission ->> 'consumer';
+    request_id := admission ->> 'request';
+    operation_id := admission ->> 'operation';
+
+    IF operation_id IS NOT NULL THEN
+        -- the lock of lock_operations.sql; the empty topic marks the row as awaiting its reply
+        PERFORM pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || service || ' ' || operation_id, 0));
+        INSERT INTO malote.operation (consumer, id, topic, fingerprint) VALUES (service, operation_id, '', admission ->> 'fingerprint')
+        ON CONFLICT (consumer, id) DO NOTHING;
+        IF NOT FOUND THEN
+            -- it is answered or compensated; the sidecar repeats the reply
+            RETURN malote.refuse_request();
+        END IF;
+    END IF;
+
+    IF admission ? 'follows' THEN
+        IF NOT malote.continue_run(admission) THEN
+            DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
+            RETURN malote.refuse_request();
+        END IF;
+        is_admitted := true;
+    ELSE
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request)
+        VALUES (service, (admission ->> 'id')::uuid, (admission ->> 'day')::date, admission ->> 'source', request_id)
+        ON CONFLICT (consumer, event_id, day) DO NOTHING;
+        is_admitted := FOUND;
+    END IF;
+    IF NOT is_admitted AND admission ? 'own_id' THEN
+        -- another source may have used the id; see malote_core::inbox
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request)
+        SELECT service, (admission ->> 'own_id')::uuid, i.day, admission ->> 'source', request_id FROM malote.inbox i
+         WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
+           AND i.source <> admission ->> 'source'
+        ON CONFLICT (consumer, event_id, day) DO NOTHING;
+        is_admitted := FOUND;
+    ELSIF NOT is_admitted THEN
+        -- a retry; the sidecar revokes its token by changing `at`
+        UPDATE malote.inbox i SET state = 'done', at = malote.clock(), request = request_id
+         WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
+           AND i.state = 'parked' AND i.at = (admission ->> 'at')::timestamptz;
+        is_admitted := FOUND;
+    END IF;
+    IF NOT is_admitted THEN
+        IF operation_id IS NOT NULL THEN
+            DELETE FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id;
+        END IF;
+        PERFORM FROM malote.inbox i
+         WHERE i.consumer = service AND i.event_id = (admission ->> 'id')::uuid AND i.day = (admission ->> 'day')::date
+           AND i.request = request_id;
+        IF FOUND THEN
+            RAISE WARNING 'admit() returns false, because an earlier transaction has committed this request'
+                USING HINT = 'All work for an event belongs in one transaction.';
+        END IF;
+        RETURN malote.refuse_request();
+    END IF;
+
+    -- an application that freezes must not hold its key for ever
+    IF current_setting('idle_in_transaction_session_timeout')::interval
+       NOT BETWEEN interval '1 millisecond' AND (admission ->> 'timeout_ms')::bigint * interval '1 millisecond'
+    THEN
+        ignored := set_config('idle_in_transaction_session_timeout', admission ->> 'timeout_ms', true);
+    END IF;
+    -- a redrive waits for this lock
+    PERFORM FROM malote.lane l
+     WHERE l.consumer = service AND l.topic = admission ->> 'topic' AND l.key = admission ->> 'lane' FOR KEY SHARE;
+    IF FOUND THEN
+        PERFORM malote.enter_lane(admission);
+    END IF;
+    IF admission ? 'flows' THEN
+        PERFORM malote.end_flows(token);
+    END IF;
+    RETURN set_config('malote_admission.current', fields, true) IS NOT NULL;
+END
+$$;
+
 -- From current/store/public/batches.sql.
 -- Several events in one transaction of an application.
 --
@@ -519,7 +803,7 @@ BEGIN
     ignored := malote.guard_commit('finish_handler');
     IF json_typeof(tokens) = 'array' THEN
         fields := ARRAY(
-            SELECT CASE WHEN encode(sha256(secret || sha256(secret || convert_to(t.body, 'UTF8'))), 'hex') = t.signature
+            SELECT CASE WHEN malote.token_signature(secret, convert_to(t.body, 'UTF8')) = t.signature
                         THEN convert_from(decode(t.body, 'base64'), 'UTF8') END
               FROM (SELECT split_part(token, '.', 1), split_part(token, '.', 2) FROM json_array_elements_text(tokens) token OFFSET 0)
                    AS t (signature, body));
@@ -649,6 +933,166 @@ CREATE OR REPLACE FUNCTION malote.publish_for(
         $1, $2, CASE WHEN $6 IS NULL THEN pg_catalog.convert_to($3, 'UTF8') ELSE malote.checked_text($2, $3, $6) END, $4, $5, $6, $7, $8)
 $$;
 
+-- From current/store/public/fast_path.sql.
+-- Cheaper forms of the opening and closing calls, for a library that reads its tokens. They save parsing JSON, and running
+-- PL/pgSQL for each event. The caller could write all of these rows itself, so its arguments are trusted.
+
+-- Notes the session's last position in the outbox, and returns whether it is that of the transaction's previous mark. So a library
+-- learns whether anything has overtaken the events that it holds. SECURITY DEFINER, because writers cannot read the sequence.
+CREATE OR REPLACE FUNCTION malote.mark_outbox() RETURNS boolean
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    previous constant text := current_setting('malote_admission.mark', true);
+    latest bigint;
+BEGIN
+    BEGIN
+        latest := currval('malote.outbox_seq_seq');
+    EXCEPTION WHEN object_not_in_prerequisite_state THEN
+        -- the session has not appended yet
+        latest := 0;
+    END;
+    RETURN set_config('malote_admission.mark', latest::text, true) IS NOT DISTINCT FROM previous;
+END
+$$;
+
+-- For a library that sends COMMIT before it reads the result.
+CREATE OR REPLACE FUNCTION malote.check_outbox_mark() RETURNS void
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NOT malote.mark_outbox() THEN
+        RAISE triggered_data_change_violation USING MESSAGE = 'SQL has published ahead of the events that the batch holds',
+            HINT = 'The events are delivered singly.';
+    END IF;
+END
+$$;
+
+-- begin_handler for the first attempt at an event that ends no flow. The further arguments are fields of the token.
+CREATE OR REPLACE FUNCTION malote.begin_event(
+    token text, consumer text, topic text, timeout_ms integer, request bigint, id uuid, day date, source text, lane text
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    fields constant text := convert_from(decode(body, 'base64'), 'UTF8');
+    ignored text;
+BEGIN
+    IF concat(current_setting('malote_admission.awaits', true), current_setting('malote_admission.current', true)) <> ''
+       OR strpos(fields, '"address"') > 0 OR strpos(fields, '"flows"') > 0
+    THEN
+        RETURN malote.begin_handler(token);
+    END IF;
+    ignored := set_config('malote_admission.awaits', 'finish_handler', true) || set_config('malote_admission.statement', 'begin_event', true);
+    INSERT INTO malote.inbox (consumer, request, event_id, day, source)
+    SELECT $2, $5, $6, $7, $8 FROM malote.token_key k
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1)
+    ON CONFLICT (consumer, event_id, day) DO NOTHING;
+    IF NOT FOUND THEN
+        ignored := malote.clear_admission();
+        RETURN malote.begin_handler(token);
+    END IF;
+    ignored := set_config('malote_admission.current', fields, true);
+    IF current_setting('idle_in_transaction_session_timeout') = '0' THEN
+        ignored := set_config('idle_in_transaction_session_timeout', timeout_ms::text, true);
+    ELSE
+        ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms::text);
+    END IF;
+    PERFORM FROM malote.lane l WHERE l.consumer = $2 AND l.topic = $3 AND l.key = $9 FOR KEY SHARE;
+    IF FOUND THEN
+        PERFORM malote.enter_lane(fields::jsonb);
+    END IF;
+    RETURN true;
+END
+$$;
+
+-- The same for begin_batch, whose comments apply. Any existing inbox row makes it false; the single deliveries then decide.
+CREATE OR REPLACE FUNCTION malote.begin_events(
+    tokens text[], consumer text, topic text, timeout_ms integer, requests bigint[], ids uuid[], days date[], sources text[], lanes text[]
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    signing_key constant bytea := (SELECT k.secret FROM malote.token_key k);
+    inserted bigint;
+    lane_key text;
+    ignored text;
+BEGIN
+    ignored := malote.mark_outbox();
+    PERFORM FROM unnest(tokens) token
+     WHERE malote.token_signature(signing_key, substr(convert_to(token, 'UTF8'), 66)) IS DISTINCT FROM split_part(token, '.', 1);
+    -- a batch has one type, so its first token stands for all
+    IF FOUND OR (cardinality(tokens) > 1) IS NOT TRUE OR malote.token_fields(tokens[1])::jsonb ?| '{address,flows}' THEN
+        RETURN malote.begin_batch(to_json(tokens));
+    END IF;
+    ignored := malote.guard_commit('finish_handler') || set_config('malote_admission.statement', 'begin_batch', true);
+    WITH new AS (
+        INSERT INTO malote.inbox (consumer, event_id, day, source, request, at)
+        SELECT $2, unnest(ids), unnest(days), unnest(sources), unnest(requests), (SELECT malote.clock()) ORDER BY 2, 3
+        ON CONFLICT (consumer, event_id, day) DO NOTHING RETURNING (SELECT set_config('malote_admission.statement', '', true))
+    )
+    SELECT count(*), set_config('malote_admission.statement', 'begin_batch', true) INTO inserted, ignored FROM new;
+    IF inserted <> cardinality(tokens) THEN
+        RETURN malote.refuse_request();
+    END IF;
+    FOR lane_key IN
+        SELECT l.key FROM malote.lane l WHERE l.consumer = $2 AND l.topic = $3 AND l.key = ANY (lanes) ORDER BY l.key COLLATE "C" FOR KEY SHARE
+    LOOP
+        PERFORM malote.enter_lane(malote.token_fields(tokens[n])::jsonb) FROM unnest(array_positions(lanes, lane_key)) n;
+    END LOOP;
+    ignored := malote.limit_timeout('idle_in_transaction_session_timeout', timeout_ms::text);
+    -- publish_for unpacks them if it is called
+    ignored := set_config('malote_admission.tokens', array_to_string(tokens, ' '), true);
+    RETURN set_config('malote_admission.current', concat('{"batch": ', inserted, ', "packed": true}'), true) IS NOT NULL;
+END
+$$;
+
+-- finish_handler for a library that has held back its handlers' last events. It has checked their keys and payloads, and has
+-- taken their IDs and headers from the tokens. Only what depends on the database is decided here, once for each type.
+--
+-- The library cannot count events that the transaction has published already, so after one, these take the ordinary path.
+-- They need not notify the relay: the sidecar wakes it.
+CREATE OR REPLACE FUNCTION malote.finish_with_event(type text, topic text, id uuid, key text, headers json, payload bytea) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF current_setting('malote_admission.statement', true) IS DISTINCT FROM 'begin_event'
+       OR current_setting('malote_admission.ids', true) <> '' OR getdatabaseencoding() <> 'UTF8'
+    THEN
+        PERFORM malote.publish_event(type, payload, key, topic, NULL, NULL, NULL);
+        RETURN malote.finish_handler();
+    END IF;
+    topic := nullif(malote.declared_topic(type, topic), CASE WHEN topic IS NULL THEN type END);
+    INSERT INTO malote.outbox (type, topic, id, key, headers, payload) VALUES ($1, $2, $3, $4, $5, $6);
+    RETURN malote.track_flows(type) IS NOT NULL AND malote.clear_admission();
+END
+$$;
+
+-- `types` and `topics` have an element for each type, and the other arrays one for each event. A position is 0 outside a batch.
+CREATE OR REPLACE FUNCTION malote.finish_with_events(
+    types text[], topics text[], type_numbers integer[], positions integer[], ids uuid[], keys text[], headers text[], payloads bytea[]
+) RETURNS boolean LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_generic_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    is_plain constant boolean := (current_setting('malote_admission.ids', true) <> '') IS NOT TRUE AND getdatabaseencoding() = 'UTF8';
+    has_flows boolean := false;
+    stored_topics text[];
+BEGIN
+    FOR n IN 1 .. cardinality(types) LOOP
+        stored_topics[n] := nullif(malote.declared_topic(types[n], topics[n]), CASE WHEN topics[n] IS NULL THEN types[n] END);
+        has_flows := has_flows OR malote.may_have_flows(types[n]);
+    END LOOP;
+    IF is_plain AND has_flows THEN
+        PERFORM malote.append_event(e.id, types[e.n], stored_topics[e.n], e.key, e.attributes::json, e.payload)
+           FROM unnest(type_numbers, ids, keys, headers, payloads) AS e (n, id, key, attributes, payload);
+    ELSIF is_plain THEN
+        INSERT INTO malote.outbox (id, type, topic, key, headers, payload)
+        SELECT unnest(ids), types[unnest(type_numbers)], stored_topics[unnest(type_numbers)], unnest(keys), unnest(headers)::json,
+               unnest(payloads);
+    ELSE
+        PERFORM CASE e.place WHEN 0 THEN malote.publish_event(types[e.n], e.payload, e.key, topics[e.n], NULL, NULL, NULL)
+                ELSE malote.publish_for(e.place, types[e.n], convert_from(e.payload, 'UTF8'), e.key, topics[e.n]) END
+           FROM unnest(type_numbers, positions, keys, payloads) AS e (n, place, key, payload);
+    END IF;
+    RETURN malote.finish_handler();
+END
+$$;
+
 -- From current/store/public/publish.sql.
 -- Publishes an event in the caller's transaction, and returns its ID:
 --
@@ -733,6 +1177,63 @@ BEGIN
     END LOOP;
 END
 $do$;
+
+-- From current/store/public/reply_late.sql.
+-- Sends the success of an effect whose request is no longer admitted. Returns false if the operation has this reply already.
+--
+-- An unanswered operation stores the reply, so that no retry calls the effect again. A refused or compensated one stays as it is, and
+-- the attribute malotesagalate makes the coordinator report the contradiction.
+CREATE OR REPLACE FUNCTION malote.reply_late(token text, type text, payload text, topic text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    own_admission constant text := coalesce(current_setting('malote_admission.current', true), '');
+    attempt jsonb;
+    service text;
+    operation_id text;
+    destination text;
+    is_stored boolean;
+BEGIN
+    IF num_nulls(token, type, payload) > 0 THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'reply_late() needs a token, a type and a payload';
+    END IF;
+    -- as in admit
+    PERFORM FROM malote.token_key k
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'reply_late(): the token is not from a sidecar of this database',
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    attempt := convert_from(decode(body, 'base64'), 'UTF8');
+    service := attempt ->> 'consumer';
+    operation_id := attempt ->> 'operation';
+    IF operation_id IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply_late(): the token is not that of a saga''s command';
+    END IF;
+
+    destination := malote.declared_topic(type, topic);
+    PERFORM pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || service || ' ' || operation_id, 0));
+    INSERT INTO malote.operation (consumer, id, type, topic, key, content_type, payload, fingerprint)
+    VALUES (service, operation_id, $2, destination, attempt ->> 'key', 'application/json', convert_to($3, 'UTF8'), attempt ->> 'fingerprint')
+    ON CONFLICT DO NOTHING;
+    is_stored := FOUND;
+    IF NOT is_stored AND EXISTS (
+        SELECT FROM malote.operation o WHERE o.consumer = service AND o.id = operation_id
+           AND (o.type = $2 OR o.type IS NULL AND o.reference IS NOT NULL))
+    THEN
+        RETURN false;
+    END IF;
+
+    -- the ID must differ from that of the reply which another attempt has sent
+    PERFORM set_config('malote_admission.current', jsonb_build_object(
+        'key', attempt -> 'key', 'headers', attempt -> 'headers',
+        'id_seed', gen_random_uuid(), 'id_millis', floor(extract(epoch FROM malote.clock()) * 1000))::text, true);
+    PERFORM malote.publish_bytes(type, convert_to(payload, 'UTF8'), attempt ->> 'key', destination,
+        ((attempt -> 'address') || CASE WHEN is_stored THEN '{}' ELSE '{"malotesagalate": "true"}' END::jsonb)::json);
+    PERFORM set_config('malote_admission.current', own_admission, true);
+    RETURN true;
+END
+$$;
 
 -- From current/store/public/sagas.sql.
 -- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
@@ -863,6 +1364,78 @@ BEGIN
         END IF;
     END LOOP;
     RETURN NULL;
+END
+$$;
+
+-- From current/store/public/testing.sql.
+-- For an application's tests, which run without a sidecar.
+
+-- The fields are those of src/tokens.rs. Whoever may read the key can sign a token without this function.
+CREATE OR REPLACE FUNCTION malote.test_token(service text, id uuid, type text, key text, is_command boolean DEFAULT false) RETURNS text
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    operation constant text := id || ':do:1:test';
+    fields jsonb;
+    body text;
+BEGIN
+    IF num_nulls(service, id, type) > 0 THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'test_token() needs a service, an id and a type';
+    END IF;
+    -- as load_token_key.sql
+    IF NOT EXISTS (SELECT FROM malote.token_key) THEN
+        INSERT INTO malote.token_key (secret) VALUES (uuid_send(gen_random_uuid()) || uuid_send(gen_random_uuid())) ON CONFLICT DO NOTHING;
+    END IF;
+    key := coalesce(key, id::text);
+    fields := jsonb_build_object(
+        'consumer', service, 'request', uuid_hash_extended(gen_random_uuid(), 0), 'id', id, 'own_id', id,
+        -- a duplicate stays one after midnight
+        'day', coalesce((SELECT min(i.day) FROM malote.inbox i WHERE i.consumer = service AND i.event_id = id),
+                        (malote.clock() AT TIME ZONE 'UTC')::date),
+        'source', 'test', 'topic', type, 'lane', key,
+        'headers', jsonb_build_object('source', service, 'correlationid', id, 'causationid', id),
+        'id_seed', id || service, 'id_millis', floor(extract(epoch FROM malote.clock()) * 1000),
+        -- a test may stop in a debugger
+        'timeout_ms', 86400000);
+    IF is_command THEN
+        fields := fields || jsonb_build_object('key', key, 'operation', operation, 'address', jsonb_build_object(
+            'malotesaga', 'test', 'malotesagaversion', '1', 'malotesagaid', id, 'malotesagaoperation', operation));
+    END IF;
+    body := replace(encode(convert_to(fields::text, 'UTF8'), 'base64'), E'\n', '');
+    RETURN (SELECT malote.token_signature(k.secret, convert_to(body, 'UTF8')) || '.' || body FROM malote.token_key k);
+END
+$$;
+
+-- It scans both tables. A binary payload is null.
+CREATE OR REPLACE FUNCTION malote.test_published(id uuid) RETURNS json
+LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT coalesce(json_agg(json_build_object(
+               'id', e.id, 'type', type, 'topic', coalesce(topic, type), 'key', coalesce(key, e.id::text),
+               'payload', CASE WHEN malote.is_binary(headers ->> 'datacontenttype') IS NOT TRUE THEN convert_from(payload, 'UTF8') END,
+               'due_at', due_at, 'is_reply', headers ->> 'malotesagaoperation' IS NOT NULL) ORDER BY created_at, seq), '[]')
+      FROM (SELECT o.id, type, topic, key, headers, payload, NULL AS due_at, created_at, seq FROM malote.outbox o
+            UNION ALL
+            SELECT s.id, type, topic, key, headers, payload, due_at, created_at, NULL FROM malote.scheduled s) AS e
+     WHERE CASE WHEN strpos(headers::text, $1::text) > 0 THEN headers ->> 'causationid' = $1::text END
+$$;
+
+-- Returns whether it has stored the document.
+CREATE OR REPLACE FUNCTION malote.test_saga(service text, document text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    fields constant json := malote.readable_json(malote.require_json('the document', document)::text);
+    name constant text := fields ->> 'saga';
+    number constant bigint := fields ->> 'version';
+BEGIN
+    IF num_nulls(service, name, number, fields ->> 'key') > 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'test_saga() needs a service, and a document with "saga", "version" and "key"';
+    END IF;
+    -- an unchanged document takes no lock, for which parallel tests would wait
+    INSERT INTO malote.saga_document (definition, version, service, key, document)
+    SELECT name, number, $1, fields ->> 'key', $2
+     WHERE NOT EXISTS (SELECT FROM malote.saga_definition d WHERE (d.definition, d.version) = (name, number))
+       AND NOT EXISTS (SELECT FROM malote.saga_document d WHERE (d.definition, d.version, d.service, d.document) = (name, number, $1, $2))
+    ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key = excluded.key, document = excluded.document;
+    RETURN FOUND;
 END
 $$;
 

@@ -4,6 +4,7 @@ use super::Operator;
 use crate::{
     delivery::{Limits, TypeLimit},
     port::{AuditInfo, InspectFuture, StoreError},
+    routing::ReleaseEntry,
     store::{Pause, Pauses, Query, Restrictions, TypeChange, executor::Executor},
 };
 
@@ -49,7 +50,12 @@ impl<S: Executor> Pauses for S {
 
     fn known_types<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, Vec<String>> {
         let query = Query::new("list_known_types").bind(consumer);
-        Box::pin(Operator::new(self).column("listing a consumer's types", "type", query))
+        Box::pin(async move {
+            let mut types: Vec<String> =
+                Operator::new(self).column("listing a consumer's types", "type", query).await?;
+            types.retain(|entry| matches!(ReleaseEntry::parse(entry), ReleaseEntry::Subscription(_)));
+            Ok(types)
+        })
     }
 
     fn restrictions<'a>(&'a self, consumer: &'a str) -> InspectFuture<'a, Restrictions> {

@@ -46,6 +46,11 @@ BEGIN
 END
 $$;
 
+-- A token is SIGNATURE.BODY. A sidecar signs it with the key in token_key, which proves that it uses this database.
+-- The planner inlines this function, so it sets no search path.
+CREATE OR REPLACE FUNCTION malote.token_signature(secret bytea, body bytea) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$ SELECT encode(sha256(secret || sha256(secret || body)), 'hex') $$;
+
 -- Does not check the signature.
 CREATE OR REPLACE FUNCTION malote.token_fields(token text) RETURNS text
 LANGUAGE sql STABLE AS $$ SELECT convert_from(decode(split_part(token, '.', 2), 'base64'), 'UTF8') $$;

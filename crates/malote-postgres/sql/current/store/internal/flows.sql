@@ -76,7 +76,7 @@ DECLARE
     admission jsonb;
 BEGIN
     PERFORM FROM malote.token_key k
-     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1);
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
     IF NOT FOUND THEN
         RAISE invalid_parameter_value USING MESSAGE = 'end_flows(): the token is not from a sidecar of this database';
     END IF;

@@ -25,7 +25,7 @@ BEGIN
             HINT = 'Call it once for each request. A connection must not return to its pool with an open transaction.';
     END IF;
     PERFORM FROM malote.token_key k
-     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1);
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
     IF NOT FOUND THEN
         RAISE invalid_parameter_value USING MESSAGE = 'admit(): the token is not from a sidecar of this database',
             HINT = 'The application and the sidecar''s --store must use the same database and schema.';

@@ -21,7 +21,7 @@ BEGIN
     ignored := malote.guard_commit('finish_handler');
     IF json_typeof(tokens) = 'array' THEN
         fields := ARRAY(
-            SELECT CASE WHEN encode(sha256(secret || sha256(secret || convert_to(t.body, 'UTF8'))), 'hex') = t.signature
+            SELECT CASE WHEN malote.token_signature(secret, convert_to(t.body, 'UTF8')) = t.signature
                         THEN convert_from(decode(t.body, 'base64'), 'UTF8') END
               FROM (SELECT split_part(token, '.', 1), split_part(token, '.', 2) FROM json_array_elements_text(tokens) token OFFSET 0)
                    AS t (signature, body));

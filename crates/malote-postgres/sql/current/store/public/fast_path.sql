@@ -48,7 +48,7 @@ BEGIN
     ignored := set_config('malote_admission.awaits', 'finish_handler', true) || set_config('malote_admission.statement', 'begin_event', true);
     INSERT INTO malote.inbox (consumer, request, event_id, day, source)
     SELECT $2, $5, $6, $7, $8 FROM malote.token_key k
-     WHERE encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') = split_part(token, '.', 1)
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1)
     ON CONFLICT (consumer, event_id, day) DO NOTHING;
     IF NOT FOUND THEN
         ignored := malote.clear_admission();
@@ -81,7 +81,7 @@ DECLARE
 BEGIN
     ignored := malote.mark_outbox();
     PERFORM FROM unnest(tokens) token
-     WHERE encode(sha256(signing_key || sha256(signing_key || substr(convert_to(token, 'UTF8'), 66))), 'hex') IS DISTINCT FROM split_part(token, '.', 1);
+     WHERE malote.token_signature(signing_key, substr(convert_to(token, 'UTF8'), 66)) IS DISTINCT FROM split_part(token, '.', 1);
     -- a batch has one type, so its first token stands for all
     IF FOUND OR (cardinality(tokens) > 1) IS NOT TRUE OR malote.token_fields(tokens[1])::jsonb ?| '{address,flows}' THEN
         RETURN malote.begin_batch(to_json(tokens));

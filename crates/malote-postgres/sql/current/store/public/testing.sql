@@ -31,7 +31,7 @@ BEGIN
             'malotesaga', 'test', 'malotesagaversion', '1', 'malotesagaid', id, 'malotesagaoperation', operation));
     END IF;
     body := replace(encode(convert_to(fields::text, 'UTF8'), 'base64'), E'\n', '');
-    RETURN (SELECT encode(sha256(k.secret || sha256(k.secret || convert_to(body, 'UTF8'))), 'hex') || '.' || body FROM malote.token_key k);
+    RETURN (SELECT malote.token_signature(k.secret, convert_to(body, 'UTF8')) || '.' || body FROM malote.token_key k);
 END
 $$;
 
