@@ -665,7 +665,7 @@ $$;
 
 -- From current/store/public/admit.sql.
 -- Writes the inbox row of a sidecar's request, and leaves the admission in the setting malote_admission.current, for publish
--- and reply. A token is SIGNATURE.BASE64, and src/tokens.rs has its fields.
+-- and reply. A token is SIGNATURE.BASE64, and src/sidecar/tokens.rs has its fields.
 --
 -- The inbox row is the lock on an event. The sidecar writes or updates it before it parks an event, gives it up or goes on to
 -- the next, so a late transaction either commits before that, or is not admitted.
@@ -1370,7 +1370,7 @@ $$;
 -- From current/store/public/testing.sql.
 -- For an application's tests, which run without a sidecar.
 
--- The fields are those of src/tokens.rs. Whoever may read the key can sign a token without this function.
+-- The fields are those of src/sidecar/tokens.rs. Whoever may read the key can sign a token without this function.
 CREATE OR REPLACE FUNCTION malote.test_token(service text, id uuid, type text, key text, is_command boolean DEFAULT false) RETURNS text
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

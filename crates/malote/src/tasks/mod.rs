@@ -1,5 +1,5 @@
 //! The background tasks of a service: the relay publishes its outbox, the consumer handles incoming messages, and others
-//! retry, fire timers, delete old rows and record metrics. `supervise.rs` restarts them when they fail.
+//! retry, fire timers, delete old rows and record metrics. `health/supervise.rs` restarts them when they fail.
 
 pub(crate) mod backlog;
 pub(crate) mod coordinator;

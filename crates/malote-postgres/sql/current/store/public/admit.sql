@@ -1,5 +1,5 @@
 -- Writes the inbox row of a sidecar's request, and leaves the admission in the setting malote_admission.current, for publish
--- and reply. A token is SIGNATURE.BASE64, and src/tokens.rs has its fields.
+-- and reply. A token is SIGNATURE.BASE64, and src/sidecar/tokens.rs has its fields.
 --
 -- The inbox row is the lock on an event. The sidecar writes or updates it before it parks an event, gives it up or goes on to
 -- the next, so a late transaction either commits before that, or is not admitted.

@@ -1,6 +1,6 @@
 -- For an application's tests, which run without a sidecar.
 
--- The fields are those of src/tokens.rs. Whoever may read the key can sign a token without this function.
+-- The fields are those of src/sidecar/tokens.rs. Whoever may read the key can sign a token without this function.
 CREATE OR REPLACE FUNCTION malote.test_token(service text, id uuid, type text, key text, is_command boolean DEFAULT false) RETURNS text
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
