@@ -1,37 +1,28 @@
-//! Processes operator actions on sagas, and announces the versions that this process has code for.
+//! Executes an operator's action on a saga: a retry, a skip, a compensation or an upgrade.
 //!
-//! The requester (the command line, an admin API) needs no definitions. It stores the action, and a process that has
-//! them applies it, in one transaction with the instance and the audit log.
+//! Suppose that an order is stuck, and an operator runs `malote saga retry`. The command has no saga definitions, so it only stores the
+//! request. A process that has the saga's code then applies it, in one transaction with the instance and the audit log, so that it takes
+//! effect once. Each request ends as done or denied. It stays open only while it is postponed: this process lacks the code, or must first
+//! scan its backlog for cancellations that a restore has lost.
 
 use super::{coordinator::Coordinator, local::LocalMode, upgrade::Obstacle};
-use crate::{
-    handler::unit_of_work::UnitOfWork,
-    health::supervise::Heartbeat,
-    telemetry,
-    time::{timeout::with_timeout, work_poll::WorkPoll},
-};
+use crate::{handler::unit_of_work::UnitOfWork, telemetry, time::timeout::with_timeout};
 use malote_core::{
-    Causation, Class, Outcome, ServiceStore, Store, StoreError, Transaction,
+    Causation, Class, Outcome, ServiceStore, StoreError, Transaction,
     inspect::AuditInfo,
     internal::{
+        UpgradeRequest,
         coordinator::TurnOutput,
         restore::{Next, Trigger},
     },
     retry::Policy,
     saga::{ActionOutcome, Input, Loaded, RequestedAction, SagaAction, Stored, Verdict},
 };
-use std::{
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// How often this process announces its versions.
-const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(60);
 /// How often an action is tried at once after transaction conflicts.
 const MAX_CONFLICTS: u32 = 5;
-/// The most actions in one poll.
-const MAX_BATCH: u32 = 256;
 /// How long a caller waits for the scan for cancellations, as just after a start.
 const SCAN_WAIT: Duration = Duration::from_secs(5);
 /// How long it waits for another worker that has taken its action, and how often it looks.
@@ -39,6 +30,7 @@ const LOCK_WAIT: Duration = Duration::from_secs(5);
 const LOCK_POLL: Duration = Duration::from_millis(50);
 
 impl<S: ServiceStore> Coordinator<S> {
+    /// Stores an action, and tries to execute it at once.
     pub(super) async fn act(
         &self,
         act: &AuditInfo,
@@ -75,7 +67,7 @@ impl<S: ServiceStore> Coordinator<S> {
 
     /// Processes an action within `limit`. `None` if it is finished, locked elsewhere, of a version without code here,
     /// or has to wait for the scan for cancellations.
-    async fn process(&self, id: i64, limit: Duration) -> Result<Option<ActionOutcome>, StoreError> {
+    pub(super) async fn process(&self, id: i64, limit: Duration) -> Result<Option<ActionOutcome>, StoreError> {
         for _ in 0..MAX_CONFLICTS {
             match self.try_process(id, limit).await {
                 Err(failure) if self.class(&failure) == Class::Conflict => {}
@@ -87,7 +79,8 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     async fn try_process(&self, id: i64, limit: Duration) -> Outcome<Option<ActionOutcome>> {
-        let (store, begun) = (self.outbox.store(), Instant::now());
+        let store = self.outbox.store();
+        let begun = Instant::now();
         let cause = Causation { trace: telemetry::current(), ..Causation::default() };
         let mut tx = store.begin_bounded(self.outbox.sealer(cause), limit).await?;
         let Some(request) = store.take_act(&mut tx, id).await? else {
@@ -103,7 +96,10 @@ impl<S: ServiceStore> Coordinator<S> {
                 self.write(&mut tx, *turn).await?;
                 ActionOutcome { denied: false, says }
             }
-            Ok(Execution::Postponed) => return Ok(tx.rollback().await.map(|()| None)?),
+            Ok(Execution::Postponed) => {
+                tx.rollback().await?;
+                return Ok(None);
+            }
             Ok(Execution::Denied(says)) => ActionOutcome { denied: true, says },
             Err(failure) if self.class(&failure) == Class::Conflict => return Err(failure),
             // the requester gets the error, and later actions go on
@@ -118,7 +114,7 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok(Some(outcome))
     }
 
-    /// Runs an action's turn. The saga was loaded after `begun`.
+    /// Applies an action to its saga, without saving it. The saga was loaded after `begun`.
     async fn execute(
         &self,
         tx: &mut S::Tx,
@@ -126,27 +122,32 @@ impl<S: ServiceStore> Coordinator<S> {
         mut loaded: Loaded,
         begun: Instant,
     ) -> Outcome<Execution> {
-        let (mut input, mut former) = (Input::Act(request.act.clone(), request.deed.clone()), None);
-        if let Some(instance) = loaded.instance()
-            && let unit = &mut UnitOfWork::new(self.store(), &self.service)
-            && let Some(taken) = Box::pin(self.take_run(tx, unit, instance, None)).await?
-        {
-            self.write(tx, taken.turn).await?;
-            loaded = self.store().load_saga(tx, request.saga).await?;
+        // Steps that have committed within one request may not have replied yet. The action must see them.
+        if let Some(instance) = loaded.instance() {
+            let mut unit = UnitOfWork::new(self.store(), &self.service);
+            if let Some(taken) = Box::pin(self.take_run(tx, &mut unit, instance, None)).await? {
+                self.write(tx, taken.turn).await?;
+                loaded = self.store().load_saga(tx, request.saga).await?;
+            }
         }
-        if let (Some(to), Loaded::Present(instance)) = (request.deed.upgrade_target(), &mut loaded) {
-            former = Some(instance.version);
-            input = match Box::pin(self.upgrade(tx, instance, to, request)).await? {
+        let mut input = Input::Act(request.act.clone(), request.deed.clone());
+        let mut former_version = None;
+        if let Some(upgrade) = UpgradeRequest::of(&request.deed)
+            && let Loaded::Present(instance) = &mut loaded
+        {
+            former_version = Some(instance.version);
+            input = match Box::pin(self.upgrade(tx, instance, &upgrade, request)).await? {
                 Ok(input) => input,
                 Err(Obstacle::Denied(why)) => return Ok(Execution::Denied(why)),
                 Err(Obstacle::NotLoaded) => return Ok(Execution::Postponed),
             };
         }
+        // `recover` checks whether a restore stands in the way
         let mut facts = self.facts(&loaded, begun);
         let next = self.recover(tx, (request.saga, &loaded), &mut facts, Trigger::Action(&input)).await?;
         Ok(match (next, facts.code, loaded) {
             (Next::Advance, Some(code), Loaded::Present(instance)) => {
-                match self.run_turn_from(former, tx, code, instance, input, LocalMode::Isolated).await? {
+                match self.run_turn_from(former_version, tx, code, instance, input, LocalMode::Isolated).await? {
                     TurnOutput { verdict: Verdict::Denied(why), .. } => Execution::Denied(why),
                     turn => Execution::Done(Box::new(turn)),
                 }
@@ -169,74 +170,4 @@ fn summary(instance: &Stored) -> String {
     let status = instance.status.as_str();
     let waiting: Vec<String> = instance.waiting().iter().map(ToString::to_string).collect();
     if waiting.is_empty() { status.to_owned() } else { format!("{status}: {}", waiting.join(", ")) }
-}
-
-/// Polls for actions in one process, and announces its versions.
-pub(crate) struct ActionWorker<S: Store> {
-    coordinator: Arc<Coordinator<S>>,
-    /// How long an act may take.
-    limit: Duration,
-    poll: Duration,
-    work: WorkPoll,
-    heartbeat: Heartbeat,
-}
-
-impl<S: ServiceStore> ActionWorker<S> {
-    pub(crate) fn new(
-        coordinator: Arc<Coordinator<S>>,
-        limit: Duration,
-        poll: Duration,
-        work: WorkPoll,
-        heartbeat: Heartbeat,
-    ) -> Self {
-        Self { coordinator, limit, poll, work, heartbeat }
-    }
-
-    /// Runs until stopped; an error of the store ends it, and its supervisor starts it again.
-    pub(crate) async fn run(&self) -> Result<(), StoreError> {
-        let Self { coordinator, limit, poll, work, heartbeat } = self;
-        let store = coordinator.outbox.store();
-        coordinator.check_documents().await?;
-        store.define_sagas(&coordinator.outlines()).await?;
-        // from here on the store refuses such a document, but one may have been stored meanwhile
-        coordinator.check_documents().await?;
-        let (mut next_announcement, mut last_id) = (Instant::now() + ANNOUNCE_INTERVAL, 0);
-        while !heartbeat.stop().is_cancelled() {
-            if Instant::now() >= next_announcement {
-                next_announcement = Instant::now() + ANNOUNCE_INTERVAL;
-                // this shows operators which versions no process has code for
-                store.define_sagas(&coordinator.outlines()).await?;
-            }
-            // an action that cannot be processed stays open and blocks no other: each poll continues after the last
-            // one's ids, and wraps around at the newest
-            let acts = store.open_acts(last_id, MAX_BATCH).await?;
-            heartbeat.working();
-            let more = acts.len() == MAX_BATCH as usize;
-            last_id = if more { acts[acts.len() - 1] } else { 0 };
-            let mut has_executed = false;
-            for id in acts {
-                match coordinator.process(id, *limit).await {
-                    Ok(outcome) => has_executed |= outcome.is_some(),
-                    Err(error) => {
-                        tracing::error!(service = %coordinator.service, act = id, "{}", malote_core::chain(&error));
-                    }
-                }
-                heartbeat.advanced();
-                if heartbeat.stop().is_cancelled() {
-                    return Ok(());
-                }
-            }
-            if more && has_executed {
-                continue;
-            }
-            let wait = async {
-                tokio::time::sleep(*poll).await;
-                // results arrive at this task's own interval, so they must last longer
-                let pending = work.wait_for(poll.saturating_mul(2), |work| work.saga_actions);
-                tokio::time::timeout_at(next_announcement.into(), pending).await
-            };
-            heartbeat.stop().run_until_cancelled(heartbeat.idle(wait)).await;
-        }
-        Ok(())
-    }
 }

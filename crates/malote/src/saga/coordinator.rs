@@ -1,4 +1,8 @@
-//! The coordinator: a service's saga definitions and local steps. `receive.rs`, `start.rs` and `acts.rs` advance its sagas.
+//! The coordinator: the service that leads its sagas, by sending their commands and taking the replies.
+//!
+//! This file holds what it knows: each version of each definition, and the handlers of *local* steps, which run in the coordinator's own
+//! transaction. From those it derives the types that the service consumes and emits, and the mistakes that prevent its start, such as a
+//! local step without a handler. `receive.rs`, `start.rs` and `acts.rs` advance its sagas.
 
 use super::{
     HandleCommand, notice, proofs::CachedKey, restore::ScanState, strays::StrayReplies, versions::UnknownVersions,
@@ -7,7 +11,7 @@ use crate::{handler::unit_of_work::save_sagas, outbox::Outbox};
 use malote_core::{
     Class, EventType, Failure, Lane, ServiceStore, Store, StoreError, Transaction,
     internal::{coordinator::TurnOutput, document::Document},
-    saga::{ErasedSaga, Outline},
+    saga::{ErasedSaga, Outline, StepOutline},
     topology::{Contracts, Reaction, Route},
 };
 use std::{
@@ -37,18 +41,16 @@ pub(crate) struct Coordinator<S: Store> {
 
 impl<S: ServiceStore> Coordinator<S> {
     pub(super) fn new(service: &str, store: S) -> Self {
-        let (outbox, timers) = (Outbox::new(service, store), notice::timer_type(service));
-        let (machines, locals, unknown_versions) = (BTreeMap::new(), HashMap::new(), UnknownVersions::default());
         Self {
             service: service.into(),
             consumer: service.into(),
-            outbox,
-            machines,
+            outbox: Outbox::new(service, store),
+            machines: BTreeMap::new(),
             documents: BTreeMap::new(),
-            locals,
+            locals: HashMap::new(),
             faults: Vec::new(),
-            timers,
-            unknown_versions,
+            timers: notice::timer_type(service),
+            unknown_versions: UnknownVersions::default(),
             scan: ScanState::default(),
             key: CachedKey::default(),
             strays: StrayReplies::default(),
@@ -59,8 +61,7 @@ impl<S: ServiceStore> Coordinator<S> {
         if let Err(bad) = machine.check() {
             self.faults.push(bad.to_string());
         }
-        let outline = machine.outline();
-        let (name, version) = (outline.saga, outline.version);
+        let Outline { saga: name, version, .. } = machine.outline();
         if self.machines.insert((name.clone(), version), machine).is_some() {
             self.faults.push(format!("version {version} of saga {name:?} is defined twice"));
         }
@@ -95,15 +96,13 @@ impl<S: ServiceStore> Coordinator<S> {
             faults.push(format!("the sagas belong to {:?}, but the service is {service:?}", self.service));
         }
         for Outline { saga, steps, .. } in self.outlines() {
-            let locals = steps.iter().flat_map(|step| {
-                let own = step.deadline_ms.is_none().then_some(&step.asks.command.name);
-                own.into_iter().chain(step.undone_by.iter().filter(|u| u.local).map(|u| &u.asks.command.name))
-            });
-            faults.extend(
-                locals.filter(|kind| !self.locals.contains_key(*kind)).map(|kind| {
-                    format!("saga {saga:?} has no handler for its local step {kind}; add one with .local(…)")
-                }),
-            );
+            for kind in steps.iter().flat_map(local_commands) {
+                if !self.locals.contains_key(kind) {
+                    faults.push(format!(
+                        "saga {saga:?} has no handler for its local step {kind}; add one with .local(…)"
+                    ));
+                }
+            }
         }
         faults.sort_unstable();
         faults.dedup();
@@ -167,4 +166,15 @@ impl<S: ServiceStore> Coordinator<S> {
         save_sagas(self.store(), tx, &[turn.change]).await?;
         tx.append(turn.messages).await
     }
+}
+
+/// The types of a step's command and compensations that run in the coordinator's transaction.
+fn local_commands(step: &StepOutline) -> Vec<&String> {
+    let mut kinds = Vec::new();
+    // only a local step has no deadline
+    if step.deadline_ms.is_none() {
+        kinds.push(&step.asks.command.name);
+    }
+    kinds.extend(step.undone_by.iter().filter(|undo| undo.local).map(|undo| &undo.asks.command.name));
+    kinds
 }

@@ -1,4 +1,5 @@
-//! Local steps: done by the saga's own service, in the transaction that advances the saga.
+//! Local steps: done by the saga's own service, in the transaction that advances the saga. An order's last step may only mark its row
+//! as confirmed, for example, and then needs no message.
 //!
 //! ```text
 //!   SAVEPOINT ─▶ handler ─┬─ its answer is the saga's next input

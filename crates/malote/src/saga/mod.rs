@@ -12,13 +12,16 @@
 //!   person ┘
 //! ```
 
+mod action_worker;
 mod acts;
 #[cfg(any(feature = "postgres", feature = "sqlite"))]
 mod caller_tx;
 mod coordinator;
+mod external;
 mod local;
 mod notes;
 mod notice;
+mod operations;
 mod participant;
 mod proofs;
 mod receive;
@@ -28,17 +31,19 @@ mod runs;
 mod signal;
 mod start;
 mod strays;
+mod turn;
 mod upgrade;
 mod versions;
 
-pub(crate) use acts::ActionWorker;
+pub(crate) use action_worker::ActionWorker;
+pub(crate) use external::ExternalCommand;
+#[cfg(feature = "postgres")]
+pub(crate) use external::{answer_external, begin_external};
 pub(crate) use malote_core::internal::{coordinator::GIVEN_UP, restore::FIRST};
 #[cfg(feature = "postgres")]
 pub(crate) use notice::not_called;
 pub(crate) use notice::{ReplyTo, given_up, refused, timer_type};
-pub(crate) use participant::{CommandFn, CommandHandler, ExternalCommand, HandleCommand};
-#[cfg(feature = "postgres")]
-pub(crate) use participant::{answer_external, begin_external};
+pub(crate) use participant::{CommandFn, CommandHandler, HandleCommand};
 pub(crate) use receive::CoordinatorHandler;
 pub(crate) use repeats::{is_repeat, require_own_saga};
 pub(crate) use restore::{

@@ -1,4 +1,8 @@
-//! What malote's own stores offer in a saga's transaction. A store written elsewhere has no origins and no proofs.
+//! Runs malote's internal statements in a saga's transaction.
+//!
+//! The checks against restores and forged messages need statements that the public store traits lack, and `SagaNotes`, in which a
+//! transaction remembers what it has read for them. Only malote's own stores have those. With a store that a user has written, these
+//! functions find nothing, so sagas run without those checks.
 
 use malote_core::{
     ServiceStore, StoreError,
@@ -21,7 +25,9 @@ pub(super) async fn fetch<S: ServiceStore, T: FromRow + Send>(
     query: Query,
 ) -> Result<Vec<T>, StoreError> {
     let mut rows = Vec::new();
-    if let Some(internal) = store.internal().filter(|_| notes(store, tx).is_some()) {
+    if let Some(internal) = store.internal()
+        && notes(store, tx).is_some()
+    {
         internal.query_in(tx, doing, query, &mut rows as &mut dyn RowSink).await?;
     }
     Ok(rows)

@@ -1,4 +1,9 @@
-//! The notices of dead letters: to the saga that has sent a command, and the last delivery of a coordinator's own message.
+//! Builds the *notice* that tells a saga of a dead letter, so that it never waits for a message that nobody will handle.
+//!
+//! Suppose that the payment service gives up on an order's "charge the card". No reply will come, so the dead letter commits together with a
+//! notice to the coordinator, which then compensates the order or marks it as stuck. The same happens if the transport refuses the command.
+//! If the dead letter is the coordinator's own message, such as a reply whose local step keeps failing, the notice is a copy of that
+//! message: its *last delivery*, in which local steps fail without running.
 
 use super::Attributes;
 pub(crate) use malote_core::internal::signals::{LAST_DELIVERY, timer_type};
@@ -51,14 +56,15 @@ pub(crate) fn refused(dead: &DeadLetter) -> Option<Notice> {
 
 fn last_delivery(envelope: &Envelope, topic: &str, why: &str) -> Option<Notice> {
     let has = |name: &str| envelope.headers.iter().any(|(attribute, _)| attribute == name);
-    // a timer names no operation; a message with an invalid address has nobody to notify
+    // The type of a coordinator's timers has the name of their topic. A timer names its saga, but no operation.
     let is_timer = envelope.kind == topic;
     let is_addressed = if is_timer { has(DEFINITION) } else { matches!(Address::of(envelope), Ok(Some(_))) };
+    // there is nobody to notify, or this has been the last delivery already
     if !is_addressed || has(LAST_DELIVERY) {
         return None;
     }
-    let Envelope { kind, key, content_type, payload, headers, .. } = envelope.clone();
-    let attributes = headers.into_iter().chain([(LAST_DELIVERY.to_owned(), why.to_owned())]).collect();
+    let Envelope { kind, key, content_type, payload, headers: mut attributes, .. } = envelope.clone();
+    attributes.push((LAST_DELIVERY.to_owned(), why.to_owned()));
     Some((Message { kind, topic: topic.to_owned(), key, content_type, payload }, attributes))
 }
 
@@ -74,13 +80,18 @@ fn command_given_up(envelope: &Envelope, topic: &str, class: Class, why: &str) -
 
 fn without_reply(envelope: &Envelope, topic: &str, reason: String) -> Option<Notice> {
     let address = Address::of(envelope).ok().flatten()?;
-    // with the origin of the saga that has the operation, the notice makes the coordinator hold this one
+    // After a restore, the command may be refused because an earlier saga with the same ID has its operation. The notice then carries
+    // that saga's origin, which makes the coordinator stop the present one for an operator, instead of compensating it.
     let origin = match Refusal::find(&reason) {
         Some(Refusal::OtherSaga(Some(rival))) if address.undoes.is_none() => Some(rival),
         _ => Origin::of(envelope),
     };
-    let (content_type, payload) = ("application/json".into(), json!(GivenUp { reason }).to_string().into());
-    let notice =
-        Message { kind: GIVEN_UP.into(), topic: topic.into(), key: envelope.key.clone(), content_type, payload };
+    let notice = Message {
+        kind: GIVEN_UP.into(),
+        topic: topic.into(),
+        key: envelope.key.clone(),
+        content_type: "application/json".into(),
+        payload: json!(GivenUp { reason }).to_string().into(),
+    };
     Some((notice, reply_attributes(&address, origin.as_ref())))
 }

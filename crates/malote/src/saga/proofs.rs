@@ -1,4 +1,8 @@
-//! Checks that the coordinator's own database has written a message of its timers' type.
+//! Checks that a saga's start, signal, cancellation or deadline was written by the coordinator's own database.
+//!
+//! These messages travel on the coordinator's timer topic, to which any producer on the broker could write. A forged signal could approve an
+//! order. So the relay signs them with a key from the database. If a message has no valid signature, the coordinator looks for it in its
+//! own outbox instead.
 
 use super::{
     coordinator::Coordinator,
@@ -30,13 +34,18 @@ impl CachedKey {
 impl<S: ServiceStore> Coordinator<S> {
     /// Only the types that the relay signs need a proof. A signed message costs no statement, once the key is read.
     pub(crate) async fn is_proven(&self, tx: &mut S::Tx, envelope: &Envelope) -> Result<bool, StoreError> {
-        if !SagaKey::applies_to(envelope) || self.key.has_signed(envelope) || notes(self.store(), tx).is_none() {
+        if !SagaKey::applies_to(envelope) || self.key.has_signed(envelope) {
+            return Ok(true);
+        }
+        // a store that a user has written has no key
+        if notes(self.store(), tx).is_none() {
             return Ok(true);
         }
         Box::pin(self.look_up_proof(tx, envelope)).await
     }
 
     async fn look_up_proof(&self, tx: &mut S::Tx, envelope: &Envelope) -> Result<bool, StoreError> {
+        // it has a signature, so the cached key may be missing or outdated
         if proof_of(envelope).is_some() {
             let key = fetch(self.store(), tx, "reading the saga key", SagaKey::query()).await?.pop();
             *self.key.lock() = key;

@@ -1,11 +1,9 @@
-//! Applies a message to its saga, in the consumer's transaction.
+//! Applies a message to its saga, in the consumer's transaction. The message is a reply, a timer, a signal or a cancellation.
 //!
-//! ```text
-//!   load ─▶ recover ─▶ advance ─┬─ a local step: its handler, now; its reply is the next input ─┐
-//!                         ▲     └─ commands, timers and history entries                         │
-//!                         └─────────────────────────────────────────────────────────────────────┘
-//!   … then save, if the revision is still the one that was loaded
-//! ```
+//! Usually, an order waits for the payment's reply, the reply arrives, and the saga advances by one turn (`turn.rs`). But after its
+//! database was restored, a coordinator reads old messages again, for sagas that are behind or missing. So `recover` sees each message
+//! first, and says what comes `Next`: the saga advances, a lost input is applied before the message or in its place, or the message is
+//! withheld. The instance is saved at the end of the transaction, if its revision is still the one that was loaded.
 
 use super::{coordinator::Coordinator, local::LocalMode, runs::Taken};
 use crate::handler::{
@@ -13,14 +11,14 @@ use crate::handler::{
     unit_of_work::{Prefetch, UnitOfWork},
 };
 use malote_core::{
-    BoxFuture, Class, Envelope, Failure, Outcome, ServiceStore, Store, Transaction, chain,
+    BoxFuture, Class, Envelope, Failure, Outcome, ServiceStore, Store, chain,
     internal::{
-        coordinator::{Incoming, Turn, TurnOutput, saga_of},
+        coordinator::{Incoming, saga_of},
         restore::{Facts, Ignored, Next, Stage, Trigger, Wait},
     },
-    saga::{ErasedSaga, Input, Loaded, SagaChange, Stored, timer_id},
+    saga::Loaded,
 };
-use std::{collections::VecDeque, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 /// How long a message waits for a process that can read its saga.
 const UNREADABLE_DELAY: Duration = Duration::from_secs(5);
@@ -34,14 +32,18 @@ impl<S: ServiceStore> Coordinator<S> {
         envelope: &Envelope,
     ) -> Outcome<Vec<Envelope>> {
         let Some(mut message) = self.read(tx, envelope, unit.is_redriven).await? else { return Ok(Vec::new()) };
+        // the last delivery of a dead letter runs no local step, which could fail again
         let locals = message.given_up.map_or(LocalMode::Isolated, LocalMode::GivenUp);
         let (mut loaded, mut facts) = self.load(tx, unit, &message).await?;
         let mut published = Vec::new();
-        if let Some(instance) = loaded.instance().filter(|_| message.may_follow_run())
+        // Earlier steps may have committed within the same request (a run), without replies of their own. They come first.
+        if message.may_follow_run()
+            && let Some(instance) = loaded.instance()
             && let Some(Taken { turn, includes_message }) =
                 Box::pin(self.take_run(tx, unit, instance, Some(&message))).await?
         {
-            (loaded, published) = (Loaded::Present(turn.change.instance.clone()), turn.messages);
+            loaded = Loaded::Present(turn.change.instance.clone());
+            published = turn.messages;
             unit.save_at_flush(turn.change);
             if includes_message {
                 return Ok(published);
@@ -61,17 +63,23 @@ impl<S: ServiceStore> Coordinator<S> {
                     let turn = Box::pin(self.run_lost_turn(tx, code, instance, lost, locals)).await?;
                     unit.save_at_flush(turn.change);
                     published.extend(turn.messages);
-                    (loaded, facts.stage) = (unit.load(tx, message.saga).await?, stage);
+                    loaded = unit.load(tx, message.saga).await?;
+                    facts.stage = stage;
                 }
                 (Next::Replace(input), _, unchanged) => {
-                    (loaded, message.input, facts.stage) = (unchanged, input, Stage::Accepted);
+                    loaded = unchanged;
+                    message.input = input;
+                    facts.stage = Stage::Accepted;
                 }
-                (next, _, loaded) => return self.withhold(unit, &message, loaded, next).map(|()| published),
+                (next, _, loaded) => {
+                    self.withhold(unit, &message, loaded, next)?;
+                    return Ok(published);
+                }
             }
         }
     }
 
-    /// Decodes a message, and checks its proof.
+    /// Decodes a message, and checks that it is not forged (`proofs.rs`). `None` if it names no saga.
     async fn read<'e>(
         &self,
         tx: &mut S::Tx,
@@ -91,7 +99,12 @@ impl<S: ServiceStore> Coordinator<S> {
                     message.saga
                 )));
             }
-            message.sender.iter_mut().flat_map(|sender| &mut sender.actor).for_each(|actor| *actor += " (unproven)");
+            // an operator has vouched for it, and the saga's history says so
+            if let Some(sender) = &mut message.sender
+                && let Some(actor) = &mut sender.actor
+            {
+                *actor += " (unproven)";
+            }
         }
         Ok(Some(message))
     }
@@ -116,11 +129,13 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok((loaded, facts))
     }
 
-    /// Settles a message that does not reach the state machine.
+    /// Settles a message that does not reach the state machine: it becomes a dead letter, is deferred, or is skipped.
     fn withhold(&self, unit: &mut UnitOfWork<'_, S>, message: &Incoming<'_>, loaded: Loaded, next: Next) -> Outcome {
-        let (service, Incoming { saga, definition, version, .. }) = (&self.service, message);
+        let service = &self.service;
+        let Incoming { saga, definition, version, .. } = message;
         match (next, loaded) {
             (Next::Reject(why), _) => return Err(Failure::reject(why)),
+            // `receive` has handled the last three if this process has the saga's code
             (Next::Wait(Wait::NoCode), Loaded::Present(_))
             | (Next::Advance | Next::Precede(..) | Next::Replace(_), _) => {
                 tracing::warn!(%service, %saga, "not advanced: no code for version {version} of {definition}");
@@ -141,65 +156,6 @@ impl<S: ServiceStore> Coordinator<S> {
             (Next::Ignore(_), _) => {}
         }
         Ok(())
-    }
-
-    /// Advances the saga and runs its local steps, until it waits or ends.
-    pub(super) async fn run_turn(
-        &self,
-        tx: &mut S::Tx,
-        code: &dyn ErasedSaga,
-        instance: Box<Stored>,
-        input: Input,
-        locals: LocalMode<'_>,
-    ) -> Outcome<TurnOutput> {
-        self.run_turn_from(None, tx, code, instance, input, locals).await
-    }
-
-    /// The same for an instance that has just left the version `former`.
-    pub(super) async fn run_turn_from(
-        &self,
-        former: Option<u32>,
-        tx: &mut S::Tx,
-        code: &dyn ErasedSaga,
-        instance: Box<Stored>,
-        input: Input,
-        locals: LocalMode<'_>,
-    ) -> Outcome<TurnOutput> {
-        let (saga, before) = (instance.id, instance.status);
-        let change = SagaChange::of(instance, tx.sealer().cause.trace.clone());
-        let mut turn = Turn::new(code, &self.timers, change, self.provenance(tx, saga), &input);
-        former.map_or(Ok(()), |former| turn.record_upgrade(former, tx.sealer()))?;
-        let mut inputs = VecDeque::from([input]);
-        while let Some(input) = inputs.pop_front() {
-            for step in turn.apply(input, tx.sealer())? {
-                inputs.push_back(self.run_local(tx, step, locals).await?);
-            }
-        }
-        let mut turn = turn.finish(tx.sealer())?;
-        let status = turn.change.instance.status;
-        if status.is_final() && status != before {
-            tracing::debug!(service = %self.service, %saga, "{}", status.as_str());
-        }
-        if !turn.effects.is_empty() {
-            Box::pin(self.apply(tx, saga, None, std::mem::take(&mut turn.effects))).await?;
-        }
-        Ok(turn)
-    }
-
-    /// The same for an input that a restore has lost. A deadline's message has not fired in this database.
-    async fn run_lost_turn(
-        &self,
-        tx: &mut S::Tx,
-        code: &dyn ErasedSaga,
-        instance: Box<Stored>,
-        input: Input,
-        locals: LocalMode<'_>,
-    ) -> Outcome<TurnOutput> {
-        let mut turn = self.run_turn(tx, code, instance, input.clone(), locals).await?;
-        if let Input::Deadline(name) = input {
-            turn.change.cancel(timer_id(turn.change.instance.id, &name));
-        }
-        Ok(turn)
     }
 }
 

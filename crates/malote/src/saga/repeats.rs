@@ -1,4 +1,9 @@
-//! A participant's checks of a command whose operation it has stored already.
+//! Checks that a command really repeats the operation that a participant has stored under its ID.
+//!
+//! Suppose that order 42 has charged a card, and that the coordinator's database is then restored from an older backup. A new order gets
+//! the key 42, and so sends a command with the same operation ID. The stored reply would tell it of a charge that was for the lost order.
+//! So each operation is stored with a *fingerprint*: a hash of the command's content, and the *origin* of its saga, which differs between
+//! two sagas with one ID. A command that does not fit that fingerprint becomes a dead letter, and an operator reconciles the two.
 
 use super::{
     notes::{execute, notes},
@@ -15,7 +20,7 @@ use malote_core::{
     saga::{Address, Direction, OperationId, OperationState},
 };
 
-/// That of an operation which `tx` has recalled.
+/// The stored fingerprint of an operation that `tx` has read, or *recalled*.
 fn recalled<S: ServiceStore>(store: &S, tx: &mut S::Tx, operation: &OperationId) -> Fingerprint {
     notes(store, tx).and_then(|notes| notes.recalled.get(operation).cloned()).unwrap_or_default()
 }
@@ -53,6 +58,7 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         let mut state = self.recall(tx, operation).await?;
         match fingerprint.repeats(&recalled(self.store, tx, operation)) {
             Repeat::Same => {}
+            // the earlier saga has ended so long ago that its ID may be used again
             Repeat::Expired => {
                 let id = self.store.internal().map(|internal| internal.stored_key(&operation.to_string()));
                 let query = Query::new("remove_operation").bind(self.service).bind(id);
@@ -73,14 +79,18 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         Ok(state)
     }
 
-    /// A continuation that has found no message of the lost saga does not know of its compensations either.
+    /// Refuses to repeat the reply of a step that was compensated since. The same order may have been started again after a restore,
+    /// without any message of the lost saga to tell it of that compensation.
     pub(super) async fn require_not_undone(
         &mut self,
         tx: &mut S::Tx,
         command: &Envelope,
         operation: &OperationId,
     ) -> Outcome {
-        if operation.direction == Direction::Undo || !recalled(self.store, tx, operation).is_repeated_unaware(command) {
+        if operation.direction == Direction::Undo {
+            return Ok(());
+        }
+        if !recalled(self.store, tx, operation).is_repeated_unaware(command) {
             return Ok(());
         }
         let compensation = OperationId { direction: Direction::Undo, attempt: 1, ..operation.clone() };
@@ -102,14 +112,15 @@ pub(crate) async fn require_own_saga<S: ServiceStore>(
     command: &Envelope,
     address: &Address,
 ) -> Outcome {
-    let (saga, Some(sent_by)) = (address.operation.saga, Origin::of(command)) else { return Ok(()) };
-    let Some(target) = store.internal().and_then(|store| store.signal_target(&mut *tx, saga)) else { return Ok(()) };
-    match target.await?.map(|target| target.origin) {
-        None => Err(Wait::NotFound.failure(saga, &address.definition, address.version)),
-        Some(Some(own)) if own.relation(&sent_by) != Relation::Same => Err(Failure::reject(format!(
-            "{} with the ID {saga}; reconcile that saga, then discard this",
-            Refusal::LostSaga
-        ))),
-        Some(_) => Ok(()),
+    let saga = address.operation.saga;
+    let Some(sent_by) = Origin::of(command) else { return Ok(()) };
+    let Some(lookup) = store.internal().and_then(|store| store.signal_target(&mut *tx, saga)) else { return Ok(()) };
+    let Some(stored) = lookup.await? else {
+        return Err(Wait::NotFound.failure(saga, &address.definition, address.version));
+    };
+    if stored.origin.is_some_and(|origin| origin.relation(&sent_by) != Relation::Same) {
+        let why = format!("{} with the ID {saga}; reconcile that saga, then discard this", Refusal::LostSaga);
+        return Err(Failure::reject(why));
     }
+    Ok(())
 }

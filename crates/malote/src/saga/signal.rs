@@ -1,4 +1,7 @@
-//! Sends signals. The sender only reads the saga and writes to the outbox, so it never waits for a coordinator.
+//! Sends a signal, such as "the manager has approved", to a saga that waits for it.
+//!
+//! The sender only reads the saga, to check that its version takes this type, and writes the signal to the outbox. So it never waits for a
+//! coordinator's lock. A saga that has ended long ago is only a *tombstone*: its ID is remembered, but nothing can be sent to it.
 
 use super::Sagas;
 use crate::handler::erased::rejected;
@@ -53,12 +56,26 @@ impl<S: ServiceStore> Sagas<S> {
             return target.await;
         }
         // a store written elsewhere has only the locking read
-        let (definition, version, has_ended, is_removed) = match store.load_saga(tx, id).await? {
-            Loaded::Absent => return Ok(None),
-            Loaded::Tombstone(_) => (String::new(), 0, true, true),
-            Loaded::Present(saga) => (saga.definition, saga.version, saga.status.is_final(), false),
+        let tombstone = SignalTarget {
+            definition: String::new(),
+            version: 0,
+            has_ended: true,
+            is_removed: true,
+            outline: None,
+            origin: None,
         };
-        Ok(Some(SignalTarget { definition, version, has_ended, is_removed, outline: None, origin: None }))
+        Ok(match store.load_saga(tx, id).await? {
+            Loaded::Absent => None,
+            Loaded::Tombstone(_) => Some(tombstone),
+            Loaded::Present(saga) => Some(SignalTarget {
+                has_ended: saga.status.is_final(),
+                is_removed: false,
+                definition: saga.definition,
+                version: saga.version,
+                outline: None,
+                origin: None,
+            }),
+        })
     }
 
     pub(crate) fn seal_signal<E: Event>(
@@ -84,10 +101,11 @@ impl<S: ServiceStore> Sagas<S> {
         seal().map_err(|failure| self.0.error(format!("sending {} to saga {id}", E::TYPE), failure))
     }
 
-    /// The stored outline serves for a version that only another process has.
+    /// The description of the saga's steps. The stored one serves for a version that only another process has.
     fn outline_of(&self, SignalTarget { definition, version, outline, .. }: &SignalTarget) -> Outcome<Outline> {
-        let own = self.0.machine(definition, *version).map(|machine| machine.outline());
-        own.or_else(|| serde_json::from_str(outline.as_deref()?).ok())
+        let compiled = self.0.machine(definition, *version).map(|machine| machine.outline());
+        compiled
+            .or_else(|| serde_json::from_str(outline.as_deref()?).ok())
             .ok_or_else(|| Failure::retry(format!("no process has registered version {version} of {definition}")))
     }
 }

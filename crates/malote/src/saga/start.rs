@@ -1,4 +1,8 @@
-//! Starts a saga in one of malote's transactions, with its first turn.
+//! Starts a saga in one of malote's transactions, and runs its first steps there.
+//!
+//! An order is started once for its ID; a second start returns `false`. After a restore, that ID may belong to a saga that the database has
+//! lost, and whose commands other services have executed. `recover` looks for such traces. If it finds them, the new saga is *held*: it is
+//! stored as stuck, and sends nothing until an operator has decided.
 
 use super::{coordinator::Coordinator, local::LocalMode};
 use crate::handler::unit_of_work::save_sagas;
@@ -34,15 +38,13 @@ impl<S: ServiceStore> Coordinator<S> {
             return Ok(false);
         }
         let loaded = Loaded::Present(instance);
-        match (self.recover(tx, (id, &loaded), &mut Facts::default(), Trigger::Start).await?, loaded) {
-            (Next::Hold(hold), Loaded::Present(instance)) => {
-                Box::pin(save_sagas(self.store(), tx, &[self.hold(hold, instance)])).await?;
-            }
-            (_, Loaded::Present(instance)) => {
-                let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
-                self.write(tx, turn).await?;
-            }
-            _ => {}
+        let next = self.recover(tx, (id, &loaded), &mut Facts::default(), Trigger::Start).await?;
+        let Loaded::Present(instance) = loaded else { return Ok(true) };
+        if let Next::Hold(hold) = next {
+            Box::pin(save_sagas(self.store(), tx, &[self.hold(hold, instance)])).await?;
+        } else {
+            let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
+            self.write(tx, turn).await?;
         }
         Ok(true)
     }

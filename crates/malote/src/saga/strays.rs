@@ -1,4 +1,7 @@
 //! Reports replies that name no saga.
+//!
+//! Suppose that a hand-written participant answers an order's command, but does not copy the command's saga attributes to its reply. The
+//! coordinator must skip that reply, and the order would time out without a visible cause. So the reply is counted and logged.
 
 use std::{
     collections::HashMap,
@@ -19,7 +22,7 @@ impl StrayReplies {
         metrics::counter!("malote_saga_stray_replies_total", "service" => service.to_owned()).increment(1);
         let mut warned = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         warned.retain(|_, at| at.elapsed() < WARN_INTERVAL);
-        let (event, r#type, source) = (reply.id, &reply.kind, &reply.source);
+        let malote_core::Envelope { id: event, kind: r#type, source, .. } = reply;
         if warned.contains_key(r#type) {
             tracing::debug!(service, %event, r#type, source, "a reply belongs to no saga, and is skipped: {why}");
         } else {

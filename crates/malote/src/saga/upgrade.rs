@@ -1,10 +1,15 @@
-//! Moves the instances of a document to another version.
+//! Moves a saga that is defined by a JSON document to another version, at an operator's request.
+//!
+//! Suppose that an order waits in version 1, and that the operator wants it to continue with the steps of version 2. The core's `Upgrade`
+//! decides whether those steps could have brought it to its position and state. This file loads both documents, refuses while an earlier
+//! sidecar could still run the old version's steps, and stores the new version.
 
 use super::{coordinator::Coordinator, notes::execute};
 use malote_core::{
     Outcome, ServiceStore,
     inspect::AuditInfo,
     internal::{
+        UpgradeRequest,
         document::{Document, Upgrade},
         operator::Query,
     },
@@ -28,31 +33,39 @@ impl<S: ServiceStore> Coordinator<S> {
         &self,
         tx: &mut S::Tx,
         instance: &mut Stored,
-        to: u32,
+        upgrade: &UpgradeRequest,
         request: &RequestedAction,
     ) -> Outcome<Result<Input, Obstacle>> {
-        let (name, from, store) = (&instance.definition, instance.version, self.store());
-        let (source, target) = match (self.document(name, from), self.document(name, to)) {
-            (Some(source), Some(target)) => (source, target),
-            (None, _) if self.machine(name, from).is_some() => {
-                return Ok(Err(Obstacle::Denied("a saga that is defined in Rust cannot be upgraded".into())));
-            }
-            _ => return Ok(Err(Obstacle::NotLoaded)),
+        let from = instance.version;
+        let to = upgrade.version;
+        let (source, target) = match self.documents_of_upgrade(&instance.definition, from, to) {
+            Ok(documents) => documents,
+            Err(obstacle) => return Ok(Err(obstacle)),
         };
         let earlier = Query::new("check_earlier_sidecars").bind(&*self.service);
-        if execute(store, tx, "looking for earlier sidecars", earlier).await? {
+        if execute(self.store(), tx, "looking for earlier sidecars", earlier).await? {
             let why =
                 "a sidecar from before release 0.6.0 has run within the last two minutes; try again once none runs";
             return Ok(Err(Obstacle::Denied(why.into())));
         }
-        match Upgrade::new(source, target).keeping(&request.deed.kept_conditions()).and_then(|it| it.apply(instance)) {
+        match Upgrade::new(source, target).keeping(&upgrade.kept_conditions).and_then(|plan| plan.apply(instance)) {
             Ok(upgraded) => *instance = upgraded,
             Err(why) => return Ok(Err(Obstacle::Denied(why))),
         }
         let save = Query::new("save_saga_version").bind(instance.id).bind(i64::from(to));
-        execute(store, tx, "upgrading a saga", save).await?;
-        let kept = request.deed.kept_conditions().into_iter().map(|step| format!(", keeping the condition of {step}"));
-        let reason = format!("from version {from} to {to}{}: {}", String::from_iter(kept), request.act.reason);
+        execute(self.store(), tx, "upgrading a saga", save).await?;
+        let reason =
+            format!("from version {from} to {to}{}: {}", upgrade.describe_kept_conditions(), request.act.reason);
         Ok(Ok(Input::Act(AuditInfo { reason, ..request.act.clone() }, request.deed.clone())))
+    }
+
+    fn documents_of_upgrade(&self, saga: &str, from: u32, to: u32) -> Result<(&Document, &Document), Obstacle> {
+        match (self.document(saga, from), self.document(saga, to)) {
+            (Some(source), Some(target)) => Ok((source, target)),
+            (None, _) if self.machine(saga, from).is_some() => {
+                Err(Obstacle::Denied("a saga that is defined in Rust cannot be upgraded".into()))
+            }
+            _ => Err(Obstacle::NotLoaded),
+        }
     }
 }

@@ -1,7 +1,8 @@
-//! Tracks which saga versions this process has code for, and reports unfinished instances of other versions.
+//! Finds the code for a saga's version, and reports unfinished sagas for which this process has none.
 //!
-//! An instance keeps its version until an operator upgrades it. Its messages wait for a process that has that code,
-//! so nothing is lost.
+//! Suppose that orders of version 1 are still waiting when a release drops that definition, or changes its steps without a new version. Their
+//! messages are deferred until a process has the right code, so nothing is lost, and this process reports itself as failing. Sagas of a newer
+//! version are no failure: during a rolling deployment, the next release runs them.
 
 use super::coordinator::Coordinator;
 use crate::health::State;
@@ -104,7 +105,8 @@ impl<S: Store> Coordinator<S> {
     /// newer ones, which belong to the next release.
     fn missing_versions(&self, sagas: &[SagaCount]) -> (Vec<String>, Vec<String>) {
         let unfinished = sagas.iter().filter(|count| !count.status.is_final()).cloned().collect();
-        let (mut behind, mut ahead) = (self.unknown_versions.descriptions(), Vec::new());
+        let mut behind = self.unknown_versions.descriptions();
+        let mut ahead = Vec::new();
         for (definition, version, count) in SagaCount::by_version(unfinished) {
             let Some(newest) = self.newest(&definition) else { continue };
             if self.machine(&definition, version).is_some() {

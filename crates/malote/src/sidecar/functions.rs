@@ -1,4 +1,11 @@
-//! Completes the requests for the function steps of a sidecar's own sagas, so that every library gets the same guarantees.
+//! Prepares the call of a *function step*: a step that a saga's own application executes, and that reaches it as a command.
+//!
+//! The sidecar does this, so that every library has the same guarantees. Suppose that an order's step `charge` has an undo `refund`:
+//!
+//! 1. If the order was cancelled before `charge` is called, the step is *called off*: it gets a refusal, and needs no refund.
+//! 2. If today's `charge` does not fit the order's version, it is not called (`versions.rs`).
+//! 3. The request for `refund` gets the idempotency key of `charge`, and the result that it has returned.
+//! 4. While an earlier call of `charge` may still be running, a refusal is *withheld*, because that call could yet succeed.
 
 use super::versions::{Verdict, Versions};
 use crate::{context::ServiceContext, handler::application::Push, outbox::Outbox};
@@ -41,10 +48,6 @@ pub(super) enum FunctionCall {
     Lacking(u32, Duration),
 }
 
-impl FunctionCall {
-    pub(super) const UNCHANGED: Self = Self::Request { event: None, withheld: None };
-}
-
 impl Functions {
     pub(super) fn new(service: &ServiceContext<Postgres>, deployed: Deployed) -> Self {
         Self { service: service.name.clone(), outbox: service.outbox(), versions: Versions::new(service, deployed) }
@@ -56,30 +59,26 @@ impl Functions {
             Some(address) => self.versions.document(&address.definition, address.version).await?,
             None => None,
         };
-        let function = document.as_ref().zip(address).and_then(|(document, address)| {
-            Some((document.function(&address.operation.leg, &push.event.kind)?, address))
-        });
-        // a transaction holds its operation's lock until it ends
-        let may_overlap = push.may_overlap && !push.is_transactional;
-        if let Some((function, address @ Address { operation: OperationId { saga, leg, .. }, .. })) = function
-            && function.may_be_called_off(push.is_transactional)
-            && let Some(saga) = self.outbox.store().saga(*saga).await?
-            && let Some(refusal) = function.called_off(&saga, leg, &push.event.key, may_overlap)
+        let step = match (&document, address) {
+            (Some(document), Some(address)) => {
+                document.function(&address.operation.leg, &push.event.kind).map(|function| (function, address))
+            }
+            _ => None,
+        };
+        if let Some((function, address)) = step
+            && let Some(refusal) = self.refusal_if_called_off(function, address, push).await?
         {
             return Ok(FunctionCall::CalledOff(Box::new(address.clone()), refusal));
         }
-        let event = match self.versions.judge(push.event, address).await? {
-            Verdict::Run(event) => event,
-            Verdict::Unsafe(why) if push.is_transactional || !(push.was_attempted || may_overlap) => {
-                return Ok(FunctionCall::Unsafe(StepReason::NotCalled(&why).to_string()));
-            }
-            Verdict::Unsafe(why) => {
-                return Ok(FunctionCall::Unsafe(format!("its function is not called again: {why}")));
-            }
+        let adapted = match self.versions.judge(push.event, address).await? {
+            Verdict::Run(adapted) => adapted,
+            Verdict::Unsafe(why) => return Ok(FunctionCall::Unsafe(reason_for_saga(push, &why))),
             Verdict::Lacking(version, wait) => return Ok(FunctionCall::Lacking(version, wait)),
         };
-        let Some((function, address)) = function else { return Ok(FunctionCall::Request { event, withheld: None }) };
-        let mut event = event.unwrap_or_else(|| Box::new(push.event.clone()));
+        let Some((function, address)) = step else {
+            return Ok(FunctionCall::Request { event: adapted, withheld: None });
+        };
+        let mut event = adapted.unwrap_or_else(|| Box::new(push.event.clone()));
         mark_validated(function, &mut event);
         if let Some(undone) = &address.undoes {
             if !push.is_transactional {
@@ -89,17 +88,32 @@ impl Functions {
                 self.add_result(function, undone, &mut event).await?;
             }
         }
-        let withheld = function.refusal().filter(|_| may_overlap);
-        Ok(FunctionCall::Request { event: Some(event), withheld: withheld.map(str::to_owned) })
+        let withheld = if may_overlap(push) { function.refusal().map(str::to_owned) } else { None };
+        Ok(FunctionCall::Request { event: Some(event), withheld })
     }
 
+    async fn refusal_if_called_off(
+        &self,
+        function: Function<'_>,
+        address: &Address,
+        push: Push<'_>,
+    ) -> Result<Option<Message>, StoreError> {
+        if !function.may_be_called_off(push.is_transactional) {
+            return Ok(None);
+        }
+        let Some(saga) = self.outbox.store().saga(address.operation.saga).await? else { return Ok(None) };
+        Ok(function.called_off(&saga, &address.operation.leg, &push.event.key, may_overlap(push)))
+    }
+
+    /// Adds the stored result of the `undone` step to the input of its compensation. The saga may not have got that reply.
     async fn add_result(
         &self,
         compensation: Function<'_>,
         undone: &OperationId,
         event: &mut Envelope,
     ) -> Result<(), StoreError> {
-        let (store, mut tx) = (self.outbox.store(), self.outbox.begin().await?);
+        let store = self.outbox.store();
+        let mut tx = self.outbox.begin().await?;
         let state = store.recall(&mut tx, &self.service, undone).await?;
         tx.rollback().await?;
         if let OperationState::Answered(reply) = state
@@ -109,6 +123,21 @@ impl Functions {
             event.payload = payload.into();
         }
         Ok(())
+    }
+}
+
+/// Whether an earlier call may still take effect. One in a transaction cannot overlap, because it holds its operation's lock.
+fn may_overlap(push: Push<'_>) -> bool {
+    push.may_overlap && !push.is_transactional
+}
+
+/// The reason for a function that is not called. The saga must also learn whether an earlier call may have had an effect.
+fn reason_for_saga(push: Push<'_>, why: &str) -> String {
+    let may_have_had_effect = !push.is_transactional && (push.was_attempted || push.may_overlap);
+    if may_have_had_effect {
+        format!("its function is not called again: {why}")
+    } else {
+        StepReason::NotCalled(why).to_string()
     }
 }
 

@@ -7,7 +7,7 @@
 //!                  application: BEGIN · admit · its work · publish, reply · COMMIT
 //! ```
 //!
-//! A push is a target of the delivery engine (`consumer/targets/push.rs`). `postgres.rs` makes the request, and `handler/availability.rs` stops
+//! A push is a target of the delivery engine (`consumer/targets/push.rs`). `postgres` makes the request, and `handler/availability.rs` stops
 //! the consumer while the application is down. docs/design/sidecar.md has the reasons. `tasks/coordinator.rs` runs its sagas, `functions.rs` completes their requests,
 //! `versions.rs` withholds those of another version, and `runs.rs` joins consecutive ones.
 

@@ -1,4 +1,7 @@
-//! Turns a service into a sidecar, as its settings say.
+//! Turns a service into a sidecar: a service whose handlers are in another process, the *application*.
+//!
+//! `malote sidecar` reads its settings, and passes them here. `mount` routes the subscribed types to the application's endpoint, and
+//! `declare` adds what the application says of itself, such as the types that it emits, for `malote status` and `malote check`.
 
 use super::postgres::PostgresApplication;
 use crate::{context::limits::HandlerLimits, handler::endpoint::Endpoint, service::Service};
@@ -68,7 +71,9 @@ pub fn mount(
     service.context.saga_marks =
         deployed.versions().into_iter().map(|(saga, version)| saga_mark(saga, version)).collect();
     for (kind, TypeSettings { policy, limits, .. }) in by_type {
-        service.context.routes.get_mut(&kind).into_iter().for_each(|registration| registration.policy = Some(policy));
+        if let Some(registration) = service.context.routes.get_mut(&kind) {
+            registration.policy = Some(policy);
+        }
         service.context.limits.insert(kind, limits);
     }
     service
@@ -105,13 +110,19 @@ pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Serv
         declaration;
     service.context.is_declared = declared != ServiceTopology::default();
     let topology = &mut service.context.topology;
-    (topology.emits, topology.terminal) = (declared.emits, declared.terminal);
+    topology.emits = declared.emits;
+    topology.terminal = declared.terminal;
     for route in declared.routes {
-        let own = topology.routes.iter_mut().find(|own| own.consumes == route.consumes);
-        own.map_or(&mut topology.emits, |own| &mut own.emits).extend(route.emits);
+        // the events of a handler that this sidecar does not deliver to still count as the service's
+        match topology.routes.iter_mut().find(|delivered| delivered.consumes == route.consumes) {
+            Some(delivered) => delivered.emits.extend(route.emits),
+            None => topology.emits.extend(route.emits),
+        }
     }
-    (service.context.undelivered, service.context.warnings) = (undelivered, warnings);
-    (service.context.declared_sagas, service.context.foreign_commands) = (sagas, foreign_commands);
+    service.context.undelivered = undelivered;
+    service.context.warnings = warnings;
+    service.context.declared_sagas = sagas;
+    service.context.foreign_commands = foreign_commands;
     service.context.has_saga_files = has_saga_files;
     for (kind, key) in keys {
         let mut contract = Contract::default();

@@ -1,4 +1,13 @@
-//! Keeps a sidecar from calling a function on a state that the steps of its version could not have produced.
+//! Keeps a sidecar from calling a function on a state that the steps of its saga's version could not have produced.
+//!
+//! Suppose that an order began in version 1, and that the application now has only version 2. Its function `ship` may read a field that
+//! an added step sets, which this order never ran. So before each such call, the core compares the two versions' documents (`Fit`):
+//!
+//! | the order's version is | its function |
+//! |---|---|
+//! | the same, or older and safe | runs, with defaults for the fields that its state lacks |
+//! | older and unsafe | is not called, and the saga becomes stuck |
+//! | newer, as in a rolling deployment | is left to the newer release. If that is gone, as after a rollback, a compatible function runs here |
 
 use crate::{context::ServiceContext, outbox::Outbox};
 use malote_core::{
@@ -10,7 +19,7 @@ use malote_core::{
         restore::FIRST,
         routing::{HANDLER_PATIENCE, Releases, StoredRelease},
     },
-    saga::{Address, Status, VERSION},
+    saga::{Address, Status, Stored, VERSION},
 };
 use malote_postgres::Postgres;
 use std::{collections::HashMap, sync::Arc, time::Duration};
@@ -20,7 +29,8 @@ use tokio::{sync::Mutex, time::Instant};
 const RELEASE_CACHE: Duration = Duration::from_secs(1);
 
 /// An upgrade or a rollback should soon take effect, but an old backlog must not be retried all the time.
-const RECHECK: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(120)];
+const MIN_RECHECK: Duration = Duration::from_secs(2);
+const MAX_RECHECK: Duration = Duration::from_secs(120);
 
 pub(super) struct Versions {
     service: Arc<str>,
@@ -45,12 +55,19 @@ pub(super) enum Verdict {
 
 impl Versions {
     pub(super) fn new(service: &ServiceContext<Postgres>, deployed: Deployed) -> Self {
-        let (documents, fits, releases) = Default::default();
-        Self { service: service.name.clone(), outbox: service.outbox(), deployed, documents, fits, releases }
+        Self {
+            service: service.name.clone(),
+            outbox: service.outbox(),
+            deployed,
+            documents: Mutex::default(),
+            fits: Mutex::default(),
+            releases: Mutex::default(),
+        }
     }
 
+    /// Loads the stored documents again if this version is not among the cached ones.
     pub(super) async fn document(&self, saga: &str, version: u32) -> Result<Option<Document>, StoreError> {
-        let is_wanted = |it: &&Document| it.name() == saga && it.version() == version;
+        let is_wanted = |document: &&Document| document.name() == saga && document.version() == version;
         let mut documents = self.documents.lock().await;
         if !documents.iter().any(|document| is_wanted(&document)) {
             *documents = self.outbox.store().saga_documents(&self.service).await?.into();
@@ -58,29 +75,18 @@ impl Versions {
         Ok(documents.iter().find(is_wanted).cloned())
     }
 
-    /// Judges one of the service's own messages. `address` is that of a command.
+    /// Judges one of the service's own messages. That is a command, which has an `address`, or the event that ends a saga.
     pub(super) async fn judge(&self, event: &Envelope, address: Option<&Address>) -> Result<Verdict, StoreError> {
-        let saga = address.map(|address| &*address.definition).or(self.deployed.ended_by(&event.kind));
-        let sent_as = attribute(event, VERSION).and_then(|version| version.parse::<u32>().ok());
-        // a resend may have the payload of an earlier version
-        let is_first = attribute(event, FIRST).is_some();
-        let may_differ =
-            |(saga, version): &(&str, u32)| self.deployed.highest(saga).is_some_and(|own| own != *version || !is_first);
-        let Some((saga, sent_as)) = saga.zip(sent_as).filter(may_differ) else { return Ok(Verdict::Run(None)) };
-        // an upgrade may have overtaken the command
-        let instance = match address.filter(|_| self.deployed.highest(saga) != Some(sent_as)) {
-            Some(address) => self.outbox.store().saga(address.operation.saga).await?,
-            None => None,
-        };
+        let Some((saga, sent_as)) = self.version_to_check(event, address) else { return Ok(Verdict::Run(None)) };
+        let instance = self.load_if_upgraded(saga, sent_as, address).await?;
         let version = instance.as_ref().map_or(sent_as, |instance| instance.version);
         let Some(document) = self.document(saga, version).await? else { return Ok(Verdict::Run(None)) };
         let stored = self.documents.lock().await.clone();
-        let fit = || self.deployed.fit(&document, &event.kind, &stored);
-        let fit = self.fits.lock().await.entry((version, event.kind.clone())).or_insert_with(fit).clone();
-        match fit {
+        match self.fit(&document, &event.kind, &stored).await {
             Fit::Safe => {}
             Fit::Unsafe(hazard) => {
-                return Ok(Verdict::Unsafe(format!("{hazard}. {}", hazard.remedies(&document, address.is_none()))));
+                let is_end_event = address.is_none();
+                return Ok(Verdict::Unsafe(format!("{hazard}. {}", hazard.remedies(&document, is_end_event))));
             }
             Fit::Ahead { is_compatible } => {
                 let age = (self.outbox.clock().now() - event.time).to_std().unwrap_or_default();
@@ -89,34 +95,78 @@ impl Versions {
                     Some(_) if is_compatible => {}
                     // its saga takes the command back, and can then move to another version
                     Some(absence) if is_stuck || absence >= HANDLER_PATIENCE => return Ok(self.missing(saga, version)),
-                    _ => return Ok(Verdict::Lacking(version, (age / 4).clamp(RECHECK[0], RECHECK[1]))),
+                    // the newer release runs, or may return
+                    _ => return Ok(Verdict::Lacking(version, (age / 4).clamp(MIN_RECHECK, MAX_RECHECK))),
                 }
             }
         }
+        Ok(Verdict::Run(Some(Box::new(self.adapted(event, &document, &stored)))))
+    }
+
+    /// The saga and the version for which a message was sent. `None` if the message needs no check.
+    fn version_to_check<'a>(&'a self, event: &Envelope, address: Option<&'a Address>) -> Option<(&'a str, u32)> {
+        let saga = match address {
+            Some(address) => &*address.definition,
+            None => self.deployed.ended_by(&event.kind)?,
+        };
+        let sent_as = attribute(event, VERSION)?.parse().ok()?;
+        let deployed = self.deployed.highest(saga)?;
+        // after an upgrade, a resend has the new version, but may have the payload of the earlier one
+        let is_first_sending = attribute(event, FIRST).is_some();
+        if sent_as == deployed && is_first_sending { None } else { Some((saga, sent_as)) }
+    }
+
+    /// Loads the saga of a command that was sent for another version than the deployed one. An upgrade may have overtaken it.
+    async fn load_if_upgraded(
+        &self,
+        saga: &str,
+        sent_as: u32,
+        address: Option<&Address>,
+    ) -> Result<Option<Stored>, StoreError> {
+        match address {
+            Some(address) if self.deployed.highest(saga) != Some(sent_as) => {
+                self.outbox.store().saga(address.operation.saga).await
+            }
+            _ => Ok(None),
+        }
+    }
+
+    async fn fit(&self, document: &Document, kind: &str, stored: &[Document]) -> Fit {
+        let mut fits = self.fits.lock().await;
+        fits.entry((document.version(), kind.to_owned()))
+            .or_insert_with(|| self.deployed.fit(document, kind, stored))
+            .clone()
+    }
+
+    /// The message with its saga's present version, and with defaults for the fields that this version's state lacks.
+    fn adapted(&self, event: &Envelope, document: &Document, stored: &[Document]) -> Envelope {
         let mut event = event.clone();
-        event
-            .headers
-            .iter_mut()
-            .filter(|(name, _)| name == VERSION)
-            .for_each(|(_, value)| *value = version.to_string());
-        if let Some(payload) = self.deployed.with_defaults(&document, &event.kind, &event.payload, &stored) {
+        for (name, value) in &mut event.headers {
+            if name == VERSION {
+                *value = document.version().to_string();
+            }
+        }
+        if let Some(payload) = self.deployed.with_defaults(document, &event.kind, &event.payload, stored) {
             event.payload = payload.into();
         }
-        Ok(Verdict::Run(Some(Box::new(event))))
+        event
     }
 
     fn missing(&self, saga: &str, version: u32) -> Verdict {
-        let own = self.deployed.highest(saga).unwrap_or_default();
+        let deployed = self.deployed.highest(saga).unwrap_or_default();
         Verdict::Unsafe(format!(
             "the handler of version {version} is missing. Deploy that again and retry, or run \
-             `malote saga upgrade --definition {saga:?} --version {version} --to {own}`"
+             `malote saga upgrade --definition {saga:?} --version {version} --to {deployed}`"
         ))
     }
 
+    /// How long the service has run without a release that has this version. `None` while one runs, or may be about to.
     async fn absence(&self, saga: &str, version: u32, age: Duration) -> Result<Option<Duration>, StoreError> {
         let mut cache = self.releases.lock().await;
         cache.take_if(|(read, _)| read.elapsed() > RELEASE_CACHE);
-        if let (None, Some(store)) = (&*cache, self.outbox.store().internal()) {
+        if cache.is_none()
+            && let Some(store) = self.outbox.store().internal()
+        {
             *cache = Some((Instant::now(), store.stored_releases(Some(&self.service)).await?));
         }
         let releases = cache.as_ref().map_or(&[][..], |(_, releases)| releases);

@@ -1,0 +1,166 @@
+//! Commands that are executed outside the consumer's transaction: by a Rust effect, or by a sidecar's application.
+//!
+//! Suppose that "charge the card" calls a payment provider. No transaction stays open during that call, so the operation is checked
+//! twice. Before the call, a short transaction finds a repeated or compensated command (`operations.rs`). After it, the transaction that
+//! records the result finds one that another process has recorded first. Both calls then had the operation's idempotency key, so the
+//! provider has charged once.
+
+use super::{
+    operations::{Begun, is_deferred},
+    participant::{Handled, seal_reply},
+    repeats::repeat_reply,
+};
+use crate::{
+    handler::{
+        decoder::Decoder,
+        erased::{Call, CallResult, RecordResult, rejected},
+        unit_of_work::UnitOfWork,
+    },
+    outbox::Outbox,
+    time::no_connection,
+};
+use malote_core::{
+    BoxFuture, Causation, Deferrable, Effect, EffectResultHandler, Envelope, Failure, IdempotencyKey, Outcome,
+    ServiceStore, Store, Transaction,
+    internal::restore::Fingerprint,
+    saga::{Address, Answer, Command, OperationState},
+};
+use std::{marker::PhantomData, sync::Arc, time::Duration};
+use tokio::time::timeout;
+
+/// Runs `begin_operation` in its own transaction, which commits before the command is executed elsewhere. Unless the operation is
+/// new, returns what to record in place of the call's result.
+pub(crate) async fn begin_external<S: ServiceStore>(
+    outbox: &Outbox<S>,
+    service: &Arc<str>,
+    envelope: &Envelope,
+    address: &Address,
+) -> Outcome<Option<RecordResult<S>>> {
+    // the call as a whole has a deadline
+    let store = outbox.store();
+    let mut tx = store.begin_bounded(outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
+    let begun = UnitOfWork::new(store, service).begin_operation(&mut tx, envelope, address).await?;
+    tx.commit().await?;
+    Ok(match begun {
+        Begun::New => None,
+        Begun::Settled(instead) => Some(publishing::<S>(instead)),
+    })
+}
+
+/// Stores a reply in place of the handler's, unless the operation is answered already. Returns what publishes the one that stands.
+#[cfg(feature = "postgres")]
+pub(crate) async fn answer_external<S: ServiceStore>(
+    outbox: &Outbox<S>,
+    service: &Arc<str>,
+    (envelope, address): (&Envelope, &Address),
+    reply: malote_core::Message,
+) -> Outcome<RecordResult<S>> {
+    let store = outbox.store();
+    let mut tx = store.begin_bounded(outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
+    let events = match UnitOfWork::new(store, service).begin_operation(&mut tx, envelope, address).await? {
+        Begun::Settled(instead) => instead,
+        Begun::New => {
+            store.remember(&mut tx, service, &address.operation, &reply).await?;
+            vec![seal_reply(&mut tx, reply, envelope, Some(address))?]
+        }
+    };
+    tx.commit().await?;
+    Ok(publishing::<S>(events))
+}
+
+/// A result that only publishes these.
+fn publishing<S: Store>(envelopes: Vec<Envelope>) -> RecordResult<S> {
+    Box::new(move |_| Box::pin(std::future::ready(Ok(envelopes))))
+}
+
+/// A command that is executed by calling an external service. `R` records the result and returns an `O`.
+pub(crate) struct ExternalCommand<S: Store, M, E, R, O> {
+    service: Arc<str>,
+    outbox: Outbox<S>,
+    effect: E,
+    record: Arc<R>,
+    decoder: Decoder,
+    types: PhantomData<fn(M, O)>,
+}
+
+impl<S: ServiceStore, M, E, R, O> ExternalCommand<S, M, E, R, O> {
+    pub(crate) fn new(service: &Arc<str>, store: &S, effect: E, record: R, decoder: Decoder) -> Self {
+        let outbox = Outbox::new(service, store.clone());
+        Self { service: service.clone(), outbox, effect, record: Arc::new(record), decoder, types: PhantomData }
+    }
+}
+
+impl<S, M, E, R, O> Call<S> for ExternalCommand<S, M, E, R, O>
+where
+    S: ServiceStore,
+    M: 'static,
+    E: Effect<M>,
+    E::Consumes: Command,
+    R: EffectResultHandler<S, E::Yields, O>,
+    O: Into<Deferrable<Answer<E::Consumes>>> + Send + 'static,
+{
+    fn call<'t>(
+        &'t self,
+        envelope: &Envelope,
+        mut key: IdempotencyKey,
+        deadline: Duration,
+    ) -> BoxFuture<'t, Outcome<CallResult<S>>> {
+        let envelope = envelope.clone();
+        Box::pin(async move {
+            let command = self.decoder.decode::<E::Consumes>(&envelope)?;
+            let address = Address::of(&envelope).map_err(rejected)?;
+            if let Some(address) = &address {
+                // the call's deadline would count an attempt that was never made
+                let begun = timeout(deadline / 2, begin_external(&self.outbox, &self.service, &envelope, address));
+                let late = |_| Failure::defer(no_connection::RETRY_AFTER, "the database did not respond in time");
+                if let Some(instead) = begun.await.map_err(late)?? {
+                    return Ok(CallResult::Settled(instead));
+                }
+                key = address.operation.idempotency_key();
+            }
+            let yielded = self.effect.call(command, key).await?;
+            let store = self.outbox.store().clone();
+            let service = self.service.clone();
+            let record = self.record.clone();
+            let record_result: RecordResult<S> = Box::new(move |tx| {
+                Box::pin(async move {
+                    if let Some(address) = &address
+                        && let Begun::Settled(instead) = check_again(&store, tx, &service, &envelope, address).await?
+                    {
+                        return Ok(instead);
+                    }
+                    let answer = match Handled::of::<E::Consumes>(record.record(yielded, tx).await?.into())? {
+                        Handled::Replied(answer) => answer,
+                        Handled::Deferred(reply) => {
+                            reply.save(&store, tx, &service, &envelope).await?;
+                            return Ok(Vec::new());
+                        }
+                    };
+                    if let Some(address) = &address {
+                        store.remember(tx, &service, &address.operation, &answer).await?;
+                    }
+                    Ok(vec![seal_reply(tx, answer, &envelope, address.as_ref())?])
+                })
+            });
+            Ok(CallResult::Single(record_result))
+        })
+    }
+}
+
+/// The check after a call: another process may have made the same call under the same key, and recorded it first. If only the
+/// compensation has arrived meanwhile, the result is still recorded, because the call has had its effect.
+async fn check_again<S: ServiceStore>(
+    store: &S,
+    tx: &mut S::Tx,
+    service: &str,
+    command: &Envelope,
+    address: &Address,
+) -> Outcome<Begun> {
+    let fingerprint = Fingerprint::of(command, &address.operation);
+    let state = UnitOfWork::new(store, service).recall_for(tx, &address.operation, fingerprint).await?;
+    Ok(match state {
+        OperationState::Answered(known) => Begun::Settled(vec![repeat_reply(store, tx, (command, address), known)?]),
+        OperationState::CalledOff if is_deferred(store, tx, service, address).await? => Begun::Settled(Vec::new()),
+        OperationState::CalledOff | OperationState::Unknown => Begun::New,
+    })
+}

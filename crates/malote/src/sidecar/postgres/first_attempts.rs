@@ -1,0 +1,116 @@
+//! Sends several first attempts in one request, to save round trips.
+//!
+//! That is a batch of events of one type, or a *run*: a saga's command together with the function steps that follow it, such as
+//! `reserve` and then `price`. A `Plan` lists those *followers*. Each event and step gets its own token, and all have the request's
+//! random number, which `admit` writes to their inbox rows. The consumer later looks for that number to see what has committed.
+
+use super::{MAX_TOKEN_BYTES, PostgresApplication, STORE_MARGIN, TOO_LONG};
+use crate::handler::{
+    application::{Application, Follower, Plan, PushReport},
+    endpoint::{Endpoint, Request},
+    erased::cause_of,
+};
+use malote_core::{Causation, Envelope, Failure, Lane, Outcome, internal::functions::own_key, saga::Address};
+use malote_postgres::tokens::{Attempt, Follows};
+use tokio::time::Instant;
+
+impl PostgresApplication {
+    /// Sends events in a batch, or planned commands. Returns the number that their inbox rows have if nothing is left to do.
+    pub(super) async fn request_first_attempts(
+        &self,
+        events: &[&Envelope],
+        lanes: &[&Lane],
+        plans: &[Plan],
+        report: &mut PushReport,
+    ) -> Outcome<Result<i64, String>> {
+        let Some(first) = events.first() else { return Ok(Err("the batch is empty".into())) };
+        let request = fastrand::i64(1..);
+        let deadline = Instant::now() + STORE_MARGIN;
+        let mut requests = Vec::with_capacity(events.len());
+        for (index, (event, lane)) in events.iter().zip(lanes).enumerate() {
+            // each event continues its own trace, not the batch's
+            let cause = if events.len() == 1 { cause_of(event) } else { Causation::of(event) };
+            match self.first_attempt((event, lane), cause, plans.get(index), request, deadline).await {
+                Ok(request) => requests.push(request),
+                Err(why) => return Ok(Err(why)),
+            }
+        }
+        let exchange = match <[_; 1]>::try_from(requests) {
+            Ok([single]) if single.token.as_ref().is_some_and(|token| token.len() > MAX_TOKEN_BYTES) => {
+                return Err(Failure::reject(TOO_LONG));
+            }
+            Ok([single]) => self.endpoint.send(single),
+            Err(batch) => self.endpoint.send_batch(batch),
+        };
+        // the failure of a later step is kept for that step's own command, and is not the first one's
+        let mut early_end = None;
+        let exchange = Box::pin(async {
+            let (of_first_step, of_later_step) = self.runs.failures.separate(plans, exchange.await);
+            early_end = of_later_step;
+            of_first_step
+        });
+        let has_runs = plans.iter().any(|plan| !plan.followers.is_empty());
+        let complete = if has_runs { replied(request) } else { request };
+        let outcome = self.outcome(&first.kind, exchange, complete, self.timeout_of(first), report);
+        let sent = if has_runs { self.runs.during(events, plans, outcome).await? } else { outcome.await? };
+        report.early_end = early_end;
+        Ok(sent.map(|()| complete))
+    }
+
+    /// The request of an event, or of a planned command with the later steps of its run.
+    async fn first_attempt<'a>(
+        &self,
+        (event, lane): (&'a Envelope, &Lane),
+        cause: Causation,
+        plan: Option<&'a Plan>,
+        request: i64,
+        deadline: Instant,
+    ) -> Result<Request<'a>, String> {
+        let consumer = &*self.service;
+        let timeout = self.timeout_of(event);
+        let address = if plan.is_some() { Address::of(event).ok().flatten() } else { None };
+        let followers = plan.map_or(&[][..], |plan| &plan.followers);
+        let mut earlier = Vec::from_iter(address.iter().map(|address| address.operation.clone()));
+        let attempt = |step: usize| Attempt {
+            consumer,
+            request,
+            event,
+            lane,
+            parked: None,
+            cause: cause.clone(),
+            is_command: plan.is_some(),
+            address: address.as_ref(),
+            withheld: None,
+            timeout,
+            // each step but the last keeps its reply back, because the next one replies for it
+            holds: followers.get(step).map(|next| (next.after.as_str(), self.runs.time_limit())),
+            follows: None,
+        };
+        let request_of = |event: &'a Envelope, address: Option<&Address>, token| Request {
+            event,
+            idempotency_key: address
+                .map_or_else(|| self.idempotency_key(event), |address| own_key(&address.operation, event).0),
+            token,
+            trace: cause.trace.clone(),
+            timeout,
+            followers: Vec::new(),
+        };
+        let token = self.token_by(deadline, attempt(0), None).await?;
+        let mut first = request_of(plan.map_or(event, |plan| &plan.first), address.as_ref(), token);
+        for (index, Follower { command, address, lane, .. }) in followers.iter().enumerate() {
+            let follows = plan.map(|plan| Follows { first: event, earlier: &earlier, revision: plan.revision });
+            let request = if index + 1 == followers.len() { replied(request) } else { request };
+            let attempt =
+                Attempt { request, event: command, lane, address: Some(address), follows, ..attempt(index + 1) };
+            let token = self.token_by(deadline, attempt, None).await?;
+            first.followers.push(request_of(command, Some(address), token));
+            earlier.push(address.operation.clone());
+        }
+        Ok(first)
+    }
+}
+
+/// The number in the inbox row of a run that has sent its reply. It differs from that of a run which has ended early.
+fn replied(request: i64) -> i64 {
+    -request
+}

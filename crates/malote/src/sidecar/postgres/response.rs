@@ -1,0 +1,92 @@
+//! Interprets the end of a request to the application.
+//!
+//! Suppose that the application is restarting, and refuses the connection. That is no fault of the event, and must not use one of its
+//! attempts. A timeout or a failure response does count. Each end also tells the consumer how loaded the application is (`PushReport`),
+//! and one without a response raises the *doubt* whether it is up, which makes the sidecar probe it.
+
+use super::PostgresApplication;
+use crate::handler::{
+    application::{Application, PushReport},
+    endpoint::{Endpoint, Exchange, Response, TIMEOUT_ADVICE},
+};
+use malote_core::{BoxFuture, Failure, Outcome, internal::delivery::Load};
+use std::{sync::Arc, time::Duration};
+use tokio::time::Instant;
+
+impl PostgresApplication {
+    /// Asks for probes during a long request, so that a frozen application is noticed within the sidecar's own timeout. One with
+    /// few workers may only be too busy to answer them.
+    async fn watching(&self, mut exchange: BoxFuture<'_, Exchange>) -> Exchange {
+        loop {
+            match tokio::time::timeout(self.timeout, &mut exchange).await {
+                Ok(finished) => return finished,
+                Err(_) if self.endpoint.shares_workers() => {}
+                Err(_) => self.availability.doubt(),
+            }
+        }
+    }
+
+    /// Awaits a response. The inner error says why the application has not got the request.
+    pub(super) async fn outcome(
+        &self,
+        kind: &str,
+        exchange: BoxFuture<'_, Exchange>,
+        request: i64,
+        timeout: Duration,
+        report: &mut PushReport,
+    ) -> Outcome<Result<(), String>> {
+        let sent = Instant::now();
+        let Exchange { response, is_queued, exception, is_commit_unknown, .. } = self.watching(exchange).await;
+        report.exception = exception.map(Arc::new);
+        report.load = is_queued.then_some(Load::Queued);
+        let failure = match response {
+            Response::Success => {
+                self.availability.alive(kind);
+                report.load.get_or_insert(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
+                return Ok(Ok(()));
+            }
+            Response::Failure(failure) => {
+                // the concurrency limit only has to leave workers free, and this request has found one
+                if self.endpoint.shares_workers() {
+                    report.load.get_or_insert(Load::Light);
+                }
+                failure
+            }
+            Response::Refused(why) => {
+                report.is_refusal = true;
+                Failure::retry(why)
+            }
+            Response::Overloaded(delay, why) => {
+                report.is_throttled = true;
+                self.availability.overloaded(kind, delay, &why);
+                Failure::defer(delay, why)
+            }
+            Response::TimedOut(why) => {
+                report.load = Some(Load::TimedOut);
+                report.is_unanswered = true;
+                self.availability.doubt();
+                let advice = self.timeouts.get(kind).map_or(TIMEOUT_ADVICE, |(_, advice)| advice);
+                return Err(Failure::retry(format!("{why}; {advice}")));
+            }
+            Response::Lost(why) => {
+                report.is_unanswered = true;
+                self.availability.doubt();
+                return Err(Failure::retry(why));
+            }
+            Response::Crashed(why) => {
+                report.is_unanswered = true;
+                report.has_crashed = true;
+                return Err(Failure::retry(why));
+            }
+            Response::Unreachable(why) => {
+                self.availability.doubt();
+                return Ok(Err(why));
+            }
+        };
+        // The application has answered with a failure. It may have refused the token, because a restore has replaced the signing key.
+        *self.key.lock().await = None;
+        report.failed_request = Some(request);
+        report.is_commit_unknown = is_commit_unknown;
+        Err(failure)
+    }
+}

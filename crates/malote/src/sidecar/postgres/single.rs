@@ -1,0 +1,182 @@
+//! Sends one event or command to the application, after the checks that may make the request needless.
+//!
+//! Suppose that a saga resends "reserve stock", which the application has already executed. The stored reply is then published again,
+//! without a request. A command to the service's own function may also be called off or withheld (`functions.rs`). Only what is left is
+//! sent, with its token and its idempotency key. If the database is too slow for these checks, no attempt is counted.
+
+use super::{MAX_TOKEN_BYTES, PostgresApplication, STORE_MARGIN, STORE_TIMED_OUT, TOO_LONG};
+use crate::sidecar::functions::FunctionCall;
+use crate::{
+    handler::{
+        application::{Push, PushKind, PushReport},
+        endpoint::{Endpoint, Request},
+        erased::{CallResult, cause_of, rejected},
+    },
+    saga::{answer_external, begin_external, not_called},
+};
+use malote_core::{
+    Envelope, Failure, Outcome, chain,
+    internal::{coordinator::seal, functions::own_key},
+    saga::Address,
+};
+use malote_postgres::{Postgres, Tx, tokens::Attempt};
+use std::{error::Error, slice};
+use tokio::time::{Instant, timeout_at};
+
+/// The result of a push, or the reason why no attempt could be made.
+type Pushed = Result<CallResult<Postgres>, String>;
+
+/// The result of the checks.
+enum Checked {
+    Send(Outgoing),
+    /// No request is made.
+    Ended(Pushed),
+}
+
+/// How a request differs from its message.
+struct Outgoing {
+    /// What is sent instead of the message.
+    completed: Option<Box<Envelope>>,
+    /// The type of a refusal that must not be sent yet.
+    withheld: Option<String>,
+}
+
+impl PostgresApplication {
+    pub(super) async fn request(&self, push: Push<'_>, report: &mut PushReport) -> Outcome<Pushed> {
+        if let Some(plan) = push.run {
+            let pushed =
+                self.request_first_attempts(&[push.event], &[push.lane], slice::from_ref(plan), report).await?;
+            return Ok(pushed.map(|request| CallResult::Accepted { needs_row: true, request }));
+        }
+        let address = match push.kind {
+            PushKind::Event => None,
+            PushKind::Command | PushKind::NewCommand => Address::of(push.event).map_err(rejected)?,
+        };
+        let deadline = Instant::now() + self.timeout_of(push.event) + STORE_MARGIN;
+        match self.check(push, address.as_ref(), deadline, report).await? {
+            Checked::Send(outgoing) => self.send(push, address.as_ref(), outgoing, deadline, report).await,
+            Checked::Ended(pushed) => Ok(pushed),
+        }
+    }
+
+    async fn check(
+        &self,
+        push: Push<'_>,
+        address: Option<&Address>,
+        deadline: Instant,
+        report: &mut PushReport,
+    ) -> Outcome<Checked> {
+        let event = push.event;
+        if push.kind == PushKind::Command
+            && let Some(settled) = self.settle_if_stored(event, address, deadline).await?
+        {
+            return Ok(Checked::Ended(settled));
+        }
+        // only the service's own messages call functions
+        if event.source != *self.service {
+            return Ok(Checked::Send(Outgoing { completed: None, withheld: None }));
+        }
+        let call = match timeout_at(deadline, Box::pin(self.functions.prepare(push, address))).await {
+            Ok(Ok(call)) => call,
+            Ok(Err(error)) => return Ok(Checked::Ended(Err(chain(&error)))),
+            Err(_) => return Ok(Checked::Ended(Err(STORE_TIMED_OUT.into()))),
+        };
+        match call {
+            FunctionCall::Request { event, withheld } => Ok(Checked::Send(Outgoing { completed: event, withheld })),
+            FunctionCall::CalledOff(address, refusal) => {
+                let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, &address), refusal));
+                Ok(Checked::Ended(match timeout_at(deadline, answered).await {
+                    Ok(answered) => Ok(CallResult::Settled(answered?)),
+                    Err(_) => Err(STORE_TIMED_OUT.into()),
+                }))
+            }
+            FunctionCall::Unsafe(why) => {
+                // the consumer has found it new without a lock, and another request may have executed it since
+                if push.kind == PushKind::NewCommand
+                    && let Some(settled) = Box::pin(self.settle_if_stored(event, address, deadline)).await?
+                {
+                    return Ok(Checked::Ended(settled));
+                }
+                Ok(Checked::Ended(Ok(notify_saga(event, why)?)))
+            }
+            FunctionCall::Lacking(version, wait) => {
+                report.lacking = Some((version, wait));
+                Err(Failure::retry("this release lacks the function"))
+            }
+        }
+    }
+
+    async fn send(
+        &self,
+        push: Push<'_>,
+        address: Option<&Address>,
+        outgoing: Outgoing,
+        deadline: Instant,
+        report: &mut PushReport,
+    ) -> Outcome<Pushed> {
+        let Push { event, lane, parked, .. } = push;
+        let timeout = self.timeout_of(event);
+        let cause = cause_of(event);
+        let trace = cause.trace.clone();
+        let request = fastrand::i64(..);
+        let attempt = Attempt {
+            consumer: &self.service,
+            request,
+            event,
+            lane,
+            parked: None,
+            cause,
+            is_command: push.kind != PushKind::Event,
+            address,
+            withheld: outgoing.withheld.as_deref(),
+            timeout,
+            holds: None,
+            follows: None,
+        };
+        let token = match self.token_by(deadline, attempt, parked).await {
+            Ok(Some(token)) if token.len() > MAX_TOKEN_BYTES => return Err(Failure::reject(TOO_LONG)),
+            Ok(token) => token,
+            Err(why) => return Ok(Err(why)),
+        };
+        // the application would not get its whole timeout
+        if Instant::now() + timeout > deadline {
+            return Ok(Err(STORE_TIMED_OUT.into()));
+        }
+        let idempotency_key = match address {
+            Some(address) if event.source == *self.service => own_key(&address.operation, event).0,
+            Some(address) => address.operation.idempotency_key().0,
+            None => self.idempotency_key(event),
+        };
+        let event = outgoing.completed.as_deref().unwrap_or(event);
+        // The step may have failed already, in the request of an earlier step. That counts as its first attempt.
+        let earlier_failure = address.and_then(|address| self.runs.failures.take(&address.operation));
+        let response = match earlier_failure {
+            Some(failure) if parked.is_none() => Box::pin(std::future::ready(failure)),
+            _ => self.endpoint.send(Request { event, idempotency_key, token, trace, timeout, followers: Vec::new() }),
+        };
+        let sent = self.outcome(&event.kind, response, request, timeout, report).await?;
+        Ok(sent.map(|()| CallResult::Accepted { needs_row: !self.at_least_once, request }))
+    }
+
+    /// Begins a command's operation under its lock. Returns the result of the push, unless the command is still to be executed.
+    async fn settle_if_stored(
+        &self,
+        command: &Envelope,
+        address: Option<&Address>,
+        deadline: Instant,
+    ) -> Outcome<Option<Pushed>> {
+        let Some(address) = address else { return Ok(None) };
+        match timeout_at(deadline, begin_external(&self.outbox, &self.service, command, address)).await {
+            Ok(begun) => Ok(begun?.map(|instead| Ok(CallResult::Settled(instead)))),
+            Err(_) => Ok(Some(Err(STORE_TIMED_OUT.into()))),
+        }
+    }
+}
+
+/// Tells a saga that its function is not called. An end function has no saga any more, so its event becomes a dead letter.
+fn notify_saga(event: &Envelope, why: String) -> Outcome<CallResult<Postgres>> {
+    let (notice, attributes) = not_called(event, why.clone()).ok_or_else(|| Failure::reject(why))?;
+    Ok(CallResult::Settled(Box::new(move |tx: &mut Tx| {
+        Box::pin(std::future::ready(seal(tx.sealer(), notice, attributes).map(|notice| vec![notice])))
+    })))
+}
