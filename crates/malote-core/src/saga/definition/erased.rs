@@ -57,7 +57,7 @@ impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
     }
 
     fn is_function(&self, step: &str) -> bool {
-        self.find(step).is_some_and(|(_, step)| step.forward.stuck_on_failure)
+        self.find(step).is_some_and(|(_, step)| step.forward.is_function)
     }
 
     fn check(&self) -> Result<(), crate::saga::BadDefinition> {

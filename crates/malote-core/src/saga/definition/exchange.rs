@@ -44,8 +44,9 @@ pub(crate) struct Exchange<S> {
     pub deadline: Option<Duration>,
     pub policy: Option<Policy>,
     pub local: bool,
-    /// Whether a missing reply makes the saga stuck, also before the pivot.
-    pub stuck_on_failure: bool,
+    /// Whether it calls a function of the saga's own service. A missing reply then makes the saga stuck, also before
+    /// the pivot.
+    pub is_function: bool,
     /// Whether a failure to build the command or to apply a reply is a fault; see `faults.rs`.
     pub(in crate::saga) fallible: bool,
     /// The field names of the success answer.
@@ -111,7 +112,7 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
             deadline,
             policy,
             local,
-            stuck_on_failure: false,
+            is_function: false,
             fallible: false,
             fields,
             write: Box::new(write),
@@ -148,7 +149,7 @@ impl<S: Clone + 'static> Exchange<S> {
             deadline: None,
             policy: None,
             local: false,
-            stuck_on_failure: false,
+            is_function: false,
             fallible: true,
             fields: &[],
             write: Box::new(write),

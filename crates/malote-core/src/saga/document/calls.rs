@@ -44,7 +44,7 @@ impl Model {
     }
 
     pub fn calls(&self) -> impl Iterator<Item = Call<'_>> {
-        let functions = self.placed_steps().filter(|(_, step)| step.stuck_on_failure).flat_map(|placed| {
+        let functions = self.placed_steps().filter(|(_, step)| step.is_function()).flat_map(|placed| {
             let undos = placed.1.undo.iter().map(move |undo| Call::of(undo, Role::Undo(placed)));
             [Call::of(&placed.1.request, Role::Step(placed))].into_iter().chain(undos)
         });

@@ -57,8 +57,8 @@ fn step(document: &Document, step: &Step, policy: Option<Policy>) -> StepDef<Sta
         on_request: undo.on_request,
     };
     let mut forward = exchange(document, step, &step.request, policy);
-    if step.stuck_on_failure && policy.is_none() {
-        forward.stuck_on_failure = true;
+    if step.is_function() && policy.is_none() {
+        forward.is_function = true;
         // the participant retries, so a resend would only queue
         forward.policy.get_or_insert(Policy::default().attempts(1));
     }
@@ -81,7 +81,7 @@ fn condition(request: &Request) -> Option<StateFn<bool>> {
 
 fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<Policy>) -> Exchange<State> {
     let (model, each) = (Arc::clone(&document.model), step.each.clone());
-    let guards_updates = step.stuck_on_failure && model.is_concurrent(step);
+    let guards_updates = step.is_function() && model.is_concurrent(step);
     let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, guards_updates });
     let shared = Arc::clone(&evaluator);
     let fold = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {

@@ -201,7 +201,7 @@ impl Deployed {
             ))
         });
         let conditions = new.steps().filter_map(|step| {
-            let (_, own) = old.find(predecessor(step)?).filter(|_| step.stuck_on_failure)?;
+            let (_, own) = old.find(predecessor(step)?).filter(|_| step.is_function())?;
             let is_reported = reported.contains(&format!("{CONDITION_FIELD}{}", step.name));
             let differs = !are_same(&own.request.when, &step.request.when) && own.name == step.name && !is_reported;
             differs.then(|| {

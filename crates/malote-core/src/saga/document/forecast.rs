@@ -21,7 +21,7 @@ impl Document {
     /// `instance` needs its state.
     pub fn forecast(&self, instance: &Stored) -> Vec<Upcoming> {
         let upcoming = |(step, runs): (&Step, _)| {
-            let (is_function, decides) = (step.stuck_on_failure, step.decides().map(str::to_owned));
+            let (is_function, decides) = (step.is_function(), step.decides().map(str::to_owned));
             Upcoming { step: step.name.clone(), runs, is_function, decides }
         };
         unsent(&self.model, &self.saga(), instance).map(upcoming).collect()

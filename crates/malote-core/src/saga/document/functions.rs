@@ -47,7 +47,7 @@ impl Document {
     }
 
     pub fn functions(&self) -> impl Iterator<Item = Function<'_>> {
-        self.model.placed_steps().filter(|(_, step)| step.stuck_on_failure).flat_map(move |(stage, step)| {
+        self.model.placed_steps().filter(|(_, step)| step.is_function()).flat_map(move |(stage, step)| {
             step.requests().map(move |request| Function { document: self, stage, step, request })
         })
     }
@@ -86,7 +86,7 @@ impl<'d> Function<'d> {
 
     /// The fields of its input that only the start and the service's own functions can have set.
     pub fn own_fields(self) -> Vec<&'d str> {
-        let others = self.document.model.steps().filter(|step| !step.stuck_on_failure);
+        let others = self.document.model.steps().filter(|step| !step.is_function());
         let updates = Vec::from_iter(others.flat_map(Step::requests).flat_map(Request::updates));
         let is_foreign = |field: &str| updates.iter().any(|update| update.writes(field));
         let has_foreign_parts = self.step.each.as_ref().and_then(|each| each.source.field()).is_some_and(is_foreign);

@@ -194,7 +194,7 @@ impl Pair<'_> {
             return Some(self.hazard(field, Cause::SharesAddedResult(added.name.clone())));
         }
         let mut later = new.placed_steps().filter(|(other, _)| *other > stage).map(|(_, step)| step);
-        let reader = later.find(|step| !step.stuck_on_failure && step.reads(field) && !is_added(step))?;
+        let reader = later.find(|step| !step.is_function() && step.reads(field) && !is_added(step))?;
         let is_discarded = old_call.changes().all(|kept| kept != field);
         is_discarded.then(|| self.hazard(field, Cause::ReturnsDiscardedResult(reader.name.clone())))
     }

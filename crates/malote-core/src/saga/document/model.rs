@@ -78,6 +78,7 @@ pub(super) struct Step {
     pub optional: bool,
     #[serde(skip_serializing_if = "Not::not")]
     pub nothing_to_undo: bool,
+    /// The stored key. Read it through [`Step::is_function`].
     #[serde(skip_serializing_if = "Not::not")]
     pub stuck_on_failure: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -198,6 +199,12 @@ impl Declared {
 }
 
 impl Step {
+    /// Whether it calls a function of the saga's own service. The stored key is named for the consequence: a function's
+    /// failure is a bug, so the saga becomes stuck instead of compensating.
+    pub fn is_function(&self) -> bool {
+        self.stuck_on_failure
+    }
+
     /// Its own request, then its compensations.
     pub fn requests(&self) -> impl Iterator<Item = &Request> {
         [&self.request].into_iter().chain(&self.undo)

@@ -88,6 +88,6 @@ impl Document {
 impl Stage {
     fn plain_function(&self) -> Option<&Step> {
         let [step] = self.0.as_slice() else { return None };
-        (step.stuck_on_failure && step.each.is_none() && !step.pivot).then_some(step)
+        (step.is_function() && step.each.is_none() && !step.pivot).then_some(step)
     }
 }

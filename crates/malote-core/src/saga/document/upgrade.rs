@@ -111,7 +111,7 @@ impl<'d> Upgrade<'d> {
             let ((old_stage, old), (stage, new)) = (self.from.find(name).zip(self.to.find(name))).ok_or_else(|| {
                 format!("it has reached the step {name:?}, which version {version} lacks or has renamed")
             })?;
-            if !self.has_same_messages(&old.request, &new.request) || old.stuck_on_failure != new.stuck_on_failure {
+            if !self.has_same_messages(&old.request, &new.request) || old.is_function() != new.is_function() {
                 return Err(format!("it has reached the step {name:?}, which has other messages in version {version}"));
             }
             if side_of_pivot(self.from, old_stage) != side_of_pivot(self.to, stage) {
@@ -179,7 +179,7 @@ impl<'d> Upgrade<'d> {
             // a signal is read by the target's mapping, but a function in flight may be either version's
             let has_run = |step: &Step, leg: &Leg| {
                 leg.id.step == step.name
-                    && (leg.doing.answer.is_some() || (step.stuck_on_failure && leg.doing.asks > 0))
+                    && (leg.doing.answer.is_some() || (step.is_function() && leg.doing.asks > 0))
             };
             let mut writers = self.to.steps().filter(|step| step.writes(field_of(member)));
             if let Some(step) = writers.find(|step| instance.legs.iter().any(|leg| has_run(step, leg))) {
@@ -247,7 +247,7 @@ impl<'d> Upgrade<'d> {
             return Ok(());
         };
         let (old_update, update) = match request.answer {
-            Some(Answered::Done) if step.stuck_on_failure => {
+            Some(Answered::Done) if step.is_function() => {
                 self.check_inputs(step, (old, new)).map(|()| (&old.done, &new.done))?
             }
             Some(Answered::Done) => (&old.done, &new.done),
@@ -267,7 +267,7 @@ impl<'d> Upgrade<'d> {
     /// A command is resent unchanged, and either version's function may answer it.
     fn check_in_flight(&self, step: &Step, (old, new): (&Request, &Request)) -> Check {
         let (name, version) = (&step.name, self.to.version);
-        if step.stuck_on_failure && !are_same(&old.done, &new.done) {
+        if step.is_function() && !are_same(&old.done, &new.done) {
             return Err(format!("it awaits the function of {name:?}, which has other results in version {version}"));
         }
         self.check_inputs(step, (old, new))

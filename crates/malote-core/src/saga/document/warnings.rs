@@ -19,7 +19,7 @@ impl Document {
 /// The fields that several functions of a stage change.
 fn shared_fields(steps: &[Step]) -> Vec<String> {
     let mut writers = BTreeMap::<&str, Vec<(&Step, bool)>>::new();
-    for step in steps.iter().filter(|step| step.stuck_on_failure) {
+    for step in steps.iter().filter(|step| step.is_function()) {
         for (field, is_entry) in step.request.done.0.keys().map(|target| split_target(target)) {
             writers.entry(field).or_default().push((step, is_entry));
         }
@@ -43,7 +43,7 @@ fn shared_fields(steps: &[Step]) -> Vec<String> {
 /// What the compensations of a command read from its reply. The compensation of a function always gets its result.
 fn unreliable_reads(step: &Step) -> Vec<String> {
     let mut warnings = Vec::new();
-    for undo in step.undo.iter().filter(|undo| !step.stuck_on_failure && undo.when.is_none()) {
+    for undo in step.undo.iter().filter(|undo| !step.is_function() && undo.when.is_none()) {
         let read = undo.fields.paths().into_iter().filter_map(|path| path.field());
         for field in BTreeSet::from_iter(read.filter(|field| step.request.done.writes(field))) {
             warnings.push(format!(

@@ -126,7 +126,7 @@ impl<S> Transition<'_, S> {
                 Direction::Do if self.instance.legs[at].has_fault() => Ok(()),
                 // most functions change nothing
                 Direction::Do
-                    if step.forward.stuck_on_failure && self.take_answer(at, direction, Some(b"{}")).is_ok() =>
+                    if step.forward.is_function && self.take_answer(at, direction, Some(b"{}")).is_ok() =>
                 {
                     Ok(())
                 }

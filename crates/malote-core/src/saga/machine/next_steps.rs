@@ -59,7 +59,7 @@ impl<S> Transition<'_, S> {
     }
 
     pub fn is_function(&self, at: LegIndex) -> bool {
-        self.step(at).is_some_and(|(_, step)| step.forward.stuck_on_failure)
+        self.step(at).is_some_and(|(_, step)| step.forward.is_function)
     }
 
     /// The last stage of which a step was reached.
