@@ -1,5 +1,14 @@
-//! Decisions that a saga's inputs do not show: an operator's action is no message, and a deadline races with its reply. Each is
-//! recorded on the timer topic, so that a restored coordinator finds it.
+//! Records the decisions that a saga's messages do not show, and notices when a restore has lost one.
+//!
+//! Suppose that an operator abandons an order, and the database is then restored to a time before that. The coordinator
+//! reads the order's replies again, but the operator's action was no message, so the order would go on and charge the
+//! card. The same holds for a skip, an upgrade, and a deadline that had won the race with its reply.
+//!
+//! So the coordinator sends itself a *record* of each such decision, on the topic of its timers. Normally the saga
+//! already shows the decision when the record arrives, and nothing happens. If it does not, a restore has lost the
+//! decision: it is reported, and stored for the checks that make the saga end as it did before.
+//!
+//! A *leg* is a step, or one part of a step. An *origin* tells apart the instances that have had one saga ID.
 
 use super::{
     Effect, Fact, LostInput, Origin, Relation, Stage,
@@ -47,19 +56,23 @@ impl fmt::Display for Decided {
 impl Decided {
     /// `None` for the name of another timer.
     pub fn parse(name: &str) -> Option<Self> {
-        match name.strip_prefix("decided:")? {
-            "turn-back" => Some(Self::TurnBack),
-            "abandon" => Some(Self::Abandon),
-            other => {
-                if let Some((from, to)) = other.strip_prefix("upgrade:").and_then(|versions| versions.split_once(':')) {
-                    return Some(Self::Upgrade { from: from.parse().ok()?, to: to.parse().ok()? });
-                }
-                let (direction, leg) = other.strip_prefix("skip:")?.split_once(':')?;
+        let decision = name.strip_prefix("decided:")?;
+        match decision.split_once(':') {
+            None if decision == "turn-back" => Some(Self::TurnBack),
+            None if decision == "abandon" => Some(Self::Abandon),
+            Some(("upgrade", versions)) => {
+                let (from, to) = versions.split_once(':')?;
+                Some(Self::Upgrade { from: from.parse().ok()?, to: to.parse().ok()? })
+            }
+            Some(("skip", skipped)) => {
+                let (direction, leg) = skipped.split_once(':')?;
                 Some(Self::Skip(Direction::parse(direction)?, leg.to_owned().into()))
             }
+            _ => None,
         }
     }
 
+    /// The decision in a record; `None` if the input is no record.
     pub(super) fn recorded_by(input: &Input) -> Option<Self> {
         let Input::Deadline(name) = input else { return None };
         Self::parse(name)
@@ -67,65 +80,118 @@ impl Decided {
 
     /// The last decision about a whole saga.
     pub(in crate::saga) fn last(instance: &Stored) -> Option<Self> {
-        match instance.status {
-            Status::Abandoned => Some(Self::Abandon),
-            _ => (instance.heading == Direction::Undo).then_some(Self::TurnBack),
+        if instance.status == Status::Abandoned {
+            Some(Self::Abandon)
+        } else if instance.heading == Direction::Undo {
+            Some(Self::TurnBack)
+        } else {
+            None
         }
     }
 
-    /// The decisions of a turn. `before` is the instance's last one before it.
+    /// The decisions to record for a change of a saga. `before` is the [last](Self::last) decision before that change.
     pub(in crate::saga) fn of_turn(SagaChange { instance, log, .. }: &SagaChange, before: Option<&Self>) -> Vec<Self> {
-        let skipped = log.iter().filter(|entry| entry.what == EntryKind::Skipped);
-        let skipped = skipped.filter_map(|entry| entry.operation(instance.id));
-        let steps = skipped.filter(|it| instance.legs.iter().any(|leg| leg.id == it.leg && leg.is_step()));
-        let last = Self::last(instance).filter(|last| before != Some(last));
-        steps.map(|it| Self::Skip(it.direction, it.leg)).chain(last).collect()
+        let mut decisions = Vec::new();
+        for entry in log.iter().filter(|entry| entry.what == EntryKind::Skipped) {
+            let Some(skipped) = entry.operation(instance.id) else { continue };
+            let is_step = instance.legs.iter().any(|leg| leg.id == skipped.leg && leg.is_step());
+            if is_step {
+                decisions.push(Self::Skip(skipped.direction, skipped.leg));
+            }
+        }
+        if let Some(last) = Self::last(instance)
+            && before != Some(&last)
+        {
+            decisions.push(last);
+        }
+        decisions
     }
 }
 
 impl Case<'_> {
-    /// Reports and stores a lost decision. A coordinator that had consumed nothing since its backup sees no rewind, and has not scanned.
+    /// Handles a record: if a restore has lost its decision, reports and stores that. It never advances the saga.
+    ///
+    /// The scan for lost sagas reads records too. But a coordinator that had consumed nothing since its backup does not
+    /// notice the restore, and has not scanned.
     pub(super) fn check_record(&mut self, loaded: &Loaded, message: &Incoming<'_>, decided: Decided) -> Check {
-        let is_due = self.facts.stage == Stage::New && !self.facts.versions.is_empty();
-        let Some(origin) = Origin::of(message.envelope).filter(|_| is_due) else { return settled() };
-        // only an operator can repeat a skip or an upgrade
-        let is_news = self.known.relation(Some(&origin)) == Relation::Same
-            && (!self.known.had_decided(&decided) || matches!(decided, Decided::Skip(..) | Decided::Upgrade { .. }));
+        let is_checked = self.facts.stage != Stage::New;
+        let lacks_definition = self.facts.versions.is_empty();
+        if is_checked || lacks_definition {
+            return settled();
+        }
+        let Some(origin) = Origin::of(message.envelope) else { return settled() };
         match loaded {
+            Loaded::Tombstone(_) => return settled(),
+            // The whole saga is lost. If it starts again, it will need the decision.
             Loaded::Absent => {}
-            Loaded::Present(instance) if is_news => {
-                let Some(loss) = self.missing(instance, message, &decided)? else { return settled() };
+            Loaded::Present(instance) => {
+                if !self.needs_comparing(&origin, &decided) {
+                    return settled();
+                }
+                let Some(loss) = self.describe_loss(instance, message, &decided)? else { return settled() };
                 self.report(IncidentKind::SagaRewound, format!("saga {} had {loss}", instance.id));
             }
-            _ => return settled(),
         }
         self.effects.push(Effect::SaveLoss(origin, vec![LostInput::Decided(decided)]));
-        // the later messages of this transaction need it
+        // Reloads what is known of the saga, because later messages of this transaction must see the decision.
         Err(Stop::Needs(Fact::Provenance))
     }
 
-    /// Describes a lost decision and its remedy, unless the instance shows it.
-    fn missing(&self, instance: &Stored, record: &Incoming<'_>, decided: &Decided) -> Check<Option<String>> {
-        let lost =
-            |what: &str| Some(format!("{what} before a restore, which has lost that. Check it, and repeat the action"));
-        Ok(match (decided, Decided::last(instance)) {
-            (Decided::Skip(direction, leg), _) if instance.answer(leg, *direction) != Some(Answered::Done) => {
-                lost(&format!("skipped \"{leg}\""))
+    /// Whether a record belongs to this instance, and may tell something that is not taken care of.
+    fn needs_comparing(&self, origin: &Origin, decided: &Decided) -> bool {
+        if self.known.relation(Some(origin)) != Relation::Same {
+            return false;
+        }
+        match decided {
+            // Only an operator can repeat these, so they are reported even if they are stored.
+            Decided::Skip(..) | Decided::Upgrade { .. } => true,
+            // The coordinator repeats these itself once they are stored.
+            Decided::TurnBack | Decided::Abandon => !self.known.had_decided(decided),
+        }
+    }
+
+    /// Describes a lost decision and its remedy. `None` if the instance shows the decision.
+    fn describe_loss(&self, instance: &Stored, record: &Incoming<'_>, decided: &Decided) -> Check<Option<String>> {
+        let last = Decided::last(instance);
+        Ok(match decided {
+            Decided::Skip(direction, leg) => self.describe_lost_skip(instance, record, *direction, leg)?,
+            Decided::Upgrade { from, to } if instance.version == *from => {
+                Some(ask_to_repeat(&format!("been upgraded to version {to}")))
             }
-            // only the history tells a skip from a success whose reply has overtaken this record
-            (Decided::Skip(direction, leg), _) => {
-                let operation =
-                    Box::new(OperationId { saga: instance.id, leg: leg.clone(), direction: *direction, attempt: 1 });
-                let fact = Fact::EarlierSuccess { operation, reply: Identity::of(record.envelope), early_prefix: None };
-                let earlier = self.facts.earlier_success.as_ref().ok_or(Stop::Needs(fact))?;
-                (!earlier.is_skipped).then(|| format!("skipped \"{leg}\" before a restore, but the step has succeeded. Check whether it has taken effect twice"))
-            }
-            (Decided::Upgrade { from, to }, _) => {
-                lost(&format!("been upgraded to version {to}")).filter(|_| instance.version == *from)
-            }
-            (_, Some(Decided::Abandon)) | (Decided::TurnBack, Some(_)) => None,
-            (Decided::TurnBack, _) => lost("begun to compensate"),
-            (Decided::Abandon, _) => lost("been abandoned"),
+            Decided::TurnBack if last.is_none() => Some(ask_to_repeat("begun to compensate")),
+            Decided::Abandon if last != Some(Decided::Abandon) => Some(ask_to_repeat("been abandoned")),
+            Decided::Upgrade { .. } | Decided::TurnBack | Decided::Abandon => None,
         })
     }
+
+    fn describe_lost_skip(
+        &self,
+        instance: &Stored,
+        record: &Incoming<'_>,
+        direction: Direction,
+        leg: &LegId,
+    ) -> Check<Option<String>> {
+        if instance.answer(leg, direction) != Some(Answered::Done) {
+            return Ok(Some(ask_to_repeat(&format!("skipped \"{leg}\""))));
+        }
+        // The leg is done, either by the skip or by a reply that has overtaken this record. Only the history tells
+        // which.
+        let Some(history) = &self.facts.earlier_success else {
+            return Err(Stop::Needs(Fact::EarlierSuccess {
+                operation: Box::new(OperationId { saga: instance.id, leg: leg.clone(), direction, attempt: 1 }),
+                reply: Identity::of(record.envelope),
+                early_prefix: None,
+            }));
+        };
+        if history.is_skipped {
+            return Ok(None);
+        }
+        Ok(Some(format!(
+            "skipped \"{leg}\" before a restore, but the step has succeeded. Check whether it has taken effect twice"
+        )))
+    }
+}
+
+fn ask_to_repeat(decision: &str) -> String {
+    format!("{decision} before a restore, which has lost that. Check it, and repeat the action")
 }

@@ -1,22 +1,26 @@
-//! Reports replies which show that a saga and a participant disagree, as after a restore of either's database.
+//! Turns a reply into a dead letter if it shows that a saga and a participant disagree.
 //!
-//! The state machine ignores such a reply. Here it becomes a dead letter, so that an operator settles the difference.
-//! A reply to a command that the saga has not sent may only be early: a restored coordinator reads its topics in any
-//! order. So a timer checks it again, until the saga has sent the command or has come to rest without it.
+//! Suppose that an order has recorded its charge as refused, and a restored payment service now answers "charged". The
+//! state machine would ignore that reply, and the customer would pay for nothing. As a dead letter, it makes an
+//! operator settle the difference.
+//!
+//! A reply to a command that the saga has not sent is a disagreement too, but it may only be early, because a restored
+//! coordinator reads its topics in any order. So a timer checks it again, at growing intervals. The checks stop when
+//! the saga has sent the command. If the saga ends or gets stuck without it, the timer becomes the dead letter.
+//!
+//! An *operation* is one attempt at the command or the compensation of a *leg*, which is a step or one part of a step.
 
 use super::{
-    Decided, EarlierSuccess, Effect, Fact, Next,
+    Effect, Next,
     cancellation::applies,
-    recover::{Case, Check, Stop, settled, stop},
+    late_success::is_orphaned,
+    recover::{Case, Check, settled, stop},
 };
 use crate::{
-    delivery::inbox::Identity,
     event::Envelope,
-    finding::IncidentKind,
     saga::{
-        Answered, Direction, ErasedSaga, Input, Leg, LegId, OperationId, Reply, Send, Status, StepState, Stored,
-        coordinator::{history::ignored_prefix, incoming::Incoming},
-        protocol::functions::{LATE, attribute},
+        Answered, Direction, ErasedSaga, LegId, OperationId, Reply, Status, StepState, Stored,
+        coordinator::incoming::Incoming,
     },
 };
 use std::{cmp::Ordering, fmt, time::Duration};
@@ -24,8 +28,8 @@ use std::{cmp::Ordering, fmt, time::Duration};
 const FIRST_DELAY_SECONDS: u64 = 5;
 const LONGEST_DELAY_SECONDS: u64 = 3600;
 
-/// A pending check of a reply to a command that the saga has not sent. Its text is the name of a timer, which an earlier
-/// release ignores because it is not set.
+/// A pending check of a reply to a command that the saga has not sent. Its text is the name of a timer, which an
+/// earlier release ignores because it is not set.
 #[derive(Debug, PartialEq)]
 pub(super) struct Recheck {
     pub operation: OperationId,
@@ -49,24 +53,28 @@ impl Recheck {
 /// What a saga knows of an operation.
 #[derive(Debug, PartialEq)]
 enum Knowledge {
+    /// The saga has not sent it.
     Unrequested,
-    Requested(Option<Answered>),
+    /// The saga has sent it, and has no reply that another could contradict.
+    Open,
+    /// The saga has recorded this outcome.
+    Answered(Answered),
 }
 
 impl Stored {
     fn knowledge(&self, operation: &OperationId) -> Knowledge {
-        let leg = self.legs.iter().find(|leg| leg.id == operation.leg);
-        let Some(request) = leg.and_then(|leg| leg.asking(operation.direction)).filter(|request| request.asks > 0)
-        else {
+        let Some(leg) = self.leg(&operation.leg) else { return Knowledge::Unrequested };
+        let Some(request) = leg.asking(operation.direction) else { return Knowledge::Unrequested };
+        if request.asks == 0 {
             return Knowledge::Unrequested;
-        };
+        }
         match operation.attempt.cmp(&request.attempt) {
             Ordering::Greater => Knowledge::Unrequested,
-            // the operator has overruled the participant
-            Ordering::Equal if leg.is_some_and(|leg| leg.state == StepState::Skipped) => Knowledge::Requested(None),
-            Ordering::Equal => Knowledge::Requested(request.answer),
-            // only a refusal ends an attempt
-            Ordering::Less => Knowledge::Requested(Some(Answered::Refused)),
+            // The operator has overruled the participant.
+            Ordering::Equal if leg.state == StepState::Skipped => Knowledge::Open,
+            Ordering::Equal => request.answer.map_or(Knowledge::Open, Knowledge::Answered),
+            // Only a refusal leads to a further attempt.
+            Ordering::Less => Knowledge::Answered(Answered::Refused),
         }
     }
 
@@ -76,12 +84,12 @@ impl Stored {
 
     /// The recorded reply of a leg. A skip counts as a success.
     pub(super) fn answer(&self, leg: &LegId, direction: Direction) -> Option<Answered> {
-        self.legs.iter().find(|it| it.id == *leg)?.asking(direction)?.answer
+        self.leg(leg)?.asking(direction)?.answer
     }
 }
 
 impl Case<'_> {
-    /// Rejects a reply that shows a divergence, and schedules a recheck of one that may.
+    /// Rejects a reply that contradicts the saga, and schedules a recheck of one that the saga has not asked for.
     pub(super) fn check_reply(
         &mut self,
         code: &dyn ErasedSaga,
@@ -89,65 +97,23 @@ impl Case<'_> {
         reply: &Reply,
         envelope: &Envelope,
     ) -> Check {
-        // `check_success` reports what an operator has settled
-        let is_settled = || {
-            instance.status == Status::Abandoned
-                || instance.leg(&reply.operation.leg).is_some_and(|leg| leg.state == StepState::Skipped)
-        };
-        let is_late = attribute(envelope, LATE).is_some() || follows_compensation(code, instance, reply)?;
-        if is_late && !is_settled() {
-            let OperationId { saga, leg, direction, .. } = &reply.operation;
-            let what = if *direction == Direction::Undo { "compensation" } else { "effect" };
-            let detail = format!(
-                "the {what} of \"{leg}\" in saga {saga} of {} has succeeded after it was refused, or its saga had compensated",
-                instance.definition
-            );
-            self.report(IncidentKind::OrphanedEffect, detail);
+        // A success that comes too late is an incident, and no dead letter.
+        if is_orphaned(code, instance, reply, envelope)? {
+            self.report_orphaned_effect(instance, &reply.operation);
             return Ok(());
         }
-        self.check_success(code, instance, reply, envelope)?;
+        self.report_late_success(code, instance, reply, envelope)?;
+
         match instance.knowledge(&reply.operation) {
             Knowledge::Unrequested => self.await_request(instance, reply.operation.clone(), FIRST_DELAY_SECONDS),
-            Knowledge::Requested(Some(known)) if meaning(code, reply).is_some_and(|says| says != known) => {
+            Knowledge::Answered(recorded) if outcome_of(code, reply).is_some_and(|outcome| outcome != recorded) => {
                 diverged(instance, &reply.operation, "contradicts the outcome that the saga has recorded")
             }
-            Knowledge::Requested(_) => Ok(()),
+            Knowledge::Answered(_) | Knowledge::Open => Ok(()),
         }
     }
 
-    /// Reports the success of a command that an operator or another service has settled. That costs a statement, so it is for
-    /// replies that are repeated or follow a restore.
-    fn check_success(&mut self, code: &dyn ErasedSaga, instance: &Stored, reply: &Reply, envelope: &Envelope) -> Check {
-        let (operation, is_abandoned) = (&reply.operation, instance.status == Status::Abandoned);
-        let is_answered = instance.answer(&operation.leg, operation.direction).is_some();
-        if !(is_answered || is_abandoned || self.known.lost.is_some()) || meaning(code, reply) != Some(Answered::Done) {
-            return Ok(());
-        }
-        let Some(EarlierSuccess { source, is_skipped, other_source }) = &self.facts.earlier_success else {
-            let early_prefix = answers_one_command(code, &reply.kind).then(|| ignored_prefix(&reply.kind));
-            return Err(Stop::Needs(Fact::EarlierSuccess {
-                operation: Box::new(operation.clone()),
-                reply: Identity::of(envelope),
-                early_prefix,
-            }));
-        };
-        let after = match other_source {
-            Some(other) => format!("{other} had executed it too, unless that is its former name"),
-            None if *is_skipped => "an operator had skipped it".into(),
-            // a repeated abandonment has its own incident
-            None if is_abandoned && !is_answered && !self.known.had_decided(&Decided::Abandon) => {
-                "an operator had abandoned its saga".into()
-            }
-            None => return Ok(()),
-        };
-        let (step, saga, kind) = (&operation.leg.step, &instance.definition, &reply.kind);
-        self.report(
-            IncidentKind::LateSuccess,
-            format!("{source} has answered the step {step:?} of {saga} with {kind}, after {after}"),
-        );
-        Ok(())
-    }
-
+    /// Handles the timer that checks an early reply again.
     pub(super) fn recheck(
         &mut self,
         code: &dyn ErasedSaga,
@@ -159,12 +125,16 @@ impl Case<'_> {
         if self.is_called_off(instance, &operation) && applies(code, instance, &self.cancellation(None))? {
             return stop(Next::Replace(self.cancellation(None)));
         }
-        if message.given_up.is_some() || !instance.is_unrequested(&operation) {
+        let is_last_delivery = message.given_up.is_some();
+        let has_sent_command = !instance.is_unrequested(&operation);
+        if is_last_delivery || has_sent_command {
             return settled();
         }
-        // a lost signal would have preceded this timer
-        let is_waiting = instance.status == Status::Running && !instance.legs.is_empty() && !instance.awaits_reply();
-        if is_waiting && operation.direction == Direction::Do && self.known.continued().is_some() {
+        // The saga had passed this wait before the restore. If its signal were still on the transport, it would have
+        // preceded this timer.
+        let awaits_signal = instance.status == Status::Running && !instance.legs.is_empty() && !instance.awaits_reply();
+        let had_come_further = operation.direction == Direction::Do && self.known.continued().is_some();
+        if awaits_signal && had_come_further {
             self.report_missing_signal(instance);
         }
         let delay = delay_seconds.saturating_mul(2).clamp(FIRST_DELAY_SECONDS, LONGEST_DELAY_SECONDS);
@@ -176,12 +146,12 @@ impl Case<'_> {
     /// compensation, and the participant then never answers that command.
     fn is_called_off(&self, instance: &Stored, answered: &OperationId) -> bool {
         let command = OperationId { direction: Direction::Do, ..answered.clone() };
-        self.known.lost_replies().any(|it| it == answered)
-            && self.known.lost_replies().all(|it| *it != command)
-            && instance.heading == Direction::Do
-            && instance.knowledge(&command) == Knowledge::Requested(None)
+        let had_reply = |operation: &OperationId| self.known.lost_replies().any(|lost| lost == operation);
+        let awaits_command = instance.heading == Direction::Do && instance.knowledge(&command) == Knowledge::Open;
+        awaits_command && had_reply(answered) && !had_reply(&command)
     }
 
+    /// Schedules the next check of an early reply, or rejects it if the saga has come to rest.
     fn await_request(&mut self, instance: &Stored, operation: OperationId, delay_seconds: u64) -> Check {
         if instance.status.is_final() || instance.status == Status::Stuck {
             return diverged(instance, &operation, "answers a request that the saga never sent");
@@ -192,20 +162,8 @@ impl Case<'_> {
     }
 }
 
-/// Whether it is the success of a function without a compensation, for which its compensating saga had stopped waiting.
-fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply) -> Check<bool> {
-    let is_left_behind = |leg: &Leg| matches!(leg.state, StepState::Unknown { .. }) && !leg.has_reply_fault();
-    let is_late = instance.heading == Direction::Undo
-        && instance.leg(&reply.operation.leg).is_some_and(is_left_behind)
-        && code.is_function(&reply.operation.leg.step)
-        && meaning(code, reply) == Some(Answered::Done);
-    // its result may satisfy the condition of a compensation
-    let undoes = |send: &Send| send.address.undoes.as_ref() == Some(&reply.operation);
-    Ok(is_late && !code.advance_stored(&mut instance.clone(), Input::Reply(reply.clone()))?.sends.iter().any(undoes))
-}
-
 /// What a reply's type says; `None` if it does not answer that step.
-fn meaning(code: &dyn ErasedSaga, Reply { operation, kind, .. }: &Reply) -> Option<Answered> {
+pub(super) fn outcome_of(code: &dyn ErasedSaga, Reply { operation, kind, .. }: &Reply) -> Option<Answered> {
     let step = code.outline().steps.into_iter().find(|step| step.name == operation.leg.step)?;
     let commands = match operation.direction {
         Direction::Do => vec![step.asks],
@@ -215,17 +173,11 @@ fn meaning(code: &dyn ErasedSaga, Reply { operation, kind, .. }: &Reply) -> Opti
     Some(if command.done.name == *kind { Answered::Done } else { Answered::Refused })
 }
 
-fn answers_one_command(code: &dyn ErasedSaga, kind: &str) -> bool {
-    let steps = code.outline().steps;
-    let commands = steps.iter().flat_map(|step| step.undone_by.iter().map(|undo| &undo.asks).chain([&step.asks]));
-    commands.filter(|command| command.answers().any(|answer| answer.name == kind)).count() == 1
-}
-
 fn diverged(instance: &Stored, OperationId { leg, direction, .. }: &OperationId, how: &str) -> Check {
     let command = if *direction == Direction::Undo { "compensation" } else { "command" };
     stop(Next::Reject(format!(
-        "saga {} and a participant disagree: the reply to the {command} of \"{leg}\" {how}. If a database was restored, \
-         reconcile the two manually, then discard this",
+        "saga {} and a participant disagree: the reply to the {command} of \"{leg}\" {how}. If a database was \
+         restored, reconcile the two manually, then discard this",
         instance.id
     )))
 }

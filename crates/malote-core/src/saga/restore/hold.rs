@@ -1,4 +1,9 @@
-//! Holds an instance whose ID belongs to a saga that a restore has lost, until an operator chooses.
+//! Holds an instance that may be confused with a saga that a restore has lost, until an operator chooses.
+//!
+//! Suppose that order 17 is paid, a restore loses it, and a new order gets the number 17. Only a person can tell
+//! whether the old payment is for the new order, so the new saga is *held*: it becomes stuck. The operator then
+//! compensates or abandons it, or skips the pseudo-step [`ORIGIN_STEP`] to let it go on. A saga is also held if it has
+//! the *cause* of a lost one, which is the event that started it, or if it starts again in another version.
 //!
 //! The hold is only a status and a reason, so that earlier releases can read the instance.
 
@@ -20,7 +25,8 @@ pub enum Hold {
     Rival,
     /// The cause. The lost saga has this other ID.
     Twin(Uuid),
-    /// Everything but the version, which was this one. The instance may repeat a step under another name, or fail to undo it.
+    /// Everything but the version, which was this one. The instance may repeat a step under another name, or fail to
+    /// undo it.
     Version(u32),
 }
 
@@ -41,18 +47,26 @@ impl fmt::Display for Hold {
 impl Hold {
     /// `None` if the instance is not held.
     pub fn of<S>(instance: &Instance<S>) -> Option<Self> {
-        Self::parse(instance.reason.as_deref().filter(|_| instance.status == Status::Stuck)?)
+        if instance.status != Status::Stuck {
+            return None;
+        }
+        Self::parse(instance.reason.as_deref()?)
     }
 
     pub(super) fn parse(reason: &str) -> Option<Self> {
-        let twin = || reason.strip_prefix(TWIN)?.parse().ok().map(Self::Twin);
-        let version = || reason.strip_prefix(VERSION)?.parse().ok().map(Self::Version);
-        (reason == RIVAL).then_some(Self::Rival).or_else(twin).or_else(version)
+        if reason == RIVAL {
+            return Some(Self::Rival);
+        }
+        if let Some(twin) = reason.strip_prefix(TWIN) {
+            return twin.parse().ok().map(Self::Twin);
+        }
+        reason.strip_prefix(VERSION)?.parse().ok().map(Self::Version)
     }
 
     /// Makes an instance stuck.
     pub fn apply(self, mut instance: Box<Stored>) -> SagaChange {
-        (instance.status, instance.reason) = (Status::Stuck, Some(self.to_string()));
+        instance.status = Status::Stuck;
+        instance.reason = Some(self.to_string());
         let mut change = SagaChange::of(instance, None);
         history::append(&mut change, EntryKind::Stuck, self.to_string());
         change
@@ -64,19 +78,25 @@ impl<S> Transition<'_, S> {
     pub(in crate::saga) fn resume_held(&mut self, action: &SagaAction) {
         if !matches!(action, SagaAction::Skip { step, .. } if step == ORIGIN_STEP) {
             return self.deny(format!(
-                "a restore has lost another saga with this ID or cause; compensate or abandon this one, or skip the step \
-                 \"{ORIGIN_STEP}\" to let it go on"
+                "a restore has lost another saga with this ID or cause; compensate or abandon this one, or skip the \
+                 step \"{ORIGIN_STEP}\" to let it go on"
             ));
         }
         let how =
             if matches!(Hold::of(self.instance), Some(Hold::Twin(_))) { "runs in addition to" } else { "continues" };
-        (self.instance.status, self.instance.reason) = (Status::Running, None);
+        self.instance.status = Status::Running;
+        self.instance.reason = None;
         let reason = self.by.as_ref().map(|act| format!("it {how} the lost saga: {}", act.reason));
         self.log_saga(EntryKind::Skipped, reason);
         if self.last_stage_reached().is_none() {
             self.log_saga(EntryKind::Started, None);
         }
-        // their participants may have refused them as another saga's
+        self.resend_unanswered_commands();
+        self.proceed();
+    }
+
+    /// Their participants may have refused them as another saga's.
+    fn resend_unanswered_commands(&mut self) {
         let is_unanswered = |at: &LegIndex| {
             let request = &self.instance.legs[*at].doing;
             request.asks > 0 && request.sent.is_some() && request.answer.is_none()
@@ -85,6 +105,5 @@ impl<S> Transition<'_, S> {
             self.cancel_timer(at, Direction::Do);
             self.ask(at, Direction::Do);
         }
-        self.proceed();
     }
 }

@@ -1,10 +1,16 @@
-//! What the messages that a restored coordinator has yet to read say about its sagas
-//! (docs/design/restores.md).
+//! Collects what unread messages show of the sagas that a restore has lost (docs/design/restores.md).
+//!
+//! Suppose that a restore loses order 17, while its replies "reserved" and "charged" are still on the transport. If the
+//! order starts again, it has to know that it was paid, even before it reads those replies. So they are gathered here
+//! into one row for each saga ID: the lost saga's *origin*, which tells apart the instances with that ID, and its
+//! inputs.
+//!
+//! If the messages name several instances, the row describes the oldest whose ID has not been freed by expiry. It
+//! includes the inputs of later instances that *continue* it, which are the same order started again.
 
 use super::{LostInput, Origin, Relation};
 use crate::{
     event::Envelope,
-    port::{Columns, FromRow, Unreadable},
     saga::{Input, coordinator::incoming::saga_of},
 };
 use serde_json::{Value, json};
@@ -22,9 +28,11 @@ struct Trace {
 }
 
 impl Losses {
-    /// Adds what a message shows. `input` is `None` unless it is a reply or a proven timer: a command names an operation too.
+    /// Adds what a message shows. `input` is `None` unless it is a reply or a proven timer: a command names an
+    /// operation too.
     pub fn add_message(&mut self, envelope: &Envelope, input: Option<&Input>) {
-        let Some((saga, origin)) = saga_of(envelope).zip(Origin::of(envelope)) else { return };
+        let Some(saga) = saga_of(envelope) else { return };
+        let Some(origin) = Origin::of(envelope) else { return };
         let input = match input {
             Some(Input::Deadline(timer)) => Some(LostInput::parse(timer)),
             Some(Input::Reply(reply)) if !reply.is_signal() => Some(LostInput::Reply(reply.operation.clone())),
@@ -43,67 +51,37 @@ impl Losses {
         traces[index].inputs.extend(inputs.into_iter().map(|input| input.to_string()));
     }
 
-    /// The rows for `save_lost_sagas`. Of rivals, only the oldest counts: the others were held.
+    /// The rows for the statement `save_lost_sagas`.
     pub fn into_rows(self) -> impl Iterator<Item = Value> {
-        self.0.into_iter().filter_map(|(saga, traces)| {
-            let origins = || traces.iter().map(|trace| &trace.origin);
-            let unexpired = origins().filter(|it| origins().all(|other| other.relation(it) != Relation::Expired));
-            let origin = unexpired.min_by_key(|origin| origin.born)?;
-            let own = traces.iter().filter(|trace| origin.relation(&trace.origin) == Relation::Same);
-            let inputs = BTreeSet::from_iter(own.flat_map(|trace| &trace.inputs));
-            let inputs = ascii_json(&inputs);
-            Some(json!({ "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "inputs": inputs }))
-        })
+        self.0.into_iter().filter_map(|(saga, traces)| row(saga, &traces))
     }
 }
 
-/// A name that the database's encoding lacks would fail every scan.
+fn row(saga: Uuid, traces: &[Trace]) -> Option<Value> {
+    let origin = oldest_unexpired(traces)?;
+    let mut inputs = BTreeSet::new();
+    for trace in traces {
+        if origin.relation(&trace.origin) == Relation::Same {
+            inputs.extend(&trace.inputs);
+        }
+    }
+    Some(json!({ "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "inputs": ascii_json(&inputs) }))
+}
+
+/// Of different orders with one ID, only the oldest counts: the others were held for an operator.
+fn oldest_unexpired(traces: &[Trace]) -> Option<&Origin> {
+    let is_expired = |origin: &Origin| traces.iter().any(|other| other.origin.relation(origin) == Relation::Expired);
+    let origins = traces.iter().map(|trace| &trace.origin);
+    origins.filter(|origin| !is_expired(origin)).min_by_key(|origin| origin.born)
+}
+
+/// Writes JSON in ASCII, because a name that the database's encoding lacks would fail every scan.
 fn ascii_json(inputs: &BTreeSet<&String>) -> String {
     let escape = |unit| match u8::try_from(unit) {
         Ok(byte @ ..128) => char::from(byte).to_string(),
         _ => format!("\\u{unit:04x}"),
     };
     json!(inputs).to_string().encode_utf16().map(escape).collect()
-}
-
-/// What a database has of the saga that an end event names.
-pub struct EndedSaga {
-    /// Its ID.
-    pub id: Uuid,
-    /// `None` if it has neither an instance nor a tombstone.
-    has_ended: Option<bool>,
-    origin: Option<Origin>,
-    horizon: u64,
-}
-
-/// Why an end event does not apply to the data of its own service.
-#[derive(Debug, PartialEq, Eq)]
-pub enum LostEnd {
-    /// The saga has not been started again.
-    Absent,
-    /// Another instance has the ID, and an operator may still make it the continuation.
-    Contested,
-    /// Another instance has ended under the ID.
-    Replaced,
-}
-
-impl EndedSaga {
-    /// Checks the origin of an end event.
-    pub fn check(&self, sent_by: &Origin) -> Option<LostEnd> {
-        let is_rival = self.origin.as_ref().is_some_and(|own| own.relation(sent_by) == Relation::Rival);
-        match self.has_ended {
-            None => (sent_by.born > self.horizon).then_some(LostEnd::Absent),
-            Some(false) => is_rival.then_some(LostEnd::Contested),
-            Some(true) => is_rival.then_some(LostEnd::Replaced),
-        }
-    }
-}
-
-impl FromRow for EndedSaga {
-    fn from_row(row: &dyn Columns) -> Result<Self, Unreadable> {
-        let (id, has_ended) = (row.get("id")?, row.get("has_ended")?);
-        Ok(Self { id, has_ended, origin: row.get("origin")?, horizon: row.get("horizon")? })
-    }
 }
 
 #[cfg(test)]
@@ -129,11 +107,5 @@ mod tests {
         let row = losses.into_rows().next().unwrap();
         assert_eq!(row["origin"], origin(10, 5, "ac").to_string());
         assert_eq!(row["inputs"], format!(r#"["{saga}:do:1:first","{saga}:undo:1:\u00e9\ud834\udd1e"]"#));
-    }
-
-    #[test]
-    fn the_end_of_a_saga_whose_tombstone_has_expired_is_not_lost() {
-        let absent = EndedSaga { id: Uuid::nil(), has_ended: None, origin: None, horizon: 10 };
-        assert_eq!([10, 11].map(|born| absent.check(&origin(born, 0, "a"))), [None, Some(LostEnd::Absent)]);
     }
 }

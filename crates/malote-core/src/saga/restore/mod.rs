@@ -1,7 +1,9 @@
 //! Sagas after a restore of the coordinator, the log or a participant (docs/design/restores.md).
 //!
-//! A restored coordinator reads its messages again, and each topic at its own pace. [`recover`] stands before the state
-//! machine, and decides whether an input may reach it. It has no I/O: the runtime loads the facts and applies the result.
+//! Suppose that an order is paid, and its coordinator's database is then restored to a time before the payment. The
+//! coordinator reads its messages again, each topic at its own pace, so the payment's deadline may now precede its
+//! reply and cancel a paid order. [`recover`] therefore stands before the state machine, and decides whether an input
+//! may reach it. It has no I/O: the runtime loads the facts and applies the result.
 //!
 //! ```text
 //!   instance, Provenance ─┐            ┌─▶ advance, wait, hold, replace or reject; reports and records
@@ -11,25 +13,31 @@
 //!
 //! `tests/restore` runs it against a model that restores at every point of a history.
 
+mod actions;
 mod cancellation;
+mod catch_up;
 mod deadlines;
 mod decisions;
 mod divergence;
 mod hold;
+mod late_success;
 mod losses;
+mod lost_ends;
 mod origins;
 mod progress;
 mod provenance;
 mod recover;
 mod recovery;
 mod repeats;
+mod rivals;
 #[cfg(test)]
 mod spellings;
 mod waits;
 
 pub use decisions::Decided;
 pub use hold::{Hold, ORIGIN_STEP};
-pub use losses::{EndedSaga, Losses, LostEnd};
+pub use losses::Losses;
+pub use lost_ends::{EndedSaga, LostEnd};
 pub use origins::{ORIGIN, Origin, Relation};
 pub use provenance::{LostInput, Provenance};
 pub use recover::recover;

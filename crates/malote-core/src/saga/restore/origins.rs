@@ -1,4 +1,12 @@
 //! Tells apart the instances that have had one saga ID (docs/design/restores.md).
+//!
+//! Suppose that a restore loses order 17, whose messages are still on the transport. A new saga with that ID may be the
+//! same order, started again, or another customer's. It must accept the old replies only in the first case.
+//!
+//! So each instance has an [`Origin`], which its messages carry. It has hashes of the initial state and of the *cause*,
+//! the event whose handler started the saga. Instances that share a hash are the same saga, and the later one
+//! *continues* the earlier. Its times identify a third case: an instance that ended so long ago that its *tombstone*,
+//! the row that remains of a finished saga, has expired. That ID is free again.
 
 use crate::{
     event::Envelope,
@@ -7,7 +15,7 @@ use crate::{
 };
 use serde_json::value::RawValue;
 use sha2::{Digest, Sha256};
-use std::{collections::BTreeMap, fmt, iter};
+use std::{collections::BTreeMap, fmt};
 use uuid::Uuid;
 
 /// The attribute that holds the [`Origin`] of a message's instance.
@@ -27,7 +35,8 @@ pub struct Origin {
     pub(super) born: u64,
     /// The latest `born` among the tombstones that had expired by then, or 0.
     pub(super) horizon: u64,
-    /// The hash of its initial state, then those of its cause and of the sagas that it continues.
+    /// The hash of its initial state, then those of its cause and of the sagas that it continues. If it continues
+    /// another and has no cause, the second hash repeats the first.
     hashes: Vec<String>,
 }
 
@@ -45,21 +54,22 @@ pub enum Relation {
 impl Origin {
     /// Returns the hashes of a new instance. The store prepends the times.
     pub fn hashes(instance: &Stored, cause: Option<Uuid>) -> String {
-        let of_state = hash(instance.id, "state", instance.state.as_bytes());
-        // without the ID: a restored handler may assign another key
-        let of_cause = cause.map(|cause| hash(cause, "cause", instance.definition.as_bytes()));
-        Vec::from_iter(iter::once(of_state).chain(of_cause)).join(".")
+        let state_hash = hash(instance.id, "state", instance.state.as_bytes());
+        let Some(cause) = cause else { return state_hash };
+        // It leaves out the saga's ID, because a restored handler may assign another key.
+        let cause_hash = hash(cause, "cause", instance.definition.as_bytes());
+        format!("{state_hash}.{cause_hash}")
     }
 
     /// `None` if the text is not an origin.
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.split('.');
-        // SQL reads them as signed integers
-        let mut time = || u64::try_from(parts.next()?.parse::<i64>().ok()?).ok();
-        let (born, horizon) = (time()?, time()?);
+        let born = parse_time(parts.next()?)?;
+        let horizon = parse_time(parts.next()?)?;
         let hashes = Vec::from_iter(parts.take(MAX_HASHES).map(str::to_owned));
         let is_hash = |hash: &String| hash.len() == HASH_DIGITS && hash.bytes().all(|byte| byte.is_ascii_hexdigit());
-        (born > horizon && !hashes.is_empty() && hashes.iter().all(is_hash)).then_some(Self { born, horizon, hashes })
+        let is_valid = born > horizon && !hashes.is_empty() && hashes.iter().all(is_hash);
+        if is_valid { Some(Self { born, horizon, hashes }) } else { None }
     }
 
     /// `None` if the message comes from an earlier release, or from a participant that does not copy the attribute.
@@ -74,39 +84,47 @@ impl Origin {
 
     /// What `other` is to this one.
     pub fn relation(&self, other: &Self) -> Relation {
-        match () {
-            () if other.born <= self.horizon => Relation::Expired,
-            () if other.hashes.iter().any(|hash| self.hashes.contains(hash)) => Relation::Same,
-            () => Relation::Rival,
+        if other.born <= self.horizon {
+            Relation::Expired
+        } else if other.hashes.iter().any(|hash| self.hashes.contains(hash)) {
+            Relation::Same
+        } else {
+            Relation::Rival
         }
     }
 
     /// The origin of this instance once it continues `other`. It keeps the older one's [name](Self::name).
     pub fn continuing(&self, other: &Self) -> Self {
-        let mut continued = if other.born < self.born { other } else { self }.clone();
+        let older = if other.born < self.born { other } else { self };
+        let mut continued = older.clone();
+        // The older one's state and cause keep the first two places. The other hashes follow while there is room.
         continued.hashes.truncate(2);
         for hash in self.hashes.iter().chain(&other.hashes) {
-            if !continued.hashes.contains(hash) && continued.hashes.len() < MAX_HASHES {
-                // the second place is that of the cause
-                if let [state] = &continued.hashes[..] {
-                    continued.hashes.push(state.clone());
-                }
-                continued.hashes.push(hash.clone());
+            if continued.hashes.contains(hash) || continued.hashes.len() >= MAX_HASHES {
+                continue;
             }
+            // Without a cause, the state fills the second place, or this hash would be taken for the cause.
+            if let [state] = &continued.hashes[..] {
+                continued.hashes.push(state.clone());
+            }
+            continued.hashes.push(hash.clone());
         }
         continued
     }
 
-    /// Names the instance in its end event. Unlike the time, a cause is the same when a restored handler starts it again.
+    /// Names the instance in its end event. Unlike the time, a cause is the same when a restored handler starts it
+    /// again.
     pub(super) fn name(&self) -> String {
         self.cause().map_or_else(|| self.born.to_string(), str::to_owned)
     }
 
-    /// Tells its order from others with its ID: the hash of its cause, or else of its initial state. A continuation keeps it.
+    /// Tells its order from others with its ID: the hash of its cause, or else of its initial state. A continuation
+    /// keeps it.
     pub(super) fn seed(&self) -> &str {
         self.cause().unwrap_or(&self.hashes[0])
     }
 
+    /// The hash of the event whose handler started it, if any.
     pub(super) fn cause(&self) -> Option<&str> {
         self.hashes.get(1).filter(|cause| **cause != self.hashes[0]).map(String::as_str)
     }
@@ -127,6 +145,12 @@ impl Value for Origin {
     fn read(row: &dyn Columns, column: &str) -> Column<Self> {
         Ok(row.text(column)?.and_then(|text| Self::parse(&text)))
     }
+}
+
+/// SQL reads the times as signed integers, so larger ones are invalid.
+fn parse_time(text: &str) -> Option<u64> {
+    let time: i64 = text.parse().ok()?;
+    u64::try_from(time).ok()
 }
 
 /// Hashes content that belongs to a saga. The spacing of JSON and the order of its members do not count.

@@ -1,4 +1,12 @@
-//! What a store knows of the sagas that have had an instance's ID or cause.
+//! What a store knows of a saga's past, and whether the instance continues a lost saga or conflicts with one.
+//!
+//! Suppose that a restore loses order 17, and a saga with that ID starts again. The store has noted what the messages
+//! on the transport show of the *lost saga*: its replies, timers, decisions and version, and its *origin*, which tells
+//! apart the instances with one ID. That is read together with the new instance, as its [`Provenance`].
+//!
+//! If the origins match, the instance *continues* the lost saga, and the lost inputs count as its own past. If not, the
+//! lost saga is a *rival*. A *twin* is a lost saga with another ID but the same *cause*, the event that started it. A
+//! rival, a twin or another version is a conflict, about which an operator has to decide.
 
 use super::{Decided, Hold, Origin, Relation};
 use crate::{
@@ -39,21 +47,29 @@ impl fmt::Display for LostInput {
 impl LostInput {
     /// Reads a stored one, or the name of a timer message.
     pub fn parse(text: &str) -> Self {
-        let version = || text.strip_prefix("version:")?.parse().ok().map(Self::Version);
-        let known = text.parse().ok().map(Self::Reply).or_else(|| Decided::parse(text).map(Self::Decided));
-        known.or_else(version).unwrap_or_else(|| Self::Timer(text.to_owned()))
+        if let Ok(operation) = text.parse() {
+            return Self::Reply(operation);
+        }
+        if let Some(decided) = Decided::parse(text) {
+            return Self::Decided(decided);
+        }
+        if let Some(Ok(version)) = text.strip_prefix("version:").map(str::parse) {
+            return Self::Version(version);
+        }
+        Self::Timer(text.to_owned())
     }
 
     /// The version of a message's saga.
     pub(super) fn version_of(envelope: &Envelope) -> Option<Self> {
-        envelope.headers.iter().find(|(name, _)| name == VERSION)?.1.parse().ok().map(Self::Version)
+        let (_, version) = envelope.headers.iter().find(|(name, _)| name == VERSION)?;
+        version.parse().ok().map(Self::Version)
     }
 }
 
 /// What a store reads with an instance.
 #[derive(Clone, Debug, Default)]
 pub struct Provenance {
-    /// `None` if an earlier release has started it.
+    /// The instance's origin. `None` if an earlier release has started it.
     pub origin: Option<Origin>,
     /// The oldest among the lost instances with this ID.
     pub lost: Option<Origin>,
@@ -63,9 +79,10 @@ pub struct Provenance {
     pub twin: Option<Uuid>,
     /// The reason of its accepted cancellation.
     pub cancellation: Option<String>,
-    /// Whether a scan has found a cancellation without a proof.
+    /// Whether a scan has found a cancellation without a valid signature.
     pub has_unproven_cancellation: bool,
-    /// Set if its idempotency keys are unique: `STORE.ORDER`, the hashes of the store's ID and of its cause or initial state.
+    /// Set if its idempotency keys are unique: `STORE.ORDER`, the hashes of the store's ID and of its cause or initial
+    /// state.
     pub seed: Option<String>,
     /// Whether a library has validated its initial state.
     pub is_validated: bool,
@@ -74,19 +91,28 @@ pub struct Provenance {
 impl Provenance {
     /// What a message's origin is to this instance. Without both origins, the ID alone decides.
     pub fn relation(&self, other: Option<&Origin>) -> Relation {
-        self.origin.as_ref().zip(other).map_or(Relation::Same, |(own, other)| own.relation(other))
+        match (&self.origin, other) {
+            (Some(origin), Some(other)) => origin.relation(other),
+            _ => Relation::Same,
+        }
     }
 
     /// The attributes that its commands have besides their address.
     pub(in crate::saga) fn attributes(&self) -> impl Iterator<Item = (String, String)> {
-        let others = [(SEED, self.seed.clone()), (VALIDATED, self.is_validated.then(|| "true".into()))];
-        let others = others.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
-        self.origin.iter().map(Origin::attribute).chain(others)
+        let origin = self.origin.iter().map(Origin::attribute);
+        let seed = self.seed.clone().map(|seed| (SEED.to_owned(), seed));
+        let validated = if self.is_validated { Some((VALIDATED.to_owned(), "true".to_owned())) } else { None };
+        origin.chain(seed).chain(validated)
     }
 
-    /// The seed of an instance that continues a lost saga under `origin`. `None` if it keeps its own: it has none, or may have used it.
+    /// The seed of an instance that continues a lost saga under `origin`, so that it repeats that saga's idempotency
+    /// keys. `None` if it keeps its own: it has none, or may have used it.
     pub fn continued_seed(&self, instance: &Stored, origin: &Origin) -> Option<String> {
-        let (store, _) = self.seed.as_ref().filter(|_| instance.legs.is_empty())?.split_once('.')?;
+        let has_begun = !instance.legs.is_empty();
+        if has_begun {
+            return None;
+        }
+        let (store, _) = self.seed.as_ref()?.split_once('.')?;
         Some(format!("{store}.{}", origin.seed()))
     }
 
@@ -105,40 +131,58 @@ impl Provenance {
         if self.continued().is_some() { &self.inputs } else { &[] }
     }
 
-    /// Its operations that have replies.
+    /// The operations to which the continued saga had replies.
     pub(super) fn lost_replies(&self) -> impl Iterator<Item = &OperationId> {
-        self.lost_inputs()
-            .iter()
-            .filter_map(|input| if let LostInput::Reply(operation) = input { Some(operation) } else { None })
+        self.lost_inputs().iter().filter_map(|input| match input {
+            LostInput::Reply(operation) => Some(operation),
+            _ => None,
+        })
     }
 
-    /// Whether it has recorded this decision.
+    /// Whether the continued saga had recorded this decision.
     pub(in crate::saga) fn had_decided(&self, decided: &Decided) -> bool {
-        self.lost_inputs().iter().any(|input| matches!(input, LostInput::Decided(it) if it == decided))
+        self.lost_inputs().iter().any(|input| matches!(input, LostInput::Decided(lost) if lost == decided))
     }
 
-    /// Whether it had turned back.
+    /// Whether the continued saga had begun to compensate.
     pub(super) fn was_compensated(&self) -> bool {
-        self.had_decided(&Decided::TurnBack) || self.lost_replies().any(|it| it.direction == Direction::Undo)
+        self.had_decided(&Decided::TurnBack)
+            || self.lost_replies().any(|operation| operation.direction == Direction::Undo)
     }
 
     /// Why an operator has to choose before this instance goes forward.
     pub(in crate::saga) fn conflict(&self, instance: &Stored) -> Option<Hold> {
-        // Even a changed condition can add an effect. After the first step, an operator has chosen.
-        let other_version = self.lost_inputs().iter().find_map(|input| match *input {
-            LostInput::Version(it) if it != instance.version && instance.legs.is_empty() => Some(Hold::Version(it)),
-            _ => None,
-        });
-        other_version.or(self.twin.map(Hold::Twin)).or(self.rival().map(|_| Hold::Rival))
+        if let Some(version) = self.other_version(instance) {
+            return Some(Hold::Version(version));
+        }
+        if let Some(twin) = self.twin {
+            return Some(Hold::Twin(twin));
+        }
+        if self.rival().is_some() { Some(Hold::Rival) } else { None }
     }
 
-    /// The ID of the end event. It is not derived from its cause: after a restore, another message may end the saga.
-    ///
-    /// Consumers may remember the end of another instance with this ID, and would skip an event with the same ID.
+    /// The version of the continued saga, if it differs. Even a changed condition can add an effect.
+    fn other_version(&self, instance: &Stored) -> Option<u32> {
+        // After the first step, an operator has chosen.
+        let has_begun = !instance.legs.is_empty();
+        if has_begun {
+            return None;
+        }
+        self.lost_inputs().iter().find_map(|input| match *input {
+            LostInput::Version(version) if version != instance.version => Some(version),
+            _ => None,
+        })
+    }
+
+    /// The ID of the event that announces the saga's end. It does not depend on the message that ends the saga, because
+    /// that may be another one after a restore.
     pub(in crate::saga) fn end_event_id(&self, saga: Uuid, status: Status) -> Uuid {
-        let name = match self.origin.as_ref().filter(|origin| origin.horizon > 0 || self.rival().is_some()) {
-            Some(origin) => format!("end:{}:{}", status.as_str(), origin.name()),
-            None => format!("end:{}", status.as_str()),
+        let name = match &self.origin {
+            // An expired or a lost instance may have had this ID. Consumers that remember its end would skip this one.
+            Some(origin) if origin.horizon > 0 || self.rival().is_some() => {
+                format!("end:{}:{}", status.as_str(), origin.name())
+            }
+            _ => format!("end:{}", status.as_str()),
         };
         Uuid::new_v5(&saga, name.as_bytes())
     }

@@ -1,4 +1,13 @@
-//! The inputs and the result of [`recover`](super::recover).
+//! The inputs and the result of [`recover`](super::recover), which checks each input before a saga may act on it.
+//!
+//! Suppose that the deadline of an order's charge fires. That message is the [`Trigger`]. `recover` has no I/O, so it
+//! first returns the [`Fact`] that it needs: whether the charge's reply has arrived and is *parked*, that is, stored
+//! for a retry. The coordinator loads that into [`Facts`] and calls again. Then [`Next`] says whether the deadline
+//! applies or waits, and each [`Effect`] is a write that goes with the decision. So a statement runs only if a decision
+//! needs it.
+//!
+//! A *lost* saga or input is one that a restore has removed from the database. An *origin* tells apart the instances
+//! that have had one saga ID. A *leg* is a step or one part of a step, and a *lane* is the queue of one topic and key.
 
 use super::{Hold, LostInput, Origin, Wait};
 use crate::{
@@ -20,7 +29,8 @@ pub enum Trigger<'a> {
     Start,
     /// It has received a message.
     Message(&'a Incoming<'a>),
-    /// It has parked a message that [may show a loss](Wait::may_show_loss). Parking has rolled back the message's writes.
+    /// It has parked a message that [may show a loss](Wait::may_show_loss). Parking has rolled back the message's
+    /// writes.
     Deferral {
         /// The message.
         envelope: &'a Envelope,
@@ -56,7 +66,8 @@ pub struct Facts<'a> {
     pub has_open_cancellation: Option<bool>,
 }
 
-/// How far a trigger has come. It is checked again after its input or its instance has changed, but no check runs twice.
+/// How far a trigger has come. It is checked again after its input or its instance has changed, but no check runs
+/// twice.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Stage {
     /// No check has run.
@@ -77,12 +88,14 @@ pub enum Fact {
         operation: Box<OperationId>,
         /// The identity of the reply.
         reply: Identity,
-        /// How the history's entry of such a reply begins if it came too early for its leg. `None` if its type answers other commands too.
+        /// How the history's entry of such a reply begins if it came too early for its leg. `None` if its type answers
+        /// other commands too.
         early_prefix: Option<String>,
     },
     /// Whether any of these lanes has a parked message.
     BusyLanes(Vec<Lane>),
-    /// Whether `signal_saga` has accepted a signal for this wait that may be behind its deadline. If not, it accepts no more.
+    /// Whether `signal_saga` has accepted a signal for this wait that may be behind its deadline. If not, it accepts no
+    /// more.
     AcceptedSignal(Box<OperationId>),
     /// Whether an unproven cancellation is neither applied nor discarded.
     OpenCancellation,

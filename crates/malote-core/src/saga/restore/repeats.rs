@@ -1,4 +1,12 @@
 //! Decides whether a command repeats the one for which a participant has stored its operation.
+//!
+//! Suppose that a payment service has charged order 17, and stores its reply under the ID of that *operation*. A
+//! command with the same ID normally gets that reply again. But after a restore of the coordinator, it may ask for
+//! another amount, or belong to a new order that has got the number 17. "Charged" would then be a false answer.
+//!
+//! So the participant also stores a [`Fingerprint`]: a hash of the command, and the *origin* that tells apart the sagas
+//! with one ID. A command that differs in either is refused, and becomes a dead letter. Only if the first saga ended so
+//! long ago that its ID is free again (its *tombstone* has expired) is the command executed as a new one.
 
 use super::origins::{Origin, Relation, hash};
 use crate::{delivery::positions::ONLY_FOR, event::Envelope, saga::OperationId};
@@ -37,12 +45,15 @@ impl fmt::Display for Refusal {
 impl Refusal {
     /// The refusal in a dead letter's reason. `None` if the step itself has failed.
     pub fn find(reason: &str) -> Option<Self> {
-        match reason.split_once(OTHER_SAGA) {
-            Some((_, rest)) => {
-                Some(Self::OtherSaga(rest.split_once(')').and_then(|(origin, _)| Origin::parse(origin))))
-            }
-            None if reason.contains(OTHER_CONTENT) => Some(Self::OtherContent),
-            None => reason.contains(LOST_SAGA).then_some(Self::LostSaga),
+        if let Some((_, rest)) = reason.split_once(OTHER_SAGA) {
+            let origin = rest.split_once(')').and_then(|(origin, _)| Origin::parse(origin));
+            Some(Self::OtherSaga(origin))
+        } else if reason.contains(OTHER_CONTENT) {
+            Some(Self::OtherContent)
+        } else if reason.contains(LOST_SAGA) {
+            Some(Self::LostSaga)
+        } else {
+            None
         }
     }
 }
@@ -52,7 +63,7 @@ impl Refusal {
 pub struct Fingerprint {
     /// The hash of its type and payload. `None` if its compensation arrived first.
     content: Option<String>,
-    /// That of its saga.
+    /// The origin of its saga.
     pub origin: Option<Origin>,
 }
 
@@ -68,12 +79,12 @@ pub enum Repeat {
 }
 
 impl Fingerprint {
-    /// That of a command.
+    /// The fingerprint of a command.
     pub fn of(command: &Envelope, operation: &OperationId) -> Self {
         Self { content: Some(hash(operation.saga, &command.kind, &command.payload)), origin: Origin::of(command) }
     }
 
-    /// That of the operation which a compensation undoes.
+    /// The fingerprint of the operation which a compensation undoes.
     pub fn undone_by(compensation: &Envelope) -> Self {
         Self { content: None, origin: Origin::of(compensation) }
     }
@@ -81,28 +92,35 @@ impl Fingerprint {
     /// Reads a stored one.
     pub fn parse(text: &str) -> Self {
         let (content, origin) = text.split_once('/').unwrap_or_default();
-        Self { content: (!content.is_empty()).then(|| content.to_owned()), origin: Origin::parse(origin) }
+        let content = if content.is_empty() { None } else { Some(content.to_owned()) };
+        Self { content, origin: Origin::parse(origin) }
     }
 
-    /// Whether a command that repeats this stored one comes from a saga that has found no message of the lost one. That saga does
-    /// not know of the lost one's compensations either.
+    /// Whether a command that repeats this stored one comes from a saga that has found no message of the lost one. That
+    /// saga does not know of the lost one's compensations either.
     pub fn is_repeated_unaware(&self, command: &Envelope) -> bool {
+        let Some(origin) = Origin::of(command) else { return false };
+        let Some(stored_origin) = &self.origin else { return false };
         let has = |attribute| command.headers.iter().any(|(name, _)| name == attribute);
-        let origins = Origin::of(command).zip(self.origin.as_ref());
-        origins.is_some_and(|(own, first)| own.is_later_than(first) || (has(FIRST) && !has(ONLY_FOR)))
+        // The saga believes that it sends the command for the first time. A replay for one consumer only copies that
+        // mark.
+        let claims_to_be_first = has(FIRST) && !has(ONLY_FOR);
+        origin.is_later_than(stored_origin) || claims_to_be_first
     }
 
-    /// Compares the parts that both have.
+    /// Compares a command's fingerprint with the stored one. A part that either lacks counts as equal.
     pub fn repeats(&self, stored: &Self) -> Repeat {
-        if let Some((own, first)) = self.origin.as_ref().zip(stored.origin.as_ref()) {
-            match own.relation(first) {
+        if let (Some(origin), Some(stored_origin)) = (&self.origin, &stored.origin) {
+            match origin.relation(stored_origin) {
                 Relation::Expired => return Repeat::Expired,
-                Relation::Rival => return Repeat::Refused(Refusal::OtherSaga(Some(first.clone()))),
+                Relation::Rival => return Repeat::Refused(Refusal::OtherSaga(Some(stored_origin.clone()))),
                 Relation::Same => {}
             }
         }
         match (&self.content, &stored.content) {
-            (Some(own), Some(first)) if own != first => Repeat::Refused(Refusal::OtherContent),
+            (Some(content), Some(stored_content)) if content != stored_content => {
+                Repeat::Refused(Refusal::OtherContent)
+            }
             _ => Repeat::Same,
         }
     }

@@ -1,4 +1,11 @@
-//! Why a coordinator defers a message that it cannot apply yet, and for how long.
+//! Why a coordinator defers a saga's message that it cannot apply yet, and for how long.
+//!
+//! Suppose that the reply "charged" arrives for an order that the database lacks. Its start may commit in a moment, or
+//! a restore may have lost it, so the reply is *parked*: stored, and tried again later. Each such reason is a [`Wait`],
+//! with a fixed text and a first delay. The delay grows while the reason stays the same, up to a minute.
+//!
+//! A *pivot* is the step after which a saga cannot be cancelled. After a restore, a *scan* of the unread messages looks
+//! for lost cancellations, and one without a valid signature is *unproven*.
 
 use crate::{delivery::History, failure::Failure};
 use std::time::Duration;
@@ -8,7 +15,8 @@ const LONGEST_DELAY: Duration = Duration::from_secs(60);
 /// Most waits are short, and should end soon after their cause.
 const QUICK_DEFERRALS: usize = 4;
 
-/// What a message waits for. A parked message stores only the text of its failure, which [`find`](Self::find) reads back.
+/// What a message waits for. A parked message stores only the text of its failure, which [`find`](Self::find) reads
+/// back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wait {
     /// Its saga does not exist.
@@ -41,9 +49,11 @@ impl Wait {
         Self::NoCode,
     ];
 
+    /// The waits of messages that may belong to a lost saga.
     const OF_LOSS: [Self; 2] = [Self::NotFound, Self::Held];
 
-    /// The part of the text that identifies it. The stores' `status_waits` matches that of `NotFound`, so it must not change.
+    /// The part of the text that identifies it. The stores' `status_waits` matches that of `NotFound`, so it must not
+    /// change.
     fn marker(self) -> &'static str {
         match self {
             Self::NotFound => "not found: its start has not committed",
@@ -59,7 +69,8 @@ impl Wait {
 
     /// Defers a message of a saga. Only `NoCode` names the version.
     pub fn failure(self, saga: Uuid, definition: &str, version: u32) -> Failure {
-        let (marker, second) = (self.marker(), Duration::from_secs(1));
+        let marker = self.marker();
+        let second = Duration::from_secs(1);
         // These have no time limit: the last delivery of a dead letter would decide for the operator.
         let unlimited = |after, more: &str| Failure::unsupported(after, format!("saga {saga}: {marker}{more}"));
         match self {
@@ -94,14 +105,19 @@ impl Wait {
     }
 }
 
-/// Returns the delay of a saga's message that is deferred with the text `why`. It grows from `first` while that text stays.
+/// Returns the delay of a saga's message that is deferred with the text `why`. It grows from `first` while that text
+/// stays.
 pub fn back_off(first: Duration, (saga, wait): (Uuid, Wait), why: &str, history: &History) -> Duration {
-    // the history has truncated texts
+    // The history has truncated texts, so only their beginnings are compared.
     let repeats = history.entries().iter().rev().take_while(|entry| why.starts_with(&entry.why)).count();
-    let doublings = match repeats.checked_sub(QUICK_DEFERRALS) {
-        // a restore loses many sagas at once and for long, so their retries are rare, and not in step
-        Some(slow) if wait.may_show_loss() => slow as f64 + 1.0 + f64::from(saga.as_bytes()[15]) / 256.0,
-        _ => (repeats / QUICK_DEFERRALS) as f64,
+    let doublings = if wait.may_show_loss() && repeats >= QUICK_DEFERRALS {
+        // A restore loses many sagas at once and for long. So their delays double every time, and a fraction that is
+        // taken from the ID keeps their retries out of step.
+        let slow_repeats = repeats - QUICK_DEFERRALS;
+        let jitter = f64::from(saga.as_bytes()[15]) / 256.0;
+        slow_repeats as f64 + 1.0 + jitter
+    } else {
+        (repeats / QUICK_DEFERRALS) as f64
     };
     let seconds = first.as_secs_f64() * doublings.exp2();
     Duration::from_secs_f64(seconds.min(LONGEST_DELAY.as_secs_f64())).max(first)

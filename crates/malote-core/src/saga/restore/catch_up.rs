@@ -1,0 +1,123 @@
+//! Makes a restored saga turn back, which is to begin compensating, at the same point as before the restore.
+//!
+//! Suppose that an order had reserved stock and charged a card, and a restore takes it back to the reservation. The
+//! order as it was is the *lost saga*. If an old deadline or a cancellation is read before the old replies, the order
+//! would release its stock although it is paid. So such a message waits until the order has *caught up* with the lost
+//! saga.
+//!
+//! The reverse holds too. If the lost saga had timed out or was abandoned, a late reply must not take the order further
+//! now. So that deadline or abandonment is repeated before the reply.
+//!
+//! A saga without *legs* has not begun its first step. A *signal* is a message from the application that ends a wait.
+
+use super::{
+    Effect, Next, Stage, Wait,
+    progress::{had_been_abandoned, had_timed_out, is_behind},
+    recover::{Case, Check, settled, stop},
+};
+use crate::{
+    finding::IncidentKind,
+    port::AuditInfo,
+    saga::{Direction, ErasedSaga, Input, SagaAction, Status, Stored, coordinator::incoming::Incoming},
+};
+use std::time::Duration;
+
+/// After this time, a timer that came too early fires again.
+const REPEAT_DELAY: Duration = Duration::from_secs(60);
+
+impl Case<'_> {
+    /// Delays a cancellation or a deadline that would turn the saga back before it has caught up.
+    pub(super) fn await_catch_up(&mut self, code: &dyn ErasedSaga, instance: &Stored, message: &Incoming<'_>) -> Check {
+        let is_last_delivery = message.given_up.is_some();
+        if is_last_delivery || !self.turns_back_early(code, instance, &message.input)? {
+            return Ok(());
+        }
+        if instance.legs.is_empty() || instance.awaits_reply() {
+            return stop(Next::Wait(Wait::CatchingUp));
+        }
+        // Only a signal can take the saga further, and it would queue behind a waiting message. So avoid waiting.
+        self.report_missing_signal(instance);
+        match &message.input {
+            Input::Deadline(timer) => self.repeat_timer(timer),
+            // The store has a copy of the cancellation, which is applied in time.
+            _ if self.known.cancellation.is_some() => settled(),
+            _ => stop(Next::Wait(Wait::CatchingUp)),
+        }
+    }
+
+    fn turns_back_early(&self, code: &dyn ErasedSaga, instance: &Stored, input: &Input) -> Check<bool> {
+        if instance.status != Status::Running {
+            return Ok(false);
+        }
+        match input {
+            Input::Act(..) => Ok(self.cancels_early(code, instance)),
+            Input::Deadline(timer) => self.times_out_early(code, instance, input, timer),
+            _ => Ok(false),
+        }
+    }
+
+    fn cancels_early(&self, code: &dyn ErasedSaga, instance: &Stored) -> bool {
+        if self.known.continued().is_none() {
+            return false;
+        }
+        // The start and the replies may be waiting for this very cancellation, if it had no valid signature.
+        if self.known.has_unproven_cancellation {
+            return false;
+        }
+        instance.legs.is_empty() || is_behind(code, instance, &self.known)
+    }
+
+    fn times_out_early(&self, code: &dyn ErasedSaga, instance: &Stored, deadline: &Input, timer: &str) -> Check<bool> {
+        if had_timed_out(code, instance, &self.known, timer) || !is_behind(code, instance, &self.known) {
+            return Ok(false);
+        }
+        // No reply can take it further, and the lost saga had compensated too.
+        if !instance.awaits_reply() && self.known.was_compensated() {
+            return Ok(false);
+        }
+        // A deadline that only repeats the command does no harm, so try it on a copy.
+        let mut after = instance.clone();
+        code.advance_stored(&mut after, deadline.clone())?;
+        Ok(after.heading == Direction::Undo)
+    }
+
+    /// Drops a timer's message, and lets the timer fire again later.
+    pub(super) fn repeat_timer(&mut self, name: &str) -> Check {
+        self.effects.push(Effect::Schedule(name.to_owned(), REPEAT_DELAY));
+        settled()
+    }
+
+    pub(super) fn report_missing_signal(&mut self, instance: &Stored) {
+        let detail = format!(
+            "saga {} waits for a signal and may not compensate, because it had come further before a restore. \
+             Send the signal again, or skip that step; then repeat any cancellation",
+            instance.id
+        );
+        self.report(IncidentKind::SagaRewound, detail);
+    }
+
+    /// Applies the abandonment or the deadline that had preceded this input before a restore.
+    pub(super) fn repeat_lost_input(&mut self, code: &dyn ErasedSaga, instance: &Stored, input: &Input) -> Check {
+        if had_been_abandoned(code, instance, &self.known) {
+            return self.repeat_abandonment(instance);
+        }
+        if let Input::Reply(reply) = input
+            && let Some(leg) = instance.leg(&reply.operation.leg)
+            && let Some(timer) = &leg.doing.timer
+            && had_timed_out(code, instance, &self.known, timer)
+        {
+            return stop(Next::Precede(Input::Deadline(timer.clone()), Stage::Accepted));
+        }
+        Ok(())
+    }
+
+    fn repeat_abandonment(&mut self, instance: &Stored) -> Check {
+        let detail = format!(
+            "saga {} is abandoned, as before a restore. Its last local steps and manual repairs may be lost",
+            instance.id
+        );
+        self.report(IncidentKind::SagaRewound, detail);
+        let by = AuditInfo { actor: self.facts.service.into(), reason: "it was abandoned before a restore".into() };
+        stop(Next::Precede(Input::Act(by, SagaAction::Abandon), Stage::Accepted))
+    }
+}

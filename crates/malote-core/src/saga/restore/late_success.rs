@@ -1,0 +1,114 @@
+//! Reports a step that has succeeded when its saga no longer counted on it.
+//!
+//! Suppose that a charge gets no reply, so an operator collects the money by hand and skips the step. If the payment
+//! service then answers "charged", the customer has paid twice. The saga cannot repair that, so the reply is recorded
+//! as an incident, of one of two kinds.
+//!
+//! An *orphaned effect* has succeeded after it was refused or its saga had compensated, so nothing undoes it. A *late
+//! success* follows an operator's skip or abandonment, or the success of the same command at another service.
+//!
+//! A *leg* is a step, or one part of a step. A *function* is a step that the saga's own service executes.
+
+use super::{
+    Decided, EarlierSuccess, Fact,
+    divergence::outcome_of,
+    recover::{Case, Check, Stop},
+};
+use crate::{
+    delivery::inbox::Identity,
+    event::Envelope,
+    finding::IncidentKind,
+    saga::{
+        Answered, Direction, ErasedSaga, Input, OperationId, Reply, Status, StepState, Stored,
+        coordinator::history::ignored_prefix,
+        protocol::functions::{LATE, attribute},
+    },
+};
+
+/// Whether a reply shows an orphaned effect. What an operator has settled is a late success instead.
+pub(super) fn is_orphaned(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply, envelope: &Envelope) -> Check<bool> {
+    let is_marked_late = attribute(envelope, LATE).is_some();
+    if !is_marked_late && !follows_compensation(code, instance, reply)? {
+        return Ok(false);
+    }
+    let is_skipped = instance.leg(&reply.operation.leg).is_some_and(|leg| leg.state == StepState::Skipped);
+    Ok(!is_skipped && instance.status != Status::Abandoned)
+}
+
+/// Whether it is the success of a function without a compensation, for which its compensating saga had stopped waiting.
+fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply) -> Check<bool> {
+    if instance.heading == Direction::Do {
+        return Ok(false);
+    }
+    let Some(leg) = instance.leg(&reply.operation.leg) else { return Ok(false) };
+    let is_left_behind = matches!(leg.state, StepState::Unknown { .. }) && !leg.has_reply_fault();
+    if !is_left_behind || !code.is_function(&leg.id.step) || outcome_of(code, reply) != Some(Answered::Done) {
+        return Ok(false);
+    }
+    // Its result may satisfy the condition of a compensation, so try it on a copy.
+    let turn = code.advance_stored(&mut instance.clone(), Input::Reply(reply.clone()))?;
+    let is_undone = turn.sends.iter().any(|send| send.address.undoes.as_ref() == Some(&reply.operation));
+    Ok(!is_undone)
+}
+
+impl Case<'_> {
+    pub(super) fn report_orphaned_effect(&mut self, instance: &Stored, operation: &OperationId) {
+        let OperationId { saga, leg, direction, .. } = operation;
+        let what = if *direction == Direction::Undo { "compensation" } else { "effect" };
+        let detail = format!(
+            "the {what} of \"{leg}\" in saga {saga} of {} has succeeded after it was refused, or its saga \
+             had compensated",
+            instance.definition
+        );
+        self.report(IncidentKind::OrphanedEffect, detail);
+    }
+
+    /// Reports the success of a command that an operator or another service has settled.
+    pub(super) fn report_late_success(
+        &mut self,
+        code: &dyn ErasedSaga,
+        instance: &Stored,
+        reply: &Reply,
+        envelope: &Envelope,
+    ) -> Check {
+        let operation = &reply.operation;
+        let is_abandoned = instance.status == Status::Abandoned;
+        let is_answered = instance.answer(&operation.leg, operation.direction).is_some();
+        // Reading the history costs a statement, which the ordinary first reply to a command must not pay.
+        let is_ordinary = !is_answered && !is_abandoned && self.known.lost.is_none();
+        if is_ordinary || outcome_of(code, reply) != Some(Answered::Done) {
+            return Ok(());
+        }
+        let Some(EarlierSuccess { source, is_skipped, other_source }) = &self.facts.earlier_success else {
+            return Err(Stop::Needs(history_of(code, reply, envelope)));
+        };
+        // An abandonment that is repeated after a restore has its own incident.
+        let follows_abandonment = is_abandoned && !is_answered && !self.known.had_decided(&Decided::Abandon);
+        let after = match other_source {
+            Some(other) => format!("{other} had executed it too, unless that is its former name"),
+            None if *is_skipped => "an operator had skipped it".into(),
+            None if follows_abandonment => "an operator had abandoned its saga".into(),
+            None => return Ok(()),
+        };
+        let detail = format!(
+            "{source} has answered the step {:?} of {} with {}, after {after}",
+            operation.leg.step, instance.definition, reply.kind
+        );
+        self.report(IncidentKind::LateSuccess, detail);
+        Ok(())
+    }
+}
+
+/// Asks what the saga's history has of a reply's operation.
+fn history_of(code: &dyn ErasedSaga, reply: &Reply, envelope: &Envelope) -> Fact {
+    // The history names an early reply only by its type, so that type must identify the command.
+    let early_prefix = if answers_one_command(code, &reply.kind) { Some(ignored_prefix(&reply.kind)) } else { None };
+    Fact::EarlierSuccess { operation: Box::new(reply.operation.clone()), reply: Identity::of(envelope), early_prefix }
+}
+
+fn answers_one_command(code: &dyn ErasedSaga, kind: &str) -> bool {
+    let steps = code.outline().steps;
+    let commands = steps.iter().flat_map(|step| step.undone_by.iter().map(|undo| &undo.asks).chain([&step.asks]));
+    let answered = commands.filter(|command| command.answers().any(|answer| answer.name == kind));
+    answered.count() == 1
+}
