@@ -1,5 +1,12 @@
-//! Stores the cancellations in a coordinator's backlog again, because a restore or a failover may have lost their rows.
-//! docs/design/restores.md has the reasons.
+//! Stores the cancellations in a coordinator's unread messages again, because a restore may have lost their rows.
+//!
+//! Suppose that an order reserves stock and then charges a card. The charge is its *pivot*, the step after which it
+//! cannot be cancelled. `cancel_saga` writes a message on the timer topic and a row, and the row keeps the stock's
+//! reply from sending the charge. A restore or a failover can lose the row, but the message remains.
+//!
+//! So the coordinator requests a *scan* of that topic whenever that may have happened, and no saga sends its pivot
+//! until the scan has finished. Other services can write to the topic, so a cancellation without a valid signature is
+//! stored as *unproven*, for an operator to decide. docs/design/restores.md has the reasons.
 
 use super::scanner::Scanner;
 use crate::saga::coordinator::Coordinator;
@@ -29,31 +36,44 @@ pub(in crate::saga) struct ScanState(watch::Sender<Requests>);
 
 #[derive(Default)]
 struct Requests {
+    /// The number of scans that were requested.
     made: u64,
-    /// Those that were made before a scan that has finished.
+    /// The number of requests that were made before a scan that has finished.
     served: u64,
     /// When a request was last served.
     served_at: Option<Instant>,
 }
 
 impl ScanState {
-    /// Whether a saga that was loaded after this time has come with its cancellation.
+    /// Whether all requested scans had finished by this time. A saga that was loaded later has its cancellation.
     pub fn covers(&self, time: Instant) -> bool {
         let requests = self.0.borrow();
         requests.served == requests.made && requests.served_at <= Some(time)
     }
 
+    /// Waits until a scan is pending, or until none is.
     pub async fn until_pending(&self, is_pending: bool) {
         // `self` keeps the channel open
         let _ = self.0.subscribe().wait_for(|requests| (requests.served < requests.made) == is_pending).await;
+    }
+
+    /// Notes the end of a scan that began when `made` requests had been made. Later ones need another scan.
+    fn finish(&self, made: u64) {
+        self.0.send_modify(|requests| {
+            if made > requests.served {
+                requests.served = made;
+                requests.served_at = Some(Instant::now());
+            }
+        });
     }
 }
 
 impl<S: ServiceStore> Scanner<'_, S> {
     /// `None` if the service has no cancellations, or cannot read a topic outside its group.
     fn parts(&self) -> Option<(&ScanState, &dyn InternalStore, &dyn GroupAdmin)> {
-        let state = &self.coordinator.scan;
-        Some((state, self.store.internal().filter(|store| store.has_cancellations())?, self.transport.groups()?))
+        let store = self.store.internal().filter(|store| store.has_cancellations())?;
+        let admin = self.transport.groups()?;
+        Some((&self.coordinator.scan, store, admin))
     }
 
     /// Keeps all sagas before their pivot until a later scan has finished.
@@ -85,51 +105,69 @@ impl<S: ServiceStore> Scanner<'_, S> {
     /// Reads all partitions of the timer topic, because a saga's replies may go to another process than its timers.
     pub(crate) async fn scan_cancellations(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
         let Some((state, store, admin)) = self.parts() else { return Ok(()) };
-        let (made, topics) = (state.0.borrow().made, [self.coordinator.timers.topic.clone()]);
-        let stored = store.offsets(self.consumer).await?;
-        let mut bounds = admin.bounds(self.consumer, &topics, SystemTime::now()).await?;
-        bounds.sort_by_key(|bounds| bounds.partition);
-        let ranges = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
-        if !ranges.iter().all(Range::is_empty) {
-            let records = admin.scan(&topics[0], &ranges, |record| accepted_cancellation(record).is_some()).await?;
-            for batch in records.chunks(BATCH) {
-                let count = store.restore_cancellations(&self.coordinator.check_cancellations(batch).await?).await?;
-                if count > 0 {
-                    tracing::warn!(service = %self.consumer, count, "restored cancellations that the database had lost");
-                }
+        let made = state.0.borrow().made;
+        let records = self.unread_cancellations(store, admin).await?;
+        for batch in records.chunks(BATCH) {
+            let rows = self.coordinator.check_cancellations(batch).await?;
+            let count = store.restore_cancellations(&rows).await?;
+            if count > 0 {
+                tracing::warn!(service = %self.consumer, count, "restored cancellations that the database had lost");
             }
         }
-        state.0.send_modify(|requests| {
-            if made > requests.served {
-                (requests.served, requests.served_at) = (made, Some(Instant::now()));
-            }
-        });
+        state.finish(made);
         Ok(())
+    }
+
+    /// Returns the cancellations that the consumer has yet to handle, with their offsets.
+    async fn unread_cancellations(
+        &self,
+        store: &dyn InternalStore,
+        admin: &dyn GroupAdmin,
+    ) -> Result<Vec<(i64, RawRecord)>, Box<dyn Error + Send + Sync>> {
+        let topic = &self.coordinator.timers.topic;
+        let offsets = store.offsets(self.consumer).await?;
+        let mut bounds = admin.bounds(self.consumer, std::slice::from_ref(topic), SystemTime::now()).await?;
+        bounds.sort_by_key(|bounds| bounds.partition);
+        let unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&offsets)));
+        if unread.iter().all(Range::is_empty) {
+            return Ok(Vec::new());
+        }
+        Ok(admin.scan(topic, &unread, |record| accepted_cancellation(record).is_some()).await?)
     }
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Returns the rows for these records.
+    /// Returns the rows for these records, each marked as proven or not.
     async fn check_cancellations(&self, records: &[(i64, RawRecord)]) -> Result<Vec<AcceptedCancellation>, StoreError> {
-        let (mut tx, mut rows) = (self.outbox.begin().await?, Vec::new());
-        for (envelope, row) in Vec::from_iter(records.iter().filter_map(|(_, record)| accepted_cancellation(record))) {
-            let is_proven = self.is_proven(&mut tx, &envelope).await?;
-            // a forged text that the database cannot store would fail every scan
-            rows.push(AcceptedCancellation {
-                is_proven,
-                reason: if is_proven { row.reason } else { String::new() },
-                ..row
-            });
+        let mut tx = self.outbox.begin().await?;
+        let mut rows = Vec::new();
+        for (_, record) in records {
+            let Some((envelope, mut row)) = accepted_cancellation(record) else { continue };
+            row.is_proven = self.is_proven(&mut tx, &envelope).await?;
+            if !row.is_proven {
+                // A forged text that the database cannot store would fail every scan.
+                row.reason.clear();
+            }
+            rows.push(row);
         }
-        tx.rollback().await.map(|()| rows)
+        tx.rollback().await?;
+        Ok(rows)
     }
 }
 
 /// Decodes a record of the timer topic, if it claims to be a cancellation that `cancel_saga` has accepted.
 fn accepted_cancellation(record: &RawRecord) -> Option<(Envelope, AcceptedCancellation)> {
     let envelope = wire::decode("", record).ok()?;
-    let reason = Cancellation::of(&envelope).filter(|cancel| cancel.denied.is_none())?.reason.unwrap_or_default();
-    let (saga, origin) = (saga_of(&envelope)?, Origin::of(&envelope));
-    let row = AcceptedCancellation { saga, envelope: envelope.id, reason, origin, is_proven: false };
+    let cancellation = Cancellation::of(&envelope)?;
+    if cancellation.denied.is_some() {
+        return None;
+    }
+    let row = AcceptedCancellation {
+        saga: saga_of(&envelope)?,
+        envelope: envelope.id,
+        reason: cancellation.reason.unwrap_or_default(),
+        origin: Origin::of(&envelope),
+        is_proven: false,
+    };
     Some((envelope, row))
 }

@@ -1,5 +1,12 @@
-//! After a restore, reads a coordinator's backlog once before handling it. Its topics and lanes run in any order, so a saga
-//! would otherwise act before it has seen what was lost.
+//! After a restore, reads a coordinator's unread messages once before handling them, to find out what was lost.
+//!
+//! Suppose that an order had reserved stock and charged a card, and a restore loses it. Its replies and timers are
+//! still on the transport, but their topics are handled in any order. If the order starts again and meets an old
+//! deadline first, it would be cancelled although it is paid.
+//!
+//! So this scan stores what the messages show of each saga: its replies, its timers, its version, and its *origin*,
+//! which tells apart the instances with one ID. The checks on each message then compare the saga with that. The scan
+//! also reports a version of a definition that the restore has lost entirely.
 
 use super::scanner::Scanner;
 use crate::saga::{coordinator::Coordinator, notes::execute};
@@ -26,53 +33,79 @@ use std::{
 /// The most records of one read, and the most rows of one transaction.
 const BATCH: usize = 5_000;
 
+/// What the unread messages show.
+#[derive(Default)]
+struct Findings {
+    losses: Losses,
+    /// The time of the oldest message, by the name and version of its definition.
+    versions: BTreeMap<(String, u32), DateTime<Utc>>,
+}
+
 impl<S: ServiceStore> Scanner<'_, S> {
-    /// Reads all partitions, because a saga's messages may go to different processes.
+    /// Stores what the unread messages show of lost sagas, and reports lost versions.
     pub(crate) async fn scan_lost_sagas(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
-        let (Some(store), Some(admin)) = (self.store.internal(), self.transport.groups()) else {
-            return Ok(());
-        };
-        let coordinator = self.coordinator;
-        let is_ours = |event: &Envelope| {
-            event.headers.iter().any(|(name, value)| name == DEFINITION && coordinator.newest(value).is_some())
-        };
-        let consumed = coordinator.routes().into_iter().map(|route| (route.consumes.name, route.consumes.topic));
-        let (types, topics): (BTreeSet<_>, BTreeSet<_>) = consumed.unzip();
-        let (stored, mut losses) = (store.offsets(self.consumer).await?, Losses::default());
-        let mut versions = BTreeMap::new();
-        for topic in topics {
-            let mut bounds = admin.bounds(self.consumer, std::slice::from_ref(&topic), SystemTime::now()).await?;
-            bounds.sort_by_key(|bounds| bounds.partition);
-            let mut unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&stored)));
-            while let Some(ranges) = take_batch(&mut unread) {
-                let records = admin.scan(&topic, &ranges, has_origin).await?;
-                let events = records.iter().filter_map(|(_, record)| wire::decode(&topic, record).ok()).filter(is_ours);
-                let events = Vec::from_iter(events);
-                for event in &events {
-                    if let Ok(Some(to)) = Incoming::read(&coordinator.timers, event) {
-                        let first = versions.entry((to.definition, to.version)).or_insert(event.time);
-                        *first = event.time.min(*first);
-                    }
-                }
-                coordinator.add_losses(events, &types, &mut losses).await?;
-            }
-        }
+        let Findings { losses, versions } = self.read_backlog().await?;
         for ((saga, version), first) in versions {
-            coordinator.check_version(&saga, version, first).await?;
+            self.coordinator.check_version(&saga, version, first).await?;
         }
         let mut rows = losses.into_rows().peekable();
         while rows.peek().is_some() {
-            let mut tx = coordinator.outbox.begin().await?;
+            let mut tx = self.coordinator.outbox.begin().await?;
             save_lost(self.store, &mut tx, rows.by_ref().take(BATCH).collect()).await?;
             tx.commit().await?;
         }
         Ok(())
     }
+
+    /// Reads all partitions, because a saga's messages may go to different processes. It finds nothing if the store
+    /// keeps no offsets, or the transport cannot be read outside the consumer's group.
+    async fn read_backlog(&self) -> Result<Findings, Box<dyn Error + Send + Sync>> {
+        let mut findings = Findings::default();
+        let (Some(store), Some(admin)) = (self.store.internal(), self.transport.groups()) else {
+            return Ok(findings);
+        };
+        let mut types = BTreeSet::new();
+        let mut topics = BTreeSet::new();
+        for route in self.coordinator.routes() {
+            types.insert(route.consumes.name);
+            topics.insert(route.consumes.topic);
+        }
+        let offsets = store.offsets(self.consumer).await?;
+        for topic in topics {
+            let mut bounds = admin.bounds(self.consumer, std::slice::from_ref(&topic), SystemTime::now()).await?;
+            bounds.sort_by_key(|bounds| bounds.partition);
+            let mut unread = Vec::from_iter(bounds.iter().map(|bounds| bounds.unhandled(&offsets)));
+            while let Some(ranges) = take_batch(&mut unread) {
+                let records = admin.scan(&topic, &ranges, has_origin).await?;
+                let events = self.decode_ours(&topic, &records);
+                self.note_versions(&events, &mut findings);
+                self.coordinator.add_losses(events, &types, &mut findings.losses).await?;
+            }
+        }
+        Ok(findings)
+    }
+
+    /// Decodes the messages of this coordinator's definitions. Other coordinators may share a topic.
+    fn decode_ours(&self, topic: &str, records: &[(i64, RawRecord)]) -> Vec<Envelope> {
+        let is_ours = |event: &Envelope| {
+            event.headers.iter().any(|(name, value)| name == DEFINITION && self.coordinator.newest(value).is_some())
+        };
+        let events = records.iter().filter_map(|(_, record)| wire::decode(topic, record).ok());
+        events.filter(is_ours).collect()
+    }
+
+    fn note_versions(&self, events: &[Envelope], findings: &mut Findings) {
+        for event in events {
+            let Ok(Some(message)) = Incoming::read(&self.coordinator.timers, event) else { continue };
+            let oldest = findings.versions.entry((message.definition, message.version)).or_insert(event.time);
+            *oldest = event.time.min(*oldest);
+        }
+    }
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Reports a version that the backup lacks: nothing then keeps its number from getting another definition. `first` is the
-    /// time of its oldest unread message.
+    /// Reports a version that the backup lacks: nothing then keeps its number from getting another definition. `first`
+    /// is the time of its oldest unread message.
     async fn check_version(&self, saga: &str, version: u32, first: DateTime<Utc>) -> Result<(), StoreError> {
         let mut tx = self.outbox.begin().await?;
         let query = Query::new("check_lost_version").bind(saga).bind(i64::from(version)).bind(first);
@@ -86,7 +119,7 @@ impl<S: ServiceStore> Coordinator<S> {
         tx.commit().await
     }
 
-    /// `types` has those of the replies: a command or a notice names an operation too.
+    /// Adds the messages to `losses`. `types` are those that the coordinator consumes.
     async fn add_losses(
         &self,
         events: Vec<Envelope>,
@@ -96,11 +129,14 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut tx = self.outbox.begin().await?;
         for event in events {
             let input = Incoming::read(&self.timers, &event).ok().flatten().map(|message| message.input);
-            let counts = match input {
+            let was_input = match input {
+                // Other services can write to the timer topic, so a timer counts only with a valid signature.
                 Some(Input::Deadline(_)) => self.is_proven(&mut tx, &event).await?,
+                // A command names an operation too, so only the type tells it from a reply.
                 _ => types.contains(&event.kind),
             };
-            losses.add_message(&event, input.as_ref().filter(|_| counts));
+            let input = if was_input { input.as_ref() } else { None };
+            losses.add_message(&event, input);
         }
         tx.rollback().await
     }
@@ -110,17 +146,20 @@ fn has_origin(record: &RawRecord) -> bool {
     wire::decode("", record).is_ok_and(|event| Origin::of(&event).is_some())
 }
 
-/// Splits a prefix off each range; `None` if all are empty.
+/// Splits a prefix off each range, with at most [`BATCH`] offsets in all. `None` if all ranges are empty.
 fn take_batch(unread: &mut [Range<i64>]) -> Option<Vec<Range<i64>>> {
     let mut room = BATCH as i64;
-    let prefixes = Vec::from_iter(unread.iter_mut().map(|range| {
+    let mut prefixes = Vec::with_capacity(unread.len());
+    for range in unread {
         let length = (range.end - range.start).clamp(0, room);
-        (room, range.start) = (room - length, range.start + length);
-        range.start - length..range.start
-    }));
-    (!prefixes.iter().all(Range::is_empty)).then_some(prefixes)
+        prefixes.push(range.start..range.start + length);
+        range.start += length;
+        room -= length;
+    }
+    if prefixes.iter().all(Range::is_empty) { None } else { Some(prefixes) }
 }
 
+/// Stores the rows of [`Losses::into_rows`].
 pub(super) async fn save_lost<S: ServiceStore>(store: &S, tx: &mut S::Tx, rows: Value) -> Result<(), StoreError> {
     execute(store, tx, "storing lost sagas", Query::new("save_lost_sagas").bind(rows)).await.map(drop)
 }

@@ -1,5 +1,12 @@
-//! A restored service reads the end events of sagas that it has lost, together with their business rows. Its handler would find
-//! no row and use up the event's ID, or would change the row of another order.
+//! Keeps a service from handling the end event of one of its own sagas that a restore has lost.
+//!
+//! Suppose that order 17 completes, and its service handles that event by marking the order as paid. A restore loses
+//! both the saga and the order's row, and the event is read again. The handler would find no row and use up the event's
+//! ID, or would mark a new order that has got the number 17.
+//!
+//! So the event's *origin*, which tells apart the instances with one ID, is compared with the stored saga. The event
+//! waits while that saga is missing, or is another one that still runs. If another one has ended, it becomes a dead
+//! letter.
 
 use crate::saga::notes::fetch;
 use malote_core::{
@@ -16,8 +23,14 @@ use uuid::Uuid;
 
 /// The instance that an event ends, if `service` has coordinated it.
 pub(crate) fn own_end(service: &str, event: &Envelope) -> Option<(Uuid, Origin)> {
-    let is_end = event.source == service && event.headers.iter().all(|(name, _)| name != DEFINITION);
-    is_end.then(|| saga_of(event).zip(Origin::of(event)))?
+    if event.source != service {
+        return None;
+    }
+    // Commands, replies and timers name their saga's definition. An end event does not.
+    if event.headers.iter().any(|(name, _)| name == DEFINITION) {
+        return None;
+    }
+    Some((saga_of(event)?, Origin::of(event)?))
 }
 
 /// Returns the failure of the first end event whose saga is lost.
@@ -30,12 +43,21 @@ pub(crate) async fn check_ends<S: ServiceStore>(
     let query = Query::new("list_saga_ends").bind(Vec::from_iter(ends.iter().map(|(saga, _)| *saga)));
     let rows: Vec<EndedSaga> = fetch(store, tx, "checking the sagas of end events", query).await?;
     let rows = HashMap::<_, _>::from_iter(rows.iter().map(|row| (row.id, row)));
-    Ok(ends.iter().try_for_each(|(saga, origin)| match rows.get(saga).and_then(|row| row.check(origin)) {
-        None => Ok(()),
-        Some(LostEnd::Absent) => Err(Wait::NotFound.failure(*saga, service, 0)),
-        Some(LostEnd::Contested) => Err(Wait::Held.failure(*saga, service, 0)),
-        Some(LostEnd::Replaced) => Err(Failure::reject(format!(
+    for (saga, origin) in ends {
+        if let Some(lost) = rows.get(saga).and_then(|row| row.check(origin)) {
+            return Ok(Err(failure(lost, *saga, service)));
+        }
+    }
+    Ok(Ok(()))
+}
+
+fn failure(lost: LostEnd, saga: Uuid, service: &str) -> Failure {
+    // The event names no definition, so the service stands for it. The texts of these waits have no version.
+    match lost {
+        LostEnd::Absent => Wait::NotFound.failure(saga, service, 0),
+        LostEnd::Contested => Wait::Held.failure(saga, service, 0),
+        LostEnd::Replaced => Failure::reject(format!(
             "this event ends a lost saga, and another has the ID {saga} now; reconcile the lost one, then discard this"
-        ))),
-    }))
+        )),
+    }
 }

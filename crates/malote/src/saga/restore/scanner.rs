@@ -1,4 +1,8 @@
-//! Reads a coordinator's backlog ahead of its consumer, for `cancellation_scan.rs` and `loss_scan.rs`.
+//! What a scan of a coordinator's backlog needs. The backlog is the messages that its consumer has yet to handle.
+//!
+//! Suppose that a restore has lost an order's cancellation, whose message is still in the backlog. The consumer might
+//! reach it only after a reply that charges the card. So `cancellation_scan.rs` and `loss_scan.rs` read the backlog
+//! ahead of the consumer, without consuming it. Both are methods of the [`Scanner`].
 
 use crate::saga::coordinator::Coordinator;
 use malote_core::{Store, Transport};
