@@ -1,4 +1,13 @@
-//! The calls of a service's own functions in a document, and the steps that correspond in two versions.
+//! Tells what each function and step of a document reads and sets, and which ones correspond in two versions.
+//!
+//! Suppose that an order began under version 1, and version 2 has renamed its step "reserve" to "hold". The order still
+//! sends the command of "reserve", and today's function "hold" answers it. Before `hazards.rs` can judge whether that
+//! is safe, it must pair the two. Steps correspond by name, else by a declared renaming, else by the type of their
+//! message.
+//!
+//! A *call* is a message that runs a function of the saga's own service: a step, its compensation (undo), or the
+//! function at the saga's end. A stage is a group of steps that run side by side. A step with `each` has a part for
+//! each element of a list.
 
 use super::{
     model::{Action, End, Model, Request, Step},
@@ -44,12 +53,15 @@ impl Model {
     }
 
     pub fn calls(&self) -> impl Iterator<Item = Call<'_>> {
-        let functions = self.placed_steps().filter(|(_, step)| step.is_function()).flat_map(|placed| {
-            let undos = placed.1.undo.iter().map(move |undo| Call::of(undo, Role::Undo(placed)));
-            [Call::of(&placed.1.request, Role::Step(placed))].into_iter().chain(undos)
+        let functions = self.placed_steps().filter(|(_, step)| step.is_function());
+        let step_calls = functions.flat_map(|(stage, step)| {
+            let forward = Call::new(&step.request, Role::Step((stage, step)));
+            let undos = step.undo.iter().map(move |undo| Call::new(undo, Role::Undo((stage, step))));
+            [forward].into_iter().chain(undos)
         });
         let end = self.on_end.get(&End::Function);
-        functions.chain(end.map(|end| Call { kind: &end.publish, role: Role::End, inputs: &end.fields, results: None }))
+        let end_call = end.map(|end| Call { kind: &end.publish, role: Role::End, inputs: &end.fields, results: None });
+        step_calls.chain(end_call)
     }
 
     pub fn call(&self, kind: &str) -> Option<Call<'_>> {
@@ -69,19 +81,23 @@ impl Model {
 
     /// Its step that corresponds to `new`, a step of the version `later`.
     pub fn predecessor(&self, later: &Self, new: &Step, renames: &Renames) -> Option<Placed<'_>> {
-        let renamed = || self.placed_steps().find(|(_, old)| renames.get(&old.name) == Some(&new.name));
-        let alike = || {
-            let former = self.placed_steps().filter(|(_, old)| later.find(&old.name).is_none());
-            let mut alike = former.filter(|(_, old)| old.request.subject() == new.request.subject());
-            // a command that two steps send identifies neither
-            alike.next().filter(|_| new.request.subject().is_some() && alike.next().is_none())
-        };
-        self.find(&new.name).or_else(renamed).or_else(alike)
+        if let Some(namesake) = self.find(&new.name) {
+            return Some(namesake);
+        }
+        if let Some(renamed) = self.placed_steps().find(|(_, old)| renames.get(&old.name) == Some(&new.name)) {
+            return Some(renamed);
+        }
+        let subject = new.request.subject()?;
+        let removed = self.placed_steps().filter(|(_, old)| later.find(&old.name).is_none());
+        let mut alike = removed.filter(|(_, old)| old.request.subject() == Some(subject));
+        let first = alike.next()?;
+        // a command that two steps send identifies neither
+        if alike.next().is_some() { None } else { Some(first) }
     }
 }
 
 impl<'d> Call<'d> {
-    fn of(request: &'d Request, role: Role<'d>) -> Self {
+    fn new(request: &'d Request, role: Role<'d>) -> Self {
         let kind = request.command().unwrap_or_default();
         Self { kind, role, inputs: &request.fields, results: Some(&request.done) }
     }
@@ -89,8 +105,8 @@ impl<'d> Call<'d> {
     /// Whether the steps of a stage have ended whenever it runs.
     pub fn follows(self, stage: usize) -> bool {
         match self.role {
-            Role::Step((own, _)) => stage < own,
-            Role::Undo((own, _)) => stage <= own,
+            Role::Step((call_stage, _)) => stage < call_stage,
+            Role::Undo((call_stage, _)) => stage <= call_stage,
             Role::End => true,
         }
     }
@@ -100,6 +116,7 @@ impl<'d> Call<'d> {
         self.inputs.paths().into_iter().filter_map(|path| self.source(path)).collect()
     }
 
+    /// The field of the state from which one of its inputs comes.
     pub fn source(self, path: &'d Path) -> Option<&'d str> {
         self.step().map_or(path.field(), |step| step.source(path))
     }
@@ -145,7 +162,7 @@ impl Step {
 
     /// The paths that its condition compares.
     pub fn compares(&self) -> impl Iterator<Item = &Path> {
-        self.request.when.iter().flat_map(|when| when.comparisons()).flat_map(|one| one.paths())
+        self.request.when.iter().flat_map(|when| when.comparisons()).flat_map(|comparison| comparison.paths())
     }
 
     /// A path that its condition compares, and that of `other` does not.
@@ -154,7 +171,7 @@ impl Step {
         let is_same = |one: &Path, other: &Path| {
             (&one.root, &one.segments) == (&other.root, &other.segments) || (is_decision(one) && is_decision(other))
         };
-        self.compares().find(|path| !other.compares().any(|own| is_same(own, path)))
+        self.compares().find(|path| !other.compares().any(|tested| is_same(tested, path)))
     }
 
     /// The fields on which its condition and its parts depend.
@@ -162,10 +179,11 @@ impl Step {
         self.compares().chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)
     }
 
-    /// The step whose condition its function is.
+    /// The step whose condition its function is. A library turns a condition of "ship" that is a function into a step
+    /// "ship.when", which stores its result in the field `when:ship`.
     pub fn decides(&self) -> Option<&str> {
-        let is_condition = self.request.done.0.keys().any(|target| target.starts_with(CONDITION_FIELD));
-        self.name.strip_suffix(".when").filter(|_| is_condition)
+        let stores_decision = self.request.done.0.keys().any(|target| target.starts_with(CONDITION_FIELD));
+        if stores_decision { self.name.strip_suffix(".when") } else { None }
     }
 
     /// Whether the reply to one of its compensations sets a field.
@@ -178,9 +196,10 @@ impl Step {
         if path.root == Root::Part { self.each.as_ref()?.source.field() } else { path.field() }
     }
 
+    /// Whether it or a compensation uses a field, in a mapping, a condition or `each`.
     pub fn reads(&self, field: &str) -> bool {
         let compared = self.undo.iter().flat_map(|undo| &undo.when).flat_map(|when| when.comparisons());
-        let paths = self.requests().flat_map(Request::paths).chain(compared.flat_map(|one| one.paths()));
+        let paths = self.requests().flat_map(Request::paths).chain(compared.flat_map(|comparison| comparison.paths()));
         paths.filter_map(Path::field).chain(self.entry_reads()).any(|read| read == field)
     }
 }

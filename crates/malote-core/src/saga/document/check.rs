@@ -1,10 +1,19 @@
-//! Finds mistakes in a document's structure, names and types.
+//! Finds the mistakes in a document's structure, names and types, before any saga runs.
+//!
+//! Suppose that an order's step sends `state.totl`, or compares the boolean `state.paid` with `<`. The document parses,
+//! but the first order to reach that step would become stuck. `declarations` checks each path, assignment, comparison
+//! and message against what `state` and `messages` declare. `definition` applies the rules that Rust sagas have too,
+//! such as that each step before the pivot (the point of no return) can be compensated.
+//!
+//! Every problem is collected, with its place in the document. Reads of fields that may be unset are found in
+//! `flow.rs`.
 
 use super::{
     State, Type,
     condition::{Comparison, Condition, Operand, Test},
     json,
     model::{Action, Model, Request, Retry, Step},
+    parts::Each,
     path::{Path, Root, Roots, Segment},
     suggestion,
     value::{Mapping, Value, split_target},
@@ -21,7 +30,8 @@ pub(super) fn definition(saga: &Saga<State>) -> Vec<String> {
         DefinitionError::Empty => "`steps` is empty".to_owned(),
         DefinitionError::EmptyStage(number) => format!("steps[{}]: `parallel` is empty", number - 1),
         DefinitionError::NoCompensation(step) => format!(
-            "step {step:?}: no compensation; add `undo` or `nothing_to_undo`, or `pivot` if it is the point of no return"
+            "step {step:?}: no compensation; add `undo` or `nothing_to_undo`, or `pivot` if it is the point \
+             of no return"
         ),
         DefinitionError::CompensationAfterPivot(step) => {
             format!("step {step:?}: from the pivot on, only an operator can compensate; add `on_request` to its `undo`")
@@ -100,12 +110,26 @@ impl<'a> Checker<'a> {
 
     fn step(&mut self, stage: usize, step: &Step) {
         self.place = step.place(&step.request);
-        let is_shadowed = |pair: &&[Request]| pair[0].when.is_none() && pair[0].on_request <= pair[1].on_request;
-        if let Some(command) = step.undo.windows(2).find(is_shadowed).and_then(|pair| pair[1].command()) {
-            self.report(format!("{command} is never sent, because the compensation before it always applies"));
+        for pair in step.undo.windows(2) {
+            let [earlier, later] = pair else { continue };
+            // a compensation that only an operator requests does not hide an automatic one
+            let is_shadowed = earlier.when.is_none() && (!earlier.on_request || later.on_request);
+            if is_shadowed {
+                if let Some(command) = later.command() {
+                    self.report(format!("{command} is never sent, because the compensation before it always applies"));
+                }
+                break;
+            }
         }
-        let Some(each) = &step.each else { return };
-        let (source, kind) = (&each.source, self.model.type_of_path(&each.source));
+        if let Some(each) = &step.each {
+            self.each(stage, step, each);
+        }
+    }
+
+    /// The step has a part for each element of a list, which must stay as it is while the parts read it.
+    fn each(&mut self, stage: usize, step: &Step, each: &Each) {
+        let source = &each.source;
+        let kind = self.model.type_of_path(source);
         self.path(source);
         if !(Type::Array.accepts(kind) || (kind == Type::Object && each.takes_names())) {
             self.report(format!("`each` needs an array, or an object without `by`, but `{source}` is {kind}"));
@@ -136,9 +160,11 @@ impl<'a> Checker<'a> {
         for (target, value) in request.updates().into_iter().flat_map(|update| &update.0) {
             let (field, is_entry) = split_target(target);
             self.assignment(field, if is_entry { Some(Type::Object) } else { model.type_of(value) });
-            if value.is_nullable() && !is_entry && model.state.get(field).is_some_and(|it| !it.is_optional) {
+            if value.is_nullable() && !is_entry && model.state.get(field).is_some_and(|declared| !declared.is_optional)
+            {
                 self.report(format!(
-                    "`state.{field}` cannot be cleared, because its type has no `?`; add one, or replace `nullable` with a path that ends in `?`"
+                    "`state.{field}` cannot be cleared, because its type has no `?`; add one, or replace \
+                     `nullable` with a path that ends in `?`"
                 ));
             }
         }
@@ -154,7 +180,8 @@ impl<'a> Checker<'a> {
             self.message(command, &request.fields);
             replies.iter().for_each(|(kind, _)| self.topic(kind));
         }
-        if replies.len() < 2 && !request.refused.is_empty() {
+        let has_refusal = replies.len() >= 2;
+        if !has_refusal && !request.refused.is_empty() {
             self.report(match request.command() {
                 Some(command) => format!("`refused` never applies: `messages` has no `refused` for {command}"),
                 None => "`refused` never applies without `refused_by`; a missed deadline changes no field".to_owned(),

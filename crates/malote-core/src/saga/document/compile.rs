@@ -1,4 +1,12 @@
-//! Turns a document into the definition that the coordinator runs.
+//! Turns a JSON document into the same `Saga` that Rust code builds, so that one coordinator runs both.
+//!
+//! Suppose that a step sends "reserve" with `{"order": "state.id"}`, and has `"done": {"hold": "reply.id"}`. A Rust
+//! saga has one closure that builds the command, and one that applies the reply to the state. This file makes those
+//! closures from the two mappings, and likewise those for conditions (`when`), for lists (`each`) and for the events at
+//! the end.
+//!
+//! An exchange is a command with its replies, a wait for a signal, or a sleep. A part is one element of a step's list.
+//! A function is a step that calls the saga's own service.
 
 use super::{
     Document, State, Type,
@@ -22,19 +30,21 @@ const MAX_REASON: usize = 500;
 
 type StateFn<T> = Box<dyn Fn(&State) -> Result<T, String> + Send + Sync>;
 
-/// `policy` replaces the retry policy of every command, and `stuck_on_failure`: the laws then cover the compensation that
-/// follows the cancellation of a stuck saga.
+/// `policy` is for the saga laws, which simulate every failure. It replaces the retry policy of every command, and
+/// makes functions ordinary commands: the laws then cover the compensation that follows the cancellation of a stuck
+/// saga.
 pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     let model = Arc::clone(&document.model);
     let mut saga = Saga::named(document.name(), document.version()).validated_by(move |state: &mut State| {
         state.prepare(&model).map_err(|why| format!("invalid initial state: {why}"))
     });
     for stage in &document.model.stages {
-        saga = saga.stage(stage.0.iter().map(|one| step(document, one, policy)).collect());
+        saga = saga.stage(stage.0.iter().map(|step| step_definition(document, step, policy)).collect());
     }
     for (at, end) in &document.model.on_end {
-        let (model, event, fields) =
-            (Arc::clone(&document.model), document.event_type(&end.publish), end.fields.clone());
+        let model = Arc::clone(&document.model);
+        let event = document.event_type(&end.publish);
+        let fields = end.fields.clone();
         saga = match at {
             End::Status(status) => saga
                 .on_end_with(*status, event.clone(), move |state| message(&model, &event, &fields, Scope::of(state))),
@@ -50,7 +60,7 @@ pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     saga
 }
 
-fn step(document: &Document, step: &Step, policy: Option<Policy>) -> StepDef<State> {
+fn step_definition(document: &Document, step: &Step, policy: Option<Policy>) -> StepDef<State> {
     let undo = |undo: &Request| Undo {
         exchange: exchange(document, step, undo, policy),
         when: condition(undo),
@@ -80,7 +90,8 @@ fn condition(request: &Request) -> Option<StateFn<bool>> {
 }
 
 fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<Policy>) -> Exchange<State> {
-    let (model, each) = (Arc::clone(&document.model), step.each.clone());
+    let model = Arc::clone(&document.model);
+    let each = step.each.clone();
     let guards_updates = step.is_function() && model.is_concurrent(step);
     let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, guards_updates });
     let shared = Arc::clone(&evaluator);
@@ -92,7 +103,8 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
             let event = document.event_type(send);
             let write = move |state: &State, part: &str| evaluator.command(&event, state, part);
             let mut exchange = Exchange::request(document.command_type(send), write, fold);
-            (exchange.deadline, exchange.policy) = (Some(within.0), policy.or(retry.map(|retry| retry.0)));
+            exchange.deadline = Some(within.0);
+            exchange.policy = policy.or(retry.map(|retry| retry.0));
             exchange
         }
         Action::Wait { wait, refused_by, within } => {
@@ -113,9 +125,11 @@ struct Evaluator {
 }
 
 impl Evaluator {
+    /// The list's element for a part. Finding it parses the list, so only a mapping that reads `part` gets it.
     fn part(&self, mapping: &Mapping, state: &State, name: &str) -> Result<Option<Json>, String> {
-        let each = self.each.as_ref().filter(|_| mapping.paths().iter().any(|path| path.root == Root::Part));
-        each.map_or(Ok(None), |each| each.element(state, name))
+        let Some(each) = &self.each else { return Ok(None) };
+        let reads_part = mapping.paths().iter().any(|path| path.root == Root::Part);
+        if reads_part { each.element(state, name) } else { Ok(None) }
     }
 
     fn update(&self, answer: Answered) -> &Mapping {
@@ -131,36 +145,51 @@ impl Evaluator {
         message(&self.model, event, fields, Scope { state, reply: None, part: part.as_deref(), part_name })
     }
 
-    /// Returns the reason of a refusal.
+    /// Applies a reply to the state. Returns the reason of a refusal.
     fn apply(&self, state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]) -> Result<String, String> {
-        let (nothing, reply, part_name) = (Mapping::default(), decode(payload)?, asked.part);
-        let update = if payload == CALLED_OFF.as_bytes() { &nothing } else { self.update(answer) };
+        let reply = decode(payload)?;
+        let part_name = asked.part;
+        // a sidecar's own refusal has none of the fields of the function's
+        let is_called_off = payload == CALLED_OFF.as_bytes();
+        let no_update = Mapping::default();
+        let update = if is_called_off { &no_update } else { self.update(answer) };
         let part = self.part(update, state, part_name)?;
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
-        if let Some(sent) = asked.payload.filter(|_| self.guards_updates && !values.is_empty()) {
+        if self.guards_updates
+            && !values.is_empty()
+            && let Some(sent) = asked.payload
+        {
             let part = self.part(&self.request.fields, state, part_name)?;
             let scope = Scope { state, reply: None, part: part.as_deref(), part_name };
             keep_concurrent_updates(&self.request.fields, sent, scope, &mut values)?;
         }
         state.update(&self.model, part_name, values)?;
-        if answer == Answered::Done {
-            return Ok(String::new());
-        }
-        let stated = json::members(&reply).and_then(|mut members| json::string(members.remove("reason")?));
-        Ok(match stated.filter(|reason| !reason.trim().is_empty()) {
+        Ok(match answer {
+            Answered::Done => String::new(),
+            Answered::Refused => self.reason(&reply),
+        })
+    }
+
+    /// A refusal's field `reason` as one short line, or else the refusal's type.
+    fn reason(&self, refusal: &Json) -> String {
+        let stated = json::members(refusal).and_then(|mut members| json::string(members.remove("reason")?));
+        match stated.filter(|reason| !reason.trim().is_empty()) {
             Some(reason) => reason.chars().take(MAX_REASON).map(|c| if c.is_control() { ' ' } else { c }).collect(),
             None => self.model.replies(&self.request).last().map_or("", |(kind, _)| *kind).to_owned(),
-        })
+        }
     }
 
     /// Checks what the update reads from a signal.
     fn validate(&self, answer: Answered, payload: &[u8]) -> Result<(), String> {
-        let (reply, state) = (decode(payload)?, State::default());
+        let reply = decode(payload)?;
+        let state = State::default();
         let scope = Scope { reply: Some(&*reply), ..Scope::of(&state) };
         for (target, value) in &self.update(answer).0 {
             let expected = if value.is_copy() { self.model.type_of_field(target) } else { Type::Any };
             for path in value.paths().into_iter().filter(|path| path.root == Root::Reply) {
-                if let Some(found) = path.read(scope)?.and_then(Type::of).filter(|found| !expected.accepts(*found)) {
+                if let Some(found) = path.read(scope)?.and_then(Type::of)
+                    && !expected.accepts(found)
+                {
                     return Err(format!("`{path}` must be {expected}, not {found}"));
                 }
             }

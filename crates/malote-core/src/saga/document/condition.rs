@@ -1,4 +1,9 @@
-//! The conditions under `when`.
+//! Parses and evaluates the conditions under `when`, which decide whether a step or a compensation runs.
+//!
+//! Suppose that an order needs approval if `state.total` is greater than 100. One library writes that total as the
+//! number 100.50, and another as the string "100.5". The result must be the same, so numbers are ordered by their exact
+//! values, and timestamps by their instants. A comparison tests a path against a constant or another path, and `all`
+//! and `any` combine comparisons.
 
 use super::{
     State, Type,
@@ -157,13 +162,13 @@ impl Test {
 
     pub fn operand(&self) -> Option<&Operand> {
         match self {
-            Self::Eq(it)
-            | Self::Ne(it)
-            | Self::Lt(it)
-            | Self::Lte(it)
-            | Self::Gt(it)
-            | Self::Gte(it)
-            | Self::In(it) => Some(it),
+            Self::Eq(operand)
+            | Self::Ne(operand)
+            | Self::Lt(operand)
+            | Self::Lte(operand)
+            | Self::Gt(operand)
+            | Self::Gte(operand)
+            | Self::In(operand) => Some(operand),
             Self::Set(_) => None,
         }
     }

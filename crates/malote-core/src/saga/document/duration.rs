@@ -12,7 +12,8 @@ pub(super) struct Interval(pub Duration);
 
 impl Interval {
     pub fn parse(text: &str) -> Result<Self, String> {
-        let (mut rest, mut total) = (text.trim(), 0_u64);
+        let mut rest = text.trim();
+        let mut total = 0_u64;
         loop {
             let (number, tail) = rest.split_at(rest.bytes().take_while(u8::is_ascii_digit).count());
             let (unit, tail) = tail.split_at(tail.bytes().take_while(u8::is_ascii_lowercase).count());

@@ -1,4 +1,10 @@
-//! Predicts which steps an instance will run, if all succeed.
+//! Predicts which steps a running saga (an instance) will still send, if all succeed.
+//!
+//! Suppose that an order is being priced, and its step "approve" runs only if the total exceeds 100. While the pricing
+//! can still change the total, the forecast for "approve" is unknown. Afterwards, it is yes or no. Operators see this
+//! before they upgrade or resume a saga.
+//!
+//! A leg is the instance's record of one step, or of one part of a step that repeats for each element of a list.
 
 use super::{
     Document, State,
@@ -20,27 +26,47 @@ pub struct Upcoming {
 impl Document {
     /// `instance` needs its state.
     pub fn forecast(&self, instance: &Stored) -> Vec<Upcoming> {
-        let upcoming = |(step, runs): (&Step, _)| {
-            let (is_function, decides) = (step.is_function(), step.decides().map(str::to_owned));
-            Upcoming { step: step.name.clone(), runs, is_function, decides }
+        let upcoming = |(step, runs): (&Step, Option<bool>)| Upcoming {
+            step: step.name.clone(),
+            runs,
+            is_function: step.is_function(),
+            decides: step.decides().map(str::to_owned),
         };
-        unsent(&self.model, &self.saga(), instance).map(upcoming).collect()
+        unsent(&self.model, &self.saga(), instance).into_iter().map(upcoming).collect()
     }
 }
 
-pub(super) fn unsent<'m>(
-    model: &'m Model,
-    saga: &Saga<State>,
-    instance: &Stored,
-) -> impl Iterator<Item = (&'m Step, Option<bool>)> {
+/// The steps that an instance has yet to send, each with [`Upcoming::runs`]. A compensating instance has none.
+pub(super) fn unsent<'m>(model: &'m Model, saga: &Saga<State>, instance: &Stored) -> Vec<(&'m Step, Option<bool>)> {
+    if instance.heading != Direction::Do {
+        return Vec::new();
+    }
     let state: State = serde_json::from_str(&instance.state).unwrap_or_default();
-    let legs = move |step: &'m Step| instance.legs.iter().filter(move |leg| leg.id.step == step.name);
-    let is_open = move |step: &'m Step| legs(step).next().is_none() || legs(step).any(|leg| !leg.state.is_passed());
-    let is_unsent = move |step: &'m Step| legs(step).next().is_none() || legs(step).any(Leg::is_unsent);
-    let steps = model.placed_steps().filter(move |(_, step)| instance.heading == Direction::Do && is_unsent(step));
-    steps.map(move |(stage, step)| {
-        let mut earlier = model.placed_steps().filter(|(other, step)| *other < stage && is_open(step));
-        let may_change = earlier.any(|(_, other)| step.entry_reads().any(|field| other.writes(field)));
-        (step, (!may_change).then(|| !saga.called_for(&step.name, &state).is_empty()))
+    let mut steps = Vec::new();
+    for (stage, step) in model.placed_steps() {
+        if !is_unreached_or(instance, step, Leg::is_unsent) {
+            continue;
+        }
+        if entry_may_change(model, instance, stage, step) {
+            steps.push((step, None));
+        } else {
+            let runs = !saga.called_for(&step.name, &state).is_empty();
+            steps.push((step, Some(runs)));
+        }
+    }
+    steps
+}
+
+/// Whether an unfinished step of an earlier stage sets a field on which this step's condition or parts depend.
+fn entry_may_change(model: &Model, instance: &Stored, stage: usize, step: &Step) -> bool {
+    model.placed_steps().any(|(other_stage, other)| {
+        let is_unfinished = is_unreached_or(instance, other, |leg| !leg.state.is_passed());
+        other_stage < stage && is_unfinished && step.entry_reads().any(|field| other.writes(field))
     })
+}
+
+/// Whether a step has no leg yet, or one that passes `test`.
+fn is_unreached_or(instance: &Stored, step: &Step, test: impl Fn(&Leg) -> bool) -> bool {
+    let mut legs = instance.legs.iter().filter(|leg| leg.id.step == step.name).peekable();
+    legs.peek().is_none() || legs.any(test)
 }

@@ -1,4 +1,13 @@
-//! The function steps of a document, as the sidecar that runs them sees them.
+//! Answers a sidecar's questions before it calls a function step: a step that runs a function of the saga's own
+//! service.
+//!
+//! Suppose that an order is cancelled while its function "reserve" is running. The saga sends the compensation at once,
+//! without the reservation's ID, and "reserve" commits a moment later. The sidecar then adds that result to the
+//! compensation's input (`with_result`). Or suppose that the function has not been called yet, and has nothing to undo.
+//! The sidecar then refuses in its place (`called_off`), so that it does not run for a cancelled order.
+//!
+//! A leg is the saga's record of one step, or of one part of a step that repeats for each element of a list. An effect
+//! is a function that acts outside the database's transaction, such as a payment.
 
 use super::{
     Document, State,
@@ -8,12 +17,13 @@ use super::{
 };
 use crate::{
     event::{EventType, Message, from_json},
-    saga::{Answered, Direction, Leg, LegId, Stored},
+    saga::{Answered, Direction, LegId, Stored},
 };
 use serde_json::value::RawValue;
 use std::{collections::BTreeMap, time::Duration};
 
-/// The payload of a sidecar's own refusal. The function has not decided it, so the step's mapping `refused` does not apply.
+/// The payload of a sidecar's own refusal. The function has not decided it, so the step's mapping `refused` does not
+/// apply.
 pub(super) const CALLED_OFF: &str = r#"{"reason":"it is not called any more, because the saga is compensating"}"#;
 
 /// A function step, or its compensation.
@@ -33,12 +43,15 @@ impl Document {
 
     /// A key that it uses, and that a sidecar from before release 0.6.0 cannot read.
     pub fn recent_key(&self) -> Option<&'static str> {
-        let keys = [
-            ("unique_keys", self.model.unique_keys),
-            ("by_position", self.model.steps().flat_map(|step| &step.each).any(|each| each.by_position)),
-            ("on_end.function", self.end_function().is_some()),
-        ];
-        keys.into_iter().find(|(_, is_used)| *is_used).map(|(key, _)| key)
+        if self.model.unique_keys {
+            Some("unique_keys")
+        } else if self.model.steps().flat_map(|step| &step.each).any(|each| each.by_position) {
+            Some("by_position")
+        } else if self.end_function().is_some() {
+            Some("on_end.function")
+        } else {
+            None
+        }
     }
 
     /// The type of the event that calls its end function.
@@ -75,7 +88,8 @@ impl<'d> Function<'d> {
         self.document.model.replies_to(self.command())[1]
     }
 
-    /// How long its saga waits for it. A compensation, whose own deadline only resends it, gets at least its step's time.
+    /// How long its saga waits for it. A compensation, whose own deadline only resends it, gets at least its step's
+    /// time.
     pub fn within(self) -> Duration {
         let within = |request: &Request| match request.action {
             Action::Send { within, .. } => within.0,
@@ -90,28 +104,42 @@ impl<'d> Function<'d> {
         let updates = Vec::from_iter(others.flat_map(Step::requests).flat_map(Request::updates));
         let is_foreign = |field: &str| updates.iter().any(|update| update.writes(field));
         let has_foreign_parts = self.step.each.as_ref().and_then(|each| each.source.field()).is_some_and(is_foreign);
-        let own = self.request.fields.0.iter().filter(|(_, value)| {
+        let own_inputs = self.request.fields.0.iter().filter(|(_, value)| {
             value.paths().iter().all(|path| match &path.root {
                 Root::State(field) => !is_foreign(field),
                 Root::Part | Root::Reply => !has_foreign_parts,
             })
         });
-        own.map(|(name, _)| name.as_str()).collect()
+        own_inputs.map(|(name, _)| name.as_str()).collect()
     }
 
-    /// Whether it is a step that its saga may leave behind without a compensation, and that then need not be called again. An effect
-    /// with a conditional compensation must be: that condition may depend on the result of an earlier attempt.
+    /// Whether it is a step that its saga may leave behind without a compensation, and that then need not be called
+    /// again. An effect with a conditional compensation must be called again: that condition may depend on the result
+    /// of an earlier attempt.
     pub fn may_be_called_off(self, is_transactional: bool) -> bool {
-        let Step { undo, nothing_to_undo, .. } = self.step;
-        let is_conditional = !undo.is_empty() && undo.iter().all(|undo| undo.when.is_some() || undo.on_request);
-        !self.is_compensation() && (*nothing_to_undo || (is_conditional && is_transactional))
+        if self.is_compensation() {
+            return false;
+        }
+        if self.step.nothing_to_undo {
+            return true;
+        }
+        let undos = &self.step.undo;
+        let is_undo_conditional = !undos.is_empty() && undos.iter().all(|undo| undo.when.is_some() || undo.on_request);
+        is_undo_conditional && is_transactional
     }
 
-    /// The reply to send instead of calling such a step, once its saga has turned back. While an earlier attempt `may_overlap`,
-    /// the saga continues to wait for it.
+    /// The reply to send instead of calling such a step, once its saga has turned back. While an earlier attempt
+    /// `may_overlap`, the saga continues to wait for it.
     pub fn called_off(self, saga: &Stored, leg: &LegId, key: &str, may_overlap: bool) -> Option<Message> {
-        let is_left_behind = |leg: &&Leg| leg.undoing.is_none() && !(may_overlap && leg.state.is_pending());
-        saga.leg(leg).filter(is_left_behind).filter(|_| saga.heading == Direction::Undo)?;
+        if saga.heading != Direction::Undo {
+            return None;
+        }
+        let leg = saga.leg(leg)?;
+        let is_compensated = leg.undoing.is_some();
+        let awaits_earlier_attempt = may_overlap && leg.state.is_pending();
+        if is_compensated || awaits_earlier_attempt {
+            return None;
+        }
         let EventType { name: kind, topic } = self.document.event_type(self.refusal()?);
         Some(Message {
             kind,
@@ -132,30 +160,51 @@ impl<'d> Function<'d> {
         self.is_compensation() && self.request.fields.0.values().any(|value| result.affects(value))
     }
 
-    /// Returns a compensation's `payload` with the result in `reply`, its step's stored reply. `None` if it cannot lack that.
+    /// Returns a compensation's `payload` with the result in `reply`, its step's stored reply. `None` if it cannot lack
+    /// that.
     ///
-    /// A saga that turns back sends the compensation at once, so that a failing step can be skipped. The step may commit after that.
+    /// A saga that turns back sends the compensation at once, so that a failing step can be skipped. The step may
+    /// commit after that.
     pub fn with_result(self, saga: &Stored, leg: &LegId, reply: &Message, payload: &[u8]) -> Option<Vec<u8>> {
-        let (model, step) = (&self.document.model, self.step);
-        let mut later = model.stages[self.stage + 1..].iter().flat_map(|stage| &stage.0);
-        let has_moved_on = later.any(|step| saga.legs.iter().any(|leg| leg.id.step == step.name));
-        if has_moved_on || model.replies_to(step.request.command()?)[0] != Some(&reply.kind) {
+        let [success, _] = self.document.model.replies_to(self.step.request.command()?);
+        if self.has_moved_on(saga) || success != Some(&reply.kind) {
             return None;
         }
-        let (mut state, part_name): (State, _) = (serde_json::from_str(&saga.state).ok()?, leg.part());
-        let part = step.each.as_ref().and_then(|each| each.element(&state, part_name).ok().flatten());
-        let (result, part) = (&step.request.done, part.as_deref());
-        if saga.leg(leg)?.doing.answer != Some(Answered::Done) {
-            let (reply, before): (Json, _) = (from_json(&reply.payload).ok()?, state.clone());
-            let scope = Scope { state: &before, reply: Some(&reply), part, part_name };
-            // singly, so that a field which has made the saga stuck withholds no other
-            for target in result.0.keys() {
-                let one = result.select(|other, _| other == target);
-                let _ = one.evaluate(scope).and_then(|values| state.update(model, part_name, values));
+        let mut state: State = serde_json::from_str(&saga.state).ok()?;
+        let part_name = leg.part();
+        let part = self.step.each.as_ref().and_then(|each| each.element(&state, part_name).ok().flatten());
+        let part = part.as_deref();
+        let has_result = saga.leg(leg)?.doing.answer == Some(Answered::Done);
+        if !has_result {
+            let reply: Json = from_json(&reply.payload).ok()?;
+            let before = state.clone();
+            self.store_result(&mut state, Scope { state: &before, reply: Some(&reply), part, part_name });
+        }
+        self.rebuild_inputs(payload, Scope { state: &state, reply: None, part, part_name })
+    }
+
+    /// A saga that has reached a later stage had this step's result before it turned back.
+    fn has_moved_on(self, saga: &Stored) -> bool {
+        let mut later_steps = self.document.model.stages[self.stage + 1..].iter().flat_map(|stage| &stage.0);
+        later_steps.any(|step| saga.legs.iter().any(|leg| leg.id.step == step.name))
+    }
+
+    /// Applies the reply in `scope` field by field, so that one which has made the saga stuck withholds no other.
+    fn store_result(self, state: &mut State, scope: Scope<'_>) {
+        let result = &self.step.request.done;
+        for target in result.0.keys() {
+            let assignment = result.select(|other, _| other == target);
+            if let Ok(values) = assignment.evaluate(scope) {
+                let _ = state.update(&self.document.model, scope.part_name, values);
             }
         }
+    }
+
+    /// Replaces the inputs in `payload` that depend on the step's result, and keeps the others as they were sent.
+    fn rebuild_inputs(self, payload: &[u8], scope: Scope<'_>) -> Option<Vec<u8>> {
+        let result = &self.step.request.done;
         let inputs = self.request.fields.select(|_, value| result.affects(value));
-        let values = inputs.evaluate(Scope { state: &state, reply: None, part, part_name }).ok()?;
+        let values = inputs.evaluate(scope).ok()?;
         let mut members: BTreeMap<String, &RawValue> = serde_json::from_slice(payload).ok()?;
         members.retain(|name, _| !inputs.0.contains_key(name));
         members.extend(values.iter().map(|(name, value)| ((*name).to_owned(), &**value)));

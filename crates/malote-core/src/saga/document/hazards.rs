@@ -1,10 +1,19 @@
-//! Finds the fields that make a later version's function unsafe for the instances of an earlier one.
+//! Decides whether a later version's function is safe for a saga that began under an earlier version.
+//!
+//! Old sagas keep their own steps, but call today's functions. Suppose that version 2 adds a step that sets `tax`, and
+//! that its function "charge" reads `tax`. An order of version 1 never runs that step, so it would be charged the
+//! default. That is a *hazard*: the function would get, or leave, a value unlike in any saga of its own version.
+//!
+//! A call is a message that runs a function: a step, its compensation (undo), or the end function. A stage is a group
+//! of steps that run side by side. A field is at the top of the state, and a member is nested in one, like
+//! `lines[].price`. Throughout, `old` is the saga's version, and `new` is the version whose function would run.
 
 use super::{
     Document,
     calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same, is_decision},
     members::{Members, field_of},
     model::{Model, Step},
+    path::Path,
 };
 use std::fmt;
 
@@ -50,12 +59,29 @@ enum Cause {
     Replaces(String),
 }
 
-/// A call of an earlier version, and that of the version whose function answers it.
+/// A call, with the version that it belongs to.
+#[derive(Clone, Copy)]
+pub(super) struct Side<'d> {
+    pub model: &'d Model,
+    pub members: &'d Members,
+    pub call: Call<'d>,
+}
+
+impl<'d> Side<'d> {
+    pub fn new(document: &'d Document, call: Call<'d>) -> Self {
+        Self { model: &document.model, members: &document.members, call }
+    }
+
+    /// The list for each of whose elements the function is called.
+    fn list(self) -> Option<&'d Path> {
+        Some(&self.call.step()?.each.as_ref()?.source)
+    }
+}
+
+/// A saga's call, and that of the version whose function answers it.
 pub(super) struct Pair<'d> {
-    pub old: (&'d Model, Call<'d>),
-    pub new: (&'d Model, Call<'d>),
-    /// Those of the earlier version, and of the later one.
-    pub members: [&'d Members; 2],
+    pub old: Side<'d>,
+    pub new: Side<'d>,
     pub renames: &'d Renames,
     /// The stored versions between the two.
     pub between: &'d [&'d Document],
@@ -63,151 +89,209 @@ pub(super) struct Pair<'d> {
 
 impl Pair<'_> {
     pub fn hazards(&self) -> Vec<Hazard> {
-        let (_, call) = self.new;
-        let of_read = |field| self.read(field).or_else(|| self.read_later(field)).or_else(|| self.default(field));
-        let of_changes = call.changes().filter_map(|field| self.change(field));
-        let of_entry = self.parts().into_iter().chain(self.condition());
-        of_entry
-            .chain(call.reads().into_iter().filter_map(of_read))
-            .chain(of_changes)
-            .chain(self.of_members())
-            .collect()
+        let mut hazards = Vec::new();
+        hazards.extend(self.other_parts());
+        hazards.extend(self.untested_condition());
+        for field in self.new.call.reads() {
+            let hazard = self
+                .missing_earlier_result(field)
+                .or_else(|| self.missing_later_result(field))
+                .or_else(|| self.wrong_default(field));
+            hazards.extend(hazard);
+        }
+        for field in self.new.call.changes() {
+            hazards.extend(self.misused_result(field));
+        }
+        hazards.extend(self.member_hazards());
+        hazards
+    }
+
+    /// The hazards of the new members in the fields that the function reads.
+    pub fn member_hazards(&self) -> Vec<Hazard> {
+        let reads = self.new.call.reads();
+        let mut hazards = Vec::new();
+        for member in self.new.members.missing_in(self.old.members) {
+            if reads.contains(field_of(member))
+                && let Some(cause) = self.wrong_member_default(member)
+            {
+                hazards.push(self.hazard(member, cause));
+            }
+        }
+        hazards
     }
 
     /// A new member gets its default, which must stand in neither for a removed field nor for a step's result.
-    pub fn of_members(&self) -> impl Iterator<Item = Hazard> {
-        let ((new, call), [old_members, members]) = (self.new, self.members);
-        let reads = call.reads();
-        members.missing_in(old_members).filter(move |it| reads.contains(field_of(it))).filter_map(move |member| {
-            let may_precede = |stage| call.follows(stage) || matches!(call.role, Role::Undo(_));
-            let writer = new.placed_steps().find(|(stage, step)| may_precede(*stage) && step.writes(field_of(member)));
-            let differs =
-                |other: &&&Document| other.members.get(member).is_some_and(|it| Some(it) != members.get(member));
-            let sibling = old_members.missing_in(members).find(|former| field_of(former) == field_of(member));
-            let cause = match (sibling.or_else(|| self.removed_input()), writer) {
-                (Some(former), _) => Cause::Replaces(former.to_owned()),
-                (None, Some((_, writer))) => Cause::ReadsNewMember(writer.name.clone()),
-                _ if members.get(member)?.is_required => Cause::NoConstantDefault,
-                (None, None) => Cause::ChangedDefault(self.between.iter().find(differs)?.version()),
-            };
-            Some(self.hazard(member, cause))
-        })
+    fn wrong_member_default(&self, member: &str) -> Option<Cause> {
+        let field = field_of(member);
+        let removed_beside = self.removed_members().find(|former| field_of(former) == field);
+        if let Some(former) = removed_beside.or_else(|| self.removed_input()) {
+            return Some(Cause::Replaces(former.to_owned()));
+        }
+        let call = self.new.call;
+        let may_precede = |stage| call.follows(stage) || matches!(call.role, Role::Undo(_));
+        let writer = self.new.model.placed_steps().find(|(stage, step)| may_precede(*stage) && step.writes(field));
+        if let Some((_, writer)) = writer {
+            return Some(Cause::ReadsNewMember(writer.name.clone()));
+        }
+        let declared = self.new.members.get(member)?;
+        if declared.is_required {
+            return Some(Cause::NoConstantDefault);
+        }
+        let differing =
+            self.between.iter().find(|version| version.members.get(member).is_some_and(|other| other != declared))?;
+        Some(Cause::ChangedDefault(differing.version()))
     }
 
-    /// A field or a member that the earlier function reads, and the later version lacks.
+    fn removed_members(&self) -> impl Iterator<Item = &str> {
+        self.old.members.missing_in(self.new.members)
+    }
+
+    /// A field or a member that the old function reads, and the new version lacks. It may have been renamed.
     fn removed_input(&self) -> Option<&str> {
-        let (reads, [old_members, members]) = (self.old.1.reads(), self.members);
-        let field = reads.iter().copied().find(|read| !self.new.0.state.contains_key(*read));
-        field.or_else(|| old_members.missing_in(members).find(|member| reads.contains(field_of(member))))
+        let reads = self.old.call.reads();
+        let field = reads.iter().copied().find(|read| !self.new.model.state.contains_key(*read));
+        field.or_else(|| self.removed_members().find(|member| reads.contains(field_of(member))))
     }
 
-    /// Only that function is stopped: an upgrade remains possible until it has run.
-    fn condition(&self) -> Option<Hazard> {
-        let (Role::Step((_, old)), Role::Step((_, new))) = (self.old.1.role, self.new.1.role) else { return None };
+    /// The function may count on a test that only the new version's condition makes.
+    fn untested_condition(&self) -> Option<Hazard> {
+        let Role::Step((_, old)) = self.old.call.role else { return None };
+        let Role::Step((_, new)) = self.new.call.role else { return None };
         let path = new.further_test(old)?;
-        let cause = Cause::UntestedCondition((!is_decision(path)).then(|| path.to_string()));
-        Some(Hazard { stages: 0, ..self.hazard(&format!("{CONDITION_FIELD}{}", new.name), cause) })
+        let compared = if is_decision(path) { None } else { Some(path.to_string()) };
+        let hazard = self.hazard(&format!("{CONDITION_FIELD}{}", new.name), Cause::UntestedCondition(compared));
+        // only that function is stopped: an upgrade remains possible until it has run
+        Some(Hazard { stages: 0, ..hazard })
     }
 
     /// Whether the answering function counts on other parts, or on a further test.
     pub fn has_other_entry(&self) -> bool {
-        self.parts().or_else(|| self.condition()).is_some()
+        self.other_parts().is_some() || self.untested_condition().is_some()
     }
 
     /// A function for a whole list must not be called for each element, nor for those of another list.
-    fn parts(&self) -> Option<Hazard> {
-        let [old, new] = [self.old.1, self.new.1].map(|call| Some(&call.step()?.each.as_ref()?.source));
-        let is_same = old.map(|path| (&path.root, &path.segments)) == new.map(|path| (&path.root, &path.segments));
-        Some(self.hazard(new.or(old).filter(|_| !is_same)?.field()?, Cause::OtherParts))
+    fn other_parts(&self) -> Option<Hazard> {
+        let list = match (self.old.list(), self.new.list()) {
+            (None, None) => return None,
+            (Some(old), Some(new)) if old.root == new.root && old.segments == new.segments => return None,
+            (_, Some(list)) | (Some(list), None) => list,
+        };
+        Some(self.hazard(list.field()?, Cause::OtherParts))
     }
 
     fn predecessor(&self, step: &Step) -> Option<Placed<'_>> {
-        self.old.0.predecessor(self.new.0, step, self.renames)
+        self.old.model.predecessor(self.new.model, step, self.renames)
     }
 
-    /// The function must get every earlier step's result.
-    fn read(&self, field: &str) -> Option<Hazard> {
-        let ((_, old_call), (new, call)) = (self.old, self.new);
-        let mut writers = new.placed_steps().filter(|(stage, step)| call.follows(*stage) && step.writes(field));
-        writers.find_map(|(_, writer)| match self.predecessor(writer) {
-            Some((stage, own)) if old_call.follows(stage) && !own.writes(field) => {
-                Some(self.discarded(field, (stage, own)))
+    /// Each step that sets a field before the function in the new version must also do so in the old one.
+    fn missing_earlier_result(&self, field: &str) -> Option<Hazard> {
+        let always_runs = |step: &Step| step.request.when.is_none() && !step.optional;
+        for (stage, writer) in self.new.model.placed_steps() {
+            if !self.new.call.follows(stage) || !writer.writes(field) {
+                continue;
             }
-            Some((stage, own)) if old_call.follows(stage) => {
-                let is_certain = |step: &Step| step.request.when.is_none() && !step.optional;
-                (is_certain(writer) && !is_certain(own))
-                    .then(|| self.hazard(field, Cause::ReadsUncertainResult(own.name.clone())))
+            let run_before = self.predecessor(writer).filter(|(old_stage, _)| self.old.call.follows(*old_stage));
+            let Some((old_stage, old_step)) = run_before else {
+                return Some(self.hazard(field, Cause::ReadsAddedResult(writer.name.clone())));
+            };
+            if !old_step.writes(field) {
+                return Some(self.discarded(field, (old_stage, old_step)));
             }
-            _ => Some(self.hazard(field, Cause::ReadsAddedResult(writer.name.clone()))),
-        })
+            if always_runs(writer) && !always_runs(old_step) {
+                return Some(self.hazard(field, Cause::ReadsUncertainResult(old_step.name.clone())));
+            }
+        }
+        None
     }
 
-    /// An undo also gets the results of the later steps that have run, and it and the end function those of their undos.
-    fn read_later(&self, field: &str) -> Option<Hazard> {
-        let (new, call) = self.new;
-        let first = match call.role {
+    /// An undo also gets the results of the later steps that have run. It and the end function get those of their
+    /// undos.
+    fn missing_later_result(&self, field: &str) -> Option<Hazard> {
+        let first_stage = match self.new.call.role {
             Role::Step(_) => return None,
             Role::Undo((stage, _)) => stage + 1,
             Role::End => 0,
         };
-        new.placed_steps().filter(|(stage, _)| *stage >= first).find_map(|(_, writer)| {
-            let (stage, own) = self.predecessor(writer)?;
-            if writer.undo_writes(field) && !own.undo_writes(field) {
-                return Some(self.hazard(field, Cause::ReadsDiscardedResult(own.name.clone())));
+        for (_, writer) in self.new.model.placed_steps().filter(|(stage, _)| *stage >= first_stage) {
+            let Some((old_stage, old_step)) = self.predecessor(writer) else { continue };
+            if writer.undo_writes(field) && !old_step.undo_writes(field) {
+                return Some(self.hazard(field, Cause::ReadsDiscardedResult(old_step.name.clone())));
             }
-            // it suffices to stop that step, since the undo must cope without it anyway
-            (writer.writes(field) && !own.writes(field))
-                .then(|| Hazard { kind: None, ..self.discarded(field, (stage, own)) })
-        })
+            if writer.writes(field) && !old_step.writes(field) {
+                // it suffices to stop that step, since the undo must cope without it anyway
+                return Some(Hazard { kind: None, ..self.discarded(field, (old_stage, old_step)) });
+            }
+        }
+        None
     }
 
+    /// Also stops the step whose result would be discarded.
     fn discarded(&self, field: &str, (stage, step): Placed<'_>) -> Hazard {
         let hazard = self.hazard(field, Cause::ReadsDiscardedResult(step.name.clone()));
         Hazard { stages: hazard.stages.max(stage + 1), ..hazard }
     }
 
-    /// A field that the command lacks must be a new one, whose default is the same for every call.
-    fn default(&self, field: &str) -> Option<Hazard> {
-        let ((old, old_call), (new, call)) = (self.old, self.new);
-        let lacking = call.inputs.0.iter().filter(|(name, _)| !old_call.inputs.0.contains_key(*name));
-        lacking.flat_map(|(_, value)| value.paths()).find(|path| call.source(path) == Some(field))?;
-        let default = new.defaults.get(field);
-        let differs =
-            |other: &&Model| other.state.contains_key(field) && !are_same(&other.defaults.get(field), &default);
-        let cause = match self.removed_input() {
-            _ if old.state.contains_key(field) => Cause::NotPassed,
-            Some(former) => Cause::Replaces(former.to_owned()),
-            None if default.is_none() && new.state.get(field).is_some_and(|it| !it.is_optional) => {
-                Cause::NoConstantDefault
-            }
-            None => Cause::ChangedDefault(self.between.iter().map(|it| &*it.model).find(differs)?.version),
-        };
-        Some(self.hazard(field, cause))
+    /// A field that the old command lacks must be a new one, whose default is the same for every call.
+    fn wrong_default(&self, field: &str) -> Option<Hazard> {
+        if !self.command_lacks(field) {
+            return None;
+        }
+        if self.old.model.state.contains_key(field) {
+            return Some(self.hazard(field, Cause::NotPassed));
+        }
+        if let Some(former) = self.removed_input() {
+            return Some(self.hazard(field, Cause::Replaces(former.to_owned())));
+        }
+        let default = self.new.model.defaults.get(field);
+        let is_required = self.new.model.state.get(field).is_some_and(|declared| !declared.is_optional);
+        if is_required && default.is_none() {
+            return Some(self.hazard(field, Cause::NoConstantDefault));
+        }
+        let mut declaring = self.between.iter().filter(|version| version.model.state.contains_key(field));
+        let differing = declaring.find(|version| !are_same(&version.model.defaults.get(field), &default))?;
+        Some(self.hazard(field, Cause::ChangedDefault(differing.version())))
     }
 
-    /// Its result must not count on what the instance will not do with it.
-    fn change(&self, field: &str) -> Option<Hazard> {
-        let ((_, old_call), (new, call)) = (self.old, self.new);
-        let Role::Step((stage, _)) = call.role else { return None };
+    /// Whether the function takes a field through an input that the old command does not have.
+    fn command_lacks(&self, field: &str) -> bool {
+        let call = self.new.call;
+        let new_inputs = call.inputs.0.iter().filter(|(name, _)| !self.old.call.inputs.0.contains_key(*name));
+        new_inputs.flat_map(|(_, value)| value.paths()).any(|path| call.source(path) == Some(field))
+    }
+
+    /// A function's result must not count on a step that the old version lacks, nor be discarded before a step needs
+    /// it.
+    fn misused_result(&self, field: &str) -> Option<Hazard> {
+        let Role::Step((stage, _)) = self.new.call.role else { return None };
         let is_added = |step: &Step| self.predecessor(step).is_none();
-        if let Some(added) = new.steps().find(|step| step.writes(field) && is_added(step)) {
+        if let Some(added) = self.new.model.steps().find(|step| step.writes(field) && is_added(step)) {
             return Some(self.hazard(field, Cause::SharesAddedResult(added.name.clone())));
         }
-        let mut later = new.placed_steps().filter(|(other, _)| *other > stage).map(|(_, step)| step);
-        let reader = later.find(|step| !step.is_function() && step.reads(field) && !is_added(step))?;
-        let is_discarded = old_call.changes().all(|kept| kept != field);
-        is_discarded.then(|| self.hazard(field, Cause::ReturnsDiscardedResult(reader.name.clone())))
+        if self.old.call.changes().any(|kept| kept == field) {
+            return None;
+        }
+        // a function that reads the field has its own hazard
+        let mut later_steps = self.new.model.placed_steps().filter(|(other_stage, _)| *other_stage > stage);
+        let (_, reader) = later_steps.find(|(_, step)| !step.is_function() && step.reads(field) && !is_added(step))?;
+        Some(self.hazard(field, Cause::ReturnsDiscardedResult(reader.name.clone())))
     }
 
     fn hazard(&self, field: &str, cause: Cause) -> Hazard {
-        let ((old, call), (new, _)) = (self.old, self.new);
+        let call = self.old.call;
         let stages = match call.role {
             Role::Step((stage, _)) => stage + 1,
             Role::Undo(_) => 0,
-            Role::End => old.stages.len(),
+            Role::End => self.old.model.stages.len(),
         };
-        let (field, function, kind) = (field.to_owned(), call.name(), Some(call.kind.to_owned()));
-        Hazard { field, version: new.version, is_tolerated: false, function, cause, kind, stages }
+        Hazard {
+            field: field.to_owned(),
+            version: self.new.model.version,
+            is_tolerated: false,
+            function: call.name(),
+            cause,
+            kind: Some(call.kind.to_owned()),
+            stages,
+        }
     }
 }
 
@@ -219,10 +303,13 @@ impl Hazard {
 
     /// What to do about it. An upgrade helps neither an instance that `has_ended`, nor one that lacks a value.
     pub fn remedies(&self, document: &Document, has_ended: bool) -> String {
-        let (saga, from, to) = (document.name(), document.version(), self.version);
+        let saga = document.name();
+        let from = document.version();
+        let to = self.version;
         if from == to {
             return format!(
-                "Give version {from} its own copy of the earlier types. If the default is right for it, add a waiver for `{}`",
+                "Give version {from} its own copy of the earlier types. If the default is right for it, \
+                 add a waiver for `{}`",
                 self.field
             );
         }
@@ -230,7 +317,8 @@ impl Hazard {
             _ if has_ended => String::new(),
             Cause::NoConstantDefault | Cause::Replaces(_) => String::new(),
             _ => format!(
-                ", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}` for the sagas that it accepts"
+                ", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}` for the sagas \
+                 that it accepts"
             ),
         };
         let waived = match self.cause {

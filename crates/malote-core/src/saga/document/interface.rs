@@ -1,4 +1,10 @@
-//! The messages that a document exchanges with other services.
+//! Lists the messages that a document exchanges with other services: their types, topics and fields.
+//!
+//! Suppose that an order's step sends "reserve" with `sku`, and reads `reply.hold`. If the stock service requires a
+//! `quantity` too, or calls its result `hold_id`, the first order would fail. `written` and `read` list those fields,
+//! so that `malote saga check` can compare them with the schemas that the services declare.
+//!
+//! A type's topic is the one stated under `messages`, else a default that the caller has set, else the type's name.
 
 use super::{
     Document, Type,
@@ -143,8 +149,10 @@ impl Document {
 
     /// Whether a type belongs to one of its own kept functions. The declared schema is then that of another version.
     fn is_kept(&self, kind: &str) -> bool {
-        let mut calls = self.model.calls().filter(|_| self.has_own_functions());
-        calls.any(|call| call.kind == kind || self.model.replies_to(call.kind).contains(&Some(kind)))
+        if !self.has_own_functions() {
+            return false;
+        }
+        self.model.calls().any(|call| call.kind == kind || self.model.replies_to(call.kind).contains(&Some(kind)))
     }
 
     fn read_fields(&self, target: &str, value: &Value) -> Vec<Field> {

@@ -1,4 +1,8 @@
 //! JSON values as text, parsed one level at a time.
+//!
+//! Suppose that an order's state has an ID of 20 digits, or the price 19.90. Parsing either as a float would change it
+//! on its way to another service. So values stay text, their type is read from that text, and only an object or array
+//! that a path enters is split into its members.
 
 use super::decimal::Decimal;
 use crate::event::MAX_ENVELOPE_BYTES;
@@ -83,7 +87,10 @@ pub(super) fn is_set(value: &RawValue) -> bool {
 }
 
 pub(super) fn string(value: &RawValue) -> Option<String> {
-    value.get().starts_with('"').then(|| serde_json::from_str(value.get()).ok()).flatten()
+    if !value.get().starts_with('"') {
+        return None;
+    }
+    serde_json::from_str(value.get()).ok()
 }
 
 /// A number, or a string that holds one, as most libraries serialize decimals.
@@ -93,7 +100,10 @@ pub(super) fn decimal(value: &RawValue) -> Option<Decimal> {
 
 /// A string or an integer as the text of a key or a part's name.
 pub(super) fn identifier(value: &RawValue) -> Option<String> {
-    string(value).or_else(|| (Type::of(value) == Some(Type::Integer)).then(|| value.get().to_owned()))
+    if Type::of(value) == Some(Type::Integer) {
+        return Some(value.get().to_owned());
+    }
+    string(value)
 }
 
 pub(super) fn members(value: &RawValue) -> Option<BTreeMap<String, &RawValue>> {

@@ -1,7 +1,11 @@
 //! Keeps functions that run side by side from overwriting one another's updates.
 //!
-//! Each has computed its result from the state at the start of its stage. Writing a field is safe unless the function has read that
-//! field, and another has changed it since.
+//! Suppose that an order adds shipping and tax in parallel. Both functions get a total of 100. One returns 105, and the
+//! other 120. Storing both replies would lose the shipping, so the second fails, and the saga becomes stuck for an
+//! operator.
+//!
+//! Writing a field is safe unless the function has read that field, and another has changed it since. Even then, two
+//! cases lose nothing: the function has returned its input unchanged, or both have set the same flag or status.
 
 use super::{
     Type,
@@ -23,34 +27,67 @@ pub(super) fn keep_concurrent_updates(
 ) -> Result<(), String> {
     let sent: BTreeMap<String, &RawValue> = serde_json::from_str(sent).unwrap_or_default();
     for field in Vec::from_iter(values.keys().copied()) {
-        let inputs = fields.select(|_, input| input.reads(field));
-        let was_sent = |name: &String| sent.get(name).copied();
-        let is_current = inputs.evaluate(scope).is_ok_and(|now| {
-            inputs.0.keys().all(|name| are_equal(now.get(name.as_str()).map(|value| &**value), was_sent(name)))
-        });
-        if is_current {
-            continue;
-        }
-        let value = &*values[field];
-        let read = inputs.0.iter().find(|(_, input)| is_whole_field(input)).map(|(name, _)| was_sent(name));
-        if read.is_some_and(|read| are_equal(Some(value), read)) {
-            values.remove(field);
-        } else if !(is_label(value, read.flatten()) && are_equal(Some(value), scope.state.get(field))) {
-            return Err(format!(
-                "a function that ran beside this one has changed `state.{field}` too, and one update would be lost; \
-                 skip this step with the right result"
-            ));
+        match judge(field, &values[field], fields, &sent, scope) {
+            Write::Safe => {}
+            Write::OutdatedCopy => {
+                values.remove(field);
+            }
+            Write::LosesUpdate => {
+                return Err(format!(
+                    "a function that ran beside this one has changed `state.{field}` too, and one update would be \
+                     lost; skip this step with the right result"
+                ));
+            }
         }
     }
     Ok(())
+}
+
+/// What storing a function's result in a field would do.
+enum Write {
+    Safe,
+    /// The function has only returned its input, so the other function's value must stay.
+    OutdatedCopy,
+    LosesUpdate,
+}
+
+fn judge(
+    field: &str,
+    result: &RawValue,
+    fields: &Mapping,
+    sent: &BTreeMap<String, &RawValue>,
+    scope: Scope<'_>,
+) -> Write {
+    let inputs = fields.select(|_, input| input.reads(field));
+    if are_current(&inputs, sent, scope) {
+        return Write::Safe;
+    }
+    // the field's earlier value is known only if the function got all of it
+    let mut read = None;
+    if let Some((name, _)) = inputs.0.iter().find(|(_, input)| is_whole_field(input)) {
+        read = sent.get(name).copied();
+        if are_equal(Some(result), read) {
+            return Write::OutdatedCopy;
+        }
+    }
+    if is_label(result, read) && are_equal(Some(result), scope.state.get(field)) {
+        return Write::Safe;
+    }
+    Write::LosesUpdate
+}
+
+/// Whether these inputs, built from the current state, would be what the function got.
+fn are_current(inputs: &Mapping, sent: &BTreeMap<String, &RawValue>, scope: Scope<'_>) -> bool {
+    let Ok(current) = inputs.evaluate(scope) else { return false };
+    inputs.0.keys().all(|name| are_equal(current.get(name.as_str()).map(|value| &**value), sent.get(name).copied()))
 }
 
 fn is_whole_field(input: &Value) -> bool {
     input.is_copy() && input.paths().iter().all(|path| path.whole_field().is_some())
 }
 
-/// Two functions may both set a flag or a status. Equal numbers, dates or lists may be two equal additions, and so may a text that
-/// extends the one that was `read`.
+/// Two functions may both set a flag or a status. Equal numbers, dates or lists may be two equal additions, and so
+/// may a text that extends the one that was `read`.
 fn is_label(value: &RawValue, read: Option<&RawValue>) -> bool {
     let Some(text) = json::string(value) else { return matches!(Type::of(value), None | Some(Type::Boolean)) };
     let extends = |read: String| !read.is_empty() && text.contains(&read);

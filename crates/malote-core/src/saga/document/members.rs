@@ -1,12 +1,15 @@
-//! The fields within a state's fields, such as `lines[].price`. A document names none, so they come from the schema of its state.
+//! Tells which nested fields of a saga's state were added or removed between two versions.
+//!
+//! Suppose that version 2 of an order renames `lines[].price` to `lines[].cents`. Both documents declare only `lines`,
+//! as an array, so they look alike. Yet the new function would find no cents in an old order, and charge the default.
+//! To catch this, each version also has the JSON Schema of its state, from which `schema.rs` lists the paths.
+//!
+//! A *field* is at the top of the state (`lines`), and a *member* is nested in one (`lines[].price`). A version may
+//! have no schema, or describe only some objects. What is unknown never counts as a difference.
 
-use super::{Document, State};
+use super::{Document, State, schema};
 use serde_json::Value;
 use std::collections::BTreeMap;
-
-/// The most subschemas that are read. References can multiply them.
-const MAX_SUBSCHEMAS: usize = 50_000;
-const MAX_DEPTH: usize = 64;
 
 /// By their paths, in which `[]` stands for every element or entry, and `[2]` for a union's second type of object.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -21,12 +24,12 @@ pub(super) struct Member {
 }
 
 impl Members {
-    /// Empty if the schema is too large, since a partial list would make members look removed.
-    fn of(schema: &Value) -> Self {
-        let mut walk = Walk { root: schema, open: Vec::new(), visited: 0, found: BTreeMap::new() };
-        walk.visit(schema, "", 0);
-        let is_nested = |path: &str| walk.visited <= MAX_SUBSCHEMAS && path.len() > field_of(path).len();
-        Self(walk.found.clone().into_iter().filter(|(path, _)| is_nested(path)).collect())
+    /// Empty if the schema is too large.
+    fn from_schema(state_schema: &Value) -> Self {
+        let mut properties = schema::properties(state_schema).unwrap_or_default();
+        // the document itself declares the fields
+        properties.retain(|path, _| path != field_of(path));
+        Self(properties)
     }
 
     /// True also if they are unknown.
@@ -38,37 +41,49 @@ impl Members {
         self.0.keys().map(String::as_str)
     }
 
-    /// A member that only one has; `None` if either is unknown. Defaults may differ: a program may compute one at its start.
+    /// A member that only one has; `None` if either is unknown. Defaults may differ: a program may compute
+    /// one at its start.
     pub fn difference<'m>(&'m self, other: &'m Self) -> Option<&'m str> {
-        let mut paths = self.paths().chain(other.paths()).filter(|_| !self.is_empty() && !other.is_empty());
-        paths.find(|path| self.0.contains_key(*path) != other.0.contains_key(*path))
+        if self.is_empty() || other.is_empty() {
+            return None;
+        }
+        self.paths().chain(other.paths()).find(|path| self.0.contains_key(*path) != other.0.contains_key(*path))
     }
 
     /// Those that `other` lacks, in the objects that both describe.
     pub(super) fn missing_in<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m str> {
-        self.paths().filter(|member| !other.0.contains_key(*member) && other.has_sibling(member))
+        self.paths().filter(|member| !other.0.contains_key(*member) && other.describes_parent(member))
     }
 
     /// The fields in which `other` describes an object that this does not, so that nothing there is compared.
     pub(super) fn undescribed<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m str> {
         let fields = other.0.keys().map(|member| field_of(member));
-        fields.filter(|field| self.0.keys().all(|own| field_of(own) != *field))
+        fields.filter(|field| self.0.keys().all(|member| field_of(member) != *field))
     }
 
     pub(super) fn get(&self, member: &str) -> Option<&Member> {
         self.0.get(member)
     }
 
-    /// Whether the state has anything but its default there.
-    pub(super) fn has_value(&self, member: &str, state: &State) -> bool {
-        let (field, default) = (field_of(member), self.get(member).map(|it| &it.default));
-        let value = state.get(field).and_then(|value| serde_json::from_str(value.get()).ok());
-        value.is_some_and(|value| differs(&value, &member[field.len()..], default))
+    pub(super) fn is_required(&self, path: &str) -> bool {
+        self.get(path).is_some_and(|member| member.is_required)
     }
 
-    fn has_sibling(&self, member: &str) -> bool {
+    /// Whether the state has anything but null or the default at a member's path.
+    pub(super) fn has_value(&self, path: &str, state: &State) -> bool {
+        let field = field_of(path);
+        let Some(text) = state.get(field) else { return false };
+        let Ok(value) = serde_json::from_str(text.get()) else { return false };
+        let default = self.get(path).map(|member| &member.default);
+        has_value_at(&value, &path[field.len()..], default)
+    }
+
+    /// For `lines[].price`, whether any path begins with `lines[].`.
+    fn describes_parent(&self, member: &str) -> bool {
         let parent = &member[..member.rfind('.').map_or(0, |dot| dot + 1)];
-        self.0.range(parent.to_owned()..).next().is_some_and(|(sibling, _)| sibling.starts_with(parent))
+        // the paths are sorted, so only the first from there on need be tested
+        let next = self.0.range(parent.to_owned()..).next();
+        next.is_some_and(|(path, _)| path.starts_with(parent))
     }
 }
 
@@ -77,63 +92,24 @@ pub(super) fn field_of(member: &str) -> &str {
     member.split(['.', '[']).next().unwrap_or_default()
 }
 
-/// Whether a value at the path `rest` is neither null nor the default.
-fn differs(value: &Value, rest: &str, default: Option<&Value>) -> bool {
-    match rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
-        Some(("", rest)) => {
-            let entries = value.as_object().into_iter().flat_map(|entries| entries.values());
-            value.as_array().into_iter().flatten().chain(entries).any(|item| differs(item, rest, default))
-        }
-        Some((_variant, rest)) => differs(value, rest, default),
-        None => match rest.strip_prefix('.').map(|rest| rest.split_at(field_of(rest).len())) {
-            Some((name, rest)) => differs(&value[name], rest, default),
-            None => !value.is_null() && Some(value) != default,
-        },
+/// Follows the rest of a path, such as `[].price`, and tells whether any value there is neither null nor the default.
+fn has_value_at(value: &Value, path: &str, default: Option<&Value>) -> bool {
+    if let Some(rest) = path.strip_prefix("[]") {
+        return match value {
+            Value::Array(elements) => elements.iter().any(|element| has_value_at(element, rest, default)),
+            Value::Object(entries) => entries.values().any(|entry| has_value_at(entry, rest, default)),
+            _ => false,
+        };
     }
-}
-
-struct Walk<'s> {
-    root: &'s Value,
-    /// The references being followed, which end a recursive type.
-    open: Vec<&'s str>,
-    visited: usize,
-    found: BTreeMap<String, Member>,
-}
-
-impl<'s> Walk<'s> {
-    fn visit(&mut self, schema: &'s Value, path: &str, depth: usize) {
-        self.visited += usize::from(schema.is_object());
-        if !schema.is_object() || self.visited > MAX_SUBSCHEMAS || depth > MAX_DEPTH {
-            return;
-        }
-        if let Some(reference) = schema["$ref"].as_str().filter(|reference| !self.open.contains(reference))
-            && let Some(target) = reference.strip_prefix('#').and_then(|pointer| self.root.pointer(pointer))
-        {
-            self.open.push(reference);
-            self.visit(target, path, depth + 1);
-            self.open.pop();
-        }
-        let list = |keyword: &str| schema[keyword].as_array().into_iter().flatten();
-        list("allOf").for_each(|part| self.visit(part, path, depth + 1));
-        // only variants with members are numbered, so that allowing null or text changes no path
-        let mut number = 1;
-        for variant in list("anyOf").chain(list("oneOf")) {
-            let known = self.found.len();
-            self.visit(variant, &if number == 1 { path.to_owned() } else { format!("{path}[{number}]") }, depth + 1);
-            number += usize::from(self.found.len() > known);
-        }
-        let by_pattern = schema["patternProperties"].as_object().into_iter().flat_map(|all| all.values());
-        let items = [&schema["items"], &schema["additionalProperties"]].into_iter().chain(by_pattern);
-        for item in items.chain(list("items")).chain(list("prefixItems")) {
-            self.visit(item, &format!("{path}[]"), depth + 1);
-        }
-        for (name, property) in schema["properties"].as_object().into_iter().flatten() {
-            let member = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-            self.visit(property, &member, depth + 1);
-            let is_required = list("required").any(|required| required == name) && property.get("default").is_none();
-            self.found.insert(member, Member { default: property["default"].clone(), is_required });
-        }
+    if let Some((_variant, rest)) = path.strip_prefix('[').and_then(|path| path.split_once(']')) {
+        // a value does not say which type of a union it has
+        return has_value_at(value, rest, default);
     }
+    if let Some(path) = path.strip_prefix('.') {
+        let (name, rest) = path.split_at(field_of(path).len());
+        return has_value_at(&value[name], rest, default);
+    }
+    !value.is_null() && Some(value) != default
 }
 
 impl Document {
@@ -147,14 +123,18 @@ impl Document {
     }
 
     pub fn with_state_schema(self, schema: Value) -> Self {
-        Self { members: Members::of(&schema).into(), state_schema: schema.into(), ..self }
+        Self { members: Members::from_schema(&schema).into(), state_schema: schema.into(), ..self }
     }
 
-    /// A version from before release 0.6.0 has stored no members. It has run the functions of the highest such version, and so takes those.
+    /// A version from before release 0.6.0 (`is_unguarded`) has stored no members. Its sagas have run the functions of
+    /// the highest such version, so their states have that version's members.
     pub fn with_inherited_members<'d>(self, stored: impl Iterator<Item = &'d Self>) -> Self {
-        let described = stored.filter(|it| it.is_unguarded && it.name() == self.name() && !it.members.is_empty());
-        let highest = described.max_by_key(|it| it.version());
-        let Some(highest) = highest.filter(|_| self.is_unguarded && self.members.is_empty()) else { return self };
+        if !self.is_unguarded || !self.members.is_empty() {
+            return self;
+        }
+        let unguarded = stored.filter(|other| other.is_unguarded && other.name() == self.name());
+        let described = unguarded.filter(|other| !other.members.is_empty());
+        let Some(highest) = described.max_by_key(|other| other.version()) else { return self };
         let mut members = highest.members.0.clone();
         members.retain(|member, _| self.model.state.contains_key(field_of(member)));
         Self { members: Members(members).into(), ..self }

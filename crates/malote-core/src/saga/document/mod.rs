@@ -1,21 +1,30 @@
 //! Sagas that are defined in JSON. `docs/reference/saga-documents.md` describes the format.
 //!
+//! Suppose that a Python service has an order saga, which reserves stock and then charges a card. Its library describes
+//! those steps in a [`Document`], which compiles to the same [`Saga`] that Rust code builds. A document is stored under
+//! its name and version, since running orders outlive a release. Its canonical form tells whether a version has been
+//! changed.
+//!
 //! ```text
 //!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
 //!           positions                        ├─▶ check.rs, flow.rs: problems; warnings.rs
-//!                                            ├─▶ functions.rs, runs.rs: for the sidecar that runs them; forecast.rs: for operators
-//!                                            ├─▶ calls.rs, members.rs, hazards.rs, deployed.rs, upgrade.rs: between two versions
+//!                                            ├─▶ functions.rs, runs.rs: for the sidecar that runs them
+//!                                            ├─▶ calls.rs, members.rs: what corresponds in two versions
+//!                                            ├─▶ deployed.rs, hazards.rs, differences.rs: old sagas, new functions
+//!                                            ├─▶ upgrade/, forecast.rs: for operators
 //!                                            └─▶ interface.rs, samples.rs: for `malote saga check`
 //! ```
 //!
 //! Values stay JSON text (`json.rs`), so numbers keep their digits, and only what a path enters is parsed.
 
+mod branch;
 mod calls;
 mod check;
 mod compile;
 mod condition;
 mod decimal;
 mod deployed;
+mod differences;
 mod duration;
 mod flow;
 mod forecast;
@@ -33,6 +42,7 @@ mod path;
 mod runs;
 mod samples;
 mod scenario;
+mod schema;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -76,6 +86,7 @@ pub struct Document {
     options: Option<Options>,
     state_schema: Arc<serde_json::Value>,
     members: Arc<Members>,
+    /// Whether it was stored before release 0.6.0, which ran any version's functions for any other.
     is_unguarded: bool,
 }
 
@@ -96,7 +107,8 @@ impl Document {
                 let states: serde_json::Value = states.unwrap_or_default();
                 sagas.list(|saga| {
                     let document = Self::from_node(&saga.with_depth_reset())?;
-                    let (name, version) = (document.name(), document.version());
+                    let name = document.name();
+                    let version = document.version();
                     let options = Some(Options::parse(members.get("saga_options"), name, version)?);
                     let schema = states[name][version.to_string()].clone();
                     Ok(Self { options, ..document }.with_state_schema(schema))
@@ -112,10 +124,9 @@ impl Document {
         let model = parse::model(node)?;
         let canonical = serde_json::to_string(&model).map_err(|error| error.to_string())?;
         check_size(&canonical, " with its lists of fields expanded")?;
-        let (model, canonical) = (Arc::new(model), canonical.into());
         Ok(Self {
-            model,
-            canonical,
+            model: Arc::new(model),
+            canonical: canonical.into(),
             default_topics: BTreeMap::new(),
             options: None,
             state_schema: Arc::default(),
@@ -142,8 +153,8 @@ impl Document {
         self.canonical.to_string()
     }
 
-    /// Is equal for documents that may share a version: the canonical form, with the constants of each `in` sorted, since
-    /// builders often take them from a set. The stored form keeps their order, which 0.4.0 compares.
+    /// Is equal for documents that may share a version: the canonical form, with the constants of each `in` sorted,
+    /// since builders often take them from a set. The stored form keeps their order, which 0.4.0 compares.
     ///
     /// The SQL function `canonical_saga` follows this definition.
     pub fn comparable(&self) -> String {
@@ -195,5 +206,6 @@ fn check_size(text: &str, form: &str) -> Result<(), String> {
 fn suggestion<'a>(name: &str, known: impl IntoIterator<Item = &'a str>) -> Option<String> {
     let near = known.into_iter().filter(|other| other.len() <= 64 && other.len().abs_diff(name.len()) <= 2);
     let (distance, closest) = near.take(200).map(|other| (strsim::osa_distance(name, other), other)).min()?;
-    (distance <= 2 && distance * 2 < name.len()).then(|| format!("; did you mean {closest:?}?"))
+    let is_close = distance <= 2 && distance * 2 < name.len();
+    if is_close { Some(format!("; did you mean {closest:?}?")) } else { None }
 }

@@ -1,4 +1,11 @@
-//! A parsed document. Its serialization is the canonical form.
+//! The types of a parsed saga document. Their serialization is the canonical form, which is stored and compared.
+//!
+//! Suppose that an order reserves stock and authorizes a card in parallel, and then ships. Its [`Model`] has two
+//! stages, the first with two steps. Each [`Step`] has a [`Request`], which sends a command, waits for a signal or
+//! sleeps, and may have further requests as compensations (`undo`). A request's mappings say which values go into the
+//! command (`fields`), and which come from a reply into the state (`done` and `refused`, its *updates*).
+//!
+//! Defaults are left out when serializing, so that adding a key to the format changes no stored document.
 
 use super::{
     Type,
@@ -148,8 +155,9 @@ impl Model {
         self.stages.iter().skip(stage).flat_map(|stage| &stage.0).flat_map(Step::requests).flat_map(Request::updates)
     }
 
+    /// The types of a command's success and of its refusal.
     pub fn replies_to(&self, command: &str) -> [Option<&str>; 2] {
-        self.messages.get(command).map_or([None, None], |it| [it.done.as_deref(), it.refused.as_deref()])
+        self.messages.get(command).map_or([None, None], |message| [message.done.as_deref(), message.refused.as_deref()])
     }
 
     /// The types of a request's replies or signals, each with its update.
@@ -212,9 +220,10 @@ impl Step {
 
     /// Names one of its requests in a problem.
     pub fn place(&self, request: &Request) -> String {
-        match request.command().filter(|_| !std::ptr::eq(request, &self.request)) {
-            Some(command) => format!("step {:?}, compensation {command}", self.name),
-            None => format!("step {:?}", self.name),
+        let is_compensation = !std::ptr::eq(request, &self.request);
+        match request.command() {
+            Some(command) if is_compensation => format!("step {:?}, compensation {command}", self.name),
+            _ => format!("step {:?}", self.name),
         }
     }
 }

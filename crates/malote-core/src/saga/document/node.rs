@@ -1,4 +1,8 @@
 //! A JSON value that knows its position, for errors that point into a file.
+//!
+//! Suppose that an author writes `"witin": "5s"` in an order's step. The error should give the line and the column, and
+//! suggest `within`. So `parse.rs` reads a document through a [`Node`], which is a slice of the original text, and
+//! through an [`Object`], which refuses the keys that it does not know.
 
 use super::{
     Type,
@@ -46,7 +50,8 @@ impl<'a> Node<'a> {
     pub fn error(&self, why: impl fmt::Display) -> String {
         let offset = self.raw.get().as_ptr().addr().saturating_sub(self.source.as_ptr().addr());
         let before = self.source.get(..offset).unwrap_or_default();
-        let (line, column) = (before.split('\n').count(), before.chars().rev().take_while(|c| *c != '\n').count() + 1);
+        let line = before.split('\n').count();
+        let column = before.chars().rev().take_while(|c| *c != '\n').count() + 1;
         match self.path.trim_start_matches('.') {
             "" => format!("line {line}, column {column}: {why}"),
             path => format!("line {line}, column {column}: {path}: {why}"),
@@ -199,7 +204,8 @@ impl<'a> Object<'a> {
 fn syntax_error(source: &str, error: &serde_json::Error) -> String {
     let line_start: usize = source.split_inclusive('\n').take(error.line().saturating_sub(1)).map(str::len).sum();
     let (before, rest) = source.split_at_checked(line_start + error.column().saturating_sub(1)).unwrap_or_default();
-    let fix = match rest.chars().next().filter(|_| error.is_syntax()) {
+    let unexpected = if error.is_syntax() { rest.chars().next() } else { None };
+    let fix = match unexpected {
         Some(']' | '}') if before.trim_end().ends_with(',') => "; remove the preceding comma",
         Some('/' | '#') => "; for a comment, use the key \"$comment\"",
         Some('\'' | '“' | '”') => "; use straight double quotes",

@@ -1,4 +1,8 @@
-//! Reads a document's structure. Stored documents must always parse, so a new rule belongs in `check.rs`.
+//! Reads a document's JSON into a [`Model`], and fills in the defaults and shorthands.
+//!
+//! Suppose that an order has been waiting for a month, and its document was stored by an earlier release. If that
+//! document no longer parsed, the order could not continue. So this file refuses only what has no meaning, such as an
+//! unknown key or a malformed duration. A new rule belongs in `check.rs`.
 
 use super::{
     Type,
@@ -176,7 +180,8 @@ fn interval(node: &Node<'_>) -> Result<Interval, String> {
 
 fn policy(node: &Node<'_>) -> Result<Policy, String> {
     let duration = |node: &Node<'_>| interval(node).map(|interval| interval.0);
-    let (object, mut policy) = (node.object(&["attempts", "within", "backoff", "deadline"])?, Policy::default());
+    let object = node.object(&["attempts", "within", "backoff", "deadline"])?;
+    let mut policy = Policy::default();
     policy.attempts = object.optional("attempts", Node::positive)?.unwrap_or(policy.attempts);
     policy.within = object.optional("within", duration)?.unwrap_or(policy.within);
     policy.deadline = object.optional("deadline", duration)?.unwrap_or(policy.deadline);
@@ -188,7 +193,8 @@ fn policy(node: &Node<'_>) -> Result<Policy, String> {
 }
 
 fn end_events(node: &Node<'_>) -> Result<BTreeMap<End, EndEvent>, String> {
-    let (object, mut events) = (node.object(&Vec::from_iter(End::all().map(End::key)))?, BTreeMap::new());
+    let object = node.object(&Vec::from_iter(End::all().map(End::key)))?;
+    let mut events = BTreeMap::new();
     for end in End::all() {
         let Some(event) = object.optional(end.key(), |event| event.object(&["publish", "fields"]))? else {
             continue;

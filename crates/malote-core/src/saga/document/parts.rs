@@ -1,4 +1,9 @@
-//! The parts of a step with `each`.
+//! Names the parts of a step with `each`, which sends one command for each element of a list.
+//!
+//! Suppose that an order reserves each of its lines, with `"each": {"in": "state.lines", "by": "sku"}`. The line with
+//! the SKU "A1" is then the part "A1". That name identifies the part's command, reply and compensation, so it must be
+//! unique and fit in a header. It is the element's field `by`, its position (`by_position`), or else the element
+//! itself.
 
 use super::{
     State,
@@ -45,10 +50,12 @@ impl Each {
         self.by.is_none() && !self.by_position
     }
 
-    /// A repeated scalar is one part, as in Rust. A repeated object, such as an order line, would be lost, so it is an error.
+    /// A repeated scalar is one part, as in Rust. A repeated object, such as an order line, would be lost, so it is an
+    /// error.
     pub fn names(&self, state: &State) -> Result<Vec<String>, String> {
         let elements = self.elements(state)?;
-        let (mut names, mut seen) = (Vec::new(), HashMap::new());
+        let mut names = Vec::new();
+        let mut seen = HashMap::new();
         for (index, element) in elements.iter().enumerate() {
             let name = self.name(index, element)?;
             match seen.insert(name.clone(), index) {
@@ -79,7 +86,9 @@ impl Each {
         let Some(value) = source.read(Scope::of(state))? else { return Ok(Vec::new()) };
         let elements: Vec<Json> = if let Some(items) = json::items(value) {
             items.into_iter().map(ToOwned::to_owned).collect()
-        } else if let Some(members) = json::members(value).filter(|_| self.takes_names()) {
+        } else if self.takes_names()
+            && let Some(members) = json::members(value)
+        {
             members.keys().map(json::encode).collect::<Result<_, _>>()?
         } else {
             return Err(format!("`{source}` must be an array, not {}", json::describe(value)));
@@ -100,8 +109,8 @@ impl Each {
         value.and_then(json::identifier).filter(is_valid).ok_or_else(|| {
             let what = self.by.as_ref().map_or("without `by`, it".to_owned(), |by| format!("its `{by}`"));
             format!(
-                "element {index} of `{}` has no part name: {what} must be an integer, or a string of 1 to {MAX_NAME} bytes \
-                 without control characters",
+                "element {index} of `{}` has no part name: {what} must be an integer, or a string of 1 to {MAX_NAME} \
+                 bytes without control characters",
                 self.source
             )
         })

@@ -1,4 +1,8 @@
-//! Paths such as `state.lines.0.sku`, `reply.id?` and `state.bins[part]`.
+//! Parses and reads the paths with which a document names a value, such as `state.lines.0.sku`.
+//!
+//! Suppose that an order's step runs once for each of its lines. It can read the saga's state (`state.total`), the
+//! reply (`reply.id`), and its line, which is called the part (`part.sku`). `state.bins[part]` is the entry under that
+//! part's name. Reading a value that is unset is an error, unless the path ends in `?`.
 
 use super::{State, Type, json};
 use serde::{Serialize, Serializer};
@@ -103,7 +107,7 @@ impl Path {
 
     /// The state's field, if the path ends there.
     pub fn whole_field(&self) -> Option<&str> {
-        self.field().filter(|_| self.segments.is_empty())
+        if self.segments.is_empty() { self.field() } else { None }
     }
 
     /// `None` if the value is absent or null.

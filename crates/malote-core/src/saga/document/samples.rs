@@ -1,10 +1,17 @@
-//! Generates states and replies that have what a document reads from them, for the saga laws.
+//! Invents an initial state and replies for a document, so that `malote saga check` can run it against the saga laws.
+//!
+//! Suppose that an order copies `reply.price` to `state.total`, and asks for approval if `state.total > 100`. A
+//! simulated reply must then have a numeric `price`, once above 100 and once not. So this file collects a *requirement*
+//! (a type, and perhaps a value) for each *location* that the document reads. It carries those back through the copies
+//! to the replies that they come from, and renders JSON that meets them.
+//!
+//! A step with `each` has a part for each element of a list. A sample gives it one.
 
 use super::{
     Document, State, Type,
     condition::{Comparison, Condition, Operand, Ordered, Test},
     json,
-    model::Step,
+    model::{Model, Step},
     parts::Each,
     path::{Path, Root},
     value::{Value, split_target},
@@ -40,12 +47,17 @@ struct Requirement {
 impl Document {
     /// One set that satisfies the steps' conditions where possible and, if there are any, one that does not.
     pub fn samples(&self) -> Vec<Samples> {
-        let count = 1 + usize::from(self.model.steps().any(|step| step.request.when.is_some()));
-        [true, false].into_iter().take(count).filter_map(|result| self.samples_for(result)).collect()
+        let mut samples = Vec::from_iter(self.samples_for(true));
+        if self.model.steps().any(|step| step.request.when.is_some()) {
+            samples.extend(self.samples_for(false));
+        }
+        samples
     }
 
+    /// `result` is what the comparisons should give.
     fn samples_for(&self, result: bool) -> Option<Samples> {
-        let (model, mut all) = (&*self.model, Requirements::default());
+        let model = &*self.model;
+        let mut all = Requirements::default();
         for (field, declared) in &model.state {
             all.add(vec![STATE.into(), field.clone()], declared.kind, None);
         }
@@ -62,22 +74,16 @@ impl Document {
                 kinds.push(kind);
                 for (target, value) in &update.0 {
                     let (field, is_entry) = split_target(target);
-                    let target = [STATE, field].into_iter().chain(is_entry.then_some(PART)).map(String::from).collect();
+                    let mut target = vec![STATE.to_owned(), field.to_owned()];
+                    if is_entry {
+                        target.push(PART.to_owned());
+                    }
                     all.add_copy(target, value, kind, step.each.as_ref());
                 }
             }
         }
         let replies = kinds.into_iter().map(|kind| (kind.to_owned(), all.render(&[kind.to_owned()], 1))).collect();
-        let comparisons =
-            Vec::from_iter(model.steps().flat_map(|step| &step.request.when).flat_map(Condition::comparisons));
-        for (field, _) in model.state.iter().filter(|(_, declared)| declared.is_optional) {
-            let needs_value = |it: &&Comparison| {
-                it.path.field() == Some(field.as_str()) && !matches!(it.test, Test::Set(expected) if expected != result)
-            };
-            if !comparisons.iter().any(needs_value) {
-                all.0.retain(|location, _| location[0] != STATE || location.get(1) != Some(field));
-            }
-        }
+        all.unset_optional_fields(model, result);
         Some(Samples { state: serde_json::from_str(&all.render(&[STATE.to_owned()], 1)).ok()?, replies })
     }
 }
@@ -102,6 +108,22 @@ impl Requirements {
         }
     }
 
+    /// An optional field starts unset, unless a step's condition needs a value there to have this result.
+    fn unset_optional_fields(&mut self, model: &Model, result: bool) {
+        let conditions = model.steps().flat_map(|step| &step.request.when);
+        let comparisons = Vec::from_iter(conditions.flat_map(Condition::comparisons));
+        for (field, _) in model.state.iter().filter(|(_, declared)| declared.is_optional) {
+            let needs_value = |comparison: &&Comparison| {
+                let wants_unset = matches!(comparison.test, Test::Set(expected) if expected != result);
+                comparison.path.field() == Some(field.as_str()) && !wants_unset
+            };
+            if !comparisons.iter().any(needs_value) {
+                self.0.retain(|location, _| location[0] != STATE || location.get(1) != Some(field));
+            }
+        }
+    }
+
+    /// The requirements at a location and below it, each with the rest of its location.
     fn within(&self, parent: &[String]) -> Vec<(&[String], &Requirement)> {
         let from = self.0.range(parent.to_vec()..);
         from.map_while(|(location, requirement)| Some((location.strip_prefix(parent)?, requirement))).collect()
@@ -139,7 +161,7 @@ impl Requirements {
     /// A field that is compared with a time must be one too.
     fn spread_times<'a>(&mut self, comparisons: impl Iterator<Item = &'a Comparison>) {
         let mut others = BTreeMap::<_, Vec<_>>::new();
-        for Comparison { path, test } in comparisons.filter(|it| !matches!(it.test, Test::In(_))) {
+        for Comparison { path, test } in comparisons.filter(|comparison| !matches!(comparison.test, Test::In(_))) {
             if let Some(Operand::Field { path: other }) = test.operand() {
                 let [one, other] = [path, other].map(|path| locate(path, "", None));
                 others.entry(one.clone()).or_default().push(other.clone());
@@ -148,7 +170,8 @@ impl Requirements {
         }
         let mut open = Vec::from_iter(others.keys().cloned());
         while let Some(location) = open.pop() {
-            let Some(time) = self.0.get(&location).and_then(|it| it.value.clone()).filter(|it| is_time(it)) else {
+            let Some(time) = self.0.get(&location).and_then(|known| known.value.clone()).filter(|value| is_time(value))
+            else {
                 continue;
             };
             for other in others.remove(&location).unwrap_or_default() {
@@ -158,6 +181,7 @@ impl Requirements {
         }
     }
 
+    /// Requires of a value's source what is required of the `target` to which it is copied.
     fn add_copy(&mut self, target: Vec<String>, value: &Value, reply: &str, each: Option<&Each>) {
         match value {
             Value::Path(path) | Value::Nullable { nullable: path }
@@ -165,9 +189,13 @@ impl Requirements {
             {
                 let source = locate(path, reply, each);
                 let copied = Vec::from_iter(
-                    self.within(&target).into_iter().map(|(rest, it)| ([&source[..], rest].concat(), it.clone())),
+                    self.within(&target)
+                        .into_iter()
+                        .map(|(rest, needed)| ([&source[..], rest].concat(), needed.clone())),
                 );
-                copied.into_iter().for_each(|(location, it)| self.add(location, it.kind, it.value));
+                for (location, needed) in copied {
+                    self.add(location, needed.kind, needed.value);
+                }
                 self.add(source, Type::Any, None);
             }
             Value::Object { fields } => {

@@ -1,4 +1,8 @@
-//! The scenarios of `malote saga test`.
+//! Parses the scenarios of `malote saga test`, which runs a document without a database or other services.
+//!
+//! Suppose that an author wants to see an order compensate. The scenario gives its initial `state`, and a `script` of
+//! inputs: the stock's success, then the card's refusal. An input is a reply, a signal, time that passes (`advance`),
+//! or an operator's `cancel` or `compensate`.
 
 use super::{State, Type, duration::Interval, node::Node};
 use crate::saga::SagaAction;

@@ -1,4 +1,9 @@
-//! The state of a document's saga.
+//! The state of a saga that a document defines: JSON fields, which are checked against their declared types.
+//!
+//! Suppose that an order declares `total` as an integer, and a reply would set it to "80". The update fails there, so
+//! that no later step gets a value of the wrong type. The start is checked likewise, after the defaults have been
+//! added. Null counts as unset. A step with a part for each element of a list can set only that part's entry, as in
+//! `bins[part]`.
 
 use super::{
     Type,

@@ -1,4 +1,11 @@
-//! The mappings `fields`, `done` and `refused`.
+//! The mappings `fields`, `done` and `refused`, which build a command from the state, and update the state from a
+//! reply.
+//!
+//! Suppose that an order's step has `"done": {"hold": "reply.id", "note": "reply.note?"}`. Each key is a *target*, and
+//! each value says where its content comes from: a path, a constant, or an object of further values. A reply without
+//! `id` is an error. One without `note` leaves that target as it is, because the path ends in `?`. A `nullable` value
+//! passes null on instead. In a step with a part for each element of a list, the target `bins[part]` is that part's
+//! entry in `bins`.
 
 use super::{
     Type,
@@ -94,7 +101,8 @@ impl Mapping {
         if !node.is(Type::Array) {
             return node.map(|value| Value::parse(value, roots)).map(Self);
         }
-        let (source, mut values) = (if roots.reply { "reply" } else { "state" }, BTreeMap::new());
+        let source = if roots.reply { "reply" } else { "state" };
+        let mut values = BTreeMap::new();
         for item in node.items()? {
             let name = item.parse(|text| path::name(text.strip_suffix('?').unwrap_or(text)))?;
             let path = item.parse(|text| Path::parse(&format!("{source}.{text}"), roots))?;
@@ -158,7 +166,8 @@ impl Mapping {
 
     /// Omits each target whose optional source is unset.
     pub fn evaluate(&self, scope: Scope<'_>) -> Result<BTreeMap<&str, Json>, String> {
-        let (mut values, mut size) = (BTreeMap::new(), 0);
+        let mut values = BTreeMap::new();
+        let mut size = 0;
         for (target, value) in &self.0 {
             let value = match value {
                 Value::Path(path) => path.read(scope)?.map(ToOwned::to_owned),

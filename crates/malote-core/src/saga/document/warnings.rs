@@ -1,4 +1,11 @@
-//! Finds what may go wrong in a valid document.
+//! Warns of what may go wrong in a document that is valid.
+//!
+//! Suppose that an order's compensation "release" sends the ID from the reply to "reserve". That works until a
+//! reservation times out, and is compensated without a reply. Two other risks are reported: functions that run side by
+//! side and change one field, and a refusing signal after the pivot, the step from which a saga can no longer
+//! compensate.
+//!
+//! A function is a step that calls the saga's own service. A step with `each` has a part for each element of a list.
 
 use super::{
     Document,
@@ -18,6 +25,7 @@ impl Document {
 
 /// The fields that several functions of a stage change.
 fn shared_fields(steps: &[Step]) -> Vec<String> {
+    // each with whether it sets only its part's entry, as in `bins[part]`
     let mut writers = BTreeMap::<&str, Vec<(&Step, bool)>>::new();
     for step in steps.iter().filter(|step| step.is_function()) {
         for (field, is_entry) in step.request.done.0.keys().map(|target| split_target(target)) {
@@ -42,8 +50,11 @@ fn shared_fields(steps: &[Step]) -> Vec<String> {
 
 /// What the compensations of a command read from its reply. The compensation of a function always gets its result.
 fn unreliable_reads(step: &Step) -> Vec<String> {
+    if step.is_function() {
+        return Vec::new();
+    }
     let mut warnings = Vec::new();
-    for undo in step.undo.iter().filter(|undo| !step.is_function() && undo.when.is_none()) {
+    for undo in step.undo.iter().filter(|undo| undo.when.is_none()) {
         let read = undo.fields.paths().into_iter().filter_map(|path| path.field());
         for field in BTreeSet::from_iter(read.filter(|field| step.request.done.writes(field))) {
             warnings.push(format!(

@@ -125,9 +125,7 @@ impl<S> Transition<'_, S> {
                 // the fault may be that no reply can be applied
                 Direction::Do if self.instance.legs[at].has_fault() => Ok(()),
                 // most functions change nothing
-                Direction::Do
-                    if step.forward.is_function && self.take_answer(at, direction, Some(b"{}")).is_ok() =>
-                {
+                Direction::Do if step.forward.is_function && self.take_answer(at, direction, Some(b"{}")).is_ok() => {
                     Ok(())
                 }
                 Direction::Do => {

@@ -1,0 +1,99 @@
+//! Lists the properties in the JSON Schema of a saga's state, each under a path.
+//!
+//! Suppose that an order's state has a list of lines with a price, and a payment that is a `Card` or a `Voucher`. Its
+//! paths are `lines`, `lines[].price`, `payment`, `payment.number` and `payment[2].code`. `[]` stands for every element
+//! of a list or entry of a map, and `[2]` for a union's second type of object. Paths contain no names of types, so
+//! `members.rs` can compare two versions even if a type was renamed.
+
+use super::members::Member;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The most subschemas that are read. References can multiply them.
+const MAX_SUBSCHEMAS: usize = 50_000;
+const MAX_DEPTH: usize = 64;
+
+/// `None` if the schema is too large, since a partial list would make properties look removed.
+pub(super) fn properties(schema: &Value) -> Option<BTreeMap<String, Member>> {
+    let mut walk = Walk { root: schema, open_references: Vec::new(), visited: 0, found: BTreeMap::new() };
+    walk.visit(schema, "", 0);
+    if walk.visited > MAX_SUBSCHEMAS { None } else { Some(walk.found) }
+}
+
+struct Walk<'s> {
+    root: &'s Value,
+    /// The references being followed. Meeting one again ends a recursive type.
+    open_references: Vec<&'s str>,
+    visited: usize,
+    found: BTreeMap<String, Member>,
+}
+
+impl<'s> Walk<'s> {
+    /// `schema` describes the value at `path`.
+    fn visit(&mut self, schema: &'s Value, path: &str, depth: usize) {
+        if !schema.is_object() {
+            return;
+        }
+        self.visited += 1;
+        if self.visited > MAX_SUBSCHEMAS || depth > MAX_DEPTH {
+            return;
+        }
+        self.follow_reference(schema, path, depth);
+        for part in list(schema, "allOf") {
+            self.visit(part, path, depth + 1);
+        }
+        self.visit_variants(schema, path, depth);
+        self.visit_elements(schema, path, depth);
+        self.visit_properties(schema, path, depth);
+    }
+
+    fn follow_reference(&mut self, schema: &'s Value, path: &str, depth: usize) {
+        let Some(reference) = schema["$ref"].as_str() else { return };
+        if self.open_references.contains(&reference) {
+            return;
+        }
+        let Some(target) = reference.strip_prefix('#').and_then(|pointer| self.root.pointer(pointer)) else { return };
+        self.open_references.push(reference);
+        self.visit(target, path, depth + 1);
+        self.open_references.pop();
+    }
+
+    /// Only variants with properties are numbered, so that allowing null or text changes no path.
+    fn visit_variants(&mut self, schema: &'s Value, path: &str, depth: usize) {
+        let mut number = 1;
+        for variant in list(schema, "anyOf").chain(list(schema, "oneOf")) {
+            let found_before = self.found.len();
+            let variant_path = if number == 1 { path.to_owned() } else { format!("{path}[{number}]") };
+            self.visit(variant, &variant_path, depth + 1);
+            if self.found.len() > found_before {
+                number += 1;
+            }
+        }
+    }
+
+    /// Lists, maps and tuples all use `[]`.
+    fn visit_elements(&mut self, schema: &'s Value, path: &str, depth: usize) {
+        let uniform = [&schema["items"], &schema["additionalProperties"]];
+        let by_pattern = schema["patternProperties"].as_object().into_iter().flat_map(|patterns| patterns.values());
+        let by_position = list(schema, "items").chain(list(schema, "prefixItems"));
+        for element in uniform.into_iter().chain(by_pattern).chain(by_position) {
+            self.visit(element, &format!("{path}[]"), depth + 1);
+        }
+    }
+
+    fn visit_properties(&mut self, schema: &'s Value, path: &str, depth: usize) {
+        let Some(properties) = schema["properties"].as_object() else { return };
+        for (name, property) in properties {
+            let property_path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
+            self.visit(property, &property_path, depth + 1);
+            let is_listed = list(schema, "required").any(|required| required == name);
+            let is_required = is_listed && property.get("default").is_none();
+            self.found.insert(property_path, Member { default: property["default"].clone(), is_required });
+        }
+    }
+}
+
+/// Empty unless the keyword holds an array.
+fn list<'s>(schema: &'s Value, keyword: &str) -> impl Iterator<Item = &'s Value> {
+    schema[keyword].as_array().into_iter().flatten()
+}

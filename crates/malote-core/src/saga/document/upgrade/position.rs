@@ -1,0 +1,120 @@
+//! Refuses an upgrade unless the target version would have led a saga through the same steps.
+//!
+//! Suppose that an order has reserved stock and sent its charge. The target must have both steps, and no other before
+//! the charge, since the order would never run it. If the target reserves only for totals above 100, this order's total
+//! must be above 100.
+//!
+//! A stage is a group of steps that run side by side. The pivot is the step after which a saga no longer compensates.
+//! A leg is the saga's record of one step, or of one part of a step that repeats for each element of a list.
+
+use super::{Check, Upgrade, legs_of, reached_steps};
+use crate::saga::{
+    Direction, Instance, Leg, StepState,
+    document::{
+        State,
+        calls::{Placed, are_same},
+        model::{Model, Step},
+    },
+};
+use std::{cmp::Ordering, collections::BTreeSet};
+
+impl Upgrade<'_> {
+    /// A stage that has failed before it sent anything does not count as reached, so a step may be added before it.
+    pub(super) fn leave_unbegun_stage(&self, instance: &mut Instance<State>) {
+        let stage_of = |leg: &Leg| self.from.find(&leg.id.step).map(|(stage, _)| stage);
+        let Some(last_stage) = instance.legs.iter().filter_map(stage_of).max() else { return };
+        let last_legs = || instance.legs.iter().filter(|leg| stage_of(leg) == Some(last_stage));
+        let is_unbegun = last_legs().any(Leg::is_unsent) && last_legs().all(|leg| leg.doing.asks == 0);
+        if instance.heading == Direction::Do && is_unbegun {
+            instance.legs.retain(|leg| stage_of(leg) != Some(last_stage));
+        }
+    }
+
+    /// The reached steps must be a prefix of the target's.
+    pub(super) fn check_position(&self, instance: &Instance<State>) -> Check {
+        let version = self.to.version;
+        let mut last_stage = None;
+        for name in reached_steps(instance) {
+            let stage = self.stage_in_target(name)?;
+            last_stage = last_stage.max(Some(stage));
+        }
+        let Some(last_stage) = last_stage else { return Ok(()) };
+
+        let reached = BTreeSet::from_iter(reached_steps(instance));
+        let missed =
+            self.to.placed_steps().find(|(stage, step)| *stage <= last_stage && !reached.contains(&*step.name));
+        let Some((_, missed)) = missed else { return Ok(()) };
+        Err(match missed.decides() {
+            Some(name) => {
+                format!("it has reached the step {name:?}, whose condition is a new function in version {version}")
+            }
+            None => format!("it has passed the place of the step {:?} in version {version}", missed.name),
+        })
+    }
+
+    /// Fails unless the target has this reached step, with the same messages and on the same side of the pivot.
+    fn stage_in_target(&self, name: &str) -> Result<usize, String> {
+        let version = self.to.version;
+        let (Some((old_stage, old)), Some((new_stage, new))) = (self.from.find(name), self.to.find(name)) else {
+            return Err(format!("it has reached the step {name:?}, which version {version} lacks or has renamed"));
+        };
+        if !self.has_same_messages(&old.request, &new.request) || old.is_function() != new.is_function() {
+            return Err(format!("it has reached the step {name:?}, which has other messages in version {version}"));
+        }
+        if side_of_pivot(self.from, old_stage) != side_of_pivot(self.to, new_stage) {
+            return Err(format!("it has reached the step {name:?}, and version {version} moves the pivot across it"));
+        }
+        Ok(new_stage)
+    }
+
+    /// The target's condition (`when`) and list (`each`) must give a reached step the `legs` that it has.
+    pub(super) fn check_entry(
+        &self,
+        old: &Step,
+        (stage, new): Placed<'_>,
+        legs: &[&Leg],
+        instance: &Instance<State>,
+    ) -> Check {
+        let has_same_entry = are_same(&old.request.when, &new.request.when) && are_same(&old.each, &new.each);
+        if has_same_entry || legs[0].failed_on_entry() {
+            return Ok(());
+        }
+        let name = &new.name;
+        let version = self.to.version;
+        // only today's state is known, so it must still have the values that the step saw
+        if let Some(field) = new.entry_reads().find(|field| self.may_have_changed_since(stage, field, instance)) {
+            return Err(format!(
+                "it has passed the condition of {name:?}, which differs in version {version}, and `{field}` may have \
+                 changed since"
+            ));
+        }
+        if !self.calls_for_same_legs(name, legs, &instance.state) {
+            return Err(format!(
+                "it has passed the condition of {name:?}, which has another result in version {version}"
+            ));
+        }
+        Ok(())
+    }
+
+    /// Whether a step of this stage or a later one sets the field, and has been answered.
+    fn may_have_changed_since(&self, first_stage: usize, field: &str, instance: &Instance<State>) -> bool {
+        let is_answered = |step: &Step| legs_of(step, &instance.legs).any(|leg| leg.doing.answer.is_some());
+        let mut reached = reached_steps(instance).filter_map(|name| self.to.find(name));
+        reached.any(|(stage, step)| stage >= first_stage && is_answered(step) && step.writes(field))
+    }
+
+    fn calls_for_same_legs(&self, name: &str, legs: &[&Leg], state: &State) -> bool {
+        let Some((_, step)) = self.saga.find(name) else { return false };
+        let Ok(called_for) = step.called_for(state) else { return false };
+        let begun = legs.iter().filter(|leg| leg.state != StepState::LeftOut || leg.doing.asks > 0);
+        begun.map(|leg| &leg.id).eq(&called_for)
+    }
+}
+
+/// Without a pivot, every stage is before it.
+fn side_of_pivot(model: &Model, stage: usize) -> Ordering {
+    match model.placed_steps().find(|(_, step)| step.pivot) {
+        Some((pivot_stage, _)) => stage.cmp(&pivot_stage),
+        None => Ordering::Less,
+    }
+}
