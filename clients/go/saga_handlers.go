@@ -37,9 +37,9 @@ func (s *Service[Tx]) declareFunction(f function) {
 	s.Emits(f.command)
 	extend(h.Schema, s.describe(withBody(f.command, f.extra), payload.Read).Schema)
 	extend(s.emitted[kind].Schema, s.describe(withBody(f.command, f.extra), payload.Written).Schema)
-	f.saga.allowOmitted(kind, s.emitted[kind].Schema)
+	f.saga.allowOmitted(f.ownType(), s.emitted[kind].Schema)
 	if f.isEmpty {
-		f.saga.allowOmitted(kind, h.Schema)
+		f.saga.allowOmitted(f.ownType(), h.Schema)
 	}
 }
 

@@ -25,7 +25,7 @@ func (b *sagaBuilder) addFormerName(m member) {
 			alias := b.named(f, former, suffix)
 			alias.renamed = current
 			kind := alias.command.Type
-			b.functions[kind], b.sent[kind], b.omitted[kind] = alias, alias.command, b.omitted[f.command.Type]
+			b.functions[kind], b.sent[kind] = alias, alias.command
 		}
 	}
 	add(m.renamedFrom, m.name, "")
@@ -47,25 +47,59 @@ func (s *Service[Tx]) renamed(step string, from int, to *sagaBuilder) string {
 	return step
 }
 
-// addVersion registers a definition's functions. Each type is declared by the highest version that has it.
+// ownType is the function's type under its step's current name.
+func (f function) ownType() string {
+	if f.renamed == "" {
+		return f.command.Type
+	}
+	if f.isUndo() {
+		return stepType(f.saga.name, f.renamed) + ".undo"
+	}
+	return stepType(f.saga.name, f.renamed)
+}
+
+// inPlaceOf gives the function the types that another has under a former name of its step.
+func (f function) inPlaceOf(former function) function {
+	f.renamed = cmp.Or(f.renamed, former.renamed)
+	f.step, f.command.Type, f.command.Topic = former.step, former.command.Type, former.command.Topic
+	return f
+}
+
+// runningFunctions returns, by type, the function for every version that does not have its own. A fix must reach the
+// oldest instances too, so a former name follows its step through all later versions.
+func runningFunctions(definitions []*sagaBuilder) map[string]function {
+	running := map[string]function{}
+	for _, definition := range slices.Backward(definitions) {
+		for kind, f := range running {
+			if later, ok := definition.functions[f.ownType()]; ok {
+				running[kind] = later.inPlaceOf(f)
+			}
+		}
+		maps.Copy(running, definition.functions)
+	}
+	return running
+}
+
+// addVersion registers a definition's functions. Each type is declared by the function that runs for it.
 func (s *Service[Tx]) addVersion(added *sagaBuilder) {
+	before := runningFunctions(s.definitions[added.name])
 	definitions := append(s.definitions[added.name], added)
 	slices.SortFunc(definitions, func(a, b *sagaBuilder) int { return cmp.Compare(b.version, a.version) })
 	s.definitions[added.name] = definitions
 	for _, kind := range slices.Sorted(maps.Keys(added.functions)) {
 		f, tx := added.functions[kind], reflect.TypeFor[Tx]()
 		require(f.tx == nil || tx.AssignableTo(f.tx), "the function of %s takes %v, but the service's transactions are %v", kind, f.tx, tx)
-		var versions []function
-		for _, definition := range definitions {
-			if other, ok := definition.functions[kind]; ok {
-				versions = append(versions, other)
-			}
-		}
-		checkVersions(f, versions)
-		if versions[0].saga == added {
+	}
+	running := runningFunctions(definitions)
+	for _, kind := range slices.Sorted(maps.Keys(running)) {
+		f := running[kind]
+		checkVersions(f, definitions)
+		if f.saga != before[kind].saga || f.renamed != before[kind].renamed {
 			s.declareFunction(f)
 		}
-		if added.hasOwn {
+	}
+	if added.hasOwn {
+		for kind, f := range added.functions {
 			own := &handler[Tx]{subscription: s.handlers[kind].subscription}
 			s.implement(own, f)
 			if s.ownHandlers[kind] == nil {
@@ -76,15 +110,23 @@ func (s *Service[Tx]) addVersion(added *sagaBuilder) {
 	}
 }
 
-// checkVersions takes all functions of the added one's type, from the highest version down.
-func checkVersions(added function, versions []function) {
-	for _, f := range versions {
-		require(f.isEmpty || f.saga.hasOwn || !versions[0].isEmpty,
-			"version %d needs %s; keep the step's Undo, give the step a new Name, or set OwnFunctions in that version", f.saga.version, f.command.Type)
-		// A type has one declaration, which says how the sidecar treats it.
-		isAlike := f.role == added.role && ((f.tx == nil) == (added.tx == nil) || !f.saga.hasOwn && !added.saga.hasOwn)
-		require(isAlike, "%s is another kind of function in version %d than in version %d, as a Func and an EffectFunc are; give the step a new Name",
-			f.command.Type, added.saga.version, f.saga.version)
+// checkVersions compares the function that runs for a type with each version's function of that type.
+func checkVersions(running function, definitions []*sagaBuilder) {
+	kind, higher := running.command.Type, []function{running}
+	for _, definition := range definitions {
+		f, ok := definition.functions[kind]
+		if !ok {
+			continue
+		}
+		require(f.isEmpty || f.saga.hasOwn || !running.isEmpty,
+			"version %d needs %s; keep the step's Undo, give the step a new Name, or set OwnFunctions in that version", f.saga.version, kind)
+		for _, other := range higher {
+			// A type has one declaration, which says how the sidecar treats it.
+			isAlike := f.role == other.role && ((f.tx == nil) == (other.tx == nil) || !f.saga.hasOwn && !other.saga.hasOwn)
+			require(isAlike, "%s is another kind of function in version %d than in version %d, as a Func and an EffectFunc are; give the step a new Name",
+				kind, other.saga.version, f.saga.version)
+		}
+		higher = append(higher, f)
 	}
 }
 
@@ -135,10 +177,10 @@ func (s *Service[Tx]) sagaOptions() map[string]sagaOptions {
 			if definition.hasOwn {
 				options.OwnFunctions = append(options.OwnFunctions, definition.version)
 			}
-			for kind, f := range definition.functions {
-				if f.renamed != "" && !f.isUndo() && s.handlers[kind].function.saga == definition {
-					options.Renamed[f.step] = f.renamed
-				}
+		}
+		for _, f := range runningFunctions(definitions) {
+			if f.renamed != "" && !f.isUndo() {
+				options.Renamed[f.step] = f.renamed
 			}
 		}
 		if len(options.OwnFunctions)+len(options.Renamed) > 0 {

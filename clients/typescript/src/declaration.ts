@@ -87,6 +87,10 @@ export interface Subscription {
     run: unknown;
     /** Set if `name` is an earlier name of this step. */
     renamedTo?: string;
+    /** The function's type under its step's current name. */
+    ownType: string;
+    /** Returns the route of this function for an earlier name of its step. */
+    under?: (name: string) => Subscription;
     isTransactional: boolean;
     isEmpty: boolean;
     isUndo: boolean;
@@ -142,7 +146,7 @@ export class Registry<Route extends Subscription> {
     return this.#versions.renamed(steps, from, to);
   }
 
-  /** The versions of a saga share a step's declared types, which are those of the highest version. */
+  /** The versions of a saga share a step's declared types, which are those of the function that runs. */
   #addFunction(route: Route): void {
     const { type, replies, step } = route;
     const answers = [replies?.done, replies?.refused].filter((one) => one !== undefined);

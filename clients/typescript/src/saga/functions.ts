@@ -45,6 +45,7 @@ interface Entry {
   route: Route<unknown>;
 }
 
+type StepRoute = Route<unknown> & { type: AnyDerivedCommand };
 type UserFunction = (...parameters: unknown[]) => unknown;
 
 const doNothing = () => {};
@@ -132,7 +133,16 @@ export class Functions {
     const fields = this.messages.outgoing(state, {});
     const event = this.#message(ON_END, ON_END, withEnding(state));
     this.messages.sent.set(type, event);
-    const step = { saga, version, name: ON_END, run, isTransactional: true, isEmpty: false, isUndo: false };
+    const step = {
+      saga,
+      version,
+      name: ON_END,
+      ownType: type,
+      run,
+      isTransactional: true,
+      isEmpty: false,
+      isUndo: false,
+    };
     const handle = asEndHandler(type, run);
     this.#enter({ run, route: { type: event, step, handle } });
     return { publish: type, fields };
@@ -243,13 +253,20 @@ export class Functions {
     const plain = checked(type, own, stateFields, clearings, changed, isWhole ? this.messages.state : undefined);
     const call: AnyFunction = element ? (data, txOrKey, event) => plain(stateIn(data), txOrKey, event) : plain;
     const about = { saga: this.saga, version: this.version, run, isTransactional: !step.isEffect, isEmpty, isUndo };
-    const serve = (served: AnyDerivedCommand, names: { name: string; renamedTo?: string }) => {
-      const work = step.isEffect ? { call, handle: (result: unknown) => result } : { handle: call };
-      const route = { type: served, replies: served.replies, stateFields, step: { ...about, ...names }, ...work };
-      this.#enter({ run, command: served, route });
-    };
-    serve(command, { name });
-    if (step.renamedFrom) serve(commandAs(step.renamedFrom), { name: step.renamedFrom, renamedTo: step.name });
+    const work = step.isEffect ? { call, handle: (result: unknown) => result } : { handle: call };
+    const routeOf = (served: AnyDerivedCommand, names: { name: string; renamedTo?: string }): StepRoute => ({
+      type: served,
+      replies: served.replies,
+      stateFields,
+      step: { ...about, ...names, ownType: type, under },
+      ...work,
+    });
+    const under = (former: string) => routeOf(commandAs(former), { name: former, renamedTo: step.name });
+    this.#enter({ run, command, route: routeOf(command, { name }) });
+    if (step.renamedFrom) {
+      const route = under(step.renamedFrom);
+      this.#enter({ run, command: route.type, route });
+    }
     return { ...options, send: command };
   }
 

@@ -19,24 +19,38 @@ const isSameFunction = (one: unknown, other: unknown) =>
 
 export class Versions<Route extends Subscription> {
   /** By type, from the highest version. */
-  readonly #candidates = new Map<string, Candidate<Route>[]>();
+  #candidates = new Map<string, Candidate<Route>[]>();
+  /** By type, the function for every version that does not have its own. It may have a later name of the step. */
+  #running = new Map<string, Candidate<Route>>();
   readonly #own: { saga: string; version: number }[] = [];
   readonly #warned = new Set<string>();
   #isCompared = true;
 
-  /** Returns the routes that now belong to the highest version of their type. */
+  /** Returns the routes of the types for which another function now runs. */
   add({ name: saga, version }: { name: string; version: number }, routes: Route[], isOwn: boolean): Route[] {
-    const lists = routes.map((route) => {
-      const known = this.#candidates.get(route.type.type) ?? [];
+    // A copy, so that a refused version changes nothing.
+    const candidates = new Map(this.#candidates);
+    for (const route of routes) {
+      const known = candidates.get(route.type.type) ?? [];
       if (known.some((other) => other.saga !== saga)) throw new UsageError(`${route.type.type} already has a handler`);
       const list = [...known, { ...route.step!, route, isOwn }].sort((a, b) => b.version - a.version);
-      check(route.type.type, list);
-      return list;
-    });
-    for (const list of lists) this.#candidates.set(list[0]!.route.type.type, list);
+      candidates.set(route.type.type, list);
+    }
+    const running = new Map<string, Candidate<Route>>();
+    const changed: Route[] = [];
+    for (const [type, list] of candidates) {
+      const highest = list[0]!;
+      const latest = follow(highest, candidates);
+      check(type, latest === highest ? list : [latest, ...list]);
+      running.set(type, latest);
+      if (latest === this.#running.get(type)) continue;
+      changed.push(latest === highest ? highest.route : (latest.under!(highest.name) as Route));
+    }
+    this.#candidates = candidates;
+    this.#running = running;
     if (isOwn) this.#own.push({ saga, version });
     this.#isCompared = false;
-    return routes.filter((route, index) => lists[index]![0]!.route === route);
+    return changed;
   }
 
   /** The route of a version that keeps its own functions. */
@@ -64,9 +78,10 @@ export class Versions<Route extends Subscription> {
     if (this.#isCompared) return;
     this.#isCompared = true;
     const unused = new Map<string, string[]>();
-    for (const [highest, ...lower] of this.#candidates.values()) {
-      for (const { saga, version, name, run, isOwn, isEmpty, renamedTo } of lower) {
-        if (isOwn || isEmpty || renamedTo || !run || isSameFunction(run, highest!.run)) continue;
+    for (const [type, list] of this.#candidates) {
+      const running = this.#running.get(type)!;
+      for (const { saga, version, name, run, isOwn, isEmpty, renamedTo } of list) {
+        if (isOwn || isEmpty || renamedTo || !run || isSameFunction(run, running.run)) continue;
         const owner = `${saga} version ${version}`;
         unused.set(owner, [...(unused.get(owner) ?? []), `"${name}"`]);
       }
@@ -87,7 +102,7 @@ export class Versions<Route extends Subscription> {
     const sagas = [...new Set([...this.#own, ...renamed].map(({ saga }) => saga))].sort();
     const optionsOf = (saga: string) => {
       const versions = this.#own.filter((one) => one.saga === saga).map(({ version }) => version);
-      const names = renamed.filter((one) => one.saga === saga).map(({ name, renamedTo }) => [name, renamedTo!]);
+      const names = renamed.filter((one) => one.saga === saga).map((one) => [one.name, this.#currentName(one)]);
       return {
         own_functions: versions.length > 0 ? versions.sort((a, b) => a - b) : undefined,
         renamed: names.length > 0 ? (Object.fromEntries(names) as Record<string, string>) : undefined,
@@ -95,6 +110,19 @@ export class Versions<Route extends Subscription> {
     };
     return sagas.length > 0 ? Object.fromEntries(sagas.map((saga) => [saga, optionsOf(saga)])) : undefined;
   }
+
+  #currentName({ route }: Candidate<Route>): string {
+    const running = this.#running.get(route.type.type)!;
+    return running.renamedTo ?? running.name;
+  }
+}
+
+/** A fix must reach the oldest instances too, so an earlier name follows its step through all later versions. */
+function follow<Route>(one: Candidate<Route>, candidates: Map<string, Candidate<Route>[]>): Candidate<Route> {
+  // A saga from an older copy of the package has neither `ownType` nor `under`.
+  const later = candidates.get(one.ownType)?.filter((other) => other.version > one.version && other.under);
+  const next = later?.at(-1);
+  return next ? follow(next, candidates) : one;
 }
 
 function check(type: string, list: Candidate<Subscription>[]): void {

@@ -32,6 +32,8 @@ public final class BoundFunction {
   final Definition saga;
   final SagaFunction function;
   final String step;
+  /** ".undo", or empty. */
+  private final String suffix;
   /** The step's current name if this is a former one, or null. */
   final String renamedTo;
   /** For the fields that an earlier version does not send. */
@@ -44,6 +46,7 @@ public final class BoundFunction {
     this.saga = saga;
     this.function = function;
     this.step = step + suffix;
+    this.suffix = suffix;
     this.renamedTo = renamedTo;
     this.json = json;
     var type = saga.draft.typeOf(this.step);
@@ -61,6 +64,23 @@ public final class BoundFunction {
   /** The result of a condition. */
   public static Object verdict(boolean holds) {
     return new SagaFunction.Verdict(holds);
+  }
+
+  /** Its type under its step's current name. */
+  String ownType() {
+    return renamedTo == null ? message.type() : saga.draft.typeOf(renamedTo + suffix);
+  }
+
+  /** The name in its types, without ".undo". */
+  String name() {
+    return step.substring(0, step.length() - suffix.length());
+  }
+
+  /** The same function with the types of a former name of its step. */
+  BoundFunction under(String former) {
+    var alias = new BoundFunction(saga, function, former, suffix, renamedTo == null ? name() : renamedTo, json);
+    alias.defaults.putAll(defaults);
+    return alias;
   }
 
   Handler handler() {
@@ -81,7 +101,7 @@ public final class BoundFunction {
         Declaration.extend(entry, Map.of("malote_status", Map.of("type", "string"), "malote_reason", reason),
             List.of("malote_status"));
       }
-      if (!isRead || isEmpty()) Declaration.allowOmitted(entry, saga.omitted.get(message.type()));
+      if (!isRead || isEmpty()) Declaration.allowOmitted(entry, saga.omitted.get(ownType()));
     }
     // the versions that await these replies need not be registered
     if (renamedTo != null) List.of(message.replies().done(), message.replies().refused())

@@ -203,14 +203,10 @@ final class Compiler {
     require(!draft.hasStep(step.renamedFrom) && !step.renamedFrom.equals("replies"),
         "%s cannot be renamed from %s, which is still in use", step, step.renamedFrom);
     for (var suffixes : List.of(List.of("", ""), List.of("", ".undo"), List.of(CONDITION, ""))) {
-      var name = step.name + suffixes.get(0);
-      var current = saga.function(name + suffixes.get(1));
+      var current = saga.function(step.name + suffixes.get(0) + suffixes.get(1));
       if (current == null) continue;
-      var alias = add(
-          new BoundFunction(saga, current.function, step.renamedFrom + suffixes.get(0), suffixes.get(1), name, json));
-      alias.defaults.putAll(current.defaults);
+      var alias = add(current.under(step.renamedFrom + suffixes.get(0)));
       saga.sent.put(alias.message().type(), alias.message());
-      saga.omitted.put(alias.message().type(), saga.omitted.get(current.message().type()));
     }
   }
 

@@ -11,7 +11,7 @@ import malote.internal.Members;
 import malote.internal.service.Declaration;
 import org.apache.commons.logging.LogFactory;
 
-/** All versions of a service's sagas. Each type is handled by the function of the highest version that has it. */
+/** All versions of a service's sagas. Each type is handled by the function of the highest version that has its step. */
 public final class Versions {
   /** By name, from the lowest version up. */
   private final Map<String, List<Definition>> sagas = new TreeMap<>();
@@ -27,6 +27,7 @@ public final class Versions {
 
   public void declare(Declaration types) {
     for (var saga : all()) {
+      highest.replaceAll((type, function) -> follow(function, saga));
       saga.functions.forEach((type, function) -> {
         var lower = highest.put(type, function);
         require(lower == null || lower.saga.draft.name.equals(saga.draft.name),
@@ -97,6 +98,14 @@ public final class Versions {
   }
 
   private List<Definition> all() { return sagas.values().stream().flatMap(List::stream).toList(); }
+
+  /** A fix must reach the oldest instances too, so a former name follows its step through all later versions. */
+  private static BoundFunction follow(BoundFunction function, Definition later) {
+    var successor = later.functions.get(function.ownType());
+    if (function.renamedTo == null || successor == null || !later.draft.name.equals(function.saga.draft.name))
+      return function;
+    return successor.under(function.name());
+  }
 
   private static void check(BoundFunction own, BoundFunction running) {
     var type = own.message().type();
