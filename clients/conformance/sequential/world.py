@@ -2,9 +2,9 @@
 
 import json
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 from uuid import UUID
@@ -14,11 +14,12 @@ import psycopg
 from harness.process import TIMEOUT_SECONDS, Application, require_running, running
 from harness.statements import OWN_NAME
 from harness.system import NEW_SECRET, find_malote, migrated_database, signed
-from harness.web import Request, serving
+from harness.web import Request, Response, serving
 from harness.wire import Wire
 from sequential.interpreter import Booking
 from sequential.program import Mishap, Program, Step
 from sequential.provider import Provider
+from sequential.versions import Version
 
 TABLE = """CREATE TABLE booking (
     id text PRIMARY KEY DEFAULT gen_random_uuid(), saga text, leg text, total integer, releases integer DEFAULT 0)"""
@@ -93,8 +94,16 @@ class World:
     _sidecar: subprocess.Popen[bytes]
 
     def __init__(
-        self, stack: ExitStack, programs: list[Program], start: Sequence[str], server: str, folder: Path
+        self,
+        stack: ExitStack,
+        programs: list[Program],
+        start: Sequence[str],
+        server: str,
+        folder: Path,
+        versions: Sequence[Version] = (),
+        respond: Callable[[Request], Response] | None = None,
     ) -> None:
+        """`respond` answers the functions' calls instead of the provider."""
         self._stack, self._folder = stack, folder
         url = stack.enter_context(migrated_database(server, folder))
         self._db = stack.enter_context(psycopg.connect(url, autocommit=True, application_name=OWN_NAME))
@@ -109,11 +118,13 @@ class World:
             if each.is_first
         }
         (folder / "sagas.json").write_text(json.dumps(shapes))
+        (folder / "versions.json").write_text(json.dumps([asdict(version) for version in versions]))
         variables = {
             "DATABASE_URL": url,
             "MALOTE_WEBHOOK_SECRETS": NEW_SECRET,
-            "CONFORMANCE_CONTROL": f"http://127.0.0.1:{stack.enter_context(serving(self.provider.respond))}",
+            "CONFORMANCE_CONTROL": f"http://127.0.0.1:{stack.enter_context(serving(respond or self.provider.respond))}",
             "CONFORMANCE_SAGAS": str(folder / "sagas.json"),
+            "CONFORMANCE_VERSIONS": str(folder / "versions.json"),
         }
         stack.callback(self.provider.release_all)
         self.application = Application(start, variables, folder / "application.out")
@@ -121,6 +132,7 @@ class World:
         self.application.restart()
         declaration = signed(Request("GET", "/events")).send(self.application.port())
         (folder / "generated.malote.json").write_bytes(declaration.body)
+        self.declaration: dict[str, Any] = json.loads(declaration.body)
 
         self.wire = Wire(stack, self.application.port)
         limits = [
@@ -182,6 +194,10 @@ class World:
 
     def cancel(self, program: Program) -> bool:
         return self._value("SELECT malote.cancel_saga('generated', %s, %s)", program.saga, program.id) is True
+
+    def read(self, saga: str, key: str) -> dict[str, Any]:
+        require_running("the sidecar", self._sidecar)
+        return dict(self._value("SELECT malote.read_saga('generated', %s, %s)", saga, key))
 
     def read_instances(self) -> None:
         require_running("the sidecar", self._sidecar)

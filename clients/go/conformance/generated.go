@@ -190,6 +190,7 @@ func withGeneratedSagas(url string) http.Handler {
 	}
 
 	mux := http.NewServeMux()
+	addVersions(service, pool, mux)
 	mux.Handle("/events", service)
 	mux.HandleFunc("POST /start/{saga}", func(w http.ResponseWriter, r *http.Request) {
 		var s state

@@ -7,6 +7,7 @@ from generated import BOOK, RELEASE, RELEASE_LEG, Booked, Functions, Order, Pric
 from jobs import DATABASE_URL
 from psycopg import Connection
 from psycopg_pool import ConnectionPool
+from versioned import Trip, versions
 
 from malote import Service
 from malote.fastapi import mount
@@ -55,6 +56,7 @@ built = sagas(
     effect=Functions(book, book_priced, refund),
 )
 instances = {saga.name: service.saga(saga, batch=batch) for saga, batch in built}
+versioned = {(saga.name, saga.version): service.saga(saga, own_functions=own) for saga, own in versions()}
 app = FastAPI()
 mount(app, service)
 
@@ -62,6 +64,18 @@ mount(app, service)
 @app.post("/start/{saga}", status_code=204)
 def start(saga: str, state: State) -> None:
     service.transaction(lambda tx: instances[saga].start(tx, state))
+
+
+@app.post("/versions/{saga}/{version}/{id}", status_code=204)
+def start_version(saga: str, version: int, id: str) -> None:
+    service.transaction(lambda tx: versioned[saga, version].start(tx, Trip(id=id)))
+
+
+@app.get("/versions/{saga}/{version}/{id}")
+def passed(saga: str, version: int, id: str) -> list[str]:
+    instance = service.transaction(lambda tx: versioned[saga, version].read(tx, id))
+    assert instance
+    return list(instance.passed)
 
 
 asyncio.run(serve(app))

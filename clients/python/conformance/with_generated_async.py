@@ -8,6 +8,7 @@ from generated import BOOK, RELEASE, RELEASE_LEG, Booked, Functions, Order, Pric
 from jobs import DATABASE_URL
 from psycopg import AsyncConnection
 from psycopg_pool import AsyncConnectionPool
+from versioned import Trip, in_thread, versions
 
 from malote import AsyncService
 from malote.fastapi import mount
@@ -58,6 +59,7 @@ built = sagas(
     effect=Functions(book, book_priced, refund),
 )
 instances = {saga.name: service.saga(saga, batch=batch) for saga, batch in built}
+versioned = {(saga.name, saga.version): service.saga(saga, own_functions=own) for saga, own in versions(in_thread)}
 app = FastAPI()
 mount(app, service)
 
@@ -65,6 +67,18 @@ mount(app, service)
 @app.post("/start/{saga}", status_code=204)
 async def start(saga: str, state: State) -> None:
     await service.transaction(lambda tx: instances[saga].start(tx, state))
+
+
+@app.post("/versions/{saga}/{version}/{id}", status_code=204)
+async def start_version(saga: str, version: int, id: str) -> None:
+    await service.transaction(lambda tx: versioned[saga, version].start(tx, Trip(id=id)))
+
+
+@app.get("/versions/{saga}/{version}/{id}")
+async def passed(saga: str, version: int, id: str) -> list[str]:
+    instance = await service.transaction(lambda tx: versioned[saga, version].read(tx, id))
+    assert instance
+    return list(instance.passed)
 
 
 async def main() -> None:

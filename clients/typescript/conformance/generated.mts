@@ -10,6 +10,7 @@ import { events } from "malote/fetch";
 import { pgDatabase } from "malote/pg";
 import { Pool } from "pg";
 import { z } from "zod";
+import { versionRoutes } from "./versioned.mjs";
 
 const Name = z.enum(["s0", "s1", "s2", "s3", "s4", "s5", "s6", "s7"]);
 const Step = z.object({
@@ -136,6 +137,7 @@ const sagas = new Map(
 );
 
 const app = new Hono().mount("/events", events(service));
+app.route("/versions", versionRoutes(service, call));
 app.post("/start/:saga", async (c) => {
   const state = State.parse(await c.req.json());
   await service.transaction((tx) => sagas.get(c.req.param("saga"))!.start(tx, state));

@@ -126,7 +126,7 @@ class Generated {
     return call("/undo", release, Void.class, "key", key, "effect_key", malote.received().effectKey());
   }
 
-  private static <R> R call(String path, Object input, Class<R> result, String... further) throws IOException {
+  static <R> R call(String path, Object input, Class<R> result, String... further) throws IOException {
     var body = JsonMapper.shared().valueToTree(input).asObject();
     for (int i = 0; i < further.length; i += 2) body.put(further[i], further[i + 1]);
     var request = (HttpURLConnection) URI.create(System.getenv("CONFORMANCE_CONTROL") + path).toURL()

@@ -1,0 +1,44 @@
+"""Sagas with several versions, whose functions only report that they were called."""
+
+import json
+from collections import defaultdict
+from dataclasses import dataclass, field
+from typing import Any
+
+from harness.web import Request, Response
+
+
+@dataclass(frozen=True)
+class Step:
+    name: str
+    renamed_from: str | None = None
+    effect: bool = False
+    undo: bool = False
+    when: bool = False
+    """Whether it has a function as its condition."""
+
+
+@dataclass(frozen=True)
+class Version:
+    saga: str
+    version: int
+    steps: list[Step]
+    own_functions: bool = False
+    on_end: bool = False
+
+
+@dataclass
+class Calls:
+    """Records the calls of each instance, and decides their results."""
+
+    by_id: dict[str, list[dict[str, Any]]] = field(default_factory=lambda: defaultdict(list))
+    declining: dict[str, str] = field(default_factory=dict)
+    """By instance, the function that refuses, or the condition that does not hold."""
+
+    def respond(self, request: Request) -> Response:
+        call = json.loads(request.body)
+        self.by_id[call["id"]].append(call)
+        declines = self.declining.get(call["id"]) == call["function"]
+        if declines and not call["function"].endswith(".when"):
+            return Response(402)
+        return Response(200, body=json.dumps({"holds": not declines}).encode())

@@ -1,0 +1,87 @@
+package conformance;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import malote.Malote;
+import malote.Saga;
+import malote.SagaBuilder;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Builds the sagas with several versions, in $CONFORMANCE_VERSIONS. */
+@RestController
+class Versioned {
+  record Trip(String id) {}
+
+  record Call(String id, String function) {}
+
+  record Answer(boolean holds) {}
+
+  private final Map<String, Saga<Trip>> sagas = new HashMap<>();
+  private final Malote malote;
+
+  Versioned(Malote malote) {
+    this.malote = malote;
+    for (var shape : JsonMapper.shared().readTree(new File(System.getenv("CONFORMANCE_VERSIONS")))) {
+      var name = shape.get("saga").asString();
+      var version = shape.get("version").asInt();
+      var saga = malote.saga(name, version, Trip.class, "id");
+      for (var step : shape.get("steps")) add(saga, version, step);
+      if (shape.get("on_end").asBoolean()) {
+        saga.onEnd((trip, ending) -> report(trip, version + " on-end", "status",
+            ending.status().name().toLowerCase(Locale.ROOT), "reason", Objects.toString(ending.reason(), "")));
+      }
+      if (shape.get("own_functions").asBoolean()) saga.ownFunctions();
+      sagas.put(name + "/" + version, saga.build());
+    }
+  }
+
+  @PostMapping("/versions/{saga}/{version}/{id}")
+  @Transactional
+  void start(@PathVariable String saga, @PathVariable int version, @PathVariable String id) {
+    sagas.get(saga + "/" + version).start(new Trip(id));
+  }
+
+  @GetMapping("/versions/{saga}/{version}/{id}")
+  @Transactional
+  List<String> passed(@PathVariable String saga, @PathVariable int version, @PathVariable String id) {
+    return sagas.get(saga + "/" + version).read(id).orElseThrow().passed();
+  }
+
+  private void add(SagaBuilder<Trip> saga, int version, JsonNode step) {
+    var name = step.get("name").asString();
+    var function = version + " " + name;
+    var isEffect = step.get("effect").asBoolean();
+    if (isEffect) saga.effect(name, (trip, key) -> report(trip, function, "key", key));
+    else saga.step(name, trip -> report(trip, function));
+    if (step.get("when").asBoolean()) saga.onlyIf(trip -> holds(trip, function + ".when"));
+    if (step.hasNonNull("renamed_from")) saga.renamedFrom(step.get("renamed_from").asString());
+    if (!step.get("undo").asBoolean()) return;
+    var undo = function + ".undo";
+    if (isEffect) saga.undo((trip, key) -> report(trip, undo, "key", key, "effect_key", malote.received().effectKey()));
+    else saga.undo(trip -> report(trip, undo));
+  }
+
+  private static void report(Trip trip, String function, String... details) throws IOException {
+    Generated.call("/call", new Call(trip.id, function), Void.class, details);
+  }
+
+  private static boolean holds(Trip trip, String function) {
+    try {
+      return Generated.call("/call", new Call(trip.id, function), Answer.class).holds;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+}
