@@ -1,4 +1,4 @@
-"""Which function runs for a saga of an older version, and what the application reads of that saga.
+"""Which function runs for a saga of an older version, what it may change, and what the application reads of that saga.
 
 A function is written as `VERSION NAME`, such as `3 c.undo`. The last step `z` can refuse, so that the undos run.
 """
@@ -46,6 +46,8 @@ VERSIONS = [
     *history("own-undo", Step("a", undo=True), Step("a"), own=1),
     *(Version("removed", number, [full("a"), Z], on_end=True) for number in (1, 2)),
     Version("removed", 3, [Z]),
+    *history("elements", *(replace(step, each=True, when=False) for step in TWO_RENAMES)),
+    *history("edit", Step("a", edits=True)),
 ]
 
 
@@ -54,11 +56,17 @@ class Sagas:
     world: World
     calls: Calls
 
-    def run(self, saga: str, version: int, declining: str = "") -> str:
-        """Returns the key of a new instance, once it has ended."""
-        id = str(uuid4())
-        self.calls.declining[id] = declining
-        self._request("POST", saga, version, id)
+    def start(self, saga: str, version: int, declining: str = "", **answer: object) -> str:
+        """Returns the new instance's key."""
+        key = str(uuid4())
+        self.calls.declining[key] = declining
+        self.calls.answers[key] = answer
+        self._request("POST", saga, version, key)
+        return key
+
+    def run(self, saga: str, version: int, declining: str = "", **answer: object) -> str:
+        """Like `start`, but waits for the end."""
+        id = self.start(saga, version, declining, **answer)
 
         def has_ended() -> bool:
             instance = self.world.read(saga, id)
@@ -164,6 +172,29 @@ def test_the_end_function_gets_the_status_and_the_reason(sagas: Sagas) -> None:
     assert "declined" in compensated["reason"]
 
 
+def test_a_function_and_its_undo_get_each_element_even_a_repeated_one(sagas: Sagas) -> None:
+    id = sagas.run("elements", 1, "3 z")
+    for function in ("3 c", "3 c.undo"):
+        elements = [call["element"] for call in sagas.calls.by_id[id] if call["function"] == function]
+        assert sorted(elements) == ["x", "x", "y"]
+
+
+@pytest.mark.parametrize("note", ["second", "", None])
+def test_a_function_that_returns_the_state_can_set_and_clear_a_field(sagas: Sagas, note: str | None) -> None:
+    state = json.loads(sagas.world.read("edit", sagas.run("edit", 1, note=note))["state"])
+    assert (state.get("note"), state["stops"]) == (note, ["x", "y", "x"])
+
+
+@pytest.mark.parametrize(
+    ("saga", "answer"), [("edit", {"id": "other"}), ("added-undo", {"spoils": True})], ids=["the key", "in place"]
+)
+def test_a_change_that_would_be_lost_fails_the_attempt(sagas: Sagas, saga: str, answer: dict[str, Any]) -> None:
+    id = sagas.start(saga, 1, **answer)
+    wait_for("an attempt to end", lambda: sagas.world.has_failed(f"{saga}.a", id) or len(sagas.called(id)) > 1)
+    assert {function.partition(" ")[2] for function in sagas.called(id)} == {"a"}
+    assert sagas.world.read(saga, id)["passed"] == []
+
+
 def test_passed_has_the_readers_names_and_no_conditions(sagas: Sagas) -> None:
     id = sagas.run("twice", 1)
     assert [sagas.passed("twice", reader, id) for reader in (1, 2, 3)] == [["a", "z"], ["b", "z"], ["c", "z"]]
@@ -186,6 +217,7 @@ def test_the_declaration_maps_every_old_name_to_the_current_one(sagas: Sagas) ->
         "backwards": {"renamed": to_c},
         "pruned": {"renamed": to_c},
         "effects": {"renamed": {"a": "c", "b": "c"}},
+        "elements": {"renamed": {"a": "c", "b": "c"}},
         "own-middle": {"own_functions": [2], "renamed": to_c},
         "settled": {"renamed": {"a": "b", "a.when": "b.when"}},
         "back": {"renamed": {"b": "a"}},

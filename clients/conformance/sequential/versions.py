@@ -1,4 +1,4 @@
-"""Sagas with several versions, whose functions only report that they were called."""
+"""Sagas with several versions, whose functions report their calls and do what the answer says."""
 
 import json
 from collections import defaultdict
@@ -16,6 +16,10 @@ class Step:
     undo: bool = False
     when: bool = False
     """Whether it has a function as its condition."""
+    each: bool = False
+    """Whether it runs for each element of the state's `stops`."""
+    edits: bool = False
+    """Whether it returns the whole state, with the answer's `id` and `note`."""
 
 
 @dataclass(frozen=True)
@@ -34,6 +38,8 @@ class Calls:
     by_id: dict[str, list[dict[str, Any]]] = field(default_factory=lambda: defaultdict(list))
     declining: dict[str, str] = field(default_factory=dict)
     """By instance, the function that refuses, or the condition that does not hold."""
+    answers: dict[str, dict[str, object]] = field(default_factory=dict)
+    """By instance, what differs from the usual answer."""
 
     def respond(self, request: Request) -> Response:
         call = json.loads(request.body)
@@ -41,4 +47,5 @@ class Calls:
         declines = self.declining.get(call["id"]) == call["function"]
         if declines and not call["function"].endswith(".when"):
             return Response(402)
-        return Response(200, body=json.dumps({"holds": not declines}).encode())
+        usual = {"holds": not declines, "spoils": False, "id": call["id"], "note": "first"}
+        return Response(200, body=json.dumps(usual | self.answers.get(call["id"], {})).encode())

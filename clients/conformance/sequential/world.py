@@ -209,8 +209,11 @@ class World:
             self._revisions[name] = revision
 
     def has_failed_attempt(self, program: Program) -> bool:
+        return self.has_failed(command_type(program), program.id)
+
+    def has_failed(self, type: str, key: str) -> bool:
         query = "SELECT EXISTS (SELECT FROM malote.parked WHERE type = %s AND key LIKE %s AND attempts > 0)"
-        return self._value(query, command_type(program), f"%{program.id}%") is True
+        return self._value(query, type, f"%{key}%") is True
 
     def rows(self, program: Program) -> list[Row]:
         rows = self._db.execute("SELECT id, leg, total, releases FROM booking WHERE saga = %s", [program.id])

@@ -20,26 +20,47 @@ type version struct {
 	Version      int
 	OwnFunctions bool `json:"own_functions"`
 	OnEnd        bool `json:"on_end"`
-	Steps        []struct {
-		Name               string
-		RenamedFrom        string `json:"renamed_from"`
-		Effect, Undo, When bool
-	}
+	Steps        []versionStep
+}
+
+type versionStep struct {
+	Name               string
+	RenamedFrom        string `json:"renamed_from"`
+	Effect, Undo, When bool
+	Each, Edits        bool
 }
 
 type trip struct {
-	ID string `json:"id"`
+	ID    string   `json:"id"`
+	Stops []string `json:"stops"`
+	Note  *string  `json:"note"`
 }
 
-// report tells the suite of a function's call, and returns whether a condition holds.
-func (v version) report(name string, t trip, details map[string]any) (bool, error) {
+type answer struct {
+	Holds, Spoils bool
+	ID            string
+	Note          *string
+}
+
+// report tells the suite of a function's call.
+func (v version) report(name string, t trip, details map[string]any) (answer, error) {
 	details["id"], details["function"] = t.ID, fmt.Sprint(v.Version, " ", name)
-	answer, err := callProvider[struct{ Holds bool }]("/call", details)
-	return answer.Holds, err
+	return callProvider[answer]("/call", details)
 }
 
-func (v version) function(name string, isEffect bool) malote.SagaCommand {
-	if isEffect {
+func (v version) function(name string, step versionStep) malote.SagaCommand {
+	switch {
+	case step.Each:
+		return malote.EachFunc(func(_ context.Context, _ pgx.Tx, t trip, stop string) (malote.None, error) {
+			_, err := v.report(name, t, map[string]any{"element": stop})
+			return malote.None{}, err
+		})
+	case step.Edits:
+		return malote.Func(func(_ context.Context, _ pgx.Tx, t trip) (trip, error) {
+			a, err := v.report(name, t, map[string]any{})
+			return trip{a.ID, t.Stops, a.Note}, err
+		})
+	case step.Effect:
 		return malote.EffectFunc(func(ctx context.Context, t trip, key string) (malote.None, error) {
 			effectKey, _ := malote.EffectKey(ctx) // only an undo has one
 			_, err := v.report(name, t, map[string]any{"key": key, "effect_key": effectKey})
@@ -47,7 +68,10 @@ func (v version) function(name string, isEffect bool) malote.SagaCommand {
 		})
 	}
 	return malote.Func(func(_ context.Context, _ pgx.Tx, t trip) (malote.None, error) {
-		_, err := v.report(name, t, map[string]any{})
+		a, err := v.report(name, t, map[string]any{})
+		if a.Spoils {
+			t.Stops[0] = "spoiled"
+		}
 		return malote.None{}, err
 	})
 }
@@ -55,12 +79,15 @@ func (v version) function(name string, isEffect bool) malote.SagaCommand {
 func (v version) definition() malote.Saga[trip] {
 	saga := malote.Saga[trip]{Name: v.Saga, Version: v.Version, Key: "id", OwnFunctions: v.OwnFunctions}
 	for _, step := range v.Steps {
-		send := malote.Send{Name: step.Name, RenamedFrom: step.RenamedFrom, Command: v.function(step.Name, step.Effect)}
+		send := malote.Send{Name: step.Name, RenamedFrom: step.RenamedFrom, Command: v.function(step.Name, step)}
+		if step.Each {
+			send.Each = malote.Path("state.stops")
+		}
 		if step.Undo {
-			send.Undo = []malote.Undo{{Command: v.function(step.Name+".undo", step.Effect)}}
+			send.Undo = []malote.Undo{{Command: v.function(step.Name+".undo", step)}}
 		}
 		if step.When {
-			send.When = malote.If(func(t trip) bool { return must(v.report(step.Name+".when", t, map[string]any{})) })
+			send.When = malote.If(func(t trip) bool { return must(v.report(step.Name+".when", t, map[string]any{})).Holds })
 		}
 		saga.Steps = append(saga.Steps, send)
 	}
@@ -83,7 +110,8 @@ func addVersions(service *malote.Service[pgx.Tx], pool *pgxpool.Pool, mux *http.
 		mux.HandleFunc(fmt.Sprintf("/versions/%s/%d/{id}", v.Saga, v.Version), func(w http.ResponseWriter, r *http.Request) {
 			err := pgx.BeginFunc(r.Context(), pool, func(tx pgx.Tx) error {
 				if r.Method == http.MethodPost {
-					_, err := sagas.Start(r.Context(), tx, trip{r.PathValue("id")})
+					note := "first"
+					_, err := sagas.Start(r.Context(), tx, trip{r.PathValue("id"), []string{"x", "y", "x"}, &note})
 					return err
 				}
 				instance, err := sagas.Read(r.Context(), tx, r.PathValue("id"))

@@ -12,13 +12,19 @@ from generated import call
 from pydantic import BaseModel
 
 from malote import Saga
-from malote.saga import Ending
+from malote.saga import Ending, state
 
 Function = Callable[..., Any]
 
 
 class Trip(BaseModel):
     id: str
+    stops: list[str]
+    note: str | None = None
+
+
+def new_trip(id: str) -> Trip:
+    return Trip(id=id, stops=["x", "y", "x"], note="first")
 
 
 class Reporter:
@@ -28,7 +34,15 @@ class Reporter:
         self._name = f"{version} {name}"
 
     def step(self, trip: Trip, tx: Any) -> None:
-        call("/call", trip, function=self._name)
+        if call("/call", trip, function=self._name)["spoils"]:
+            trip.stops[0] = "spoiled"
+
+    def each(self, trip: Trip, stop: str, tx: Any) -> None:
+        call("/call", trip, function=self._name, element=stop)
+
+    def edit(self, trip: Trip, tx: Any) -> Trip:
+        answer = call("/call", trip, function=self._name)
+        return Trip(id=answer["id"], stops=trip.stops, note=answer["note"])
 
     def effect(self, trip: Trip, key: str) -> None:
         call("/call", trip, function=self._name, key=key)
@@ -45,8 +59,8 @@ class Reporter:
 
 def in_thread(function: Function) -> Function:
     @wraps(function)
-    async def run(*arguments: object) -> None:
-        await asyncio.to_thread(function, *arguments)
+    async def run(*arguments: object) -> object:
+        return await asyncio.to_thread(function, *arguments)
 
     return run
 
@@ -62,13 +76,18 @@ def versions(adapt: Callable[[Function], Function] = lambda function: function) 
             options = {"name": name, "renamed_from": step["renamed_from"]}
             if step["when"]:
                 options["when"] = Reporter(version, f"{name}.when").holds
-            if step["undo"]:
-                undo = Reporter(version, f"{name}.undo")
-                options["undo"] = adapt(undo.undo_effect if step["effect"] else undo.step)
+            own, undo = Reporter(version, name), Reporter(version, f"{name}.undo")
+            functions: tuple[Function, Function] = own.step, undo.step
             if step["effect"]:
-                saga.effect(adapt(Reporter(version, name).effect), **options)
-            else:
-                saga.step(adapt(Reporter(version, name).step), **options)
+                functions = own.effect, undo.undo_effect
+            elif step["edits"]:
+                functions = own.edit, undo.step
+            elif step["each"]:
+                functions = own.each, undo.each
+                options["each"] = state.stops
+            if step["undo"]:
+                options["undo"] = adapt(functions[1])
+            (saga.effect if step["effect"] else saga.step)(adapt(functions[0]), **options)
         if shape["on_end"]:
             saga.on_end(adapt(Reporter(version, "on-end").end))
         built.append((saga, shape["own_functions"]))

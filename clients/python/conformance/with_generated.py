@@ -7,7 +7,7 @@ from generated import BOOK, RELEASE, RELEASE_LEG, Booked, Functions, Order, Pric
 from jobs import DATABASE_URL
 from psycopg import Connection
 from psycopg_pool import ConnectionPool
-from versioned import Trip, versions
+from versioned import new_trip, versions
 
 from malote import Service
 from malote.fastapi import mount
@@ -68,7 +68,7 @@ def start(saga: str, state: State) -> None:
 
 @app.post("/versions/{saga}/{version}/{id}", status_code=204)
 def start_version(saga: str, version: int, id: str) -> None:
-    service.transaction(lambda tx: versioned[saga, version].start(tx, Trip(id=id)))
+    service.transaction(lambda tx: versioned[saga, version].start(tx, new_trip(id)))
 
 
 @app.get("/versions/{saga}/{version}/{id}")

@@ -8,7 +8,7 @@ from generated import BOOK, RELEASE, RELEASE_LEG, Booked, Functions, Order, Pric
 from jobs import DATABASE_URL
 from psycopg import AsyncConnection
 from psycopg_pool import AsyncConnectionPool
-from versioned import Trip, in_thread, versions
+from versioned import in_thread, new_trip, versions
 
 from malote import AsyncService
 from malote.fastapi import mount
@@ -71,7 +71,7 @@ async def start(saga: str, state: State) -> None:
 
 @app.post("/versions/{saga}/{version}/{id}", status_code=204)
 async def start_version(saga: str, version: int, id: str) -> None:
-    await service.transaction(lambda tx: versioned[saga, version].start(tx, Trip(id=id)))
+    await service.transaction(lambda tx: versioned[saga, version].start(tx, new_trip(id)))
 
 
 @app.get("/versions/{saga}/{version}/{id}")

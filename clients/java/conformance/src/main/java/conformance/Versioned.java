@@ -1,5 +1,7 @@
 package conformance;
 
+import static malote.SagaPath.state;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import malote.Malote;
 import malote.Saga;
 import malote.SagaBuilder;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -22,11 +25,11 @@ import tools.jackson.databind.json.JsonMapper;
 /** Builds the sagas with several versions, in $CONFORMANCE_VERSIONS. */
 @RestController
 class Versioned {
-  record Trip(String id) {}
+  record Trip(String id, List<String> stops, @Nullable String note) {}
 
   record Call(String id, String function) {}
 
-  record Answer(boolean holds) {}
+  record Answer(boolean holds, boolean spoils, String id, @Nullable String note) {}
 
   private final Map<String, Saga<Trip>> sagas = new HashMap<>();
   private final Malote malote;
@@ -50,7 +53,7 @@ class Versioned {
   @PostMapping("/versions/{saga}/{version}/{id}")
   @Transactional
   void start(@PathVariable String saga, @PathVariable int version, @PathVariable String id) {
-    sagas.get(saga + "/" + version).start(new Trip(id));
+    sagas.get(saga + "/" + version).start(new Trip(id, List.of("x", "y", "x"), "first"));
   }
 
   @GetMapping("/versions/{saga}/{version}/{id}")
@@ -63,23 +66,45 @@ class Versioned {
     var name = step.get("name").asString();
     var function = version + " " + name;
     var isEffect = step.get("effect").asBoolean();
-    if (isEffect) saga.effect(name, (trip, key) -> report(trip, function, "key", key));
-    else saga.step(name, trip -> report(trip, function));
+    var hasElements = step.get("each").asBoolean();
+    if (isEffect) {
+      saga.effect(name, (trip, key) -> report(trip, function, "key", key));
+    } else if (hasElements) {
+      saga.stepForEach(name, state("stops"), String.class, (trip, stop) -> report(trip, function, "element", stop));
+    } else if (step.get("edits").asBoolean()) {
+      saga.step(name, Trip.class, trip -> edit(trip, function));
+    } else {
+      saga.step(name, trip -> report(trip, function));
+    }
     if (step.get("when").asBoolean()) saga.onlyIf(trip -> holds(trip, function + ".when"));
     if (step.hasNonNull("renamed_from")) saga.renamedFrom(step.get("renamed_from").asString());
     if (!step.get("undo").asBoolean()) return;
     var undo = function + ".undo";
-    if (isEffect) saga.undo((trip, key) -> report(trip, undo, "key", key, "effect_key", malote.received().effectKey()));
-    else saga.undo(trip -> report(trip, undo));
+    if (isEffect) {
+      saga.undo((trip, key) -> report(trip, undo, "key", key, "effect_key", malote.received().effectKey()));
+    } else if (hasElements) {
+      saga.undoForEach(String.class, (trip, stop) -> report(trip, undo, "element", stop));
+    } else {
+      saga.undo(trip -> report(trip, undo));
+    }
+  }
+
+  private static Answer ask(Trip trip, String function, String... details) throws IOException {
+    return Generated.call("/call", new Call(trip.id, function), Answer.class, details);
+  }
+
+  private static Trip edit(Trip trip, String function) throws IOException {
+    var answer = ask(trip, function);
+    return new Trip(answer.id, trip.stops, answer.note);
   }
 
   private static void report(Trip trip, String function, String... details) throws IOException {
-    Generated.call("/call", new Call(trip.id, function), Void.class, details);
+    if (ask(trip, function, details).spoils) trip.stops.set(0, "spoiled");
   }
 
   private static boolean holds(Trip trip, String function) {
     try {
-      return Generated.call("/call", new Call(trip.id, function), Answer.class).holds;
+      return ask(trip, function).holds;
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
