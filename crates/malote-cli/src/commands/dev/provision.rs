@@ -184,6 +184,11 @@ fn application(
     Ok(service.run.clone().map(|command| Application { name, command, variables, path }))
 }
 
+fn is_listening(url: &str) -> bool {
+    let port = Url::parse(url).ok().and_then(|url| url.port());
+    port.is_some_and(|port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -212,9 +217,4 @@ mod tests {
         }
         assert!(!is_remote("embedded:log.db") && !is_remote("postgres:///a?host=/run/postgresql"));
     }
-}
-
-fn is_listening(url: &str) -> bool {
-    let port = Url::parse(url).ok().and_then(|url| url.port());
-    port.is_some_and(|port| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok())
 }

@@ -6,8 +6,8 @@
 
 use super::{MAX_TOKEN_BYTES, PostgresApplication, STORE_MARGIN, TOO_LONG};
 use crate::handler::{
-    application::{Application, Follower, Plan, PushReport},
-    endpoint::{Endpoint, Request},
+    application::{Follower, Plan, PushReport},
+    endpoint::Request,
     erased::cause_of,
 };
 use malote_core::{Causation, Envelope, Failure, Lane, Outcome, internal::functions::own_key, saga::Address};

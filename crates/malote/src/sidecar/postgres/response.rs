@@ -6,8 +6,8 @@
 
 use super::PostgresApplication;
 use crate::handler::{
-    application::{Application, PushReport},
-    endpoint::{Endpoint, Exchange, Response, TIMEOUT_ADVICE},
+    application::PushReport,
+    endpoint::{Exchange, Response, TIMEOUT_ADVICE},
 };
 use malote_core::{BoxFuture, Failure, Outcome, internal::delivery::Load};
 use std::{sync::Arc, time::Duration};

@@ -9,7 +9,7 @@ use crate::sidecar::functions::FunctionCall;
 use crate::{
     handler::{
         application::{Push, PushKind, PushReport},
-        endpoint::{Endpoint, Request},
+        endpoint::Request,
         erased::{CallResult, cause_of, rejected},
     },
     saga::{answer_external, begin_external, not_called},
@@ -20,7 +20,7 @@ use malote_core::{
     saga::Address,
 };
 use malote_postgres::{Postgres, Tx, tokens::Attempt};
-use std::{error::Error, slice};
+use std::slice;
 use tokio::time::{Instant, timeout_at};
 
 /// The result of a push, or the reason why no attempt could be made.
