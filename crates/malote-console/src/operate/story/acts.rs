@@ -8,7 +8,7 @@ use crate::operate::{
     secrets::redacted,
     text::{quoted, unseen},
 };
-use malote::saga::{Leg, Outline, SagaAction, Stored};
+use malote::saga::{Outline, SagaAction, Stored};
 use malote_core::internal::{operator::SagaDetails, restore::Hold};
 use serde::Serialize;
 use uuid::Uuid;
