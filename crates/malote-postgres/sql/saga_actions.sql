@@ -1,4 +1,8 @@
--- Operators' actions on sagas.
+-- Operators' actions on sagas, such as the retry of a stuck order.
+--
+-- The command that an operator runs has no saga definitions. It stores a request in `saga_act`, whose column `deed` is the action as
+-- JSON. A process that has the saga's code claims the request, executes it, and stores the outcome, for which the command waits. A
+-- `removed` saga has ended long ago, and takes no action.
 
 -- name: claim_action
 -- Locks an action to carry it out; no row if it is done or another transaction has locked it.

@@ -1,4 +1,9 @@
 -- Saga definitions and documents.
+--
+-- An order that began in version 1 must finish with the steps of version 1, whatever is deployed later. So each version is stored. Its
+-- *outline* in `saga_definition` describes its steps for tools, and says when a process last had its code. A version that a library has
+-- defined as JSON also has that *document* in `saga_document`, from which sidecars run it. Only `malote dev` replaces a stored document,
+-- and only while none of its sagas is unfinished.
 
 -- name: define_sagas
 -- Records that a process has code for definitions. $1 names, $2 versions, $3 outlines; in one order for all, so
@@ -58,7 +63,8 @@ UPDATE malote.saga_document SET state_schema = $3 WHERE definition = $1 AND vers
 
 -- name: save_saga_topics
 -- Adds the default topics $3 to version $2 of saga $1. Others stay, since this writer may lack the files that name them.
--- The other versions may be in no file, so they get these too. They keep their reply topics, which may have unread replies.
+-- The other versions may be in no file, so they get these too, except for the types of their replies (`done` and `refused`): the
+-- topics that they have for those may hold unread replies.
 UPDATE malote.saga_document d SET topics = d.topics || added.topics
   FROM (SELECT s.version, $3::jsonb - ARRAY(
                    SELECT message.value ->> member

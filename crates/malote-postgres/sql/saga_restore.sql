@@ -1,4 +1,13 @@
 -- What a coordinator checks and records after a restore.
+--
+-- Suppose that the database is restored from before order 42 began, while the broker still has that order's messages, and other services
+-- have executed its commands. Order 42 is then a *lost* saga. A new order with its key gets the same ID, and must not take those replies.
+-- So each saga has an *origin*, START.HORIZON.HASHES: its start in milliseconds, the time up to which ended sagas had been forgotten by
+-- then, and hashes of its initial state and of the event that caused it. `saga_lost` keeps the origins and the *inputs* (replies, timers
+-- and decisions) that the unread messages show of lost sagas. A *leg* is a step, or one element of a step.
+--
+-- A cancellation is also stored in `saga_cancellation`, so that a saga sees it before its point of no return. It is *unproven* if it was
+-- found on the broker without the database's signature.
 
 -- name: check_lost_version
 -- A row if version $2 of saga $1 had neither a stored definition nor an instance by $3.
@@ -53,9 +62,10 @@ SELECT DISTINCT ON (saga, envelope) saga, envelope, reason, origin, CASE WHEN NO
 RETURNING saga
 
 -- name: save_lost_sagas
--- Stores the lost sagas $1, except those that exist and have lost no input. A row gives way to an older instance, unless that
--- has expired: its start, the first part of an origin, is within the other's horizon, the second. The inputs of one instance add up.
--- The inputs are sorted, so a version is first only if there is nothing else.
+-- Stores the lost sagas $1, except those that exist with the same origin and have lost no input. A note of the saga's version is no
+-- input; the list is sorted, so that note is first only if there is nothing else.
+-- If the ID has a row already, the row is kept for the saga that started first, and the inputs of one saga add up. But a saga whose
+-- start is not after the other's horizon had been forgotten, so its ID was free again, and the later saga gets the row.
 INSERT INTO malote.saga_lost AS l (saga, origin, cause, inputs, at)
 SELECT saga, origin, cause, inputs, malote.clock()
   FROM json_to_recordset($1::json) AS found (saga uuid, origin text, cause text, inputs text)

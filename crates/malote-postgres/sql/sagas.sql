@@ -1,4 +1,9 @@
 -- Saga instances and their history.
+--
+-- Each order that runs as a saga is one row of `saga`, with its state and the progress of its steps (`legs`). A coordinator locks that row,
+-- decides, and saves it only over the `revision` that it has read, together with new entries in `saga_log`. Long after its end, the row
+-- becomes a *tombstone* (`removed`), which only keeps its ID from being started again. The *origin* tells two sagas with one ID apart after
+-- a restore; `saga_restore.sql` explains it. The other statements list sagas for operators.
 
 -- name: append_saga_log
 -- Writes the first entries of a new instance's history.

@@ -627,8 +627,475 @@ LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, pg_catalog.convert_to
 CREATE OR REPLACE FUNCTION malote.publish_payload(text, bytea, text, text, json, timestamptz, text) RETURNS uuid
 LANGUAGE sql VOLATILE AS $$SELECT malote.publish_event($1, $2, $3, $4, $5, $6, $7)$$;
 
+-- From current/store/internal/saga_documents.sql.
+-- Compares the saga document that an application passes to start_checked_saga() with the stored one of the same version.
+--
+-- Suppose that a developer adds a step, but forgets to raise the version. The sidecar would run the stored steps, and the new one never.
+-- So the start fails if the two differ. It runs in the application's transaction, so the comparison is in SQL. Two spellings of one
+-- document must count as equal, so each is first brought into a *canonical* form, with its defaults written out.
+-- malote_core::internal::document defines that form, and tests/postgres/saga_documents.rs checks that these functions agree with it.
+
+-- The members that are stated: no comment, and nothing that is null, false or empty.
+CREATE OR REPLACE FUNCTION malote.stated_members(object jsonb) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN (SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(nullif(object, 'null'))
+             WHERE key <> '$comment' AND value NOT IN ('null', 'false', '{}', '[]'));
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.canonical_duration(duration text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+    units constant text[] := '{d,h,m,s,ms}';
+    sizes constant bigint[] := '{86400000,3600000,60000,1000,1}';
+    total constant numeric := (SELECT sum(term[1]::numeric * sizes[array_position(units, term[2])])
+                                 FROM regexp_matches(duration, '([0-9]+)(ms|[dhms])', 'g') AS term);
+BEGIN
+    FOR n IN 1..5 LOOP
+        IF total % sizes[n] = 0 THEN
+            RETURN div(total, sizes[n])::text || units[n];
+        END IF;
+    END LOOP;
+    RETURN duration;
+END
+$$;
+
+-- A list of names copies from root.
+CREATE OR REPLACE FUNCTION malote.canonical_mapping(mapping jsonb, root text) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    IF jsonb_typeof(mapping) = 'array' THEN
+        RETURN (SELECT coalesce(jsonb_object_agg(rtrim(name, '?'), root || '.' || name), '{}') FROM jsonb_array_elements_text(mapping) AS name);
+    ELSIF NOT jsonb_path_exists(mapping, '$.*.*') THEN
+        RETURN mapping;
+    END IF;
+    RETURN (SELECT jsonb_object_agg(key, CASE
+                       WHEN jsonb_typeof(value) <> 'object' THEN value
+                       WHEN value ? 'nullable' THEN jsonb_build_object('nullable', rtrim(value ->> 'nullable', '?') || '?')
+                       WHEN value ? 'fields' THEN jsonb_build_object('fields', malote.canonical_mapping(value -> 'fields', root))
+                       ELSE value - '$comment' END)
+              FROM jsonb_each(mapping));
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.canonical_condition(condition jsonb) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+    junction constant text := CASE WHEN condition ? 'all' THEN 'all' WHEN condition ? 'any' THEN 'any' END;
+    terms jsonb;
+BEGIN
+    IF junction IS NULL THEN
+        RETURN (SELECT jsonb_object_agg(key, CASE jsonb_typeof(value)
+                           WHEN 'object' THEN value - '$comment'
+                           WHEN 'array' THEN (SELECT coalesce(jsonb_agg(item ORDER BY item::text COLLATE "C"), '[]') FROM jsonb_array_elements(value) AS item)
+                           ELSE value END)
+                  FROM jsonb_each(nullif(condition, 'null')) WHERE key <> '$comment');
+    END IF;
+    SELECT jsonb_agg(malote.canonical_condition(term) ORDER BY n) INTO terms
+      FROM jsonb_array_elements(condition -> junction) WITH ORDINALITY AS listed (term, n);
+    RETURN CASE jsonb_array_length(terms) WHEN 1 THEN terms -> 0 ELSE jsonb_build_object(junction, terms) END;
+END
+$$;
+
+-- Stages, the steps of a parallel stage, or compensations, which have no names.
+CREATE OR REPLACE FUNCTION malote.canonical_steps(steps jsonb, has_names boolean) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+    result jsonb := '[]';
+    step jsonb;
+    retry jsonb;
+BEGIN
+    FOR n IN 0..coalesce(jsonb_array_length(nullif(steps, 'null')), 0) - 1 LOOP
+        step := steps -> n;
+        IF step ? 'parallel' THEN
+            step := malote.canonical_steps(step -> 'parallel', true);
+            result := result || CASE jsonb_array_length(step) WHEN 1 THEN step -> 0 ELSE jsonb_build_object('parallel', step) END;
+            CONTINUE;
+        END IF;
+        retry := nullif(step -> 'retry', 'null');
+        result := result || malote.stated_members(step || jsonb_build_object(
+            'name', CASE WHEN has_names THEN coalesce(step ->> 'name', step ->> 'send', step ->> 'wait', 'sleep') ELSE step ->> 'name' END,
+            'within', malote.canonical_duration(coalesce(step ->> 'within', retry ->> 'deadline',
+                CASE WHEN step -> 'stuck_on_failure' = 'true' AND retry IS NULL THEN '5m' WHEN step ? 'send' THEN '30s' END)),
+            'sleep', malote.canonical_duration(step ->> 'sleep'),
+            'retry', CASE WHEN retry IS NOT NULL THEN jsonb_build_object(
+                'attempts', coalesce(nullif(retry -> 'attempts', 'null'), '20'),
+                'within', malote.canonical_duration(coalesce(retry ->> 'within', '1d')),
+                'backoff', jsonb_build_object('first', malote.canonical_duration(coalesce(retry #>> '{backoff,first}', '200ms')),
+                                              'most', malote.canonical_duration(coalesce(retry #>> '{backoff,most}', '10m')))) END,
+            'each', CASE WHEN step ? 'each' THEN malote.stated_members(step -> 'each') END,
+            'when', malote.canonical_condition(step -> 'when'),
+            'fields', malote.canonical_mapping(step -> 'fields', 'state'),
+            'done', malote.canonical_mapping(step -> 'done', 'reply'),
+            'refused', malote.canonical_mapping(step -> 'refused', 'reply'),
+            'undo', malote.canonical_steps(step -> 'undo', false)));
+    END LOOP;
+    RETURN result;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.canonical_saga(document jsonb) RETURNS jsonb
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    RETURN malote.stated_members(document || jsonb_build_object(
+        'steps', malote.canonical_steps(document -> 'steps', true),
+        'messages', (SELECT jsonb_object_agg(key, entry)
+                       FROM jsonb_each(nullif(document -> 'messages', 'null')), LATERAL (SELECT jsonb_strip_nulls(value) - '$comment') AS stated (entry)
+                      WHERE entry <> '{}'),
+        'on_end', (SELECT jsonb_object_agg(key, malote.stated_members(
+                              value || jsonb_build_object('fields', malote.canonical_mapping(value -> 'fields', 'state'))))
+                     FROM jsonb_each(malote.stated_members(document -> 'on_end')))));
+END
+$$;
+
+-- The path of a difference between two canonical forms, or NULL. It compares texts, because 1.0 and 1.00 are sent differently.
+CREATE OR REPLACE FUNCTION malote.saga_difference(stored jsonb, given jsonb, unstable jsonb, path text[]) RETURNS text
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    name constant text := path[cardinality(path)];
+    members text[];
+    member text;
+    difference text;
+BEGIN
+    IF stored::text IS NOT DISTINCT FROM given::text THEN
+        RETURN NULL;
+    END IF;
+    IF unstable ?| path AND (path[1] = 'defaults' OR 'value' = ANY (path) OR stored -> 'value' IS NOT NULL)
+       AND (given IS NULL AND unstable ? name OR jsonb_typeof(given) = 'array' AND given @> stored AND stored @> given)
+    THEN
+        RETURN NULL;
+    END IF;
+    IF given IS NULL AND name IN ('defaults', 'fields') AND stored <> '{}' THEN
+        given := '{}';
+    END IF;
+
+    IF jsonb_typeof(stored) = 'object' AND jsonb_typeof(given) = 'object' THEN
+        members := ARRAY(SELECT jsonb_object_keys(stored || given));
+    ELSIF jsonb_typeof(stored) = 'array' AND jsonb_typeof(given) = 'array' AND name IN ('steps', 'parallel', 'undo') THEN
+        members := ARRAY(SELECT generate_series(0, greatest(jsonb_array_length(stored), jsonb_array_length(given)) - 1)::text);
+    ELSE
+        RETURN array_to_string(path, '.');
+    END IF;
+    FOREACH member IN ARRAY members LOOP
+        difference := malote.saga_difference(stored #> ARRAY[member], given #> ARRAY[member], unstable, path || member);
+        EXIT WHEN difference IS NOT NULL;
+    END LOOP;
+    RETURN difference;
+END
+$$;
+
+-- The paths of the fields that a JSON Schema describes, as in malote_core::internal::document::Members.
+-- Variants have no numbers here, so a path is repeated for each one that has it.
+CREATE OR REPLACE FUNCTION malote.schema_fields(root jsonb) RETURNS SETOF text
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+BEGIN
+    RETURN QUERY
+    WITH RECURSIVE walk (schema, path, is_field, followed, depth) AS (
+        SELECT root, '', false, '{}'::text[], 0
+        UNION ALL
+        SELECT child.*, w.depth + 1 FROM walk w, LATERAL (
+            SELECT root #> ARRAY(SELECT replace(replace(token, '~1', '/'), '~0', '~')
+                                   FROM unnest((string_to_array(reference, '/'))[2:]) AS token), w.path, false, w.followed || reference
+              FROM (SELECT w.schema ->> '$ref') AS r (reference) WHERE reference ~ '^#(/|$)' AND reference <> ALL (w.followed)
+            UNION ALL
+            SELECT value, w.path || step, false, w.followed
+              FROM (VALUES ('allOf', ''), ('anyOf', ''), ('oneOf', ''), ('items', '[]'), ('prefixItems', '[]')) AS lists (keyword, step),
+                   jsonb_array_elements(CASE jsonb_typeof(w.schema -> keyword) WHEN 'array' THEN w.schema -> keyword END)
+            UNION ALL
+            SELECT w.schema -> keyword, w.path || '[]', false, w.followed
+              FROM unnest('{items,additionalProperties}'::text[]) AS keyword WHERE jsonb_typeof(w.schema -> keyword) = 'object'
+            UNION ALL
+            SELECT value, CASE WHEN NOT is_named THEN w.path || '[]' WHEN w.path = '' THEN key ELSE w.path || '.' || key END, is_named, w.followed
+              FROM (VALUES ('properties', true), ('patternProperties', false)) AS objects (keyword, is_named),
+                   jsonb_each(CASE jsonb_typeof(w.schema -> keyword) WHEN 'object' THEN w.schema -> keyword END)
+        ) AS child WHERE jsonb_typeof(w.schema) = 'object' AND w.depth <= 64
+    )
+    SELECT path FROM (SELECT path, is_field FROM walk LIMIT 500000) AS bounded WHERE is_field;
+END
+$$;
+
+-- A nested field that one schema has more often than the other, or NULL. A lower version may share its nested types with the highest,
+-- and so have further fields. The estimates for schema_fields() would start the JIT compiler.
+CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
+LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
+BEGIN
+    IF stored = given THEN
+        RETURN NULL;
+    END IF;
+    RETURN (SELECT path FROM (VALUES (stored, 1), (given, -1)) AS schemas (root, sign), malote.schema_fields(root) AS path
+             WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) > 0 OR (sum(sign) < 0 AND NOT is_lower) ORDER BY path LIMIT 1);
+END
+$$;
+
+-- Raises an error if the stored document of this version differs. Returns false if there is none.
+--
+-- The comparison takes longer than the rest of a start, so the session keeps the hashes of the latest pairs that were equal. A hash
+-- covers both documents, so it is valid for any caller, and after any change of the stored one.
+CREATE OR REPLACE FUNCTION malote.require_same_saga(service text, document jsonb, unstable jsonb) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    saga_name constant text := document ->> 'saga';
+    saga_version constant bigint := document ->> 'version';
+    known constant text := coalesce(current_setting('malote_cache.equal_sagas', true), '');
+    pair text;
+    given jsonb;
+    given_schema constant jsonb := document #> '{$comment,state}';
+    is_lower constant boolean := document @> '{"$comment": {"is_lower": true}}';
+    stored_text text;
+    stored jsonb;
+    stored_schema text;
+    difference text;
+BEGIN
+    LOOP
+        SELECT d.document, d.state_schema INTO stored_text, stored_schema FROM malote.saga_document d
+         WHERE d.definition = saga_name AND d.version = saga_version AND d.service = $1;
+        IF NOT FOUND THEN
+            RETURN false;
+        END IF;
+        pair := left(encode(sha256(convert_to(ARRAY[stored_text, stored_schema, $2::text, $3::text]::text, 'UTF8')), 'hex'), 32) || ' ';
+        IF strpos(known, pair) > 0 THEN
+            RETURN true;
+        END IF;
+        stored := malote.readable_json(stored_text)::jsonb;
+        given := malote.canonical_saga($2);
+        difference := NULL;
+        IF stored::text <> given::text THEN
+            -- test_saga() stores a document as it is written
+            difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
+        END IF;
+        IF difference IS NULL AND given_schema IS NOT NULL THEN
+            difference := 'the nested field ' || malote.member_difference(
+                malote.readable_json(stored_schema)::jsonb, given_schema, is_lower);
+        END IF;
+        IF difference IS NULL THEN
+            RETURN set_config('malote_cache.equal_sagas', left(pair || known, 64 * length(pair)), false) IS NOT NULL;
+        END IF;
+        -- only `malote dev` sets this: it is about to replace an edited version, unless that has unfinished sagas
+        EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
+        EXIT WHEN NOT EXISTS (SELECT FROM malote.setting s WHERE s.name = 'saga-document-wait'
+                                 AND clock_timestamp() < statement_timestamp() + s.value * interval '1 second');
+        EXIT WHEN EXISTS (SELECT FROM malote.saga s WHERE s.definition = saga_name AND s.version = saga_version AND s.ended_at IS NULL);
+        PERFORM pg_sleep(0.1);
+    END LOOP;
+    RAISE object_not_in_prerequisite_state USING
+        MESSAGE = format('version %s of saga "%s" differs from the stored document of this version at %s; give it a new version, such as %s',
+                         saga_version, saga_name, difference, (SELECT max(d.version) + 1 FROM malote.saga_document d WHERE d.definition = saga_name)),
+        HINT = CASE WHEN is_lower THEN 'If it shares an edited type with a higher version, give it a copy of the earlier type instead.'
+                    ELSE 'Then update the declaration file, and restart the sidecar or run "malote migrate".' END;
+END
+$$;
+
+-- From current/store/internal/saga_origins.sql.
+-- Computes the *origin* of a new saga, which tells it from an earlier one with the same ID.
+--
+-- Suppose that a restore has lost order 42, and that another order gets that key. Replies to the first must not advance the second, but
+-- the same order, started again, may continue. So an origin is START.HORIZON.HASHES. Equal hashes of the initial state, or of the event
+-- that caused the start, show the same order. The horizon is the time up to which ended sagas have been forgotten, so that their IDs are
+-- free again. `saga/restore/origins.rs` in malote-core compares origins.
+
+-- The hashes of the initial state and, in a handler, of the event. A saga is started either in SQL or in Rust, so the two need not agree.
+CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
+BEGIN
+    -- jsonb ignores spacing and the order of members, but would write out all digits of a large exponent
+    IF state !~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
+        BEGIN
+            state := malote.readable_json(state)::jsonb::text;
+        EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
+            NULL;
+        END;
+    END IF;
+    RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || state, 'UTF8')), 'hex'), 16),
+                     left(encode(sha256(convert_to(definition || 'cause' || cause, 'UTF8')), 'hex'), 16));
+END
+$$;
+
+-- Prepends the time and the horizon, which the statement `prune_tombstones` writes. An application's role cannot read the settings.
+CREATE OR REPLACE FUNCTION malote.new_origin(hashes text) RETURNS text
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    horizon constant bigint := coalesce((SELECT s.value FROM malote.setting s WHERE s.name = 'saga-horizon'), 0);
+BEGIN
+    RETURN concat_ws('.', greatest(floor(extract(epoch FROM malote.clock()) * 1000)::bigint, horizon + 1), horizon, hashes);
+END
+$$;
+
+-- From current/store/internal/saga_signals.sql.
+-- Makes the result of signal_saga() agree with what the coordinator will do with the signal.
+--
+-- Suppose that an order waits two days for a manager's approval. signal_saga() only writes the approval to the outbox, and yet tells its
+-- caller whether it counts. So the first signal for a wait claims a row of `saga_signal`, and so does the wait's deadline. Whichever has
+-- that row wins: a refusal after an approval returns false, and a deadline lets an accepted signal go first.
+
+-- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/machine/signals.rs in malote-core.
+-- A *leg* has the progress of a step, and a saga's heading is 'do' until it begins to compensate. The cases are, in order:
+--   * a signal has come before the saga reached the wait: only its repetition counts;
+--   * the wait is open: it counts if the saga goes forward, and has not left the step out;
+--   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
+--   * the wait has had its signal: only a repetition counts.
+CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce((
+        SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
+                    WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
+                    WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
+                    ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END
+          FROM malote.saga_steps(instance) AS step, json_array_elements(malote.readable_json(instance.legs)) AS leg
+         WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1'
+           -- an early signal is kept in a leg of its own
+           AND leg ->> 'id' IN (step ->> 'name', '@signal#' || (step ->> 'name'))
+         ORDER BY leg ->> 'id' = step ->> 'name' LIMIT 1), instance.heading = 'do')
+$$;
+
+-- Whether a signal is the first for its wait, or repeats that one. It waits for a transaction that has accepted another.
+CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    awaiting text;
+    wait_attempt bigint;
+    first malote.saga_signal;
+BEGIN
+    -- a role that was granted only some tables before this one existed
+    IF NOT has_table_privilege('malote.saga_signal', 'INSERT') THEN
+        RETURN true;
+    END IF;
+    SELECT step ->> 'name', coalesce((
+               SELECT (leg #>> '{doing,attempt}')::bigint FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
+                WHERE leg ->> 'id' = step ->> 'name'), 1)
+      INTO awaiting, wait_attempt FROM malote.saga_steps(instance) AS step
+     WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
+    -- test_saga() stores no outline
+    IF NOT FOUND THEN
+        RETURN true;
+    END IF;
+    -- a later signal writes nothing, so it makes no other transaction wait or fail
+    SELECT * INTO first FROM malote.saga_signal s WHERE (s.saga, s.step, s.attempt) = (instance.id, awaiting, wait_attempt);
+    IF first.type IS NULL THEN
+        INSERT INTO malote.saga_signal AS s VALUES (instance.id, awaiting, wait_attempt, $2)
+        ON CONFLICT (saga, step, attempt) DO UPDATE SET type = s.type
+        RETURNING s.* INTO first;
+    END IF;
+    IF first.type IS NOT NULL THEN
+        RETURN first.type = $2;
+    END IF;
+    -- The deadline came first, perhaps after `instance` was read. Only a wait that is stuck at it still takes a signal.
+    UPDATE malote.saga_signal g SET type = $2 FROM malote.saga s
+     WHERE (g.saga, g.step, g.attempt) = (instance.id, awaiting, wait_attempt) AND s.id = g.saga
+       AND s.ended_at IS NULL AND malote.accepts_signal(s, $2) AND malote.readable_json(s.steps)::jsonb ? awaiting;
+    RETURN FOUND;
+END
+$$;
+
+-- Whether a wait's deadline must be sent again, so that it follows an accepted signal. It yields once to one that has committed,
+-- which may be invalid, and for as long as the transaction of one is open.
+CREATE OR REPLACE FUNCTION malote.yield_to_signal(saga uuid, step text, attempt bigint) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET lock_timeout = '20ms' AS $$
+DECLARE
+    has_signal boolean;
+BEGIN
+    INSERT INTO malote.saga_signal AS s VALUES ($1, $2, $3, NULL, true)
+    ON CONFLICT ON CONSTRAINT saga_signal_pkey DO UPDATE SET is_overdue = true WHERE NOT s.is_overdue
+    RETURNING s.type IS NOT NULL INTO has_signal;
+    RETURN has_signal IS TRUE;
+EXCEPTION WHEN lock_not_available THEN
+    RETURN true;
+END
+$$;
+
+-- From current/store/internal/saga_start.sql.
+-- Starts a saga that is defined by a JSON document, for start_saga() and start_checked_saga().
+--
+-- An application stores an order and starts its saga in one transaction. That inserts the saga's row, and writes a message to the outbox,
+-- on which the coordinator runs the first step. The saga's ID follows from its name and business key, so a second start of the same order
+-- finds the row, and returns false.
+
+-- Tells this store's idempotency keys from those of others. A saga may start before the first process has given the store its ID,
+-- so this does the same as the statement `create_identity`. An application's role can read neither table.
+CREATE OR REPLACE FUNCTION malote.key_space() RETURNS text
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NOT EXISTS (SELECT FROM malote.store_identity) THEN
+        INSERT INTO malote.store_identity (id)
+        VALUES (coalesce((SELECT s.value FROM malote.setting s WHERE s.name = 'log:outbox'),
+                         uuid_hash_extended(gen_random_uuid(), 0) & 9223372036854775807 | 1))
+        ON CONFLICT DO NOTHING;
+    END IF;
+    RETURN (SELECT left(encode(sha256(convert_to('keys ' || i.id, 'UTF8')), 'hex'), 16) FROM malote.store_identity i);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.start_instance(service text, saga text, state text, version integer, is_validated boolean) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    instance malote.saga;
+    key_field text;
+    key json;
+    has_unique_keys boolean;
+BEGIN
+    LOOP
+        -- most documents need no parsing
+        SELECT d.definition, d.version, d.key,
+               CASE WHEN strpos(d.document, '"unique_keys"') > 0 THEN malote.readable_json(d.document) ->> 'unique_keys' = 'true' END
+          INTO instance.definition, instance.version, key_field, has_unique_keys FROM malote.saga_document d
+         WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
+        EXIT WHEN FOUND;
+        -- `malote dev`, and a sidecar without a declaration file, read the document from the application that is already running
+        EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
+        EXIT WHEN NOT EXISTS (
+            SELECT FROM malote.setting s WHERE clock_timestamp() < CASE s.name
+                WHEN 'saga-document-wait' THEN statement_timestamp() + s.value * interval '1 second'
+                WHEN 'declaration-pending' THEN least(statement_timestamp() + interval '15 seconds', to_timestamp(s.value)) END);
+        PERFORM pg_sleep(0.1);
+    END LOOP;
+    IF key_field IS NULL THEN
+        RAISE undefined_object USING
+            MESSAGE = format('service "%s" has no document for %ssaga "%s"', service, 'version ' || version || ' of ', saga),
+            DETAIL = (SELECT 'Stored: ' || coalesce(string_agg(format('%s version %s of service %s', d.definition, d.version, d.service), ', '
+                                                               ORDER BY d.definition, d.version), 'none') || '.' FROM malote.saga_document d),
+            HINT = 'Declare the saga, then restart the sidecar or run "malote migrate". A saga that is defined in Rust is started in Rust.';
+    ELSIF octet_length(state) > 1000000 THEN
+        RAISE program_limit_exceeded USING MESSAGE = format('the state takes %s bytes; the limit is 1000000', octet_length(state)),
+            HINT = 'Store the data elsewhere and pass a reference.';
+    ELSIF json_typeof(malote.require_json('the state', state)) <> 'object' THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the state is not a JSON object', HINT = 'Serialize it once, and pass it as text.';
+    END IF;
+
+    key := malote.readable_json(state) -> key_field;
+    instance.key := CASE json_typeof(key) WHEN 'string' THEN key #>> '{}' WHEN 'number' THEN malote.key_as_integer(key::text) END;
+    IF instance.key IS NULL OR malote.is_blank(instance.key) OR length(instance.key) > 255 OR instance.key ~ '[[:cntrl:]]' THEN
+        RAISE invalid_parameter_value USING MESSAGE = format('the state has no valid key in its field "%s"', key_field),
+            HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
+    END IF;
+    instance.id := malote.saga_id(saga, instance.key);
+    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
+    IF has_unique_keys THEN
+        -- the origin ends with the hash of the cause, or else of the state
+        instance.seed := malote.key_space() || '.' || substring(instance.origin FROM '[^.]+$');
+    END IF;
+
+    -- ON CONFLICT alone would wait for a coordinator that has updated the row
+    INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin,
+                             seed, is_validated)
+    SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]', instance.origin,
+           instance.seed, $5
+     WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RETURN false;
+    END IF;
+    PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
+    RETURN true;
+END
+$$;
+
 -- From current/store/internal/saga_waits.sql.
--- The parts of explain_wait.
+-- The parts of explain_wait, which says why a saga has not advanced while a caller waited for it.
+--
+-- Suppose that every web worker waits for its order's saga, so that none is free to run the saga's steps. To find such a cause, these
+-- functions list the steps that the service itself has yet to answer, and what keeps its messages from being delivered.
 
 -- The unanswered commands of a saga that its own service handles, as it does those of its functions.
 CREATE OR REPLACE FUNCTION malote.own_commands(service text, instance malote.saga) RETURNS TABLE (step text, type text, topic text)
@@ -661,6 +1128,126 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
             THEN 'a sidecar cannot reach the application, or one of its tasks is failing; run `malote status`'
         END
       FROM malote.clock() AS now
+$$;
+
+-- From current/store/internal/sagas.sql.
+-- What the public saga functions share: they read JSON safely, find a saga by its business key, and send it a message.
+--
+-- An application names an order by a key such as 42, in whatever spelling its language gives that. The saga's ID is derived from one
+-- normal spelling, as the Rust code does it. A signal or a cancellation then goes through the outbox, with the attributes that name the saga.
+
+-- json's operators fail on a text with \u0000 or half a surrogate pair anywhere in it. This replaces those by \u0001.
+CREATE OR REPLACE FUNCTION malote.readable_json(value text) RETURNS json
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF value ~* $e$\\u(0000|d)$e$ THEN
+        -- whole pairs are marked meanwhile; a lookbehind would take quadratic time
+        value := regexp_replace(replace(value, $e$\\$e$, $e$\u005c$e$), $e$\\u(d[89ab]..)\\u(d[c-f]..)$e$, $e$\\P\1\\P\2$e$, 'gi');
+        value := replace(regexp_replace(value, $e$\\u(?:0000|d[89a-f]..)$e$, $e$\\u0001$e$, 'gi'), $e$\P$e$, $e$\u$e$);
+    END IF;
+    RETURN value::json;
+END
+$$;
+
+-- Unlike a cast, it quotes none of the text in its error.
+CREATE OR REPLACE FUNCTION malote.require_json(what text, value text) RETURNS json
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN coalesce(value, '')::json;
+EXCEPTION WHEN data_exception THEN
+    RAISE invalid_parameter_value USING MESSAGE = format('%s is not valid JSON', what), HINT = 'Serialize it once, and pass it as text.';
+END
+$$;
+
+-- NULL unless it is a UUID in a spelling that Uuid::try_parse accepts.
+CREATE OR REPLACE FUNCTION malote.key_as_uuid(key text) RETURNS uuid
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN key ~ replace('^([0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U)$', 'U', '[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}')
+                THEN replace(key, 'urn:uuid:', '')::uuid END
+$$;
+
+-- The plain digits of an integer such as 042, 42.0 or 4.2e1; otherwise NULL.
+CREATE OR REPLACE FUNCTION malote.key_as_integer(key text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    IF key ~ '^[-+]?[0-9]{1,200}([.][0-9]{1,200})?([eE][-+]?[0-9]{1,2})?$' THEN
+        RETURN CASE WHEN key::numeric = trunc(key::numeric) THEN trunc(key::numeric)::text END;
+    END IF;
+    RETURN NULL;
+END
+$$;
+
+-- All columns are NULL if there is no such instance. It refuses a wrong service, whose topic no coordinator would read.
+CREATE OR REPLACE FUNCTION malote.saga_by_key(service text, saga text, key text) RETURNS malote.saga
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    coordinator constant text := (SELECT d.service FROM malote.saga_document d WHERE d.definition = $2 LIMIT 1);
+    candidate uuid;
+    instance malote.saga;
+BEGIN
+    IF num_nulls(service, saga, key) > 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'the service, the saga and the key must not be NULL';
+    ELSIF coordinator <> service THEN
+        RAISE undefined_object USING MESSAGE = format('saga "%s" belongs to service "%s", not "%s"', saga, coordinator, service);
+    ELSIF coordinator IS NULL THEN
+        IF NOT EXISTS (SELECT FROM malote.saga_definition d WHERE d.definition = $2)
+           OR NOT EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND $1 || '.saga-timer.v1' = ANY (r.types))
+        THEN
+            RAISE undefined_object USING MESSAGE = format('service "%s" has no saga "%s"', service, saga),
+                HINT = 'Check both names. A saga is known once its sidecar or Rust service has started with this database.';
+        END IF;
+    END IF;
+    FOREACH candidate IN ARRAY ARRAY[malote.saga_id(saga, key), malote.key_as_uuid(key)] LOOP
+        SELECT * INTO instance FROM malote.saga s WHERE s.id = candidate;
+        IF instance.definition = saga THEN
+            RETURN instance;
+        END IF;
+    END LOOP;
+    -- as strings, 042 and 42 are different keys
+    SELECT s.* INTO instance FROM malote.saga s JOIN malote.saga_document d USING (definition, version)
+     WHERE s.id = malote.saga_id($2, malote.key_as_integer($3)) AND malote.readable_json(d.document) -> 'state' ->> d.key = 'integer';
+    RETURN instance;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.require_saga(service text, saga text, key text) RETURNS malote.saga
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    instance constant malote.saga := malote.saga_by_key(service, saga, key);
+BEGIN
+    IF instance.id IS NULL THEN
+        RAISE no_data_found USING MESSAGE = format('saga "%s" has no instance with the key "%s"', saga, left(key, 255)),
+            HINT = 'If its start has not committed yet, try again later.';
+    END IF;
+    RETURN instance;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.saga_steps(instance malote.saga) RETURNS SETOF jsonb
+LANGUAGE sql STABLE ROWS 10 AS $$
+    SELECT jsonb_array_elements(malote.readable_json(d.outline)::jsonb -> 'steps') FROM malote.saga_definition d
+     WHERE d.definition = instance.definition AND d.version = instance.version
+$$;
+
+-- In a handler, the message continues the event's flow. Otherwise its correlation ID is the business key.
+CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    inherited constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb -> 'headers';
+    bytes constant bytea := convert_to(payload::text, 'UTF8');
+    headers constant jsonb :=
+        jsonb_build_object('source', service,
+                           'correlationid', CASE WHEN instance.key ~ '^[!-~]+$' THEN instance.key ELSE instance.id::text END)
+        || coalesce(jsonb_strip_nulls(inherited), '{}')
+        || jsonb_build_object('malotesaga', instance.definition, 'malotesagaversion', instance.version::text, 'malotesagaid', instance.id)
+        || jsonb_strip_nulls(jsonb_build_object('malotesagaorigin', instance.origin));
+BEGIN
+    IF octet_length(bytes) > 900000 THEN
+        RAISE program_limit_exceeded USING MESSAGE = format('the message takes %s bytes; the limit is 900000', octet_length(bytes)),
+            HINT = 'Store the data elsewhere and send a reference.';
+    END IF;
+    RETURN malote.append_event(gen_random_uuid(), service || '.saga-timer.v1', NULL, instance.id::text, headers::json, bytes);
+END
 $$;
 
 -- From current/store/public/admit.sql.
@@ -1235,9 +1822,40 @@ BEGIN
 END
 $$;
 
+-- From current/store/public/saga_documents.sql.
+-- Suppose that a developer changes a saga's steps, but not its version. The sidecar would still run the stored steps. So a library passes
+-- its own document with each start, which fails if the stored one differs.
+
+-- start_saga() for a caller that has the saga's document, and relies on its steps. That caller has validated the state.
+--
+-- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any
+-- order, and a default that follows the clock. For these fields, the stored constant may be in another order, or absent here.
+CREATE OR REPLACE FUNCTION malote.start_checked_saga(service text, document text, state text, unstable text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    given constant jsonb := malote.readable_json(malote.require_json('the document', document)::text);
+    names constant jsonb := malote.require_json('the list of unstable fields', coalesce(unstable, '[]'));
+    is_checked boolean;
+    is_started boolean;
+BEGIN
+    IF num_nulls(given ->> 'saga', given ->> 'version') > 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'start_checked_saga() needs a document with "saga" and "version"';
+    END IF;
+    is_checked := malote.require_same_saga(service, given, names);
+    is_started := malote.start_instance(service, given ->> 'saga', state, (given ->> 'version')::integer, true);
+    -- the document was stored meanwhile
+    IF NOT is_checked THEN
+        PERFORM malote.require_same_saga(service, given, names);
+    END IF;
+    RETURN is_started;
+END
+$$;
+
 -- From current/store/public/sagas.sql.
+-- Starts, signals, cancels and reads a saga in the application's own transaction, by its business key, such as an order's number.
+--
 -- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
--- writes a message to the outbox instead: see saga/messages.rs in malote-core.
+-- writes a message to the outbox instead: see saga/coordinator/messages.rs in malote-core.
 
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$

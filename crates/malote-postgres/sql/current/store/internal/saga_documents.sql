@@ -1,5 +1,9 @@
--- Parts of public/saga_documents.sql. malote_core::internal::document defines the canonical form of a valid document, and these
--- functions follow it: tests/postgres/saga_documents.rs compares the two.
+-- Compares the saga document that an application passes to start_checked_saga() with the stored one of the same version.
+--
+-- Suppose that a developer adds a step, but forgets to raise the version. The sidecar would run the stored steps, and the new one never.
+-- So the start fails if the two differ. It runs in the application's transaction, so the comparison is in SQL. Two spellings of one
+-- document must count as equal, so each is first brought into a *canonical* form, with its defaults written out.
+-- malote_core::internal::document defines that form, and tests/postgres/saga_documents.rs checks that these functions agree with it.
 
 -- The members that are stated: no comment, and nothing that is null, false or empty.
 CREATE OR REPLACE FUNCTION malote.stated_members(object jsonb) RETURNS jsonb

@@ -1,4 +1,9 @@
--- The origin of a new saga: see malote_core::internal::saga_origins.
+-- Computes the *origin* of a new saga, which tells it from an earlier one with the same ID.
+--
+-- Suppose that a restore has lost order 42, and that another order gets that key. Replies to the first must not advance the second, but
+-- the same order, started again, may continue. So an origin is START.HORIZON.HASHES. Equal hashes of the initial state, or of the event
+-- that caused the start, show the same order. The horizon is the time up to which ended sagas have been forgotten, so that their IDs are
+-- free again. `saga/restore/origins.rs` in malote-core compares origins.
 
 -- The hashes of the initial state and, in a handler, of the event. A saga is started either in SQL or in Rust, so the two need not agree.
 CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
@@ -19,7 +24,7 @@ BEGIN
 END
 $$;
 
--- Prepends the time and the horizon, which prune_tombstones.sql writes. An application's role cannot read the settings.
+-- Prepends the time and the horizon, which the statement `prune_tombstones` writes. An application's role cannot read the settings.
 CREATE OR REPLACE FUNCTION malote.new_origin(hashes text) RETURNS text
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

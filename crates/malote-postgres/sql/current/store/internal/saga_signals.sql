@@ -1,7 +1,15 @@
 -- Makes the result of signal_saga() agree with what the coordinator will do with the signal.
+--
+-- Suppose that an order waits two days for a manager's approval. signal_saga() only writes the approval to the outbox, and yet tells its
+-- caller whether it counts. So the first signal for a wait claims a row of `saga_signal`, and so does the wait's deadline. Whichever has
+-- that row wins: a refusal after an approval returns false, and a deadline lets an accepted signal go first.
 
--- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/signals.rs in malote-core, which
--- also writes the reason of a missed deadline.
+-- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/machine/signals.rs in malote-core.
+-- A *leg* has the progress of a step, and a saga's heading is 'do' until it begins to compensate. The cases are, in order:
+--   * a signal has come before the saga reached the wait: only its repetition counts;
+--   * the wait is open: it counts if the saga goes forward, and has not left the step out;
+--   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
+--   * the wait has had its signal: only a repetition counts.
 CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((

@@ -1,4 +1,8 @@
--- The start of a document's saga, for start_saga() and start_checked_saga().
+-- Starts a saga that is defined by a JSON document, for start_saga() and start_checked_saga().
+--
+-- An application stores an order and starts its saga in one transaction. That inserts the saga's row, and writes a message to the outbox,
+-- on which the coordinator runs the first step. The saga's ID follows from its name and business key, so a second start of the same order
+-- finds the row, and returns false.
 
 -- Tells this store's idempotency keys from those of others. A saga may start before the first process has given the store its ID,
 -- so this does the same as the statement `create_identity`. An application's role can read neither table.

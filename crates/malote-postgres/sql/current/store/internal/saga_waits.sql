@@ -1,4 +1,7 @@
--- The parts of explain_wait.
+-- The parts of explain_wait, which says why a saga has not advanced while a caller waited for it.
+--
+-- Suppose that every web worker waits for its order's saga, so that none is free to run the saga's steps. To find such a cause, these
+-- functions list the steps that the service itself has yet to answer, and what keeps its messages from being delivered.
 
 -- The unanswered commands of a saga that its own service handles, as it does those of its functions.
 CREATE OR REPLACE FUNCTION malote.own_commands(service text, instance malote.saga) RETURNS TABLE (step text, type text, topic text)

@@ -1,4 +1,7 @@
--- Parts of public/sagas.sql.
+-- What the public saga functions share: they read JSON safely, find a saga by its business key, and send it a message.
+--
+-- An application names an order by a key such as 42, in whatever spelling its language gives that. The saga's ID is derived from one
+-- normal spelling, as the Rust code does it. A signal or a cancellation then goes through the outbox, with the attributes that name the saga.
 
 -- json's operators fail on a text with \u0000 or half a surrogate pair anywhere in it. This replaces those by \u0001.
 CREATE OR REPLACE FUNCTION malote.readable_json(value text) RETURNS json

@@ -1,3 +1,6 @@
+-- Suppose that a developer changes a saga's steps, but not its version. The sidecar would still run the stored steps. So a library passes
+-- its own document with each start, which fails if the stored one differs.
+
 -- start_saga() for a caller that has the saga's document, and relies on its steps. That caller has validated the state.
 --
 -- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any

@@ -1,5 +1,7 @@
+-- Starts, signals, cancels and reads a saga in the application's own transaction, by its business key, such as an order's number.
+--
 -- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
--- writes a message to the outbox instead: see saga/messages.rs in malote-core.
+-- writes a message to the outbox instead: see saga/coordinator/messages.rs in malote-core.
 
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
