@@ -3,12 +3,16 @@
 -- A saga may send "charge the card" several times, and its compensation may even arrive first. All those sendings are one *operation*,
 -- with one row here, so that the charge takes effect at most once. The row's columns tell its state:
 --   * `type` is set: it was executed, and a repeated command gets this stored reply. With `is_held`, the reply was not sent, because
---     a later step of the same request (a *run*) replies for it;
+--     the step is part of a *run*: consecutive steps that the application executes in one request, where a later step replies for all.
 --   * `route` is set, and `type` is not: it is pending, and the application replies later under `reference`. Its `at` lies 1000 years
---     ahead, so that retention keeps it;
+--     ahead, so that retention keeps it.
 --   * neither is set: its compensation came first, and the command is skipped.
 --
--- A write that has `WHERE current_setting('transaction_deferrable')` stores nothing once a handler has ended malote's transaction.
+-- malote marks its transactions by beginning them as DEFERRABLE. So a write that has `WHERE current_setting('transaction_deferrable')`
+-- stores nothing once a handler has ended that transaction with its own COMMIT or ROLLBACK.
+--
+-- A *fingerprint* identifies a command's content and its saga, and a repeated command must match it. A message that cannot be handled yet
+-- is *parked* in its *lane*, the queue of one consumer, topic and key. A worker *claims* a lane to handle its first message.
 
 -- name: cancel_operation
 -- Cancels an operation whose command has not arrived yet, or marks a pending one as compensated; a stored answer stays.
@@ -21,9 +25,12 @@ ON CONFLICT (consumer, id) DO UPDATE SET compensated = true, at = excluded.at WH
 SELECT route IS NOT NULL FROM malote.operation WHERE consumer = $1 AND id = $2
 
 -- name: check_skip
--- Whether the claimed command $1 may be skipped, because its compensation is already parked in its lane. That is safe only if the
--- command has had no effect: its handler is transactional ($2), or it was never called. An incident or a restart since it was parked
--- may be a restore that has lost the trace of a call. The calls of coalesce only steer the planner, as in `uncount_runs`.
+-- Returns a row if the parked command $1 may be skipped, because its compensation is parked in the same lane: that one's header `undoes`
+-- names the command's operation. Skipping is safe only if the command has had no effect:
+--   * its handler is transactional ($2), so failed attempts were rolled back, or
+--   * it was never called: it was parked before any call (`uncalled`), the present attempt is the only one begun, and none has failed
+--     (`history`). A restore may have lost the trace of a call, so there must be no incident or server restart since it was parked.
+-- coalesce hides these conditions from the planner, which would expect few rows to meet them, and scan for those.
 SELECT FROM malote.parked p
  WHERE p.n = $1
    AND ($2 OR coalesce(p.uncalled AND p.begun = 1 AND p.history = '[]', false)
@@ -33,20 +40,21 @@ SELECT FROM malote.parked p
          WHERE q.consumer = p.consumer AND q.topic = p.topic AND q.key = p.key ORDER BY q.n LIMIT 1000)
 
 -- name: defer_reply
--- Stores operation $2 of consumer $1 as pending, with reference $3, route $4 and fingerprint $5. It has a row
--- only if its compensation has arrived during its call.
+-- Stores operation $2 of consumer $1 as pending, with reference $3, route $4 and fingerprint $5. The *route* is what the later reply needs
+-- of the command. A row exists already only if the compensation has arrived during the call, so a conflict sets `compensated`.
 INSERT INTO malote.operation (consumer, id, reference, route, fingerprint, at)
 SELECT $1, $2, $3, $4::jsonb, $5, malote.clock() + interval '8760000 hours' WHERE current_setting('transaction_deferrable')::bool
 ON CONFLICT (consumer, id) DO UPDATE SET reference = excluded.reference, route = excluded.route, fingerprint = excluded.fingerprint, compensated = true
 
 -- name: find_deferred
--- Locks the operation of consumer $1 that reference $2 names: of those that take a reply of type $3, the unanswered one.
+-- Locks the operation of consumer $1 that reference $2 names. If several have that reference, it prefers one that accepts a reply of type
+-- $3, and among those an unanswered one. A route without a list of `replies` accepts any type. False sorts first.
 SELECT id, route::text AS route, type, compensated FROM malote.operation o WHERE consumer = $1 AND reference = $2
  ORDER BY (nullif(o.route -> 'replies', 'null') ? $3) IS FALSE, type IS NOT NULL LIMIT 1 FOR UPDATE
 
 -- name: list_held_replies
--- Those of the operations $2 of consumer $1 that have committed within a run, without sending their replies. It waits for no
--- step. The LIMIT and the subquery make the planner look up each row by its key.
+-- Those of the operations $2 of consumer $1 that have committed within a run, without sending their replies. It takes no lock, so it does
+-- not wait for a step in progress. The LIMIT and the subquery make the planner look up each row by its key.
 SELECT o.id, o.fingerprint
   FROM unnest((SELECT $2::text[])) AS wanted,
        LATERAL (SELECT id, fingerprint, is_held FROM malote.operation WHERE consumer = $1 AND id = wanted LIMIT 1) AS o
@@ -58,8 +66,9 @@ SELECT id, (type IS NOT NULL OR route IS NOT NULL) AS executed
   FROM malote.operation WHERE consumer = $1 AND id = ANY ($2)
 
 -- name: list_unsent_replies
--- The held replies of the operations $2 of consumer $1, with their numbers from 1, unless a later step has replied for the run.
--- $3 and $4 are the inbox rows of their commands: see current/store/internal/runs.sql.
+-- The held replies of the operations $2 of consumer $1, with their positions in $2 from 1, unless a later step has replied for the run.
+-- $3 and $4 identify each run's row in the inbox, the table of handled messages. Its `request` is positive until a later step has sent the
+-- run's reply, and negative after that.
 SELECT asked.number, o.type, o.topic, o.key, o.content_type, o.payload
   FROM unnest((SELECT $2::text[]), $3::uuid[], $4::date[]) WITH ORDINALITY AS asked (operation, event_id, day, number),
        LATERAL (SELECT * FROM malote.operation WHERE consumer = $1 AND id = asked.operation LIMIT 1) AS o
@@ -67,8 +76,9 @@ SELECT asked.number, o.type, o.topic, o.key, o.content_type, o.payload
    AND (SELECT i.request > 0 FROM malote.inbox i WHERE i.consumer = $1 AND i.event_id = asked.event_id AND i.day = asked.day)
 
 -- name: load_operations
--- What is known of the operations $2 of consumer $1. A statement of its own after the locks: its snapshot has to be
--- younger. The outer LIMIT is as in `load_saga`; the inner one keeps the planner from reading all of a consumer's rows.
+-- What is known of the operations $2 of consumer $1. It is a separate statement after `lock_operations`, so that its snapshot includes what
+-- the previous holder of a lock has committed. The outer LIMIT cuts nothing off, but makes the planner expect one row and keep a plan with
+-- index lookups. The inner one keeps it from reading all of a consumer's rows.
 SELECT o.*
   FROM (SELECT * FROM unnest($2::text[]) AS id LIMIT (SELECT cardinality($2))) AS wanted,
        LATERAL (SELECT id, type, topic, key, content_type, payload, fingerprint FROM malote.operation
@@ -103,9 +113,13 @@ ON CONFLICT (consumer, id) DO NOTHING
 -- parked behind the command, and would have to wait too. So this makes the lanes $2, $3 of consumer $1 due at once if their first
 -- message is such a command, and a later one makes its wait pointless:
 --   * its compensation, if the command's type is in $4, whose handlers have no effect outside their transaction; or
---   * a resend, if the command is from the consumer's own saga, and has failed or timed out. A deferral does neither, and continues.
--- `asked` has a LIMIT for the planner, as in `pin_lanes`. The upsert and the comparison of epochs keep a lane that was claimed
--- meanwhile unchanged, as in `retry_now`.
+--   * a resend, if the command is from the consumer's own saga, and has failed or timed out. A command whose handler has only asked to be
+--     called again later keeps its wait.
+-- `head` is the lane's first message. It awaits a retry if no attempt is in progress (`begun`), and it waits neither for a rate or
+-- concurrency limit or a pause (`limited`) nor for another release that has its handler (`unhandled`).
+-- A claim renews the lane's `epoch`, so `locked` omits a lane that was claimed meanwhile. It also omits one that a dead letter blocks
+-- (`held`). The LIMIT in `asked` cuts nothing off, but makes the planner look up each lane by its key. All these lanes exist: the statement
+-- is an upsert because that always uses the primary key, unlike a join.
 INSERT INTO malote.lane (consumer, topic, key, due_at)
 SELECT a.consumer, a.topic, a.key, malote.clock()
   FROM (SELECT $1 AS consumer, unnest($2::text[]) AS topic, unnest($3::text[]) AS key LIMIT (SELECT cardinality($2))) AS asked

@@ -4,10 +4,12 @@
 -- *outline* in `saga_definition` describes its steps for tools, and says when a process last had its code. A version that a library has
 -- defined as JSON also has that *document* in `saga_document`, from which sidecars run it. Only `malote dev` replaces a stored document,
 -- and only while none of its sagas is unfinished.
+--
+-- A *sidecar* is malote's process beside an application. It runs the saga, and calls the application's functions for its steps.
 
 -- name: define_sagas
--- Records that a process has code for definitions. $1 names, $2 versions, $3 outlines; in one order for all, so
--- that processes that start together do not wait in a circle.
+-- Records that a process has the code of these definitions: $1 names, $2 versions, $3 outlines. The rows are sorted, so that processes that
+-- start together lock them in the same order and do not deadlock.
 INSERT INTO malote.saga_definition (definition, version, outline)
 SELECT DISTINCT ON (1, 2) * FROM unnest($1::text[], $2::int8[], $3::text[]) ORDER BY 1, 2
 ON CONFLICT (definition, version) DO UPDATE SET outline = excluded.outline, seen_at = malote.clock()
@@ -15,6 +17,8 @@ ON CONFLICT (definition, version) DO UPDATE SET outline = excluded.outline, seen
 -- name: insert_saga_document
 -- Stores version $2 of saga $1 with outline $3, service $4, key field $5 and document $6. Writes nothing if that version is
 -- defined, unless $7 allows replacing it and none of its sagas has one of the statuses $8.
+-- `is_guarded` says that a sidecar checks whether another version's functions fit before it calls them for this version's sagas. It is NULL
+-- in a document from before release 0.6.0, whose sidecars did not check.
 WITH defined AS (
     INSERT INTO malote.saga_definition (definition, version, outline) VALUES ($1, $2, $3)
     ON CONFLICT (definition, version) DO UPDATE SET outline = excluded.outline
@@ -29,27 +33,30 @@ ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key 
 SELECT outline FROM malote.saga_definition ORDER BY definition, version
 
 -- name: list_saga_documents
--- The stored documents, except those of test_saga(). `malote check` also reads the tables of 0.5.0, which lack two columns.
+-- The stored documents. The join omits those of test_saga(), which have no outline. `malote check` also runs this on the tables of 0.5.0,
+-- which lack `is_guarded` and `state_schema`. Through to_jsonb, a missing column reads as NULL.
 SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded,
        coalesce(to_jsonb(d) ->> 'state_schema', 'null') AS state_schema
   FROM malote.saga_document d JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
 
 -- name: list_saga_timer_types
--- The timer types of this database's coordinators. That of a document may not have run yet.
+-- The message types by which the services that run sagas in this database send themselves timers. `release` lists the types that running
+-- code has consumed. A document's service may not have started yet, so its type is derived from its name.
 SELECT each.value AS type FROM malote.release, unnest(types) AS each (value) WHERE each.value LIKE '%.saga-timer.v1'
 UNION
 SELECT service || '.saga-timer.v1' FROM malote.saga_document
  ORDER BY 1
 
 -- name: list_saga_versions
--- For how long no process has said that it has code for a version: one that has unfinished sagas and was not heard of for
--- minutes stands still.
+-- For each version, the seconds since a process last reported that it has its code. After some minutes, probably no process has it, and its
+-- unfinished sagas cannot advance.
 SELECT definition, version, extract(epoch FROM malote.clock() - seen_at)::float8 AS age
   FROM malote.saga_definition ORDER BY definition, version
 
 -- name: check_earlier_sidecars
--- Returns a row if a process of service $1 from before release 0.6.0 has run within two of its heartbeats. Its declaration
--- is deleted once it has missed two renewals beside another.
+-- Returns a row if a sidecar of service $1 from before release 0.6.0 has run within two minutes, which are two of its heartbeats. A saga
+-- must not be upgraded then. Each sidecar stores a *declaration* of what it handles, and only later releases put `applies_seeds` in it. An
+-- old declaration is deleted once it has missed two renewals while another was renewed.
 SELECT FROM malote.declaration d JOIN malote.release r ON r.consumer = d.service AND r.id = d.release
  WHERE d.service = $1 AND d.content ->> 'applies_seeds' IS NULL AND r.seen_at > malote.clock() - interval '2 minutes' LIMIT 1
 
@@ -62,9 +69,10 @@ SELECT pg_advisory_xact_lock(hashtextextended('malote saga documents malote.', 0
 UPDATE malote.saga_document SET state_schema = $3 WHERE definition = $1 AND version = $2
 
 -- name: save_saga_topics
--- Adds the default topics $3 to version $2 of saga $1. Others stay, since this writer may lack the files that name them.
--- The other versions may be in no file, so they get these too, except for the types of their replies (`done` and `refused`): the
--- topics that they have for those may hold unread replies.
+-- Adds the default topics $3, a JSON object from message type to topic, to version $2 of saga $1. Entries for other types stay, because
+-- this writer may lack the declaration files that name them.
+-- The saga's other versions may no longer be in any file, so they get $3 too, but without the types of their replies (`done` and
+-- `refused`). They must keep reading those from the old topics, which may hold unread replies.
 UPDATE malote.saga_document d SET topics = d.topics || added.topics
   FROM (SELECT s.version, $3::jsonb - ARRAY(
                    SELECT message.value ->> member

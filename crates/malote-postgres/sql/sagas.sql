@@ -3,7 +3,12 @@
 -- Each order that runs as a saga is one row of `saga`, with its state and the progress of its steps (`legs`). A coordinator locks that row,
 -- decides, and saves it only over the `revision` that it has read, together with new entries in `saga_log`. Long after its end, the row
 -- becomes a *tombstone* (`removed`), which only keeps its ID from being started again. The *origin* tells two sagas with one ID apart after
--- a restore; `saga_restore.sql` explains it. The other statements list sagas for operators.
+-- a restore. It is START.HORIZON.STATE.CAUSE: two times, and hashes of the initial state and of the event that started the saga.
+-- `saga_lost` has what the broker's messages show of *lost* sagas, which a restore has removed. The other statements list sagas for
+-- operators.
+--
+-- A saga's `heading` is `do` until it *turns back* and compensates, and `on_request` says that a person asked for that. `entries` counts
+-- its history, and `steps` names the steps that it waits for. One step can have a leg for each element of a list, named STEP#ELEMENT.
 
 -- name: append_saga_log
 -- Writes the first entries of a new instance's history.
@@ -16,14 +21,22 @@ SELECT * FROM unnest($1::uuid[], $2::text[], $3::int8[], $4::text[], $5::text[],
 SELECT id FROM malote.saga WHERE NOT removed AND id BETWEEN $1 AND $2 ORDER BY id LIMIT $3
 
 -- name: find_signal_target
--- The saga $1 and its stored outline. It takes no lock: the sender may hold rows that a local step of the saga waits for.
+-- Saga $1 and the *outline* of its version, which describes its steps. It takes no lock: the signal's sender may hold rows that a step of
+-- the saga waits for, which would be a deadlock.
 SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, d.outline, s.origin
   FROM malote.saga s LEFT JOIN malote.saga_definition d USING (definition, version) WHERE s.id = $1
 
 -- name: insert_saga
--- Writes a new instance; no row where one of this id is there, or its tombstone is. Whoever writes the same id at the
--- same time is waited for. $1 to $11 as in `save_saga`, $12 definition, $13 version, $14 the hashes of its origin.
--- It returns a Provenance, as `load_saga` does.
+-- Writes a new instance. Returns no row if an instance or a tombstone has this ID, and waits for a concurrent insert of it.
+-- $1 to $10 are arrays of one element, in the order of the columns, because `save_saga` takes the same parameters. $11 says whether it has
+-- ended, $12 is the definition, $13 the version, and $14 the hashes of its origin.
+-- It returns what is known of the saga's past:
+--   * `lost`, `inputs`: the origin of a lost saga with this ID, and the replies, timers and decisions that it had.
+--   * `twin`: a lost saga with another ID that the same event started. Both might do the same work, so an operator has to decide.
+--   * `cancellation`, `unproven`: the reason of an accepted cancellation, and whether one without a valid signature was found on the
+--     broker. Both are left empty here.
+--   * `seed`: the text from which the idempotency keys of its steps are derived, if its version has `unique_keys`.
+--   * `is_validated`: whether a client library has validated its initial state.
 INSERT INTO malote.saga AS s (id, revision, status, heading, on_request, reason, state, legs, entries, steps, definition,
                          version, started_at, changed_at, ended_at, origin)
 SELECT $1[1], $2[1], $3[1], $4[1], $5[1], $6[1], $7[1], $8[1], $9[1], $10[1], $12, $13, now, now, CASE WHEN $11[1] THEN now END,
@@ -33,6 +46,9 @@ ON CONFLICT (id) DO NOTHING
 RETURNING s.origin, (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
        coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
        (SELECT l.saga FROM malote.saga_lost l
+         -- A twin has this saga's cause (part 4 of the origin). If this ID was lost too (`own`), the twin must have started earlier (part
+         -- 1).
+         -- One event may start several sagas, so a lost saga that exists again with that cause (`o`) is no twin.
          WHERE l.cause = split_part(s.origin, '.', 4)
            AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
                   FROM malote.saga_lost own WHERE own.saga = s.id) IS NOT FALSE
@@ -40,9 +56,11 @@ RETURNING s.origin, (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id
        NULL::text AS cancellation, false AS unproven, s.seed, s.is_validated
 
 -- name: list_recent_sagas
--- Of each definition, the latest $2 sagas that have completed or turned back, and changed within $1 microseconds; the
--- latest first. failed_leg: the step whose unknown outcome turned the saga back. A refusal and an expired wait are logged
--- as refused, and the steps that a cancellation interrupts become unknown only after the turn.
+-- Of each definition, the latest $2 sagas that have completed or turned back, and changed within $1 microseconds, the latest first.
+-- `kind` lists each definition and version by jumping along the index, where DISTINCT would read all rows.
+-- `failed_leg` is the step that turned the saga back because its outcome is unknown: its entry `unknown` comes right before the entry
+-- `turned_back`. Other causes give NULL. A refusal and an expired wait are logged as `refused`, and the steps that a cancellation
+-- interrupts become `unknown` only after the turn.
 WITH RECURSIVE kind AS (
     (SELECT definition, version FROM malote.saga WHERE NOT removed ORDER BY definition, version LIMIT 1)
     UNION ALL
@@ -82,7 +100,8 @@ SELECT saga, n, at, what, leg, direction, attempt, envelope, reason, actor, trac
   FROM malote.saga_log WHERE saga = ANY ($1) ORDER BY saga, n
 
 -- name: list_saga_snapshots
--- The instances $1 without a lock, for a sidecar that is about to call their functions. LIMIT and the subquery: as in `check_calls`.
+-- The instances $1 without a lock, for a sidecar that is about to call the application's functions for their steps. LIMIT forces an index
+-- lookup for each ID. The subquery hides the array's length, or a short array would be planned anew at each call.
 SELECT s.*, malote.is_saga_unchanged(s.id, s.revision) AS is_unchanged
   FROM unnest((SELECT $1::uuid[])) AS wanted,
        LATERAL (SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed
@@ -93,6 +112,8 @@ SELECT s.*, malote.is_saga_unchanged(s.id, s.revision) AS is_unchanged
 -- for so many microseconds, $5 a step that waits or is open (NULL: any), $6 at most so many.
 -- Each definition, version and status is looked up separately, along the index and no further than $6 rows: a list
 -- costs the same however many have ended.
+-- `kind` lists each definition and version by jumping along the index. The first branch of the union has the unfinished sagas, which are
+-- not idle before their next timer (`waits_until`), and the second has those that have ended.
 WITH RECURSIVE kind AS (
     (SELECT definition, version FROM malote.saga WHERE NOT removed ORDER BY definition, version LIMIT 1)
     UNION ALL
@@ -103,7 +124,7 @@ WITH RECURSIVE kind AS (
                           ORDER BY s.definition, s.version LIMIT 1) AS n
 )
 SELECT s.id, s.definition, s.version, s.status, s.steps, s.started_at, s.changed_at,
-       -- of one that cannot be undone, why not, and not why it has turned back; json cannot give out a \u0000
+       -- If a compensation has failed, show that failure instead of the reason for turning back. json's operators fail on a \u0000.
        coalesce(CASE WHEN s.status = 'stuck' AND strpos(s.legs, '\u0000') = 0 THEN
            (SELECT leg ->> 'id' || ': ' || (leg #>> '{state,reason}') FROM json_array_elements(s.legs::json) AS leg
              WHERE leg #>> '{state,is}' = 'undo_failed' LIMIT 1) END, s.reason) AS reason
@@ -136,37 +157,46 @@ SELECT id, definition, version, status, heading, on_request, reason, '' AS state
   FROM malote.saga WHERE id = ANY ($1) AND removed IS NOT TRUE
 
 -- name: load_instance
--- Differs in every copy of the store: on another server, in another database, or in another schema.
+-- Identifies this copy of the database, not a saga. The text differs on another server, in another database, or in another schema.
 SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), oid, 'malote.store_identity'::regclass::oid) AS instance
   FROM pg_database WHERE datname = current_database()
 
 -- name: load_saga
 -- Locks and reads instances, or their tombstones, in the order of their ids so that two batches do not deadlock.
--- LIMIT cuts nothing off: it makes the planner expect one row, so it looks each id up in the index and keeps that plan.
--- Otherwise it would plan anew for each short array, and scan the table for long ones.
--- A restored cancellation applies only if its origin shares a hash with that of the instance.
--- One event may start several sagas, so one that has been started again is no twin.
--- Release 0.5.0 did not record who has validated a state, so a step that has accepted it stands in for that.
+-- LIMIT cuts nothing off: it makes the planner expect one row, so it looks each id up in the index and keeps that plan. Otherwise it would
+-- plan anew for each short array, and scan the table for long ones.
+-- The columns from `lost` on are explained at `insert_saga`, above.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
        (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
        coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
        (SELECT l.saga FROM malote.saga_lost l
+         -- A twin matters only before the first step, while there are no legs.
+         -- A twin has this saga's cause (part 4 of the origin). If this ID was lost too (`own`), the twin must have started earlier (part
+         -- 1).
+         -- One event may start several sagas, so a lost saga that exists again with that cause (`o`) is no twin.
          WHERE s.legs = '[]' AND l.cause = split_part(s.origin, '.', 4)
            AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
                   FROM malote.saga_lost own WHERE own.saga = s.id) IS NOT FALSE
            AND coalesce((SELECT strpos(o.origin, l.cause) FROM malote.saga o WHERE o.id = l.saga), 0) = 0 LIMIT 1) AS twin,
+       -- A cancellation that was recovered from the broker has an origin, and may be meant for a lost saga with this ID. It applies only if
+       -- the two origins share a hash (parts 3 and 4), or one of them is missing.
        (SELECT c.reason FROM malote.saga_cancellation c
          WHERE c.saga = s.id AND c.unproven_at IS NULL
            AND ((string_to_array(c.origin, '.'))[3:] && (string_to_array(s.origin, '.'))[3:]) IS NOT FALSE
          ORDER BY c.envelope LIMIT 1) AS cancellation,
        (SELECT true FROM malote.saga_cancellation c WHERE c.saga = s.id AND c.unproven_at IS NOT NULL ORDER BY c.envelope LIMIT 1) AS unproven,
+       -- Release 0.5.0 left `is_validated` NULL. A saga that was started in SQL (it has a `key`) then counts as validated once a step is
+       -- done, because that step has accepted the state.
        seed, coalesce(is_validated, key IS NOT NULL AND strpos(legs, '"is":"done"') > 0) AS is_validated
   FROM (SELECT * FROM unnest($1::uuid[]) AS id LIMIT (SELECT cardinality($1))) AS wanted
   JOIN malote.saga s USING (id)
  ORDER BY id FOR NO KEY UPDATE OF s
 
 -- name: page_sagas
--- Sagas by id, beginning with $7, that have not changed after $8 (NULL: now). $1 to $6 and `undo_failure`: as in `list_sagas`.
+-- At most $6 sagas by ID, beginning with $7, that have not changed after $8 (NULL: now). The filters are $1 definition, $2 version, $3
+-- statuses, $4 microseconds of idleness, and $5 a step that it waits for. NULL in $1, $2 or $5 matches all.
+-- `undo_failure` is the step and the reason of a failed compensation. json's operators fail on a \u0000, so such legs give none.
+-- `pending`: whether an operator's action on it has yet to be executed.
 SELECT s.id, s.definition, s.version, s.status, s.heading, s.on_request, s.reason, s.state, s.legs, s.entries, s.revision,
        s.removed, s.steps, s.started_at, s.changed_at,
        CASE WHEN s.status = 'stuck' AND strpos(s.legs, '\u0000') = 0 THEN
@@ -174,7 +204,7 @@ SELECT s.id, s.definition, s.version, s.status, s.heading, s.on_request, s.reaso
              WHERE leg #>> '{state,is}' = 'undo_failed' LIMIT 1) END AS undo_failure,
        (SELECT count(*) > count(a.done_at) FROM malote.saga_act a WHERE a.saga = s.id) AS pending
   FROM malote.saga s
- -- coalesce and LIMIT: as in `page_dead`
+ -- coalesce and the subquery in LIMIT keep the plan on the index of IDs. A sort for each page would take quadratic time.
  WHERE s.id >= $7
    AND coalesce(NOT s.removed AND s.status = ANY ($3::text[])
        AND ($1::text IS NULL OR s.definition = $1) AND ($2::int8 IS NULL OR s.version = $2)
@@ -185,17 +215,19 @@ SELECT s.id, s.definition, s.version, s.status, s.heading, s.on_request, s.reaso
  ORDER BY s.id LIMIT (SELECT $6::int8)
 
 -- name: save_saga
--- Writes changed instances over the revisions that were read, and adds to their histories. Returns a row for each one
--- that still had its revision. What was only noted, such as a duplicate, leaves changed_at: it would make a saga that
--- stands still look alive. LIMIT: as in `load_saga`. IS NOT TRUE keeps the planner off the partial indexes.
--- The last condition: as in `append_outbox`. unnest is in the select list: in FROM, each array would get a tuple store.
--- $22 and $23: the fields of SagaTimers. A stored timer that is missing has fired.
+-- Writes changed instances ($1 to $11) over the revisions that were read, and adds to their histories ($12 to $21). Returns a row for each
+-- one that still had its revision. A change that only logs something, such as a duplicate, keeps `changed_at`, so that a saga that stands
+-- still does not look alive.
+-- For speed: LIMIT cuts nothing off, but makes the planner expect one row and look each ID up in the index. IS NOT TRUE keeps it off the
+-- partial indexes. unnest is in the select list, because in FROM each array would be copied to a tuple store.
 WITH written AS (
     UPDATE malote.saga s
        SET status = c.status, heading = c.heading, on_request = c.on_request, reason = c.reason, state = c.state,
            legs = c.legs, entries = c.entries, steps = c.steps, revision = s.revision + 1,
            changed_at = CASE WHEN (s.status, s.legs, s.state) = (c.status, c.legs, c.state) THEN s.changed_at
                              ELSE malote.clock() END,
+           -- A saga does not count as idle before its earliest timer. $22 is the delay of the earliest new timer, or NULL, and $23 lists
+           -- the IDs of those that were set before. One that is no longer in `scheduled` has fired, so the wait is over (-infinity).
            waits_until = CASE WHEN (s.status, s.legs) = (c.status, c.legs) THEN s.waits_until
                               WHEN c.stored_timers = '' THEN malote.clock() + c.wait
                               ELSE least(malote.clock() + c.wait,
@@ -208,6 +240,8 @@ WITH written AS (
                    unnest($22) * interval '1 microsecond' AS wait, unnest($23) AS stored_timers
              LIMIT (SELECT cardinality($1))) AS c
      WHERE s.id = c.id AND s.removed IS NOT TRUE AND s.revision = c.revision
+       -- malote marks its transactions by beginning them as DEFERRABLE. If application code has ended the transaction with its own COMMIT
+       -- or ROLLBACK, the mark is gone, and nothing is written.
        AND current_setting('transaction_deferrable')::bool
     RETURNING s.id
 ), history AS (

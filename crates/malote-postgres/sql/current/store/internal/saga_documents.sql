@@ -14,6 +14,7 @@ BEGIN
 END
 $$;
 
+-- A duration in the largest unit that divides it: both "1m30s" and "90000ms" become "90s".
 CREATE OR REPLACE FUNCTION malote.canonical_duration(duration text) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
@@ -31,12 +32,16 @@ BEGIN
 END
 $$;
 
--- A list of names copies from root.
+-- A *mapping* says where each field of a message or of the state gets its value: from a path such as "state.note", from a constant
+-- {"value": 1}, or from a nested mapping {"fields": ...}. A `?` after a path skips the field if the source is absent or null, whereas
+-- {"nullable": PATH} gives null then. Its path may be written with or without `?`, and the canonical form has it.
+-- A list of names is short for copying those fields from `root`: ["note?"] becomes {"note": "state.note?"}.
 CREATE OR REPLACE FUNCTION malote.canonical_mapping(mapping jsonb, root text) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 BEGIN
     IF jsonb_typeof(mapping) = 'array' THEN
         RETURN (SELECT coalesce(jsonb_object_agg(rtrim(name, '?'), root || '.' || name), '{}') FROM jsonb_array_elements_text(mapping) AS name);
+    -- no value is an object, so there are only paths, which are canonical already
     ELSIF NOT jsonb_path_exists(mapping, '$.*.*') THEN
         RETURN mapping;
     END IF;
@@ -49,6 +54,8 @@ BEGIN
 END
 $$;
 
+-- A step's `when` is one comparison, or a list of conditions under `all` or `any`. A list of one condition becomes that condition. The
+-- values that a comparison lists are sorted, because their order has no meaning.
 CREATE OR REPLACE FUNCTION malote.canonical_condition(condition jsonb) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
@@ -68,7 +75,8 @@ BEGIN
 END
 $$;
 
--- Stages, the steps of a parallel stage, or compensations, which have no names.
+-- Takes a saga's steps, the steps within a `parallel`, or a step's compensations. A `parallel` of one step becomes that step.
+-- `has_names`: whether a step without a name is named after what it sends or waits for. Compensations are not.
 CREATE OR REPLACE FUNCTION malote.canonical_steps(steps jsonb, has_names boolean) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
@@ -86,6 +94,7 @@ BEGIN
         retry := nullif(step -> 'retry', 'null');
         result := result || malote.stated_members(step || jsonb_build_object(
             'name', CASE WHEN has_names THEN coalesce(step ->> 'name', step ->> 'send', step ->> 'wait', 'sleep') ELSE step ->> 'name' END,
+            -- the default time limit is 30s for a command, or 5m if it is sent only once and its failure makes the saga stuck
             'within', malote.canonical_duration(coalesce(step ->> 'within', retry ->> 'deadline',
                 CASE WHEN step -> 'stuck_on_failure' = 'true' AND retry IS NULL THEN '5m' WHEN step ? 'send' THEN '30s' END)),
             'sleep', malote.canonical_duration(step ->> 'sleep'),
@@ -120,6 +129,8 @@ END
 $$;
 
 -- The path of a difference between two canonical forms, or NULL. It compares texts, because 1.0 and 1.00 are sent differently.
+-- `stored` and `given` are the parts of the two documents at `path`. `unstable` is a JSON array of the fields whose constants a library may
+-- have written differently in each process, such as a set in any order, or a default that follows the clock.
 CREATE OR REPLACE FUNCTION malote.saga_difference(stored jsonb, given jsonb, unstable jsonb, path text[]) RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
@@ -131,15 +142,20 @@ BEGIN
     IF stored::text IS NOT DISTINCT FROM given::text THEN
         RETURN NULL;
     END IF;
+    -- Tolerates a difference in an unstable field's constant, which is under `defaults`, within a {"value": ...}, or is that object itself.
+    -- The given document may omit the field, or have the same elements in another order.
     IF unstable ?| path AND (path[1] = 'defaults' OR 'value' = ANY (path) OR stored -> 'value' IS NOT NULL)
        AND (given IS NULL AND unstable ? name OR jsonb_typeof(given) = 'array' AND given @> stored AND stored @> given)
     THEN
         RETURN NULL;
     END IF;
+    -- If all fields of such an object are omitted, the canonical form drops the object. Compare it as empty, so that the rule above is
+    -- applied to each field.
     IF given IS NULL AND name IN ('defaults', 'fields') AND stored <> '{}' THEN
         given := '{}';
     END IF;
 
+    -- descend into objects and lists of steps; any other values differ as a whole
     IF jsonb_typeof(stored) = 'object' AND jsonb_typeof(given) = 'object' THEN
         members := ARRAY(SELECT jsonb_object_keys(stored || given));
     ELSIF jsonb_typeof(stored) = 'array' AND jsonb_typeof(given) = 'array' AND name IN ('steps', 'parallel', 'undo') THEN
@@ -155,8 +171,10 @@ BEGIN
 END
 $$;
 
--- The paths of the fields that a JSON Schema describes, as in malote_core::internal::document::Members.
--- Variants have no numbers here, so a path is repeated for each one that has it.
+-- The paths of the fields that a JSON Schema describes, such as `lines[].price`, where `[]` stands for every element or map entry.
+-- A union (`anyOf`, `oneOf`) has several *variants*. A path does not say which, so it is returned once for each variant that has it.
+-- The four branches follow a local `$ref`, lists of schemas, the schema of all elements, and properties. `followed` has the references on
+-- the way here, so that a recursive type ends.
 CREATE OR REPLACE FUNCTION malote.schema_fields(root jsonb) RETURNS SETOF text
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 BEGIN
@@ -185,8 +203,11 @@ BEGIN
 END
 $$;
 
--- A nested field that one schema has more often than the other, or NULL. A lower version may share its nested types with the highest,
--- and so have further fields. The estimates for schema_fields() would start the JIT compiler.
+-- A nested field (its path has `.` or `[`) that one schema has more often than the other, or NULL. The sum is positive if `given` lacks the
+-- field, and negative if it adds it.
+-- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
+-- added for the higher one appears in this one too, and is tolerated.
+-- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
@@ -210,6 +231,8 @@ DECLARE
     known constant text := coalesce(current_setting('malote_cache.equal_sagas', true), '');
     pair text;
     given jsonb;
+    -- Libraries pass the JSON Schema of the state, and whether they also define a higher version, in the document's `$comment`. The
+    -- canonical form omits that member, and the functions of 0.5.0 ignore it.
     given_schema constant jsonb := document #> '{$comment,state}';
     is_lower constant boolean := document @> '{"$comment": {"is_lower": true}}';
     stored_text text;
@@ -231,7 +254,7 @@ BEGIN
         given := malote.canonical_saga($2);
         difference := NULL;
         IF stored::text <> given::text THEN
-            -- test_saga() stores a document as it is written
+            -- a stored document is normally canonical, but test_saga() stores one as it is written
             difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
         END IF;
         IF difference IS NULL AND given_schema IS NOT NULL THEN
@@ -241,7 +264,8 @@ BEGIN
         IF difference IS NULL THEN
             RETURN set_config('malote_cache.equal_sagas', left(pair || known, 64 * length(pair)), false) IS NOT NULL;
         END IF;
-        -- only `malote dev` sets this: it is about to replace an edited version, unless that has unfinished sagas
+        -- The documents differ. `malote dev` is about to replace an edited version, unless that has unfinished sagas. Only it sets
+        -- `saga-document-wait`, the seconds for which to wait and compare again.
         EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
         EXIT WHEN NOT EXISTS (SELECT FROM malote.setting s WHERE s.name = 'saga-document-wait'
                                  AND clock_timestamp() < statement_timestamp() + s.value * interval '1 second');

@@ -5,13 +5,15 @@
 -- that caused the start, show the same order. The horizon is the time up to which ended sagas have been forgotten, so that their IDs are
 -- free again. `saga/restore/origins.rs` in malote-core compares origins.
 
--- The hashes of the initial state and, in a handler, of the event. A saga is started either in SQL or in Rust, so the two need not agree.
+-- The hashes of the initial state and, in a handler, of the ID of the event being handled, which `malote_admission.current` has.
+-- Rust code computes its own hashes. They need not equal these, because a given saga is always started in SQL or always in Rust.
 CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
 BEGIN
-    -- jsonb ignores spacing and the order of members, but would write out all digits of a large exponent
+    -- Through jsonb, spacing and the order of members do not change the hash. It is skipped for a number with an exponent of three or more
+    -- digits, such as 1e999, which jsonb would write out in full.
     IF state !~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
         BEGIN
             state := malote.readable_json(state)::jsonb::text;
@@ -24,7 +26,8 @@ BEGIN
 END
 $$;
 
--- Prepends the time and the horizon, which the statement `prune_tombstones` writes. An application's role cannot read the settings.
+-- Prepends the start in milliseconds and the horizon, which the statement `prune_tombstones` writes. The start is kept above the horizon,
+-- so that a new saga never looks forgotten. SECURITY DEFINER, because an application's role cannot read the settings.
 CREATE OR REPLACE FUNCTION malote.new_origin(hashes text) RETURNS text
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

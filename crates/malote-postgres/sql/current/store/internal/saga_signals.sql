@@ -3,6 +3,10 @@
 -- Suppose that an order waits two days for a manager's approval. signal_saga() only writes the approval to the outbox, and yet tells its
 -- caller whether it counts. So the first signal for a wait claims a row of `saga_signal`, and so does the wait's deadline. Whichever has
 -- that row wins: a refusal after an approval returns false, and a deadline lets an accepted signal go first.
+--
+-- A *wait* is a step that waits for a signal. The *outline* is the stored description of a saga's steps, which saga_steps() returns. In it,
+-- a wait is a command of a reserved type, and `asks.done` and `asks.refused` name the signals that approve and refuse. That type's name is
+-- split in two below, because a migration replaces its prefix by the schema's name.
 
 -- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/machine/signals.rs in malote-core.
 -- A *leg* has the progress of a step, and a saga's heading is 'do' until it begins to compensate. The cases are, in order:
@@ -10,6 +14,7 @@
 --   * the wait is open: it counts if the saga goes forward, and has not left the step out;
 --   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
 --   * the wait has had its signal: only a repetition counts.
+-- A leg's `doing.answer` is `done` or `refused` once the wait is over. Without any leg, a signal counts while the saga goes forward.
 CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((
@@ -32,7 +37,7 @@ DECLARE
     wait_attempt bigint;
     first malote.saga_signal;
 BEGIN
-    -- a role that was granted only some tables before this one existed
+    -- a role that was granted its tables one by one, before `saga_signal` existed, cannot claim, so its signal is accepted
     IF NOT has_table_privilege('malote.saga_signal', 'INSERT') THEN
         RETURN true;
     END IF;
@@ -41,7 +46,7 @@ BEGIN
                 WHERE leg ->> 'id' = step ->> 'name'), 1)
       INTO awaiting, wait_attempt FROM malote.saga_steps(instance) AS step
      WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
-    -- test_saga() stores no outline
+    -- a saga of test_saga() has no outline, so its wait is not found
     IF NOT FOUND THEN
         RETURN true;
     END IF;
@@ -49,13 +54,15 @@ BEGIN
     SELECT * INTO first FROM malote.saga_signal s WHERE (s.saga, s.step, s.attempt) = (instance.id, awaiting, wait_attempt);
     IF first.type IS NULL THEN
         INSERT INTO malote.saga_signal AS s VALUES (instance.id, awaiting, wait_attempt, $2)
+        -- the update changes nothing, but returns the row of a concurrent transaction that came first
         ON CONFLICT (saga, step, attempt) DO UPDATE SET type = s.type
         RETURNING s.* INTO first;
     END IF;
     IF first.type IS NOT NULL THEN
         RETURN first.type = $2;
     END IF;
-    -- The deadline came first, perhaps after `instance` was read. Only a wait that is stuck at it still takes a signal.
+    -- A row without a type is the deadline's, which came first, perhaps after `instance` was read. So the saga is read again: the signal
+    -- still counts if the missed deadline has left the saga stuck at this wait.
     UPDATE malote.saga_signal g SET type = $2 FROM malote.saga s
      WHERE (g.saga, g.step, g.attempt) = (instance.id, awaiting, wait_attempt) AND s.id = g.saga
        AND s.ended_at IS NULL AND malote.accepts_signal(s, $2) AND malote.readable_json(s.steps)::jsonb ? awaiting;
@@ -63,8 +70,9 @@ BEGIN
 END
 $$;
 
--- Whether a wait's deadline must be sent again, so that it follows an accepted signal. It yields once to one that has committed,
--- which may be invalid, and for as long as the transaction of one is open.
+-- Claims the row for a wait's deadline. Returns whether the deadline must be sent again, so that it follows an accepted signal:
+--   * a signal has committed: true, but only once (`is_overdue`), because the coordinator may reject that signal as invalid;
+--   * a signal's transaction is still open, so the lock times out: true each time.
 CREATE OR REPLACE FUNCTION malote.yield_to_signal(saga uuid, step text, attempt bigint) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET lock_timeout = '20ms' AS $$
 DECLARE

@@ -4,8 +4,10 @@
 -- on which the coordinator runs the first step. The saga's ID follows from its name and business key, so a second start of the same order
 -- finds the row, and returns false.
 
--- Tells this store's idempotency keys from those of others. A saga may start before the first process has given the store its ID,
--- so this does the same as the statement `create_identity`. An application's role can read neither table.
+-- A hash of this database's ID. It goes into idempotency keys, so that staging and production do not send a provider the same ones.
+-- A saga may start before the first process has created that ID, so this creates it if necessary. It takes the ID of the outbox's
+-- checkpoint (`log:outbox`), which earlier copies of the database share, or else a random positive number.
+-- SECURITY DEFINER, because an application's role can read neither table.
 CREATE OR REPLACE FUNCTION malote.key_space() RETURNS text
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -19,6 +21,7 @@ BEGIN
 END
 $$;
 
+-- Without a `version`, it starts the highest. `is_validated`: whether a client library has checked the state against its type.
 CREATE OR REPLACE FUNCTION malote.start_instance(service text, saga text, state text, version integer, is_validated boolean) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -34,7 +37,9 @@ BEGIN
           INTO instance.definition, instance.version, key_field, has_unique_keys FROM malote.saga_document d
          WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
         EXIT WHEN FOUND;
-        -- `malote dev`, and a sidecar without a declaration file, read the document from the application that is already running
+        -- No document is stored yet. `malote dev`, and a sidecar without a declaration file, fetch it from the application, which is
+        -- already running and may call this first. They announce that by a setting, so wait for the document: `saga-document-wait` has the
+        -- seconds to wait, and `declaration-pending` the time at which the announcement expires.
         EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
         EXIT WHEN NOT EXISTS (
             SELECT FROM malote.setting s WHERE clock_timestamp() < CASE s.name
@@ -62,9 +67,11 @@ BEGIN
             HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
+    -- the *origin* tells this saga from one with the same ID that a restore has lost: two times, then one or two hashes
     instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
     IF has_unique_keys THEN
-        -- the origin ends with the hash of the cause, or else of the state
+        -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event that started the saga,
+        -- or else of the state. So another order that reuses this business key gets other keys.
         instance.seed := malote.key_space() || '.' || substring(instance.origin FROM '[^.]+$');
     END IF;
 
@@ -78,6 +85,7 @@ BEGIN
     IF NOT FOUND THEN
         RETURN false;
     END IF;
+    -- a timer message without a name tells the coordinator to begin
     PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
     RETURN true;
 END

@@ -8,7 +8,8 @@ CREATE OR REPLACE FUNCTION malote.readable_json(value text) RETURNS json
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF value ~* $e$\\u(0000|d)$e$ THEN
-        -- whole pairs are marked meanwhile; a lookbehind would take quadratic time
+        -- Valid surrogate pairs must stay, so their \u is written as \P until the rest has been replaced. An escaped backslash is respelled
+        -- first, so that it cannot seem to begin an escape. A lookbehind would take quadratic time.
         value := regexp_replace(replace(value, $e$\\$e$, $e$\u005c$e$), $e$\\u(d[89ab]..)\\u(d[c-f]..)$e$, $e$\\P\1\\P\2$e$, 'gi');
         value := replace(regexp_replace(value, $e$\\u(?:0000|d[89a-f]..)$e$, $e$\\u0001$e$, 'gi'), $e$\P$e$, $e$\u$e$);
     END IF;
@@ -16,7 +17,7 @@ BEGIN
 END
 $$;
 
--- Unlike a cast, it quotes none of the text in its error.
+-- Parses JSON. Unlike a cast, it quotes none of the text in its error, because that may be private.
 CREATE OR REPLACE FUNCTION malote.require_json(what text, value text) RETURNS json
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
@@ -26,7 +27,7 @@ EXCEPTION WHEN data_exception THEN
 END
 $$;
 
--- NULL unless it is a UUID in a spelling that Uuid::try_parse accepts.
+-- The key as a UUID, or NULL. It accepts the same spellings as the Rust code: 32 digits, or with hyphens, bare, in braces or as a URN.
 CREATE OR REPLACE FUNCTION malote.key_as_uuid(key text) RETURNS uuid
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN key ~ replace('^([0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U)$', 'U', '[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}')
@@ -56,6 +57,7 @@ BEGIN
         RAISE invalid_parameter_value USING MESSAGE = 'the service, the saga and the key must not be NULL';
     ELSIF coordinator <> service THEN
         RAISE undefined_object USING MESSAGE = format('saga "%s" belongs to service "%s", not "%s"', saga, coordinator, service);
+    -- a saga that is defined in Rust has no document, so check that it is defined, and that the service consumes saga timers
     ELSIF coordinator IS NULL THEN
         IF NOT EXISTS (SELECT FROM malote.saga_definition d WHERE d.definition = $2)
            OR NOT EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND $1 || '.saga-timer.v1' = ANY (r.types))
@@ -64,13 +66,14 @@ BEGIN
                 HINT = 'Check both names. A saga is known once its sidecar or Rust service has started with this database.';
         END IF;
     END IF;
+    -- the ID is derived from the key, or the key is the saga's ID itself
     FOREACH candidate IN ARRAY ARRAY[malote.saga_id(saga, key), malote.key_as_uuid(key)] LOOP
         SELECT * INTO instance FROM malote.saga s WHERE s.id = candidate;
         IF instance.definition = saga THEN
             RETURN instance;
         END IF;
     END LOOP;
-    -- as strings, 042 and 42 are different keys
+    -- Try 42 for a key such as 042, but only if the document declares the key as an integer. As strings, they are different keys.
     SELECT s.* INTO instance FROM malote.saga s JOIN malote.saga_document d USING (definition, version)
      WHERE s.id = malote.saga_id($2, malote.key_as_integer($3)) AND malote.readable_json(d.document) -> 'state' ->> d.key = 'integer';
     RETURN instance;
@@ -90,13 +93,17 @@ BEGIN
 END
 $$;
 
+-- The steps of an instance's version, from its *outline*: the description that is stored with each definition.
 CREATE OR REPLACE FUNCTION malote.saga_steps(instance malote.saga) RETURNS SETOF jsonb
 LANGUAGE sql STABLE ROWS 10 AS $$
     SELECT jsonb_array_elements(malote.readable_json(d.outline)::jsonb -> 'steps') FROM malote.saga_definition d
      WHERE d.definition = instance.definition AND d.version = instance.version
 $$;
 
--- In a handler, the message continues the event's flow. Otherwise its correlation ID is the business key.
+-- Sends a message to the saga's coordinator. Starts, signals and cancellations all use the type of its timers.
+-- In a handler, `malote_admission.current` has the headers that the message inherits from the event being handled, such as the correlation
+-- ID. Otherwise that ID is the business key, if it is printable ASCII without spaces, or else the saga's ID.
+-- The *origin* tells this saga from one with the same ID that a restore has lost.
 CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

@@ -3,8 +3,9 @@
 
 -- start_saga() for a caller that has the saga's document, and relies on its steps. That caller has validated the state.
 --
--- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any
--- order, and a default that follows the clock. For these fields, the stored constant may be in another order, or absent here.
+-- `unstable` is a JSON array of the fields whose constants may differ from the stored ones. The libraries of 0.4.0 wrote some constants
+-- differently in each process: a set in any order, and a default that follows the clock. So for these fields, `document` may have the
+-- constant's elements in another order, or omit the constant.
 CREATE OR REPLACE FUNCTION malote.start_checked_saga(service text, document text, state text, unstable text DEFAULT NULL) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -18,7 +19,7 @@ BEGIN
     END IF;
     is_checked := malote.require_same_saga(service, given, names);
     is_started := malote.start_instance(service, given ->> 'saga', state, (given ->> 'version')::integer, true);
-    -- the document was stored meanwhile
+    -- No document was stored at the first check. The start has waited for one and succeeded, so compare with that one now.
     IF NOT is_checked THEN
         PERFORM malote.require_same_saga(service, given, names);
     END IF;

@@ -2,7 +2,12 @@
 --
 -- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
 -- writes a message to the outbox instead: see saga/coordinator/messages.rs in malote-core.
+--
+-- The *coordinator* is the process that runs the saga. A saga's *outline* is the stored description of its steps, which saga_steps()
+-- returns. A *leg* is the progress of a step, and is named STEP, or STEP#ELEMENT for one element of a list. A saga's `heading` is 'do'
+-- until it begins to compensate, and then 'undo'. A `removed` saga has ended long ago, and its row only keeps its ID in use.
 
+-- A hash of the saga's name and key, with the version and variant bits of a UUID of version 8.
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -19,6 +24,7 @@ BEGIN
 END
 $$;
 
+-- Sends a signal, such as an approval, to a step that waits for it. Returns whether it counts: not after the deadline or another signal.
 CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -27,11 +33,12 @@ DECLARE
     awaited text[];
     is_accepted boolean := false;
 BEGIN
-    -- the type is split because a migration replaces this prefix by the schema's name
+    -- In the outline, a step that waits has a command of a reserved type, and its two replies are the signals that approve and refuse. The
+    -- type's name is split because a migration replaces its prefix by the schema's name.
     SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
       FROM malote.saga_steps(instance) AS step, unnest('{done,refused}'::text[]) AS member
      WHERE step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
-    -- test_saga() stores no outline
+    -- test_saga() stores no outline, so read the signals from the saga's document
     IF awaited IS NULL THEN
         SELECT array_remove(array_agg(step ->> member), NULL) INTO awaited
           FROM malote.saga_document d, json_array_elements(malote.readable_json(d.document) -> 'steps') AS stage,
@@ -55,7 +62,9 @@ BEGIN
 END
 $$;
 
--- The coordinator decides, and records a request that it denies.
+-- Asks the coordinator to compensate, and returns whether that is still possible. It is if the saga compensates already, or its *pivot*,
+-- the step that cannot be undone, was refused or has not been reached.
+-- A denied request is sent too, so that the coordinator records it in the history.
 CREATE OR REPLACE FUNCTION malote.cancel_saga(service text, saga text, key text, reason text DEFAULT NULL) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -72,11 +81,15 @@ BEGIN
             'denied', CASE WHEN instance.ended_at IS NOT NULL THEN 'the saga has ended'
                            WHEN NOT is_accepted THEN 'the saga is past the pivot and can only go forward' END)));
     END IF;
+    -- the coordinator reads this table, so it sees the cancellation before the pivot even if the message is still on its way
     INSERT INTO malote.saga_cancellation SELECT instance.id, message, coalesce(left($4, 1000), '') WHERE is_accepted;
     RETURN is_accepted;
 END
 $$;
 
+-- A saga's status and state, or NULL if there is none. `waiting` lists the legs that it waits for: since their last command was sent
+-- (`asked`), and until their deadline. `passed` lists the steps whose legs are all done, skipped or left out, and none refused. It is empty
+-- once the saga compensates. Legs whose names begin with @ are malote's own notes, not steps.
 CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
 LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
     SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
@@ -112,6 +125,7 @@ BEGIN
     obstacle := malote.delivery_obstacle($1 || '.sagas', NULL);
     IF obstacle IS NOT NULL THEN
         RETURN obstacle;
+    -- its history is empty
     ELSIF instance.entries = 0 AND age > 0 THEN
         RETURN format('its coordinator has not begun it after %s s, so the outbox or the transport has a backlog; run `malote status`', age);
     END IF;
@@ -119,9 +133,11 @@ BEGIN
         obstacle := malote.delivery_obstacle($1, own.type);
         IF obstacle IS NOT NULL THEN
             RETURN format('step "%s" cannot be delivered: %s', own.step, obstacle);
+        -- a *parked* command is set aside for a later attempt, under one of three forms of its message key
         ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic
                          AND p.key IN ($3, instance.id::text, format('%s (saga %s)', $3, instance.id))) THEN
             RETURN format('step "%s" is parked, as after a failure; run `malote parked`', own.step);
+        -- a pending operation is a step whose handler has said that it replies later, which is no fault
         ELSIF age > 0 AND NOT EXISTS (SELECT FROM malote.pending_operation o WHERE o.saga = instance.id::text) THEN
             RETURN format('step "%s" has had no reply for %s s. It is still running, or the application has no free worker for it. '
                           'Under gunicorn and similar servers, each request that waits occupies a worker that steps need', own.step, age);
