@@ -27,7 +27,7 @@ enum Known<'a> {
     Is(&'a str),
 }
 
-/// A comparison in a form that it shares with its negation.
+/// A comparison in a form that it shares with its negation: `a != 1` is the question `a == 1`, answered with no.
 #[derive(Clone, Copy, PartialEq)]
 struct Question<'a> {
     path: &'a Path,
@@ -78,6 +78,7 @@ impl<'a> Branch<'a> {
         for (field, value) in &update.0 {
             branch.forget(field, value.may_clear());
             let known = match value {
+                // a path with `?` may leave the field as it was
                 _ if value.is_optional() => continue,
                 _ if value.is_null() => Known::Unset,
                 Value::Constant { value } => Known::Is(value.get()),
@@ -120,6 +121,7 @@ impl<'a> Branch<'a> {
             // no question is answered with yes for an unset value
             branch.fields.entry(field).or_insert(Known::Set);
         } else if matches!(comparison.test, Test::Set(_)) && comparison.path.segments.is_empty() {
+            // the field itself, not something within it, was found to be unset
             branch.fields.insert(field, Known::Unset);
         }
         Some(branch)
@@ -129,6 +131,7 @@ impl<'a> Branch<'a> {
     fn evaluate(&self, Comparison { path, test }: &Comparison) -> Option<bool> {
         match (*self.fields.get(path.field()?)?, test, test.operand()) {
             (Known::Unset, ..) => test.apply(None, None).ok(),
+            // nothing is known of the values within a field
             _ if !path.segments.is_empty() => None,
             (_, Test::Set(expected), _) => Some(*expected),
             (Known::Is(text), _, Some(Operand::Constant(right)))
@@ -149,21 +152,22 @@ impl<'a> Question<'a> {
             Some(Operand::Constant(value)) => (None, Some(value.get())),
             None => (None, None),
         };
-        // an unset value is neither less nor greater, and neither true nor false
-        let is_total = !comparison.path.is_optional && other.is_none_or(|path| !path.is_optional);
+        // `a >= 1` is the negation of `a < 1`, and `a == false` that of `a == true`, only if both sides have a value.
+        // With a path that ends in `?`, both may be false.
+        let has_both_values = !comparison.path.is_optional && other.is_none_or(|path| !path.is_optional);
         let (operator, mut is_negated) = match &comparison.test {
             Test::Set(expected) => ("set", !*expected),
             Test::Eq(_) => ("eq", false),
             Test::Ne(_) => ("eq", true),
             Test::Lt(_) => ("lt", false),
             Test::Gt(_) => ("gt", false),
-            Test::Gte(_) if is_total => ("lt", true),
+            Test::Gte(_) if has_both_values => ("lt", true),
             Test::Gte(_) => ("gte", false),
-            Test::Lte(_) if is_total => ("gt", true),
+            Test::Lte(_) if has_both_values => ("gt", true),
             Test::Lte(_) => ("lte", false),
             Test::In(_) => ("in", false),
         };
-        if is_total && constant == Some("false") {
+        if has_both_values && constant == Some("false") {
             constant = Some("true");
             is_negated = !is_negated;
         }

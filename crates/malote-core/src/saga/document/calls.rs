@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The new name of each renamed step.
 pub(super) type Renames = BTreeMap<String, String>;
 
-/// Begins the field in which a library keeps the result of a function that is a condition.
+/// The prefix of the state's field in which a library stores the result of a condition that is a function.
 pub(super) const CONDITION_FIELD: &str = "when:";
 
 /// A step with its stage.
@@ -167,7 +167,8 @@ impl Step {
 
     /// A path that its condition compares, and that of `other` does not.
     pub fn further_test(&self, other: &Self) -> Option<&Path> {
-        // the field of a function's result is named after its step, which may be renamed
+        // any two results of functions count as the same test: their fields are named after the step, which may be
+        // renamed
         let is_same = |one: &Path, other: &Path| {
             (&one.root, &one.segments) == (&other.root, &other.segments) || (is_decision(one) && is_decision(other))
         };
@@ -179,8 +180,8 @@ impl Step {
         self.compares().chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)
     }
 
-    /// The step whose condition its function is. A library turns a condition of "ship" that is a function into a step
-    /// "ship.when", which stores its result in the field `when:ship`.
+    /// If this step only computes the condition of another step, the name of that one. A library turns a condition of
+    /// "ship" that is a function into a step "ship.when", which stores its result in the field `when:ship`.
     pub fn decides(&self) -> Option<&str> {
         let stores_decision = self.request.done.0.keys().any(|target| target.starts_with(CONDITION_FIELD));
         if stores_decision { self.name.strip_suffix(".when") } else { None }

@@ -112,7 +112,8 @@ impl<'a> Checker<'a> {
         self.place = step.place(&step.request);
         for pair in step.undo.windows(2) {
             let [earlier, later] = pair else { continue };
-            // a compensation that only an operator requests does not hide an automatic one
+            // The first compensation that applies is sent, so one without `when` hides the next. But one that only an
+            // operator can request does not hide an automatic one.
             let is_shadowed = earlier.when.is_none() && (!earlier.on_request || later.on_request);
             if is_shadowed {
                 if let Some(command) = later.command() {
@@ -131,6 +132,7 @@ impl<'a> Checker<'a> {
         let source = &each.source;
         let kind = self.model.type_of_path(source);
         self.path(source);
+        // an object's keys can serve as parts, but they have no fields and no positions
         if !(Type::Array.accepts(kind) || (kind == Type::Object && each.takes_names())) {
             self.report(format!("`each` needs an array, or an object without `by`, but `{source}` is {kind}"));
         }
@@ -139,7 +141,8 @@ impl<'a> Checker<'a> {
             self.report(format!("`{path}` needs elements that are objects; name their unique field with `by`"));
         }
         let field = source.field().unwrap_or_default();
-        // once a step without a compensation has ended, nothing reads its positions
+        // Parts find their element in the list again for each reply and compensation, so no reply from this stage on
+        // may replace it. Parts by position without a compensation need it only during their own stage.
         let is_settled = each.by_position && step.undo.is_empty();
         let updates = match is_settled {
             true => Vec::from_iter(self.model.stages[stage].0.iter().flat_map(|step| step.request.updates())),
@@ -195,7 +198,8 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Comparing with the text of a path would silently give the same result for every saga.
+    /// Reports a constant that looks like a path, such as "state.limit". It would be compared as text, without an
+    /// error.
     fn constant(&mut self, text: &str) {
         let is_declared = |path: Path| path.field().is_some_and(|field| self.model.state.contains_key(field));
         if Path::parse(text, Roots::default()).is_ok_and(is_declared) {
@@ -229,6 +233,7 @@ impl<'a> Checker<'a> {
         let Some(field) = path.field() else { return };
         self.require_declared(field);
         let kind = self.model.type_of_field(field);
+        // only the first segment can be checked: an object takes any key, an array an index or `[part]`, a scalar none
         let is_valid = match (path.segments.first(), kind) {
             (None, _) | (_, Type::Any | Type::Object) | (Some(Segment::Part), Type::Array) => true,
             (Some(Segment::Name(index)), Type::Array) => index.parse::<usize>().is_ok(),
@@ -243,6 +248,7 @@ impl<'a> Checker<'a> {
         let Comparison { path, test } = comparison;
         comparison.paths().into_iter().for_each(|path| self.path(path));
         let left = self.model.type_of_path(path);
+        // the types with which the path is compared
         let rights = match (test, test.operand()) {
             (_, None) => Vec::new(),
             (Test::In(_), Some(Operand::Field { path: list })) => {
@@ -262,6 +268,8 @@ impl<'a> Checker<'a> {
             }
         };
         let is_equality = matches!(test, Test::Eq(_) | Test::Ne(_) | Test::In(_));
+        // Booleans can only be tested for equality with each other. Strings and numbers mix, because a string may hold
+        // a decimal.
         let is_comparable = |right: Type| match (left, right) {
             _ if left.is_container() || right.is_container() => false,
             (Type::Boolean, _) | (_, Type::Boolean) => is_equality && left.accepts(right),
@@ -293,7 +301,7 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// TypeScript declares most integers as numbers.
+/// A key is a string or an integer. `number` is allowed because TypeScript declares most integers so.
 fn can_be_key(kind: Type) -> bool {
     matches!(kind, Type::String | Type::Integer | Type::Number | Type::Any)
 }

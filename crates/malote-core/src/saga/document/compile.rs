@@ -30,9 +30,9 @@ const MAX_REASON: usize = 500;
 
 type StateFn<T> = Box<dyn Fn(&State) -> Result<T, String> + Send + Sync>;
 
-/// `policy` is for the saga laws, which simulate every failure. It replaces the retry policy of every command, and
-/// makes functions ordinary commands: the laws then cover the compensation that follows the cancellation of a stuck
-/// saga.
+/// `policy` is set only by `malote saga check`, which simulates every failure. It replaces the retry policy of every
+/// command. It also makes functions ordinary commands, whose failure is compensated at once. That covers the
+/// compensation which really follows when an operator cancels the stuck saga.
 pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     let model = Arc::clone(&document.model);
     let mut saga = Saga::named(document.name(), document.version()).validated_by(move |state: &mut State| {
@@ -69,7 +69,7 @@ fn step_definition(document: &Document, step: &Step, policy: Option<Policy>) -> 
     let mut forward = exchange(document, step, &step.request, policy);
     if step.is_function() && policy.is_none() {
         forward.is_function = true;
-        // the participant retries, so a resend would only queue
+        // the service retries a failing function itself, so a resent command would only queue behind it
         forward.policy.get_or_insert(Policy::default().attempts(1));
     }
     StepDef {
@@ -95,6 +95,7 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
     let guards_updates = step.is_function() && model.is_concurrent(step);
     let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, guards_updates });
     let shared = Arc::clone(&evaluator);
+    // applies a reply or a signal to the state
     let fold = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
         shared.apply(state, asked, answer, payload)
     };
@@ -149,7 +150,8 @@ impl Evaluator {
     fn apply(&self, state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]) -> Result<String, String> {
         let reply = decode(payload)?;
         let part_name = asked.part;
-        // a sidecar's own refusal has none of the fields of the function's
+        // The sidecar may refuse in the function's place, once the saga is compensating. That refusal lacks the fields
+        // that the mapping `refused` reads.
         let is_called_off = payload == CALLED_OFF.as_bytes();
         let no_update = Mapping::default();
         let update = if is_called_off { &no_update } else { self.update(answer) };
@@ -204,6 +206,7 @@ fn decode(payload: &[u8]) -> Result<Json, String> {
 
 fn message(model: &Model, event: &EventType, fields: &Mapping, scope: Scope<'_>) -> Result<Message, String> {
     let values = fields.evaluate(scope)?;
+    // the key is the message's field that `messages` names, or else the saga's business key
     let (field, key) = match model.key_field(&event.name) {
         Some(field) => (field, values.get(field).map(|value| &**value)),
         None => (model.key.as_str(), scope.state.get(&model.key)),

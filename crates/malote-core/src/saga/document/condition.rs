@@ -46,6 +46,7 @@ pub(super) enum Test {
     Gt(Operand),
     Gte(Operand),
     In(Operand),
+    /// Tests whether the path has a value other than null (`true`), or has none (`false`).
     Set(bool),
 }
 
@@ -71,6 +72,7 @@ impl Condition {
         let mut inner = value.list(Self::parse)?;
         let condition = match (inner.len(), key) {
             (0, _) => return Err(value.error("expected at least one condition")),
+            // a list of one is that condition, so both spellings have the same stored form
             (1, _) => inner.remove(0),
             (_, "all") => Self::All { all: inner },
             _ => Self::Any { any: inner },
@@ -88,6 +90,7 @@ impl Condition {
         }
     }
 
+    /// Sorts the constants of each `in`, so that two documents can be compared regardless of that order.
     pub fn sort_choices(&mut self) {
         match self {
             Self::All { all: inner } | Self::Any { any: inner } => inner.iter_mut().for_each(Self::sort_choices),
@@ -102,7 +105,8 @@ impl Condition {
         }
     }
 
-    /// Stops at the first condition that decides, so `set` guards those after it.
+    /// Stops at the first error, or the first result that decides: false for `all`, true for `any`. So a test with
+    /// `set` can keep the comparisons after it from reading an unset value.
     pub fn holds(&self, state: &State) -> Result<bool, String> {
         let (inner, decisive) = match self {
             Self::All { all } => (all, false),
@@ -125,6 +129,7 @@ impl Comparison {
         let (left, right) = match self.test.operand() {
             Some(Operand::Field { path }) => (self.path.read(scope)?, path.read(scope)?),
             Some(Operand::Constant(value)) => (self.path.read(scope)?, Some(&**value)),
+            // `set` has no operand, and an unset value is no error for it
             None => (self.path.find(scope)?, None),
         };
         self.test.apply(left, right).map_err(|why| format!("the condition on `{}` {why}", self.path))
@@ -141,11 +146,13 @@ impl Test {
         };
         let operand = match operator {
             "set" => return value.boolean().map(Self::Set),
+            // `{"path": …}` compares with another field
             _ if value.is(Type::Object) => {
                 Operand::Field { path: state_path(value.object(&["path"])?.required("path")?)? }
             }
             "in" => Operand::Constant(json::encode(&value.list(scalar)?)?),
             "eq" | "ne" => Operand::Constant(scalar(&value)?),
+            // what remains is `lt`, `lte`, `gt` and `gte`, whose constant must have an order
             _ if Ordered::of(value.raw).is_ok() => Operand::Constant(value.constant()?),
             _ => return Err(value.expected(r#"a number, a date, a timestamp with a UTC offset, or {"path": …}"#)),
         };
@@ -173,7 +180,7 @@ impl Test {
         }
     }
 
-    /// An unset value equals nothing, and has no order.
+    /// `None` is an unset value. It equals nothing and has no order, so of the comparisons only `ne` holds for it.
     pub fn apply(&self, left: Option<&RawValue>, right: Option<&RawValue>) -> Result<bool, String> {
         match (self, left.zip(right)) {
             (Self::Set(expected), _) => Ok(left.is_some() == *expected),
@@ -185,6 +192,7 @@ impl Test {
             (Self::Gt(_), Some((left, right))) => order(left, right).map(Ordering::is_gt),
             (Self::Gte(_), Some((left, right))) => order(left, right).map(Ordering::is_ge),
             (Self::In(_), Some((left, right))) => {
+                // the first match or error decides
                 let items =
                     json::items(right).ok_or_else(|| format!("needs an array, not {}", json::describe(right)))?;
                 items
@@ -202,6 +210,8 @@ fn are_equal(left: &RawValue, right: &RawValue) -> Result<bool, String> {
     if let Some(kind) = kinds.iter().find(|kind| kind.is_container()) {
         return Err(format!("cannot compare {kind}"));
     }
+    // Two strings are equal as text or as instants, so "1.0" is not "1". Otherwise numbers count by their value, so 1
+    // equals 1.0 and "1.0".
     Ok(left.get() == right.get()
         || match json::string(left).zip(json::string(right)) {
             Some((left, right)) => left == right || are_same_instant(&left, &right)?,
@@ -209,6 +219,8 @@ fn are_equal(left: &RawValue, right: &RawValue) -> Result<bool, String> {
         })
 }
 
+/// Whether both texts are timestamps of one instant. Comparing a timestamp with a date or a local time is an error,
+/// because the result would depend on the time zone.
 fn are_same_instant(left: &str, right: &str) -> Result<bool, &'static str> {
     let other = match (Timestamp::parse(left), Timestamp::parse(right)) {
         (Some(left), Some(right)) => return Ok(left == right),
@@ -235,7 +247,8 @@ fn order(left: &RawValue, right: &RawValue) -> Result<Ordering, String> {
     }
 }
 
-/// Other text has no order here: by characters, the amount "9.00" would exceed "10.00".
+/// A value that `lt`, `lte`, `gt` and `gte` can compare. Other text is refused, because an order by characters
+/// misleads: "$9" would exceed "$10".
 pub(super) enum Ordered {
     Number(Decimal),
     Timestamp(Timestamp),

@@ -21,6 +21,7 @@ impl Decimal {
         }
         let all = [whole, fraction].concat();
         let digits = all.trim_start_matches('0');
+        // moves the decimal point before the first digit that is not zero
         let exponent = i128::from(exponent.parse::<i64>().ok()?) + digits.len() as i128 - fraction.len() as i128;
         Some(match digits.trim_end_matches('0') {
             "" => Self { sign: 0, exponent: 0, digits: String::new() },
@@ -33,6 +34,7 @@ impl Decimal {
     }
 
     pub fn compare(&self, other: &Self) -> Ordering {
+        // with equal exponents, the digits compare as text, since both follow "0."
         let magnitude = (self.exponent, &self.digits).cmp(&(other.exponent, &other.digits));
         self.sign.cmp(&other.sign).then(if self.sign < 0 { magnitude.reverse() } else { magnitude })
     }

@@ -163,8 +163,9 @@ impl Deployed {
         hazards
     }
 
-    /// A kept version may share a nested type with the highest one, and so have changed with it. So its stored members
-    /// are compared with those that the release declares for it.
+    /// The hazards of a version whose own functions the release has kept. Those may share a nested type with the
+    /// highest version, and so have changed with it. So the nested fields (members) that were stored for the version
+    /// are compared with those that the release now declares for it.
     fn kept_function_hazards(&self, document: &Document, call: Call<'_>) -> Vec<Hazard> {
         let mut lower_versions = self.versions_of(document.name()).skip(1);
         let Some(kept) = lower_versions.find(|lower| lower.version() == document.version()) else { return Vec::new() };
@@ -173,8 +174,8 @@ impl Deployed {
         Pair { old, new, renames: kept.renames(), between: &[] }.member_hazards()
     }
 
-    /// Adds the defaults of the inputs that a message for an instance of `document` lacks, because an earlier version
-    /// has sent it. So all functions get the same, whatever their input types say. `None` if there is nothing to add.
+    /// Adds the defaults of the inputs that a message lacks because an earlier version has sent it. Every function then
+    /// gets the document's defaults, whichever its own input type has. `None` if there is nothing to add.
     pub fn with_defaults(
         &self,
         document: &Document,
@@ -184,6 +185,7 @@ impl Deployed {
     ) -> Option<Vec<u8>> {
         let call = document.model.call(kind)?;
         match self.answer(document, call) {
+            // these sagas have always got the function's own defaults, and go on doing so
             Some((today, _)) if have_run_together(document, today, stored) => None,
             Some((today, today_call)) => add_defaults(today, today_call, payload),
             None => add_defaults(document, call, payload),
@@ -220,7 +222,7 @@ fn add_defaults(document: &Document, call: Call<'_>, payload: &[u8]) -> Option<V
     let defaults = State::new(&json::encode(&document.model.defaults).ok()?);
     let mut inputs: BTreeMap<String, Json> = serde_json::from_slice(payload).ok()?;
     let sent_count = inputs.len();
-    // singly, so that an input without a default withholds no other
+    // one input at a time, so that one without a default does not keep the others from getting theirs
     for name in call.inputs.0.keys() {
         if inputs.contains_key(name) {
             continue;

@@ -16,7 +16,8 @@ use super::{
 use std::collections::BTreeSet;
 
 impl Deployed {
-    /// What may be harmless, or could not be compared. Hazards have named the fields `reported`.
+    /// The differences that may be harmless, and the fields that could not be compared. The fields in `reported`
+    /// already have a hazard, and are not warned of again.
     pub fn warnings(&self, document: &Document, reported: &BTreeSet<String>) -> Vec<String> {
         let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
         let mut warnings = Vec::new();
@@ -82,6 +83,7 @@ fn changed_conditions(document: &Document, today: &Document, reported: &BTreeSet
     for step in today.model.steps().filter(|step| step.is_function()) {
         let name = &step.name;
         let Some((_, former)) = document.model.find(name) else { continue };
+        // a hazard about a step's condition is reported under the name `when:STEP`
         let is_reported = reported.contains(&format!("{CONDITION_FIELD}{name}"));
         if !are_same(&former.request.when, &step.request.when) && !is_reported {
             warnings.push(format!(

@@ -34,6 +34,7 @@ impl Interval {
 
 impl fmt::Display for Interval {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // uses the largest unit that gives a whole number, so that equal durations have one spelling
         let total = self.0.as_millis() as u64;
         let (unit, factor) = UNITS.into_iter().find(|(_, factor)| total.is_multiple_of(*factor)).unwrap_or(("ms", 1));
         write!(f, "{}{unit}", total / factor)

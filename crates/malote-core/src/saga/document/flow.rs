@@ -85,7 +85,8 @@ impl<'a> Flow<'a> {
         self.compensated = Some(step);
         for undo in &step.undo {
             let (_, others) = self.check_request(step, undo, remaining.clone());
-            // an automatic compensation also runs where one on request would apply
+            // The first compensation that applies is sent, so the next sees only the other branches. But one that is
+            // `on_request` (by an operator) is passed over in an automatic compensation, and hides nothing from that.
             if !undo.on_request || step.undo.iter().all(|other| other.on_request) {
                 remaining = others;
             }
@@ -125,7 +126,7 @@ impl<'a> Flow<'a> {
                 None => (branches, Vec::new()),
             };
             let mut replied = self.outcomes(step, taken);
-            // replies arrive in any order
+            // a parallel step that sets the same field may reply later, and overwrite this step's value
             let overlaps = |update: &&Mapping| {
                 update.0.keys().any(|target| step.request.updates().iter().any(|other| other.0.contains_key(target)))
             };
@@ -160,6 +161,7 @@ impl<'a> Flow<'a> {
     fn split(&mut self, condition: &'a Condition, branches: Branches<'a>) -> (Branches<'a>, Branches<'a>) {
         match condition {
             Condition::One(comparison) => {
+                // only `set` has no operand, and it may test an unset field
                 if comparison.test.operand().is_some() {
                     self.check_reads(comparison.paths(), &branches);
                 }
@@ -228,6 +230,7 @@ impl<'a> Flow<'a> {
         let comes_from_start = is_required && !model.defaults.contains_key(field);
         let writes_entry = |step: &Step| step.request.done.writes_entry(field);
         let reads_entry = path.segments.first() == Some(&Segment::Part);
+        // for `bins[part]` that steps fill in, it is not enough that `bins` is set: each part needs its entry
         if reads_entry && !comes_from_start && model.steps().any(writes_entry) {
             return self.has_entries(field);
         }
@@ -238,6 +241,7 @@ impl<'a> Flow<'a> {
     fn has_entries(&self, field: &str) -> bool {
         let sets =
             |update: &Mapping| update.entry(field).is_some_and(|value| !value.is_optional() && !value.may_clear());
+        // the saga also goes on after an optional step's refusal, so that must set the entry too
         let fills = |step: &Step| sets(&step.request.done) && (!step.optional || sets(&step.request.refused));
         let filled = self.model.stages[..self.stage].iter().rposition(|stage| stage.0.iter().any(fills));
         filled.is_some_and(|from| self.last_to_assign(field, from, Value::may_clear).is_none())

@@ -19,12 +19,12 @@ pub struct Upcoming {
     /// `None` if an earlier step may still change its condition or its parts.
     pub runs: Option<bool>,
     pub is_function: bool,
-    /// The step whose condition it is.
+    /// If this step only computes the condition of another step, the name of that one.
     pub decides: Option<String>,
 }
 
 impl Document {
-    /// `instance` needs its state.
+    /// The steps that `instance` has yet to send. It must have been loaded with its state.
     pub fn forecast(&self, instance: &Stored) -> Vec<Upcoming> {
         let upcoming = |(step, runs): (&Step, Option<bool>)| Upcoming {
             step: step.name.clone(),

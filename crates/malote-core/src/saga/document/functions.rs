@@ -103,6 +103,7 @@ impl<'d> Function<'d> {
         let others = self.document.model.steps().filter(|step| !step.is_function());
         let updates = Vec::from_iter(others.flat_map(Step::requests).flat_map(Request::updates));
         let is_foreign = |field: &str| updates.iter().any(|update| update.writes(field));
+        // a foreign field is one that a signal or another service's reply may set; the list's elements share that
         let has_foreign_parts = self.step.each.as_ref().and_then(|each| each.source.field()).is_some_and(is_foreign);
         let own_inputs = self.request.fields.0.iter().filter(|(_, value)| {
             value.paths().iter().all(|path| match &path.root {
@@ -113,9 +114,10 @@ impl<'d> Function<'d> {
         own_inputs.map(|(name, _)| name.as_str()).collect()
     }
 
-    /// Whether it is a step that its saga may leave behind without a compensation, and that then need not be called
-    /// again. An effect with a conditional compensation must be called again: that condition may depend on the result
-    /// of an earlier attempt.
+    /// Whether the sidecar may refuse this step instead of calling it, once its saga is compensating. That is so if no
+    /// compensation is certain to follow: it has `nothing_to_undo`, or only conditional ones. But an effect (not
+    /// `is_transactional`) with a conditional compensation must be called again: an earlier attempt may have acted, and
+    /// the condition may depend on its result.
     pub fn may_be_called_off(self, is_transactional: bool) -> bool {
         if self.is_compensation() {
             return false;
@@ -160,8 +162,8 @@ impl<'d> Function<'d> {
         self.is_compensation() && self.request.fields.0.values().any(|value| result.affects(value))
     }
 
-    /// Returns a compensation's `payload` with the result in `reply`, its step's stored reply. `None` if it cannot lack
-    /// that.
+    /// Adds the step's result to the `payload` of its compensation. `reply` is the step's stored reply. `None` if there
+    /// is nothing to add: the step has not succeeded, or the saga had its result before it turned back.
     ///
     /// A saga that turns back sends the compensation at once, so that a failing step can be skipped. The step may
     /// commit after that.
@@ -189,7 +191,8 @@ impl<'d> Function<'d> {
         later_steps.any(|step| saga.legs.iter().any(|leg| leg.id.step == step.name))
     }
 
-    /// Applies the reply in `scope` field by field, so that one which has made the saga stuck withholds no other.
+    /// Applies the reply in `scope` field by field, so that an invalid field does not keep the valid ones from the
+    /// compensation.
     fn store_result(self, state: &mut State, scope: Scope<'_>) {
         let result = &self.step.request.done;
         for target in result.0.keys() {

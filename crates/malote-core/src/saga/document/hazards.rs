@@ -23,14 +23,16 @@ pub struct Hazard {
     pub field: String,
     /// The version whose function would run.
     pub version: u32,
-    /// Whether both versions were stored before release 0.6.0, and so have run together already.
+    /// Whether it is only reported, and stops nothing. That is so if both versions were stored before release 0.6.0,
+    /// which had no such check, so that they have run together already.
     pub is_tolerated: bool,
     /// Names that function.
     function: String,
     cause: Cause,
-    /// The type of the message that calls it, unless it may run.
+    /// The type of the message that calls the function. `None` if only the stages below are stopped.
     kind: Option<String>,
-    /// The number of stages whose functions must not run either: each would take the instance further from an upgrade.
+    /// The functions in this many stages from the start are stopped too. Each of them that runs could make it
+    /// impossible to upgrade the instance, which is the usual remedy.
     stages: usize,
 }
 
@@ -38,20 +40,24 @@ pub struct Hazard {
 enum Cause {
     /// The instance lacks this step, or has it later.
     ReadsAddedResult(String),
+    /// The function sets a field that this step, which the instance lacks, sets too.
     SharesAddedResult(String),
-    /// The instance has this step, but does not keep the field.
+    /// The instance runs this step, but its version does not store the field from the step's result.
     ReadsDiscardedResult(String),
-    /// This command or wait reads the function's result.
+    /// The instance's version does not store the function's result, which this later command or wait needs.
     ReturnsDiscardedResult(String),
     /// The instance may leave out this step, which always runs in the later version.
     ReadsUncertainResult(String),
     /// It is called for other parts; the field is the list of either version.
     OtherParts,
-    /// It may leave a test to its condition, which compares this path or else calls a function, unlike the instance's.
+    /// The function may rely on its step's condition, which tests something that the instance's condition does not:
+    /// this path, or, if `None`, the result of another function.
     UntestedCondition(Option<String>),
     /// The field is a new member of one that this step sets.
     ReadsNewMember(String),
+    /// The instance has the field, but its command does not carry it.
     NotPassed,
+    /// The field is new and required, and has no default that is the same for every call.
     NoConstantDefault,
     /// This version in between has another default.
     ChangedDefault(u32),
@@ -128,6 +134,7 @@ impl Pair<'_> {
             return Some(Cause::Replaces(former.to_owned()));
         }
         let call = self.new.call;
+        // an undo may run after any stage
         let may_precede = |stage| call.follows(stage) || matches!(call.role, Role::Undo(_));
         let writer = self.new.model.placed_steps().find(|(stage, step)| may_precede(*stage) && step.writes(field));
         if let Some((_, writer)) = writer {
@@ -179,6 +186,7 @@ impl Pair<'_> {
         Some(self.hazard(list.field()?, Cause::OtherParts))
     }
 
+    /// The old version's step that corresponds to this one of the new version.
     fn predecessor(&self, step: &Step) -> Option<Placed<'_>> {
         self.old.model.predecessor(self.new.model, step, self.renames)
     }
@@ -204,8 +212,8 @@ impl Pair<'_> {
         None
     }
 
-    /// An undo also gets the results of the later steps that have run. It and the end function get those of their
-    /// undos.
+    /// An undo may read the results of later steps and of their undos, and the end function those of any undo. So the
+    /// old version must store those results wherever the new one does.
     fn missing_later_result(&self, field: &str) -> Option<Hazard> {
         let first_stage = match self.new.call.role {
             Role::Step(_) => return None,
@@ -218,7 +226,7 @@ impl Pair<'_> {
                 return Some(self.hazard(field, Cause::ReadsDiscardedResult(old_step.name.clone())));
             }
             if writer.writes(field) && !old_step.writes(field) {
-                // it suffices to stop that step, since the undo must cope without it anyway
+                // only that step is stopped: the undo may run, since it must also work if that step never ran
                 return Some(Hazard { kind: None, ..self.discarded(field, (old_stage, old_step)) });
             }
         }
@@ -301,11 +309,13 @@ impl Hazard {
         self.kind.as_deref() == Some(call.kind) || matches!(call.role, Role::Step((stage, _)) if stage < self.stages)
     }
 
-    /// What to do about it. An upgrade helps neither an instance that `has_ended`, nor one that lacks a value.
+    /// What to do about it. An upgrade helps neither an instance that `has_ended`, nor one that lacks a value. A waiver
+    /// is the author's statement that the hazard is harmless.
     pub fn remedies(&self, document: &Document, has_ended: bool) -> String {
         let saga = document.name();
         let from = document.version();
         let to = self.version;
+        // the version has kept its own functions, but shares a type that has changed since
         if from == to {
             return format!(
                 "Give version {from} its own copy of the earlier types. If the default is right for it, \

@@ -108,6 +108,7 @@ impl Document {
         }
         for (at, end) in &self.model.on_end {
             let mut event = payload(at.place(), &end.publish, &end.fields);
+            // the coordinator adds the status and the reason to this event; `fields[0]` describes the whole payload
             if let (End::Function, Some(members)) = (at, &mut event.fields[0].members) {
                 members.extend(End::FIELDS.map(String::from));
             }
@@ -147,7 +148,8 @@ impl Document {
         payloads
     }
 
-    /// Whether a type belongs to one of its own kept functions. The declared schema is then that of another version.
+    /// Whether a type is a command or reply of a function that the service keeps for this older version. The schema
+    /// that the service declares for that type describes another version, so it must not be compared with this one.
     fn is_kept(&self, kind: &str) -> bool {
         if !self.has_own_functions() {
             return false;
@@ -161,6 +163,7 @@ impl Document {
             // what follows `[part]` is known only at run time
             let known = path.segments.iter().take_while(|segment| **segment != Segment::Part);
             let names = Vec::from_iter(known.map(|segment| segment.key("").to_owned()));
+            // only a value that is copied whole must have the type of its target
             let is_copied = value.is_copy() && names.len() == path.segments.len();
             let kind = if is_copied { self.model.type_of_field(target) } else { Type::Any };
             Field { path: names, kind, is_optional: path.is_optional, ..Field::default() }

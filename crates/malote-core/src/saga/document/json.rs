@@ -29,6 +29,7 @@ impl Type {
     const ALL: [Self; 7] =
         [Self::String, Self::Integer, Self::Number, Self::Boolean, Self::Array, Self::Object, Self::Any];
 
+    /// Its name in a document. The list is in the order of the variants.
     pub fn name(self) -> &'static str {
         ["string", "integer", "number", "boolean", "array", "object", "any"][self as usize]
     }
@@ -53,6 +54,7 @@ impl Type {
     /// `None` for null.
     pub(super) fn of(value: &RawValue) -> Option<Self> {
         let text = value.get();
+        // the text is valid JSON, so its first byte tells the type
         Some(match text.as_bytes().first()? {
             b'n' => return None,
             b'"' => Self::String,
@@ -60,6 +62,7 @@ impl Type {
             b'[' => Self::Array,
             b'{' => Self::Object,
             _ if !text.contains(['.', 'e', 'E']) => Self::Integer,
+            // `1.0` and `1e3` are integers too
             _ if Decimal::parse(text).is_some_and(|number| number.is_integer()) => Self::Integer,
             _ => Self::Number,
         })
@@ -93,7 +96,7 @@ pub(super) fn string(value: &RawValue) -> Option<String> {
     serde_json::from_str(value.get()).ok()
 }
 
-/// A number, or a string that holds one, as most libraries serialize decimals.
+/// Reads a number, or a string that holds one, since most libraries serialize decimals as strings.
 pub(super) fn decimal(value: &RawValue) -> Option<Decimal> {
     Decimal::parse(string(value).as_deref().unwrap_or(value.get()))
 }
@@ -118,6 +121,7 @@ pub(super) fn encode(value: &impl Serialize) -> Result<Json, String> {
     to_raw_value(value).map_err(|error| error.to_string())
 }
 
+/// Fails if a value of this size could not be sent in a message.
 pub(super) fn check_size(bytes: usize) -> Result<(), String> {
     match bytes {
         ..=MAX_ENVELOPE_BYTES => Ok(()),

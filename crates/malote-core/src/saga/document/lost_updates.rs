@@ -86,8 +86,9 @@ fn is_whole_field(input: &Value) -> bool {
     input.is_copy() && input.paths().iter().all(|path| path.whole_field().is_some())
 }
 
-/// Two functions may both set a flag or a status. Equal numbers, dates or lists may be two equal additions, and so
-/// may a text that extends the one that was `read`.
+/// Whether a value looks like a flag or a status, which two functions may both set without loss: null, a boolean, or a
+/// text without digits. Other equal results may hide an update: if both add 5 to 100, both return 105. The same holds
+/// for a text that extends the one that was `read`.
 fn is_label(value: &RawValue, read: Option<&RawValue>) -> bool {
     let Some(text) = json::string(value) else { return matches!(Type::of(value), None | Some(Type::Boolean)) };
     let extends = |read: String| !read.is_empty() && text.contains(&read);

@@ -19,7 +19,7 @@ pub struct Members(BTreeMap<String, Member>);
 pub(super) struct Member {
     /// Null if it has none.
     pub default: Value,
-    /// Whether a missing value fails, or is generated at each read.
+    /// Whether reading a state without it fails, or generates a new value each time.
     pub is_required: bool,
 }
 
@@ -41,8 +41,8 @@ impl Members {
         self.0.keys().map(String::as_str)
     }
 
-    /// A member that only one has; `None` if either is unknown. Defaults may differ: a program may compute
-    /// one at its start.
+    /// A member that only one of the two has; `None` if the members of either are unknown. Defaults are not compared,
+    /// because a program may compute one when it starts.
     pub fn difference<'m>(&'m self, other: &'m Self) -> Option<&'m str> {
         if self.is_empty() || other.is_empty() {
             return None;
@@ -126,8 +126,9 @@ impl Document {
         Self { members: Members::from_schema(&schema).into(), state_schema: schema.into(), ..self }
     }
 
-    /// A version from before release 0.6.0 (`is_unguarded`) has stored no members. Its sagas have run the functions of
-    /// the highest such version, so their states have that version's members.
+    /// Fills in the members of a version from before release 0.6.0 (`is_unguarded`), which has stored none. Those
+    /// releases ran the latest functions for all versions. So its sagas have the members of the highest such version
+    /// that describes them.
     pub fn with_inherited_members<'d>(self, stored: impl Iterator<Item = &'d Self>) -> Self {
         if !self.is_unguarded || !self.members.is_empty() {
             return self;

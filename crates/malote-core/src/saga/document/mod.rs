@@ -86,7 +86,8 @@ pub struct Document {
     options: Option<Options>,
     state_schema: Arc<serde_json::Value>,
     members: Arc<Members>,
-    /// Whether it was stored before release 0.6.0, which ran any version's functions for any other.
+    /// Whether it was stored before release 0.6.0. Such releases did not check that a later version's functions are
+    /// safe for this version's sagas.
     is_unguarded: bool,
 }
 
@@ -97,7 +98,7 @@ impl Document {
         Self::from_node(&Node::root(text)?)
     }
 
-    /// Parses a document, or those under `sagas` in a declaration.
+    /// Parses a document, or those under `sagas` in a declaration, the file in which a service describes itself.
     pub fn parse_all(text: &str) -> Result<Vec<Self>, String> {
         let root = Node::root(text)?;
         let members = root.members()?;
@@ -114,6 +115,7 @@ impl Document {
                     Ok(Self { options, ..document }.with_state_schema(schema))
                 })
             }
+            // a declaration without sagas
             None if members.contains_key("service") && !members.contains_key("saga") => Ok(Vec::new()),
             None => Ok(vec![Self::from_node(&root)?]),
         }
@@ -153,8 +155,9 @@ impl Document {
         self.canonical.to_string()
     }
 
-    /// Is equal for documents that may share a version: the canonical form, with the constants of each `in` sorted,
-    /// since builders often take them from a set. The stored form keeps their order, which 0.4.0 compares.
+    /// The text by which two documents count as the same version. It is the canonical form with the constants of each
+    /// `in` sorted, because libraries often take those from an unordered set. The stored form keeps their order,
+    /// because release 0.4.0 compares it.
     ///
     /// The SQL function `canonical_saga` follows this definition.
     pub fn comparable(&self) -> String {
@@ -181,7 +184,8 @@ impl Document {
         compile::saga(self, None)
     }
 
-    /// The laws expect a compensation to be retried, and simulate every attempt, so here each command has two.
+    /// The saga for the laws, the rules that `malote saga check` tests under simulated failures. They expect a
+    /// compensation to be retried, and simulate every attempt, so here each command has exactly two.
     pub fn saga_for_laws(&self) -> Saga<State> {
         compile::saga(self, Some(Policy::default().attempts(2)))
     }

@@ -28,6 +28,7 @@ pub(super) struct Model {
     pub saga: String,
     pub version: u32,
     pub key: String,
+    /// Whether its idempotency keys differ between databases, and between sagas that reuse a business key.
     #[serde(skip_serializing_if = "Not::not")]
     pub unique_keys: bool,
     pub state: BTreeMap<String, Declared>,
@@ -45,7 +46,7 @@ pub(super) struct Model {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum End {
     Status(Status),
-    /// Its event is published at every end, with the fields [`End::FIELDS`].
+    /// Calls a function of the saga's own service at every end. Its event also has the fields [`End::FIELDS`].
     Function,
 }
 
@@ -77,15 +78,17 @@ pub(super) struct Step {
     pub name: String,
     #[serde(flatten)]
     pub request: Request,
+    /// The list for each of whose elements (parts) it sends a command.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub each: Option<Each>,
+    /// Whether it is the point of no return, after which the saga no longer compensates by itself.
     #[serde(skip_serializing_if = "Not::not")]
     pub pivot: bool,
     #[serde(skip_serializing_if = "Not::not")]
     pub optional: bool,
     #[serde(skip_serializing_if = "Not::not")]
     pub nothing_to_undo: bool,
-    /// The stored key. Read it through [`Step::is_function`].
+    /// Marks a step that calls a function of the saga's own service. Read it through [`Step::is_function`].
     #[serde(skip_serializing_if = "Not::not")]
     pub stuck_on_failure: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -105,6 +108,7 @@ pub(super) struct Request {
     pub done: Mapping,
     #[serde(skip_serializing_if = "Mapping::is_empty")]
     pub refused: Mapping,
+    /// Whether it is a compensation that runs only if an operator compensates the saga.
     #[serde(skip_serializing_if = "Not::not")]
     pub on_request: bool,
 }

@@ -26,6 +26,7 @@ pub(super) struct Node<'a> {
     source: &'a str,
     /// A slice of `source`.
     pub raw: &'a RawValue,
+    /// Its place for errors, such as `.steps[0].within`.
     path: String,
     depth: usize,
 }
@@ -38,16 +39,20 @@ pub(super) struct Object<'a> {
 
 impl<'a> Node<'a> {
     pub fn root(text: &'a str) -> Result<Self, String> {
+        // some editors write a byte-order mark
         let source = text.strip_prefix('\u{feff}').unwrap_or(text);
         let raw = serde_json::from_str(source).map_err(|error| syntax_error(source, &error))?;
         Ok(Self { source, raw, path: String::new(), depth: 0 })
     }
 
+    /// Counts the nesting from here, so that a document has the same limit within a larger file as on its own.
     pub fn with_depth_reset(&self) -> Self {
         Self { depth: 0, ..self.clone() }
     }
 
+    /// Prefixes `why` with this value's line, column and path.
     pub fn error(&self, why: impl fmt::Display) -> String {
+        // `raw` points into `source`, so the difference of their addresses is its position
         let offset = self.raw.get().as_ptr().addr().saturating_sub(self.source.as_ptr().addr());
         let before = self.source.get(..offset).unwrap_or_default();
         let line = before.split('\n').count();
@@ -66,6 +71,7 @@ impl<'a> Node<'a> {
         Type::of(self.raw) == Some(kind)
     }
 
+    /// The members of an object, or the items of an array with empty keys.
     fn children(&self, kind: Type) -> Result<Vec<(String, &'a RawValue)>, String> {
         if !self.is(kind) {
             return Err(self.expected(kind));
@@ -74,13 +80,14 @@ impl<'a> Node<'a> {
             return Err(self.error(format!("nested more than {MAX_DEPTH} levels deep")));
         }
         let mut parser = serde_json::Deserializer::from_str(self.raw.get());
-        // the parser's own position is relative to this value
+        // the parser's "at line …" counts from this value, not from the file's start, so it is cut off
         parser
             .deserialize_any(Children)
             .map_err(|error| self.error(error.to_string().split(" at line ").next().unwrap_or_default()))
     }
 
     fn child(&self, segment: &str, raw: &'a RawValue) -> Self {
+        // the path is only for errors, so a long one stops growing
         let path = if self.path.len() > MAX_TEXT { self.path.clone() } else { [self.path.as_str(), segment].concat() };
         Self { source: self.source, raw, path, depth: self.depth + 1 }
     }
@@ -106,6 +113,7 @@ impl<'a> Node<'a> {
         Ok(members)
     }
 
+    /// Fails if it has a key that is not `known`. `$comment` is allowed, and dropped.
     pub fn object(&self, known: &[&str]) -> Result<Object<'a>, String> {
         let mut members = self.members()?;
         members.remove("$comment");
@@ -143,7 +151,7 @@ impl<'a> Node<'a> {
         })
     }
 
-    /// A string in a grammar of its own.
+    /// Reads a string with `parse`, such as a path or a duration, and adds the position to its error.
     pub fn parse<T>(&self, parse: impl FnOnce(&str) -> Result<T, String>) -> Result<T, String> {
         parse(&self.text()?).map_err(|why| self.error(why))
     }
@@ -152,7 +160,7 @@ impl<'a> Node<'a> {
         self.raw.get().parse().map_err(|_| self.expected("true or false"))
     }
 
-    /// Fits PostgreSQL's `integer`.
+    /// An integer from 1 to the limit of PostgreSQL's `integer`.
     pub fn positive(&self) -> Result<u32, String> {
         let number = self.raw.get().parse::<i32>().ok().filter(|number| *number > 0);
         number.map(i32::unsigned_abs).ok_or_else(|| self.error(format!("expected an integer from 1 to {}", i32::MAX)))
@@ -203,6 +211,7 @@ impl<'a> Object<'a> {
 /// Adds the fix for the common mistakes in hand-written JSON.
 fn syntax_error(source: &str, error: &serde_json::Error) -> String {
     let line_start: usize = source.split_inclusive('\n').take(error.line().saturating_sub(1)).map(str::len).sum();
+    // splits the text at the character that the parser has stopped at
     let (before, rest) = source.split_at_checked(line_start + error.column().saturating_sub(1)).unwrap_or_default();
     let unexpected = if error.is_syntax() { rest.chars().next() } else { None };
     let fix = match unexpected {

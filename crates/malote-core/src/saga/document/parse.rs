@@ -21,9 +21,11 @@ use std::{collections::BTreeMap, time::Duration};
 const MAX_STEPS: usize = 100;
 const MAX_COMPENSATIONS: usize = 10;
 const MAX_FIELDS: usize = 500;
-/// The default `within` with `stuck_on_failure`, which outlasts a restart of the application.
+/// The default deadline (`within`) of a step with `stuck_on_failure`, which calls a function of the saga's own service.
+/// It is long enough to outlast a restart of that application.
 const UNTIL_STUCK: Duration = Duration::from_secs(300);
 
+// The allowed keys. A step that sends a command has those of both `COMMAND` and `STEP`.
 const COMMAND: &[&str] = &["send", "fields", "done", "refused", "within", "retry", "when"];
 const STEP: &[&str] = &["name", "each", "pivot", "optional", "undo", "nothing_to_undo", "stuck_on_failure"];
 const WAIT: &[&str] = &["name", "wait", "refused_by", "within", "done", "refused", "when", "optional"];
@@ -87,6 +89,7 @@ fn messages(node: &Node<'_>) -> Result<Messages, String> {
             done: object.optional("done", message_type)?,
             refused: object.optional("refused", message_type)?,
         };
+        // an empty entry is dropped, so that it does not make two equal documents differ
         if message != MessageType::default() {
             messages.insert(name, message);
         }
@@ -94,6 +97,7 @@ fn messages(node: &Node<'_>) -> Result<Messages, String> {
     Ok(messages)
 }
 
+/// A stage is one step, or the steps under `parallel`, which run side by side.
 fn stages(node: &Node<'_>, messages: &Messages) -> Result<Vec<Stage>, String> {
     let stages = node.list(|stage| match stage.variant(&["send", "wait", "sleep", "parallel"])? {
         ("parallel", steps) => {
@@ -102,6 +106,7 @@ fn stages(node: &Node<'_>, messages: &Messages) -> Result<Vec<Stage>, String> {
         }
         _ => Ok(Stage(vec![step(stage, messages)?])),
     })?;
+    // an empty `parallel` counts as one step, so that the number of stages is limited too
     at_most(node, stages.iter().map(|stage| stage.0.len().max(1)).sum(), MAX_STEPS, "steps").map(|()| stages)
 }
 
@@ -141,6 +146,7 @@ fn compensations(node: &Node<'_>, messages: &Messages, has_parts: bool) -> Resul
     at_most(node, requests.len(), MAX_COMPENSATIONS, "compensations").map(|()| requests)
 }
 
+/// Reads the keys that steps and compensations share. With `has_parts`, the step has `each`, and paths may use `part`.
 fn request(object: &Object<'_>, action: Action, has_parts: bool) -> Result<Request, String> {
     Ok(Request {
         action,
@@ -162,6 +168,7 @@ fn command(object: &Object<'_>, messages: &Messages) -> Result<Action, String> {
         return Err(node.error(format!("`messages` has no entry {send:?} with its reply type under `done`{hint}")));
     }
     let policy = object.optional("retry", policy)?;
+    // the command's own `within` wins, then its `retry`, then the default for its kind of step
     let deadline = match policy {
         None if object.or_default("stuck_on_failure", Node::boolean)? => UNTIL_STUCK,
         _ => policy.unwrap_or_default().deadline,
@@ -192,6 +199,7 @@ fn policy(node: &Node<'_>) -> Result<Policy, String> {
     Ok(policy)
 }
 
+/// Reads `on_end`: an event for each final status, and one that calls a function at any end.
 fn end_events(node: &Node<'_>) -> Result<BTreeMap<End, EndEvent>, String> {
     let object = node.object(&Vec::from_iter(End::all().map(End::key)))?;
     let mut events = BTreeMap::new();

@@ -50,8 +50,8 @@ impl Each {
         self.by.is_none() && !self.by_position
     }
 
-    /// A repeated scalar is one part, as in Rust. A repeated object, such as an order line, would be lost, so it is an
-    /// error.
+    /// The names of the parts, in order. Without `by`, a repeated element is one part, as in a saga that is defined in
+    /// Rust. Any other repeated name is an error: of two order lines with one SKU, the second would be lost.
     pub fn names(&self, state: &State) -> Result<Vec<String>, String> {
         let elements = self.elements(state)?;
         let mut names = Vec::new();

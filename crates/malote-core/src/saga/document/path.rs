@@ -40,7 +40,7 @@ pub(super) struct Roots {
     pub part: bool,
 }
 
-/// The values that paths refer to.
+/// The values that paths refer to. `part` is the list's element, and `part_name` the key that `[part]` stands for.
 #[derive(Clone, Copy)]
 pub(super) struct Scope<'a> {
     pub state: &'a State,
@@ -76,10 +76,12 @@ impl Path {
         };
         let mut segments = Vec::new();
         for piece in plain.split('.') {
+            // `bins[part]` becomes two segments
             let indexed = piece.strip_suffix("[part]");
             segments.push(Segment::Name(name(indexed.unwrap_or(piece)).map_err(|_| invalid())?));
             segments.extend(indexed.map(|_| Segment::Part));
         }
+        // `state` must be followed by a field, whereas `reply` and `part` may stand alone
         let (root, rest) = match segments.as_slice() {
             [Segment::Name(root), Segment::Name(field), rest @ ..] if root == "state" => {
                 (Root::State(field.clone()), rest)
@@ -115,8 +117,10 @@ impl Path {
         Ok(self.follow(scope)?.filter(|value| json::is_set(value)))
     }
 
-    /// Only a reply tells an absent field from a null. A payload that is null as a whole has no fields.
+    /// Whether the path is in the reply, and the reply lacks that field rather than having null there. In the state,
+    /// the two mean the same.
     pub fn is_absent_from_reply(&self, scope: Scope<'_>) -> Result<bool, String> {
+        // a reply that is null as a whole lacks every field, but the bare path `reply` finds that null
         let reply = scope.reply.filter(|reply| json::is_set(reply) || self.segments.is_empty());
         Ok(self.root == Root::Reply && self.follow(Scope { reply, ..scope })?.is_none())
     }
@@ -131,6 +135,7 @@ impl Path {
         for segment in &self.segments {
             let Some(parent) = found.filter(|value| json::is_set(value)) else { break };
             let key = segment.key(scope.part_name);
+            // a number is an index in an array, and a key in an object
             let child = match (Type::of(parent), key.parse::<usize>()) {
                 (Some(Type::Array), Ok(index)) => json::items(parent).map(|items| items.get(index).copied()),
                 _ => json::members(parent).map(|mut members| members.remove(key)),

@@ -5,7 +5,8 @@
 //! (a type, and perhaps a value) for each *location* that the document reads. It carries those back through the copies
 //! to the replies that they come from, and renders JSON that meets them.
 //!
-//! A step with `each` has a part for each element of a list. A sample gives it one.
+//! A step with `each` has a part for each element of a list, or for each key of a map. A sample gives it one. The *saga
+//! laws* are the rules that every saga must keep under simulated failures.
 
 use super::{
     Document, State, Type,
@@ -19,7 +20,8 @@ use super::{
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
-/// Strings and numbers are all 1 by default, so this names the only part of each step.
+/// The name of a step's only part. A part is named by a value in its element, which is rendered as 1 by default, or by
+/// its key in a map. It is not the element's index in a list, which is "0".
 const PART: &str = "1";
 const MAX_DEPTH: usize = 16;
 const MAX_REQUIREMENTS: usize = 2_000;
@@ -88,9 +90,11 @@ impl Document {
     }
 }
 
+/// The keys that lead to a path's value. `reply` is the type of the reply that the path may read.
 fn locate(path: &Path, reply: &str, each: Option<&Each>) -> Vec<String> {
     let mut location = match (&path.root, each) {
         (Root::State(field), _) => vec![STATE.to_owned(), field.clone()],
+        // `part` is the list's first element
         (Root::Part, Some(each)) => [locate(&each.source, reply, None), vec!["0".to_owned()]].concat(),
         _ => vec![reply.to_owned()],
     };
@@ -113,6 +117,7 @@ impl Requirements {
         let conditions = model.steps().flat_map(|step| &step.request.when);
         let comparisons = Vec::from_iter(conditions.flat_map(Condition::comparisons));
         for (field, _) in model.state.iter().filter(|(_, declared)| declared.is_optional) {
+            // a test of `set` has the wanted result without a value if it expects the opposite of `result`
             let needs_value = |comparison: &&Comparison| {
                 let wants_unset = matches!(comparison.test, Test::Set(expected) if expected != result);
                 comparison.path.field() == Some(field.as_str()) && !wants_unset
@@ -133,11 +138,12 @@ impl Requirements {
         if let Some(each) = &step.each {
             let source = locate(&each.source, "", None);
             self.add(source.clone(), Type::Array, None);
+            // a field that is declared as an object stays one: it gets the key `PART`, where a list gets the index 0
             let first = if self.0.get(&source).is_some_and(|known| known.kind == Type::Object) { PART } else { "0" };
             self.add(source.into_iter().chain([first.to_owned()]).chain(each.by.clone()).collect(), Type::Any, None);
         }
         for request in step.requests() {
-            // `part` itself exists already
+            // the element itself was added above, so only the paths into it remain
             let reads = request
                 .paths()
                 .into_iter()
@@ -158,7 +164,7 @@ impl Requirements {
         }
     }
 
-    /// A field that is compared with a time must be one too.
+    /// A field that is compared with a field that holds a time must hold one too. It gets the same value.
     fn spread_times<'a>(&mut self, comparisons: impl Iterator<Item = &'a Comparison>) {
         let mut others = BTreeMap::<_, Vec<_>>::new();
         for Comparison { path, test } in comparisons.filter(|comparison| !matches!(comparison.test, Test::In(_))) {
@@ -184,6 +190,8 @@ impl Requirements {
     /// Requires of a value's source what is required of the `target` to which it is copied.
     fn add_copy(&mut self, target: Vec<String>, value: &Value, reply: &str, each: Option<&Each>) {
         match value {
+            // A copy from `part` is followed only with `by`, where the element is an object with fields. Otherwise the
+            // element may be the part's name, which must stay `PART`, or a key of a map, which has no index 0.
             Value::Path(path) | Value::Nullable { nullable: path }
                 if path.root != Root::Part || each.is_some_and(|each| each.by.is_some()) =>
             {
@@ -218,6 +226,8 @@ impl Requirements {
             let items = Vec::from_iter((0..=usize::from(last)).map(|index| child(index.to_string(), index + 1)));
             return format!("[{}]", items.join(","));
         }
+        // An object is declared, or has required members, or is a whole state or reply (a location of length 1) of
+        // which no type is required.
         if kind == Type::Object || !names.is_empty() || (kind == Type::Any && location.len() == 1) {
             let member =
                 |name: &String| format!("{}:{}", serde_json::Value::from(name.as_str()), child(name.clone(), number));
@@ -236,7 +246,8 @@ fn is_time(text: &str) -> bool {
         .is_ok_and(|value| matches!(Ordered::of(value), Ok(Ordered::Timestamp(_) | Ordered::Date(_))))
 }
 
-/// A value of type `kind` for which a comparison with a constant has this result.
+/// A value of type `kind` for which a comparison with a constant has this result. It tries the constant (the first of a
+/// list) and then extreme values, each as it is and as a string.
 fn witness(test: &Test, kind: Type, result: bool) -> Option<String> {
     let Operand::Constant(constant) = test.operand()? else { return None };
     let first = json::items(constant).and_then(|items| items.first().copied()).unwrap_or(&**constant);

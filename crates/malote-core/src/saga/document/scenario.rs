@@ -51,6 +51,7 @@ fn input(node: &Node<'_>) -> Result<ScenarioInput, String> {
         "reply" => ScenarioInput::Reply { kind: value.text()?, payload, step: object.optional("step", Node::text)? },
         "signal" => ScenarioInput::Signal { kind: value.text()?, payload },
         "advance" => ScenarioInput::Advance(value.parse(Interval::parse)?.0),
+        // the remaining inputs are written `"cancel": true` and `"compensate": true`
         _ if value.boolean() != Ok(true) => return Err(value.error("expected true")),
         "cancel" => ScenarioInput::Act(SagaAction::TurnBack),
         _ => ScenarioInput::Act(SagaAction::Compensate),

@@ -87,6 +87,7 @@ impl<'s> Walk<'s> {
             let property_path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
             self.visit(property, &property_path, depth + 1);
             let is_listed = list(schema, "required").any(|required| required == name);
+            // a missing value is no error if there is a default
             let is_required = is_listed && property.get("default").is_none();
             self.found.insert(property_path, Member { default: property["default"].clone(), is_required });
         }

@@ -48,6 +48,7 @@ impl State {
         model.state.iter().try_for_each(|(field, declared)| declared.check(field, self.get(field).and_then(Type::of)))
     }
 
+    /// Stores `values` under their targets. `part` is the key of the entry that a target such as `bins[part]` sets.
     pub(super) fn update(&mut self, model: &Model, part: &str, values: BTreeMap<&str, Json>) -> Result<(), String> {
         for (target, value) in values {
             let (field, is_entry) = split_target(target);

@@ -20,7 +20,8 @@ use std::collections::BTreeMap;
 #[serde(untagged)]
 pub(super) enum Value {
     Path(Path),
-    /// Null if the path is unset, except that a field that a reply lacks skips the target.
+    /// Gives null if the path is unset. But if the path is in a reply that lacks the field altogether, the target stays
+    /// as it is.
     Nullable {
         nullable: Path,
     },
@@ -69,10 +70,12 @@ impl Value {
         matches!(self, Self::Nullable { .. })
     }
 
+    /// Whether it may set its target to null.
     pub fn may_clear(&self) -> bool {
         self.is_null() || self.is_nullable()
     }
 
+    /// Whether it passes on the value at one path unchanged.
     pub fn is_copy(&self) -> bool {
         matches!(self, Self::Path(_) | Self::Nullable { .. })
     }
@@ -96,7 +99,8 @@ impl Value {
 }
 
 impl Mapping {
-    /// A list of names copies from the reply if there is one, and otherwise from the state.
+    /// Parses an object of targets, or the shorthand `["id", "note?"]`. That copies each name from the reply in `done`
+    /// and `refused`, and from the state in `fields`.
     pub fn parse(node: &Node<'_>, roots: Roots) -> Result<Self, String> {
         if !node.is(Type::Array) {
             return node.map(|value| Value::parse(value, roots)).map(Self);
@@ -147,6 +151,7 @@ impl Mapping {
         value.paths().into_iter().filter_map(Path::field).any(|field| self.writes(field))
     }
 
+    /// Whether it sets the field, or the part's entry in it.
     pub fn writes(&self, field: &str) -> bool {
         self.0.contains_key(field) || self.writes_entry(field)
     }
@@ -160,6 +165,7 @@ impl Mapping {
         self.0.get(field).into_iter().chain(self.entry(field))
     }
 
+    /// The value that it assigns to `field[part]`.
     pub fn entry(&self, field: &str) -> Option<&Value> {
         if self.is_empty() { None } else { self.0.get(&format!("{field}[part]")) }
     }

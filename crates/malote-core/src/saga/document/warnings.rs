@@ -25,7 +25,7 @@ impl Document {
 
 /// The fields that several functions of a stage change.
 fn shared_fields(steps: &[Step]) -> Vec<String> {
-    // each with whether it sets only its part's entry, as in `bins[part]`
+    // for each field: the steps that set it, and whether each sets only its part's entry, as in `bins[part]`
     let mut writers = BTreeMap::<&str, Vec<(&Step, bool)>>::new();
     for step in steps.iter().filter(|step| step.is_function()) {
         for (field, is_entry) in step.request.done.0.keys().map(|target| split_target(target)) {
@@ -33,6 +33,7 @@ fn shared_fields(steps: &[Step]) -> Vec<String> {
         }
     }
     let describe = |(field, writers): (&str, Vec<(&Step, bool)>)| match writers[..] {
+        // a single step conflicts with itself if each of its parts sets the whole field
         [(step, false)] if step.each.is_some() => Some(format!(
             "step {:?}: each part changes `state.{field}`, so one can overwrite another or make the saga stuck; \
              store each result under `{field}[part]`, and combine them in a later step",
@@ -48,7 +49,8 @@ fn shared_fields(steps: &[Step]) -> Vec<String> {
     writers.into_iter().filter_map(describe).collect()
 }
 
-/// What the compensations of a command read from its reply. The compensation of a function always gets its result.
+/// Warns of unconditional compensations that read a field from their step's reply, which may never have come. Functions
+/// are exempt: their compensation always gets the result.
 fn unreliable_reads(step: &Step) -> Vec<String> {
     if step.is_function() {
         return Vec::new();
@@ -67,6 +69,7 @@ fn unreliable_reads(step: &Step) -> Vec<String> {
     warnings
 }
 
+/// Warns of waits after the pivot that a signal can refuse. The refusal of an optional step does no harm.
 fn late_refusals(model: &Model) -> impl Iterator<Item = String> {
     model.steps().skip_while(|step| !step.pivot).filter(|step| !step.optional).filter_map(|step| {
         let Action::Wait { refused_by: Some(signal), .. } = &step.request.action else { return None };

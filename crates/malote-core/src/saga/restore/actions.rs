@@ -26,6 +26,7 @@ impl Case<'_> {
         if self.facts.stage == Stage::New {
             self.check_against_lost(code, instance, action)?;
             self.report_unheld_rival(instance, input)?;
+            // The operator lets a held saga go on, so it takes over the past of a lost saga with its ID.
             if is_held && action.step() == Some(ORIGIN_STEP) {
                 self.continue_lost(Vec::from_iter(self.known.lost.clone()));
                 // Reloads what is known of the saga, because the lost saga's cancellation is now this one's.
@@ -33,13 +34,16 @@ impl Case<'_> {
             }
         }
 
+        // Only an action after which the saga might no longer be cancellable has to give way to a cancellation.
         let Some(cancellation) = self.overtaken(code, instance, input)? else { return Ok(()) };
         let abandons = matches!(action, SagaAction::Abandon);
         match cancellation {
+            // Abandoning is one of the choices that release a held saga.
             Overtaken::Stored(_) if abandons && is_held => Ok(()),
             Overtaken::Stored(_) => deny("the saga has a pending cancellation; wait for it, or compensate the saga"),
             // A cancellation that is only suspected does not keep an operator from abandoning the saga.
             Overtaken::Unknown | Overtaken::Unproven if abandons => Ok(()),
+            // A restore may have lost a cancellation, and the unread messages have not been searched for one yet.
             Overtaken::Unknown => stop(Next::Wait(Wait::ScanPending)),
             Overtaken::Unproven => {
                 deny("the saga has an unproven cancellation; redrive or discard that dead letter first")

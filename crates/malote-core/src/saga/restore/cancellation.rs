@@ -24,7 +24,7 @@ use crate::{
 pub(super) enum Overtaken {
     /// The store has one, or the saga had compensated before a restore. This input cancels it.
     Stored(Input),
-    /// The database may have lost one, and the timer topic is not scanned yet.
+    /// The database may have lost one. Cancellations travel on the timers' topic, which is not scanned yet.
     Unknown,
     /// A scan has found one without a proof, and no operator has redriven or discarded it.
     Unproven,
@@ -53,7 +53,7 @@ impl Case<'_> {
         }
     }
 
-    /// Returns the saga's cancellation, if it is possible now but may not be after `next`.
+    /// Returns a stored or suspected cancellation, if the saga can be cancelled now but perhaps not after `next`.
     pub(super) fn overtaken(
         &mut self,
         code: &dyn ErasedSaga,
@@ -128,7 +128,8 @@ fn chance_to_cancel(code: &dyn ErasedSaga, instance: &Stored, cancellation: &Inp
     if after.heading == Direction::Undo {
         return Ok(Chance::Needless);
     }
-    // A local step runs in the same transaction, so the saga may reach its pivot without another message.
+    // A local step is executed by the coordinator in this same transaction, so the saga may reach its pivot without
+    // another message.
     let runs_local_step = turn.sends.iter().any(|send| send.local);
     if runs_local_step || !applies(code, &after, cancellation)? {
         return Ok(Chance::Last { after });

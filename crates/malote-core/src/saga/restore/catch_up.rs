@@ -35,7 +35,8 @@ impl Case<'_> {
         if instance.legs.is_empty() || instance.awaits_reply() {
             return stop(Next::Wait(Wait::CatchingUp));
         }
-        // Only a signal can take the saga further, and it would queue behind a waiting message. So avoid waiting.
+        // The saga waits for a signal, which would queue behind this message if that were deferred. So the message is
+        // dropped where it can be made to come again.
         self.report_missing_signal(instance);
         match &message.input {
             Input::Deadline(timer) => self.repeat_timer(timer),
@@ -60,7 +61,8 @@ impl Case<'_> {
         if self.known.continued().is_none() {
             return false;
         }
-        // The start and the replies may be waiting for this very cancellation, if it had no valid signature.
+        // A cancellation without a valid signature blocks the saga's progress until an operator redrives it. If this is
+        // that cancellation, it must not in turn wait for the progress.
         if self.known.has_unproven_cancellation {
             return false;
         }
@@ -71,11 +73,11 @@ impl Case<'_> {
         if had_timed_out(code, instance, &self.known, timer) || !is_behind(code, instance, &self.known) {
             return Ok(false);
         }
-        // No reply can take it further, and the lost saga had compensated too.
+        // The instance awaits no reply with which to catch up, and the lost saga had compensated too.
         if !instance.awaits_reply() && self.known.was_compensated() {
             return Ok(false);
         }
-        // A deadline that only repeats the command does no harm, so try it on a copy.
+        // A deadline may only resend the command, which does no harm. Trying it on a copy shows whether it compensates.
         let mut after = instance.clone();
         code.advance_stored(&mut after, deadline.clone())?;
         Ok(after.heading == Direction::Undo)
@@ -101,6 +103,7 @@ impl Case<'_> {
         if had_been_abandoned(code, instance, &self.known) {
             return self.repeat_abandonment(instance);
         }
+        // Before the restore, this step's deadline had come before its reply, so it does now too.
         if let Input::Reply(reply) = input
             && let Some(leg) = instance.leg(&reply.operation.leg)
             && let Some(timer) = &leg.doing.timer

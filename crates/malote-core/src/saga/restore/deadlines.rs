@@ -40,6 +40,7 @@ impl Case<'_> {
         if StepTimer::parse(name).is_some_and(|timer| is_early(instance, &timer)) {
             return self.postpone_early_timer(instance, message, name);
         }
+        // The last delivery of a dead letter cannot wait.
         if message.given_up.is_some() {
             return Ok(());
         }
@@ -50,12 +51,15 @@ impl Case<'_> {
     /// Keeps a timer that the saga has yet to set. Ignoring it would lose the deadline: the timer that is set later has
     /// the same ID, so the inbox drops it as a duplicate.
     fn postpone_early_timer(&mut self, instance: &Stored, message: &Incoming<'_>, name: &str) -> Check {
+        // A timer that was scheduled to fire again has a new ID.
         let is_original = message.envelope.id == timer_id(instance.id, name);
         if is_original && instance.awaits_reply() {
-            // While it is parked, signals that were too late stay behind it.
+            // The awaited reply may set it. Parking keeps the lane's order, so a signal that was sent after the
+            // deadline cannot overtake it.
             return stop(Next::Wait(Wait::TimerNotSet));
         }
-        // If no reply can set it, the saga has taken another path, and needs the messages behind it.
+        // Otherwise it fires again later. Parking would block the messages behind it, which the saga may need in order
+        // to go on.
         self.repeat_timer(name)
     }
 
@@ -102,9 +106,11 @@ fn is_early(instance: &Stored, timer: &StepTimer) -> bool {
         // The saga has not reached the step.
         return true;
     };
-    // A backoff replaces the deadline of the same sending, so it is early while that deadline is still set.
+    // A backoff timer delays a resend, and takes the place of the last sending's deadline. So it is early while that
+    // deadline is still set.
     let deadline = StepTimer { purpose: Purpose::Deadline, ..timer.clone() }.to_string();
     let is_early_backoff = timer.purpose == Purpose::Backoff && request.timer == Some(deadline);
+    // `asks` counts the sendings of the command. After a success there will be no further one.
     let is_for_later_sending = request.asks < timer.asks && request.answer != Some(Answered::Done);
     is_early_backoff || is_for_later_sending
 }
@@ -114,8 +120,8 @@ fn reply_lanes(code: &dyn ErasedSaga, instance: &Stored, timer: &str) -> Vec<Lan
     let mut requests = instance.legs.iter().flat_map(|leg| std::iter::once(&leg.doing).chain(&leg.undoing));
     let request = requests.find(|request| request.timer.as_deref() == Some(timer));
     let Some(sent) = request.and_then(|request| request.sent.as_ref()) else { return Vec::new() };
-    // Normally the lane is the saga's own. Under a policy that holds the key, or if an earlier release parked the
-    // reply, it has the reply's key, which is that of the command or of the saga.
+    // A parked reply normally has a lane for this saga alone. It has the lane of its plain key if the retry policy
+    // blocks the whole key, or if an earlier release parked it. That key is the command's key or the saga's ID.
     let keys = [LaneKey::of(&sent.key, instance.id).to_string(), sent.key.clone(), instance.id.to_string()];
 
     let steps = code.outline().steps;

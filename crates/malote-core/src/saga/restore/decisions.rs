@@ -111,8 +111,8 @@ impl Decided {
 impl Case<'_> {
     /// Handles a record: if a restore has lost its decision, reports and stores that. It never advances the saga.
     ///
-    /// The scan for lost sagas reads records too. But a coordinator that had consumed nothing since its backup does not
-    /// notice the restore, and has not scanned.
+    /// The scan, which reads the unread messages once after a restore, stores records too. But a coordinator that had
+    /// consumed nothing since its backup does not notice the restore, and has not scanned.
     pub(super) fn check_record(&mut self, loaded: &Loaded, message: &Incoming<'_>, decided: Decided) -> Check {
         let is_checked = self.facts.stage != Stage::New;
         let lacks_definition = self.facts.versions.is_empty();
@@ -121,6 +121,7 @@ impl Case<'_> {
         }
         let Some(origin) = Origin::of(message.envelope) else { return settled() };
         match loaded {
+            // The saga has ended and was removed.
             Loaded::Tombstone(_) => return settled(),
             // The whole saga is lost. If it starts again, it will need the decision.
             Loaded::Absent => {}
@@ -137,13 +138,13 @@ impl Case<'_> {
         Err(Stop::Needs(Fact::Provenance))
     }
 
-    /// Whether a record belongs to this instance, and may tell something that is not taken care of.
+    /// Whether a record belongs to this instance, and its decision would need a report if the instance lacked it.
     fn needs_comparing(&self, origin: &Origin, decided: &Decided) -> bool {
         if self.known.relation(Some(origin)) != Relation::Same {
             return false;
         }
         match decided {
-            // Only an operator can repeat these, so they are reported even if they are stored.
+            // Only an operator can repeat these, so they are reported even if they are already stored as lost.
             Decided::Skip(..) | Decided::Upgrade { .. } => true,
             // The coordinator repeats these itself once they are stored.
             Decided::TurnBack | Decided::Abandon => !self.known.had_decided(decided),

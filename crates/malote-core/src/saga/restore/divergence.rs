@@ -28,8 +28,8 @@ use std::{cmp::Ordering, fmt, time::Duration};
 const FIRST_DELAY_SECONDS: u64 = 5;
 const LONGEST_DELAY_SECONDS: u64 = 3600;
 
-/// A pending check of a reply to a command that the saga has not sent. Its text is the name of a timer, which an
-/// earlier release ignores because it is not set.
+/// A pending check of an *early* reply: one to a command that the saga has not sent. Its text is the name of a timer.
+/// No step sets a timer with that name, so an earlier release ignores it.
 #[derive(Debug, PartialEq)]
 pub(super) struct Recheck {
     pub operation: OperationId,
@@ -65,6 +65,7 @@ impl Stored {
     fn knowledge(&self, operation: &OperationId) -> Knowledge {
         let Some(leg) = self.leg(&operation.leg) else { return Knowledge::Unrequested };
         let Some(request) = leg.asking(operation.direction) else { return Knowledge::Unrequested };
+        // `asks` counts how often the command was sent.
         if request.asks == 0 {
             return Knowledge::Unrequested;
         }
@@ -122,6 +123,7 @@ impl Case<'_> {
         recheck: Recheck,
     ) -> Check {
         let Recheck { operation, delay_seconds } = recheck;
+        // The awaited reply will never come, so the saga is cancelled if it still can be.
         if self.is_called_off(instance, &operation) && applies(code, instance, &self.cancellation(None))? {
             return stop(Next::Replace(self.cancellation(None)));
         }
@@ -130,8 +132,9 @@ impl Case<'_> {
         if is_last_delivery || has_sent_command {
             return settled();
         }
-        // The saga had passed this wait before the restore. If its signal were still on the transport, it would have
-        // preceded this timer.
+        // A saga that has begun and awaits no reply is waiting for a signal. If the early reply is from a later step,
+        // the saga had passed this wait before a restore. The signal is then lost: if it were still on the transport,
+        // it would have preceded this timer.
         let awaits_signal = instance.status == Status::Running && !instance.legs.is_empty() && !instance.awaits_reply();
         let had_come_further = operation.direction == Direction::Do && self.known.continued().is_some();
         if awaits_signal && had_come_further {
@@ -142,8 +145,9 @@ impl Case<'_> {
         settled()
     }
 
-    /// Whether the saga waits for the step whose compensation was answered. A failover can lose a command but not its
-    /// compensation, and the participant then never answers that command.
+    /// Whether the saga waits for a command that will never be answered: before a restore, its compensation
+    /// (`answered`) had a reply, and the command itself had none. That happens if a failover loses a command but not
+    /// its compensation.
     fn is_called_off(&self, instance: &Stored, answered: &OperationId) -> bool {
         let command = OperationId { direction: Direction::Do, ..answered.clone() };
         let had_reply = |operation: &OperationId| self.known.lost_replies().any(|lost| lost == operation);
@@ -151,7 +155,7 @@ impl Case<'_> {
         awaits_command && had_reply(answered) && !had_reply(&command)
     }
 
-    /// Schedules the next check of an early reply, or rejects it if the saga has come to rest.
+    /// Schedules the next check of an early reply, or rejects it if the saga has ended or is stuck.
     fn await_request(&mut self, instance: &Stored, operation: OperationId, delay_seconds: u64) -> Check {
         if instance.status.is_final() || instance.status == Status::Stuck {
             return diverged(instance, &operation, "answers a request that the saga never sent");

@@ -21,9 +21,9 @@ pub const ORIGIN_STEP: &str = "@origin";
 /// Why an instance is held: what it has in common with a lost saga. Its text is the instance's stored reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hold {
-    /// Only the ID.
+    /// The ID alone: the lost saga had another cause and another initial state.
     Rival,
-    /// The cause. The lost saga has this other ID.
+    /// The cause: one event has started both. The lost saga has this other ID.
     Twin(Uuid),
     /// Everything but the version, which was this one. The instance may repeat a step under another name, or fail to
     /// undo it.
@@ -88,6 +88,7 @@ impl<S> Transition<'_, S> {
         self.instance.reason = None;
         let reason = self.by.as_ref().map(|act| format!("it {how} the lost saga: {}", act.reason));
         self.log_saga(EntryKind::Skipped, reason);
+        // An instance that was held at its start begins only now.
         if self.last_stage_reached().is_none() {
             self.log_saga(EntryKind::Started, None);
         }
@@ -95,7 +96,7 @@ impl<S> Transition<'_, S> {
         self.proceed();
     }
 
-    /// Their participants may have refused them as another saga's.
+    /// A participant may have refused such a command because it had executed one with that ID for the lost saga.
     fn resend_unanswered_commands(&mut self) {
         let is_unanswered = |at: &LegIndex| {
             let request = &self.instance.legs[*at].doing;

@@ -27,6 +27,7 @@ use crate::{
 
 /// Whether a reply shows an orphaned effect. What an operator has settled is a late success instead.
 pub(super) fn is_orphaned(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply, envelope: &Envelope) -> Check<bool> {
+    // The participant sets this mark on the success of an operation that it had refused or compensated before.
     let is_marked_late = attribute(envelope, LATE).is_some();
     if !is_marked_late && !follows_compensation(code, instance, reply)? {
         return Ok(false);
@@ -35,12 +36,14 @@ pub(super) fn is_orphaned(code: &dyn ErasedSaga, instance: &Stored, reply: &Repl
     Ok(!is_skipped && instance.status != Status::Abandoned)
 }
 
-/// Whether it is the success of a function without a compensation, for which its compensating saga had stopped waiting.
+/// Whether a function has succeeded after its saga had stopped waiting for it and begun to compensate, and no
+/// compensation will undo that success.
 fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply) -> Check<bool> {
     if instance.heading == Direction::Do {
         return Ok(false);
     }
     let Some(leg) = instance.leg(&reply.operation.leg) else { return Ok(false) };
+    // The outcome is unknown because no reply came, and not because a reply could not be applied.
     let is_left_behind = matches!(leg.state, StepState::Unknown { .. }) && !leg.has_reply_fault();
     if !is_left_behind || !code.is_function(&leg.id.step) || outcome_of(code, reply) != Some(Answered::Done) {
         return Ok(false);
@@ -101,7 +104,8 @@ impl Case<'_> {
 
 /// Asks what the saga's history has of a reply's operation.
 fn history_of(code: &dyn ErasedSaga, reply: &Reply, envelope: &Envelope) -> Fact {
-    // The history names an early reply only by its type, so that type must identify the command.
+    // A reply that arrived before the saga had sent its command is in the history as ignored, under its type alone.
+    // That entry can be used only if the type answers no other command.
     let early_prefix = if answers_one_command(code, &reply.kind) { Some(ignored_prefix(&reply.kind)) } else { None };
     Fact::EarlierSuccess { operation: Box::new(reply.operation.clone()), reply: Identity::of(envelope), early_prefix }
 }

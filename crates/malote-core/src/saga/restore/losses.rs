@@ -28,8 +28,8 @@ struct Trace {
 }
 
 impl Losses {
-    /// Adds what a message shows. `input` is `None` unless it is a reply or a proven timer: a command names an
-    /// operation too.
+    /// Adds what a message shows. `input` must be `None` unless the message is a reply or a timer with a valid
+    /// signature. A command names an operation as its reply does, but does not show that it was executed.
     pub fn add_message(&mut self, envelope: &Envelope, input: Option<&Input>) {
         let Some(saga) = saga_of(envelope) else { return };
         let Some(origin) = Origin::of(envelope) else { return };
@@ -68,7 +68,7 @@ fn row(saga: Uuid, traces: &[Trace]) -> Option<Value> {
     Some(json!({ "saga": saga, "origin": origin.to_string(), "cause": origin.cause(), "inputs": ascii_json(&inputs) }))
 }
 
-/// Of different orders with one ID, only the oldest counts: the others were held for an operator.
+/// Of different sagas with one ID, only the oldest counts: the later ones were stopped for an operator's decision.
 fn oldest_unexpired(traces: &[Trace]) -> Option<&Origin> {
     let is_expired = |origin: &Origin| traces.iter().any(|other| other.origin.relation(origin) == Relation::Expired);
     let origins = traces.iter().map(|trace| &trace.origin);

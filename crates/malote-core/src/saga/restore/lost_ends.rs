@@ -27,7 +27,7 @@ pub struct EndedSaga {
 pub enum LostEnd {
     /// The saga has not been started again.
     Absent,
-    /// Another instance has the ID, and an operator may still make it the continuation.
+    /// Another instance has the ID and has not ended. An operator may still declare it to be the same saga.
     Contested,
     /// Another instance has ended under the ID.
     Replaced,
@@ -37,9 +37,11 @@ impl EndedSaga {
     /// Checks the origin of an end event. `None` if the event applies.
     pub fn check(&self, sent_by: &Origin) -> Option<LostEnd> {
         let Some(has_ended) = self.has_ended else {
+            // A saga that is this old may have ended normally, and its tombstone expired. It does not count as lost.
             let may_have_expired = sent_by.born <= self.horizon;
             return if may_have_expired { None } else { Some(LostEnd::Absent) };
         };
+        // A rival has the event's saga ID, but neither its initial state nor the event that started it.
         let is_rival = self.origin.as_ref().is_some_and(|stored| stored.relation(sent_by) == Relation::Rival);
         if !is_rival {
             return None;

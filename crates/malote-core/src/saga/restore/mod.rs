@@ -12,6 +12,8 @@
 //! ```
 //!
 //! `tests/restore` runs it against a model that restores at every point of a history.
+//!
+//! An instance's [`Provenance`] is what the store knows of its start, and of sagas with its ID that a restore has lost.
 
 mod actions;
 mod cancellation;

@@ -33,7 +33,8 @@ const MAX_DEPTH: u8 = 16;
 pub struct Origin {
     /// When it started, in milliseconds. Always above `horizon`.
     pub(super) born: u64,
-    /// The latest `born` among the tombstones that had expired by then, or 0.
+    /// The latest `born` among the tombstones that had expired when it started, or 0. An instance with this ID that was
+    /// born no later than this counts as expired, not as lost.
     pub(super) horizon: u64,
     /// The hash of its initial state, then those of its cause and of the sagas that it continues. If it continues
     /// another and has no cause, the second hash repeats the first.
@@ -103,7 +104,7 @@ impl Origin {
             if continued.hashes.contains(hash) || continued.hashes.len() >= MAX_HASHES {
                 continue;
             }
-            // Without a cause, the state fills the second place, or this hash would be taken for the cause.
+            // The second place is read as the cause. An origin without one repeats its state's hash there.
             if let [state] = &continued.hashes[..] {
                 continued.hashes.push(state.clone());
             }
@@ -118,8 +119,8 @@ impl Origin {
         self.cause().map_or_else(|| self.born.to_string(), str::to_owned)
     }
 
-    /// Tells its order from others with its ID: the hash of its cause, or else of its initial state. A continuation
-    /// keeps it.
+    /// What its idempotency keys depend on, so that they differ from those of another saga with its ID: the hash of its
+    /// cause, or else of its initial state. A continuation keeps it.
     pub(super) fn seed(&self) -> &str {
         self.cause().unwrap_or(&self.hashes[0])
     }

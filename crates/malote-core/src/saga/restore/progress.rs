@@ -29,6 +29,7 @@ fn lacks_reply(code: &dyn ErasedSaga, instance: &Stored, operation: &OperationId
         return false;
     }
     let Some(legs) = legs_of(code, instance, operation) else { return false };
+    // `doing` is the leg's command, and `asks` counts its sendings. A leg at a later attempt has had this reply.
     let awaits_it = |leg: &Leg| {
         let is_open = leg.doing.asks > 0 && leg.doing.answer.is_none() && leg.state != StepState::Skipped;
         is_open && leg.id == operation.leg && leg.doing.attempt <= operation.attempt
@@ -54,7 +55,8 @@ pub(super) fn had_been_abandoned(code: &dyn ErasedSaga, instance: &Stored, known
         && !has_yet_to_send(code, instance, instance, known)
 }
 
-/// Whether a step that the lost saga had a reply to is still to be sent, given the instance before and after an input.
+/// Whether the lost saga had a reply to a step that the instance has not sent `before` an input. A step does not count
+/// if the instance `after` that input has left it out.
 pub(super) fn has_yet_to_send(code: &dyn ErasedSaga, before: &Stored, after: &Stored, known: &Provenance) -> bool {
     let is_sent = |legs: &[&Leg]| legs.iter().any(|leg| leg.doing.asks > 0);
     known.lost_replies().any(|operation| {

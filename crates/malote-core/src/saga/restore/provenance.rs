@@ -29,7 +29,8 @@ pub enum LostInput {
     Timer(String),
     /// The saga has recorded a decision.
     Decided(Decided),
-    /// The saga had this version. `save_lost_sagas` relies on its text sorting last.
+    /// The saga had this version. In a sorted list of inputs its text must come last, as the statement
+    /// `save_lost_sagas` expects.
     Version(u32),
 }
 
@@ -81,8 +82,9 @@ pub struct Provenance {
     pub cancellation: Option<String>,
     /// Whether a scan has found a cancellation without a valid signature.
     pub has_unproven_cancellation: bool,
-    /// Set if its idempotency keys are unique: `STORE.ORDER`, the hashes of the store's ID and of its cause or initial
-    /// state.
+    /// The *seed*, which goes into its idempotency keys so that they differ from those of another saga with its ID. It
+    /// is `STORE.ORDER`: a hash of the store's ID, and one of the saga's cause or initial state. `None` unless the
+    /// definition asks for `unique_keys`.
     pub seed: Option<String>,
     /// Whether a library has validated its initial state.
     pub is_validated: bool,
@@ -161,9 +163,10 @@ impl Provenance {
         if self.rival().is_some() { Some(Hold::Rival) } else { None }
     }
 
-    /// The version of the continued saga, if it differs. Even a changed condition can add an effect.
+    /// The version of the continued saga, if it differs. Any difference counts, because even a changed condition can
+    /// run a step that the lost saga had left out.
     fn other_version(&self, instance: &Stored) -> Option<u32> {
-        // After the first step, an operator has chosen.
+        // A conflict holds the instance before its first step. So one that has begun was let go on by an operator.
         let has_begun = !instance.legs.is_empty();
         if has_begun {
             return None;

@@ -8,6 +8,10 @@
 //! A message must belong to this instance and not to another with its ID (`rivals.rs`), must not come too early
 //! (`catch_up.rs`, `deadlines.rs`), and must not contradict the saga (`divergence.rs`). Last, it gives way to any input
 //! that had preceded it, such as a cancellation (`cancellation.rs`).
+//!
+//! A *rival* is a different saga that had this one's ID until a restore lost it. The *code* is the definition of the
+//! saga's version, which this process may lack. A message with `given_up` is a dead letter that is delivered one last
+//! time, so that its saga learns of the failure. That delivery must not fail.
 
 use super::{
     Decided, Effect, Fact, Facts, Ignored, Next, Provenance, Recovery, Stage, Trigger, Wait, divergence::Recheck,
@@ -83,7 +87,7 @@ pub(super) fn stop<T>(next: Next) -> Check<T> {
     Err(Stop::Decided(Box::new(next)))
 }
 
-/// Ends the checks: the input needs nothing but the effects so far.
+/// Ends the checks, and drops the input. The effects so far are still written.
 pub(super) fn settled<T>() -> Check<T> {
     stop(Next::Ignore(Ignored::Settled))
 }
@@ -91,19 +95,24 @@ pub(super) fn settled<T>() -> Check<T> {
 impl Case<'_> {
     /// The checks of a message, in their order.
     fn message(&mut self, loaded: &Loaded, message: &Incoming<'_>) -> Check {
+        // A record is the coordinator's message to itself about a decision, such as an operator's skip. It only shows
+        // whether a restore has lost that decision, and never advances the saga.
         if let Some(decided) = Decided::recorded_by(&message.input) {
             return self.check_record(loaded, message, decided);
         }
         let instance = self.locate(loaded, message)?;
+        // The caller comes back with a later stage after it has applied a lost input or replaced this one.
         if self.facts.stage == Stage::New {
             self.accept(instance, message)?;
         }
+        // The caller has just applied the cancellation, and no other lost input can follow that.
         if self.facts.stage == Stage::Cancelled {
             return Ok(());
         }
+        // Without code, no input can be tried. The caller then defers the message.
         let Some(code) = self.facts.code else { return Ok(()) };
         self.repeat_lost_input(code, instance, &message.input)?;
-        // The last delivery of a dead letter must not fail.
+        // Waiting would fail the last delivery of a dead letter.
         let may_wait = message.given_up.is_none();
         self.check_cancellation(code, instance, &message.input, may_wait)
     }
@@ -113,16 +122,23 @@ impl Case<'_> {
         match (message.disposition(&self.facts.versions, loaded), loaded) {
             (Disposition::NotMine, _) => stop(Next::Ignore(Ignored::OtherCoordinator)),
             (Disposition::Ended, _) => stop(Next::Ignore(Ignored::Removed)),
+            // `Lacking` means that this process has no code for the version. A stored instance is returned even then,
+            // because the message may turn out to need none: it may be a rival's, or the saga may have ended.
             (Disposition::Lacking | Disposition::Advance, Loaded::Present(instance)) => Ok(instance),
             (Disposition::Lacking, _) => stop(Next::Wait(Wait::NoCode)),
+            // The saga is not stored: its start has yet to commit, or a restore has lost it. The message waits for the
+            // saga, unless it is a dead letter's last delivery.
             _ if message.given_up.is_some() => settled(),
             _ => stop(Next::Wait(Wait::NotFound)),
         }
     }
 
-    /// The checks that a message passes once.
+    /// Checks that a message belongs to this instance, is not too early, and does not contradict it. These checks run
+    /// only at [`Stage::New`].
     fn accept(&mut self, instance: &Stored, message: &Incoming<'_>) -> Check {
         self.check_origin(instance, message)?;
+        // The application was told that its cancellation came too late. That stands even if a restore has since taken
+        // the saga back to where it could be cancelled.
         if let Some(sender) = &message.sender
             && let Some(why) = &sender.denied
         {
@@ -130,13 +146,18 @@ impl Case<'_> {
         }
         let Some(code) = self.facts.code else { return without_code(instance, message) };
         self.await_catch_up(code, instance, message)?;
+        // A known rival normally holds the instance for an operator. If this input ends the instance before that has
+        // happened, nobody would learn of the rival, so it is reported here.
         self.report_unheld_rival(instance, &message.input)?;
         match &message.input {
+            // A `Recheck` is no step's timer. It was set for a reply to a command that the saga had not sent, and
+            // checks whether the saga has sent it by now.
             Input::Deadline(timer) => match Recheck::parse(timer) {
                 Some(recheck) => self.recheck(code, instance, message, recheck),
                 None => self.check_timer(code, instance, message, timer),
             },
-            // A signal is a reply too, but has a sender and no participant.
+            // Only a participant's answer can contradict the saga. A signal, which has a sender, and the last delivery
+            // of a dead letter also arrive as `Input::Reply`.
             Input::Reply(reply) if message.sender.is_none() && message.given_up.is_none() => {
                 self.check_reply(code, instance, reply, message.envelope)
             }

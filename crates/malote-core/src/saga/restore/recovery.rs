@@ -8,6 +8,10 @@
 //!
 //! A *lost* saga or input is one that a restore has removed from the database. An *origin* tells apart the instances
 //! that have had one saga ID. A *leg* is a step or one part of a step, and a *lane* is the queue of one topic and key.
+//!
+//! A saga's *provenance* is what the store knows of its origin and of lost sagas with its ID. An *operation* is one
+//! attempt at a leg's command or compensation. After a restore, a *scan* of the unread messages looks for lost
+//! cancellations.
 
 use super::{Hold, LostInput, Origin, Wait};
 use crate::{
@@ -34,7 +38,8 @@ pub enum Trigger<'a> {
     Deferral {
         /// The message.
         envelope: &'a Envelope,
-        /// Whether it is one of the service's commands to itself, which name an operation as its replies do.
+        /// Whether it is a command that the service has sent to itself. Both a command and its reply name an operation,
+        /// but only the reply shows that it was executed.
         is_command: bool,
     },
     /// An operator has requested an action.
@@ -75,29 +80,31 @@ pub enum Stage {
     New,
     /// It belongs to this instance, and is not too early. Lost inputs may still precede it.
     Accepted,
-    /// A lost cancellation, which is the last of those inputs, has been applied.
+    /// A cancellation that had to precede it has been applied. No other lost input can follow that.
     Cancelled,
 }
 
 /// A fact that costs a statement.
 #[derive(Debug)]
 pub enum Fact {
-    /// What the history has of an operation that has now succeeded.
+    /// Whether the saga's history shows that an operator had skipped a command, or that another service had executed
+    /// it. A success that arrives now would then be a second effect.
     EarlierSuccess {
         /// The operation.
         operation: Box<OperationId>,
-        /// The identity of the reply.
+        /// The ID and the source of the message that has arrived now.
         reply: Identity,
-        /// How the history's entry of such a reply begins if it came too early for its leg. `None` if its type answers
-        /// other commands too.
+        /// The text with which to find an earlier success that arrived before the saga had sent the command. The
+        /// history lists such a reply as ignored, and names only its type. `None` if that type also answers other
+        /// commands, so that the entry would be ambiguous.
         early_prefix: Option<String>,
     },
     /// Whether any of these lanes has a parked message.
     BusyLanes(Vec<Lane>),
-    /// Whether `signal_saga` has accepted a signal for this wait that may be behind its deadline. If not, it accepts no
-    /// more.
+    /// Whether the application has sent this wait's signal in time (`signal_saga` has accepted it), although the
+    /// deadline is read first. If it has not, the statement also closes the wait to further signals.
     AcceptedSignal(Box<OperationId>),
-    /// Whether an unproven cancellation is neither applied nor discarded.
+    /// Whether a cancellation without a valid signature still awaits an operator, who redrives or discards it.
     OpenCancellation,
     /// The provenance, because the effects have changed it. The trigger continues as [`Stage::Accepted`].
     Provenance,
@@ -134,9 +141,10 @@ pub struct Recovery {
 pub enum Next {
     /// It goes to the state machine.
     Advance,
-    /// This input takes its place, as [`Stage::Accepted`].
+    /// It is dropped, and the given input is checked in its place, from [`Stage::Accepted`] on.
     Replace(Input),
-    /// This input had preceded it before a restore, and goes to the state machine first.
+    /// The given input had come first before a restore, so it goes to the state machine first. The trigger is then
+    /// checked again, from the given stage on.
     Precede(Input, Stage),
     /// It is tried again later.
     Wait(Wait),
@@ -153,7 +161,7 @@ pub enum Next {
 pub enum Ignored {
     /// It is a reply for another coordinator.
     OtherCoordinator,
-    /// Only the saga's tombstone is left.
+    /// The saga has ended, and its instance was removed.
     Removed,
     /// For this reason, which the saga's history records.
     Noted(Note),
@@ -172,6 +180,7 @@ pub enum Effect {
     SetOrigin(Origin),
     /// Sets a timer with this name and a new ID.
     Schedule(String, Duration),
-    /// Lets this end event pass the inbox, although an operator has discarded the lost saga's, which had its ID.
+    /// Lets the inbox accept the event with this ID, which announces the saga's end. The lost saga's end event had the
+    /// same ID. If an operator has discarded that one, the new event would otherwise be dropped as a duplicate.
     ReopenEnd(uuid::Uuid),
 }

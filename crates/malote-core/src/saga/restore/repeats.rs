@@ -96,14 +96,14 @@ impl Fingerprint {
         Self { content, origin: Origin::parse(origin) }
     }
 
-    /// Whether a command that repeats this stored one comes from a saga that has found no message of the lost one. That
-    /// saga does not know of the lost one's compensations either.
+    /// Whether a repeated command comes from a saga that does not know that it has sent the command before, because a
+    /// restore has lost that. Such a saga does not know either whether it has compensated the command since.
     pub fn is_repeated_unaware(&self, command: &Envelope) -> bool {
         let Some(origin) = Origin::of(command) else { return false };
         let Some(stored_origin) = &self.origin else { return false };
         let has = |attribute| command.headers.iter().any(|(name, _)| name == attribute);
-        // The saga believes that it sends the command for the first time. A replay for one consumer only copies that
-        // mark.
+        // `FIRST` on a repeat shows that the saga has forgotten the first sending. But an operator's replay for one
+        // consumer (`ONLY_FOR`) is a copy of the first message, and has that mark for that reason alone.
         let claims_to_be_first = has(FIRST) && !has(ONLY_FOR);
         origin.is_later_than(stored_origin) || claims_to_be_first
     }

@@ -46,7 +46,8 @@ impl Case<'_> {
     }
 
     fn check_rivals_message(&mut self, instance: &Stored, message: &Incoming<'_>, rival: Origin) -> Check {
-        // This instance continues an older saga, so that rival was the one to be held.
+        // The rival started after the lost saga that this instance continues. So it was the intruder on that ID, and is
+        // no reason to hold this instance.
         let is_interim = self.known.continued().is_some_and(|lost| rival.is_later_than(lost));
         if is_interim {
             return ignore(message, "a saga that took this ID between two restores");
@@ -62,7 +63,8 @@ impl Case<'_> {
     fn check_own_message(&mut self, instance: &Stored, message: &Incoming<'_>, sent_by: Option<Origin>) -> Check {
         let conflict = self.known.conflict(instance);
         let is_contested = instance.goes_forward() && (conflict.is_some() || Hold::of(instance).is_some());
-        // Its own cancellation is a choice too, unless the lost saga had a version whose steps it may fail to undo.
+        // Cancelling this instance settles the conflict, so that need not wait. The exception is a lost saga of another
+        // version, whose steps this version may fail to undo.
         let is_choice = matches!(message.input, Input::Act(..)) && !matches!(conflict, Some(Hold::Version(_)));
         if is_contested && !is_choice {
             return stop(Next::Wait(Wait::Held));
@@ -79,7 +81,8 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// Follows the parking of a message: stores what it shows of a lost saga, and holds an instance that has its ID.
+    /// Runs after a message has been parked (stored for a retry). Stores what it shows of a lost saga, and holds an
+    /// instance that has that saga's ID.
     pub(super) fn deferral(&mut self, loaded: &Loaded, envelope: &Envelope, is_command: bool) -> Check {
         let is_lost =
             |origin: &Origin| *loaded == Loaded::Absent || self.known.relation(Some(origin)) == Relation::Rival;
@@ -92,6 +95,7 @@ impl Case<'_> {
             self.effects.push(Effect::SaveLoss(lost, inputs.collect()));
         }
 
+        // Only a stored instance can be held.
         let Loaded::Present(instance) = loaded else { return settled() };
         match self.known.conflict(instance) {
             Some(conflict) => self.hold(instance, conflict),
@@ -106,6 +110,7 @@ impl Case<'_> {
         }
         let (kind, how) = match hold {
             Hold::Version(_) => (IncidentKind::SagaRewound, "again in another version than before a restore"),
+            // A twin is a lost saga with another ID that the same event had started.
             Hold::Rival | Hold::Twin(_) => {
                 (IncidentKind::SagaIdReused, "with the IDs or causes of other sagas, which a restore has lost")
             }
@@ -166,7 +171,8 @@ fn ignore(message: &Incoming<'_>, whose: &str) -> Check {
     stop(Next::Ignore(Ignored::Noted(Note { reason, envelope: message.envelope.id, actor: None })))
 }
 
-/// The operation by which a message shows that an instance, which is going forward, had come further before a restore.
+/// The operation by which a message shows that an instance, which is going forward, had come further before a restore:
+/// a participant's reply to a command that it has not sent, or any message of a compensation.
 fn lost_progress(instance: &Stored, message: &Incoming<'_>) -> Option<LostInput> {
     match &message.input {
         Input::Reply(reply) if message.sender.is_none() && instance.is_unrequested(&reply.operation) => {

@@ -27,9 +27,9 @@ pub enum Wait {
     UnprovenCancellation,
     /// It would send a pivot before the scan for lost cancellations.
     ScanPending,
-    /// It is a deadline whose reply may be parked.
+    /// It is a step's deadline, and the step's reply may have arrived in time and be parked.
     ReplyParked,
-    /// It would turn back a saga that has not come as far as the lost one.
+    /// It would make a restored saga compensate before that has come as far as it had before the restore.
     CatchingUp,
     /// It is a timer that the saga has yet to set.
     TimerNotSet,
@@ -71,7 +71,8 @@ impl Wait {
     pub fn failure(self, saga: Uuid, definition: &str, version: u32) -> Failure {
         let marker = self.marker();
         let second = Duration::from_secs(1);
-        // These have no time limit: the last delivery of a dead letter would decide for the operator.
+        // A wait that may need an operator has no time limit. With one, the message would become a dead letter, whose
+        // last delivery to the saga would decide in the operator's place.
         let unlimited = |after, more: &str| Failure::unsupported(after, format!("saga {saga}: {marker}{more}"));
         match self {
             Self::NotFound => Failure::defer(

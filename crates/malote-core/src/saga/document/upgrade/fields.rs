@@ -40,9 +40,11 @@ impl Upgrade<'_> {
         self.old_members.missing_in(self.new_members).find(|member| self.old_members.has_value(member, state))
     }
 
-    /// A library applies the default of a nullable field when it starts a saga, so the document does not state it. If
-    /// that default is not null, the library's functions ask for null in place of an unset value. An upgraded saga has
-    /// not had such a start, and would pass null instead of the default.
+    /// Refuses a new field that a function would get as null instead of its default.
+    ///
+    /// Suppose that the target adds `note`, which may be null and defaults to "none". The application's library fills
+    /// that in when it starts a saga, so the document states no default and passes the field as `nullable`. An upgraded
+    /// saga has not had such a start, so the function would get null.
     pub(super) fn check_new_fields(&self, state: &State) -> Check {
         let version = self.to.version;
         let inputs = self.to.calls().flat_map(|call| call.inputs.0.values());
@@ -79,8 +81,8 @@ impl Upgrade<'_> {
     }
 }
 
-/// An outstanding reply or signal is read by the target's mapping. But a function in flight may be either version's, so
-/// it counts as having run.
+/// Whether a step's result may come from the old version. A reply or signal that is still to come does not, because the
+/// target's mapping reads it. But a function that has been called may be either version's.
 fn has_run(step: &Step, legs: &[Leg]) -> bool {
     legs_of(step, legs).any(|leg| leg.doing.answer.is_some() || (step.is_function() && leg.doing.asks > 0))
 }

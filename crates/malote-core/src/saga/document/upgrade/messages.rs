@@ -24,6 +24,7 @@ impl Upgrade<'_> {
     pub(super) fn has_same_messages(&self, old: &Request, new: &Request) -> bool {
         let old_replies = self.from.replies(old);
         let new_replies = self.to.replies(new);
+        // both lists have the success first, and then the refusal if there is one
         let knows_replies = old_replies.len() <= new_replies.len()
             && old_replies.iter().zip(&new_replies).all(|((old_kind, _), (new_kind, _))| old_kind == new_kind);
         old.subject() == new.subject() && old.command() == new.command() && knows_replies
@@ -35,6 +36,7 @@ impl Upgrade<'_> {
         if leg.is_refused_optional() && !new.optional {
             return Err(format!("its step {name:?} was refused, and is not optional in version {version}"));
         }
+        // `asks` counts the sendings: a command that was sent and not refused may have taken effect
         let may_be_done = leg.doing.asks > 0 && leg.doing.answer != Some(Answered::Refused);
         let loses_compensation = !old.undo.is_empty() && new.undo.is_empty();
         if may_be_done && loses_compensation {
@@ -79,7 +81,8 @@ impl Upgrade<'_> {
         Ok(())
     }
 
-    /// A command is resent unchanged, and either version's function may answer it.
+    /// Checks a command that awaits its reply. It is only ever resent unchanged. If it calls a function of the saga's
+    /// own service, either version's function may answer, so both must set the same fields.
     fn check_in_flight(&self, step: &Step, old: &Request, new: &Request) -> Check {
         let name = &step.name;
         let version = self.to.version;
@@ -95,6 +98,7 @@ impl Upgrade<'_> {
         let version = self.to.version;
         let unsent_inputs = new.fields.0.iter().filter(|(input, _)| !old.fields.0.contains_key(*input));
         for path in unsent_inputs.flat_map(|(_, value)| value.paths()) {
+            // a field that is new in the target is no obstacle, because the instance had no value to send
             if let Some(field) = step.source(path)
                 && self.from.state.contains_key(field)
             {
@@ -122,13 +126,16 @@ impl Upgrade<'_> {
         wait.signals().any(|awaited| awaited == kind) && wait.forward.validate(kind, payload).is_ok()
     }
 
-    /// Whether the target's wait takes a further field, or one whose nested fields (members) no longer fit the signal.
+    /// Whether a kept signal, which was sent for the old version of this wait, may not fit the target's version.
     fn reads_other_fields(&self, step: &str) -> bool {
         let Some((_, old)) = self.from.find(step) else { return false };
         let Some((_, new)) = self.to.find(step) else { return false };
+        // the target reads a path of the signal that the old version did not ask for
         if !new.request.reply_paths().is_subset(&old.request.reply_paths()) {
             return true;
         }
+        // The wait may copy a whole object into the state. Its nested fields (members, such as `address.zip`) must then
+        // fit too: the signal may carry one that the target has removed, or lack one that the target requires.
         let removed = self.old_members.missing_in(self.new_members);
         let added = self.new_members.missing_in(self.old_members);
         let added_without_default = added.filter(|member| self.new_members.is_required(member));

@@ -46,7 +46,8 @@ impl<'d> Upgrade<'d> {
         }
     }
 
-    /// Accepts the results that the conditions of these steps have had, although they are functions.
+    /// Names the steps whose conditions keep the result that they had. A condition that is a function of the service
+    /// may decide otherwise in the target, so an operator has to confirm that.
     pub fn keeping(self, kept_conditions: &'d [String]) -> Result<Self, String> {
         let known = Vec::from_iter(self.to.steps().filter_map(Step::decides));
         match kept_conditions.iter().find(|kept| !known.contains(&kept.as_str())) {
@@ -114,6 +115,7 @@ impl<'d> Upgrade<'d> {
         if stored.version == version {
             return Err(format!("it has version {version} already"));
         }
+        // a held instance may be confused with a saga that a restore has lost, and waits for an operator
         if Hold::of(stored).is_some() {
             return Err("it is held after a restore; decide that first".into());
         }

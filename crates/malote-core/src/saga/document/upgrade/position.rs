@@ -24,6 +24,7 @@ impl Upgrade<'_> {
         let stage_of = |leg: &Leg| self.from.find(&leg.id.step).map(|(stage, _)| stage);
         let Some(last_stage) = instance.legs.iter().filter_map(stage_of).max() else { return };
         let last_legs = || instance.legs.iter().filter(|leg| stage_of(leg) == Some(last_stage));
+        // one leg has failed before its command went out, and no leg of the stage has been sent (`asks`)
         let is_unbegun = last_legs().any(Leg::is_unsent) && last_legs().all(|leg| leg.doing.asks == 0);
         if instance.heading == Direction::Do && is_unbegun {
             instance.legs.retain(|leg| stage_of(leg) != Some(last_stage));
@@ -44,6 +45,7 @@ impl Upgrade<'_> {
         let missed =
             self.to.placed_steps().find(|(stage, step)| *stage <= last_stage && !reached.contains(&*step.name));
         let Some((_, missed)) = missed else { return Ok(()) };
+        // a condition that is a function runs as a step of its own, so the refusal names the step that it guards
         Err(match missed.decides() {
             Some(name) => {
                 format!("it has reached the step {name:?}, whose condition is a new function in version {version}")
@@ -76,6 +78,7 @@ impl Upgrade<'_> {
         instance: &Instance<State>,
     ) -> Check {
         let has_same_entry = are_same(&old.request.when, &new.request.when) && are_same(&old.each, &new.each);
+        // a step that has failed before it began evaluates `when` and `each` again when it is retried
         if has_same_entry || legs[0].failed_on_entry() {
             return Ok(());
         }
@@ -103,6 +106,7 @@ impl Upgrade<'_> {
         reached.any(|(stage, step)| stage >= first_stage && is_answered(step) && step.writes(field))
     }
 
+    /// Whether the target's step would, in this state, begin exactly the legs that the instance has begun.
     fn calls_for_same_legs(&self, name: &str, legs: &[&Leg], state: &State) -> bool {
         let Some((_, step)) = self.saga.find(name) else { return false };
         let Ok(called_for) = step.called_for(state) else { return false };
