@@ -41,7 +41,8 @@ impl<S: ServiceStore> ActionWorker<S> {
         let Self { coordinator, heartbeat, .. } = self;
         coordinator.check_documents().await?;
         self.announce().await?;
-        // from here on the store refuses a document with one of these versions, but one may have been stored meanwhile
+        // A saga is defined in Rust or by a stored JSON document, and one version must not be both. After the announcement, the store
+        // refuses a document with one of these versions, but one may have been stored since the first check.
         coordinator.check_documents().await?;
         let mut next_announcement = Instant::now() + ANNOUNCE_INTERVAL;
         let mut last_id = 0;
@@ -55,6 +56,7 @@ impl<S: ServiceStore> ActionWorker<S> {
             let has_more = actions.len() == MAX_BATCH as usize;
             last_id = if has_more { actions[actions.len() - 1] } else { 0 };
             let has_executed = self.process_all(actions).await;
+            // Poll again at once only after a full batch that made progress. Postponed actions stay open, and must not cause a busy loop.
             if !(has_more && has_executed) {
                 heartbeat.stop().run_until_cancelled(heartbeat.idle(self.wait_for_actions(next_announcement))).await;
             }
@@ -62,7 +64,7 @@ impl<S: ServiceStore> ActionWorker<S> {
         Ok(())
     }
 
-    /// This shows operators which versions no process has code for.
+    /// Stores the versions that this process has code for, so that operators can see which versions no process has.
     async fn announce(&self) -> Result<(), StoreError> {
         self.coordinator.store().define_sagas(&self.coordinator.outlines()).await
     }
@@ -86,7 +88,7 @@ impl<S: ServiceStore> ActionWorker<S> {
     /// Waits for one interval, and then until the service's shared poll shows an action, but not beyond `until`.
     async fn wait_for_actions(&self, until: Instant) {
         tokio::time::sleep(self.poll).await;
-        // results arrive at this task's own interval, so they must last longer
+        // The shared poll runs as often as this task does, so accept a result that is up to two intervals old.
         let pending = self.work.wait_for(self.poll.saturating_mul(2), |work| work.saga_actions);
         let _ = tokio::time::timeout_at(until.into(), pending).await;
     }

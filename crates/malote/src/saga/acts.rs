@@ -1,9 +1,16 @@
 //! Executes an operator's action on a saga: a retry, a skip, a compensation or an upgrade.
 //!
 //! Suppose that an order is stuck, and an operator runs `malote saga retry`. The command has no saga definitions, so it only stores the
-//! request. A process that has the saga's code then applies it, in one transaction with the instance and the audit log, so that it takes
-//! effect once. Each request ends as done or denied. It stays open only while it is postponed: this process lacks the code, or must first
-//! scan its backlog for cancellations that a restore has lost.
+//! action. A process that has the saga's code then applies it, in one transaction with the instance and the audit log, so that it takes
+//! effect once. Each action ends as done or denied. It stays open only while it is postponed: this process lacks the code, or has yet to
+//! scan for cancellations.
+//!
+//! A cancellation is both a row and a message. Restoring the database from a backup can lose the row, while the message remains on the
+//! transport. The *scan* finds those messages, and writes their rows again. Before it has finished, a retry or a skip could take a
+//! cancelled order past the step after which it cannot be undone.
+//!
+//! The store's public API also calls an action an *act* or a *deed*: `ask_deed` stores one, `take_act` locks it, and `answer_act` stores
+//! its outcome. In a [`RequestedAction`], `deed` is what to do, and `act` is who has asked for it and why.
 
 use super::{coordinator::Coordinator, local::LocalMode, upgrade::Obstacle};
 use crate::{handler::unit_of_work::UnitOfWork, telemetry, time::timeout::with_timeout};
@@ -25,7 +32,7 @@ use uuid::Uuid;
 const MAX_CONFLICTS: u32 = 5;
 /// How long a caller waits for the scan for cancellations, as just after a start.
 const SCAN_WAIT: Duration = Duration::from_secs(5);
-/// How long it waits for another worker that has taken its action, and how often it looks.
+/// How long a caller waits for another worker that has locked its action, and how often it looks.
 const LOCK_WAIT: Duration = Duration::from_secs(5);
 const LOCK_POLL: Duration = Duration::from_millis(50);
 
@@ -33,13 +40,13 @@ impl<S: ServiceStore> Coordinator<S> {
     /// Stores an action, and tries to execute it at once.
     pub(super) async fn act(
         &self,
-        act: &AuditInfo,
+        audit: &AuditInfo,
         saga: Uuid,
         action: &SagaAction,
     ) -> Result<ActionOutcome, StoreError> {
         let store = self.outbox.store();
-        let id = store.ask_deed(act, saga, action).await?;
-        let _ = tokio::time::timeout(SCAN_WAIT, self.scan.until_pending(false)).await;
+        let id = store.ask_deed(audit, saga, action).await?;
+        let _ = tokio::time::timeout(SCAN_WAIT, self.scan.until_finished()).await;
         if let Some(outcome) = self.process(id, Policy::default().deadline).await? {
             return Ok(outcome);
         }
@@ -51,7 +58,8 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok(store.deed_outcome(id).await?.unwrap_or(ActionOutcome { denied: false, says }))
     }
 
-    /// Waits while another worker executes an action. Its caller would otherwise take a denial for an acceptance.
+    /// Waits while another worker executes an action. Without this, the operator would be told that the action is recorded, even if that
+    /// worker is about to deny it.
     async fn until_unlocked(&self, id: i64) -> Result<(), StoreError> {
         while self.store().deed_outcome(id).await?.is_none() {
             let mut tx = self.outbox.begin().await?;
@@ -83,14 +91,14 @@ impl<S: ServiceStore> Coordinator<S> {
         let begun = Instant::now();
         let cause = Causation { trace: telemetry::current(), ..Causation::default() };
         let mut tx = store.begin_bounded(self.outbox.sealer(cause), limit).await?;
-        let Some(request) = store.take_act(&mut tx, id).await? else {
+        let Some(action) = store.take_act(&mut tx, id).await? else {
             tx.rollback().await?;
             return Ok(None);
         };
-        let loaded = store.load_saga(&mut tx, request.saga).await?;
+        let loaded = store.load_saga(&mut tx, action.saga).await?;
         tx.set_savepoint().await?;
         // a panic or a timeout denies the action like any failure, and blocks no later one
-        let outcome = match with_timeout(limit, self.execute(&mut tx, &request, loaded, begun)).await {
+        let outcome = match with_timeout(limit, self.execute(&mut tx, &action, loaded, begun)).await {
             Ok(Execution::Done(turn)) => {
                 let says = summary(&turn.change.instance);
                 self.write(&mut tx, *turn).await?;
@@ -108,9 +116,9 @@ impl<S: ServiceStore> Coordinator<S> {
         if outcome.denied {
             tx.undo_to_savepoint().await?;
         }
-        store.answer_act(&mut tx, &request, &outcome).await?;
+        store.answer_act(&mut tx, &action, &outcome).await?;
         tx.commit().await?;
-        tracing::info!(service = %self.service, saga = %request.saga, act = request.deed.as_str(), denied = outcome.denied, "{}", outcome.says);
+        tracing::info!(service = %self.service, saga = %action.saga, act = action.deed.as_str(), denied = outcome.denied, "{}", outcome.says);
         Ok(Some(outcome))
     }
 
@@ -118,33 +126,35 @@ impl<S: ServiceStore> Coordinator<S> {
     async fn execute(
         &self,
         tx: &mut S::Tx,
-        request: &RequestedAction,
+        action: &RequestedAction,
         mut loaded: Loaded,
         begun: Instant,
     ) -> Outcome<Execution> {
-        // Steps that have committed within one request may not have replied yet. The action must see them.
+        // A sidecar may send several consecutive steps to its application in one HTTP request, a *run*. Each step commits on its own, but
+        // only the last sends a reply, so the saga may be behind. `take_run` applies the stored replies of the committed steps, so that the
+        // action sees them. Its `None` says that no incoming message could be one of those replies.
         if let Some(instance) = loaded.instance() {
             let mut unit = UnitOfWork::new(self.store(), &self.service);
             if let Some(taken) = Box::pin(self.take_run(tx, &mut unit, instance, None)).await? {
                 self.write(tx, taken.turn).await?;
-                loaded = self.store().load_saga(tx, request.saga).await?;
+                loaded = self.store().load_saga(tx, action.saga).await?;
             }
         }
-        let mut input = Input::Act(request.act.clone(), request.deed.clone());
+        let mut input = Input::Act(action.act.clone(), action.deed.clone());
         let mut former_version = None;
-        if let Some(upgrade) = UpgradeRequest::of(&request.deed)
+        if let Some(upgrade) = UpgradeRequest::of(&action.deed)
             && let Loaded::Present(instance) = &mut loaded
         {
             former_version = Some(instance.version);
-            input = match Box::pin(self.upgrade(tx, instance, &upgrade, request)).await? {
+            input = match Box::pin(self.upgrade(tx, instance, &upgrade, action)).await? {
                 Ok(input) => input,
                 Err(Obstacle::Denied(why)) => return Ok(Execution::Denied(why)),
                 Err(Obstacle::NotLoaded) => return Ok(Execution::Postponed),
             };
         }
-        // `recover` checks whether a restore stands in the way
+        // `recover` denies an action that contradicts what the saga had done before a restore, and postpones one that needs the scan.
         let mut facts = self.facts(&loaded, begun);
-        let next = self.recover(tx, (request.saga, &loaded), &mut facts, Trigger::Action(&input)).await?;
+        let next = self.recover(tx, (action.saga, &loaded), &mut facts, Trigger::Action(&input)).await?;
         Ok(match (next, facts.code, loaded) {
             (Next::Advance, Some(code), Loaded::Present(instance)) => {
                 match self.run_turn_from(former_version, tx, code, instance, input, LocalMode::Isolated).await? {

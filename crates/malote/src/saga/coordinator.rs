@@ -23,19 +23,25 @@ use uuid::Uuid;
 /// The sagas of one service.
 pub(crate) struct Coordinator<S: Store> {
     pub(super) service: Arc<str>,
-    /// The owner of its lanes.
+    /// The name of the consumer that handles the sagas' messages.
     pub(super) consumer: Arc<str>,
     pub(super) outbox: Outbox<S>,
+    /// The definitions, by name and version.
     pub(super) machines: BTreeMap<(String, u32), Box<dyn ErasedSaga>>,
-    /// Those of `machines` that are defined by documents.
+    /// Those of `machines` that are defined by stored JSON documents instead of Rust code.
     pub(super) documents: BTreeMap<(String, u32), Document>,
+    /// The handlers of local steps, by the type of their command.
     pub(super) locals: HashMap<String, Box<dyn HandleCommand<S>>>,
+    /// The mistakes found so far in the definitions. Any of them prevents the service from starting.
     pub(crate) faults: Vec<String>,
     /// The type of its timers, which is also their topic.
     pub(super) timers: EventType,
     pub(super) unknown_versions: UnknownVersions,
+    /// Whether this process has yet to look for cancellations that a database restore has lost.
     pub(super) scan: ScanState,
+    /// Verifies that a start, signal, cancellation or deadline was written by this database.
     pub(super) key: CachedKey,
+    /// Reports replies that name no saga.
     pub(super) strays: StrayReplies,
 }
 
@@ -73,7 +79,7 @@ impl<S: ServiceStore> Coordinator<S> {
         }
     }
 
-    /// The lane of a saga's start, signals, cancellations and deadlines.
+    /// The lane of a saga's start, signals, cancellations and deadlines. A *lane* is the queue of the messages with one topic and key.
     pub(crate) fn timer_lane(&self, saga: Uuid) -> Lane {
         Lane { topic: self.timers.topic.clone(), key: saga.to_string() }
     }
@@ -161,7 +167,8 @@ impl<S: ServiceStore> Coordinator<S> {
         StoreError { doing, class, source }
     }
 
-    /// Writes a turn that no message has caused, and that therefore has no unit of work.
+    /// Writes a *turn*: the changed instance and the new messages that result from one input. This is for a start or an operator's action.
+    /// A consumer instead collects the turns of its messages, and saves them before it commits.
     pub(super) async fn write(&self, tx: &mut S::Tx, turn: TurnOutput) -> Result<(), StoreError> {
         save_sagas(self.store(), tx, &[turn.change]).await?;
         tx.append(turn.messages).await

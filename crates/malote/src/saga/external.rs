@@ -28,15 +28,15 @@ use malote_core::{
 use std::{marker::PhantomData, sync::Arc, time::Duration};
 use tokio::time::timeout;
 
-/// Runs `begin_operation` in its own transaction, which commits before the command is executed elsewhere. Unless the operation is
-/// new, returns what to record in place of the call's result.
+/// The check before a call. It has its own transaction, which commits before the command is executed elsewhere. Returns `None` if the call
+/// is to be made. Otherwise it returns what takes the place of the call's result: the stored reply, or no message.
 pub(crate) async fn begin_external<S: ServiceStore>(
     outbox: &Outbox<S>,
     service: &Arc<str>,
     envelope: &Envelope,
     address: &Address,
 ) -> Outcome<Option<RecordResult<S>>> {
-    // the call as a whole has a deadline
+    // The transaction needs no time limit of its own, because the caller has a deadline.
     let store = outbox.store();
     let mut tx = store.begin_bounded(outbox.sealer(Causation::of(envelope)), Duration::MAX).await?;
     let begun = UnitOfWork::new(store, service).begin_operation(&mut tx, envelope, address).await?;
@@ -47,7 +47,8 @@ pub(crate) async fn begin_external<S: ServiceStore>(
     })
 }
 
-/// Stores a reply in place of the handler's, unless the operation is answered already. Returns what publishes the one that stands.
+/// Answers a command without calling its handler, unless its operation is stored already. The result publishes this reply or, in that case,
+/// the stored one, if any.
 #[cfg(feature = "postgres")]
 pub(crate) async fn answer_external<S: ServiceStore>(
     outbox: &Outbox<S>,
@@ -110,7 +111,8 @@ where
             let command = self.decoder.decode::<E::Consumes>(&envelope)?;
             let address = Address::of(&envelope).map_err(rejected)?;
             if let Some(address) = &address {
-                // the call's deadline would count an attempt that was never made
+                // The check gets only half of the time. If a slow database used up the whole deadline, that would count as a failed
+                // attempt, although no call was made.
                 let begun = timeout(deadline / 2, begin_external(&self.outbox, &self.service, &envelope, address));
                 let late = |_| Failure::defer(no_connection::RETRY_AFTER, "the database did not respond in time");
                 if let Some(instead) = begun.await.map_err(late)?? {
@@ -160,6 +162,7 @@ async fn check_again<S: ServiceStore>(
     let state = UnitOfWork::new(store, service).recall_for(tx, &address.operation, fingerprint).await?;
     Ok(match state {
         OperationState::Answered(known) => Begun::Settled(vec![repeat_reply(store, tx, (command, address), known)?]),
+        // `CalledOff` stands for any operation without a reply: another process has deferred it, or the compensation came first.
         OperationState::CalledOff if is_deferred(store, tx, service, address).await? => Begun::Settled(Vec::new()),
         OperationState::CalledOff | OperationState::Unknown => Begun::New,
     })

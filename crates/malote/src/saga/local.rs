@@ -18,14 +18,15 @@ use malote_core::{
     saga::{Input, Reply, Send},
 };
 
-/// How a turn runs its local steps.
+/// How local steps run within a *turn*: the handling of one input of a saga, such as a reply, in one transaction.
 #[derive(Clone, Copy)]
 pub(super) enum LocalMode<'w> {
     /// A failure fails the turn, so that the caller of `start` sees it.
     Direct,
     /// Under a savepoint: a permanent failure becomes the saga's next input.
     Isolated,
-    /// They do not run: the message is a dead letter, for this reason.
+    /// They fail with this reason, without running: the message has become a dead letter, and is being delivered once
+    /// more.
     GivenUp(&'w str),
 }
 

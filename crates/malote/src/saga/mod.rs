@@ -122,7 +122,7 @@ impl<S: ServiceStore> Sagas<S> {
         self.change(|coordinator| coordinator.consumer = consumer.into())
     }
 
-    /// Adds the definition of a stored document.
+    /// Adds a definition that is stored as a JSON document.
     #[doc(hidden)]
     pub fn define_document(self, document: &malote_core::internal::document::Document) -> Self {
         self.change(|coordinator| {
@@ -214,12 +214,14 @@ impl<S: Store> Sagas<S> {
 /// The attributes of an envelope, by name.
 type Attributes = Vec<(String, String)>;
 
-/// The key of the lane in which a saga's failed message waits; `None` if that is the message's own key.
+/// The key of the lane in which a saga's failed message waits; `None` if that is the message's own key. A *lane* is a
+/// queue in which later messages wait behind a failed one.
 ///
 /// Sagas that share a key need no order among each other: each sends a service one command at a time, and a
 /// compensation that arrives first cancels its command. So a saga that keeps failing blocks only its own messages.
 pub(crate) fn lane_key(envelope: &Envelope) -> Option<String> {
-    // a cancellation must not queue behind a signal or a deadline that waits for it
+    // A signal or a deadline may be deferred until the saga's cancellation is applied. So the cancellation gets a lane
+    // of its own, or it would wait behind them.
     if let Some(saga) = Cancellation::of(envelope).and_then(|_| saga_of(envelope)) {
         return Some(LaneKey::Saga(&saga.to_string(), saga).to_string());
     }
@@ -232,7 +234,7 @@ pub(crate) fn is_cancellation(envelope: &Envelope) -> bool {
     Cancellation::of(envelope).is_some()
 }
 
-/// Seals a message with the attributes of its saga.
+/// Puts a message into an envelope, with an ID and the attributes of its saga.
 pub(crate) fn seal(tx: &mut impl Transaction, message: Message, attributes: Attributes) -> Outcome<Envelope> {
     malote_core::internal::coordinator::seal(tx.sealer(), message, attributes)
 }

@@ -1,8 +1,8 @@
 //! Runs malote's internal statements in a saga's transaction.
 //!
-//! The checks against restores and forged messages need statements that the public store traits lack, and `SagaNotes`, in which a
-//! transaction remembers what it has read for them. Only malote's own stores have those. With a store that a user has written, these
-//! functions find nothing, so sagas run without those checks.
+//! Sagas are checked for forged messages, and for messages from before the database was restored from a backup. Those checks need
+//! statements that the public store traits lack, and `SagaNotes`, in which a transaction remembers what it has read for them. Only malote's
+//! own stores have both. With a store that a user has written, these functions find nothing, so sagas run without those checks.
 
 use malote_core::{
     ServiceStore, StoreError,

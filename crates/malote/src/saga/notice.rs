@@ -27,14 +27,14 @@ type Notice = (Message, Attributes);
 pub(crate) enum ReplyTo {
     /// The saga that sent the command, on the topic of its answers.
     Requester(String),
-    /// The same where that topic is unknown: on the topic of the sender's timers.
+    /// The saga that sent the command, if the topic of its answers is unknown. The notice goes to the topic of its coordinator's timers.
     Source,
     /// The coordinator itself, on the topic of its timers. The message is delivered once more, and nothing runs then
     /// that could fail again.
     Coordinator(String),
 }
 
-/// The notice for a dead letter; `None` if it belongs to no saga.
+/// The notice for a message that its consumer has given up on, and made a dead letter. `None` if it belongs to no saga.
 pub(crate) fn given_up(envelope: &Envelope, reply_to: Option<&ReplyTo>, class: Class, why: &str) -> Option<Notice> {
     match reply_to? {
         ReplyTo::Requester(topic) => command_given_up(envelope, topic, class, why),
@@ -43,8 +43,8 @@ pub(crate) fn given_up(envelope: &Envelope, reply_to: Option<&ReplyTo>, class: C
     }
 }
 
-/// The notice for a command that the transport has permanently refused. It goes to the command's source, since the
-/// relay may have another name.
+/// The notice for a command that the transport has permanently refused. It goes to the service that wrote the command, which need not be
+/// the one whose relay tried to publish it.
 pub(crate) fn refused(dead: &DeadLetter) -> Option<Notice> {
     let envelope = wire::decode(&dead.topic, &dead.record).ok()?;
     // a notice about a refused notice would start an endless chain
@@ -54,9 +54,10 @@ pub(crate) fn refused(dead: &DeadLetter) -> Option<Notice> {
     command_given_up(&envelope, &timer_type(&envelope.source).topic, dead.class, &dead.reason)
 }
 
+/// Copies a coordinator's dead letter for its last delivery, and adds the reason as an attribute.
 fn last_delivery(envelope: &Envelope, topic: &str, why: &str) -> Option<Notice> {
     let has = |name: &str| envelope.headers.iter().any(|(attribute, _)| attribute == name);
-    // The type of a coordinator's timers has the name of their topic. A timer names its saga, but no operation.
+    // A timer's type equals the name of the timer topic. Its attributes name a saga but no command, so it has no `Address`.
     let is_timer = envelope.kind == topic;
     let is_addressed = if is_timer { has(DEFINITION) } else { matches!(Address::of(envelope), Ok(Some(_))) };
     // there is nobody to notify, or this has been the last delivery already
@@ -68,7 +69,8 @@ fn last_delivery(envelope: &Envelope, topic: &str, why: &str) -> Option<Notice> 
     Some((Message { kind, topic: topic.to_owned(), key, content_type, payload }, attributes))
 }
 
-/// The notice that a sidecar does not call its own saga's function. It takes the place of the reply.
+/// The notice that a sidecar will not send this command to its application, because the application's code does not fit the saga's version.
+/// It takes the place of the reply.
 #[cfg(feature = "postgres")]
 pub(crate) fn not_called(command: &Envelope, reason: String) -> Option<Notice> {
     without_reply(command, &timer_type(&command.source).topic, reason)
@@ -78,12 +80,14 @@ fn command_given_up(envelope: &Envelope, topic: &str, class: Class, why: &str) -
     without_reply(envelope, topic, format!("the command became a dead letter ({}): {why}", class.as_str()))
 }
 
+/// The notice that a command will get no reply. `None` if no saga has sent it.
 fn without_reply(envelope: &Envelope, topic: &str, reason: String) -> Option<Notice> {
     let address = Address::of(envelope).ok().flatten()?;
-    // After a restore, the command may be refused because an earlier saga with the same ID has its operation. The notice then carries
-    // that saga's origin, which makes the coordinator stop the present one for an operator, instead of compensating it.
+    // After a database restore, a new saga may reuse the ID of a lost one; their *origins* tell them apart. A participant that has executed
+    // this step for the lost saga refuses the command, and names that saga's origin. Passing it on makes the coordinator stop the new saga
+    // for an operator, instead of compensating it. The notice for a compensation keeps the command's own origin.
     let origin = match Refusal::find(&reason) {
-        Some(Refusal::OtherSaga(Some(rival))) if address.undoes.is_none() => Some(rival),
+        Some(Refusal::OtherSaga(Some(lost_saga))) if address.undoes.is_none() => Some(lost_saga),
         _ => Origin::of(envelope),
     };
     let notice = Message {

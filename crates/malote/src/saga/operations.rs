@@ -32,7 +32,8 @@ pub(super) enum Begun {
     Settled(Vec<Envelope>),
 }
 
-/// Whether an operation is pending. It has no stored reply, so it reads as `CalledOff` too.
+/// Whether an operation is *pending*: its handler has run, and has deferred the reply. The store reports any operation without a reply as
+/// `CalledOff`, so this tells the two cases apart.
 pub(super) async fn is_deferred<S: ServiceStore>(
     store: &S,
     tx: &mut S::Tx,
@@ -44,15 +45,15 @@ pub(super) async fn is_deferred<S: ServiceStore>(
 }
 
 impl<S: ServiceStore> UnitOfWork<'_, S> {
-    /// The envelopes to publish for a command whose operation is answered, deferred or called off.
+    /// The envelopes to publish for a command whose operation is answered, deferred or called off. `None` if it has yet to be executed.
     pub(crate) async fn settle_if_stored(
         &mut self,
         tx: &mut S::Tx,
         command: &Envelope,
     ) -> Outcome<Option<Vec<Envelope>>> {
         let Some(address) = Address::of(command).map_err(rejected)? else { return Ok(None) };
-        // First without a lock. If the operation is not stored, a sidecar's application may hold that lock while it waits for this
-        // transaction's inbox row.
+        // Look without locking first. If the operation is not stored, a sidecar's application may be executing the command. It then holds
+        // the operation's lock and waits for this transaction's inbox row, so taking that lock here would deadlock.
         let id = self.store.internal().map(|internal| internal.stored_key(&address.operation.to_string()));
         let query = Query::new("load_operations").bind(self.service).bind(Vec::from_iter(id));
         if !execute(self.store, tx, "looking for a command's operation", query).await? {
@@ -73,16 +74,19 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
     ) -> Outcome<Begun> {
         if let Some(undone) = &address.undoes {
             Box::pin(self.prefetch_pair(tx, [&address.operation, undone])).await?;
-            // it must not undo what another saga has done
+            // After a database restore, two sagas may have had one ID. This fails if the other one has sent the command to be undone.
             Box::pin(self.recall_for(tx, undone, Fingerprint::undone_by(command))).await?;
         }
+        // Only an operator's replay addresses a message to a single consumer.
         let is_replay = || command.headers.iter().any(|(name, _)| name == ONLY_FOR);
         match self.recall_for(tx, &address.operation, Fingerprint::of(command, &address.operation)).await? {
             OperationState::Answered(known) => {
+                // A saga that was started again after a restore must not be told of a success that has been compensated since.
                 Box::pin(self.require_not_undone(tx, command, &address.operation)).await?;
                 Ok(Begun::Settled(vec![repeat_reply(self.store, tx, (command, address), known)?]))
             }
-            // an operator replays it after a restore, and it may have been executed in commits that were lost
+            // An operator replays commands after this database was restored. The restore may have lost the command's execution, so that it
+            // only seems to be called off. Skipping it silently would hide that.
             OperationState::CalledOff if is_replay() => {
                 if is_deferred(self.store, tx, self.service, address).await? {
                     return Ok(Begun::Settled(Vec::new()));
@@ -98,6 +102,8 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
                 Ok(Begun::Settled(Vec::new()))
             }
             OperationState::Unknown => {
+                // If the service sends commands to itself, a restore loses a saga together with its operations. An old command of that saga
+                // then looks new, and must not run.
                 if command.source == self.service {
                     Box::pin(require_own_saga(self.store, tx, command, address)).await?;
                 }

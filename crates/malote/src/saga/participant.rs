@@ -20,7 +20,7 @@ use malote_core::{
 };
 use std::marker::PhantomData;
 
-/// Opens a command, handles it in a transaction, and gives the answer.
+/// Decodes a command, handles it in a transaction, and returns the answer.
 pub(crate) trait HandleCommand<S: Store, R = Message>: Send + Sync {
     fn handle_command<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<R>>;
 }
@@ -74,7 +74,8 @@ where
     }
 }
 
-/// Gives a reply the attributes that lead it back to its saga, if the command came from one.
+/// Puts a reply into an envelope. If a saga has sent the command, the reply gets its address, and its *origin*, which tells apart sagas
+/// that have had the same ID.
 pub(super) fn seal_reply(
     tx: &mut impl Transaction,
     reply: Message,
@@ -92,7 +93,8 @@ pub(crate) struct PendingReply {
 }
 
 impl PendingReply {
-    /// Writes at once: a clash must fail this command alone, and the transaction's next handler may send the reply.
+    /// Stores the reference, with what is needed to send the reply later. It does not wait for the end of the transaction: a reference that
+    /// is already in use must fail only this command, and the next handler in the same transaction may send the reply.
     pub(super) async fn save<S: ServiceStore>(
         self,
         store: &S,
@@ -106,6 +108,7 @@ impl PendingReply {
         let address = Address::of(command).map_err(rejected)?;
         let route = ReplyRoute::new(command, &self.types, address.as_ref(), &tx.sealer().cause);
         let route = serde_json::to_string(&route).map_err(rejected)?;
+        // The fingerprint identifies the command's content and saga, so that a later command with this operation ID can be compared.
         let fingerprint = address.as_ref().map(|address| Fingerprint::of(command, &address.operation).to_string());
         let operation = match address {
             Some(address) => address.operation.to_string(),
@@ -146,6 +149,7 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
         Box::pin(async move {
             // outside of a saga, only the inbox deduplicates a command
             let address = Address::of(&envelope).map_err(rejected)?;
+            // `Settled` means that the handler must not run: the operation is answered or deferred already, or its compensation came first.
             if let Some(address) = &address
                 && let Begun::Settled(instead) = unit.begin_operation(tx, &envelope, address).await?
             {

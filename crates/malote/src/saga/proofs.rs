@@ -32,7 +32,8 @@ impl CachedKey {
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Only the types that the relay signs need a proof. A signed message costs no statement, once the key is read.
+    /// Whether a message is genuine. Only starts, signals, cancellations and deadlines need a *proof*: a valid signature, or their row in
+    /// the outbox. A signed message costs no statement, once the key is read.
     pub(crate) async fn is_proven(&self, tx: &mut S::Tx, envelope: &Envelope) -> Result<bool, StoreError> {
         if !SagaKey::applies_to(envelope) || self.key.has_signed(envelope) {
             return Ok(true);
@@ -45,7 +46,7 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     async fn look_up_proof(&self, tx: &mut S::Tx, envelope: &Envelope) -> Result<bool, StoreError> {
-        // it has a signature, so the cached key may be missing or outdated
+        // The cached key did not verify this signature, but it may be missing or outdated.
         if proof_of(envelope).is_some() {
             let key = fetch(self.store(), tx, "reading the saga key", SagaKey::query()).await?.pop();
             *self.key.lock() = key;
@@ -53,7 +54,8 @@ impl<S: ServiceStore> Coordinator<S> {
                 return Ok(true);
             }
         }
-        // the relay of an earlier release does not sign, and the key may have been replaced
+        // A genuine message has no valid signature if the relay of an earlier release has sent it, or if the key was replaced since. Its
+        // sequence number is then the position of an equal row in the outbox.
         let Some(position) = envelope.sequence else { return Ok(false) };
         let query = Query::new("find_outbox_row").bind(position);
         let row: Option<Row> = fetch(self.store(), tx, "looking for a message in the outbox", query).await?.pop();

@@ -32,11 +32,13 @@ impl<S: ServiceStore> Coordinator<S> {
         envelope: &Envelope,
     ) -> Outcome<Vec<Envelope>> {
         let Some(mut message) = self.read(tx, envelope, unit.is_redriven).await? else { return Ok(Vec::new()) };
-        // the last delivery of a dead letter runs no local step, which could fail again
+        // A message that the consumer has *given up* on becomes a dead letter, and is delivered once more so that its saga learns of it.
+        // That delivery runs no local step (one whose handler is in this transaction), because it could fail again.
         let locals = message.given_up.map_or(LocalMode::Isolated, LocalMode::GivenUp);
         let (mut loaded, mut facts) = self.load(tx, unit, &message).await?;
         let mut published = Vec::new();
-        // Earlier steps may have committed within the same request (a run), without replies of their own. They come first.
+        // A sidecar may send several consecutive steps to its application in one HTTP request, a *run*. Each step commits on its own, but
+        // only one reply is sent. So apply the stored replies of the committed steps first. If this message is one of them, it is done.
         if message.may_follow_run()
             && let Some(instance) = loaded.instance()
             && let Some(Taken { turn, includes_message }) =
@@ -59,6 +61,8 @@ impl<S: ServiceStore> Coordinator<S> {
                     published.extend(turn.messages);
                     return Ok(published);
                 }
+                // Before the restore, another input had come first, such as a cancellation. Apply that, then check the message again.
+                // `stage` says which checks it has passed, so that none runs twice.
                 (Next::Precede(lost, stage), Some(code), Loaded::Present(instance)) => {
                     let turn = Box::pin(self.run_lost_turn(tx, code, instance, lost, locals)).await?;
                     unit.save_at_flush(turn.change);
@@ -66,6 +70,7 @@ impl<S: ServiceStore> Coordinator<S> {
                     loaded = unit.load(tx, message.saga).await?;
                     facts.stage = stage;
                 }
+                // The message stands for another input, which goes through the remaining checks in its place.
                 (Next::Replace(input), _, unchanged) => {
                     loaded = unchanged;
                     message.input = input;
@@ -99,7 +104,7 @@ impl<S: ServiceStore> Coordinator<S> {
                     message.saga
                 )));
             }
-            // an operator has vouched for it, and the saga's history says so
+            // An operator has vouched for it by redriving its dead letter. The saga's history shows that beside the sender's name.
             if let Some(sender) = &mut message.sender
                 && let Some(actor) = &mut sender.actor
             {
@@ -135,18 +140,21 @@ impl<S: ServiceStore> Coordinator<S> {
         let Incoming { saga, definition, version, .. } = message;
         match (next, loaded) {
             (Next::Reject(why), _) => return Err(Failure::reject(why)),
-            // `receive` has handled the last three if this process has the saga's code
+            // `Advance` and `Precede` get here only if this process lacks the saga's code. `receive` never passes `Replace`.
             (Next::Wait(Wait::NoCode), Loaded::Present(_))
             | (Next::Advance | Next::Precede(..) | Next::Replace(_), _) => {
                 tracing::warn!(%service, %saga, "not advanced: no code for version {version} of {definition}");
                 return Err(message.defer(Wait::NoCode));
             }
             (Next::Wait(wait), _) => return Err(message.defer(wait)),
+            // The saga may be confused with a lost one that had its ID, so the message waits for an operator's decision.
             (Next::Hold(_), _) => return Err(message.defer(Wait::Held)),
+            // The message only leaves an entry in the saga's history.
             (Next::Ignore(Ignored::Noted(note)), Loaded::Present(instance)) => unit.save_at_flush(note.apply(instance)),
             (Next::Ignore(Ignored::OtherCoordinator), _) => {
                 tracing::debug!(%service, %saga, "skipped a reply for another coordinator");
             }
+            // Only signals and cancellations have a sender, who expects an effect. A late reply or timer is routine.
             (Next::Ignore(Ignored::Removed), _) if message.sender.is_some() => {
                 tracing::warn!(%service, %saga, "skipped a signal or cancellation: the saga has ended and was removed");
             }

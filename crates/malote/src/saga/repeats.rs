@@ -35,7 +35,8 @@ pub(crate) fn is_repeat<S: ServiceStore>(
     Fingerprint::of(command, operation).repeats(&recalled(store, tx, operation)) == Repeat::Same
 }
 
-/// Seals the stored reply. It has the origin of the first sending, from which a restarted saga learns what it continues.
+/// Puts the stored reply into a new envelope. It carries the origin of the saga that first sent the command, so that a saga which was
+/// started again after a restore learns of the lost one.
 pub(super) fn repeat_reply<S: ServiceStore>(
     store: &S,
     tx: &mut S::Tx,
@@ -47,8 +48,8 @@ pub(super) fn repeat_reply<S: ServiceStore>(
 }
 
 impl<S: ServiceStore> UnitOfWork<'_, S> {
-    /// Recalls an operation for a command with this fingerprint, which its next write stores. Fails if the stored one is
-    /// another saga's, or had other content.
+    /// Reads the state of an operation for a command with this fingerprint. Fails if the stored operation is another saga's, or had other
+    /// content. Otherwise the fingerprint is kept, and stored when `tx` writes the operation.
     pub(super) async fn recall_for(
         &mut self,
         tx: &mut S::Tx,
@@ -79,8 +80,8 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         Ok(state)
     }
 
-    /// Refuses to repeat the reply of a step that was compensated since. The same order may have been started again after a restore,
-    /// without any message of the lost saga to tell it of that compensation.
+    /// Refuses to repeat the reply of a step that was compensated since. Suppose that an order was charged and refunded, and is started
+    /// again after a restore has lost it. The stored "charged" would make it go on unpaid.
     pub(super) async fn require_not_undone(
         &mut self,
         tx: &mut S::Tx,
@@ -90,6 +91,7 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
         if operation.direction == Direction::Undo {
             return Ok(());
         }
+        // An ordinary resend is safe: its saga knows of its own compensations. Only a saga that is unaware of the lost one does not.
         if !recalled(self.store, tx, operation).is_repeated_unaware(command) {
             return Ok(());
         }
@@ -105,7 +107,8 @@ impl<S: ServiceStore> UnitOfWork<'_, S> {
     }
 }
 
-/// Checks a service's command to itself. A restore loses its operation with its saga, so the saga's row has to decide.
+/// Checks that a service's command to itself comes from the saga that now has its ID. Both sides share one database, so a restore loses the
+/// fingerprint together with the saga. The command's origin is therefore compared with that in the saga's row.
 pub(crate) async fn require_own_saga<S: ServiceStore>(
     store: &S,
     tx: &mut S::Tx,

@@ -55,7 +55,7 @@ impl<S: ServiceStore> Sagas<S> {
         {
             return target.await;
         }
-        // a store written elsewhere has only the locking read
+        // A store that a user has written cannot read a saga without locking it, so fall back to `load_saga`.
         let tombstone = SignalTarget {
             definition: String::new(),
             version: 0,
@@ -78,6 +78,7 @@ impl<S: ServiceStore> Sagas<S> {
         })
     }
 
+    /// Checks that the saga takes this type, and *seals* the signal: puts it into an envelope, with an ID and the saga's attributes.
     pub(crate) fn seal_signal<E: Event>(
         &self,
         sealer: &Sealer,

@@ -1,8 +1,9 @@
 //! Starts a saga in one of malote's transactions, and runs its first steps there.
 //!
-//! An order is started once for its ID; a second start returns `false`. After a restore, that ID may belong to a saga that the database has
-//! lost, and whose commands other services have executed. `recover` looks for such traces. If it finds them, the new saga is *held*: it is
-//! stored as stuck, and sends nothing until an operator has decided.
+//! An order is started once for its ID; a second start returns `false`. After the database was restored from a backup, that ID may belong
+//! to a saga that it has lost, and whose commands other services have executed. `recover` looks for such traces. If they are of the same
+//! order, the new saga continues the lost one. If they are of another, it is *held*: it is stored as stuck, and sends nothing until an
+//! operator has decided.
 
 use super::{coordinator::Coordinator, local::LocalMode};
 use crate::handler::unit_of_work::save_sagas;
@@ -43,6 +44,7 @@ impl<S: ServiceStore> Coordinator<S> {
         if let Next::Hold(hold) = next {
             Box::pin(save_sagas(self.store(), tx, &[self.hold(hold, instance)])).await?;
         } else {
+            // The first *turn* advances the saga until it waits or ends. With `Direct`, a failing local step fails the start.
             let turn = self.run_turn(tx, machine, instance, Input::Started, LocalMode::Direct).await?;
             self.write(tx, turn).await?;
         }

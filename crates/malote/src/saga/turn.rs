@@ -25,7 +25,8 @@ impl<S: ServiceStore> Coordinator<S> {
         self.run_turn_from(None, tx, code, instance, input, locals).await
     }
 
-    /// The same for an instance that has just left the version `former`.
+    /// Like `run_turn`. If an operator has just upgraded the instance, `former` is its previous version. The turn then also publishes a
+    /// message about the upgrade, which remains on the transport if a database restore undoes the upgrade.
     pub(super) async fn run_turn_from(
         &self,
         former: Option<u32>,
@@ -38,6 +39,7 @@ impl<S: ServiceStore> Coordinator<S> {
         let saga = instance.id;
         let status_before = instance.status;
         let change = SagaChange::of(instance, tx.sealer().cause.trace.clone());
+        // The *provenance* says which instance with this ID this is, and what is known of one that a database restore has lost.
         let mut turn = Turn::new(code, &self.timers, change, self.provenance(tx, saga), &input);
         if let Some(former) = former {
             turn.record_upgrade(former, tx.sealer())?;
@@ -53,15 +55,15 @@ impl<S: ServiceStore> Coordinator<S> {
         if status.is_final() && status != status_before {
             tracing::debug!(service = %self.service, %saga, "{}", status.as_str());
         }
-        // what the turn has to note for a later restore
+        // The turn's *effects* are writes besides the instance and its messages, which the checks after a restore need.
         if !turn.effects.is_empty() {
             Box::pin(self.apply(tx, saga, None, std::mem::take(&mut turn.effects))).await?;
         }
         Ok(turn)
     }
 
-    /// The same for an input that a restore has lost. If that is a deadline, its timer is still scheduled in this database, and is
-    /// cancelled.
+    /// Like `run_turn`, for an input that the saga had already taken before a database restore made it forget. If that is a deadline, its
+    /// timer is scheduled again in the restored database, and is cancelled so that it does not fire twice.
     pub(super) async fn run_lost_turn(
         &self,
         tx: &mut S::Tx,

@@ -1,8 +1,8 @@
 //! Moves a saga that is defined by a JSON document to another version, at an operator's request.
 //!
 //! Suppose that an order waits in version 1, and that the operator wants it to continue with the steps of version 2. The core's `Upgrade`
-//! decides whether those steps could have brought it to its position and state. This file loads both documents, refuses while an earlier
-//! sidecar could still run the old version's steps, and stores the new version.
+//! decides whether those steps could have brought it to its position and state. This file loads both documents, and stores the new version.
+//! It refuses while a sidecar of an earlier malote release is running, because that could still execute the old version's steps.
 
 use super::{coordinator::Coordinator, notes::execute};
 use malote_core::{
@@ -54,6 +54,7 @@ impl<S: ServiceStore> Coordinator<S> {
         }
         let save = Query::new("save_saga_version").bind(instance.id).bind(i64::from(to));
         execute(self.store(), tx, "upgrading a saga", save).await?;
+        // The saga takes the upgrade as an operator's action. `act` says who has asked for it and why, and `deed` is the action itself.
         let reason =
             format!("from version {from} to {to}{}: {}", upgrade.describe_kept_conditions(), request.act.reason);
         Ok(Ok(Input::Act(AuditInfo { reason, ..request.act.clone() }, request.deed.clone())))
@@ -62,6 +63,7 @@ impl<S: ServiceStore> Coordinator<S> {
     fn documents_of_upgrade(&self, saga: &str, from: u32, to: u32) -> Result<(&Document, &Document), Obstacle> {
         match (self.document(saga, from), self.document(saga, to)) {
             (Some(source), Some(target)) => Ok((source, target)),
+            // The present version has code here but no document, so it is written in Rust.
             (None, _) if self.machine(saga, from).is_some() => {
                 Err(Obstacle::Denied("a saga that is defined in Rust cannot be upgraded".into()))
             }

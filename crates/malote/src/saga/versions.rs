@@ -41,7 +41,7 @@ impl UnknownVersions {
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Fails if a Rust definition has the name and version of a stored document.
+    /// Fails if a Rust definition has the name and version of a stored *document*, which is a definition in JSON.
     pub(super) async fn check_documents(&self) -> Result<(), StoreError> {
         let Some(store) = self.outbox.store().internal() else { return Ok(()) };
         let mut stored = store.document_versions().await?.into_iter();
@@ -108,6 +108,7 @@ impl<S: Store> Coordinator<S> {
         let mut behind = self.unknown_versions.descriptions();
         let mut ahead = Vec::new();
         for (definition, version, count) in SagaCount::by_version(unfinished) {
+            // This process has no version of that definition, so its sagas are left to others.
             let Some(newest) = self.newest(&definition) else { continue };
             if self.machine(&definition, version).is_some() {
                 continue;

@@ -21,7 +21,7 @@ use malote_core::{
 use malote_postgres::Postgres;
 use std::{sync::Arc, time::Duration};
 
-/// On the compensation of an effect: that effect's idempotency key.
+/// On the compensation of an *effect*, a step that acts outside the database: that step's idempotency key.
 const EFFECT_KEY: &str = "maloteeffectkey";
 /// The fields of the payload that the application has validated before, as a JSON array.
 const VALIDATED_FIELDS: &str = "malotevalidated";
@@ -37,14 +37,14 @@ pub(super) enum FunctionCall {
     Request {
         /// What to send instead of the message.
         event: Option<Box<Envelope>>,
-        /// The type of its refusal, while that could contradict an earlier attempt.
+        /// The type of the step's refusal, if the application must not send it yet because an earlier call could still succeed.
         withheld: Option<String>,
     },
     /// Stores this reply instead of calling it.
     CalledOff(Box<Address>, Message),
-    /// It would run on a wrong state. The reason is for its saga.
+    /// The function is not called, because it does not fit the saga's version. The saga is told this reason.
     Unsafe(String),
-    /// It waits for a release with this higher version, and is judged again after this time.
+    /// The saga has this version, which is newer than the application's. The message is checked again after this time.
     Lacking(u32, Duration),
 }
 
@@ -53,12 +53,14 @@ impl Functions {
         Self { service: service.name.clone(), outbox: service.outbox(), versions: Versions::new(service, deployed) }
     }
 
-    /// `address` is that of a command. For a compensation, the operation that it undoes must be answered or called off by now.
+    /// Decides whether to call the function, and completes its input. `address` names a command's saga and step, and is `None` for an
+    /// event. For a compensation, the step that it undoes must be answered or called off by now.
     pub(super) async fn prepare(&self, push: Push<'_>, address: Option<&Address>) -> Result<FunctionCall, StoreError> {
         let document = match address {
             Some(address) => self.versions.document(&address.definition, address.version).await?,
             None => None,
         };
+        // The function step that the command is for, according to the JSON definition of its saga. `None` for any other message.
         let step = match (&document, address) {
             (Some(document), Some(address)) => {
                 document.function(&address.operation.leg, &push.event.kind).map(|function| (function, address))
@@ -92,6 +94,7 @@ impl Functions {
         Ok(FunctionCall::Request { event: Some(event), withheld })
     }
 
+    /// The refusal for a step that its saga no longer needs. That applies only to a step which the saga may leave without an undo.
     async fn refusal_if_called_off(
         &self,
         function: Function<'_>,
@@ -141,7 +144,8 @@ fn reason_for_saga(push: Push<'_>, why: &str) -> String {
     }
 }
 
-/// Names the fields of a function's input that the application has validated before.
+/// If the application has validated the saga's initial state, names the input fields that no other service can have changed since. The
+/// application need not validate those again.
 pub(super) fn mark_validated(function: Function<'_>, command: &mut Envelope) {
     if attribute(command, VALIDATED).is_some() {
         command.headers.push((VALIDATED_FIELDS.into(), serde_json::json!(function.own_fields()).to_string()));

@@ -7,9 +7,15 @@
 //!                  application: BEGIN · admit · its work · publish, reply · COMMIT
 //! ```
 //!
-//! A push is a target of the delivery engine (`consumer/targets/push.rs`). `postgres` makes the request, and `handler/availability.rs` stops
-//! the consumer while the application is down. docs/design/sidecar.md has the reasons. `tasks/coordinator.rs` runs its sagas, `functions.rs` completes their requests,
-//! `versions.rs` withholds those of another version, and `runs.rs` joins consecutive ones.
+//! No request is made for an event that is *known* (in the inbox already), or *behind* a failed one with its key. To *admit* an event is to
+//! write its inbox row. A *parked* event is stored, and tried again later.
+//!
+//! A push is a target of the delivery engine (`consumer/targets/push.rs`). `postgres` makes the request, and `handler/availability.rs`
+//! stops the consumer while the application is down. docs/design/sidecar.md has the reasons.
+//!
+//! `tasks/coordinator.rs` runs the application's sagas. For steps that are the application's own functions, `functions.rs` completes the
+//! request, `versions.rs` withholds it if the function does not fit the saga's version, and `runs.rs` joins consecutive steps in one
+//! request.
 
 #![cfg_attr(not(feature = "postgres"), allow(dead_code))]
 

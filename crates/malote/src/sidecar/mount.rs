@@ -22,19 +22,19 @@ pub struct Subscriptions {
     pub events: Vec<EventType>,
     /// The commands, to which the application replies.
     pub commands: Vec<EventType>,
-    /// Whether a successful response suffices, without an inbox row.
+    /// Whether a successful response suffices. Otherwise an event counts as handled only once the application has committed its inbox row.
     pub at_least_once: bool,
     /// The time limit of a request.
     pub timeout: Duration,
     /// The types that have settings of their own.
     pub by_type: HashMap<String, TypeSettings>,
-    /// The saga versions whose functions the application has.
+    /// The saga versions whose steps the application implements as its own functions.
     pub deployed: Deployed,
     /// Set if consecutive steps of a saga may share a request.
     pub runs: Option<RunSettings>,
 }
 
-/// What a sidecar needs to send runs.
+/// What a sidecar needs to send *runs*: several consecutive steps of a saga in one HTTP request.
 #[derive(Clone)]
 pub struct RunSettings {
     /// Its transport.
@@ -68,6 +68,7 @@ pub fn mount(
     let application = PostgresApplication::new(&service.context, endpoint, &subscriptions);
     let Subscriptions { events, commands, by_type, deployed, .. } = subscriptions;
     let mut service = mount_publisher(service).push_to(Arc::new(application), events, commands);
+    // Tells the service's other releases which saga versions this one can execute.
     service.context.saga_marks =
         deployed.versions().into_iter().map(|(saga, version)| saga_mark(saga, version)).collect();
     for (kind, TypeSettings { policy, limits, .. }) in by_type {
@@ -132,7 +133,7 @@ pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Serv
     service
 }
 
-/// Sets the start position and the projection of the subscription with this key.
+/// Sets where the subscription with this key begins to read, and the name of the projection (read model) that it builds.
 pub fn set_position(
     service: &mut Service<Postgres>,
     key: &str,
@@ -148,7 +149,8 @@ pub fn set_batch(service: &mut Service<Postgres>, key: &str, max: usize) {
     service.context.batch_sizes.insert(key.to_owned(), max.min(MAX_BATCH));
 }
 
-/// Names the commands whose handlers have no effect outside their transaction, so that a compensation need not wait for their success.
+/// Names the commands whose handlers have no effect outside their transaction. Such a command has either committed or done nothing, so its
+/// compensation need not wait until it has succeeded.
 pub fn set_transactional(service: &mut Service<Postgres>, commands: Vec<String>) {
     service.context.transactional = commands;
 }

@@ -25,20 +25,22 @@ use malote_postgres::Postgres;
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio::{sync::Mutex, time::Instant};
 
-/// How long the releases are cached. A new one announces itself long before a message stops waiting for it.
+/// How long the list of the service's releases is cached. A message waits far longer than this for a new release to appear in it.
 const RELEASE_CACHE: Duration = Duration::from_secs(1);
 
-/// An upgrade or a rollback should soon take effect, but an old backlog must not be retried all the time.
+/// The bounds of the delay for a message that waits for a newer release. It grows with the message's age: an upgrade or a rollback should
+/// soon take effect, but an old backlog must not be retried all the time.
 const MIN_RECHECK: Duration = Duration::from_secs(2);
 const MAX_RECHECK: Duration = Duration::from_secs(120);
 
 pub(super) struct Versions {
     service: Arc<str>,
     outbox: Outbox<Postgres>,
+    /// The saga versions whose functions the application has.
     deployed: Deployed,
-    /// The stored versions, which never change.
+    /// The JSON definition of each stored version. They never change.
     documents: Mutex<Arc<[Document]>>,
-    /// By the saga's version and the message's type, which implies the saga.
+    /// Cached comparisons, by version and message type. A type belongs to one saga definition, so the key needs no name.
     fits: Mutex<HashMap<(u32, String), Fit>>,
     releases: Mutex<Option<(Instant, Vec<StoredRelease>)>>,
 }
@@ -49,7 +51,7 @@ pub(super) enum Verdict {
     Run(Option<Box<Envelope>>),
     /// It must not run, for this reason.
     Unsafe(String),
-    /// It waits for a release with this higher version, and is judged again after this time.
+    /// The application lacks this newer version. The message waits for a release that has it, and is judged again after this time.
     Lacking(u32, Duration),
 }
 
@@ -92,8 +94,10 @@ impl Versions {
                 let age = (self.outbox.clock().now() - event.time).to_std().unwrap_or_default();
                 let is_stuck = instance.is_some_and(|instance| instance.status == Status::Stuck);
                 match self.absence(saga, version, age).await? {
+                    // The newer release is gone, and this release's function can stand in.
                     Some(_) if is_compatible => {}
-                    // its saga takes the command back, and can then move to another version
+                    // The newer release is gone, and the saga is stuck or has waited long enough. The saga is told that the function is not
+                    // called, so that an operator can move it to another version.
                     Some(absence) if is_stuck || absence >= HANDLER_PATIENCE => return Ok(self.missing(saga, version)),
                     // the newer release runs, or may return
                     _ => return Ok(Verdict::Lacking(version, (age / 4).clamp(MIN_RECHECK, MAX_RECHECK))),
@@ -111,12 +115,14 @@ impl Versions {
         };
         let sent_as = attribute(event, VERSION)?.parse().ok()?;
         let deployed = self.deployed.highest(saga)?;
-        // after an upgrade, a resend has the new version, but may have the payload of the earlier one
+        // Only a first sending for the deployed version needs no check. After an upgrade, a resend has the new version, but may have the
+        // payload of the earlier one.
         let is_first_sending = attribute(event, FIRST).is_some();
         if sent_as == deployed && is_first_sending { None } else { Some((saga, sent_as)) }
     }
 
-    /// Loads the saga of a command that was sent for another version than the deployed one. An upgrade may have overtaken it.
+    /// Loads the saga of a command that was sent for another version than the deployed one. An operator may have upgraded the saga since,
+    /// and then its present version counts.
     async fn load_if_upgraded(
         &self,
         saga: &str,
@@ -160,7 +166,8 @@ impl Versions {
         ))
     }
 
-    /// How long the service has run without a release that has this version. `None` while one runs, or may be about to.
+    /// How long the service has run without a release that has this version. `None` while one runs, or if the message's `age` is so low
+    /// that its release may not have announced itself yet.
     async fn absence(&self, saga: &str, version: u32, age: Duration) -> Result<Option<Duration>, StoreError> {
         let mut cache = self.releases.lock().await;
         cache.take_if(|(read, _)| read.elapsed() > RELEASE_CACHE);

@@ -1,6 +1,8 @@
 //! Starts a saga from a transaction that is not malote's, where no local step can run.
 //!
-//! That transaction writes the instance, and a message that makes the coordinator take the first turn.
+//! A *local* step is one whose handler runs in the transaction that advances the saga, and needs malote's transaction
+//! type. So the caller's transaction only writes the instance, and a message that makes the coordinator run the first
+//! steps.
 
 #[cfg(feature = "postgres")]
 mod postgres;
@@ -30,7 +32,8 @@ impl<S: ServiceStore> Sagas<S> {
         build().map_err(|failure| self.0.error(format!("starting saga {saga} {id}"), failure))
     }
 
-    /// Returns the message that starts an inserted instance.
+    /// Returns the message that starts an inserted instance. It is a timer message without a name, and is published at
+    /// once. It carries the instance's *origin*, which tells apart sagas that have had the same ID.
     pub(crate) fn seal_start(
         &self,
         sealer: &Sealer,

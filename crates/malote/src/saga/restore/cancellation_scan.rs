@@ -38,23 +38,29 @@ pub(in crate::saga) struct ScanState(watch::Sender<Requests>);
 struct Requests {
     /// The number of scans that were requested.
     made: u64,
-    /// The number of requests that were made before a scan that has finished.
+    /// The value of `made` when the latest finished scan began. One scan serves all earlier requests.
     served: u64,
     /// When a request was last served.
     served_at: Option<Instant>,
 }
 
 impl ScanState {
-    /// Whether all requested scans had finished by this time. A saga that was loaded later has its cancellation.
+    /// Whether all requested scans had finished by this time. If so, a saga that was loaded after it cannot have missed
+    /// a cancellation.
     pub fn covers(&self, time: Instant) -> bool {
         let requests = self.0.borrow();
         requests.served == requests.made && requests.served_at <= Some(time)
     }
 
-    /// Waits until a scan is pending, or until none is.
-    pub async fn until_pending(&self, is_pending: bool) {
+    /// Waits until a scan has been requested and has yet to finish.
+    async fn until_requested(&self) {
         // `self` keeps the channel open
-        let _ = self.0.subscribe().wait_for(|requests| (requests.served < requests.made) == is_pending).await;
+        let _ = self.0.subscribe().wait_for(|requests| requests.served < requests.made).await;
+    }
+
+    /// Waits until all requested scans have finished.
+    pub async fn until_finished(&self) {
+        let _ = self.0.subscribe().wait_for(|requests| requests.served >= requests.made).await;
     }
 
     /// Notes the end of a scan that began when `made` requests had been made. Later ones need another scan.
@@ -69,7 +75,8 @@ impl ScanState {
 }
 
 impl<S: ServiceStore> Scanner<'_, S> {
-    /// `None` if the service has no cancellations, or cannot read a topic outside its group.
+    /// What a scan needs. `None` if the store does not support cancellations, or the transport cannot read a topic
+    /// without consuming it.
     fn parts(&self) -> Option<(&ScanState, &dyn InternalStore, &dyn GroupAdmin)> {
         let store = self.store.internal().filter(|store| store.has_cancellations())?;
         let admin = self.transport.groups()?;
@@ -88,7 +95,7 @@ impl<S: ServiceStore> Scanner<'_, S> {
         let Some((state, ..)) = self.parts() else { return std::future::pending().await };
         let mut failures = 0_u32;
         loop {
-            state.until_pending(true).await;
+            state.until_requested().await;
             let Err(error) = self.scan_cancellations().await else {
                 failures = 0;
                 continue;
@@ -145,7 +152,7 @@ impl<S: ServiceStore> Coordinator<S> {
             let Some((envelope, mut row)) = accepted_cancellation(record) else { continue };
             row.is_proven = self.is_proven(&mut tx, &envelope).await?;
             if !row.is_proven {
-                // A forged text that the database cannot store would fail every scan.
+                // A forged reason could contain text that the database cannot store, and would then fail every scan.
                 row.reason.clear();
             }
             rows.push(row);
@@ -159,6 +166,7 @@ impl<S: ServiceStore> Coordinator<S> {
 fn accepted_cancellation(record: &RawRecord) -> Option<(Envelope, AcceptedCancellation)> {
     let envelope = wire::decode("", record).ok()?;
     let cancellation = Cancellation::of(&envelope)?;
+    // A denied cancellation is published only for the saga's history.
     if cancellation.denied.is_some() {
         return None;
     }
@@ -166,6 +174,7 @@ fn accepted_cancellation(record: &RawRecord) -> Option<(Envelope, AcceptedCancel
         saga: saga_of(&envelope)?,
         envelope: envelope.id,
         reason: cancellation.reason.unwrap_or_default(),
+        // Tells apart sagas that have had this ID, so that only the intended one is cancelled.
         origin: Origin::of(&envelope),
         is_proven: false,
     };

@@ -41,6 +41,7 @@ impl<S: ServiceStore> Coordinator<S> {
                     }
                     self.report(tx, kind, detail).await?;
                 }
+                // Stores that a lost saga had this ID, and which inputs it is known to have taken.
                 Effect::SaveLoss(origin, inputs) => {
                     let mut losses = Losses::default();
                     losses.add(saga, origin, inputs);
@@ -54,6 +55,8 @@ impl<S: ServiceStore> Coordinator<S> {
                     let sealed = seal(tx.sealer(), message, attributes)?;
                     tx.schedule(When::After(delay), sealed).await?;
                 }
+                // A continuation's end event has the same ID as the lost saga's. If an operator has discarded that one,
+                // the inbox would skip this one as a duplicate.
                 Effect::ReopenEnd(event) => {
                     let query = Query::new("reopen_discarded").bind(&*self.service).bind(event);
                     execute(self.store(), tx, "reopening a discarded end event", query).await?;
@@ -75,13 +78,14 @@ impl<S: ServiceStore> Coordinator<S> {
         let query = Query::new("save_saga_origin").bind(saga).bind(origin.to_string());
         execute(self.store(), tx, "continuing a lost saga", query).await?;
 
+        // `None` if the instance keeps its seed: it has none, or has begun a step and may have used it.
         let seed = instance.and_then(|instance| self.provenance(tx, saga).continued_seed(instance, &origin));
         if let Some(seed) = &seed {
             let query = Query::new("save_saga_seed").bind(saga).bind(seed);
             execute(self.store(), tx, "continuing a lost saga", query).await?;
         }
 
-        // The commands that this transaction sends take both from its copy.
+        // The transaction has cached the origin and the seed, and the commands that it sends take them from there.
         if let Some(known) = notes(self.store(), tx).and_then(|notes| notes.sagas.get_mut(&saga)) {
             known.origin = Some(origin);
             if seed.is_some() {

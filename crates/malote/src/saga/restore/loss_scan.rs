@@ -104,8 +104,8 @@ impl<S: ServiceStore> Scanner<'_, S> {
 }
 
 impl<S: ServiceStore> Coordinator<S> {
-    /// Reports a version that the backup lacks: nothing then keeps its number from getting another definition. `first`
-    /// is the time of its oldest unread message.
+    /// Reports a version that was first used after the backup was taken. The database has forgotten it, and so would
+    /// accept different steps under the same number. `first` is the time of its oldest unread message.
     async fn check_version(&self, saga: &str, version: u32, first: DateTime<Utc>) -> Result<(), StoreError> {
         let mut tx = self.outbox.begin().await?;
         let query = Query::new("check_lost_version").bind(saga).bind(i64::from(version)).bind(first);
@@ -129,10 +129,11 @@ impl<S: ServiceStore> Coordinator<S> {
         let mut tx = self.outbox.begin().await?;
         for event in events {
             let input = Incoming::read(&self.timers, &event).ok().flatten().map(|message| message.input);
+            // Every message shows that its saga existed. Only some were also inputs that advanced it.
             let was_input = match input {
                 // Other services can write to the timer topic, so a timer counts only with a valid signature.
                 Some(Input::Deadline(_)) => self.is_proven(&mut tx, &event).await?,
-                // A command names an operation too, so only the type tells it from a reply.
+                // A command has the same saga attributes as its reply, so only the type tells them apart.
                 _ => types.contains(&event.kind),
             };
             let input = if was_input { input.as_ref() } else { None };

@@ -36,7 +36,8 @@ impl<S: ServiceStore> Coordinator<S> {
         notes(self.store(), tx).and_then(|notes| notes.sagas.get(&saga).cloned()).unwrap_or_default()
     }
 
-    /// Decides what becomes of a trigger, and writes the effects of that decision.
+    /// Decides what becomes of a *trigger*: a message, a start, an operator's action, or the parking of a message. Also
+    /// executes the writes, or *effects*, of that decision.
     pub(super) async fn recover(
         &self,
         tx: &mut S::Tx,
@@ -51,12 +52,14 @@ impl<S: ServiceStore> Coordinator<S> {
             }
             match next {
                 Ok(next) => return Ok(next),
+                // Not a failure: the decision needs this fact, and is made again with it.
                 Err(fact) => Box::pin(self.load_fact(tx, saga, fact, facts)).await?,
             }
         }
     }
 
-    /// Stores what a parked message shows of a lost saga, and holds an instance that has taken its ID.
+    /// Runs when a message is parked, or *deferred*. Stores what it shows of a lost saga, and holds an instance that
+    /// has taken that saga's ID.
     pub(crate) async fn after_deferral(
         &self,
         tx: &mut S::Tx,

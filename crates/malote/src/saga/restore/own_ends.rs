@@ -52,9 +52,11 @@ pub(crate) async fn check_ends<S: ServiceStore>(
 }
 
 fn failure(lost: LostEnd, saga: Uuid, service: &str) -> Failure {
-    // The event names no definition, so the service stands for it. The texts of these waits have no version.
+    // `failure` takes a definition and a version for its text. An end event names neither, so pass the service's name,
+    // and a version that these two texts do not show.
     match lost {
         LostEnd::Absent => Wait::NotFound.failure(saga, service, 0),
+        // Another instance has the ID and still runs. An operator may yet make it continue the lost saga.
         LostEnd::Contested => Wait::Held.failure(saga, service, 0),
         LostEnd::Replaced => Failure::reject(format!(
             "this event ends a lost saga, and another has the ID {saga} now; reconcile the lost one, then discard this"

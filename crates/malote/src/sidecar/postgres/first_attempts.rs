@@ -15,7 +15,8 @@ use malote_postgres::tokens::{Attempt, Follows};
 use tokio::time::Instant;
 
 impl PostgresApplication {
-    /// Sends events in a batch, or planned commands. Returns the number that their inbox rows have if nothing is left to do.
+    /// Sends events, or commands with one plan each. Returns the number that their inbox rows have if nothing is left to do. The inner
+    /// error says why the application has not got the request. Each event has a *lane*, the queue of its topic and key.
     pub(super) async fn request_first_attempts(
         &self,
         events: &[&Envelope],
@@ -24,17 +25,18 @@ impl PostgresApplication {
         report: &mut PushReport,
     ) -> Outcome<Result<i64, String>> {
         let Some(first) = events.first() else { return Ok(Err("the batch is empty".into())) };
-        let request = fastrand::i64(1..);
+        let request_number = fastrand::i64(1..);
         let deadline = Instant::now() + STORE_MARGIN;
         let mut requests = Vec::with_capacity(events.len());
         for (index, (event, lane)) in events.iter().zip(lanes).enumerate() {
             // each event continues its own trace, not the batch's
             let cause = if events.len() == 1 { cause_of(event) } else { Causation::of(event) };
-            match self.first_attempt((event, lane), cause, plans.get(index), request, deadline).await {
+            match self.first_attempt((event, lane), cause, plans.get(index), request_number, deadline).await {
                 Ok(request) => requests.push(request),
                 Err(why) => return Ok(Err(why)),
             }
         }
+        // A single token travels in a header, which limits its length. Several are sent as a batch.
         let exchange = match <[_; 1]>::try_from(requests) {
             Ok([single]) if single.token.as_ref().is_some_and(|token| token.len() > MAX_TOKEN_BYTES) => {
                 return Err(Failure::reject(TOO_LONG));
@@ -42,7 +44,8 @@ impl PostgresApplication {
             Ok([single]) => self.endpoint.send(single),
             Err(batch) => self.endpoint.send_batch(batch),
         };
-        // the failure of a later step is kept for that step's own command, and is not the first one's
+        // If a later step of a run has failed, the first has still succeeded. The failure is kept until the saga sends the later step's own
+        // command, and counts as that command's first attempt.
         let mut early_end = None;
         let exchange = Box::pin(async {
             let (of_first_step, of_later_step) = self.runs.failures.separate(plans, exchange.await);
@@ -50,20 +53,21 @@ impl PostgresApplication {
             of_first_step
         });
         let has_runs = plans.iter().any(|plan| !plan.followers.is_empty());
-        let complete = if has_runs { replied(request) } else { request };
+        let complete = if has_runs { replied(request_number) } else { request_number };
         let outcome = self.outcome(&first.kind, exchange, complete, self.timeout_of(first), report);
+        // If the runs outlast their time limit, `during` sends their replies, so that each saga sees which step is slow.
         let sent = if has_runs { self.runs.during(events, plans, outcome).await? } else { outcome.await? };
         report.early_end = early_end;
         Ok(sent.map(|()| complete))
     }
 
-    /// The request of an event, or of a planned command with the later steps of its run.
+    /// Builds the part of the request for one event, or for one command with the later steps of its run.
     async fn first_attempt<'a>(
         &self,
         (event, lane): (&'a Envelope, &Lane),
         cause: Causation,
         plan: Option<&'a Plan>,
-        request: i64,
+        request_number: i64,
         deadline: Instant,
     ) -> Result<Request<'a>, String> {
         let consumer = &*self.service;
@@ -73,7 +77,7 @@ impl PostgresApplication {
         let mut earlier = Vec::from_iter(address.iter().map(|address| address.operation.clone()));
         let attempt = |step: usize| Attempt {
             consumer,
-            request,
+            request: request_number,
             event,
             lane,
             parked: None,
@@ -82,7 +86,7 @@ impl PostgresApplication {
             address: address.as_ref(),
             withheld: None,
             timeout,
-            // each step but the last keeps its reply back, because the next one replies for it
+            // Each step but the last stores its reply without sending it. The last one's reply makes the saga apply them all.
             holds: followers.get(step).map(|next| (next.after.as_str(), self.runs.time_limit())),
             follows: None,
         };
@@ -98,10 +102,18 @@ impl PostgresApplication {
         let token = self.token_by(deadline, attempt(0), None).await?;
         let mut first = request_of(plan.map_or(event, |plan| &plan.first), address.as_ref(), token);
         for (index, Follower { command, address, lane, .. }) in followers.iter().enumerate() {
+            // `admit` lets a later step run only after the `earlier` ones, and only while the saga still has the planned revision.
             let follows = plan.map(|plan| Follows { first: event, earlier: &earlier, revision: plan.revision });
-            let request = if index + 1 == followers.len() { replied(request) } else { request };
-            let attempt =
-                Attempt { request, event: command, lane, address: Some(address), follows, ..attempt(index + 1) };
+            // The steps of a run share one inbox row. The last step changes its number, to show that the reply has been sent.
+            let request_number = if index + 1 == followers.len() { replied(request_number) } else { request_number };
+            let attempt = Attempt {
+                request: request_number,
+                event: command,
+                lane,
+                address: Some(address),
+                follows,
+                ..attempt(index + 1)
+            };
             let token = self.token_by(deadline, attempt, None).await?;
             first.followers.push(request_of(command, Some(address), token));
             earlier.push(address.operation.clone());
@@ -111,6 +123,6 @@ impl PostgresApplication {
 }
 
 /// The number in the inbox row of a run that has sent its reply. It differs from that of a run which has ended early.
-fn replied(request: i64) -> i64 {
-    -request
+fn replied(request_number: i64) -> i64 {
+    -request_number
 }

@@ -45,23 +45,28 @@ use uuid::Uuid;
 
 /// Many servers refuse a request whose headers exceed 8 KiB.
 const MAX_TOKEN_BYTES: usize = 6000;
-/// The time for the database beyond the request's timeout. It ends before the attempt's deadline, which counts as a failure.
+/// The time that database work may take in addition to the request's timeout. It runs out before the consumer's deadline for the attempt
+/// does, so that a slow database does not count as a failure of the event.
 const STORE_MARGIN: Duration = Duration::from_secs(4);
 const STORE_TIMED_OUT: &str = "the database did not respond in time";
 const TOO_LONG: &str = "its correlation ID, trace state or command key is too long for a request header";
 
 pub(super) struct PostgresApplication {
     service: Arc<str>,
+    /// The service's first name, if it was renamed. Idempotency keys use it, so that a rename does not change them.
     original_name: Arc<OnceLock<String>>,
     outbox: Outbox<Postgres>,
     endpoint: Arc<dyn Endpoint>,
     availability: Availability,
     at_least_once: bool,
     timeout: Duration,
-    /// Those of single types, each with the advice on changing it.
+    /// The timeouts of types that have their own, each with the advice on changing it.
     timeouts: HashMap<String, (Duration, String)>,
+    /// Prepares the saga steps that are the application's own functions.
     functions: Functions,
+    /// Plans *runs*: consecutive steps of a saga that share one request.
     runs: Runs,
+    /// The cached key that signs tokens.
     key: Mutex<Option<TokenKey>>,
 }
 
@@ -90,7 +95,8 @@ impl PostgresApplication {
         }
     }
 
-    /// The token for a retry also revokes those of earlier attempts, whose requests may still be on their way.
+    /// Signs the token of an attempt. On a retry, `parked` is the event's inbox row. The tokens of earlier attempts are then revoked,
+    /// because their requests may still be on their way.
     async fn token(
         &self,
         mut attempt: Attempt<'_>,
@@ -108,7 +114,7 @@ impl PostgresApplication {
         Ok(key.token(&attempt)?)
     }
 
-    /// `None` in the at-least-once mode.
+    /// Like `token`, but fails at the deadline. `None` in the at-least-once mode.
     async fn token_by(
         &self,
         deadline: Instant,
@@ -157,7 +163,7 @@ impl Application<Postgres> for PostgresApplication {
         may_follow: MayFollow<'a>,
     ) -> BoxFuture<'a, Result<Vec<Option<Plan>>, StoreError>> {
         Box::pin(async move {
-            // a request has one time limit
+            // A request has one time limit, so a step may join a run only if it has the same timeout as the first.
             let timeout = commands.first().map(|first| self.timeout_of(first));
             let may_follow = |next: &Envelope| {
                 let lane = may_follow(next);
@@ -210,7 +216,7 @@ impl Application<Postgres> for PostgresApplication {
     }
 
     fn wake_relay(&self) {
-        // `publish` notifies only an idle relay
+        // The application may have written to the outbox. Its SQL function `publish` notifies only an idle relay, so wake the relay here.
         if self.admits() {
             tokens::wake_relay(self.outbox.store());
         }

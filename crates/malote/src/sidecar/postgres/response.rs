@@ -14,8 +14,8 @@ use std::{sync::Arc, time::Duration};
 use tokio::time::Instant;
 
 impl PostgresApplication {
-    /// Asks for probes during a long request, so that a frozen application is noticed within the sidecar's own timeout. One with
-    /// few workers may only be too busy to answer them.
+    /// Awaits the response, and asks for a probe each time the default timeout passes, so that a frozen application is noticed during a
+    /// long request. That is skipped if requests share a few workers with the application's users: it may only be too busy for a probe.
     async fn watching(&self, mut exchange: BoxFuture<'_, Exchange>) -> Exchange {
         loop {
             match tokio::time::timeout(self.timeout, &mut exchange).await {
@@ -26,7 +26,8 @@ impl PostgresApplication {
         }
     }
 
-    /// Awaits a response. The inner error says why the application has not got the request.
+    /// Awaits a response. The outer error is a failure of the event. The inner one says why the application has not got the request.
+    /// `request` is the random number that the application writes to the event's inbox row if it commits.
     pub(super) async fn outcome(
         &self,
         kind: &str,
@@ -46,12 +47,14 @@ impl PostgresApplication {
                 return Ok(Ok(()));
             }
             Response::Failure(failure) => {
-                // the concurrency limit only has to leave workers free, and this request has found one
+                // With shared workers, the concurrency limit only has to leave some free for the application's users. Unless this request
+                // was queued, it has found a free worker, so even a failure shows a light load.
                 if self.endpoint.shares_workers() {
                     report.load.get_or_insert(Load::Light);
                 }
                 failure
             }
+            // The status suggests a wrong URL or a missing login.
             Response::Refused(why) => {
                 report.is_refusal = true;
                 Failure::retry(why)
@@ -85,6 +88,7 @@ impl PostgresApplication {
         };
         // The application has answered with a failure. It may have refused the token, because a restore has replaced the signing key.
         *self.key.lock().await = None;
+        // The consumer checks whether this request has committed despite its failure response, which is an incident.
         report.failed_request = Some(request);
         report.is_commit_unknown = is_commit_unknown;
         Err(failure)

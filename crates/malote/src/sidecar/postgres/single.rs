@@ -37,12 +37,13 @@ enum Checked {
 struct Outgoing {
     /// What is sent instead of the message.
     completed: Option<Box<Envelope>>,
-    /// The type of a refusal that must not be sent yet.
+    /// The type of a refusal that the application must not send yet, because an earlier call of the step could still succeed.
     withheld: Option<String>,
 }
 
 impl PostgresApplication {
     pub(super) async fn request(&self, push: Push<'_>, report: &mut PushReport) -> Outcome<Pushed> {
+        // The command begins a *run*: the saga's next steps go in the same request. Planning it has included the checks.
         if let Some(plan) = push.run {
             let pushed =
                 self.request_first_attempts(&[push.event], &[push.lane], slice::from_ref(plan), report).await?;
@@ -67,6 +68,7 @@ impl PostgresApplication {
         report: &mut PushReport,
     ) -> Outcome<Checked> {
         let event = push.event;
+        // A `NewCommand` skips this, because the consumer has just found that it was not executed before.
         if push.kind == PushKind::Command
             && let Some(settled) = self.settle_if_stored(event, address, deadline).await?
         {
@@ -83,6 +85,7 @@ impl PostgresApplication {
         };
         match call {
             FunctionCall::Request { event, withheld } => Ok(Checked::Send(Outgoing { completed: event, withheld })),
+            // The saga no longer needs this step, so the sidecar refuses it without a request.
             FunctionCall::CalledOff(address, refusal) => {
                 let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, &address), refusal));
                 Ok(Checked::Ended(match timeout_at(deadline, answered).await {
@@ -90,8 +93,9 @@ impl PostgresApplication {
                     Err(_) => Err(STORE_TIMED_OUT.into()),
                 }))
             }
+            // The application's function does not fit the saga's version, and must not run.
             FunctionCall::Unsafe(why) => {
-                // the consumer has found it new without a lock, and another request may have executed it since
+                // The consumer's check took no lock, so another request may have executed the command since. Its reply then stands.
                 if push.kind == PushKind::NewCommand
                     && let Some(settled) = Box::pin(self.settle_if_stored(event, address, deadline)).await?
                 {
@@ -99,6 +103,7 @@ impl PostgresApplication {
                 }
                 Ok(Checked::Ended(Ok(notify_saga(event, why)?)))
             }
+            // The saga's version is newer than the application's, so the message waits for the newer release.
             FunctionCall::Lacking(version, wait) => {
                 report.lacking = Some((version, wait));
                 Err(Failure::retry("this release lacks the function"))
@@ -118,6 +123,7 @@ impl PostgresApplication {
         let timeout = self.timeout_of(event);
         let cause = cause_of(event);
         let trace = cause.trace.clone();
+        // The application writes this number to the inbox row, which shows whether this very request has committed.
         let request = fastrand::i64(..);
         let attempt = Attempt {
             consumer: &self.service,
@@ -142,13 +148,16 @@ impl PostgresApplication {
         if Instant::now() + timeout > deadline {
             return Ok(Err(STORE_TIMED_OUT.into()));
         }
+        // All sendings of a saga's command have one key. Only for the service's own sagas may it also depend on a value that is unique to
+        // the instance, because another service's release may ignore that value.
         let idempotency_key = match address {
             Some(address) if event.source == *self.service => own_key(&address.operation, event).0,
             Some(address) => address.operation.idempotency_key().0,
             None => self.idempotency_key(event),
         };
         let event = outgoing.completed.as_deref().unwrap_or(event);
-        // The step may have failed already, in the request of an earlier step. That counts as its first attempt.
+        // The step may have failed already, as a later step of a run. That failure stands in for its first attempt. A retry (`parked`)
+        // makes a real request.
         let earlier_failure = address.and_then(|address| self.runs.failures.take(&address.operation));
         let response = match earlier_failure {
             Some(failure) if parked.is_none() => Box::pin(std::future::ready(failure)),
@@ -158,7 +167,8 @@ impl PostgresApplication {
         Ok(sent.map(|()| CallResult::Accepted { needs_row: !self.at_least_once, request }))
     }
 
-    /// Begins a command's operation under its lock. Returns the result of the push, unless the command is still to be executed.
+    /// Looks up, under a lock, whether the command was handled before or its compensation came first. Returns the result of the push, or
+    /// `None` if the command is still to be executed.
     async fn settle_if_stored(
         &self,
         command: &Envelope,
@@ -173,7 +183,8 @@ impl PostgresApplication {
     }
 }
 
-/// Tells a saga that its function is not called. An end function has no saga any more, so its event becomes a dead letter.
+/// Tells a saga that its function is not called. If the function is one that handles a saga's end event, there is no saga left to tell, so
+/// the event becomes a dead letter.
 fn notify_saga(event: &Envelope, why: String) -> Outcome<CallResult<Postgres>> {
     let (notice, attributes) = not_called(event, why.clone()).ok_or_else(|| Failure::reject(why))?;
     Ok(CallResult::Settled(Box::new(move |tx: &mut Tx| {
