@@ -454,6 +454,57 @@ BEGIN
 END
 $$;
 
+-- From current/store/internal/note_lineage.sql.
+-- Detects that the database was restored, moved or failed over, and records an incident for each service with sagas of functions.
+--
+-- A step of such a saga calls a function of the application, which may charge a card. After a restore, the saga could call it again.
+-- Messages on a broker would show that, but if the message log is in this database, the restore has taken it back too. So this compares the
+-- database's *lineage* with what the last process has stored: the server's ID, its WAL timeline, and the OIDs of the database and of a
+-- table. A restore from a dump changes an OID, and a recovery or a failover begins a new timeline.
+--
+-- `is_witness`: the caller has run through a failover to a synchronous standby. That loses no commit, so a new timeline is excused.
+CREATE OR REPLACE FUNCTION malote.note_lineage(is_witness boolean) RETURNS void
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
+DECLARE
+    server text;
+    timeline bigint;
+    known text[];
+    changed text[];
+BEGIN
+    -- managed servers may withhold either
+    BEGIN
+        server := (pg_control_system()).system_identifier;
+    EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR internal_error THEN
+    END;
+    BEGIN
+        -- the first 8 hexadecimal digits of a WAL file's name
+        timeline := ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint;
+    EXCEPTION WHEN insufficient_privilege OR feature_not_supported OR object_not_in_prerequisite_state OR internal_error THEN
+    END;
+    known := ARRAY(SELECT name FROM malote.setting WHERE starts_with(name, 'lineage:'));
+    WITH stored AS (
+        INSERT INTO malote.setting AS s (name, value)
+        SELECT 'lineage:' || part, value FROM (
+            VALUES ('server', server::bigint), ('timeline', timeline), ('tables', 'malote.saga'::regclass::oid::bigint),
+                   ('database', (SELECT oid::bigint FROM pg_database WHERE datname = current_database()))) AS parts (part, value)
+         WHERE value IS NOT NULL
+        ON CONFLICT (name) DO UPDATE SET value = excluded.value WHERE s.value <> excluded.value
+        RETURNING name)
+    -- `stored` has the parts that are new or have changed, and one that is stored for the first time is no change
+    SELECT array_agg(name) INTO changed FROM stored WHERE name = ANY (known) AND NOT (is_witness AND name = 'lineage:timeline');
+    IF changed IS NULL THEN
+        RETURN;
+    END IF;
+    INSERT INTO malote.incident (kind, service, detail)
+    SELECT 'database-restored', own.service, concat(
+               'the database was restored, moved or failed over. Unfinished sagas of functions: ', count(s.id) FILTER (WHERE s.ended_at IS NULL),
+               '. Last change to a saga: ' || to_char(max(s.changed_at), 'YYYY-MM-DD"T"HH24:MI:SS"Z"'))
+      -- libraries set `stuck_on_failure` on steps that are functions
+      FROM (SELECT DISTINCT service, definition FROM malote.saga_document WHERE document ~ '"stuck_on_failure"\s*:\s*true') AS own
+      LEFT JOIN malote.saga s USING (definition) GROUP BY own.service;
+END
+$$;
+
 -- From current/store/internal/publish_event.sql.
 -- The path of publish() and reply(). Error messages never quote the payload.
 --
@@ -644,6 +695,7 @@ BEGIN
 END
 $$;
 
+-- A duration in the largest unit that divides it: both "1m30s" and "90000ms" become "90s".
 CREATE OR REPLACE FUNCTION malote.canonical_duration(duration text) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
@@ -661,12 +713,16 @@ BEGIN
 END
 $$;
 
--- A list of names copies from root.
+-- A *mapping* says where each field of a message or of the state gets its value: from a path such as "state.note", from a constant
+-- {"value": 1}, or from a nested mapping {"fields": ...}. A `?` after a path skips the field if the source is absent or null, whereas
+-- {"nullable": PATH} gives null then. Its path may be written with or without `?`, and the canonical form has it.
+-- A list of names is short for copying those fields from `root`: ["note?"] becomes {"note": "state.note?"}.
 CREATE OR REPLACE FUNCTION malote.canonical_mapping(mapping jsonb, root text) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 BEGIN
     IF jsonb_typeof(mapping) = 'array' THEN
         RETURN (SELECT coalesce(jsonb_object_agg(rtrim(name, '?'), root || '.' || name), '{}') FROM jsonb_array_elements_text(mapping) AS name);
+    -- no value is an object, so there are only paths, which are canonical already
     ELSIF NOT jsonb_path_exists(mapping, '$.*.*') THEN
         RETURN mapping;
     END IF;
@@ -679,6 +735,8 @@ BEGIN
 END
 $$;
 
+-- A step's `when` is one comparison, or a list of conditions under `all` or `any`. A list of one condition becomes that condition. The
+-- values that a comparison lists are sorted, because their order has no meaning.
 CREATE OR REPLACE FUNCTION malote.canonical_condition(condition jsonb) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
@@ -698,7 +756,8 @@ BEGIN
 END
 $$;
 
--- Stages, the steps of a parallel stage, or compensations, which have no names.
+-- Takes a saga's steps, the steps within a `parallel`, or a step's compensations. A `parallel` of one step becomes that step.
+-- `has_names`: whether a step without a name is named after what it sends or waits for. Compensations are not.
 CREATE OR REPLACE FUNCTION malote.canonical_steps(steps jsonb, has_names boolean) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
@@ -716,6 +775,7 @@ BEGIN
         retry := nullif(step -> 'retry', 'null');
         result := result || malote.stated_members(step || jsonb_build_object(
             'name', CASE WHEN has_names THEN coalesce(step ->> 'name', step ->> 'send', step ->> 'wait', 'sleep') ELSE step ->> 'name' END,
+            -- the default time limit is 30s for a command, or 5m if it is sent only once and its failure makes the saga stuck
             'within', malote.canonical_duration(coalesce(step ->> 'within', retry ->> 'deadline',
                 CASE WHEN step -> 'stuck_on_failure' = 'true' AND retry IS NULL THEN '5m' WHEN step ? 'send' THEN '30s' END)),
             'sleep', malote.canonical_duration(step ->> 'sleep'),
@@ -750,6 +810,8 @@ END
 $$;
 
 -- The path of a difference between two canonical forms, or NULL. It compares texts, because 1.0 and 1.00 are sent differently.
+-- `stored` and `given` are the parts of the two documents at `path`. `unstable` is a JSON array of the fields whose constants a library may
+-- have written differently in each process, such as a set in any order, or a default that follows the clock.
 CREATE OR REPLACE FUNCTION malote.saga_difference(stored jsonb, given jsonb, unstable jsonb, path text[]) RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
@@ -761,15 +823,20 @@ BEGIN
     IF stored::text IS NOT DISTINCT FROM given::text THEN
         RETURN NULL;
     END IF;
+    -- Tolerates a difference in an unstable field's constant, which is under `defaults`, within a {"value": ...}, or is that object itself.
+    -- The given document may omit the field, or have the same elements in another order.
     IF unstable ?| path AND (path[1] = 'defaults' OR 'value' = ANY (path) OR stored -> 'value' IS NOT NULL)
        AND (given IS NULL AND unstable ? name OR jsonb_typeof(given) = 'array' AND given @> stored AND stored @> given)
     THEN
         RETURN NULL;
     END IF;
+    -- If all fields of such an object are omitted, the canonical form drops the object. Compare it as empty, so that the rule above is
+    -- applied to each field.
     IF given IS NULL AND name IN ('defaults', 'fields') AND stored <> '{}' THEN
         given := '{}';
     END IF;
 
+    -- descend into objects and lists of steps; any other values differ as a whole
     IF jsonb_typeof(stored) = 'object' AND jsonb_typeof(given) = 'object' THEN
         members := ARRAY(SELECT jsonb_object_keys(stored || given));
     ELSIF jsonb_typeof(stored) = 'array' AND jsonb_typeof(given) = 'array' AND name IN ('steps', 'parallel', 'undo') THEN
@@ -785,8 +852,10 @@ BEGIN
 END
 $$;
 
--- The paths of the fields that a JSON Schema describes, as in malote_core::internal::document::Members.
--- Variants have no numbers here, so a path is repeated for each one that has it.
+-- The paths of the fields that a JSON Schema describes, such as `lines[].price`, where `[]` stands for every element or map entry.
+-- A union (`anyOf`, `oneOf`) has several *variants*. A path does not say which, so it is returned once for each variant that has it.
+-- The four branches follow a local `$ref`, lists of schemas, the schema of all elements, and properties. `followed` has the references on
+-- the way here, so that a recursive type ends.
 CREATE OR REPLACE FUNCTION malote.schema_fields(root jsonb) RETURNS SETOF text
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 BEGIN
@@ -815,8 +884,11 @@ BEGIN
 END
 $$;
 
--- A nested field that one schema has more often than the other, or NULL. A lower version may share its nested types with the highest,
--- and so have further fields. The estimates for schema_fields() would start the JIT compiler.
+-- A nested field (its path has `.` or `[`) that one schema has more often than the other, or NULL. The sum is positive if `given` lacks the
+-- field, and negative if it adds it.
+-- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
+-- added for the higher one appears in this one too, and is tolerated.
+-- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
@@ -840,6 +912,8 @@ DECLARE
     known constant text := coalesce(current_setting('malote_cache.equal_sagas', true), '');
     pair text;
     given jsonb;
+    -- Libraries pass the JSON Schema of the state, and whether they also define a higher version, in the document's `$comment`. The
+    -- canonical form omits that member, and the functions of 0.5.0 ignore it.
     given_schema constant jsonb := document #> '{$comment,state}';
     is_lower constant boolean := document @> '{"$comment": {"is_lower": true}}';
     stored_text text;
@@ -861,7 +935,7 @@ BEGIN
         given := malote.canonical_saga($2);
         difference := NULL;
         IF stored::text <> given::text THEN
-            -- test_saga() stores a document as it is written
+            -- a stored document is normally canonical, but test_saga() stores one as it is written
             difference := malote.saga_difference(malote.canonical_saga(stored), given, unstable, '{}');
         END IF;
         IF difference IS NULL AND given_schema IS NOT NULL THEN
@@ -871,7 +945,8 @@ BEGIN
         IF difference IS NULL THEN
             RETURN set_config('malote_cache.equal_sagas', left(pair || known, 64 * length(pair)), false) IS NOT NULL;
         END IF;
-        -- only `malote dev` sets this: it is about to replace an edited version, unless that has unfinished sagas
+        -- The documents differ. `malote dev` is about to replace an edited version, unless that has unfinished sagas. Only it sets
+        -- `saga-document-wait`, the seconds for which to wait and compare again.
         EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
         EXIT WHEN NOT EXISTS (SELECT FROM malote.setting s WHERE s.name = 'saga-document-wait'
                                  AND clock_timestamp() < statement_timestamp() + s.value * interval '1 second');
@@ -894,13 +969,15 @@ $$;
 -- that caused the start, show the same order. The horizon is the time up to which ended sagas have been forgotten, so that their IDs are
 -- free again. `saga/restore/origins.rs` in malote-core compares origins.
 
--- The hashes of the initial state and, in a handler, of the event. A saga is started either in SQL or in Rust, so the two need not agree.
+-- The hashes of the initial state and, in a handler, of the ID of the event being handled, which `malote_admission.current` has.
+-- Rust code computes its own hashes. They need not equal these, because a given saga is always started in SQL or always in Rust.
 CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
 BEGIN
-    -- jsonb ignores spacing and the order of members, but would write out all digits of a large exponent
+    -- Through jsonb, spacing and the order of members do not change the hash. It is skipped for a number with an exponent of three or more
+    -- digits, such as 1e999, which jsonb would write out in full.
     IF state !~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
         BEGIN
             state := malote.readable_json(state)::jsonb::text;
@@ -913,7 +990,8 @@ BEGIN
 END
 $$;
 
--- Prepends the time and the horizon, which the statement `prune_tombstones` writes. An application's role cannot read the settings.
+-- Prepends the start in milliseconds and the horizon, which the statement `prune_tombstones` writes. The start is kept above the horizon,
+-- so that a new saga never looks forgotten. SECURITY DEFINER, because an application's role cannot read the settings.
 CREATE OR REPLACE FUNCTION malote.new_origin(hashes text) RETURNS text
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -929,6 +1007,10 @@ $$;
 -- Suppose that an order waits two days for a manager's approval. signal_saga() only writes the approval to the outbox, and yet tells its
 -- caller whether it counts. So the first signal for a wait claims a row of `saga_signal`, and so does the wait's deadline. Whichever has
 -- that row wins: a refusal after an approval returns false, and a deadline lets an accepted signal go first.
+--
+-- A *wait* is a step that waits for a signal. The *outline* is the stored description of a saga's steps, which saga_steps() returns. In it,
+-- a wait is a command of a reserved type, and `asks.done` and `asks.refused` name the signals that approve and refuse. That type's name is
+-- split in two below, because a migration replaces its prefix by the schema's name.
 
 -- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/machine/signals.rs in malote-core.
 -- A *leg* has the progress of a step, and a saga's heading is 'do' until it begins to compensate. The cases are, in order:
@@ -936,6 +1018,7 @@ $$;
 --   * the wait is open: it counts if the saga goes forward, and has not left the step out;
 --   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
 --   * the wait has had its signal: only a repetition counts.
+-- A leg's `doing.answer` is `done` or `refused` once the wait is over. Without any leg, a signal counts while the saga goes forward.
 CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((
@@ -958,7 +1041,7 @@ DECLARE
     wait_attempt bigint;
     first malote.saga_signal;
 BEGIN
-    -- a role that was granted only some tables before this one existed
+    -- a role that was granted its tables one by one, before `saga_signal` existed, cannot claim, so its signal is accepted
     IF NOT has_table_privilege('malote.saga_signal', 'INSERT') THEN
         RETURN true;
     END IF;
@@ -967,7 +1050,7 @@ BEGIN
                 WHERE leg ->> 'id' = step ->> 'name'), 1)
       INTO awaiting, wait_attempt FROM malote.saga_steps(instance) AS step
      WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
-    -- test_saga() stores no outline
+    -- a saga of test_saga() has no outline, so its wait is not found
     IF NOT FOUND THEN
         RETURN true;
     END IF;
@@ -975,13 +1058,15 @@ BEGIN
     SELECT * INTO first FROM malote.saga_signal s WHERE (s.saga, s.step, s.attempt) = (instance.id, awaiting, wait_attempt);
     IF first.type IS NULL THEN
         INSERT INTO malote.saga_signal AS s VALUES (instance.id, awaiting, wait_attempt, $2)
+        -- the update changes nothing, but returns the row of a concurrent transaction that came first
         ON CONFLICT (saga, step, attempt) DO UPDATE SET type = s.type
         RETURNING s.* INTO first;
     END IF;
     IF first.type IS NOT NULL THEN
         RETURN first.type = $2;
     END IF;
-    -- The deadline came first, perhaps after `instance` was read. Only a wait that is stuck at it still takes a signal.
+    -- A row without a type is the deadline's, which came first, perhaps after `instance` was read. So the saga is read again: the signal
+    -- still counts if the missed deadline has left the saga stuck at this wait.
     UPDATE malote.saga_signal g SET type = $2 FROM malote.saga s
      WHERE (g.saga, g.step, g.attempt) = (instance.id, awaiting, wait_attempt) AND s.id = g.saga
        AND s.ended_at IS NULL AND malote.accepts_signal(s, $2) AND malote.readable_json(s.steps)::jsonb ? awaiting;
@@ -989,8 +1074,9 @@ BEGIN
 END
 $$;
 
--- Whether a wait's deadline must be sent again, so that it follows an accepted signal. It yields once to one that has committed,
--- which may be invalid, and for as long as the transaction of one is open.
+-- Claims the row for a wait's deadline. Returns whether the deadline must be sent again, so that it follows an accepted signal:
+--   * a signal has committed: true, but only once (`is_overdue`), because the coordinator may reject that signal as invalid;
+--   * a signal's transaction is still open, so the lock times out: true each time.
 CREATE OR REPLACE FUNCTION malote.yield_to_signal(saga uuid, step text, attempt bigint) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp SET lock_timeout = '20ms' AS $$
 DECLARE
@@ -1012,8 +1098,10 @@ $$;
 -- on which the coordinator runs the first step. The saga's ID follows from its name and business key, so a second start of the same order
 -- finds the row, and returns false.
 
--- Tells this store's idempotency keys from those of others. A saga may start before the first process has given the store its ID,
--- so this does the same as the statement `create_identity`. An application's role can read neither table.
+-- A hash of this database's ID. It goes into idempotency keys, so that staging and production do not send a provider the same ones.
+-- A saga may start before the first process has created that ID, so this creates it if necessary. It takes the ID of the outbox's
+-- checkpoint (`log:outbox`), which earlier copies of the database share, or else a random positive number.
+-- SECURITY DEFINER, because an application's role can read neither table.
 CREATE OR REPLACE FUNCTION malote.key_space() RETURNS text
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -1027,6 +1115,7 @@ BEGIN
 END
 $$;
 
+-- Without a `version`, it starts the highest. `is_validated`: whether a client library has checked the state against its type.
 CREATE OR REPLACE FUNCTION malote.start_instance(service text, saga text, state text, version integer, is_validated boolean) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -1042,7 +1131,9 @@ BEGIN
           INTO instance.definition, instance.version, key_field, has_unique_keys FROM malote.saga_document d
          WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
         EXIT WHEN FOUND;
-        -- `malote dev`, and a sidecar without a declaration file, read the document from the application that is already running
+        -- No document is stored yet. `malote dev`, and a sidecar without a declaration file, fetch it from the application, which is
+        -- already running and may call this first. They announce that by a setting, so wait for the document: `saga-document-wait` has the
+        -- seconds to wait, and `declaration-pending` the time at which the announcement expires.
         EXIT WHEN NOT has_table_privilege('malote.setting', 'SELECT');
         EXIT WHEN NOT EXISTS (
             SELECT FROM malote.setting s WHERE clock_timestamp() < CASE s.name
@@ -1070,9 +1161,11 @@ BEGIN
             HINT = 'Set it to an integer, or to a string of 1 to 255 printable characters.';
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
+    -- the *origin* tells this saga from one with the same ID that a restore has lost: two times, then one or two hashes
     instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
     IF has_unique_keys THEN
-        -- the origin ends with the hash of the cause, or else of the state
+        -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event that started the saga,
+        -- or else of the state. So another order that reuses this business key gets other keys.
         instance.seed := malote.key_space() || '.' || substring(instance.origin FROM '[^.]+$');
     END IF;
 
@@ -1086,6 +1179,7 @@ BEGIN
     IF NOT FOUND THEN
         RETURN false;
     END IF;
+    -- a timer message without a name tells the coordinator to begin
     PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
     RETURN true;
 END
@@ -1097,7 +1191,9 @@ $$;
 -- Suppose that every web worker waits for its order's saga, so that none is free to run the saga's steps. To find such a cause, these
 -- functions list the steps that the service itself has yet to answer, and what keeps its messages from being delivered.
 
--- The unanswered commands of a saga that its own service handles, as it does those of its functions.
+-- The unanswered commands of a saga that its own service handles, such as those of steps that are the application's functions.
+-- A *leg* is the progress of a step, and is named STEP or STEP#ELEMENT. The *outline* is the step's stored description. A leg that is
+-- `asked` awaits the reply to the step's command, and one that is `undoing` awaits that to a compensation.
 CREATE OR REPLACE FUNCTION malote.own_commands(service text, instance malote.saga) RETURNS TABLE (step text, type text, topic text)
 LANGUAGE sql STABLE ROWS 10 AS $$
     SELECT outline ->> 'name', command ->> 'type', command ->> 'topic'
@@ -1105,7 +1201,8 @@ LANGUAGE sql STABLE ROWS 10 AS $$
       JOIN malote.saga_steps(instance) AS outline ON outline ->> 'name' = split_part(leg ->> 'id', '#', 1),
            jsonb_path_query(outline, CASE leg #>> '{state,is}' WHEN 'asked' THEN '$.asks.command'::jsonpath
                                                                WHEN 'undoing' THEN '$.undone_by[*].asks.command' END) AS command
-     -- only the latest releases count, because a command may have moved to another service
+     -- `release` has the types that each deployed version of a service handles. Only the latest count, because a command may have moved to
+     -- another service.
      WHERE command ->> 'type' IN (
         SELECT unnest(types) FROM malote.release
          WHERE consumer = $1 AND seen_at > (SELECT max(seen_at) - interval '5 minutes' FROM malote.release WHERE consumer = $1))
@@ -1116,12 +1213,14 @@ $$;
 CREATE OR REPLACE FUNCTION malote.delivery_obstacle(consumer text, type text) RETURNS text
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT CASE
+        -- `relay` has the leases of the processes that publish the outbox, and also those for cleanup, which are named 'janitor ...'
         WHEN NOT EXISTS (SELECT FROM malote.relay r WHERE r.name NOT LIKE 'janitor %' AND r.expires_at > now)
             THEN 'no sidecar relays this database''s outbox; run `malote status`'
         WHEN EXISTS (SELECT FROM malote.pause p WHERE p.consumer = $1)
             THEN format('the consumer %s is paused', $1)
         WHEN EXISTS (SELECT FROM malote.type_limit l WHERE l.consumer = $1 AND l.type = $2 AND l.paused)
             THEN format('the type %s is paused', $2)
+        -- a *finding* is a problem that a running sidecar reports, and renews for as long as it lasts
         WHEN $2 IS NOT NULL AND EXISTS (SELECT FROM malote.finding f WHERE f.kind = 'overloaded' AND f.expires_at > now)
             THEN 'the application has told its sidecar that it is overloaded'
         WHEN $2 IS NOT NULL AND EXISTS (SELECT FROM malote.finding f WHERE f.kind = 'task_failing' AND f.expires_at > now)
@@ -1141,7 +1240,8 @@ CREATE OR REPLACE FUNCTION malote.readable_json(value text) RETURNS json
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF value ~* $e$\\u(0000|d)$e$ THEN
-        -- whole pairs are marked meanwhile; a lookbehind would take quadratic time
+        -- Valid surrogate pairs must stay, so their \u is written as \P until the rest has been replaced. An escaped backslash is respelled
+        -- first, so that it cannot seem to begin an escape. A lookbehind would take quadratic time.
         value := regexp_replace(replace(value, $e$\\$e$, $e$\u005c$e$), $e$\\u(d[89ab]..)\\u(d[c-f]..)$e$, $e$\\P\1\\P\2$e$, 'gi');
         value := replace(regexp_replace(value, $e$\\u(?:0000|d[89a-f]..)$e$, $e$\\u0001$e$, 'gi'), $e$\P$e$, $e$\u$e$);
     END IF;
@@ -1149,7 +1249,7 @@ BEGIN
 END
 $$;
 
--- Unlike a cast, it quotes none of the text in its error.
+-- Parses JSON. Unlike a cast, it quotes none of the text in its error, because that may be private.
 CREATE OR REPLACE FUNCTION malote.require_json(what text, value text) RETURNS json
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
@@ -1159,7 +1259,7 @@ EXCEPTION WHEN data_exception THEN
 END
 $$;
 
--- NULL unless it is a UUID in a spelling that Uuid::try_parse accepts.
+-- The key as a UUID, or NULL. It accepts the same spellings as the Rust code: 32 digits, or with hyphens, bare, in braces or as a URN.
 CREATE OR REPLACE FUNCTION malote.key_as_uuid(key text) RETURNS uuid
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN key ~ replace('^([0-9a-fA-F]{32}|U|[{]U[}]|urn:uuid:U)$', 'U', '[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}')
@@ -1189,6 +1289,7 @@ BEGIN
         RAISE invalid_parameter_value USING MESSAGE = 'the service, the saga and the key must not be NULL';
     ELSIF coordinator <> service THEN
         RAISE undefined_object USING MESSAGE = format('saga "%s" belongs to service "%s", not "%s"', saga, coordinator, service);
+    -- a saga that is defined in Rust has no document, so check that it is defined, and that the service consumes saga timers
     ELSIF coordinator IS NULL THEN
         IF NOT EXISTS (SELECT FROM malote.saga_definition d WHERE d.definition = $2)
            OR NOT EXISTS (SELECT FROM malote.release r WHERE r.consumer = $1 AND $1 || '.saga-timer.v1' = ANY (r.types))
@@ -1197,13 +1298,14 @@ BEGIN
                 HINT = 'Check both names. A saga is known once its sidecar or Rust service has started with this database.';
         END IF;
     END IF;
+    -- the ID is derived from the key, or the key is the saga's ID itself
     FOREACH candidate IN ARRAY ARRAY[malote.saga_id(saga, key), malote.key_as_uuid(key)] LOOP
         SELECT * INTO instance FROM malote.saga s WHERE s.id = candidate;
         IF instance.definition = saga THEN
             RETURN instance;
         END IF;
     END LOOP;
-    -- as strings, 042 and 42 are different keys
+    -- Try 42 for a key such as 042, but only if the document declares the key as an integer. As strings, they are different keys.
     SELECT s.* INTO instance FROM malote.saga s JOIN malote.saga_document d USING (definition, version)
      WHERE s.id = malote.saga_id($2, malote.key_as_integer($3)) AND malote.readable_json(d.document) -> 'state' ->> d.key = 'integer';
     RETURN instance;
@@ -1223,13 +1325,17 @@ BEGIN
 END
 $$;
 
+-- The steps of an instance's version, from its *outline*: the description that is stored with each definition.
 CREATE OR REPLACE FUNCTION malote.saga_steps(instance malote.saga) RETURNS SETOF jsonb
 LANGUAGE sql STABLE ROWS 10 AS $$
     SELECT jsonb_array_elements(malote.readable_json(d.outline)::jsonb -> 'steps') FROM malote.saga_definition d
      WHERE d.definition = instance.definition AND d.version = instance.version
 $$;
 
--- In a handler, the message continues the event's flow. Otherwise its correlation ID is the business key.
+-- Sends a message to the saga's coordinator. Starts, signals and cancellations all use the type of its timers.
+-- In a handler, `malote_admission.current` has the headers that the message inherits from the event being handled, such as the correlation
+-- ID. Otherwise that ID is the business key, if it is printable ASCII without spaces, or else the saga's ID.
+-- The *origin* tells this saga from one with the same ID that a restore has lost.
 CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -1828,8 +1934,9 @@ $$;
 
 -- start_saga() for a caller that has the saga's document, and relies on its steps. That caller has validated the state.
 --
--- `unstable` is a JSON array of field names. The libraries of 0.4.0 wrote some constants differently in each process: a set in any
--- order, and a default that follows the clock. For these fields, the stored constant may be in another order, or absent here.
+-- `unstable` is a JSON array of the fields whose constants may differ from the stored ones. The libraries of 0.4.0 wrote some constants
+-- differently in each process: a set in any order, and a default that follows the clock. So for these fields, `document` may have the
+-- constant's elements in another order, or omit the constant.
 CREATE OR REPLACE FUNCTION malote.start_checked_saga(service text, document text, state text, unstable text DEFAULT NULL) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -1843,7 +1950,7 @@ BEGIN
     END IF;
     is_checked := malote.require_same_saga(service, given, names);
     is_started := malote.start_instance(service, given ->> 'saga', state, (given ->> 'version')::integer, true);
-    -- the document was stored meanwhile
+    -- No document was stored at the first check. The start has waited for one and succeeded, so compare with that one now.
     IF NOT is_checked THEN
         PERFORM malote.require_same_saga(service, given, names);
     END IF;
@@ -1856,7 +1963,12 @@ $$;
 --
 -- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
 -- writes a message to the outbox instead: see saga/coordinator/messages.rs in malote-core.
+--
+-- The *coordinator* is the process that runs the saga. A saga's *outline* is the stored description of its steps, which saga_steps()
+-- returns. A *leg* is the progress of a step, and is named STEP, or STEP#ELEMENT for one element of a list. A saga's `heading` is 'do'
+-- until it begins to compensate, and then 'undo'. A `removed` saga has ended long ago, and its row only keeps its ID in use.
 
+-- A hash of the saga's name and key, with the version and variant bits of a UUID of version 8.
 CREATE OR REPLACE FUNCTION malote.saga_id(saga text, key text) RETURNS uuid
 LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -1873,6 +1985,7 @@ BEGIN
 END
 $$;
 
+-- Sends a signal, such as an approval, to a step that waits for it. Returns whether it counts: not after the deadline or another signal.
 CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -1881,11 +1994,12 @@ DECLARE
     awaited text[];
     is_accepted boolean := false;
 BEGIN
-    -- the type is split because a migration replaces this prefix by the schema's name
+    -- In the outline, a step that waits has a command of a reserved type, and its two replies are the signals that approve and refuse. The
+    -- type's name is split because a migration replaces its prefix by the schema's name.
     SELECT array_remove(array_agg(step #>> ARRAY['asks', member, 'type']), NULL) INTO awaited
       FROM malote.saga_steps(instance) AS step, unnest('{done,refused}'::text[]) AS member
      WHERE step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
-    -- test_saga() stores no outline
+    -- test_saga() stores no outline, so read the signals from the saga's document
     IF awaited IS NULL THEN
         SELECT array_remove(array_agg(step ->> member), NULL) INTO awaited
           FROM malote.saga_document d, json_array_elements(malote.readable_json(d.document) -> 'steps') AS stage,
@@ -1909,7 +2023,9 @@ BEGIN
 END
 $$;
 
--- The coordinator decides, and records a request that it denies.
+-- Asks the coordinator to compensate, and returns whether that is still possible. It is if the saga compensates already, or its *pivot*,
+-- the step that cannot be undone, was refused or has not been reached.
+-- A denied request is sent too, so that the coordinator records it in the history.
 CREATE OR REPLACE FUNCTION malote.cancel_saga(service text, saga text, key text, reason text DEFAULT NULL) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -1926,11 +2042,15 @@ BEGIN
             'denied', CASE WHEN instance.ended_at IS NOT NULL THEN 'the saga has ended'
                            WHEN NOT is_accepted THEN 'the saga is past the pivot and can only go forward' END)));
     END IF;
+    -- the coordinator reads this table, so it sees the cancellation before the pivot even if the message is still on its way
     INSERT INTO malote.saga_cancellation SELECT instance.id, message, coalesce(left($4, 1000), '') WHERE is_accepted;
     RETURN is_accepted;
 END
 $$;
 
+-- A saga's status and state, or NULL if there is none. `waiting` lists the legs that it waits for: since their last command was sent
+-- (`asked`), and until their deadline. `passed` lists the steps whose legs are all done, skipped or left out, and none refused. It is empty
+-- once the saga compensates. Legs whose names begin with @ are malote's own notes, not steps.
 CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
 LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
     SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
@@ -1966,6 +2086,7 @@ BEGIN
     obstacle := malote.delivery_obstacle($1 || '.sagas', NULL);
     IF obstacle IS NOT NULL THEN
         RETURN obstacle;
+    -- its history is empty
     ELSIF instance.entries = 0 AND age > 0 THEN
         RETURN format('its coordinator has not begun it after %s s, so the outbox or the transport has a backlog; run `malote status`', age);
     END IF;
@@ -1973,9 +2094,11 @@ BEGIN
         obstacle := malote.delivery_obstacle($1, own.type);
         IF obstacle IS NOT NULL THEN
             RETURN format('step "%s" cannot be delivered: %s', own.step, obstacle);
+        -- a *parked* command is set aside for a later attempt, under one of three forms of its message key
         ELSIF EXISTS (SELECT FROM malote.parked p WHERE p.consumer = $1 AND p.topic = own.topic
                          AND p.key IN ($3, instance.id::text, format('%s (saga %s)', $3, instance.id))) THEN
             RETURN format('step "%s" is parked, as after a failure; run `malote parked`', own.step);
+        -- a pending operation is a step whose handler has said that it replies later, which is no fault
         ELSIF age > 0 AND NOT EXISTS (SELECT FROM malote.pending_operation o WHERE o.saga = instance.id::text) THEN
             RETURN format('step "%s" has had no reply for %s s. It is still running, or the application has no free worker for it. '
                           'Under gunicorn and similar servers, each request that waits occupies a worker that steps need', own.step, age);

@@ -18,7 +18,7 @@ const LOG: (&str, &str) = ("log", "malote_log");
 const REVOKE_EXECUTE: &str = "ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC";
 
 const ADVICE: &str = "Edit sql/current, and run scripts/migration, which copies functions and privileges into the open \
-                      migration. Write every other change, and each DROP, there by hand. migrate.rs must list that migration.";
+                      migration. Write every other change, and each DROP, there by hand. MIGRATIONS must list that migration.";
 
 type Objects = BTreeMap<String, String>;
 
@@ -230,14 +230,14 @@ fn the_manual_lists_exactly_the_public_functions() {
 /// It also covers SQLite's migrations, which `scripts/migration` lists in the same way.
 #[test]
 fn released_migrations_are_unchanged_and_at_most_one_is_open() {
-    let sqlite = ("../../malote-sqlite/sql/", "migrations", "store/");
-    for (root, folder, module) in [("", "migrations", ""), ("", "log", "log/"), sqlite] {
+    let sqlite = ("../../malote-sqlite/sql/", "migrations", "store/migrate.rs");
+    for (root, folder, module) in [("", "migrations", "migrate/mod.rs"), ("", "log", "log/migrate.rs"), sqlite] {
         let checksums = read(&format!("{root}current/released.sha256"));
         let mut open = files(&format!("{root}{folder}"));
         open.retain(|file| file.contains(&format!("{folder}/0")));
-        let list = read(&format!("{root}../src/{module}migrate.rs"));
+        let list = read(&format!("{root}../src/{module}"));
         for file in &open {
-            assert!(list.contains(&file[root.len()..]), "MIGRATIONS in migrate.rs does not list sql/{file}");
+            assert!(list.contains(&file[root.len()..]), "MIGRATIONS in {module} does not list sql/{file}");
         }
         let released = checksums.lines().map(|line| line.split_once("  ").unwrap());
         for (checksum, file) in released.filter(|(_, file)| file.starts_with(folder)) {

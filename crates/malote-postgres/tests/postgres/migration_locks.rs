@@ -48,7 +48,7 @@ async fn assert_locks_are_listed(script: &str, oldest_release: i32, rows: &str) 
         }
         rest = later;
     }
-    assert!(differences.is_empty(), "correct LOCKS in migrate.rs: {differences:#?}");
+    assert!(differences.is_empty(), "correct LOCKS beside MIGRATIONS: {differences:#?}");
 }
 
 #[tokio::test]
