@@ -53,10 +53,10 @@ impl Scene {
 
     /// Starts a saga as if all others were lost without a trace, and returns the key of its effect.
     async fn key_of_start(&mut self, state: &str) -> String {
-        self.execute(
-            "TRUNCATE malote.saga, malote.saga_log, malote.saga_signal, malote.scheduled, malote.operation CASCADE",
-        )
-        .await;
+        // a transaction for each table, because one that locks several can deadlock with the coordinator
+        for table in ["saga", "saga_log", "saga_signal", "scheduled", "operation"] {
+            self.execute(&format!("DELETE FROM malote.{table}")).await;
+        }
         assert!(self.ask(&format!("start_saga('app', 'job', '{state}')")).await);
         let call = self.next().await;
         let key = call.header("idempotency-key").to_owned();
