@@ -26,6 +26,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     /// `None` if it is invalid, or if its type has no handler here.
     pub(super) route: Option<&'e Route<S>>,
     pub(super) source: Source,
+    /// The other identities under which the inbox may know a record from the transport.
+    pub(super) aliases: Vec<Envelope>,
     /// Where it is parked if it fails.
     pub(super) lane: Lane,
     /// Identifies the queue that keeps its order in memory.
@@ -133,6 +135,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             content,
             route,
             source,
+            aliases: Vec::new(),
             lane,
             key,
             suspicion,

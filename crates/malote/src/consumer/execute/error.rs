@@ -49,6 +49,8 @@ pub(in crate::consumer) struct HandlerError {
     pub failed_request: Option<i64>,
     /// Whether the response suggests a misconfigured endpoint.
     pub is_refusal: bool,
+    /// Whether its dead letter is stale from the start, so that a redrive must be forced.
+    pub is_stale: bool,
     pub symptom: Symptom,
     /// How long its handler or call has run.
     pub duration: Duration,
@@ -118,6 +120,7 @@ impl HandlerError {
             exception: None,
             failed_request: None,
             is_refusal: false,
+            is_stale: false,
             symptom: Symptom::Error,
             duration: Duration::ZERO,
             crashes: 0,

@@ -7,7 +7,6 @@ use crate::{
 };
 use malote_core::{
     DeadLetter, Delivery, Envelope, Lane, RawRecord, RecordFormat, RecordOffset, ServiceStore, Transaction,
-    inbox::{Arrival, Identity},
     inspect::Letter,
     internal::{
         Incident, IncidentKind, InternalStore,
@@ -21,7 +20,7 @@ use malote_core::{
     wire,
 };
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::BTreeSet,
     ops::ControlFlow,
     sync::{Arc, Mutex},
     time::Instant,
@@ -50,18 +49,11 @@ pub(in crate::consumer) struct TopicFormats {
 
 /// A received record after its topic's format.
 pub(super) enum Received {
-    Record(Delivery),
+    /// With the event's aliases: the other identities under which the inbox may know it.
+    Record(Delivery, Vec<Envelope>),
     /// The format cannot read it, for this reason.
     Unreadable(Delivery, String),
     Skipped(RecordOffset),
-}
-
-/// Another identity under which the inbox may know a received CloudEvent.
-struct Alias {
-    /// Its index among the received records.
-    index: usize,
-    event: Envelope,
-    record: RawRecord,
 }
 
 impl<S: ServiceStore> Consumer<S> {
@@ -108,7 +100,9 @@ impl<S: ServiceStore> Consumer<S> {
         if formats != **lock(&self.formats.stored) {
             lock(&self.formats.unconvertible).clear();
         }
-        if let Some(store) = self.service.store.internal().filter(|_| !formats.is_empty()) {
+        if !formats.is_empty()
+            && let Some(store) = self.service.store.internal()
+        {
             // first, so that a redrive knows of each newer message that is handled meanwhile
             self.convert_dead_letters(store, &formats).await?;
         }
@@ -145,6 +139,10 @@ impl<S: ServiceStore> Consumer<S> {
             // by this process's settings, because a stored mapping cannot be removed
             if self.service.formats.get(&place.topic).is_some_and(|format| format.maps_to_itself(&kind)) {
                 return Mapped::Skipped;
+            }
+            // both relays' records must meet in the inbox, and the plain one has an identity only on this topic
+            if matches!(&mapped, Mapped::Record(mapped) if mapped.may_have_plain_copy) {
+                return mapped;
             }
             // Its dead letter and a copy on the handler's topic then meet in the inbox, whichever arrives first.
             return match map_as_on(home, formats.get(home), place, record, &kind) {
@@ -203,56 +201,32 @@ impl<S: ServiceStore> Consumer<S> {
         let formats = lock(&self.formats.stored).clone();
         let history = lock(&self.formats.history).clone();
         Box::pin(self.report_copied_headers(&deliveries, &formats)).await?;
-        let mut received = Vec::with_capacity(deliveries.len());
-        let mut aliases = Vec::new();
-        for (index, mut delivery) in deliveries.into_iter().enumerate() {
-            let mapped = self.map(&formats, &delivery.place, &delivery.record);
-            if (history.has_formats() || !formats.is_empty())
-                && let Some(kind) = delivered_type(&mapped, &delivery.record)
-            {
-                for record in self.on_other_topics(&history, &formats, &delivery, &kind) {
-                    let event = wire::decode(&delivery.place.topic, &record).ok();
-                    aliases.extend(event.map(|event| Alias { index, event, record }));
-                }
-            }
-            received.push(match mapped {
-                Mapped::Unchanged => Received::Record(delivery),
-                Mapped::Skipped => Received::Skipped(delivery.place),
-                Mapped::Unreadable(why) => {
-                    if wire::decode(&delivery.place.topic, &delivery.record).is_ok() {
-                        delivery.record.headers.push((wire::UNMAPPED.to_owned(), "".into()));
-                    }
-                    Received::Unreadable(delivery, why)
-                }
-                Mapped::Record(mapped) => {
-                    let record = std::mem::replace(&mut delivery.record, mapped.record);
-                    aliases.extend(mapped.cloud_event.map(|event| Alias { index, event, record }));
-                    Received::Record(delivery)
-                }
-            });
-        }
-        for Alias { index, record, .. } in self.known_aliases(aliases).await? {
-            if let Received::Record(delivery) = &mut received[index] {
-                delivery.record = record;
-            }
-        }
-        ControlFlow::Continue(received)
+        let received = deliveries.into_iter().map(|delivery| self.apply_format(&formats, &history, delivery));
+        ControlFlow::Continue(received.collect())
     }
 
-    /// Returns those that the inbox knows, because the event has arrived before its topic had a format, or on another topic. The event
-    /// takes that identity, so that it is skipped as a duplicate, or reopened by a rebuild.
-    async fn known_aliases(&self, mut aliases: Vec<Alias>) -> ControlFlow<(), Vec<Alias>> {
-        let Some(store) = self.service.store.internal().filter(|_| !aliases.is_empty()) else {
-            return ControlFlow::Continue(Vec::new());
-        };
-        let rows = Vec::from_iter(aliases.iter().flat_map(|alias| Arrival::of(&alias.event).places()));
-        let entries = self.retry_statement(|| store.inbox_entries(&self.service.name, &rows)).await?;
-        let entries: HashMap<_, _> = entries.into_iter().map(|entry| (entry.row, entry)).collect();
-        aliases.retain(|Alias { event, .. }| {
-            let source = Identity::of(event).source;
-            Arrival::of(event).places().iter().filter_map(|row| entries.get(row)).any(|entry| entry.is_from(&source))
-        });
-        ControlFlow::Continue(aliases)
+    fn apply_format(&self, formats: &Formats, history: &History, mut delivery: Delivery) -> Received {
+        let mapped = self.map(formats, &delivery.place, &delivery.record);
+        let mut aliases = Vec::new();
+        if (history.has_formats() || !formats.is_empty())
+            && let Some(kind) = delivered_type(&mapped, &delivery.record)
+        {
+            aliases = self.on_other_topics(history, formats, &delivery, &kind);
+        }
+        match mapped {
+            Mapped::Unchanged => Received::Record(delivery, aliases),
+            Mapped::Skipped => Received::Skipped(delivery.place),
+            Mapped::Unreadable(why) => {
+                if wire::decode(&delivery.place.topic, &delivery.record).is_ok() {
+                    delivery.record.headers.push((wire::UNMAPPED.to_owned(), "".into()));
+                }
+                Received::Unreadable(delivery, why)
+            }
+            Mapped::Record(mapped) => {
+                aliases.extend(mapped.cloud_event);
+                Received::Record(Delivery { record: mapped.record, ..delivery }, aliases)
+            }
+        }
     }
 
     /// It does so for each fetch, because an operator may have resolved the incident.

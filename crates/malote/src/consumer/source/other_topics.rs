@@ -1,22 +1,28 @@
 //! Events of one type on several topics, of which some have a format. That happens when a type moves, and behind a mirror or a filter.
 //!
-//! An event and its unchanged copies take effect at most once, and none is skipped without the user's setting. An event that is not on
-//! its handler's topic becomes a dead letter, under the identity that it would have there. And each event is compared with its
-//! identities on the topics from which the consumer has received its type before.
+//! An event that is not on its handler's topic becomes a dead letter, and none is skipped without the user's setting. The letter is
+//! stale, because the handler's topic may have had newer events of its key, or a copy that cannot be recognised.
+//!
+//! Unchanged copies are recognised in two ways. An event of malote's outbox takes the identity that it would have on the handler's
+//! topic, so all its copies meet in one inbox row. And each CloudEvent has its identities on the other topics as [aliases](super::aliases).
 
 use crate::{
     consumer::{Consumer, execute::HandlerError, message::RoutedMessage},
     lock::lock,
 };
 use malote_core::{
-    Class, Delivery, Envelope, RawRecord, RecordFormat, ServiceStore,
+    Class, Delivery, Envelope, RecordFormat, ServiceStore,
     internal::{
-        formats::{Formats, cloud_event_type, map_as_on, stored_formats},
+        formats::{Formats, cloud_event_type, forwarded_from, map_as_on, stored_formats},
         routing::Activity,
     },
     saga::Address,
+    wire,
 };
-use std::{collections::HashMap, ops::ControlFlow};
+use std::{
+    collections::{BTreeSet, HashMap},
+    ops::ControlFlow,
+};
 
 /// Where a consumer has received its types. It is empty if the consumer has never had a format.
 #[derive(Default)]
@@ -49,26 +55,34 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(history)
     }
 
-    /// The records as which the consumer may have received this event, whose type is `kind`, apart from the one that it is mapped to.
+    /// The events as which the consumer may have received this record, whose type is `kind`, on other topics or before a format.
     pub(super) fn on_other_topics(
         &self,
         history: &History,
         formats: &Formats,
         Delivery { place, record }: &Delivery,
         kind: &str,
-    ) -> Vec<RawRecord> {
+    ) -> Vec<Envelope> {
         let home = self.other_topic_of_handler(formats, &place.topic, kind);
-        let mapped_on = home.unwrap_or(&place.topic);
-        let earlier = history.topics_by_type.get(kind).into_iter().flatten();
-        let topics = earlier.chain([&place.topic]).filter(|topic| *topic != mapped_on);
+        let mut topics =
+            BTreeSet::from_iter(history.topics_by_type.get(kind).into_iter().flatten().map(String::as_str));
+        // the history lacks a topic on which the type has first appeared since this partition started
+        topics.extend(
+            forwarded_from(record).filter(|origin| self.other_topic_of_handler(formats, origin, kind).is_some()),
+        );
+        match home {
+            Some(home) => topics.extend([home, &place.topic]),
+            None => topics.retain(|topic| *topic != place.topic),
+        }
         let format_of = |topic: &str| formats.get(topic).or(history.formats.get(topic));
-        let mut records =
-            Vec::from_iter(topics.filter_map(|topic| map_as_on(topic, format_of(topic), place, record, kind)));
+        let mut records = Vec::from_iter(
+            topics.into_iter().filter_map(|topic| map_as_on(topic, format_of(topic), place, record, kind)),
+        );
         if home.is_some() && cloud_event_type(record) == Some(kind) {
             // as before there were formats
             records.extend(map_as_on(&place.topic, None, place, record, kind));
         }
-        records
+        records.iter().filter_map(|record| wire::decode(&place.topic, record).ok()).collect()
     }
 
     /// The topic of a type's handler, if that is another one, and either topic has a format.
@@ -82,7 +96,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// The failure of an event that is not on its handler's topic. Its type may have moved, or it may be the input of a program that
-    /// writes that topic, so both a delivery and a skip could be wrong. A redrive delivers it.
+    /// writes that topic, so both a delivery and a skip could be wrong. A forced redrive delivers it.
     pub(in crate::consumer) fn is_on_other_topic(&self, message: &RoutedMessage<'_, S>) -> Option<HandlerError> {
         let formats = lock(&self.formats.stored).clone();
         if (formats.is_empty() && self.service.formats.is_empty()) || message.is_redriven() {
@@ -91,9 +105,11 @@ impl<S: ServiceStore> Consumer<S> {
         let event @ Envelope { topic, kind, .. } = message.envelope()?;
         let home = self.other_topic_of_handler(&formats, topic, kind)?;
         let why = format!(
-            "{kind} is subscribed on the topic {home}, but this event is on {topic}. Redrive it unless its effect is there already, as \
-             after a rebuild or from a second relay. To skip further such events, map {kind} to itself in `types` of the topic {topic}"
+            "{kind} is subscribed on the topic {home}, but this event is on {topic}. It counts as stale, because {home} may have had \
+             newer events of its key, or a copy of it. If its effect is missing, redrive it with --force-stale. To skip further such \
+             events, map {kind} to itself in `types` of the topic {topic}"
         );
-        matches!(Address::of(event), Ok(None)).then(|| HandlerError::new(Class::Final, &why))
+        matches!(Address::of(event), Ok(None))
+            .then(|| HandlerError { is_stale: true, ..HandlerError::new(Class::Final, &why) })
     }
 }

@@ -120,7 +120,10 @@ impl<S: ServiceStore> Consumer<S> {
         let (mut skipped, mut rebuilt, mut excluded) = (Vec::new(), Vec::new(), Vec::new());
         for (message, decision) in messages.iter().zip(&decisions) {
             let Some((place, event)) = message.offset().zip(message.envelope()) else { continue };
-            rebuilt.extend((*decision == Decision::Rebuild).then_some((place, event)));
+            if *decision == Decision::Rebuild {
+                rebuilt.push((place, event));
+                rebuilt.extend(message.aliases.iter().map(|alias| (place, alias)));
+            }
             skipped.extend((*decision == Decision::Skip).then_some(event));
             if matches!(decision, Decision::Skip | Decision::BeforeStart) {
                 excluded.push((Activity::Excluded, &*place.topic, &*event.kind));

@@ -11,7 +11,7 @@ use std::ops::ControlFlow;
 /// The routed records of one fetch.
 pub(super) struct RoutedFetch<'c, S: Store> {
     pub(super) messages: Vec<RoutedMessage<'c, S>>,
-    /// Records that are meant for other consumers, and skipped tombstones.
+    /// Records that are meant for other consumers, skipped tombstones, and duplicates under an alias.
     pub(super) ignored: Vec<RecordOffset>,
 }
 
@@ -25,9 +25,11 @@ impl<S: ServiceStore> Consumer<S> {
         self.claim_partitions(partitions, &deliveries).await?;
         let (mut messages, mut ignored) = (Vec::with_capacity(deliveries.len()), Vec::new());
         for received in Box::pin(self.apply_formats(deliveries)).await? {
-            let (content, delivery) = match received {
-                Received::Record(delivery) => (Content::decode(&delivery.place.topic, &delivery.record), delivery),
-                Received::Unreadable(delivery, why) => (Content::Invalid(None, why), delivery),
+            let (content, delivery, aliases) = match received {
+                Received::Record(delivery, aliases) => {
+                    (Content::decode(&delivery.place.topic, &delivery.record), delivery, aliases)
+                }
+                Received::Unreadable(delivery, why) => (Content::Invalid(None, why), delivery, Vec::new()),
                 Received::Skipped(place) => {
                     // it counts among the records that follow a crash
                     partitions.is_suspect(&place);
@@ -39,6 +41,7 @@ impl<S: ServiceStore> Consumer<S> {
             match RoutedMessage::delivered(&self.engine, delivery, content) {
                 Ok(mut message) => {
                     message.suspicion = suspicion;
+                    message.set_aliases(aliases);
                     messages.push(message);
                 }
                 Err(offset) => ignored.push(offset),
@@ -57,6 +60,7 @@ impl<S: ServiceStore> Consumer<S> {
         Box::pin(self.apply_positions(&mut messages, &mut ignored)).await?;
         let received = messages.iter().filter_map(|of| Some((Activity::Received, &*of.lane.topic, &*of.route?.kind)));
         self.service.traffic.count(received);
+        Box::pin(self.skip_known_aliases(&mut messages, &mut ignored)).await?;
         messages.iter_mut().for_each(|message| message.check_encoding(&self.service));
         self.examine_suspects(&mut messages).await?;
         ControlFlow::Continue(RoutedFetch { messages, ignored })

@@ -1,5 +1,7 @@
 //! A service consumes or writes a topic whose other records are not CloudEvents.
 
+mod other_topics;
+
 use crate::common::*;
 use malote::{
     Clock as _, Event, Failure, Outcome, RecordFormat, Runtime, Service, Store as _, SystemClock, Timing, Transport,
@@ -28,7 +30,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 16] = [
+const TOPICS: [&str; 20] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -45,6 +47,10 @@ const TOPICS: [&str; 16] = [
     "trunk",
     "mirrored",
     "mirror",
+    "two-relays",
+    "two-relays-handler",
+    "rebuilt",
+    "rebuilt-mirror",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -362,57 +368,6 @@ async fn first_headers(topic: &str) -> OwnedHeaders {
     partition.add_partition_offset(topic, 0, Offset::Beginning).unwrap();
     reader.assign(&partition).unwrap();
     reader.recv().await.unwrap().headers().unwrap().detach()
-}
-
-#[derive(Serialize, Deserialize)]
-struct OnTrunk {}
-malote::event!(OnTrunk = "trunk"; key = |_| "o1");
-
-/// The event on the handler's own topic is a copy, as after a mirror. The two take effect once.
-#[tokio::test(flavor = "multi_thread")]
-async fn an_event_on_another_topic_than_its_handlers_is_a_dead_letter_until_it_is_redriven() {
-    async fn note<T: Send>(_: OnTrunk, _: &mut T, calls: &Log<i64>) -> Outcome {
-        calls.add(3);
-        Ok(())
-    }
-    let Some(mail) = Mail::<Sqlite, 12>::open().await else { return };
-    let service = mail
-        .service()
-        .on(with(mail.calls.clone(), note))
-        .topic_format(TOPICS[12], RecordFormat::plain().fixed_type("order.placed.v1"));
-    let topics = [TOPICS[13].to_owned()];
-    wait_until("the topic exists", async || mail.kafka.ensure(&topics).await, Result::is_ok).await.unwrap();
-    let running = serve(service).await;
-    let events = [malote::Message::of(&Placed::<13> { n: Some(1) }), malote::Message::of(&OnTrunk {})];
-    publish(&mail.store, events.map(Result::unwrap)).await;
-    mail.calls_until(3).await;
-    let forwarded =
-        FutureRecord::to(TOPICS[12]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[13]).await);
-    mail.producer.send(forwarded, STALL_LIMIT).await.unwrap();
-    mail.send(&[], Some(r#"{"n":2}"#)).await;
-    assert_eq!(mail.calls_until(2).await, [3, 2]);
-    assert_eq!(mail.redrive(true).await, (1, 0));
-    mail.calls.until(|all| all == [3, 2, 1]).await;
-    running.stop().await;
-}
-
-/// The first topic's format names an ID, so the event's identity there differs from that of its copy.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_handler_that_moves_to_a_mirror_does_not_repeat_the_events_of_its_former_topic() {
-    let Some(mail) = Mail::<Sqlite, 14>::open().await else { return };
-    let running = mail.start(Some(RecordFormat::debezium()));
-    publish(&mail.store, [malote::Message::of(&Placed::<14> { n: Some(1) }).unwrap()]).await;
-    mail.calls_until(1).await;
-    running.stop().await;
-
-    let Some(mirror) = Mail::<Sqlite, 15>::open().await else { return };
-    let mirror = Mail { name: mail.name, store: mail.store, calls: mail.calls, ..mirror };
-    let copy = FutureRecord::to(TOPICS[15]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[14]).await);
-    mirror.producer.send(copy, STALL_LIMIT).await.unwrap();
-    publish(&mirror.store, [malote::Message::of(&Placed::<15> { n: Some(2) }).unwrap()]).await;
-    let running = mirror.start(None);
-    assert_eq!(mirror.calls_until(2).await, [1, 2]);
-    running.stop().await;
 }
 
 /// Kafka Streams gives each output the headers of its input.

@@ -1,0 +1,155 @@
+//! One type arrives on two topics, of which at least one has a format.
+
+use super::*;
+use malote::StartPosition;
+use malote_core::internal::positions::{Partition, Plan, Request, Seek};
+
+#[derive(Serialize, Deserialize)]
+struct OnTrunk {}
+malote::event!(OnTrunk = "trunk"; key = |_| "o1");
+
+/// The event on the handler's own topic is a copy, as after a mirror. The two take effect once.
+#[tokio::test(flavor = "multi_thread")]
+async fn an_event_on_another_topic_than_its_handlers_is_a_dead_letter_until_it_is_redriven() {
+    async fn note<T: Send>(_: OnTrunk, _: &mut T, calls: &Log<i64>) -> Outcome {
+        calls.add(3);
+        Ok(())
+    }
+    let Some(mail) = Mail::<Sqlite, 12>::open().await else { return };
+    let service = mail
+        .service()
+        .on(with(mail.calls.clone(), note))
+        .topic_format(TOPICS[12], RecordFormat::plain().fixed_type("order.placed.v1"));
+    let topics = [TOPICS[13].to_owned()];
+    wait_until("the topic exists", async || mail.kafka.ensure(&topics).await, Result::is_ok).await.unwrap();
+    let running = serve(service).await;
+    let events = [malote::Message::of(&Placed::<13> { n: Some(1) }), malote::Message::of(&OnTrunk {})];
+    publish(&mail.store, events.map(Result::unwrap)).await;
+    mail.calls_until(3).await;
+    let forwarded =
+        FutureRecord::to(TOPICS[12]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[13]).await);
+    mail.producer.send(forwarded, STALL_LIMIT).await.unwrap();
+    mail.send(&[], Some(r#"{"n":2}"#)).await;
+    assert_eq!(mail.calls_until(2).await, [3, 2]);
+    assert_eq!(mail.redrive(true).await, (1, 0));
+    mail.calls.until(|all| all == [3, 2, 1]).await;
+    running.stop().await;
+}
+
+/// The first topic's format names an ID, so the event's identity there differs from that of its copy.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_handler_that_moves_to_a_mirror_does_not_repeat_the_events_of_its_former_topic() {
+    let Some(mail) = Mail::<Sqlite, 14>::open().await else { return };
+    let running = mail.start(Some(RecordFormat::debezium()));
+    publish(&mail.store, [malote::Message::of(&Placed::<14> { n: Some(1) }).unwrap()]).await;
+    mail.calls_until(1).await;
+    running.stop().await;
+
+    let Some(mirror) = Mail::<Sqlite, 15>::open().await else { return };
+    let mirror = Mail { name: mail.name, store: mail.store, calls: mail.calls, ..mirror };
+    let copy = FutureRecord::to(TOPICS[15]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[14]).await);
+    mirror.producer.send(copy, STALL_LIMIT).await.unwrap();
+    publish(&mirror.store, [malote::Message::of(&Placed::<15> { n: Some(2) }).unwrap()]).await;
+    let running = mirror.start(None);
+    assert_eq!(mirror.calls_until(2).await, [1, 2]);
+    running.stop().await;
+}
+
+/// Makes a service consume a topic.
+#[derive(Serialize, Deserialize)]
+struct Marker<const TEST: usize> {}
+
+impl<const TEST: usize> Event for Marker<TEST> {
+    const TYPE: &'static str = "marker.v1";
+
+    fn topic() -> &'static str {
+        TOPICS[TEST]
+    }
+
+    fn key(&self) -> String {
+        "o1".into()
+    }
+}
+
+async fn ignore<const TEST: usize, T: Send>(_: Marker<TEST>, _: &mut T) -> Outcome {
+    Ok(())
+}
+
+impl<S: TestStore, const TEST: usize> Mail<S, TEST> {
+    /// The same consumer, with its handler on another topic.
+    async fn moved_to<const OTHER: usize>(&self) -> Mail<S, OTHER> {
+        let other = Mail::<S, OTHER>::open().await.unwrap();
+        Mail { name: self.name.clone(), store: self.store.clone(), calls: self.calls.clone(), ..other }
+    }
+
+    async fn until_consumed(&self, records: i64) {
+        let (from, topic) = ("select count(*) from malote.consumer_offset", TOPICS[TEST]);
+        self.store.until_count(&format!("{from} where topic = '{topic}' and next_offset = {records}"), 1).await;
+    }
+
+    /// Stores a rebuild of the first record of each of these topics.
+    async fn rebuild_first_records(&self, topics: [&str; 2]) {
+        let types = vec!["order.placed.v1".to_owned()];
+        let projection = Some("orders".to_owned());
+        let seek = |topic: &str| Seek {
+            topic: topic.into(),
+            partition: 0,
+            types: types.clone(),
+            projection: projection.clone(),
+            origin: 1,
+            target: 0,
+            until: 1,
+        };
+        let partitions = topics.map(|topic| (Partition::default(), seek(topic))).into();
+        let request = Request { to: StartPosition::Earliest, types, projection, force: false };
+        let plan = Plan { request, partitions, forced: None };
+        Operator::new(self.store.internal().unwrap()).seek(&audit(), &self.name, &plan, &[]).await.unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_row_that_two_relays_have_sent_to_another_topic_is_one_stale_dead_letter() {
+    const ID: &str = "0b0e4b52-6b3c-4a53-9d0e-3f1f6f0c7a11";
+    let Some(relayed) = Mail::<Sqlite, 16>::open().await else { return };
+    let mail = relayed.moved_to::<17>().await;
+    let headers = [("id", ID), ("eventType", "order.placed.v1")];
+    let attributes = [("ce_specversion", "1.0"), ("ce_id", ID), ("ce_source", "shop"), ("ce_type", "order.placed.v1")];
+    relayed.send(&[&attributes[..], &headers].concat(), Some(r#"{"n":1}"#)).await;
+    relayed.send(&headers, Some(r#"{"n":1}"#)).await;
+
+    let format = RecordFormat::debezium().type_header("eventType");
+    let running = serve(mail.service().on(ignore::<16, _>).topic_format(TOPICS[16], format)).await;
+    relayed.until_consumed(2).await;
+    assert_eq!(mail.redrive(false).await, (0, 1), "the handler's topic may have had a copy, or newer events");
+    assert_eq!(mail.redrive(true).await, (1, 0));
+    assert_eq!(mail.calls_until(1).await, [1]);
+    running.stop().await;
+}
+
+/// The event was handled under its identity on the first topic. If one of its two records kept that identity in the rebuild, the
+/// other could miss the inbox row while that is deleted.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rebuild_gives_an_event_and_its_mirrored_copy_their_identity_on_the_handlers_topic() {
+    let Some(mail) = Mail::<Sqlite, 18>::open().await else { return };
+    let running = mail.start(Some(RecordFormat::debezium().type_header("eventType")));
+    publish(&mail.store, [malote::Message::of(&Placed::<18> { n: Some(1) }).unwrap()]).await;
+    mail.calls_until(1).await;
+    running.stop().await;
+
+    let mirror = mail.moved_to::<19>().await;
+    let copy = FutureRecord::to(TOPICS[19]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[18]).await);
+    mirror.producer.send(copy, STALL_LIMIT).await.unwrap();
+    mail.rebuild_first_records([TOPICS[18], TOPICS[19]]).await;
+    let service = mirror.service().on(ignore::<18, _>);
+    let running = serve(service.topic_format(TOPICS[19], RecordFormat::debezium().type_header("eventType"))).await;
+    mail.until_consumed(1).await;
+    mirror.until_consumed(1).await;
+    running.stop().await;
+
+    // the record that is read first decides between a call and a dead letter
+    let repeated = mail.calls.all().len() - 1;
+    let (dead_letters, _) = mail.redrive(true).await;
+    assert_eq!(repeated as u64 + dead_letters, 1);
+    let on_first_topic = mail.store.count("select count(*) from malote.inbox where source = 'topic:rebuilt'").await;
+    assert_eq!(on_first_topic, 0);
+}
