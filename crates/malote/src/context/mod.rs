@@ -204,9 +204,10 @@ impl<S: Store> ServiceContext<S> {
     /// The key of the lane in which a failed message waits. With [`OnDeadLetter::Hold`] it is the message's whole key, except for a cancellation.
     pub(crate) fn lane_key(&self, envelope: &Envelope) -> String {
         let goes_on = self.policy(Some(&envelope.kind)).then == OnDeadLetter::GoOn;
-        saga::lane_key(envelope)
-            .filter(|_| goes_on || saga::is_cancellation(envelope))
-            .unwrap_or_else(|| envelope.key.clone())
+        match saga::lane_key(envelope) {
+            Some(key) if goes_on || saga::is_cancellation(envelope) => key,
+            _ => envelope.key.clone(),
+        }
     }
 
     /// Whether the service has effects.

@@ -50,7 +50,8 @@ impl<S: ServiceStore> ServiceContext<S> {
     }
 
     async fn insert_starts(&self, store: &dyn InternalStore) -> Result<(), StoreError> {
-        let (service, now) = (&*self.name, self.outbox().clock().now());
+        let service = &*self.name;
+        let now = self.outbox().clock().now();
         let mut releases = store.all_releases().await?;
         releases.retain(|release| release.consumer == service);
         let known: Vec<String> = releases.into_iter().flat_map(|release| release.types).collect();
@@ -58,7 +59,10 @@ impl<S: ServiceStore> ServiceContext<S> {
         for (key, position) in self.start_positions() {
             let is_known =
                 known.iter().any(|other| overlap(key, other) || self.handled_as(other) == self.handled_as(key));
-            let Some(at) = position.time(now).filter(|_| !is_known) else { continue };
+            if is_known {
+                continue;
+            }
+            let Some(at) = position.time(now) else { continue };
             Operator::new(store).insert_start(service, key, at).await?;
             tracing::info!(service, r#type = key, "a new type starts at {at}; earlier events are skipped");
             let route = self.topology.routes.iter().find(|route| pattern::key(&route.consumes) == key);

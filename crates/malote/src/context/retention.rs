@@ -48,13 +48,16 @@ impl Retention {
     /// Lists what to prune. Deduplication data is included only if `inbox_is_safe`, and tombstones are kept at least as
     /// long as the inbox.
     pub(crate) fn prunes(&self, inbox_is_safe: bool) -> Vec<Prune> {
-        let tombstones = Prune::Tombstones(self.tombstones.max(self.inbox));
-        let deduplication = [Prune::Inbox(self.inbox), Prune::Operations(self.inbox.max(self.sagas)), tombstones];
-        let deduplication = deduplication.into_iter().filter(|_| inbox_is_safe);
+        let mut deduplication = Vec::new();
+        if inbox_is_safe {
+            deduplication.push(Prune::Inbox(self.inbox));
+            deduplication.push(Prune::Operations(self.inbox.max(self.sagas)));
+            deduplication.push(Prune::Tombstones(self.tombstones.max(self.inbox)));
+        }
         let sagas = [Prune::Sagas(self.sagas), Prune::Flows(self.sagas)];
         let for_operators = [Prune::Audit(self.audit), Prune::Recovered(self.inbox)];
         let rest = iter::once(Prune::Answers(self.answers)).chain(for_operators).chain(sagas);
-        deduplication.chain(rest).chain(self.dead.map(Prune::Dead)).collect()
+        deduplication.into_iter().chain(rest).chain(self.dead.map(Prune::Dead)).collect()
     }
 
     /// Up to which age the inbox is certain to remember a record. Its rows are kept by whole days.

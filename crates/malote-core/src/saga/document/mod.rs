@@ -12,7 +12,7 @@
 //!                                            ├─▶ calls.rs, members.rs: what corresponds in two versions
 //!                                            ├─▶ deployed.rs, hazards.rs, differences.rs: old sagas, new functions
 //!                                            ├─▶ upgrade/, forecast.rs: for operators
-//!                                            └─▶ interface.rs, samples.rs: for `malote saga check`
+//!                                            └─▶ interface.rs, samples/: for `malote saga check`
 //! ```
 //!
 //! Values stay JSON text (`json.rs`), so numbers keep their digits, and only what a path enters is parsed.

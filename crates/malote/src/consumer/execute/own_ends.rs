@@ -8,7 +8,10 @@ use uuid::Uuid;
 impl<S: ServiceStore> Consumer<S> {
     /// An operator's redrive overrules the check.
     pub(super) fn own_end(&self, message: &RoutedMessage<'_, S>) -> Option<(Uuid, Origin)> {
-        saga::own_end(self.service.source(), message.envelope()?).filter(|_| !message.is_redriven())
+        if message.is_redriven() {
+            return None;
+        }
+        saga::own_end(self.service.source(), message.envelope()?)
     }
 
     /// The check for calls, in a transaction of its own.

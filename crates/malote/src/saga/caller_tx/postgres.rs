@@ -25,7 +25,8 @@ impl Sagas<Postgres> {
         state: &T,
     ) -> Result<bool, StoreError> {
         let outbox = self.outbox();
-        let (instance, sealer) = (self.new_instance(saga, id, state)?, outbox.current_sealer());
+        let instance = self.new_instance(saga, id, state)?;
+        let sealer = outbox.current_sealer();
         // The causing event's ID lets a saga that is started again after a database restore be matched with the lost
         // one.
         let Some(inserted) = outbox.store().insert_caused_saga_in(tx, &instance, sealer.cause.causation_id).await?
