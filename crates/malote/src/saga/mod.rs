@@ -189,7 +189,7 @@ impl<S: ServiceStore> Sagas<S> {
         self.0.act(act, saga, action).await
     }
 
-    /// Reads a stored instance outside of any transaction. `None` if it does not exist or is a tombstone.
+    /// Reads a stored instance outside of any transaction. `None` if it does not exist, or has ended and been removed.
     pub async fn find(&self, id: Uuid) -> Result<Option<Stored>, StoreError> {
         self.0.outbox.store().saga(id).await
     }
@@ -225,7 +225,10 @@ pub(crate) fn lane_key(envelope: &Envelope) -> Option<String> {
     if let Some(saga) = Cancellation::of(envelope).and_then(|_| saga_of(envelope)) {
         return Some(LaneKey::Saga(&saga.to_string(), saga).to_string());
     }
-    let saga = Address::of(envelope).ok()??.operation.saga;
+    // Only a saga's commands and replies have an address.
+    let Ok(Some(address)) = Address::of(envelope) else { return None };
+    let saga = address.operation.saga;
+    // The saga gets no separate lane if the key is its ID already, or is too long to be extended.
     let lane = LaneKey::of(&envelope.key, saga);
     matches!(lane, LaneKey::Saga(..)).then(|| lane.to_string())
 }

@@ -20,12 +20,13 @@ use malote_core::{
 };
 use std::marker::PhantomData;
 
-/// Decodes a command, handles it in a transaction, and returns the answer.
+/// Decodes a command, handles it in a transaction, and returns the answer. `R` is `Message` for a *local* step, which runs in the
+/// coordinator's transaction and must reply at once. It is [`Handled`] for a participant, which may defer its reply.
 pub(crate) trait HandleCommand<S: Store, R = Message>: Send + Sync {
     fn handle_command<'t>(&'t self, envelope: &Envelope, tx: &'t mut S::Tx) -> BoxFuture<'t, Outcome<R>>;
 }
 
-/// A command's handler, with a marker for its types.
+/// A command's handler, the decoder of its payload, and a marker for its types.
 pub(crate) struct CommandFn<M, H>(pub H, pub Decoder, pub PhantomData<fn(M)>);
 
 impl<S, M, H> HandleCommand<S> for CommandFn<M, H>
@@ -41,6 +42,7 @@ where
     }
 }
 
+/// Encodes a handler's answer as a message. `Ok` is a success and `Err` a refusal, and both are replies.
 fn answer<C: Command>(answer: &Answer<C>) -> Outcome<Message> {
     answer.as_ref().map_or_else(Message::of, Message::of).map_err(rejected)
 }
@@ -74,8 +76,8 @@ where
     }
 }
 
-/// Puts a reply into an envelope. If a saga has sent the command, the reply gets its address, and its *origin*, which tells apart sagas
-/// that have had the same ID.
+/// Puts a reply into an envelope. If a saga has sent the command, the reply gets its *address*, which names the saga and the step, and its
+/// *origin*, which tells apart sagas that have had the same ID.
 pub(super) fn seal_reply(
     tx: &mut impl Transaction,
     reply: Message,
@@ -134,6 +136,7 @@ pub(crate) struct CommandHandler<S: Store>(pub(crate) Box<dyn HandleCommand<S, H
 
 impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
     fn prefetch(&self, envelope: &Envelope, rows: &mut Prefetch) {
+        // a compensation also needs the stored row of the operation that it undoes
         if let Ok(Some(Address { operation, undoes, .. })) = Address::of(envelope) {
             rows.operations.extend([operation].into_iter().chain(undoes));
         }
@@ -150,6 +153,7 @@ impl<S: ServiceStore> Handle<S> for CommandHandler<S> {
             // outside of a saga, only the inbox deduplicates a command
             let address = Address::of(&envelope).map_err(rejected)?;
             // `Settled` means that the handler must not run: the operation is answered or deferred already, or its compensation came first.
+            // It has the messages to publish instead.
             if let Some(address) = &address
                 && let Begun::Settled(instead) = unit.begin_operation(tx, &envelope, address).await?
             {

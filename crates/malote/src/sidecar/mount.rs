@@ -2,6 +2,9 @@
 //!
 //! `malote sidecar` reads its settings, and passes them here. `mount` routes the subscribed types to the application's endpoint, and
 //! `declare` adds what the application says of itself, such as the types that it emits, for `malote status` and `malote check`.
+//!
+//! An *inbox row* records that an event was handled, and commits in the application's transaction. A subscription's *key* is the text that
+//! identifies its event type or pattern of types.
 
 use super::postgres::PostgresApplication;
 use crate::{context::limits::HandlerLimits, handler::endpoint::Endpoint, service::Service};
@@ -37,13 +40,14 @@ pub struct Subscriptions {
 /// What a sidecar needs to send *runs*: several consecutive steps of a saga in one HTTP request.
 #[derive(Clone)]
 pub struct RunSettings {
-    /// Its transport.
+    /// The sidecar's transport, a message log in PostgreSQL.
     pub log: Log,
-    /// Whether the log may be in another database, which puts only the event IDs after a restore at risk.
+    /// Set by `malote dev`, to allow runs even if the log is in another database. A run leaves commands out of the log, and a log that
+    /// survives a restore of the service's database needs them for the same event IDs to be repeated.
     pub is_development: bool,
     /// The types of the commands that may follow another in a run.
     pub followers: Vec<String>,
-    /// After this, no further step of a run begins.
+    /// Once a run has taken this long, no further step of it begins.
     pub time_limit: Duration,
 }
 
@@ -82,7 +86,9 @@ pub fn mount(
 
 /// Makes `service` the sidecar of an application that consumes nothing.
 pub fn mount_publisher(mut service: Service<Postgres>) -> Service<Postgres> {
+    // The application may publish types that the settings do not list, so a topic is created on first use.
     service.context.settings.declares_topics = false;
+    // Every sidecar coordinates the sagas that are stored as JSON documents for its service.
     service.context.load_documents = Some(|store, name| Box::pin(store.saga_documents(name)));
     service
 }
@@ -97,11 +103,11 @@ pub struct Declaration {
     pub warnings: Vec<String>,
     /// The name and version of each of its sagas.
     pub sagas: Vec<(String, u32)>,
-    /// Whether the settings list saga documents.
+    /// Whether the settings list files with saga definitions. Unlike a library's sagas, those may be started without a version.
     pub has_saga_files: bool,
     /// The commands that other services answer.
     pub foreign_commands: Vec<EventType>,
-    /// Types, each with what its key stands for.
+    /// Message types, each with what its ordering key stands for, such as an order.
     pub keys: Vec<(String, String)>,
 }
 
@@ -112,11 +118,13 @@ pub fn declare(mut service: Service<Postgres>, declaration: Declaration) -> Serv
     service.context.is_declared = declared != ServiceTopology::default();
     let topology = &mut service.context.topology;
     topology.emits = declared.emits;
+    // the events that need no consumer
     topology.terminal = declared.terminal;
     for route in declared.routes {
-        // the events of a handler that this sidecar does not deliver to still count as the service's
+        // a route is a handler: the type that it consumes, and those that it emits
         match topology.routes.iter_mut().find(|delivered| delivered.consumes == route.consumes) {
             Some(delivered) => delivered.emits.extend(route.emits),
+            // the events of a handler that this sidecar does not deliver to still count as the service's
             None => topology.emits.extend(route.emits),
         }
     }

@@ -4,6 +4,9 @@
 //! condition. That read is safe. To see so, a [`Branch`] remembers which fields are set, and the results of the
 //! comparisons that led to it. The branch without a code has answered "no", so it cannot reach the later step.
 //!
+//! An *update* is the mapping by which a reply assigns fields of the state. A field is *unset* if it is missing or
+//! null. Reading one is an error, unless the path is *optional*: it ends in `?`.
+//!
 //! Forgetting a fact is always allowed: it can add a reported problem, but cannot hide one.
 
 use super::{
@@ -19,11 +22,12 @@ pub(super) const MAX_RESULTS: usize = 16;
 /// Longer constants are not compared, which bounds the time for a large document.
 const MAX_COMPARED_BYTES: usize = 1000;
 
+/// What a branch knows of one field.
 #[derive(Clone, Copy, PartialEq)]
 enum Known<'a> {
     Unset,
     Set,
-    /// The JSON text of a constant.
+    /// It is set to the constant with this JSON text.
     Is(&'a str),
 }
 
@@ -32,6 +36,7 @@ enum Known<'a> {
 struct Question<'a> {
     path: &'a Path,
     operator: &'static str,
+    /// The right side is this path, or else `constant`. The operator `set` has neither.
     other: Option<&'a Path>,
     constant: Option<&'a str>,
 }
@@ -40,6 +45,7 @@ struct Question<'a> {
 pub(super) struct Branch<'a> {
     /// Of any other field, only its declaration is known.
     fields: BTreeMap<&'a str, Known<'a>>,
+    /// The questions that led here, with their answers, the latest first.
     results: Vec<(Question<'a>, bool)>,
 }
 
@@ -47,6 +53,7 @@ pub(super) struct Branch<'a> {
 pub(super) fn allow_for<'m>(branches: &mut [Branch<'_>], updates: impl Iterator<Item = &'m Mapping>) {
     let mut may_clear = BTreeMap::<&str, bool>::new();
     for (target, value) in updates.flat_map(|update| &update.0) {
+        // a target such as `holds[part]` assigns one entry of a field, which cannot unset the field itself
         let (field, is_entry) = split_target(target);
         *may_clear.entry(field).or_default() |= value.may_clear() && !is_entry;
     }
@@ -62,9 +69,7 @@ impl<'a> Branch<'a> {
 
     /// The field may have been assigned. If it was set, it still is, unless the assignment `may_clear` it.
     fn forget(&mut self, field: &str, may_clear: bool) {
-        self.results.retain(|(question, _)| {
-            ![question.path.field(), question.other.and_then(Path::field)].contains(&Some(field))
-        });
+        self.results.retain(|(question, _)| !question.reads(field));
         if let Some((field, Known::Set | Known::Is(_))) = self.fields.remove_entry(field)
             && !may_clear
         {
@@ -82,6 +87,7 @@ impl<'a> Branch<'a> {
                 _ if value.is_optional() => continue,
                 _ if value.is_null() => Known::Unset,
                 Value::Constant { value } => Known::Is(value.get()),
+                // it copies a value that may be null, so the field may be set or unset
                 Value::Nullable { .. } => continue,
                 Value::Path(_) | Value::Object { .. } => Known::Set,
             };
@@ -90,12 +96,13 @@ impl<'a> Branch<'a> {
         branch
     }
 
-    /// Keeps what both know.
+    /// Joins two branches into one, which keeps what both know.
     pub fn merged(mut self, other: Self) -> Self {
         self.results.retain(|result| other.results.contains(result));
         self.fields.retain(|field, known| match (*known, other.fields.get(field).copied()) {
             (ours, Some(theirs)) if ours == theirs => true,
             (Known::Unset, _) | (_, None | Some(Known::Unset)) => false,
+            // it is set in both, but not to one known constant
             _ => {
                 *known = Known::Set;
                 true
@@ -104,7 +111,7 @@ impl<'a> Branch<'a> {
         self
     }
 
-    /// `None` if the comparison cannot have this result here.
+    /// The branch on which the comparison has had this result. `None` if it cannot have that result here.
     pub fn assuming(&self, comparison: &'a Comparison, result: bool) -> Option<Self> {
         let (question, is_negated) = Question::of(comparison);
         let answer = result != is_negated;
@@ -129,7 +136,8 @@ impl<'a> Branch<'a> {
 
     /// The comparison's result, if what is known of its field decides it.
     fn evaluate(&self, Comparison { path, test }: &Comparison) -> Option<bool> {
-        match (*self.fields.get(path.field()?)?, test, test.operand()) {
+        let known = *self.fields.get(path.field()?)?;
+        match (known, test, test.operand()) {
             (Known::Unset, ..) => test.apply(None, None).ok(),
             // nothing is known of the values within a field
             _ if !path.segments.is_empty() => None,
@@ -137,7 +145,8 @@ impl<'a> Branch<'a> {
             (Known::Is(text), _, Some(Operand::Constant(right)))
                 if text.len() + right.get().len() < MAX_COMPARED_BYTES =>
             {
-                test.apply(Some(serde_json::from_str::<&RawValue>(text).ok()?), Some(&**right)).ok()
+                let left = serde_json::from_str::<&RawValue>(text).ok()?;
+                test.apply(Some(left), Some(&**right)).ok()
             }
             _ => None,
         }
@@ -145,7 +154,11 @@ impl<'a> Branch<'a> {
 }
 
 impl<'a> Question<'a> {
-    /// Also returns whether the comparison is its negation.
+    fn reads(&self, field: &str) -> bool {
+        self.path.field() == Some(field) || self.other.and_then(Path::field) == Some(field)
+    }
+
+    /// The question that a comparison asks, and whether the comparison is its negation.
     fn of(comparison: &'a Comparison) -> (Self, bool) {
         let (other, mut constant) = match comparison.test.operand() {
             Some(Operand::Field { path }) => (Some(path), None),

@@ -113,7 +113,12 @@ impl Condition {
             Self::Any { any } => (any, true),
             Self::One(comparison) => return comparison.holds(Scope::of(state)),
         };
-        inner.iter().map(|one| one.holds(state)).find(|result| *result != Ok(!decisive)).unwrap_or(Ok(!decisive))
+        for condition in inner {
+            if condition.holds(state)? == decisive {
+                return Ok(decisive);
+            }
+        }
+        Ok(!decisive)
     }
 }
 
@@ -191,18 +196,20 @@ impl Test {
             (Self::Lte(_), Some((left, right))) => order(left, right).map(Ordering::is_le),
             (Self::Gt(_), Some((left, right))) => order(left, right).map(Ordering::is_gt),
             (Self::Gte(_), Some((left, right))) => order(left, right).map(Ordering::is_ge),
-            (Self::In(_), Some((left, right))) => {
-                // the first match or error decides
-                let items =
-                    json::items(right).ok_or_else(|| format!("needs an array, not {}", json::describe(right)))?;
-                items
-                    .into_iter()
-                    .map(|item| are_equal(left, item))
-                    .find(|result| *result != Ok(false))
-                    .unwrap_or(Ok(false))
-            }
+            (Self::In(_), Some((left, right))) => is_among(left, right),
         }
     }
+}
+
+/// Whether the array `choices` has an item that equals `value`.
+fn is_among(value: &RawValue, choices: &RawValue) -> Result<bool, String> {
+    let items = json::items(choices).ok_or_else(|| format!("needs an array, not {}", json::describe(choices)))?;
+    for item in items {
+        if are_equal(value, item)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 fn are_equal(left: &RawValue, right: &RawValue) -> Result<bool, String> {
@@ -210,13 +217,15 @@ fn are_equal(left: &RawValue, right: &RawValue) -> Result<bool, String> {
     if let Some(kind) = kinds.iter().find(|kind| kind.is_container()) {
         return Err(format!("cannot compare {kind}"));
     }
-    // Two strings are equal as text or as instants, so "1.0" is not "1". Otherwise numbers count by their value, so 1
-    // equals 1.0 and "1.0".
-    Ok(left.get() == right.get()
-        || match json::string(left).zip(json::string(right)) {
-            Some((left, right)) => left == right || are_same_instant(&left, &right)?,
-            None => order(left, right) == Ok(Ordering::Equal),
-        })
+    if left.get() == right.get() {
+        return Ok(true);
+    }
+    // two strings are equal as text or as instants, so "1.0" is not "1"
+    if let Some((left, right)) = json::string(left).zip(json::string(right)) {
+        return Ok(left == right || are_same_instant(&left, &right)?);
+    }
+    // otherwise numbers count by their value, so 1 equals 1.0 and "1.0"
+    Ok(order(left, right) == Ok(Ordering::Equal))
 }
 
 /// Whether both texts are timestamps of one instant. Comparing a timestamp with a date or a local time is an error,

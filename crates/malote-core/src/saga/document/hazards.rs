@@ -4,9 +4,13 @@
 //! that its function "charge" reads `tax`. An order of version 1 never runs that step, so it would be charged the
 //! default. That is a *hazard*: the function would get, or leave, a value unlike in any saga of its own version.
 //!
+//! A hazard *stops* the call, so that the function does not run. The usual remedy is to *upgrade* the saga (instance)
+//! to the later version. That is refused once the saga has come too far, so a hazard may stop earlier steps too.
+//!
 //! A call is a message that runs a function: a step, its compensation (undo), or the end function. A stage is a group
 //! of steps that run side by side. A field is at the top of the state, and a member is nested in one, like
-//! `lines[].price`. Throughout, `old` is the saga's version, and `new` is the version whose function would run.
+//! `lines[].price`. A step with `each` has a part for each element of a list, and calls its function for each part.
+//! Throughout, `old` is the saga's version, and `new` is the version whose function would run.
 
 use super::{
     Document,
@@ -29,16 +33,17 @@ pub struct Hazard {
     /// Names that function.
     function: String,
     cause: Cause,
-    /// The type of the message that calls the function. `None` if only the stages below are stopped.
-    kind: Option<String>,
+    /// The type of the message that calls the function. `None` if only `stopped_stages` are stopped.
+    stopped_type: Option<String>,
     /// The functions in this many stages from the start are stopped too. Each of them that runs could make it
     /// impossible to upgrade the instance, which is the usual remedy.
-    stages: usize,
+    stopped_stages: usize,
 }
 
+/// Why the function is unsafe for an instance of the old version.
 #[derive(Clone, Debug)]
 enum Cause {
-    /// The instance lacks this step, or has it later.
+    /// The function reads the result of this step, which the instance lacks or runs later.
     ReadsAddedResult(String),
     /// The function sets a field that this step, which the instance lacks, sets too.
     SharesAddedResult(String),
@@ -48,20 +53,21 @@ enum Cause {
     ReturnsDiscardedResult(String),
     /// The instance may leave out this step, which always runs in the later version.
     ReadsUncertainResult(String),
-    /// It is called for other parts; the field is the list of either version.
+    /// The function would be called for the elements of another list, or only one version has a list. The field is
+    /// that list.
     OtherParts,
     /// The function may rely on its step's condition, which tests something that the instance's condition does not:
     /// this path, or, if `None`, the result of another function.
     UntestedCondition(Option<String>),
-    /// The field is a new member of one that this step sets.
+    /// The function reads a new member of a field that this step sets. The step's old result lacks that member.
     ReadsNewMember(String),
     /// The instance has the field, but its command does not carry it.
     NotPassed,
     /// The field is new and required, and has no default that is the same for every call.
     NoConstantDefault,
-    /// This version in between has another default.
+    /// The field is new, and has another default in this version, which lies between the old and the new one.
     ChangedDefault(u32),
-    /// The function no longer reads this field.
+    /// The field is new, and may be this removed one under another name. Its default would replace the stored value.
     Replaces(String),
 }
 
@@ -168,10 +174,11 @@ impl Pair<'_> {
         let compared = if is_decision(path) { None } else { Some(path.to_string()) };
         let hazard = self.hazard(&format!("{CONDITION_FIELD}{}", new.name), Cause::UntestedCondition(compared));
         // only that function is stopped: an upgrade remains possible until it has run
-        Some(Hazard { stages: 0, ..hazard })
+        Some(Hazard { stopped_stages: 0, ..hazard })
     }
 
-    /// Whether the answering function counts on other parts, or on a further test.
+    /// Whether the function expects another *entry* into its step: the parts of another list, or a condition that the
+    /// old version does not test.
     pub fn has_other_entry(&self) -> bool {
         self.other_parts().is_some() || self.untested_condition().is_some()
     }
@@ -227,16 +234,16 @@ impl Pair<'_> {
             }
             if writer.writes(field) && !old_step.writes(field) {
                 // only that step is stopped: the undo may run, since it must also work if that step never ran
-                return Some(Hazard { kind: None, ..self.discarded(field, (old_stage, old_step)) });
+                return Some(Hazard { stopped_type: None, ..self.discarded(field, (old_stage, old_step)) });
             }
         }
         None
     }
 
-    /// Also stops the step whose result would be discarded.
+    /// The hazard of a result that the old version does not store. It also stops the step that would return it.
     fn discarded(&self, field: &str, (stage, step): Placed<'_>) -> Hazard {
         let hazard = self.hazard(field, Cause::ReadsDiscardedResult(step.name.clone()));
-        Hazard { stages: hazard.stages.max(stage + 1), ..hazard }
+        Hazard { stopped_stages: hazard.stopped_stages.max(stage + 1), ..hazard }
     }
 
     /// A field that the old command lacks must be a new one, whose default is the same for every call.
@@ -275,18 +282,20 @@ impl Pair<'_> {
         if let Some(added) = self.new.model.steps().find(|step| step.writes(field) && is_added(step)) {
             return Some(self.hazard(field, Cause::SharesAddedResult(added.name.clone())));
         }
-        if self.old.call.changes().any(|kept| kept == field) {
+        let is_stored_by_old = self.old.call.changes().any(|kept| kept == field);
+        if is_stored_by_old {
             return None;
         }
-        // a function that reads the field has its own hazard
+        // only steps that are no functions count here, because a function that reads the field has its own hazard
         let mut later_steps = self.new.model.placed_steps().filter(|(other_stage, _)| *other_stage > stage);
         let (_, reader) = later_steps.find(|(_, step)| !step.is_function() && step.reads(field) && !is_added(step))?;
         Some(self.hazard(field, Cause::ReturnsDiscardedResult(reader.name.clone())))
     }
 
+    /// Stops the call, and the stages that lead up to it. For an undo, only the call is stopped.
     fn hazard(&self, field: &str, cause: Cause) -> Hazard {
         let call = self.old.call;
-        let stages = match call.role {
+        let stopped_stages = match call.role {
             Role::Step((stage, _)) => stage + 1,
             Role::Undo(_) => 0,
             Role::End => self.old.model.stages.len(),
@@ -297,8 +306,8 @@ impl Pair<'_> {
             is_tolerated: false,
             function: call.name(),
             cause,
-            kind: Some(call.kind.to_owned()),
-            stages,
+            stopped_type: Some(call.kind.to_owned()),
+            stopped_stages,
         }
     }
 }
@@ -306,7 +315,8 @@ impl Pair<'_> {
 impl Hazard {
     /// Whether it forbids a call of the earlier version.
     pub(super) fn forbids(&self, call: Call<'_>) -> bool {
-        self.kind.as_deref() == Some(call.kind) || matches!(call.role, Role::Step((stage, _)) if stage < self.stages)
+        let is_in_stopped_stage = matches!(call.role, Role::Step((stage, _)) if stage < self.stopped_stages);
+        is_in_stopped_stage || self.stopped_type.as_deref() == Some(call.kind)
     }
 
     /// What to do about it. An upgrade helps neither an instance that `has_ended`, nor one that lacks a value. A waiver

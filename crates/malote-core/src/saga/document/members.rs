@@ -11,20 +11,21 @@ use super::{Document, State, schema};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// By their paths, in which `[]` stands for every element or entry, and `[2]` for a union's second type of object.
+/// The members of one version's state, by their paths. In a path, `[]` stands for every element of an array or entry of
+/// a map, and `[2]` for the second type of object in a union.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Members(BTreeMap<String, Member>);
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Member {
-    /// Null if it has none.
+    /// The value that it gets if a state lacks it. Null if the schema gives none.
     pub default: Value,
-    /// Whether reading a state without it fails, or generates a new value each time.
+    /// Whether it has no constant default: reading a state without it fails, or generates a new value each time.
     pub is_required: bool,
 }
 
 impl Members {
-    /// Empty if the schema is too large.
+    /// Lists the members that a schema describes, or none if the schema is too large.
     fn from_schema(state_schema: &Value) -> Self {
         let mut properties = schema::properties(state_schema).unwrap_or_default();
         // the document itself declares the fields
@@ -32,7 +33,7 @@ impl Members {
         Self(properties)
     }
 
-    /// True also if they are unknown.
+    /// Whether the state has no members, or they are unknown.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -47,15 +48,16 @@ impl Members {
         if self.is_empty() || other.is_empty() {
             return None;
         }
-        self.paths().chain(other.paths()).find(|path| self.0.contains_key(*path) != other.0.contains_key(*path))
+        let is_in_only_one = |path: &str| self.0.contains_key(path) != other.0.contains_key(path);
+        self.paths().chain(other.paths()).find(|path| is_in_only_one(path))
     }
 
-    /// Those that `other` lacks, in the objects that both describe.
+    /// The members of this version that `other` lacks, although it describes the object that they are in.
     pub(super) fn missing_in<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m str> {
         self.paths().filter(|member| !other.0.contains_key(*member) && other.describes_parent(member))
     }
 
-    /// The fields in which `other` describes an object that this does not, so that nothing there is compared.
+    /// The fields that have members in `other`, but none in this version. Nothing within them can be compared.
     pub(super) fn undescribed<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m str> {
         let fields = other.0.keys().map(|member| field_of(member));
         fields.filter(|field| self.0.keys().all(|member| field_of(member) != *field))
@@ -126,9 +128,9 @@ impl Document {
         Self { members: Members::from_schema(&schema).into(), state_schema: schema.into(), ..self }
     }
 
-    /// Fills in the members of a version from before release 0.6.0 (`is_unguarded`), which has stored none. Those
-    /// releases ran the latest functions for all versions. So its sagas have the members of the highest such version
-    /// that describes them.
+    /// Fills in the members of an *unguarded* version that has stored none. Such a version was stored before release
+    /// 0.6.0 of malote, when the latest functions ran for the sagas of all versions. So its sagas have the members of
+    /// the highest unguarded version among `stored` that describes any.
     pub fn with_inherited_members<'d>(self, stored: impl Iterator<Item = &'d Self>) -> Self {
         if !self.is_unguarded || !self.members.is_empty() {
             return self;

@@ -29,8 +29,8 @@ pub enum LostInput {
     Timer(String),
     /// The saga has recorded a decision.
     Decided(Decided),
-    /// The saga had this version. In a sorted list of inputs its text must come last, as the statement
-    /// `save_lost_sagas` expects.
+    /// The saga had this version. Its text must sort after all other inputs: the statement `save_lost_sagas` takes a
+    /// list that begins with it to have nothing else.
     Version(u32),
 }
 
@@ -46,7 +46,7 @@ impl fmt::Display for LostInput {
 }
 
 impl LostInput {
-    /// Reads a stored one, or the name of a timer message.
+    /// Reads the stored text of an input, or the name in a timer message.
     pub fn parse(text: &str) -> Self {
         if let Ok(operation) = text.parse() {
             return Self::Reply(operation);
@@ -74,9 +74,9 @@ pub struct Provenance {
     pub origin: Option<Origin>,
     /// The oldest among the lost instances with this ID.
     pub lost: Option<Origin>,
-    /// The inputs of that one.
+    /// What the messages show of `lost`.
     pub inputs: Vec<LostInput>,
-    /// Until the first step: an older lost saga with the same cause and another ID.
+    /// The ID of an older lost saga with the same cause. It is set only until the instance's first step.
     pub twin: Option<Uuid>,
     /// The reason of its accepted cancellation.
     pub cancellation: Option<String>,
@@ -99,7 +99,7 @@ impl Provenance {
         }
     }
 
-    /// The attributes that its commands have besides their address.
+    /// The attributes that the instance's commands carry, besides those that name their saga and step.
     pub(in crate::saga) fn attributes(&self) -> impl Iterator<Item = (String, String)> {
         let origin = self.origin.iter().map(Origin::attribute);
         let seed = self.seed.clone().map(|seed| (SEED.to_owned(), seed));
@@ -108,7 +108,7 @@ impl Provenance {
     }
 
     /// The seed of an instance that continues a lost saga under `origin`, so that it repeats that saga's idempotency
-    /// keys. `None` if it keeps its own: it has none, or may have used it.
+    /// keys. `None` if the instance has no seed, or has begun a step, whose command may have used its own.
     pub fn continued_seed(&self, instance: &Stored, origin: &Origin) -> Option<String> {
         let has_begun = !instance.legs.is_empty();
         if has_begun {
@@ -180,11 +180,12 @@ impl Provenance {
     /// The ID of the event that announces the saga's end. It does not depend on the message that ends the saga, because
     /// that may be another one after a restore.
     pub(in crate::saga) fn end_event_id(&self, saga: Uuid, status: Status) -> Uuid {
+        // Another instance may have had this ID: a rival, or one that has expired from the store. `horizon` is 0 only
+        // if no saga had expired when this one started.
+        let may_reuse_id = |origin: &Origin| origin.horizon > 0 || self.rival().is_some();
         let name = match &self.origin {
-            // An expired or a lost instance may have had this ID. Consumers that remember its end would skip this one.
-            Some(origin) if origin.horizon > 0 || self.rival().is_some() => {
-                format!("end:{}:{}", status.as_str(), origin.name())
-            }
+            // Consumers that remember the other's end would skip an event with the same ID.
+            Some(origin) if may_reuse_id(origin) => format!("end:{}:{}", status.as_str(), origin.name()),
             _ => format!("end:{}", status.as_str()),
         };
         Uuid::new_v5(&saga, name.as_bytes())

@@ -10,6 +10,10 @@
 //!
 //! An instance without *legs* has not begun its first step. The *scan* reads the unread messages once after a restore,
 //! and stores what they show of lost sagas. The checks here store what it has missed.
+//!
+//! `self.known` is what the store has of this instance's past. It shows a *conflict* if the lost saga is a rival, had
+//! another version, or had another ID but the same starting event. A check returns `Ok` to pass its input on, `stop`
+//! with a decision, or `settled` if nothing remains to be done.
 
 use super::{
     Effect, Hold, Ignored, LostInput, Next, Origin, Relation, Wait,
@@ -71,7 +75,7 @@ impl Case<'_> {
         }
         self.continue_lost(sent_by.iter().chain(self.known.continued()).cloned().collect());
 
-        // The scan misses a reply that is published after it.
+        // Store how far the lost saga had come, because the scan misses a reply that is published after it.
         if instance.goes_forward()
             && let Some(origin) = sent_by
             && let Some(input) = lost_progress(instance, message)
@@ -82,7 +86,7 @@ impl Case<'_> {
     }
 
     /// Runs after a message has been parked (stored for a retry). Stores what it shows of a lost saga, and holds an
-    /// instance that has that saga's ID.
+    /// instance that has that saga's ID. `GIVEN_UP` is the notice that a command is a dead letter, which is no reply.
     pub(super) fn deferral(&mut self, loaded: &Loaded, envelope: &Envelope, is_command: bool) -> Check {
         let is_lost =
             |origin: &Origin| *loaded == Loaded::Absent || self.known.relation(Some(origin)) == Relation::Rival;
@@ -104,6 +108,7 @@ impl Case<'_> {
         }
     }
 
+    /// Reports the conflict and makes the instance stuck, unless it is held already or no longer goes forward.
     fn hold(&mut self, instance: &Stored, hold: Hold) -> Check {
         if Hold::of(instance).is_some() || !instance.goes_forward() {
             return settled();
@@ -174,15 +179,19 @@ fn ignore(message: &Incoming<'_>, whose: &str) -> Check {
 /// The operation by which a message shows that an instance, which is going forward, had come further before a restore:
 /// a participant's reply to a command that it has not sent, or any message of a compensation.
 fn lost_progress(instance: &Stored, message: &Incoming<'_>) -> Option<LostInput> {
+    // A signal has the form of a reply too, but has a `sender`.
+    let is_from_participant = message.sender.is_none();
     match &message.input {
-        Input::Reply(reply) if message.sender.is_none() && instance.is_unrequested(&reply.operation) => {
+        Input::Reply(reply) if is_from_participant && instance.is_unrequested(&reply.operation) => {
             Some(LostInput::Reply(reply.operation.clone()))
         }
+        // Of the other messages, only those of a compensation count.
         _ => answered(message.envelope, false),
     }
 }
 
-/// The operation of a reply. Any message of a compensation counts too, because it shows that the saga had turned back.
+/// The operation, or attempt at a step, that a reply answers. Any message of a compensation counts too, because it
+/// shows that the saga had turned back.
 fn answered(envelope: &Envelope, is_reply: bool) -> Option<LostInput> {
     let Ok(Some(Address { operation, .. })) = Address::of(envelope) else { return None };
     if is_reply || operation.direction == Direction::Undo { Some(LostInput::Reply(operation)) } else { None }

@@ -1,4 +1,8 @@
-//! Starts and signals in the caller's own sqlx transaction, on SQLite.
+//! Starts a saga, or sends it a signal, in the caller's own sqlx transaction on SQLite.
+//!
+//! Suppose that a request stores an order and starts its saga: both must commit, or neither. So each function writes a
+//! message to the outbox in that transaction, and the coordinator advances the saga when it gets the message. To *seal*
+//! a message is to put it into an envelope, with an ID and the saga's attributes.
 
 use crate::saga::Sagas;
 use malote_core::{Event, StoreError};
@@ -29,15 +33,15 @@ impl Sagas<Sqlite> {
         let sealer = outbox.current_sealer();
         // The causing event's ID lets a saga that is started again after a database restore be matched with the lost
         // one.
-        let Some(inserted) = outbox.store().insert_caused_saga_in(tx, &instance, sealer.cause.causation_id).await?
-        else {
+        let cause = sealer.cause.causation_id;
+        let Some(inserted) = outbox.store().insert_caused_saga_in(tx, &instance, cause).await? else {
             return Ok(false);
         };
         let start = self.seal_start(&sealer, &instance, &inserted)?;
         outbox.store().append_in(tx, &start).await.map(|()| true)
     }
 
-    /// Like [`signal`](Self::signal), in your own transaction.
+    /// Like [`signal`](Self::signal), in your own transaction. Returns `false` if the saga has ended.
     pub async fn signal_in<E: Event>(
         &self,
         tx: &mut SqliteTransaction<'_>,
@@ -47,6 +51,7 @@ impl Sagas<Sqlite> {
         let outbox = self.outbox();
         let target = outbox.store().signal_target_in(tx, id).await?;
         let sealed = self.seal_signal(&outbox.current_sealer(), id, target, signal)?;
+        // An ended saga still records the signal in its history. Only a removed one gets no message.
         if let Some(envelope) = &sealed.envelope {
             outbox.store().append_in(tx, envelope).await?;
         }

@@ -1,8 +1,12 @@
 //! Sends one event or command to the application, after the checks that may make the request needless.
 //!
 //! Suppose that a saga resends "reserve stock", which the application has already executed. The stored reply is then published again,
-//! without a request. A command to the service's own function may also be called off or withheld (`functions.rs`). Only what is left is
-//! sent, with its token and its idempotency key. If the database is too slow for these checks, no attempt is counted.
+//! without a request. A command that calls a *function*, a step of the application's own saga, is not sent either if the saga no longer
+//! needs it, or if today's function does not fit the saga's version. If the database is too slow for these checks, no attempt is counted.
+//!
+//! A *push* is one attempt to deliver a message. Its request has a signed *token*, with which the application writes the message's *inbox
+//! row* in its own transaction. That row, and not the response, shows that the message has taken effect. With `at_least_once` there is no
+//! token, and a successful response suffices. A command's *address* names its saga and its *operation*, one attempt at a step.
 
 use super::{MAX_TOKEN_BYTES, PostgresApplication, STORE_MARGIN, STORE_TIMED_OUT, TOO_LONG};
 use crate::sidecar::functions::FunctionCall;
@@ -23,7 +27,8 @@ use malote_postgres::{Postgres, Tx, tokens::Attempt};
 use std::slice;
 use tokio::time::{Instant, timeout_at};
 
-/// The result of a push, or the reason why no attempt could be made.
+/// The result of a push, or the reason why no attempt could be made. An attempt that has failed is instead the error of the `Outcome`
+/// around it. The result is `Accepted` by the application, or `Settled` by the sidecar without a request.
 type Pushed = Result<CallResult<Postgres>, String>;
 
 /// The result of the checks.
@@ -35,13 +40,14 @@ enum Checked {
 
 /// How a request differs from its message.
 struct Outgoing {
-    /// What is sent instead of the message.
-    completed: Option<Box<Envelope>>,
+    /// What is sent instead of the message, if the function's input had to be completed or adapted to its version.
+    replacement: Option<Box<Envelope>>,
     /// The type of a refusal that the application must not send yet, because an earlier call of the step could still succeed.
     withheld: Option<String>,
 }
 
 impl PostgresApplication {
+    /// Checks a message, and sends it unless the checks have settled it.
     pub(super) async fn request(&self, push: Push<'_>, report: &mut PushReport) -> Outcome<Pushed> {
         // The command begins a *run*: the saga's next steps go in the same request. Planning it has included the checks.
         if let Some(plan) = push.run {
@@ -60,6 +66,7 @@ impl PostgresApplication {
         }
     }
 
+    /// Decides whether the message needs a request. If not, it returns the result of the push.
     async fn check(
         &self,
         push: Push<'_>,
@@ -76,7 +83,7 @@ impl PostgresApplication {
         }
         // only the service's own messages call functions
         if event.source != *self.service {
-            return Ok(Checked::Send(Outgoing { completed: None, withheld: None }));
+            return Ok(Checked::Send(Outgoing { replacement: None, withheld: None }));
         }
         let call = match timeout_at(deadline, Box::pin(self.functions.prepare(push, address))).await {
             Ok(Ok(call)) => call,
@@ -84,7 +91,7 @@ impl PostgresApplication {
             Err(_) => return Ok(Checked::Ended(Err(STORE_TIMED_OUT.into()))),
         };
         match call {
-            FunctionCall::Request { event, withheld } => Ok(Checked::Send(Outgoing { completed: event, withheld })),
+            FunctionCall::Request { event, withheld } => Ok(Checked::Send(Outgoing { replacement: event, withheld })),
             // The saga no longer needs this step, so the sidecar refuses it without a request.
             FunctionCall::CalledOff(address, refusal) => {
                 let answered = Box::pin(answer_external(&self.outbox, &self.service, (event, &address), refusal));
@@ -148,14 +155,15 @@ impl PostgresApplication {
         if Instant::now() + timeout > deadline {
             return Ok(Err(STORE_TIMED_OUT.into()));
         }
-        // All sendings of a saga's command have one key. Only for the service's own sagas may it also depend on a value that is unique to
-        // the instance, because another service's release may ignore that value.
+        // All sendings of a saga's command have one key. `own_key` also includes the saga's *seed*, if it has one, which tells apart sagas
+        // with the same ID. That is only for the service's own sagas: another service may run a release that ignores the seed, and its keys
+        // would change when it is upgraded.
         let idempotency_key = match address {
             Some(address) if event.source == *self.service => own_key(&address.operation, event).0,
             Some(address) => address.operation.idempotency_key().0,
             None => self.idempotency_key(event),
         };
-        let event = outgoing.completed.as_deref().unwrap_or(event);
+        let event = outgoing.replacement.as_deref().unwrap_or(event);
         // The step may have failed already, as a later step of a run. That failure stands in for its first attempt. A retry (`parked`)
         // makes a real request.
         let earlier_failure = address.and_then(|address| self.runs.failures.take(&address.operation));

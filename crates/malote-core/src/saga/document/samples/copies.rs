@@ -3,6 +3,9 @@
 //! Suppose that an order's first step copies `reply.quote` to `state.quote`, and that its second step reads
 //! `state.quote.price`. The simulated reply replaces whatever the initial state had there, so it needs a `quote` with a
 //! `price` too.
+//!
+//! A *sample* is an invented initial state and one payload for each type of reply, with which a saga is simulated. A
+//! *requirement* says that a value must exist at a *location* in the sample, and perhaps its type or content.
 
 use super::{
     location::{Location, PART_NAME},
@@ -16,7 +19,7 @@ use crate::saga::document::{
 };
 
 impl Requirements {
-    /// Returns the types of all replies and signals.
+    /// Adds the requirements of each copied value to its source. Returns the types of all replies and signals.
     pub(super) fn add_copies<'m>(&mut self, model: &'m Model) -> Vec<&'m str> {
         let mut reply_types = Vec::new();
         // backwards, because a later step may copy the value again, and so add to its requirements
@@ -31,7 +34,8 @@ impl Requirements {
         reply_types
     }
 
-    /// `value` is written to `target` when a reply of the type `reply` arrives. `each` is that of the reply's step.
+    /// `value` is written to `target` when a reply of the type `reply` arrives. `each` is set if the reply's step runs
+    /// for each element of a list.
     fn add_copy(&mut self, target: &Location, value: &Value, reply: &str, each: Option<&Each>) {
         match value {
             Value::Constant { .. } => {}
@@ -48,6 +52,7 @@ impl Requirements {
         }
     }
 
+    /// Whatever is required at `target` or below it is also required of `source`, which must exist in any case.
     fn require_the_same(&mut self, target: &Location, source: Location) {
         let at_target = self.within(target).into_iter();
         let at_source = Vec::from_iter(at_target.map(|(keys, requirement)| (source.join(keys), requirement.clone())));
@@ -67,7 +72,7 @@ fn locate_target(target: &str) -> Location {
 
 /// Whether a sample may change the value at this path. `part` is the current element of a step that runs for each
 /// element of a list. The saga identifies that element by its field `by`. Without `by`, the element may be its own
-/// identifier, which has to stay `PART_NAME`.
+/// identifier, which has to stay `PART_NAME`, the identifier of a sample's only element.
 fn can_change(path: &Path, each: Option<&Each>) -> bool {
     path.root != Root::Part || each.is_some_and(|each| each.by.is_some())
 }

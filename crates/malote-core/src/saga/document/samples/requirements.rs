@@ -3,6 +3,9 @@
 //! Suppose that an order reads `state.customer.email`, and compares `state.total` with 100. The first requires only that
 //! the value exists, and the second requires a number such as 1e30. The sample's state is then
 //! `{"customer": {"email": "1"}, "total": 1e30}`.
+//!
+//! A *sample* is an invented initial state and one payload for each type of reply, with which a saga is simulated. A
+//! *location* names the state or a reply, and then the keys that lead to a value in it.
 
 use super::location::Location;
 use crate::saga::document::Type;
@@ -55,6 +58,7 @@ impl Requirements {
 
     /// The requirements at `parent` and below it, each with the keys that lead to it from `parent`.
     pub fn within(&self, parent: &Location) -> Vec<(&[String], &Requirement)> {
+        // the locations below `parent` sort directly after it, so the first other one ends the search
         let from_parent = self.0.range(parent..);
         from_parent.map_while(|(location, requirement)| Some((location.keys_from(parent)?, requirement))).collect()
     }
@@ -68,7 +72,7 @@ impl Requirements {
         self.render_with(location, 1)
     }
 
-    /// A value of which no content is required is rendered as `number`, which differs between an array's elements.
+    /// `number` fills in for a string or a number of no required content. It differs between an array's elements.
     fn render_with(&self, location: &Location, number: usize) -> String {
         let Requirement { kind, value } = self.at(location);
         let keys = self.child_keys(location);
@@ -92,7 +96,7 @@ impl Requirements {
         keys
     }
 
-    /// It has at least one element, and enough for the highest index among `keys`.
+    /// Renders at least one element, and enough for the highest index among `keys`.
     fn render_array(&self, location: &Location, keys: &[&String]) -> String {
         let last = keys.iter().filter_map(|key| key.parse::<u8>().ok()).max().unwrap_or(0);
         let element = |index: usize| self.render_with(&location.child(&index.to_string()), index + 1);

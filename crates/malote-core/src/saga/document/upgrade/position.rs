@@ -1,4 +1,5 @@
-//! Refuses an upgrade unless the target version would have led a saga through the same steps.
+//! Refuses to upgrade a running saga to another version, the *target*, unless that would have led it through the same
+//! steps.
 //!
 //! Suppose that an order has reserved stock and sent its charge. The target must have both steps, and no other before
 //! the charge, since the order would never run it. If the target reserves only for totals above 100, this order's total
@@ -6,6 +7,7 @@
 //!
 //! A stage is a group of steps that run side by side. The pivot is the step after which a saga no longer compensates.
 //! A leg is the saga's record of one step, or of one part of a step that repeats for each element of a list.
+//! A step is *reached* once it has a leg, even if its condition has left it out.
 
 use super::{Check, Upgrade, legs_of, reached_steps};
 use crate::saga::{
@@ -19,14 +21,16 @@ use crate::saga::{
 use std::{cmp::Ordering, collections::BTreeSet};
 
 impl Upgrade<'_> {
-    /// A stage that has failed before it sent anything does not count as reached, so a step may be added before it.
+    /// Removes the legs of the last stage, if it has failed before it sent anything. It then does not count as reached,
+    /// so the target may add a step before it.
     pub(super) fn leave_unbegun_stage(&self, instance: &mut Instance<State>) {
         let stage_of = |leg: &Leg| self.from.find(&leg.id.step).map(|(stage, _)| stage);
         let Some(last_stage) = instance.legs.iter().filter_map(stage_of).max() else { return };
         let last_legs = || instance.legs.iter().filter(|leg| stage_of(leg) == Some(last_stage));
-        // one leg has failed before its command went out, and no leg of the stage has been sent (`asks`)
-        let is_unbegun = last_legs().any(Leg::is_unsent) && last_legs().all(|leg| leg.doing.asks == 0);
-        if instance.heading == Direction::Do && is_unbegun {
+        let has_failed_unsent = last_legs().any(Leg::is_unsent);
+        let has_sent_any = last_legs().any(was_sent);
+        let is_compensating = instance.heading != Direction::Do;
+        if has_failed_unsent && !has_sent_any && !is_compensating {
             instance.legs.retain(|leg| stage_of(leg) != Some(last_stage));
         }
     }
@@ -69,7 +73,8 @@ impl Upgrade<'_> {
         Ok(new_stage)
     }
 
-    /// The target's condition (`when`) and list (`each`) must give a reached step the `legs` that it has.
+    /// A step's *entry* is its condition (`when`) and its list (`each`), which decide what legs it gets. The entry in
+    /// the target (`new`) must give a reached step (`old`) the `legs` that it has.
     pub(super) fn check_entry(
         &self,
         old: &Step,
@@ -110,12 +115,18 @@ impl Upgrade<'_> {
     fn calls_for_same_legs(&self, name: &str, legs: &[&Leg], state: &State) -> bool {
         let Some((_, step)) = self.saga.find(name) else { return false };
         let Ok(called_for) = step.called_for(state) else { return false };
-        let begun = legs.iter().filter(|leg| leg.state != StepState::LeftOut || leg.doing.asks > 0);
+        // a leg that was left out without being sent only records that the saga has passed the step
+        let begun = legs.iter().filter(|leg| leg.state != StepState::LeftOut || was_sent(leg));
         begun.map(|leg| &leg.id).eq(&called_for)
     }
 }
 
-/// Without a pivot, every stage is before it.
+/// Whether its command was sent, or its wait has begun.
+fn was_sent(leg: &Leg) -> bool {
+    leg.doing.asks > 0
+}
+
+/// Whether a stage is before, at or after the pivot. Without a pivot, every stage is before it.
 fn side_of_pivot(model: &Model, stage: usize) -> Ordering {
     match model.placed_steps().find(|(_, step)| step.pivot) {
         Some((pivot_stage, _)) => stage.cmp(&pivot_stage),

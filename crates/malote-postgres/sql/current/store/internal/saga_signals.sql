@@ -15,6 +15,7 @@
 --   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
 --   * the wait has had its signal: only a repetition counts.
 -- A leg's `doing.answer` is `done` or `refused` once the wait is over. Without any leg, a signal counts while the saga goes forward.
+-- If a wait has both its own leg and that of an early signal, ORDER BY picks the latter, since false sorts first.
 CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((
@@ -30,6 +31,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Whether a signal is the first for its wait, or repeats that one. It waits for a transaction that has accepted another.
+-- It finds the wait (`awaiting`) that takes this type, and then reads or inserts that wait's row. The row is for one attempt, so a wait
+-- that is retried takes a signal again. A saga's column `steps` names the steps at which it waits or is stuck.
 CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
