@@ -46,6 +46,7 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Result<ActionOutcome, StoreError> {
         let store = self.outbox.store();
         let id = store.ask_deed(audit, saga, action).await?;
+        // if the scan takes longer, `process` postpones an action that needs it
         let _ = tokio::time::timeout(SCAN_WAIT, self.scan.until_finished()).await;
         if let Some(outcome) = self.process(id, Policy::default().deadline).await? {
             return Ok(outcome);
@@ -96,6 +97,7 @@ impl<S: ServiceStore> Coordinator<S> {
             return Ok(None);
         };
         let loaded = store.load_saga(&mut tx, action.saga).await?;
+        // a denied action must change nothing, but its outcome is stored in this transaction
         tx.set_savepoint().await?;
         // a panic or a timeout denies the action like any failure, and blocks no later one
         let outcome = match with_timeout(limit, self.execute(&mut tx, &action, loaded, begun)).await {
@@ -122,7 +124,8 @@ impl<S: ServiceStore> Coordinator<S> {
         Ok(Some(outcome))
     }
 
-    /// Applies an action to its saga, without saving it. The saga was loaded after `begun`.
+    /// Applies an action to its saga, which was loaded after `begun`. Returns the *turn* for the caller to save: the changed instance and
+    /// its new messages.
     async fn execute(
         &self,
         tx: &mut S::Tx,
@@ -141,6 +144,7 @@ impl<S: ServiceStore> Coordinator<S> {
             }
         }
         let mut input = Input::Act(action.act.clone(), action.deed.clone());
+        // an upgrade first moves the loaded instance to another version, and supplies the input for that version's code
         let mut former_version = None;
         if let Some(upgrade) = UpgradeRequest::of(&action.deed)
             && let Loaded::Present(instance) = &mut loaded
@@ -157,12 +161,14 @@ impl<S: ServiceStore> Coordinator<S> {
         let next = self.recover(tx, (action.saga, &loaded), &mut facts, Trigger::Action(&input)).await?;
         Ok(match (next, facts.code, loaded) {
             (Next::Advance, Some(code), Loaded::Present(instance)) => {
+                // `Isolated`: if a step that runs in this transaction fails for good, the saga learns of it, and the action stands
                 match self.run_turn_from(former_version, tx, code, instance, input, LocalMode::Isolated).await? {
                     TurnOutput { verdict: Verdict::Denied(why), .. } => Execution::Denied(why),
                     turn => Execution::Done(Box::new(turn)),
                 }
             }
             (Next::Reject(why), ..) => Execution::Denied(why),
+            // the scan has not finished, or this process lacks the code
             _ => Execution::Postponed,
         })
     }

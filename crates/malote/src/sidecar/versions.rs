@@ -1,5 +1,8 @@
 //! Keeps a sidecar from calling a function on a state that the steps of its saga's version could not have produced.
 //!
+//! A sidecar calls the functions of an application in another process. A *version* is one definition of a saga, stored as a JSON
+//! *document*. A *release* is one deployed build of the service, and has the functions of some versions.
+//!
 //! Suppose that an order began in version 1, and that the application now has only version 2. Its function `ship` may read a field that
 //! an added step sets, which this order never ran. So before each such call, the core compares the two versions' documents (`Fit`):
 //!
@@ -78,10 +81,12 @@ impl Versions {
     }
 
     /// Judges one of the service's own messages. That is a command, which has an `address`, or the event that ends a saga.
+    /// The address names the command's saga.
     pub(super) async fn judge(&self, event: &Envelope, address: Option<&Address>) -> Result<Verdict, StoreError> {
         let Some((saga, sent_as)) = self.version_to_check(event, address) else { return Ok(Verdict::Run(None)) };
-        let instance = self.load_if_upgraded(saga, sent_as, address).await?;
+        let instance = self.load_if_other_version(saga, sent_as, address).await?;
         let version = instance.as_ref().map_or(sent_as, |instance| instance.version);
+        // without a stored document, there is nothing to compare
         let Some(document) = self.document(saga, version).await? else { return Ok(Verdict::Run(None)) };
         let stored = self.documents.lock().await.clone();
         match self.fit(&document, &event.kind, &stored).await {
@@ -90,6 +95,7 @@ impl Versions {
                 let is_end_event = address.is_none();
                 return Ok(Verdict::Unsafe(format!("{hazard}. {}", hazard.remedies(&document, is_end_event))));
             }
+            // the saga's version is newer than any that this release has
             Fit::Ahead { is_compatible } => {
                 let age = (self.outbox.clock().now() - event.time).to_std().unwrap_or_default();
                 let is_stuck = instance.is_some_and(|instance| instance.status == Status::Stuck);
@@ -115,15 +121,15 @@ impl Versions {
         };
         let sent_as = attribute(event, VERSION)?.parse().ok()?;
         let deployed = self.deployed.highest(saga)?;
-        // Only a first sending for the deployed version needs no check. After an upgrade, a resend has the new version, but may have the
-        // payload of the earlier one.
+        // A message for the deployed version is safe, unless it is a resend: after an operator has upgraded a saga, a resend names the
+        // new version, but may still have the payload that the old one built.
         let is_first_sending = attribute(event, FIRST).is_some();
         if sent_as == deployed && is_first_sending { None } else { Some((saga, sent_as)) }
     }
 
     /// Loads the saga of a command that was sent for another version than the deployed one. An operator may have upgraded the saga since,
     /// and then its present version counts.
-    async fn load_if_upgraded(
+    async fn load_if_other_version(
         &self,
         saga: &str,
         sent_as: u32,
@@ -158,6 +164,7 @@ impl Versions {
         event
     }
 
+    /// Gives up waiting for the release that has this version, and tells the operator how to go on.
     fn missing(&self, saga: &str, version: u32) -> Verdict {
         let deployed = self.deployed.highest(saga).unwrap_or_default();
         Verdict::Unsafe(format!(

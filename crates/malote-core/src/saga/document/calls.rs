@@ -1,13 +1,14 @@
 //! Tells what each function and step of a document reads and sets, and which ones correspond in two versions.
 //!
 //! Suppose that an order began under version 1, and version 2 has renamed its step "reserve" to "hold". The order still
-//! sends the command of "reserve", and today's function "hold" answers it. Before `hazards.rs` can judge whether that
+//! sends the command of "reserve", and the new function "hold" answers it. Before `hazards.rs` can judge whether that
 //! is safe, it must pair the two. Steps correspond by name, else by a declared renaming, else by the type of their
 //! message.
 //!
 //! A *call* is a message that runs a function of the saga's own service: a step, its compensation (undo), or the
 //! function at the saga's end. A stage is a group of steps that run side by side. A step with `each` has a part for
-//! each element of a list.
+//! each element of a list, and its mappings read that element as `part`. A *mapping* copies values from the saga's
+//! state to a command, or from a reply to the state.
 
 use super::{
     model::{Action, End, Model, Request, Step},
@@ -68,7 +69,8 @@ impl Model {
         self.calls().find(|call| call.kind == kind)
     }
 
-    /// The call whose function answers `old`, a call of another version.
+    /// The call whose function answers `old`, a call of another version: the one with the same message type, else that
+    /// of the renamed step.
     pub fn successor(&self, old: Call<'_>, renames: &Renames) -> Option<Call<'_>> {
         let renamed = self.calls().find(|call| match (old.role, call.role) {
             (Role::Step((_, old)), Role::Step((_, new))) | (Role::Undo((_, old)), Role::Undo((_, new))) => {
@@ -102,7 +104,7 @@ impl<'d> Call<'d> {
         Self { kind, role, inputs: &request.fields, results: Some(&request.done) }
     }
 
-    /// Whether the steps of a stage have ended whenever it runs.
+    /// Whether this call always runs after the steps of `stage`. A compensation also follows its own step's stage.
     pub fn follows(self, stage: usize) -> bool {
         match self.role {
             Role::Step((call_stage, _)) => stage < call_stage,
@@ -165,17 +167,19 @@ impl Step {
         self.request.when.iter().flat_map(|when| when.comparisons()).flat_map(|comparison| comparison.paths())
     }
 
-    /// A path that its condition compares, and that of `other` does not.
+    /// A path that this step's condition tests, and the condition of `other` does not. This step's function may count
+    /// on that test, which a saga of the other version has not made.
     pub fn further_test(&self, other: &Self) -> Option<&Path> {
-        // any two results of functions count as the same test: their fields are named after the step, which may be
-        // renamed
         let is_same = |one: &Path, other: &Path| {
-            (&one.root, &one.segments) == (&other.root, &other.segments) || (is_decision(one) && is_decision(other))
+            let is_same_path = (&one.root, &one.segments) == (&other.root, &other.segments);
+            // A condition that is a function stores its result in a field that is named after the step. The step may
+            // be renamed, so any two such fields count as the same test.
+            is_same_path || (is_decision(one) && is_decision(other))
         };
         self.compares().find(|path| !other.compares().any(|tested| is_same(tested, path)))
     }
 
-    /// The fields on which its condition and its parts depend.
+    /// The fields that are read on entering the step, to decide whether it runs and which parts it has.
     pub fn entry_reads(&self) -> impl Iterator<Item = &str> {
         self.compares().chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)
     }
@@ -192,16 +196,19 @@ impl Step {
         self.undo.iter().flat_map(Request::updates).any(|update| update.writes(field))
     }
 
-    /// The field of the state from which a value in its mappings comes, also by way of `part`.
+    /// The field of the state from which a value in its mappings comes. For `part.sku` in a step for each of
+    /// `state.lines`, that is `lines`.
     pub fn source<'d>(&'d self, path: &'d Path) -> Option<&'d str> {
         if path.root == Root::Part { self.each.as_ref()?.source.field() } else { path.field() }
     }
 
     /// Whether it or a compensation uses a field, in a mapping, a condition or `each`.
     pub fn reads(&self, field: &str) -> bool {
-        let compared = self.undo.iter().flat_map(|undo| &undo.when).flat_map(|when| when.comparisons());
-        let paths = self.requests().flat_map(Request::paths).chain(compared.flat_map(|comparison| comparison.paths()));
-        paths.filter_map(Path::field).chain(self.entry_reads()).any(|read| read == field)
+        let in_mappings = self.requests().flat_map(Request::paths);
+        let undo_comparisons = self.undo.iter().flat_map(|undo| &undo.when).flat_map(|when| when.comparisons());
+        let in_undo_conditions = undo_comparisons.flat_map(|comparison| comparison.paths());
+        let fields = in_mappings.chain(in_undo_conditions).filter_map(Path::field);
+        fields.chain(self.entry_reads()).any(|read| read == field)
     }
 }
 

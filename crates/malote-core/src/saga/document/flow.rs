@@ -8,6 +8,9 @@
 //! [`Branch`]: what is known about the state after some outcomes of conditions and optional steps. A read is safe if
 //! its field is set on every branch that reaches it. A step with `each` has a part for each element of a list, and can
 //! store an entry for each, as in `bins[part]`.
+//!
+//! A *request* is a step's own action or one of its compensations. An *update* is the mapping by which a reply sets
+//! fields. Where an update may or may not have happened, `allow_for` keeps only what is known in both cases.
 
 use super::{
     branch::{Branch, MAX_RESULTS, allow_for},
@@ -19,7 +22,7 @@ use super::{
 use crate::saga::Status;
 use std::collections::BTreeSet;
 
-/// Beyond this, branches are merged, which can only add problems.
+/// Beyond this, branches are merged. That forgets facts, so it may report a safe read, but never hides an unsafe one.
 const MAX_BRANCHES: usize = 64;
 
 type Branches<'a> = Vec<Branch<'a>>;
@@ -39,7 +42,7 @@ pub(super) fn unset_reads(model: &Model) -> Vec<String> {
         branches = flow.after_stage(&stage.0, branches);
         flow.stage += 1;
     }
-    // only completion proves that any step has replied
+    // A completed saga has passed all stages. Any other end may come before the first reply, when nothing is known.
     let anywhere = vec![Branch::default()];
     for (at, end) in &model.on_end {
         flow.place = at.place();
@@ -49,14 +52,15 @@ pub(super) fn unset_reads(model: &Model) -> Vec<String> {
     flow.problems
 }
 
-/// Each request and comparison copies all branches, so a very large document gets fewer.
+/// How many branches to keep. Each request and comparison copies them all, so a very large document gets fewer.
 fn max_branches(model: &Model) -> usize {
     const MAX_COPIED_ENTRIES: usize = 2_000_000;
     let requests = model.steps().flat_map(Step::requests);
     let copies: usize = requests.map(|request| 1 + request.when.iter().flat_map(Condition::comparisons).count()).sum();
     let targets: BTreeSet<&String> = model.updates_from(0).flat_map(|update| update.0.keys()).collect();
-    let entries = model.state.len().max(targets.len()) + MAX_RESULTS;
-    (MAX_COPIED_ENTRIES / (copies.max(1) * entries)).clamp(2, MAX_BRANCHES)
+    // a branch has an entry for each field, and for each result of a comparison that it remembers
+    let entries_per_branch = model.state.len().max(targets.len()) + MAX_RESULTS;
+    (MAX_COPIED_ENTRIES / (copies.max(1) * entries_per_branch)).clamp(2, MAX_BRANCHES)
 }
 
 struct Flow<'a> {
@@ -113,11 +117,12 @@ impl<'a> Flow<'a> {
     /// The branches on which the saga continues after all steps of a stage.
     fn after_stage(&mut self, steps: &'a [Step], mut branches: Branches<'a>) -> Branches<'a> {
         for (index, step) in steps.iter().enumerate() {
-            let siblings = || steps[..index].iter().flat_map(|other| other.request.updates());
-            // conditions see the state before the stage, which `branches` no longer describes for these fields
+            let sibling_updates = || steps[..index].iter().flat_map(|other| other.request.updates());
+            // A condition sees the state before the stage, but `branches` already has the earlier siblings' updates.
+            // If it tests a field that they write, the step may be taken or left out on every branch.
             let is_stale = |when: &Condition| {
                 let mut fields = when.comparisons().into_iter().flat_map(Comparison::paths).filter_map(Path::field);
-                fields.any(|field| siblings().any(|update| update.writes(field)))
+                fields.any(|field| sibling_updates().any(|update| update.writes(field)))
             };
             self.place = step.place(&step.request);
             let (taken, left_out) = match &step.request.when {
@@ -130,7 +135,7 @@ impl<'a> Flow<'a> {
             let overlaps = |update: &&Mapping| {
                 update.0.keys().any(|target| step.request.updates().iter().any(|other| other.0.contains_key(target)))
             };
-            allow_for(&mut replied, siblings().filter(overlaps));
+            allow_for(&mut replied, sibling_updates().filter(overlaps));
             branches = self.union(replied, left_out);
         }
         branches
@@ -146,6 +151,7 @@ impl<'a> Flow<'a> {
         }
         let after = |update: &'a Mapping| Vec::from_iter(branches.iter().map(|branch| branch.updated(update)));
         let mut outcomes = after(&request.done);
+        // the first reply is the success, and a second one is the refusal; only an optional step goes on after that
         let has_refusal = self.model.replies(request).len() == 2;
         if step.optional && has_refusal {
             outcomes = self.union(outcomes, after(&request.refused));
@@ -247,14 +253,15 @@ impl<'a> Flow<'a> {
         filled.is_some_and(|from| self.last_to_assign(field, from, Value::may_clear).is_none())
     }
 
-    /// Of the steps from a stage on that can have replied by now, the last that assigns such a value to the field.
+    /// The last step that assigns a value to `field` for which `is_wanted` holds. It searches the stages from `from`
+    /// on, as far as they can have replied before the request that is being checked.
     fn last_to_assign(&self, field: &str, from: usize, is_wanted: fn(&Value) -> bool) -> Option<&'a Step> {
         let stages = &self.model.stages;
         // before a compensation, any later step may have replied
         let end = if self.compensated.is_some() { stages.len() } else { self.stage };
         for stage in (from..end).rev() {
             for step in stages[stage].0.iter().rev() {
-                // the compensations of earlier stages run later
+                // compensations run in reverse order, so those of earlier stages cannot have replied yet
                 let undone = if stage >= self.stage { &step.undo[..] } else { &[] };
                 let updates = undone.iter().chain([&step.request]).flat_map(Request::updates);
                 if updates.flat_map(|update| update.values_of(field)).any(is_wanted) {

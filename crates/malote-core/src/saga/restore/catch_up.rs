@@ -9,6 +9,7 @@
 //! now. So that deadline or abandonment is repeated before the reply.
 //!
 //! A saga without *legs* has not begun its first step. A *signal* is a message from the application that ends a wait.
+//! `known` has what the unread messages show of the lost saga, and `code` is the saga's definition.
 
 use super::{
     Effect, Next, Stage, Wait,
@@ -28,10 +29,12 @@ const REPEAT_DELAY: Duration = Duration::from_secs(60);
 impl Case<'_> {
     /// Delays a cancellation or a deadline that would turn the saga back before it has caught up.
     pub(super) fn await_catch_up(&mut self, code: &dyn ErasedSaga, instance: &Stored, message: &Incoming<'_>) -> Check {
+        // A dead letter is delivered one last time, so that its saga learns of the failure. That delivery cannot wait.
         let is_last_delivery = message.given_up.is_some();
         if is_last_delivery || !self.turns_back_early(code, instance, &message.input)? {
             return Ok(());
         }
+        // The saga's start or a reply is still to come, and will take it further.
         if instance.legs.is_empty() || instance.awaits_reply() {
             return stop(Next::Wait(Wait::CatchingUp));
         }
@@ -40,8 +43,9 @@ impl Case<'_> {
         self.report_missing_signal(instance);
         match &message.input {
             Input::Deadline(timer) => self.repeat_timer(timer),
-            // The store has a copy of the cancellation, which is applied in time.
+            // The store has a copy of the cancellation, which is applied later, so `settled` drops the message.
             _ if self.known.cancellation.is_some() => settled(),
+            // Without a copy, dropping the message would lose the cancellation.
             _ => stop(Next::Wait(Wait::CatchingUp)),
         }
     }
@@ -57,6 +61,8 @@ impl Case<'_> {
         }
     }
 
+    /// Whether a cancellation would find the instance short of where the lost saga had come. Only an instance that
+    /// *continues* a lost saga, as the same order does, has anything to catch up with.
     fn cancels_early(&self, code: &dyn ErasedSaga, instance: &Stored) -> bool {
         if self.known.continued().is_none() {
             return false;
@@ -69,11 +75,13 @@ impl Case<'_> {
         instance.legs.is_empty() || is_behind(code, instance, &self.known)
     }
 
+    /// Whether a deadline would make the instance compensate at a step that the lost saga had got past. A deadline that
+    /// had made the lost saga compensate too is not early.
     fn times_out_early(&self, code: &dyn ErasedSaga, instance: &Stored, deadline: &Input, timer: &str) -> Check<bool> {
         if had_timed_out(code, instance, &self.known, timer) || !is_behind(code, instance, &self.known) {
             return Ok(false);
         }
-        // The instance awaits no reply with which to catch up, and the lost saga had compensated too.
+        // Waiting gains nothing if no reply is outstanding, and the lost saga had compensated in the end anyway.
         if !instance.awaits_reply() && self.known.was_compensated() {
             return Ok(false);
         }

@@ -74,16 +74,18 @@ impl Hold {
 }
 
 impl<S> Transition<'_, S> {
-    /// Executes a retry or a skip on a held instance. A retry is denied, because operators apply it to all stuck sagas.
+    /// Executes an operator's retry or skip on a held instance. Only a skip of [`ORIGIN_STEP`] releases it. A retry is
+    /// denied, because operators apply it to all stuck sagas at once, without choosing for this one.
     pub(in crate::saga) fn resume_held(&mut self, action: &SagaAction) {
-        if !matches!(action, SagaAction::Skip { step, .. } if step == ORIGIN_STEP) {
+        let skips_origin = matches!(action, SagaAction::Skip { step, .. } if step == ORIGIN_STEP);
+        if !skips_origin {
             return self.deny(format!(
                 "a restore has lost another saga with this ID or cause; compensate or abandon this one, or skip the \
                  step \"{ORIGIN_STEP}\" to let it go on"
             ));
         }
-        let how =
-            if matches!(Hold::of(self.instance), Some(Hold::Twin(_))) { "runs in addition to" } else { "continues" };
+        let has_twin = matches!(Hold::of(self.instance), Some(Hold::Twin(_)));
+        let how = if has_twin { "runs in addition to" } else { "continues" };
         self.instance.status = Status::Running;
         self.instance.reason = None;
         let reason = self.by.as_ref().map(|act| format!("it {how} the lost saga: {}", act.reason));
@@ -96,11 +98,13 @@ impl<S> Transition<'_, S> {
         self.proceed();
     }
 
-    /// A participant may have refused such a command because it had executed one with that ID for the lost saga.
+    /// Sends each unanswered command again, with a new timer. The service that got it may have refused it, because it
+    /// had executed a command with that ID for the lost saga. A *leg* is the progress of one step.
     fn resend_unanswered_commands(&mut self) {
         let is_unanswered = |at: &LegIndex| {
             let request = &self.instance.legs[*at].doing;
-            request.asks > 0 && request.sent.is_some() && request.answer.is_none()
+            let was_sent = request.asks > 0 && request.sent.is_some();
+            was_sent && request.answer.is_none()
         };
         for at in Vec::from_iter((0..self.instance.legs.len()).filter(is_unanswered)) {
             self.cancel_timer(at, Direction::Do);

@@ -12,7 +12,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 const LONGEST_DELAY: Duration = Duration::from_secs(60);
-/// Most waits are short, and should end soon after their cause.
+/// How many deferrals keep the first delay. Most waits are short, and should end soon after their cause.
 const QUICK_DEFERRALS: usize = 4;
 
 /// What a message waits for. A parked message stores only the text of its failure, which [`find`](Self::find) reads
@@ -52,8 +52,8 @@ impl Wait {
     /// The waits of messages that may belong to a lost saga.
     const OF_LOSS: [Self; 2] = [Self::NotFound, Self::Held];
 
-    /// The part of the text that identifies it. The stores' `status_waits` matches that of `NotFound`, so it must not
-    /// change.
+    /// The part of the text that identifies it. The stores' SQL statement `status_waits` matches that of `NotFound`, so
+    /// it must not change.
     fn marker(self) -> &'static str {
         match self {
             Self::NotFound => "not found: its start has not committed",
@@ -72,7 +72,8 @@ impl Wait {
         let marker = self.marker();
         let second = Duration::from_secs(1);
         // A wait that may need an operator has no time limit. With one, the message would become a dead letter, whose
-        // last delivery to the saga would decide in the operator's place.
+        // last delivery to the saga would decide in the operator's place. `Failure::unsupported` defers without a
+        // limit, and `Failure::defer` with one.
         let unlimited = |after, more: &str| Failure::unsupported(after, format!("saga {saga}: {marker}{more}"));
         match self {
             Self::NotFound => Failure::defer(
@@ -118,6 +119,7 @@ pub fn back_off(first: Duration, (saga, wait): (Uuid, Wait), why: &str, history:
         let jitter = f64::from(saga.as_bytes()[15]) / 256.0;
         slow_repeats as f64 + 1.0 + jitter
     } else {
+        // Any other delay doubles after every `QUICK_DEFERRALS` repeats.
         (repeats / QUICK_DEFERRALS) as f64
     };
     let seconds = first.as_secs_f64() * doublings.exp2();

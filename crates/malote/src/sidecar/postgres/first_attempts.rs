@@ -1,8 +1,11 @@
-//! Sends several first attempts in one request, to save round trips.
+//! Sends several messages to a sidecar's application in one HTTP request, to save round trips. Each is a first attempt, not a retry.
 //!
-//! That is a batch of events of one type, or a *run*: a saga's command together with the function steps that follow it, such as
-//! `reserve` and then `price`. A `Plan` lists those *followers*. Each event and step gets its own token, and all have the request's
-//! random number, which `admit` writes to their inbox rows. The consumer later looks for that number to see what has committed.
+//! The request has a batch of events of one type, or of *runs*. A run is a saga's command together with the next steps that are also
+//! functions of this application, such as `reserve` and then `price`. A `Plan` lists those *followers*.
+//!
+//! The application handles the messages in its own transactions, so the sidecar must find out which have committed. Each event and step
+//! therefore gets a signed *token* with the request's random number. The application passes it to the SQL function `admit`, which writes
+//! the number to the *inbox*, the table of handled messages. The sidecar's consumer later looks for it there.
 
 use super::{MAX_TOKEN_BYTES, PostgresApplication, STORE_MARGIN, TOO_LONG};
 use crate::handler::{
@@ -15,8 +18,10 @@ use malote_postgres::tokens::{Attempt, Follows};
 use tokio::time::Instant;
 
 impl PostgresApplication {
-    /// Sends events, or commands with one plan each. Returns the number that their inbox rows have if nothing is left to do. The inner
-    /// error says why the application has not got the request. Each event has a *lane*, the queue of its topic and key.
+    /// Sends `events`. Each has a *lane*, the queue of its topic and key. If they are a saga's commands, each also has a plan.
+    ///
+    /// Returns the number that shows, in an event's inbox row, that all its work has committed. The outer error is a failed attempt. The
+    /// inner one says why the application has not got the request.
     pub(super) async fn request_first_attempts(
         &self,
         events: &[&Envelope],
@@ -26,10 +31,11 @@ impl PostgresApplication {
     ) -> Outcome<Result<i64, String>> {
         let Some(first) = events.first() else { return Ok(Err("the batch is empty".into())) };
         let request_number = fastrand::i64(1..);
+        // limits the database work for the tokens, not the request
         let deadline = Instant::now() + STORE_MARGIN;
         let mut requests = Vec::with_capacity(events.len());
         for (index, (event, lane)) in events.iter().zip(lanes).enumerate() {
-            // each event continues its own trace, not the batch's
+            // a single event continues the current span's trace, but that of a batch is shared, so there each continues its own
             let cause = if events.len() == 1 { cause_of(event) } else { Causation::of(event) };
             match self.first_attempt((event, lane), cause, plans.get(index), request_number, deadline).await {
                 Ok(request) => requests.push(request),
@@ -53,12 +59,12 @@ impl PostgresApplication {
             of_first_step
         });
         let has_runs = plans.iter().any(|plan| !plan.followers.is_empty());
-        let complete = if has_runs { replied(request_number) } else { request_number };
-        let outcome = self.outcome(&first.kind, exchange, complete, self.timeout_of(first), report);
+        let number_when_complete = if has_runs { replied(request_number) } else { request_number };
+        let outcome = self.outcome(&first.kind, exchange, number_when_complete, self.timeout_of(first), report);
         // If the runs outlast their time limit, `during` sends their replies, so that each saga sees which step is slow.
         let sent = if has_runs { self.runs.during(events, plans, outcome).await? } else { outcome.await? };
         report.early_end = early_end;
-        Ok(sent.map(|()| complete))
+        Ok(sent.map(|()| number_when_complete))
     }
 
     /// Builds the part of the request for one event, or for one command with the later steps of its run.
@@ -72,10 +78,12 @@ impl PostgresApplication {
     ) -> Result<Request<'a>, String> {
         let consumer = &*self.service;
         let timeout = self.timeout_of(event);
+        // only a command has a plan; its *address* names its saga and its operation, which is the step that it executes
         let address = if plan.is_some() { Address::of(event).ok().flatten() } else { None };
         let followers = plan.map_or(&[][..], |plan| &plan.followers);
         let mut earlier = Vec::from_iter(address.iter().map(|address| address.operation.clone()));
-        let attempt = |step: usize| Attempt {
+        // The content of a token. Step 0 is the event itself, so `followers[step]` is the step after `step`.
+        let attempt_at = |step: usize| Attempt {
             consumer,
             request: request_number,
             event,
@@ -99,20 +107,23 @@ impl PostgresApplication {
             timeout,
             followers: Vec::new(),
         };
-        let token = self.token_by(deadline, attempt(0), None).await?;
-        let mut first = request_of(plan.map_or(event, |plan| &plan.first), address.as_ref(), token);
+        let token = self.token_by(deadline, attempt_at(0), None).await?;
+        // the plan has the command in the form that its function takes
+        let first_event = plan.map_or(event, |plan| &plan.first);
+        let mut first = request_of(first_event, address.as_ref(), token);
         for (index, Follower { command, address, lane, .. }) in followers.iter().enumerate() {
             // `admit` lets a later step run only after the `earlier` ones, and only while the saga still has the planned revision.
             let follows = plan.map(|plan| Follows { first: event, earlier: &earlier, revision: plan.revision });
             // The steps of a run share one inbox row. The last step changes its number, to show that the reply has been sent.
-            let request_number = if index + 1 == followers.len() { replied(request_number) } else { request_number };
+            let is_last = index + 1 == followers.len();
+            let request_number = if is_last { replied(request_number) } else { request_number };
             let attempt = Attempt {
                 request: request_number,
                 event: command,
                 lane,
                 address: Some(address),
                 follows,
-                ..attempt(index + 1)
+                ..attempt_at(index + 1)
             };
             let token = self.token_by(deadline, attempt, None).await?;
             first.followers.push(request_of(command, Some(address), token));

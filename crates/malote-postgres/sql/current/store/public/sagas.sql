@@ -1,7 +1,8 @@
 -- Starts, signals, cancels and reads a saga in the application's own transaction, by its business key, such as an order's number.
 --
--- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
--- writes a message to the outbox instead: see saga/coordinator/messages.rs in malote-core.
+-- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. A
+-- signal or a cancellation is instead a message in the outbox, which the coordinator applies after the commit. It has the form of the
+-- saga's timer messages, so that it arrives in order with them. An earlier release reads only its member `timer`, and sets it aside.
 --
 -- The *coordinator* is the process that runs the saga. A saga's *outline* is the stored description of its steps, which saga_steps()
 -- returns. A *leg* is the progress of a step, and is named STEP, or STEP#ELEMENT for one element of a list. A saga's `heading` is 'do'
@@ -24,7 +25,8 @@ BEGIN
 END
 $$;
 
--- Sends a signal, such as an approval, to a step that waits for it. Returns whether it counts: not after the deadline or another signal.
+-- Sends a signal, such as an approval, to a step that waits for it. Returns whether the signal counts. It does not if the step's
+-- deadline or a different signal came first. A type for which the saga never waits is an error.
 CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -89,7 +91,8 @@ $$;
 
 -- A saga's status and state, or NULL if there is none. `waiting` lists the legs that it waits for: since their last command was sent
 -- (`asked`), and until their deadline. `passed` lists the steps whose legs are all done, skipped or left out, and none refused. It is empty
--- once the saga compensates. Legs whose names begin with @ are malote's own notes, not steps.
+-- once the saga compensates. Legs whose names begin with @ are malote's own notes, not steps. The column `steps` has the names of the legs
+-- that the saga waits for, and `saga_log` is its history.
 CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
 LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
     SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
@@ -111,6 +114,8 @@ $$;
 
 -- Says why a saga has not advanced, for a library whose `wait` has expired. NULL if nothing is known to be wrong, as while a step
 -- waits for a signal or for another service. The text has no business key.
+-- It looks first at the coordinator, which is the consumer SERVICE.sagas, then at each unanswered command that the service itself handles
+-- (own_commands). An *obstacle* is what keeps messages from a consumer, such as a pause or a missing sidecar.
 CREATE OR REPLACE FUNCTION malote.explain_wait(service text, saga text, key text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
