@@ -15,8 +15,10 @@
 -- is *parked* in its *lane*, the queue of one consumer, topic and key. A worker *claims* a lane to handle its first message.
 
 -- name: cancel_operation
--- Cancels an operation whose command has not arrived yet, or marks a pending one as compensated; a stored answer stays.
--- $1 consumer, $2 operation, $3 fingerprint.
+-- Records that the compensation of operation $2 of consumer $1 has arrived. $3 is the fingerprint.
+--   * No row: the command has not arrived yet. The new row has neither `type` nor `route`, so the command will be skipped.
+--   * Pending: it is marked as `compensated`, and its retention begins now.
+--   * Executed or skipped: it stays as it is.
 INSERT INTO malote.operation AS o (consumer, id, fingerprint) VALUES ($1, $2, $3)
 ON CONFLICT (consumer, id) DO UPDATE SET compensated = true, at = excluded.at WHERE o.reference IS NOT NULL AND o.type IS NULL
 
@@ -92,7 +94,7 @@ SELECT o.*
 SELECT pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || $1 || ' ' || id, 0)) FROM unnest($2::text[]) AS id
 
 -- name: remove_operation
--- Removes operation $2 of consumer $1.
+-- Removes operation $2 of consumer $1, whose saga ended so long ago that a new saga is using its ID.
 DELETE FROM malote.operation WHERE consumer = $1 AND id = $2
 
 -- name: store_deferred_reply
@@ -101,8 +103,8 @@ UPDATE malote.operation SET type = $3, topic = $4, key = $5, content_type = $6, 
  WHERE consumer = $1 AND id = $2
 
 -- name: store_operations
--- Records the answers of consumer $1 to operations; what is known already stays.
--- An answer must not outlive work that a later handler's ROLLBACK has undone.
+-- Stores the replies of consumer $1 to the operations $2. An operation that has a row keeps it.
+-- The WHERE stores nothing if a handler has rolled the transaction back, because the replies would then report work that was undone.
 INSERT INTO malote.operation (consumer, id, type, topic, key, content_type, payload, fingerprint)
 SELECT $1, * FROM unnest($2::text[], $3::text[], $4::text[], $5::text[], $6::text[], $7::bytea[], $8::text[])
  WHERE current_setting('transaction_deferrable')::bool
@@ -115,11 +117,13 @@ ON CONFLICT (consumer, id) DO NOTHING
 --   * its compensation, if the command's type is in $4, whose handlers have no effect outside their transaction; or
 --   * a resend, if the command is from the consumer's own saga, and has failed or timed out. A command whose handler has only asked to be
 --     called again later keeps its wait.
--- `head` is the lane's first message. It awaits a retry if no attempt is in progress (`begun`), and it waits neither for a rate or
--- concurrency limit or a pause (`limited`) nor for another release that has its handler (`unhandled`).
--- A claim renews the lane's `epoch`, so `locked` omits a lane that was claimed meanwhile. It also omits one that a dead letter blocks
--- (`held`). The LIMIT in `asked` cuts nothing off, but makes the planner look up each lane by its key. All these lanes exist: the statement
--- is an upsert because that always uses the primary key, unlike a join.
+-- The statement has four parts:
+--   * `asked` lists the lanes. Its LIMIT cuts nothing off, but makes the planner look up each lane by its key.
+--   * `head` is the lane's first message. It awaits a retry if no attempt is in progress (`begun`), and it waits neither for a rate or
+--     concurrency limit or a pause (`limited`) nor for another release that has its handler (`unhandled`).
+--   * `locked` locks the lane. It omits one that was claimed meanwhile, which renews its `epoch`, or that a dead letter blocks (`held`).
+--   * `later` searches the lane for the compensation or the resend.
+-- All these lanes exist, so nothing is inserted. It is an upsert because that always uses the primary key, unlike a join.
 INSERT INTO malote.lane (consumer, topic, key, due_at)
 SELECT a.consumer, a.topic, a.key, malote.clock()
   FROM (SELECT $1 AS consumer, unnest($2::text[]) AS topic, unnest($3::text[]) AS key LIMIT (SELECT cardinality($2))) AS asked

@@ -3,7 +3,8 @@
 -- Each order that runs as a saga is one row of `saga`, with its state and the progress of its steps (`legs`). A coordinator locks that row,
 -- decides, and saves it only over the `revision` that it has read, together with new entries in `saga_log`. Long after its end, the row
 -- becomes a *tombstone* (`removed`), which only keeps its ID from being started again. The *origin* tells two sagas with one ID apart after
--- a restore. It is START.HORIZON.STATE.CAUSE: two times, and hashes of the initial state and of the event that started the saga.
+-- a restore. It is START.HORIZON.STATE.CAUSE: its start, the latest start among the tombstones that had expired by then, and hashes of the
+-- initial state and of the event that started the saga.
 -- `saga_lost` has what the broker's messages show of *lost* sagas, which a restore has removed. The other statements list sagas for
 -- operators.
 --
@@ -17,7 +18,7 @@ SELECT * FROM unnest($1::uuid[], $2::text[], $3::int8[], $4::text[], $5::text[],
                      $9::text[], $10::text[])
 
 -- name: find_sagas
--- Sagas whose ids lie between $1 and $2, at most $3: whoever types the beginning of an id means one of them.
+-- Completes an ID of which an operator has typed the beginning. Returns at most $3 IDs between $1 and $2.
 SELECT id FROM malote.saga WHERE NOT removed AND id BETWEEN $1 AND $2 ORDER BY id LIMIT $3
 
 -- name: find_signal_target
@@ -46,8 +47,8 @@ ON CONFLICT (id) DO NOTHING
 RETURNING s.origin, (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
        coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
        (SELECT l.saga FROM malote.saga_lost l
-         -- A twin has this saga's cause (part 4 of the origin). If this ID was lost too (`own`), the twin must have started earlier (part
-         -- 1).
+         -- A twin has this saga's cause (part 4 of the origin).
+         -- If this ID was lost too (`own`), the twin must have an earlier start (part 1).
          -- One event may start several sagas, so a lost saga that exists again with that cause (`o`) is no twin.
          WHERE l.cause = split_part(s.origin, '.', 4)
            AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
@@ -108,12 +109,12 @@ SELECT s.*, malote.is_saga_unchanged(s.id, s.revision) AS is_unchanged
                   FROM malote.saga WHERE id = wanted LIMIT 1) AS s
 
 -- name: list_sagas
--- Sagas, the longest idle first. $1 definition, $2 version (NULL matches all), $3 statuses, $4 idle
--- for so many microseconds, $5 a step that waits or is open (NULL: any), $6 at most so many.
--- Each definition, version and status is looked up separately, along the index and no further than $6 rows: a list
--- costs the same however many have ended.
--- `kind` lists each definition and version by jumping along the index. The first branch of the union has the unfinished sagas, which are
--- not idle before their next timer (`waits_until`), and the second has those that have ended.
+-- At most $6 sagas, the longest idle first. The filters are $1 definition, $2 version, $3 statuses, $4 microseconds of idleness, and $5 a
+-- step that it waits for. NULL in $1, $2 or $5 matches all.
+-- `kind` lists each definition and version by jumping along the index. Each is then looked up with each status, for at most $6 rows, so
+-- the cost does not depend on how many sagas have ended.
+-- The first branch of the lateral union has the unfinished sagas, and the second those that have ended. An unfinished saga is not idle
+-- before its next timer (`waits_until`), which may lie in the future. So if $4 is 0, the limit is 'infinity', which includes all of them.
 WITH RECURSIVE kind AS (
     (SELECT definition, version FROM malote.saga WHERE NOT removed ORDER BY definition, version LIMIT 1)
     UNION ALL
@@ -165,14 +166,16 @@ SELECT concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), oid, 'malo
 -- Locks and reads instances, or their tombstones, in the order of their ids so that two batches do not deadlock.
 -- LIMIT cuts nothing off: it makes the planner expect one row, so it looks each id up in the index and keeps that plan. Otherwise it would
 -- plan anew for each short array, and scan the table for long ones.
--- The columns from `lost` on are explained at `insert_saga`, above.
+-- The columns from `lost` on are what is known of the saga's past, as in `insert_saga`: a lost saga with this ID (`lost`, `inputs`), a lost
+-- one with another ID that the same event started (`twin`), and cancellations with and without a valid signature (`cancellation`,
+-- `unproven`).
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
        (SELECT l.origin FROM malote.saga_lost l WHERE l.saga = s.id) AS lost,
        coalesce((SELECT l.inputs FROM malote.saga_lost l WHERE l.saga = s.id), '[]') AS inputs,
        (SELECT l.saga FROM malote.saga_lost l
          -- A twin matters only before the first step, while there are no legs.
-         -- A twin has this saga's cause (part 4 of the origin). If this ID was lost too (`own`), the twin must have started earlier (part
-         -- 1).
+         -- A twin has this saga's cause (part 4 of the origin).
+         -- If this ID was lost too (`own`), the twin must have an earlier start (part 1).
          -- One event may start several sagas, so a lost saga that exists again with that cause (`o`) is no twin.
          WHERE s.legs = '[]' AND l.cause = split_part(s.origin, '.', 4)
            AND (SELECT split_part(l.origin, '.', 1)::int8 < split_part(own.origin, '.', 1)::int8
@@ -226,8 +229,9 @@ WITH written AS (
            legs = c.legs, entries = c.entries, steps = c.steps, revision = s.revision + 1,
            changed_at = CASE WHEN (s.status, s.legs, s.state) = (c.status, c.legs, c.state) THEN s.changed_at
                              ELSE malote.clock() END,
-           -- A saga does not count as idle before its earliest timer. $22 is the delay of the earliest new timer, or NULL, and $23 lists
-           -- the IDs of those that were set before. One that is no longer in `scheduled` has fired, so the wait is over (-infinity).
+           -- A saga does not count as idle before its earliest timer. `wait` is the delay of the earliest new timer, or NULL, and
+           -- `stored_timers` has the IDs of those that were set before. One that is no longer in `scheduled` has fired, so the wait is
+           -- over (-infinity).
            waits_until = CASE WHEN (s.status, s.legs) = (c.status, c.legs) THEN s.waits_until
                               WHEN c.stored_timers = '' THEN malote.clock() + c.wait
                               ELSE least(malote.clock() + c.wait,

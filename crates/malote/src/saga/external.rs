@@ -4,6 +4,9 @@
 //! twice. Before the call, a short transaction finds a repeated or compensated command (`operations.rs`). After it, the transaction that
 //! records the result finds one that another process has recorded first. Both calls then had the operation's idempotency key, so the
 //! provider has charged once.
+//!
+//! An *operation* is all sendings of one command, and the command's `Address` names it. A command that no saga has sent has no address, and
+//! gets neither check. An *effect* is a handler that calls an external service.
 
 use super::{
     operations::{Begun, is_deferred},
@@ -74,7 +77,8 @@ fn publishing<S: Store>(envelopes: Vec<Envelope>) -> RecordResult<S> {
     Box::new(move |_| Box::pin(std::future::ready(Ok(envelopes))))
 }
 
-/// A command that is executed by calling an external service. `R` records the result and returns an `O`.
+/// A command that is executed by calling an external service. The effect `E` makes the call. `R` records its result, and returns the
+/// command's answer as an `O`.
 pub(crate) struct ExternalCommand<S: Store, M, E, R, O> {
     service: Arc<str>,
     outbox: Outbox<S>,
@@ -113,9 +117,9 @@ where
             if let Some(address) = &address {
                 // The check gets only half of the time. If a slow database used up the whole deadline, that would count as a failed
                 // attempt, although no call was made.
-                let begun = timeout(deadline / 2, begin_external(&self.outbox, &self.service, &envelope, address));
-                let late = |_| Failure::defer(no_connection::RETRY_AFTER, "the database did not respond in time");
-                if let Some(instead) = begun.await.map_err(late)?? {
+                let check = timeout(deadline / 2, begin_external(&self.outbox, &self.service, &envelope, address));
+                let timed_out = |_| Failure::defer(no_connection::RETRY_AFTER, "the database did not respond in time");
+                if let Some(instead) = check.await.map_err(timed_out)?? {
                     return Ok(CallResult::Settled(instead));
                 }
                 key = address.operation.idempotency_key();
@@ -124,6 +128,7 @@ where
             let store = self.outbox.store().clone();
             let service = self.service.clone();
             let record = self.record.clone();
+            // The consumer runs this later, in the transaction that records the result. It returns the messages to publish.
             let record_result: RecordResult<S> = Box::new(move |tx| {
                 Box::pin(async move {
                     if let Some(address) = &address
@@ -131,6 +136,7 @@ where
                     {
                         return Ok(instead);
                     }
+                    // The application's handler replies now, or defers the reply to a later transaction.
                     let answer = match Handled::of::<E::Consumes>(record.record(yielded, tx).await?.into())? {
                         Handled::Replied(answer) => answer,
                         Handled::Deferred(reply) => {
@@ -139,6 +145,7 @@ where
                         }
                     };
                     if let Some(address) = &address {
+                        // A repeated command gets this stored reply.
                         store.remember(tx, &service, &address.operation, &answer).await?;
                     }
                     Ok(vec![seal_reply(tx, answer, &envelope, address.as_ref())?])
@@ -158,6 +165,7 @@ async fn check_again<S: ServiceStore>(
     command: &Envelope,
     address: &Address,
 ) -> Outcome<Begun> {
+    // A stored operation counts only if its *fingerprint* matches: it must be of the same content, and of the same saga.
     let fingerprint = Fingerprint::of(command, &address.operation);
     let state = UnitOfWork::new(store, service).recall_for(tx, &address.operation, fingerprint).await?;
     Ok(match state {

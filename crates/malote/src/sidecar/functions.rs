@@ -6,6 +6,9 @@
 //! 2. If today's `charge` does not fit the order's version, it is not called (`versions.rs`).
 //! 3. The request for `refund` gets the idempotency key of `charge`, and the result that it has returned.
 //! 4. While an earlier call of `charge` may still be running, a refusal is *withheld*, because that call could yet succeed.
+//!
+//! A `Push` is one attempt to send a message to the application. It is *transactional* if its function has no effect outside its database
+//! transaction.
 
 use super::versions::{Verdict, Versions};
 use crate::{context::ServiceContext, handler::application::Push, outbox::Outbox};
@@ -72,6 +75,7 @@ impl Functions {
         {
             return Ok(FunctionCall::CalledOff(Box::new(address.clone()), refusal));
         }
+        // `adapted`, if any, is the message in the form that today's function expects.
         let adapted = match self.versions.judge(push.event, address).await? {
             Verdict::Run(adapted) => adapted,
             Verdict::Unsafe(why) => return Ok(FunctionCall::Unsafe(reason_for_saga(push, &why))),
@@ -82,6 +86,7 @@ impl Functions {
         };
         let mut event = adapted.unwrap_or_else(|| Box::new(push.event.clone()));
         mark_validated(function, &mut event);
+        // A compensation must be able to find what its step has done.
         if let Some(undone) = &address.undoes {
             if !push.is_transactional {
                 event.headers.push((EFFECT_KEY.into(), own_key(undone, push.event).0));
@@ -94,7 +99,8 @@ impl Functions {
         Ok(FunctionCall::Request { event: Some(event), withheld })
     }
 
-    /// The refusal for a step that its saga no longer needs. That applies only to a step which the saga may leave without an undo.
+    /// The refusal for a step whose saga has begun to compensate. That applies only if no undo is certain to follow the step: calling it
+    /// would then leave an effect that nothing undoes.
     async fn refusal_if_called_off(
         &self,
         function: Function<'_>,

@@ -5,6 +5,10 @@
 //! and message against what `state` and `messages` declare. `definition` applies the rules that Rust sagas have too,
 //! such as that each step before the pivot (the point of no return) can be compensated.
 //!
+//! A *stage* is a group of steps that run side by side. A *request* is what a step or a compensation sends or waits
+//! for, and its *updates* copy values from a reply into the state. A step with `each` has a *part* for each element of
+//! a list.
+//!
 //! Every problem is collected, with its place in the document. Reads of fields that may be unset are found in
 //! `flow.rs`.
 
@@ -61,8 +65,10 @@ pub(super) fn declarations(model: &Model) -> Vec<String> {
     checker.problems
 }
 
+/// Each method checks the element that it is named after, and adds to `problems`.
 struct Checker<'a> {
     model: &'a Model,
+    /// Where in the document the check is. Each problem begins with it.
     place: String,
     /// The message types seen so far.
     used: BTreeSet<&'a str>,
@@ -83,6 +89,7 @@ impl<'a> Checker<'a> {
         }
     }
 
+    /// `kind` is the type of the assigned value, or `None` for null.
     fn assignment(&mut self, field: &str, kind: Option<Type>) {
         self.require_declared(field);
         if field == self.model.key {
@@ -136,19 +143,22 @@ impl<'a> Checker<'a> {
         if !(Type::Array.accepts(kind) || (kind == Type::Object && each.takes_names())) {
             self.report(format!("`each` needs an array, or an object without `by`, but `{source}` is {kind}"));
         }
-        let reads = Vec::from_iter(step.requests().flat_map(Request::paths).filter(|path| path.root == Root::Part));
-        if let Some(path) = reads.iter().find(|path| each.takes_names() && !path.segments.is_empty()) {
+        let part_reads =
+            Vec::from_iter(step.requests().flat_map(Request::paths).filter(|path| path.root == Root::Part));
+        // an element that serves as its part's name is a string or an integer, and so has no fields
+        if let Some(path) = part_reads.iter().find(|path| each.takes_names() && !path.segments.is_empty()) {
             self.report(format!("`{path}` needs elements that are objects; name their unique field with `by`"));
         }
         let field = source.field().unwrap_or_default();
         // Parts find their element in the list again for each reply and compensation, so no reply from this stage on
         // may replace it. Parts by position without a compensation need it only during their own stage.
-        let is_settled = each.by_position && step.undo.is_empty();
-        let updates = match is_settled {
+        let is_needed_only_in_stage = each.by_position && step.undo.is_empty();
+        let updates = match is_needed_only_in_stage {
             true => Vec::from_iter(self.model.stages[stage].0.iter().flat_map(|step| step.request.updates())),
             false => self.model.updates_from(stage).collect(),
         };
-        if !reads.is_empty() && updates.iter().any(|update| update.0.contains_key(field)) {
+        let is_list_replaced = updates.iter().any(|update| update.0.contains_key(field));
+        if !part_reads.is_empty() && is_list_replaced {
             self.report(format!(
                 "`state.{field}` holds its parts, but a reply replaces it; copy that reply to another field"
             ));
@@ -161,15 +171,7 @@ impl<'a> Checker<'a> {
         request.when.iter().flat_map(Condition::comparisons).for_each(|comparison| self.comparison(comparison));
         request.paths().into_iter().for_each(|path| self.path(path));
         for (target, value) in request.updates().into_iter().flat_map(|update| &update.0) {
-            let (field, is_entry) = split_target(target);
-            self.assignment(field, if is_entry { Some(Type::Object) } else { model.type_of(value) });
-            if value.is_nullable() && !is_entry && model.state.get(field).is_some_and(|declared| !declared.is_optional)
-            {
-                self.report(format!(
-                    "`state.{field}` cannot be cleared, because its type has no `?`; add one, or replace \
-                     `nullable` with a path that ends in `?`"
-                ));
-            }
+            self.update(target, value);
         }
         let replies = model.replies(request);
         replies.iter().for_each(|(kind, _)| self.spelling(kind));
@@ -183,12 +185,32 @@ impl<'a> Checker<'a> {
             self.message(command, &request.fields);
             replies.iter().for_each(|(kind, _)| self.topic(kind));
         }
+        // the success comes first, and then the refusal if there is one
         let has_refusal = replies.len() >= 2;
         if !has_refusal && !request.refused.is_empty() {
             self.report(match request.command() {
                 Some(command) => format!("`refused` never applies: `messages` has no `refused` for {command}"),
                 None => "`refused` never applies without `refused_by`; a missed deadline changes no field".to_owned(),
             });
+        }
+    }
+
+    /// One assignment from a reply. `target` is a field of the state, or one part's entry in it, as in `bins[part]`.
+    fn update(&mut self, target: &str, value: &Value) {
+        let model = self.model;
+        let (field, is_entry) = split_target(target);
+        if is_entry {
+            // the field holds the entries, whose own types are not declared
+            self.assignment(field, Some(Type::Object));
+            return;
+        }
+        self.assignment(field, model.type_of(value));
+        let is_required = model.state.get(field).is_some_and(|declared| !declared.is_optional);
+        if value.is_nullable() && is_required {
+            self.report(format!(
+                "`state.{field}` cannot be cleared, because its type has no `?`; add one, or replace \
+                 `nullable` with a path that ends in `?`"
+            ));
         }
     }
 
@@ -207,8 +229,10 @@ impl<'a> Checker<'a> {
         }
     }
 
+    /// A message type without a `topic` uses its own name as one.
     fn topic(&mut self, kind: &str) {
-        if !is_topic(kind) && self.model.messages.get(kind).is_none_or(|message| message.topic.is_none()) {
+        let has_topic = self.model.messages.get(kind).is_some_and(|message| message.topic.is_some());
+        if !has_topic && !is_topic(kind) {
             self.report(format!("{kind:?} is not a valid topic name; give this type a `topic` under `messages`"));
         }
     }
@@ -218,8 +242,9 @@ impl<'a> Checker<'a> {
         self.used.insert(kind);
         self.spelling(kind);
         self.topic(kind);
-        let is_valid = |value: &Value| model.type_of(value).is_some_and(can_be_key);
-        if let Some(key) = model.key_field(kind).filter(|key| !fields.0.get(*key).is_some_and(is_valid)) {
+        let Some(key) = model.key_field(kind) else { return };
+        let key_type = fields.0.get(key).and_then(|value| model.type_of(value));
+        if !key_type.is_some_and(can_be_key) {
             self.report(format!("`{key}` is the key of {kind}, so `fields` must set it to a string or an integer"));
         }
     }
@@ -248,25 +273,7 @@ impl<'a> Checker<'a> {
         let Comparison { path, test } = comparison;
         comparison.paths().into_iter().for_each(|path| self.path(path));
         let left = self.model.type_of_path(path);
-        // the types with which the path is compared
-        let rights = match (test, test.operand()) {
-            (_, None) => Vec::new(),
-            (Test::In(_), Some(Operand::Field { path: list })) => {
-                if !Type::Array.accepts(self.model.type_of_path(list)) {
-                    self.report(format!("`in` needs an array, which `{list}` is not"));
-                }
-                vec![Type::Any]
-            }
-            (_, Some(Operand::Field { path: other })) => vec![self.model.type_of_path(other)],
-            (_, Some(Operand::Constant(value))) => {
-                let values = json::items(value).unwrap_or_else(|| vec![&**value]);
-                values.iter().copied().filter_map(json::string).for_each(|text| self.constant(&text));
-                if left.is_numeric() && values.iter().any(|value| json::decimal(value).is_none()) {
-                    return self.report(format!("`{path}` is {left}, and can be compared only with numbers"));
-                }
-                values.into_iter().filter_map(Type::of).collect()
-            }
-        };
+        let rights = self.operand_types(path, left, test);
         let is_equality = matches!(test, Test::Eq(_) | Test::Ne(_) | Test::In(_));
         // Booleans can only be tested for equality with each other. Strings and numbers mix, because a string may hold
         // a decimal.
@@ -280,7 +287,34 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// A misspelt reply would otherwise be expected on its default topic.
+    /// The types with which `path`, of type `left`, is compared. Reports an operand that is wrong in itself. Empty if
+    /// nothing remains to be checked.
+    fn operand_types(&mut self, path: &Path, left: Type, test: &Test) -> Vec<Type> {
+        match (test, test.operand()) {
+            (_, None) => Vec::new(),
+            (Test::In(_), Some(Operand::Field { path: list })) => {
+                if !Type::Array.accepts(self.model.type_of_path(list)) {
+                    self.report(format!("`in` needs an array, which `{list}` is not"));
+                }
+                // the type of an array's elements is not declared
+                vec![Type::Any]
+            }
+            (_, Some(Operand::Field { path: other })) => vec![self.model.type_of_path(other)],
+            (_, Some(Operand::Constant(value))) => {
+                // a list of constants, as for `in`, or a single one
+                let values = json::items(value).unwrap_or_else(|| vec![&**value]);
+                values.iter().copied().filter_map(json::string).for_each(|text| self.constant(&text));
+                if left.is_numeric() && values.iter().any(|value| json::decimal(value).is_none()) {
+                    self.report(format!("`{path}` is {left}, and can be compared only with numbers"));
+                    return Vec::new();
+                }
+                values.into_iter().filter_map(Type::of).collect()
+            }
+        }
+    }
+
+    /// Reports entries of `messages` that nothing uses. If one is a misspelt reply, its `topic` would be ignored, and
+    /// the reply expected on the default topic.
     fn unused_messages(&mut self) {
         let model = self.model;
         self.place = "messages".into();

@@ -5,8 +5,12 @@
 //! functions (`own_functions`), or declare the value right (a waiver). For an order of version 3, which a rolling
 //! deployment has started elsewhere, the newer release should run it.
 //!
-//! A call is a message that runs a function. `document` is always the saga's version, and `today` a version that this
-//! release has. A version is *unguarded* if malote stored it before release 0.6.0, which had no such check.
+//! A *call* is a message that runs a function. `document` is always the saga's version, `today` a version that this
+//! release has, and `stored` all of the service's versions in the database. A version's *members* are the nested fields
+//! of its state, such as `address.zip`.
+//!
+//! A version is *unguarded* if malote stored it before release 0.6.0, which had no such check. A hazard between two
+//! such versions is *tolerated*, because those sagas already run with today's functions.
 
 use super::{
     Document, Hazard, State,
@@ -25,11 +29,12 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Options {
     /// Whether the service keeps this version's functions for its instances.
     pub own_functions: bool,
+    /// The new name of each renamed step.
     pub renamed: Renames,
 }
 
 impl Options {
-    /// Reads those of a version from the member `saga_options`.
+    /// Reads one version's options. `all` is the declaration's `saga_options`, which has an entry for each saga.
     pub(super) fn parse(all: Option<&Node<'_>>, saga: &str, version: u32) -> Result<Self, String> {
         let sagas = all.map(Node::members).transpose()?.unwrap_or_default();
         let Some(node) = sagas.get(saga) else { return Ok(Self::default()) };
@@ -73,10 +78,11 @@ impl Deployed {
 
     /// The highest version of each saga.
     pub fn versions(&self) -> BTreeMap<&str, u32> {
+        // the lowest first, so that each higher version overwrites its saga's entry
         self.documents.iter().rev().map(|document| (document.name(), document.version())).collect()
     }
 
-    /// The documents of those versions.
+    /// The document of each saga's highest version.
     pub fn highest_versions(&self) -> impl Iterator<Item = &Document> {
         self.documents.iter().filter(|document| self.highest(document.name()) == Some(document.version()))
     }
@@ -85,7 +91,7 @@ impl Deployed {
         self.versions_of(saga).next().map(Document::version)
     }
 
-    /// The saga whose end function this type calls.
+    /// The saga that sends this type of message when it ends, to call a function of its own service.
     pub fn ended_by(&self, kind: &str) -> Option<&str> {
         self.documents.iter().find(|document| document.end_function() == Some(kind)).map(Document::name)
     }
@@ -96,7 +102,7 @@ impl Deployed {
         self.highest(document.name()) == Some(document.version()) || self.versions_of(document.name()).any(is_kept)
     }
 
-    /// Judges a message of this type from an instance of `document`. `stored` has all of the service's versions.
+    /// Judges a message of this type from an instance of `document`.
     pub fn fit(&self, document: &Document, kind: &str, stored: &[Document]) -> Fit {
         let Some(call) = document.model.call(kind) else { return Fit::Safe };
         if self.is_behind(document) {
@@ -116,7 +122,7 @@ impl Deployed {
 
     /// Whether this release's function takes and returns exactly what a higher version's call does.
     fn can_stand_in(&self, document: &Document, call: Call<'_>) -> bool {
-        let Some((today, today_call)) = self.answer(document, call) else { return false };
+        let Some((today, today_call)) = self.substitute(document, call) else { return false };
         if !are_same(today_call.inputs, call.inputs) || !are_same(&today_call.results, &call.results) {
             return false;
         }
@@ -126,10 +132,11 @@ impl Deployed {
             renames: today.renames(),
             between: &[],
         };
+        // the step must run for the same list, and the saga must have tested the condition that the function expects
         if pair.has_other_entry() {
             return false;
         }
-        // nor may the nested fields of what it uses differ
+        // the fields that it reads or changes must have the same members in both versions
         let used_fields = BTreeSet::from_iter(call.reads().into_iter().chain(call.changes()));
         let added = document.members.missing_in(&today.members);
         let removed = today.members.missing_in(&document.members);
@@ -143,7 +150,7 @@ impl Deployed {
         }
         let mut hazards = Vec::new();
         for call in document.model.calls() {
-            let Some((today, today_call)) = self.answer(document, call) else {
+            let Some((today, today_call)) = self.substitute(document, call) else {
                 hazards.extend(self.kept_function_hazards(document, call));
                 continue;
             };
@@ -184,7 +191,7 @@ impl Deployed {
         stored: &[Document],
     ) -> Option<Vec<u8>> {
         let call = document.model.call(kind)?;
-        match self.answer(document, call) {
+        match self.substitute(document, call) {
             // these sagas have always got the function's own defaults, and go on doing so
             Some((today, _)) if have_run_together(document, today, stored) => None,
             Some((today, today_call)) => add_defaults(today, today_call, payload),
@@ -202,8 +209,9 @@ impl Deployed {
         self.highest(document.name()).is_some_and(|highest| highest < document.version())
     }
 
-    /// The other version whose function the libraries run for a call. `None` if that is its own, or there is none.
-    fn answer(&self, document: &Document, call: Call<'_>) -> Option<(&Document, Call<'_>)> {
+    /// The function of another version that the client libraries run for a call: that of the highest version which has
+    /// the call, under the same name or a new one. `None` if the saga's own version runs it, or no version has it.
+    fn substitute(&self, document: &Document, call: Call<'_>) -> Option<(&Document, Call<'_>)> {
         if self.runs_own_functions(document) {
             return None;
         }
@@ -218,6 +226,7 @@ impl Deployed {
     }
 }
 
+/// Evaluates each missing input against a state that has only the document's defaults. `None` if none gets a value.
 fn add_defaults(document: &Document, call: Call<'_>, payload: &[u8]) -> Option<Vec<u8>> {
     let defaults = State::new(&json::encode(&document.model.defaults).ok()?);
     let mut inputs: BTreeMap<String, Json> = serde_json::from_slice(payload).ok()?;
@@ -258,7 +267,7 @@ impl Document {
         self.options.as_ref()
     }
 
-    /// Takes the options of its declared copy.
+    /// Gives this document the options that the service's declaration has for the same version.
     pub fn declared_as(self, declared: &Self) -> Self {
         Self { options: declared.options.clone(), ..self }
     }

@@ -15,15 +15,19 @@ use super::{
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Document {
-    /// The risks that earlier releases accepted, and that therefore are no [problems](Self::problems).
+    /// Describes each risk. Unlike [problems](Self::problems), these do not make the document invalid, because earlier
+    /// releases accepted them.
     pub fn warnings(&self) -> Vec<String> {
         let model = &*self.model;
-        let shared = model.stages.iter().flat_map(|stage| shared_fields(&stage.0));
-        shared.chain(model.steps().flat_map(unreliable_reads)).chain(late_refusals(model)).collect()
+        let mut warnings = Vec::new();
+        warnings.extend(model.stages.iter().flat_map(|stage| shared_fields(&stage.0)));
+        warnings.extend(model.steps().flat_map(unreliable_reads));
+        warnings.extend(late_refusals(model));
+        warnings
     }
 }
 
-/// The fields that several functions of a stage change.
+/// Warns of fields that several functions change at once. `steps` run side by side.
 fn shared_fields(steps: &[Step]) -> Vec<String> {
     // for each field: the steps that set it, and whether each sets only its part's entry, as in `bins[part]`
     let mut writers = BTreeMap::<&str, Vec<(&Step, bool)>>::new();
@@ -58,7 +62,8 @@ fn unreliable_reads(step: &Step) -> Vec<String> {
     let mut warnings = Vec::new();
     for undo in step.undo.iter().filter(|undo| undo.when.is_none()) {
         let read = undo.fields.paths().into_iter().filter_map(|path| path.field());
-        for field in BTreeSet::from_iter(read.filter(|field| step.request.done.writes(field))) {
+        let from_reply = BTreeSet::from_iter(read.filter(|field| step.request.done.writes(field)));
+        for field in from_reply {
             warnings.push(format!(
                 "{}: `state.{field}` comes from the step's reply, which is missing after a timeout or a cancellation; \
                  let the participant find its work by the business key",

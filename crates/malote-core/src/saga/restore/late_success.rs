@@ -39,7 +39,8 @@ pub(super) fn is_orphaned(code: &dyn ErasedSaga, instance: &Stored, reply: &Repl
 /// Whether a function has succeeded after its saga had stopped waiting for it and begun to compensate, and no
 /// compensation will undo that success.
 fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply) -> Check<bool> {
-    if instance.heading == Direction::Do {
+    let is_going_forward = instance.heading == Direction::Do;
+    if is_going_forward {
         return Ok(false);
     }
     let Some(leg) = instance.leg(&reply.operation.leg) else { return Ok(false) };
@@ -77,15 +78,18 @@ impl Case<'_> {
         let operation = &reply.operation;
         let is_abandoned = instance.status == Status::Abandoned;
         let is_answered = instance.answer(&operation.leg, operation.direction).is_some();
+        // Whether a database restore has lost a saga with this ID, whose replies are read again.
+        let follows_restore = self.known.lost.is_some();
         // Reading the history costs a statement, which the ordinary first reply to a command must not pay.
-        let is_ordinary = !is_answered && !is_abandoned && self.known.lost.is_none();
+        let is_ordinary = !is_answered && !is_abandoned && !follows_restore;
         if is_ordinary || outcome_of(code, reply) != Some(Answered::Done) {
             return Ok(());
         }
         let Some(EarlierSuccess { source, is_skipped, other_source }) = &self.facts.earlier_success else {
+            // This code has no I/O. The caller loads the history, and calls again.
             return Err(Stop::Needs(history_of(code, reply, envelope)));
         };
-        // An abandonment that is repeated after a restore has its own incident.
+        // If the lost saga had been abandoned too (`had_decided`), the repeated abandonment has its own incident.
         let follows_abandonment = is_abandoned && !is_answered && !self.known.had_decided(&Decided::Abandon);
         let after = match other_source {
             Some(other) => format!("{other} had executed it too, unless that is its former name"),

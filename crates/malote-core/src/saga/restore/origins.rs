@@ -94,7 +94,8 @@ impl Origin {
         }
     }
 
-    /// The origin of this instance once it continues `other`. It keeps the older one's [name](Self::name).
+    /// The origin of this instance once it continues `other`. It has the older one's times and [name](Self::name), and
+    /// the hashes of both, so that the messages of either are accepted.
     pub fn continuing(&self, other: &Self) -> Self {
         let older = if other.born < self.born { other } else { self };
         let mut continued = older.clone();
@@ -125,12 +126,13 @@ impl Origin {
         self.cause().unwrap_or(&self.hashes[0])
     }
 
-    /// The hash of the event whose handler started it, if any.
+    /// The hash of the event whose handler started it, if any. A second hash that repeats the first stands for none.
     pub(super) fn cause(&self) -> Option<&str> {
         self.hashes.get(1).filter(|cause| **cause != self.hashes[0]).map(String::as_str)
     }
 
-    /// Whether it has started after `other`, and does not know that it continues it.
+    /// Whether it has started after `other`. An instance that knows that it continues `other` has not, because it has
+    /// taken over the older start time.
     pub fn is_later_than(&self, other: &Self) -> bool {
         self.born > other.born
     }

@@ -95,8 +95,8 @@ impl PostgresApplication {
         }
     }
 
-    /// Signs the token of an attempt. On a retry, `parked` is the event's inbox row. The tokens of earlier attempts are then revoked,
-    /// because their requests may still be on their way.
+    /// Signs the token of an attempt. On a retry, `parked` is the event's inbox row. Renewing that row revokes the tokens of earlier
+    /// attempts, whose requests may still be on their way.
     async fn token(
         &self,
         mut attempt: Attempt<'_>,
@@ -132,6 +132,7 @@ impl PostgresApplication {
         self.timeouts.get(&event.kind).map_or(self.timeout, |(timeout, _)| *timeout)
     }
 
+    /// The same for every attempt at an event. It differs between services, and between sources that use the same event ID.
     fn idempotency_key(&self, event: &Envelope) -> String {
         let name = self.original_name.get().map_or(&*self.service, String::as_str);
         Uuid::new_v5(&event.id, format!("{name}\n{}", event.source).as_bytes()).to_string()
@@ -157,6 +158,8 @@ impl Application<Postgres> for PostgresApplication {
         Box::pin(self.request_first_attempts(events, lanes, plans, report))
     }
 
+    /// Plans a run for each command. `may_follow` gives the lane (the queue) of a later step's command, or `None` if the consumer would not
+    /// send that command at once.
     fn plan<'a>(
         &'a self,
         commands: &'a [&'a Envelope],
@@ -169,10 +172,12 @@ impl Application<Postgres> for PostgresApplication {
                 let lane = may_follow(next);
                 if Some(self.timeout_of(next)) == timeout { lane } else { None }
             };
+            // If the application does not support runs, no step may follow.
             self.runs.plan(commands, self.endpoint.takes_runs().then_some(&may_follow as MayFollow<'_>)).await
         })
     }
 
+    /// The end of the request that is executing a run of this command's saga, if this process has one.
     fn running_run(&self, command: &Envelope) -> Option<CancellationToken> {
         self.runs.request_of(&Address::of(command).ok()??.operation)
     }
@@ -193,6 +198,7 @@ impl Application<Postgres> for PostgresApplication {
         Box::pin(tokens::revoke(self.outbox.store(), tx, &self.service, row))
     }
 
+    /// Records an incident if the request with this number got a failure response, but has committed the event's inbox row.
     fn report_if_committed<'a>(
         &'a self,
         tx: &'a mut Tx,
@@ -211,6 +217,7 @@ impl Application<Postgres> for PostgresApplication {
         })
     }
 
+    /// Whether the application calls `admit`.
     fn admits(&self) -> bool {
         !self.at_least_once
     }

@@ -203,8 +203,8 @@ BEGIN
 END
 $$;
 
--- A nested field (its path has `.` or `[`) that one schema has more often than the other, or NULL. The sum is positive if `given` lacks the
--- field, and negative if it adds it.
+-- A nested field (its path has `.` or `[`) in which two schemas differ, or NULL. A path occurs once for each variant of a union, so it is
+-- counted: +1 for each time in `stored`, and -1 in `given`. The sum is positive if `given` lacks the field, and negative if it adds it.
 -- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
 -- added for the higher one appears in this one too, and is tolerated.
 -- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
@@ -219,10 +219,12 @@ BEGIN
 END
 $$;
 
--- Raises an error if the stored document of this version differs. Returns false if there is none.
+-- Returns true if the stored document of this version is equal, and false if there is none. Raises an error if it differs. The canonical
+-- forms are compared first, and then the nested fields of the state. The loop repeats only under `malote dev`.
 --
 -- The comparison takes longer than the rest of a start, so the session keeps the hashes of the latest pairs that were equal. A hash
--- covers both documents, so it is valid for any caller, and after any change of the stored one.
+-- covers both documents, so it is valid for any caller, and after any change of the stored one. `known` has the latest 64, and `pair` is
+-- the present one. set_config() adds it, and never returns NULL, so that RETURN gives true.
 CREATE OR REPLACE FUNCTION malote.require_same_saga(service text, document jsonb, unstable jsonb) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
