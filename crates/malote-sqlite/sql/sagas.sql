@@ -1,4 +1,18 @@
 -- Saga instances and their history.
+--
+-- Each order that runs as a saga is one row of `malote_saga`, with its state and the progress of its steps (`legs`). A coordinator reads
+-- that row, decides, and saves it only over the `revision` that it has read. Long after its end, the row becomes a *tombstone*
+-- (`removed`), which only keeps its ID from being started again.
+--
+-- A saga's `heading` is `do` until it *turns back* and compensates, and `on_request` says that a person asked for that. `entries` counts
+-- its history, and `steps` names the steps that it waits for. One step can have a leg for each element of a list, named STEP#ELEMENT.
+-- A saga is *idle* from its last change, or from its next timer (`waits_until`) if that is later. Times are in milliseconds.
+--
+-- `malote_saga_lost` has what the broker's messages show of *lost* sagas, which a restore has removed. The *origin* tells a saga from a
+-- lost one with its ID. It is START.HORIZON.STATE.CAUSE: its start, the time up to which ended sagas have been forgotten, a hash of its
+-- initial state, and a hash of the event that started it. So a cast to INTEGER gives the start, and the last 16 characters the cause.
+--
+-- `+$1` is the same value as `$1`. The plus keeps SQLite from compiling the statement anew for each value.
 
 -- name: append_saga_log
 -- Adds to the history of an instance. $1 the instance, $2 trace, $3 [{n, what, leg, direction, attempt, envelope,
@@ -10,18 +24,24 @@ SELECT $1, e.value ->> 'n', (SELECT now FROM malote_clock), e.value ->> 'what', 
   FROM json_each($3) AS e
 
 -- name: find_sagas
--- Sagas whose ids lie between $1 and $2, at most $3: whoever types the beginning of an id means one of them.
+-- At most $3 sagas whose IDs lie between $1 and $2. This completes an ID of which an operator has typed only the beginning.
 SELECT id FROM malote_saga WHERE NOT removed AND id BETWEEN $1 AND $2 ORDER BY id LIMIT +$3
 
 -- name: find_signal_target
--- The saga ?1 and its stored outline.
+-- The saga ?1 and its *outline*: the stored description of its version's steps, which says what signals it takes.
 SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, d.outline, s.origin
   FROM malote_saga s LEFT JOIN malote_saga_definition d USING (definition, version) WHERE s.id = +?1
 
 -- name: insert_saga
--- Writes a new instance; no row where one of this id is there, or its tombstone is. $1 id, $2 revision, $3 status,
--- $4 heading, $5 on_request, $6 reason, $7 state, $8 legs, $9 entries, $10 steps, $11 whether it has ended already (up
--- to here as in `save_saga`), $12 definition, $13 version, $14 the hashes of its origin. It returns a Provenance.
+-- Writes a new instance. Returns no row if an instance or a tombstone has this ID.
+-- $1 id, $2 revision, $3 status, $4 heading, $5 on_request, $6 reason, $7 state, $8 legs, $9 entries, $10 steps, $11 whether it has
+-- ended already (up to here as in `save_saga`), $12 definition, $13 version, $14 the hashes of its origin.
+-- The origin's start is kept above the horizon, so that a new saga never looks forgotten. Without `WHERE true`, SQLite would read
+-- ON CONFLICT as the condition of a join.
+-- It returns what is known of the saga's past:
+--   * `lost`, `inputs`: the origin of a lost saga with this ID, and the replies, timers and decisions that it had.
+--   * `twin`: a lost saga with another ID that the same event started. Both might do the same work, so an operator has to decide.
+--   * `cancellation`, `unproven`, `seed`, `is_validated`: only the PostgreSQL store has these.
 INSERT INTO malote_saga (id, revision, status, heading, on_request, reason, state, legs, entries, steps, definition,
                          version, started_at, changed_at, ended_at, origin)
 SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $12, $13, now, now, CASE WHEN $11 THEN now END,
@@ -32,6 +52,8 @@ ON CONFLICT (id) DO NOTHING
 RETURNING origin, (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost,
        coalesce((SELECT l.inputs FROM malote_saga_lost l WHERE l.saga = $1), '[]') AS inputs,
        (SELECT l.saga FROM malote_saga_lost l
+         -- A twin has this saga's cause. If this ID was lost too (`own`), the twin must have started earlier.
+         -- One event may start several sagas, so a lost saga that exists again with that cause (`o`) is no twin.
          WHERE l.cause = substr($14, -16)
            AND (SELECT CAST(l.origin AS INTEGER) < CAST(own.origin AS INTEGER)
                   FROM malote_saga_lost own WHERE own.saga = $1) IS NOT FALSE
@@ -40,14 +62,16 @@ RETURNING origin, (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS
 
 -- name: list_recent_sagas
 -- Of each definition, the latest $2 sagas that have completed or turned back, and changed within $1 milliseconds; the
--- latest first. failed_leg: the step whose unknown outcome turned the saga back. A refusal and an expired wait are logged
--- as refused, and the steps that a cancellation interrupts become unknown only after the turn.
+-- latest first. `kind` lists each definition and version by jumping along the index, where DISTINCT would read all rows.
+-- `failed_leg` is the step that turned the saga back because its outcome is unknown: its entry `unknown` comes right before the entry
+-- `turned_back`. Other causes give NULL. A refusal and an expired wait are logged as `refused`, and the steps that a cancellation
+-- interrupts become `unknown` only after the turn.
 WITH RECURSIVE kind (definition, version) AS (
     SELECT * FROM (SELECT definition, version FROM malote_saga WHERE NOT removed ORDER BY definition, version LIMIT 1)
     UNION ALL
     SELECT n.definition, n.version
       FROM kind AS k JOIN malote_saga AS n
-        -- SQLite goes along the index only for what is equal, then greater
+        -- The next version of this definition, or else the next definition. These are two lookups, so that each can seek in the index.
         ON n.rowid = coalesce(
            (SELECT s.rowid FROM malote_saga AS s
              WHERE NOT s.removed AND s.definition = k.definition AND s.version > k.version
@@ -85,16 +109,16 @@ SELECT saga, n, at, what, leg, direction, attempt, envelope, reason, actor, trac
   FROM malote_saga_log WHERE saga IN (SELECT value FROM json_each($1)) ORDER BY saga, n
 
 -- name: list_sagas
--- Sagas, the longest idle first. $1 definition, $2 version (what is NULL chooses all), $3 statuses [name, …],
+-- Sagas, the longest idle first. $1 definition, $2 version (NULL matches all), $3 statuses [name, …],
 -- $4 idle for so many milliseconds, $5 a step that waits or is open (NULL: any), $6 at most so many.
--- Each definition, version and status is gone into by itself, along the index and no further than $6 rows: a list
--- costs the same however many have ended.
+-- Each definition, version and status is looked up separately, along the index and no further than $6 rows, so that a list
+-- costs the same however many have ended. `kind` lists each definition and version by jumping along the index.
 WITH RECURSIVE kind (definition, version) AS (
     SELECT * FROM (SELECT definition, version FROM malote_saga WHERE NOT removed ORDER BY definition, version LIMIT 1)
     UNION ALL
     SELECT n.definition, n.version
       FROM kind AS k JOIN malote_saga AS n
-        -- SQLite goes along the index only for what is equal, then greater
+        -- The next version of this definition, or else the next definition. These are two lookups, so that each can seek in the index.
         ON n.rowid = coalesce(
            (SELECT s.rowid FROM malote_saga AS s
              WHERE NOT s.removed AND s.definition = k.definition AND s.version > k.version
@@ -102,13 +126,14 @@ WITH RECURSIVE kind (definition, version) AS (
            (SELECT s.rowid FROM malote_saga AS s
              WHERE NOT s.removed AND s.definition > k.definition ORDER BY s.definition, s.version LIMIT 1)))
 SELECT s.id, s.definition, s.version, s.status, s.steps, s.started_at, s.changed_at,
-       -- of one that cannot be undone, why not, and not why it has turned back
+       -- If a compensation has failed, its step and reason replace the reason for which the saga turned back.
        coalesce((SELECT (leg.value ->> '$.id') || ': ' || (leg.value ->> '$.state.reason') FROM json_each(s.legs) AS leg
                   WHERE s.status = 'stuck' AND leg.value ->> '$.state.is' = 'undo_failed' LIMIT 1), s.reason) AS reason
   FROM kind AS k CROSS JOIN json_each($3) AS w CROSS JOIN malote_saga AS s
  WHERE ($1 IS NULL OR k.definition = $1) AND ($2 IS NULL OR k.version = $2)
    AND s.rowid IN (
        SELECT * FROM (
+           -- The unfinished sagas. If $4 is 0, the largest integer lets those that wait for a timer pass too.
            SELECT f.rowid FROM malote_saga AS f
             WHERE f.ended_at IS NULL AND f.definition = k.definition AND f.version = k.version AND f.status = w.value
               AND max(f.changed_at, f.waits_until) <= iif($4 > 0, (SELECT now FROM malote_clock) - $4, 9223372036854775807)
@@ -117,6 +142,7 @@ SELECT s.id, s.definition, s.version, s.status, s.steps, s.started_at, s.changed
             ORDER BY max(f.changed_at, f.waits_until) ASC LIMIT +$6)
        UNION ALL
        SELECT * FROM (
+           -- The sagas that have ended. Any other status becomes NULL, and matches nothing.
            SELECT f.rowid FROM malote_saga AS f
             WHERE NOT f.removed AND f.definition = k.definition AND f.version = k.version
               AND f.status = iif(w.value IN ('completed', 'compensated', 'abandoned'), w.value, NULL)
@@ -131,7 +157,8 @@ SELECT id, definition, version, status, heading, on_request, reason, '' AS state
   FROM malote_saga WHERE id IN (SELECT value FROM json_each($1)) AND removed IS NOT TRUE
 
 -- name: load_saga
--- An instance, or its tombstone. One event may start several sagas, so one that has been started again is no twin.
+-- Instance $1, or its tombstone. The columns from `lost` on are explained at `insert_saga`, above. A twin matters only before the first
+-- step, while there are no legs.
 SELECT id, definition, version, status, heading, on_request, reason, state, legs, entries, revision, removed, origin,
        (SELECT l.origin FROM malote_saga_lost l WHERE l.saga = $1) AS lost,
        coalesce((SELECT l.inputs FROM malote_saga_lost l WHERE l.saga = $1), '[]') AS inputs,
@@ -144,7 +171,9 @@ SELECT id, definition, version, status, heading, on_request, reason, state, legs
   FROM malote_saga AS s WHERE id = $1
 
 -- name: page_sagas
--- Sagas by id, beginning with $7, that have not changed after $8 (NULL: now). $1 to $6 and `undo_failure`: as in `list_sagas`.
+-- At most $6 sagas by ID, beginning with $7, that have not changed after $8 (NULL: now). The filters are $1 definition, $2 version,
+-- $3 statuses, $4 milliseconds of idleness, and $5 a step that it waits for. NULL in $1, $2 or $5 matches all.
+-- `undo_failure` is the step and the reason of a failed compensation. `pending`: whether an operator's action on it has yet to be executed.
 SELECT s.id, s.definition, s.version, s.status, s.heading, s.on_request, s.reason, s.state, s.legs, s.entries, s.revision,
        s.removed, s.steps, s.started_at, s.changed_at,
        (SELECT (leg.value ->> '$.id') || ': ' || (leg.value ->> '$.state.reason') FROM json_each(s.legs) AS leg
@@ -159,10 +188,11 @@ SELECT s.id, s.definition, s.version, s.status, s.heading, s.on_request, s.reaso
  ORDER BY s.id LIMIT +$6
 
 -- name: save_saga
--- Writes a changed instance over the revision that was read; no row where it is another one. $1 id, $2 revision,
--- $3 status, $4 heading, $5 on_request, $6 reason, $7 state, $8 legs, $9 entries, $10 steps, $11 whether it has
--- ended (when it did so first is kept). What was only noted, such as a duplicate, is no change: it would make what
--- stands still look alive. $12 and $13: the fields of SagaTimers. A stored timer that is missing has fired.
+-- Writes a changed instance, unless its revision is no longer the one that was read.
+-- $1 id, $2 revision, $3 status, $4 heading, $5 on_request, $6 reason, $7 state, $8 legs, $9 entries, $10 steps, $11 whether it has ended.
+-- A change that only logs something, such as a duplicate, keeps `changed_at`, so that a saga that stands still does not look alive.
+-- `waits_until` becomes the time of its earliest timer, or 0 without any. $12 is the delay of the earliest new timer, and $13 lists the IDs
+-- of those that were set before. One that is no longer scheduled has fired, and counts as 0.
 UPDATE malote_saga
    SET status = $3, heading = $4, on_request = $5, reason = $6, state = $7, legs = $8, entries = $9, steps = $10,
        revision = revision + 1,

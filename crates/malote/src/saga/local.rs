@@ -7,9 +7,11 @@
 //!                         └─ fails for good: ROLLBACK TO, and the saga is told
 //! ```
 //!
-//! A message that has used its attempts becomes a dead letter like any other. It is then delivered once more, and local
-//! steps fail with its reason instead of running. So whatever happens to its messages, a saga goes on or is visibly
-//! stuck.
+//! A *turn* is the handling of one input of a saga, such as a reply, in one transaction.
+//!
+//! Suppose that a local step keeps failing for now. The reply that led to it then uses up its attempts, and becomes a dead letter. The
+//! saga would wait for that reply forever. So it is delivered once more, and local steps fail with its reason instead of running: the
+//! saga goes on, or is visibly stuck.
 
 use super::{HandleCommand, coordinator::Coordinator};
 use crate::handler::erased::rejected;
@@ -18,7 +20,7 @@ use malote_core::{
     saga::{Input, Reply, Send},
 };
 
-/// How local steps run within a *turn*: the handling of one input of a saga, such as a reply, in one transaction.
+/// How local steps run within a turn.
 #[derive(Clone, Copy)]
 pub(super) enum LocalMode<'w> {
     /// A failure fails the turn, so that the caller of `start` sees it.
@@ -39,14 +41,14 @@ impl<S: ServiceStore> Coordinator<S> {
                 self.service, send.message.kind
             )));
         };
-        // this envelope is never sent, so it gets no span
+        // a handler takes its command in an envelope, which the sealer makes; this one is never sent, so it gets no span
         let untraced = Sealer { tracer: None, ..tx.sealer().clone() };
         let sealed = untraced.seal(send.message).map_err(rejected)?;
         let operation = send.address.operation.clone();
         let envelope = Envelope { headers: send.address.headers(), ..sealed };
         let answer = match locals {
             LocalMode::Direct => Ok(handler.handle_command(&envelope, tx).await?),
-            LocalMode::Isolated => self.attempt(tx, &**handler, &envelope).await?,
+            LocalMode::Isolated => self.run_under_savepoint(tx, &**handler, &envelope).await?,
             LocalMode::GivenUp(why) => Err(why.to_owned()),
         };
         Ok(match answer {
@@ -56,7 +58,7 @@ impl<S: ServiceStore> Coordinator<S> {
     }
 
     /// Runs the handler under a savepoint. A permanent failure is rolled back, and returned as the inner error.
-    async fn attempt(
+    async fn run_under_savepoint(
         &self,
         tx: &mut S::Tx,
         handler: &dyn HandleCommand<S>,
@@ -64,16 +66,18 @@ impl<S: ServiceStore> Coordinator<S> {
     ) -> Outcome<Result<Message, String>> {
         tx.begin_attempt().await?;
         let done = match handler.handle_command(envelope, tx).await {
-            // an error of the database that the handler swallowed shows here
+            // `true` keeps the handler's work, which fails if the handler has swallowed an error of the database
             Ok(answer) => tx.end_attempt(true).await.map(|()| answer).map_err(Failure::from),
             failed => failed,
         };
         match done {
+            Ok(answer) => Ok(Ok(answer)),
             Err(failure) if self.class(&failure) == Class::Final => {
                 tx.end_attempt(false).await?;
                 Ok(Err(cut_reason(&failure.to_string())))
             }
-            done => done.map(Ok),
+            // it may succeed later, so the whole turn fails and is tried again
+            Err(failure) => Err(failure),
         }
     }
 }

@@ -31,8 +31,8 @@ const MAX_REASON: usize = 500;
 type StateFn<T> = Box<dyn Fn(&State) -> Result<T, String> + Send + Sync>;
 
 /// `policy` is set only by `malote saga check`, which simulates every failure. It replaces the retry policy of every
-/// command. It also makes functions ordinary commands, whose failure is compensated at once. That covers the
-/// compensation which really follows when an operator cancels the stuck saga.
+/// command, and makes functions ordinary commands. In production, a failed function leaves its saga stuck, and is
+/// compensated only if an operator cancels that. As a command it is compensated at once, so the check covers that path.
 pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     let model = Arc::clone(&document.model);
     let mut saga = Saga::named(document.name(), document.version()).validated_by(move |state: &mut State| {
@@ -49,6 +49,7 @@ pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
             End::Status(status) => saga
                 .on_end_with(*status, event.clone(), move |state| message(&model, &event, &fields, Scope::of(state))),
             End::Function => saga.call_at_end(event.clone(), move |state, status, reason| {
+                // the end function also gets the saga's final status and its reason, as two more fields
                 let mut fields = fields.clone();
                 for (name, value) in End::FIELDS.into_iter().zip([Some(status.as_str()), reason]) {
                     fields.0.insert(name.into(), Value::Constant { value: json::encode(&value)? });
@@ -92,25 +93,24 @@ fn condition(request: &Request) -> Option<StateFn<bool>> {
 fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<Policy>) -> Exchange<State> {
     let model = Arc::clone(&document.model);
     let each = step.each.clone();
-    let guards_updates = step.is_function() && model.is_concurrent(step);
-    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, guards_updates });
+    let may_overwrite_updates = step.is_function() && model.is_concurrent(step);
+    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, may_overwrite_updates });
     let shared = Arc::clone(&evaluator);
-    // applies a reply or a signal to the state
-    let fold = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
+    let apply_reply = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
         shared.apply(state, asked, answer, payload)
     };
     match &request.action {
         Action::Send { send, within, retry } => {
             let event = document.event_type(send);
-            let write = move |state: &State, part: &str| evaluator.command(&event, state, part);
-            let mut exchange = Exchange::request(document.command_type(send), write, fold);
+            let build_command = move |state: &State, part: &str| evaluator.command(&event, state, part);
+            let mut exchange = Exchange::request(document.command_type(send), build_command, apply_reply);
             exchange.deadline = Some(within.0);
             exchange.policy = policy.or(retry.map(|retry| retry.0));
             exchange
         }
         Action::Wait { wait, refused_by, within } => {
             let validate = move |answer: Answered, payload: &[u8]| evaluator.validate(answer, payload);
-            Exchange::wait(wait, refused_by.as_deref(), within.0, validate, fold)
+            Exchange::wait(wait, refused_by.as_deref(), within.0, validate, apply_reply)
         }
         Action::Sleep { sleep } => Exchange::sleep(sleep.0),
     }
@@ -122,7 +122,7 @@ struct Evaluator {
     request: Request,
     each: Option<Each>,
     /// Whether it is a function that runs beside others, whose updates it could overwrite.
-    guards_updates: bool,
+    may_overwrite_updates: bool,
 }
 
 impl Evaluator {
@@ -133,6 +133,7 @@ impl Evaluator {
         if reads_part { each.element(state, name) } else { Ok(None) }
     }
 
+    /// The mapping that writes this answer to the state.
     fn update(&self, answer: Answered) -> &Mapping {
         match answer {
             Answered::Done => &self.request.done,
@@ -157,7 +158,9 @@ impl Evaluator {
         let update = if is_called_off { &no_update } else { self.update(answer) };
         let part = self.part(update, state, part_name)?;
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
-        if self.guards_updates
+        // A function computes its result from the input that it was `sent`. If another one has changed those fields
+        // since, storing the result could lose that change.
+        if self.may_overwrite_updates
             && !values.is_empty()
             && let Some(sent) = asked.payload
         {
@@ -177,11 +180,12 @@ impl Evaluator {
         let stated = json::members(refusal).and_then(|mut members| json::string(members.remove("reason")?));
         match stated.filter(|reason| !reason.trim().is_empty()) {
             Some(reason) => reason.chars().take(MAX_REASON).map(|c| if c.is_control() { ' ' } else { c }).collect(),
+            // a request's replies are its success and then its refusal
             None => self.model.replies(&self.request).last().map_or("", |(kind, _)| *kind).to_owned(),
         }
     }
 
-    /// Checks what the update reads from a signal.
+    /// Checks that a signal has the values that its mapping reads, with the types of the fields that they set.
     fn validate(&self, answer: Answered, payload: &[u8]) -> Result<(), String> {
         let reply = decode(payload)?;
         let state = State::default();

@@ -21,7 +21,9 @@ impl Deployed {
     pub fn warnings(&self, document: &Document, reported: &BTreeSet<String>) -> Vec<String> {
         let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
         let mut warnings = Vec::new();
-        if today.version() > document.version() && !self.runs_own_functions(document) {
+        // an older saga calls today's functions, unless the release has kept those of its version
+        let calls_todays_functions = today.version() > document.version() && !self.runs_own_functions(document);
+        if calls_todays_functions {
             warnings.extend(added_steps(document, today, reported));
             warnings.extend(removed_steps(document, today));
             warnings.extend(changed_conditions(document, today, reported));
@@ -31,6 +33,7 @@ impl Deployed {
         warnings
     }
 
+    /// The fields whose members another version describes, and `document` does not.
     fn uncompared_fields(&self, document: &Document) -> Vec<String> {
         let mut fields = BTreeSet::new();
         for declared in self.versions_of(document.name()) {
@@ -52,6 +55,7 @@ fn former_name<'d>(document: &'d Document, today: &Document, step: &Step) -> Opt
 fn added_steps(document: &Document, today: &Document, reported: &BTreeSet<String>) -> Vec<String> {
     let mut added = Vec::new();
     for step in today.model.steps() {
+        // a hazard about a field that the new step sets has already told of this step
         let is_reported = reported.iter().any(|field| step.writes(field));
         if former_name(document, today, step).is_none() && !is_reported {
             added.push(format!("the new step {:?}", step.name));
@@ -110,6 +114,7 @@ fn outdated_wait(document: &Document, today: &Document, wait: &Step) -> Option<S
         )
     };
 
+    // the mapping itself reads another field of the signal
     let old_paths = wait.request.reply_paths();
     let new_waits = waits(today).filter(|step| step.request.subject() == Some(signal));
     let new_paths = BTreeSet::from_iter(new_waits.flat_map(|step| step.request.reply_paths()));
@@ -119,6 +124,7 @@ fn outdated_wait(document: &Document, today: &Document, wait: &Step) -> Option<S
         return Some(describe(removed, added));
     }
 
+    // or a member has been renamed within a field of the state that the signal sets
     let is_from_signal = |member: &&str| wait.writes(field_of(member));
     let removed = document.members.missing_in(&today.members).find(is_from_signal)?;
     let added = today.members.missing_in(&document.members).find(is_from_signal)?;

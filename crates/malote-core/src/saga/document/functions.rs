@@ -7,7 +7,8 @@
 //! The sidecar then refuses in its place (`called_off`), so that it does not run for a cancelled order.
 //!
 //! A leg is the saga's record of one step, or of one part of a step that repeats for each element of a list. An effect
-//! is a function that acts outside the database's transaction, such as a payment.
+//! is a function that acts outside the database's transaction, such as a payment. A saga *turns back* when it begins to
+//! compensate. A stage is a group of steps that run side by side.
 
 use super::{
     Document, State,
@@ -32,16 +33,17 @@ pub struct Function<'d> {
     document: &'d Document,
     stage: usize,
     step: &'d Step,
+    /// The step's own request, or one of its compensations.
     request: &'d Request,
 }
 
 impl Document {
-    /// Whether its idempotency keys depend on the store and on the order.
+    /// Whether its idempotency keys differ between databases, and between sagas that reuse a business key.
     pub fn has_unique_keys(&self) -> bool {
         self.model.unique_keys
     }
 
-    /// A key that it uses, and that a sidecar from before release 0.6.0 cannot read.
+    /// A JSON key that this document uses, and that a sidecar from before release 0.6.0 cannot read.
     pub fn recent_key(&self) -> Option<&'static str> {
         if self.model.unique_keys {
             Some("unique_keys")
@@ -54,7 +56,7 @@ impl Document {
         }
     }
 
-    /// The type of the event that calls its end function.
+    /// The type of the event that calls its end function, which runs when a saga has ended.
     pub fn end_function(&self) -> Option<&str> {
         self.model.on_end.get(&End::Function).map(|end| end.publish.as_str())
     }
@@ -85,7 +87,8 @@ impl<'d> Function<'d> {
 
     /// The type of its refusal.
     pub fn refusal(self) -> Option<&'d str> {
-        self.document.model.replies_to(self.command())[1]
+        let [_success, refusal] = self.document.model.replies_to(self.command());
+        refusal
     }
 
     /// How long its saga waits for it. A compensation, whose own deadline only resends it, gets at least its step's
@@ -98,13 +101,16 @@ impl<'d> Function<'d> {
         within(self.request).max(within(&self.step.request))
     }
 
-    /// The fields of its input that only the start and the service's own functions can have set.
+    /// The fields of its input that only the start and the service's own functions can have set. If the
+    /// application has validated the start, it need not validate these again.
     pub fn own_fields(self) -> Vec<&'d str> {
-        let others = self.document.model.steps().filter(|step| !step.is_function());
-        let updates = Vec::from_iter(others.flat_map(Step::requests).flat_map(Request::updates));
-        let is_foreign = |field: &str| updates.iter().any(|update| update.writes(field));
-        // a foreign field is one that a signal or another service's reply may set; the list's elements share that
-        let has_foreign_parts = self.step.each.as_ref().and_then(|each| each.source.field()).is_some_and(is_foreign);
+        // a field of the state is foreign if a signal or another service's reply may set it
+        let other_steps = self.document.model.steps().filter(|step| !step.is_function());
+        let foreign_updates = Vec::from_iter(other_steps.flat_map(Step::requests).flat_map(Request::updates));
+        let is_foreign = |field: &str| foreign_updates.iter().any(|update| update.writes(field));
+        // if the step repeats over a foreign list, each element is foreign too
+        let list_field = self.step.each.as_ref().and_then(|each| each.source.field());
+        let has_foreign_parts = list_field.is_some_and(is_foreign);
         let own_inputs = self.request.fields.0.iter().filter(|(_, value)| {
             value.paths().iter().all(|path| match &path.root {
                 Root::State(field) => !is_foreign(field),
@@ -130,16 +136,17 @@ impl<'d> Function<'d> {
         is_undo_conditional && is_transactional
     }
 
-    /// The reply to send instead of calling such a step, once its saga has turned back. While an earlier attempt
-    /// `may_overlap`, the saga continues to wait for it.
+    /// The refusal to send instead of calling a step that [may be called off](Self::may_be_called_off). `None` if the
+    /// step has to be called after all. `may_overlap` says that an earlier call may still take effect.
     pub fn called_off(self, saga: &Stored, leg: &LegId, key: &str, may_overlap: bool) -> Option<Message> {
         if saga.heading != Direction::Undo {
             return None;
         }
         let leg = saga.leg(leg)?;
-        let is_compensated = leg.undoing.is_some();
+        // a refusal claims that the step has had no effect, which is not certain in these two cases
+        let has_compensation_begun = leg.undoing.is_some();
         let awaits_earlier_attempt = may_overlap && leg.state.is_pending();
-        if is_compensated || awaits_earlier_attempt {
+        if has_compensation_begun || awaits_earlier_attempt {
             return None;
         }
         let EventType { name: kind, topic } = self.document.event_type(self.refusal()?);
@@ -176,8 +183,9 @@ impl<'d> Function<'d> {
         let part_name = leg.part();
         let part = self.step.each.as_ref().and_then(|each| each.element(&state, part_name).ok().flatten());
         let part = part.as_deref();
-        let has_result = saga.leg(leg)?.doing.answer == Some(Answered::Done);
-        if !has_result {
+        // `doing` is the step's own command; if the saga has its reply, the stored state includes the result
+        let state_has_result = saga.leg(leg)?.doing.answer == Some(Answered::Done);
+        if !state_has_result {
             let reply: Json = from_json(&reply.payload).ok()?;
             let before = state.clone();
             self.store_result(&mut state, Scope { state: &before, reply: Some(&reply), part, part_name });

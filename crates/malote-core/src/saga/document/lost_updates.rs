@@ -18,16 +18,17 @@ use std::collections::BTreeMap;
 
 /// Fails if one of `values` would lose an update, and removes those that only pass an outdated input through.
 ///
-/// `fields` has built the function's input `sent`, and `scope` has the current state.
+/// `values` are the function's results, by the field of the state that each would set. `sent` is the input that the
+/// function got, which `input_mapping` built from the state at that time. `scope` has the current state.
 pub(super) fn keep_concurrent_updates(
-    fields: &Mapping,
+    input_mapping: &Mapping,
     sent: &str,
     scope: Scope<'_>,
     values: &mut BTreeMap<&str, Json>,
 ) -> Result<(), String> {
     let sent: BTreeMap<String, &RawValue> = serde_json::from_str(sent).unwrap_or_default();
     for field in Vec::from_iter(values.keys().copied()) {
-        match judge(field, &values[field], fields, &sent, scope) {
+        match judge(field, &values[field], input_mapping, &sent, scope) {
             Write::Safe => {}
             Write::OutdatedCopy => {
                 values.remove(field);
@@ -54,23 +55,22 @@ enum Write {
 fn judge(
     field: &str,
     result: &RawValue,
-    fields: &Mapping,
+    input_mapping: &Mapping,
     sent: &BTreeMap<String, &RawValue>,
     scope: Scope<'_>,
 ) -> Write {
-    let inputs = fields.select(|_, input| input.reads(field));
+    let inputs = input_mapping.select(|_, input| input.reads(field));
     if are_current(&inputs, sent, scope) {
         return Write::Safe;
     }
     // the field's earlier value is known only if the function got all of it
-    let mut read = None;
-    if let Some((name, _)) = inputs.0.iter().find(|(_, input)| is_whole_field(input)) {
-        read = sent.get(name).copied();
-        if are_equal(Some(result), read) {
-            return Write::OutdatedCopy;
-        }
+    let whole_input = inputs.0.iter().find(|(_, input)| is_whole_field(input));
+    let earlier = whole_input.and_then(|(name, _)| sent.get(name).copied());
+    if whole_input.is_some() && are_equal(Some(result), earlier) {
+        return Write::OutdatedCopy;
     }
-    if is_label(result, read) && are_equal(Some(result), scope.state.get(field)) {
+    let current = scope.state.get(field);
+    if is_label(result, earlier) && are_equal(Some(result), current) {
         return Write::Safe;
     }
     Write::LosesUpdate
@@ -88,11 +88,15 @@ fn is_whole_field(input: &Value) -> bool {
 
 /// Whether a value looks like a flag or a status, which two functions may both set without loss: null, a boolean, or a
 /// text without digits. Other equal results may hide an update: if both add 5 to 100, both return 105. The same holds
-/// for a text that extends the one that was `read`.
-fn is_label(value: &RawValue, read: Option<&RawValue>) -> bool {
+/// for a text that extends the field's `earlier` one.
+fn is_label(value: &RawValue, earlier: Option<&RawValue>) -> bool {
     let Some(text) = json::string(value) else { return matches!(Type::of(value), None | Some(Type::Boolean)) };
-    let extends = |read: String| !read.is_empty() && text.contains(&read);
-    !text.contains(|c: char| c.is_ascii_digit()) && !read.and_then(json::string).is_some_and(extends)
+    if text.contains(|c: char| c.is_ascii_digit()) {
+        return false;
+    }
+    let earlier_text = earlier.and_then(json::string).unwrap_or_default();
+    let extends_earlier = !earlier_text.is_empty() && text.contains(&earlier_text);
+    !extends_earlier
 }
 
 /// An absent value equals null, and spacing does not count.

@@ -17,14 +17,18 @@ use super::{
 use crate::saga::{Direction, ErasedSaga, Input, SagaAction, Stored};
 
 impl Case<'_> {
-    /// The checks of an operator's action, in their order.
+    /// The checks of an operator's action, in their order. `Ok` lets it run. `code` is the saga's definition, which
+    /// this process may lack, and `self.known` is what the store knows of the saga's past.
     pub(super) fn action(&mut self, instance: &Stored, input: &Input) -> Check {
         let (Some(code), Input::Act(_, action)) = (self.facts.code, input) else {
             return stop(Next::Wait(Wait::NoCode));
         };
         let is_held = Hold::of(instance).is_some();
-        if self.facts.stage == Stage::New {
+        // The checks start again after the instance has changed, and this part must run only once.
+        let is_first_pass = self.facts.stage == Stage::New;
+        if is_first_pass {
             self.check_against_lost(code, instance, action)?;
+            // A rival is a different, lost saga with this ID. An action that ends this one must not hide that.
             self.report_unheld_rival(instance, input)?;
             // The operator lets a held saga go on, so it takes over the past of a lost saga with its ID.
             if is_held && action.step() == Some(ORIGIN_STEP) {
@@ -74,8 +78,10 @@ impl Case<'_> {
         if instance.status.is_final() {
             return false;
         }
+        // The steps of another version cannot be compared with this one's, so any of them may be in effect.
         let had_other_version = matches!(self.known.conflict(instance), Some(Hold::Version(_)));
-        had_other_version || (instance.heading == Direction::Do && is_behind(code, instance, &self.known))
+        let goes_forward = instance.heading == Direction::Do;
+        had_other_version || (goes_forward && is_behind(code, instance, &self.known))
     }
 }
 

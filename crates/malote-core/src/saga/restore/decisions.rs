@@ -78,7 +78,7 @@ impl Decided {
         Self::parse(name)
     }
 
-    /// The last decision about a whole saga.
+    /// The last decision about a whole saga, as opposed to one leg. Abandoning may follow turning back, and so wins.
     pub(in crate::saga) fn last(instance: &Stored) -> Option<Self> {
         if instance.status == Status::Abandoned {
             Some(Self::Abandon)
@@ -111,10 +111,13 @@ impl Decided {
 impl Case<'_> {
     /// Handles a record: if a restore has lost its decision, reports and stores that. It never advances the saga.
     ///
-    /// The scan, which reads the unread messages once after a restore, stores records too. But a coordinator that had
-    /// consumed nothing since its backup does not notice the restore, and has not scanned.
+    /// `settled()` drops the record. `Stop::Needs` has the caller load a fact and check again.
+    ///
+    /// A coordinator that notices a restore scans its unread messages, and stores their records at once. This check is
+    /// still needed: one that had consumed nothing since its backup does not notice the restore, and does not scan.
     pub(super) fn check_record(&mut self, loaded: &Loaded, message: &Incoming<'_>, decided: Decided) -> Check {
         let is_checked = self.facts.stage != Stage::New;
+        // `versions` are those of the saga's definition that this process has.
         let lacks_definition = self.facts.versions.is_empty();
         if is_checked || lacks_definition {
             return settled();

@@ -15,7 +15,7 @@ pub(super) fn is_behind(code: &dyn ErasedSaga, instance: &Stored, known: &Proven
     known.lost_inputs().iter().any(|input| match input {
         LostInput::Reply(operation) => lacks_reply(code, instance, operation),
         LostInput::Decided(Decided::Skip(direction, leg)) => {
-            // A skip settles all attempts.
+            // A skip settles every attempt, so it counts as the reply to the highest possible one.
             let last = OperationId { saga: instance.id, leg: leg.clone(), direction: *direction, attempt: u32::MAX };
             lacks_reply(code, instance, &last)
         }
@@ -55,8 +55,10 @@ pub(super) fn had_been_abandoned(code: &dyn ErasedSaga, instance: &Stored, known
         && !has_yet_to_send(code, instance, instance, known)
 }
 
-/// Whether the lost saga had a reply to a step that the instance has not sent `before` an input. A step does not count
-/// if the instance `after` that input has left it out.
+/// Whether the lost saga had a reply to a step that the instance has yet to send.
+///
+/// `before` is the instance now, and `after` what it would be after its next input. Without an input, they are equal.
+/// A step that `after` has left out does not count, because the instance will never send it.
 pub(super) fn has_yet_to_send(code: &dyn ErasedSaga, before: &Stored, after: &Stored, known: &Provenance) -> bool {
     let is_sent = |legs: &[&Leg]| legs.iter().any(|leg| leg.doing.asks > 0);
     known.lost_replies().any(|operation| {

@@ -1,4 +1,7 @@
-//! Starts and signals in the caller's own sqlx transaction, on PostgreSQL.
+//! Starts sagas and sends them signals in the caller's own sqlx transaction, on PostgreSQL.
+//!
+//! An application that inserts an order can so start its saga atomically. No step runs here: each function writes a message to the outbox,
+//! and the saga's coordinator handles that after the commit. To *seal* a message is to put it into an envelope, with an ID and a cause.
 
 use crate::saga::Sagas;
 use malote_core::{Event, StoreError};
@@ -47,6 +50,7 @@ impl Sagas<Postgres> {
         let outbox = self.outbox();
         let target = outbox.store().signal_target_in(tx, id).await?;
         let sealed = self.seal_signal(&outbox.current_sealer(), id, target, signal)?;
+        // A saga that has ended long ago has no history left in which to record the signal, and gets no envelope.
         if let Some(envelope) = &sealed.envelope {
             outbox.execute(tx, &format!("sending {} to saga {id}", E::TYPE), &outbox.sql().append(envelope)).await?;
         }

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 impl PostgresApplication {
     /// Awaits the response, and asks for a probe each time the default timeout passes, so that a frozen application is noticed during a
     /// long request. That is skipped if requests share a few workers with the application's users: it may only be too busy for a probe.
-    async fn watching(&self, mut exchange: BoxFuture<'_, Exchange>) -> Exchange {
+    async fn await_with_probes(&self, mut exchange: BoxFuture<'_, Exchange>) -> Exchange {
         loop {
             match tokio::time::timeout(self.timeout, &mut exchange).await {
                 Ok(finished) => return finished,
@@ -26,7 +26,11 @@ impl PostgresApplication {
         }
     }
 
-    /// Awaits a response. The outer error is a failure of the event. The inner one says why the application has not got the request.
+    /// Awaits the response to an event of type `kind`, and fills in `report`. The result is:
+    /// - `Ok(Ok(()))` if the application has responded with a success;
+    /// - `Ok(Err(why))` if it has not got the request, which uses no attempt;
+    /// - `Err(failure)` if the event has failed or is deferred.
+    ///
     /// `request` is the random number that the application writes to the event's inbox row if it commits.
     pub(super) async fn outcome(
         &self,
@@ -37,13 +41,14 @@ impl PostgresApplication {
         report: &mut PushReport,
     ) -> Outcome<Result<(), String>> {
         let sent = Instant::now();
-        let Exchange { response, is_queued, exception, is_commit_unknown, .. } = self.watching(exchange).await;
+        let Exchange { response, is_queued, exception, is_commit_unknown, .. } = self.await_with_probes(exchange).await;
         report.exception = exception.map(Arc::new);
         report.load = is_queued.then_some(Load::Queued);
         let failure = match response {
             Response::Success => {
                 self.availability.alive(kind);
-                report.load.get_or_insert(if sent.elapsed() < timeout / 2 { Load::Light } else { Load::Heavy });
+                let was_quick = sent.elapsed() < timeout / 2;
+                report.load.get_or_insert(if was_quick { Load::Light } else { Load::Heavy });
                 return Ok(Ok(()));
             }
             Response::Failure(failure) => {
@@ -71,11 +76,13 @@ impl PostgresApplication {
                 let advice = self.timeouts.get(kind).map_or(TIMEOUT_ADVICE, |(_, advice)| advice);
                 return Err(Failure::retry(format!("{why}; {advice}")));
             }
+            // The application may have got the request, and may be down now.
             Response::Lost(why) => {
                 report.is_unanswered = true;
                 self.availability.doubt();
                 return Err(Failure::retry(why));
             }
+            // The application was the sidecar's child process, and has exited during the request.
             Response::Crashed(why) => {
                 report.is_unanswered = true;
                 report.has_crashed = true;
@@ -86,7 +93,8 @@ impl PostgresApplication {
                 return Ok(Err(why));
             }
         };
-        // The application has answered with a failure. It may have refused the token, because a restore has replaced the signing key.
+        // The application has answered with a failure. Each request carries a signed token, which the database refuses if a restore has
+        // replaced the signing key. So the cached key is dropped, and the next request loads it again.
         *self.key.lock().await = None;
         // The consumer checks whether this request has committed despite its failure response, which is an incident.
         report.failed_request = Some(request);

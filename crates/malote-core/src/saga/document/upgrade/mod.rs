@@ -7,6 +7,7 @@
 //! the state. The first objection is the refusal.
 //!
 //! A leg is the instance's record of one step, or of one part of a step that repeats for each element of a list.
+//! Its `doing.asks` counts the sendings of the step's command. An instance's heading is `Do` until it compensates.
 
 mod fields;
 mod messages;
@@ -27,10 +28,12 @@ type Check = Result<(), String>;
 pub struct Upgrade<'d> {
     from: &'d Model,
     to: &'d Model,
+    /// The fields within the state's fields, such as `lines[].price`.
     old_members: &'d Members,
     new_members: &'d Members,
     /// The target, compiled.
     saga: Saga<State>,
+    /// See [`Self::keeping`].
     kept_conditions: &'d [String],
 }
 
@@ -60,9 +63,11 @@ impl<'d> Upgrade<'d> {
     /// cannot tell whether the target's function would decide otherwise.
     pub fn unconfirmed_conditions(&self, legs: &[Leg], heading: Direction) -> impl Iterator<Item = &'d str> {
         self.to.steps().filter_map(move |condition| {
+            // a compensating instance takes no further step, whatever a condition would decide
             if heading != Direction::Do {
                 return None;
             }
+            // a function that is the condition of "ship" runs as a step of its own, which decides "ship"
             let decided_step = condition.decides()?;
             let was_called = legs_of(condition, legs).any(|leg| leg.doing.asks > 0);
             let is_kept = self.kept_conditions.iter().any(|kept| kept == decided_step);
@@ -70,12 +75,13 @@ impl<'d> Upgrade<'d> {
         })
     }
 
-    /// Returns the instance in the target version. The upgrade's action then lets it proceed.
+    /// Returns the instance in the target version, or the refusal. It sends nothing: the caller then advances it.
     pub fn apply(&self, stored: &Stored) -> Result<Stored, String> {
         let version = self.to.version;
         self.check_movable(stored)?;
         let mut instance: Instance<State> = stored.clone().into_typed().map_err(|error| error.why)?;
         instance.version = version;
+        // steps that have failed before any of them was sent do not count as reached
         self.leave_unbegun_stage(&mut instance);
 
         self.check_position(&instance)?;
@@ -99,6 +105,7 @@ impl<'d> Upgrade<'d> {
             let Some(command) = step.request.command() else { continue };
             match runs {
                 Some(true) => commands.push((command, true)),
+                // an earlier step may still change its condition or its list
                 None => commands.push((command, false)),
                 Some(false) => {}
             }
@@ -125,6 +132,7 @@ impl<'d> Upgrade<'d> {
         Ok(())
     }
 
+    /// For each reached step, the target must have given it the same legs, and must accept what each has exchanged.
     fn check_reached_steps(&self, instance: &Instance<State>) -> Check {
         for name in reached_steps(instance) {
             let Some((_, old)) = self.from.find(name) else { continue };
