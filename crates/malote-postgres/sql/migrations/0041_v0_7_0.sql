@@ -884,8 +884,8 @@ BEGIN
 END
 $$;
 
--- A nested field (its path has `.` or `[`) that one schema has more often than the other, or NULL. The sum is positive if `given` lacks the
--- field, and negative if it adds it.
+-- A nested field (its path has `.` or `[`) in which two schemas differ, or NULL. A path occurs once for each variant of a union, so it is
+-- counted: +1 for each time in `stored`, and -1 in `given`. The sum is positive if `given` lacks the field, and negative if it adds it.
 -- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
 -- added for the higher one appears in this one too, and is tolerated.
 -- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
@@ -900,10 +900,12 @@ BEGIN
 END
 $$;
 
--- Raises an error if the stored document of this version differs. Returns false if there is none.
+-- Returns true if the stored document of this version is equal, and false if there is none. Raises an error if it differs. The canonical
+-- forms are compared first, and then the nested fields of the state. The loop repeats only under `malote dev`.
 --
 -- The comparison takes longer than the rest of a start, so the session keeps the hashes of the latest pairs that were equal. A hash
--- covers both documents, so it is valid for any caller, and after any change of the stored one.
+-- covers both documents, so it is valid for any caller, and after any change of the stored one. `known` has the latest 64, and `pair` is
+-- the present one. set_config() adds it, and never returns NULL, so that RETURN gives true.
 CREATE OR REPLACE FUNCTION malote.require_same_saga(service text, document jsonb, unstable jsonb) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -1019,6 +1021,7 @@ $$;
 --   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
 --   * the wait has had its signal: only a repetition counts.
 -- A leg's `doing.answer` is `done` or `refused` once the wait is over. Without any leg, a signal counts while the saga goes forward.
+-- If a wait has both its own leg and that of an early signal, ORDER BY picks the latter, since false sorts first.
 CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((
@@ -1034,6 +1037,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Whether a signal is the first for its wait, or repeats that one. It waits for a transaction that has accepted another.
+-- It finds the wait (`awaiting`) that takes this type, and then reads or inserts that wait's row. The row is for one attempt, so a wait
+-- that is retried takes a signal again. A saga's column `steps` names the steps at which it waits or is stuck.
 CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -1961,8 +1966,9 @@ $$;
 -- From current/store/public/sagas.sql.
 -- Starts, signals, cancels and reads a saga in the application's own transaction, by its business key, such as an order's number.
 --
--- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. Each
--- writes a message to the outbox instead: see saga/coordinator/messages.rs in malote-core.
+-- No function locks or updates an existing saga, so none waits for a coordinator, except a signal at the moment of its deadline. A
+-- signal or a cancellation is instead a message in the outbox, which the coordinator applies after the commit. It has the form of the
+-- saga's timer messages, so that it arrives in order with them. An earlier release reads only its member `timer`, and sets it aside.
 --
 -- The *coordinator* is the process that runs the saga. A saga's *outline* is the stored description of its steps, which saga_steps()
 -- returns. A *leg* is the progress of a step, and is named STEP, or STEP#ELEMENT for one element of a list. A saga's `heading` is 'do'
@@ -1985,7 +1991,8 @@ BEGIN
 END
 $$;
 
--- Sends a signal, such as an approval, to a step that waits for it. Returns whether it counts: not after the deadline or another signal.
+-- Sends a signal, such as an approval, to a step that waits for it. Returns whether the signal counts. It does not if the step's
+-- deadline or a different signal came first. A type for which the saga never waits is an error.
 CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -2050,7 +2057,8 @@ $$;
 
 -- A saga's status and state, or NULL if there is none. `waiting` lists the legs that it waits for: since their last command was sent
 -- (`asked`), and until their deadline. `passed` lists the steps whose legs are all done, skipped or left out, and none refused. It is empty
--- once the saga compensates. Legs whose names begin with @ are malote's own notes, not steps.
+-- once the saga compensates. Legs whose names begin with @ are malote's own notes, not steps. The column `steps` has the names of the legs
+-- that the saga waits for, and `saga_log` is its history.
 CREATE OR REPLACE FUNCTION malote.read_saga(service text, saga text, key text) RETURNS json
 LANGUAGE sql STABLE SET timezone = 'UTC' SET search_path = pg_catalog, pg_temp AS $$
     SELECT json_build_object('id', s.id, 'version', s.version, 'status', s.status, 'reason', s.reason, 'state', nullif(s.state, ''), 'waiting', (
@@ -2072,6 +2080,8 @@ $$;
 
 -- Says why a saga has not advanced, for a library whose `wait` has expired. NULL if nothing is known to be wrong, as while a step
 -- waits for a signal or for another service. The text has no business key.
+-- It looks first at the coordinator, which is the consumer SERVICE.sagas, then at each unanswered command that the service itself handles
+-- (own_commands). An *obstacle* is what keeps messages from a consumer, such as a pause or a missing sidecar.
 CREATE OR REPLACE FUNCTION malote.explain_wait(service text, saga text, key text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
