@@ -294,6 +294,17 @@ catalogue! {
         advice: "If one input had several outputs, all but the first were skipped as duplicates. Give the topic a format other than \
                  cloudevents, check the effects of its records, then resolve the incident.",
         remedy: "See [copied headers](../foreign-records.md#copied-headers).";
+    /// A release has moved a handler to another topic, and one of the two topics has a format. The same event on both topics may
+    /// then not be recognised.
+    HandlerMoved = "handler-moved", Warning,
+        advice: "If one of the topics has copies of the other's events, as behind a mirror, an event from around the deploy may have \
+                 taken effect twice or not at all. Check those events, then resolve the incident.",
+        remedy: "See [move a handler](../foreign-records.md#move-a-handler).";
+    /// A topic's format names a header or a field as the ID, and a record lacks it. Each process reports that once for a topic.
+    MissingId = "missing-id", Warning,
+        advice: "A producer's duplicates of such records take effect twice. Check the name in id_header or id_field, and that every \
+                 producer sends it, then resolve the incident.",
+        remedy: "See [the ID](../foreign-records.md#the-id).";
     /// A database with sagas of functions was restored or moved, or had a failover that no process has seen to be synchronous.
     /// What those sagas did in lost commits is unknown.
     DatabaseRestored = "database-restored", Critical,

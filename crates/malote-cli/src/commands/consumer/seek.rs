@@ -14,7 +14,7 @@ use malote_core::internal::{
     pattern,
     positions::{PartitionBounds, Plan, Request},
     processes_ignoring_limits,
-    routing::Declaration,
+    routing::{Activity, Declaration},
 };
 use serde_json::json;
 use std::{
@@ -189,7 +189,8 @@ impl Target {
         let before = consumer.store.offsets(consumer.name).await?;
         let plan = plan(consumer, request, &topics, &bounds, is_dry).await?;
         let (dead, parked) = (dead_letters(consumer, &plan).await?, parked(consumer, moved).await?);
-        let effect = effect(consumer.name, &plan, dead, parked, is_dry);
+        let unread = unread_history(consumer, request, moved).await?;
+        let effect = effect(consumer.name, &plan, dead, parked, &unread, is_dry);
         if self
             .options
             .confirm(&effect, &format!("{} {}", plan.name().trim_start_matches("consumer "), consumer.name))?
@@ -280,6 +281,23 @@ async fn dead_letters(consumer: &Consumer<'_>, Plan { request, partitions, .. }:
     }
 }
 
+/// For a rebuild, the projection's types on other topics than their handlers', where the consumer has received them. The rebuild does not
+/// read such a topic, unless another handler of the projection is on it, and even then a format can skip the type.
+async fn unread_history(
+    consumer: &Consumer<'_>,
+    request: &Request,
+    moved: &[EventType],
+) -> Result<Vec<EventType>, Abort> {
+    if request.projection.is_none() {
+        return Ok(Vec::new());
+    }
+    let mut traffic = consumer.store.routing().await?.traffic;
+    traffic.retain(|row| row.service == consumer.name && row.activity == Activity::Received);
+    let is_on_other_topic =
+        |event: &EventType| moved.iter().any(|own| own.name == event.name && own.topic != event.topic);
+    Ok(traffic.into_iter().map(|row| row.event).filter(is_on_other_topic).collect())
+}
+
 /// Counts the parked messages of these subscriptions.
 async fn parked(consumer: &Consumer<'_>, moved: &[EventType]) -> Result<u64, Abort> {
     let mut rows = consumer.operator().unfinished_messages(consumer.name).await?;
@@ -287,7 +305,7 @@ async fn parked(consumer: &Consumer<'_>, moved: &[EventType]) -> Result<u64, Abo
     Ok(rows.iter().map(|row| row.parked).sum())
 }
 
-fn effect(name: &str, plan: &Plan, dead: u64, parked: u64, is_dry: bool) -> Effect {
+fn effect(name: &str, plan: &Plan, dead: u64, parked: u64, unread: &[EventType], is_dry: bool) -> Effect {
     let (is_rebuild, mut lines) = (plan.request.projection.is_some(), vec![format!("{name}: {}.", plan.summary())]);
     let which = if plan.request.types.is_empty() { "Events" } else { "Events of these types" };
     if is_rebuild {
@@ -296,6 +314,12 @@ fn effect(name: &str, plan: &Plan, dead: u64, parked: u64, is_dry: bool) -> Effe
             lines.push(format!(
                 "Left out: {}. A redrive after the rebuild may need --force-stale.",
                 count(dead, "dead letter")
+            ));
+        }
+        for EventType { name, topic, .. } in unread {
+            lines.push(format!(
+                "Warning: it has also received {name} on the topic {topic}. Those events may be left out, unless the handler's topic has \
+                 copies of them."
             ));
         }
         if plan.partitions.iter().any(|(at, seek)| seek.target < at.remembered) {

@@ -4,7 +4,38 @@
 //! event has on the other topic.
 
 use super::{FORWARDED, Mapped, RecordFormat, cloud_event_type, forwarded_from, has_copied_headers};
-use crate::event::{RawRecord, RecordOffset, wire};
+use crate::{
+    delivery::inbox::is_sealed,
+    event::{RawRecord, RecordOffset, wire},
+};
+
+/// Marks the record of a dead letter whose event was not on its handler's topic. It holds that topic.
+pub const HANDLER_TOPIC: &str = "malote-handler-topic";
+
+/// Gives `mapped`, which is the record at `place` after its topic's format, the identity of the original that it is a copy of.
+/// `origin_format` is that of the original's topic.
+///
+/// `None` unless malote has generated the event's ID, and both topics keep that ID and agree on the type. Any other ID can also be in a
+/// producer's duplicate or in another relay's record, which meet only under the identity of their own topic.
+pub fn with_identity_of_original(
+    origin_format: Option<&RecordFormat>,
+    place: &RecordOffset,
+    record: &RawRecord,
+    mapped: &RawRecord,
+) -> Option<RawRecord> {
+    let origin = forwarded_from(record)?;
+    let original = map_as_on(origin, origin_format, place, record, cloud_event_type(mapped)?)?;
+    let id = wire::header(record, "ce_id");
+    let keeps_its_id = wire::header(&original, "ce_id") == id && wire::header(mapped, "ce_id") == id;
+    if !keeps_its_id || !is_sealed(&wire::decode(&place.topic, record).ok()?) {
+        return None;
+    }
+    let source = wire::header(&original, "ce_source")?.to_vec();
+    let mut copy = mapped.clone();
+    copy.headers.retain(|(name, _)| !name.eq_ignore_ascii_case("ce_source"));
+    copy.headers.push(("ce_source".to_owned(), source.into()));
+    Some(copy)
+}
 
 /// Maps the CloudEvent at `place` as if it had been received on `topic`, which has this format. `None` if the record is no unchanged
 /// CloudEvent, if it could not have the type `kind` there, or if another event could have that identity.

@@ -51,8 +51,6 @@ pub struct MappedRecord {
     pub is_positional: bool,
     /// Whether the format names an ID that this record, which is no tombstone, should have had.
     pub lacks_id: bool,
-    /// Whether it is a CloudEvent that another relay may have sent to this topic too, as a plain record with the same ID.
-    pub may_have_plain_copy: bool,
 }
 
 /// The type that a mapped CloudEvent has not been given.
@@ -148,8 +146,6 @@ impl RecordFormat {
             mapped.source = topic_source(&event.topic);
             mapped.id = wire::event_id(id, &mapped.source);
         }
-        // only an outbox table's row has an ID, but no position in malote's outbox
-        let may_have_plain_copy = id.is_some() && event.sequence.is_none();
         let other_type;
         match (&record.payload, &self.tombstones) {
             (None, Tombstones::Skip) => return Mapped::Skipped,
@@ -158,7 +154,8 @@ impl RecordFormat {
                 mapped.content_type = "application/json".into();
             }
             _ if id.is_none() && self.values == Values::Unreadable => return Mapped::Unchanged,
-            _ => (mapped.kind, other_type) = self.types_of(record, &mapped, may_have_plain_copy),
+            // only an outbox table's row has an ID, but no position in malote's outbox
+            _ => (mapped.kind, other_type) = self.types_of(record, &mapped, id.is_some() && event.sequence.is_none()),
         }
         // a service may consume both topics, and two publishers may use one ID
         if id.is_none() && self.reads_plain_records() && forwarded_from(record).is_some() {
@@ -166,14 +163,7 @@ impl RecordFormat {
         }
         let record = if mapped == event { record.clone() } else { encode_with_headers_of(record, mapped.clone()) };
         let cloud_event = (mapped.source != event.source).then_some(event);
-        Mapped::Record(Box::new(MappedRecord {
-            record,
-            cloud_event,
-            other_type,
-            is_positional,
-            lacks_id: false,
-            may_have_plain_copy,
-        }))
+        Mapped::Record(Box::new(MappedRecord { record, cloud_event, other_type, is_positional, lacks_id: false }))
     }
 
     /// An event of malote's outbox gets the ID that a relay with this format writes, so that it does not matter which relay has sent it.
@@ -237,7 +227,7 @@ impl RecordFormat {
         headers.extend(attributes.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?.into()))));
         let lacks_id = is_positional && self.id.is_some() && record.payload.is_some();
         let record = RawRecord { key: record.key.clone(), headers, payload: Some(payload) };
-        Mapped::Record(Box::new(MappedRecord { record, is_positional, lacks_id, ..MappedRecord::default() }))
+        Mapped::Record(Box::new(MappedRecord { record, cloud_event: None, other_type: None, is_positional, lacks_id }))
     }
 
     fn unwrap(&self, bytes: &Bytes) -> Bytes {

@@ -11,6 +11,7 @@ use crate::{
     },
 };
 use serde_json::json;
+use uuid::Uuid;
 
 /// The dead letters of one topic that were no events.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,6 +53,12 @@ impl FromRow for NamedLetter {
 }
 
 impl Operator<'_> {
+    /// Deletes the inbox rows of an event whose dead letter was discarded.
+    pub async fn reopen_discarded(self, consumer: &str, event: Uuid) -> Result<(), StoreError> {
+        let reopen = Query::new("reopen_discarded").bind(consumer).bind(event);
+        self.write_unaudited("deleting a discarded event's inbox rows for a rebuild", reopen).await
+    }
+
     /// Stores a consumer's format for a topic, if it still has the format `before`. Returns whether it had.
     pub async fn save_format(
         self,

@@ -95,8 +95,8 @@ fn outbox_stopped(service: &ServiceSnapshot) -> Option<Finding> {
 
 fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     use IncidentKind::{
-        CopiedHeaders, EventsSkipped, FailureCommitted, HistoryRead, LateSuccess, MissingExpired, SagaIdReused,
-        SagaRewound, SeekIgnored,
+        CopiedHeaders, EventsSkipped, FailureCommitted, HandlerMoved, HistoryRead, LateSuccess, MissingExpired,
+        MissingId, SagaIdReused, SagaRewound, SeekIgnored,
     };
     let Incident { kind, topic, detail, .. } = incident;
     let topic = topic.as_ref().filter(|topic| !detail.contains(*topic)).map(|topic| format!(" on {topic}"));
@@ -107,7 +107,7 @@ fn incident(IncidentRow { id, at, incident }: &IncidentRow) -> Finding {
     let finding = match kind {
         SagaIdReused => finding.command(&["saga", "list", "--stuck"]),
         CopiedHeaders | EventsSkipped | FailureCommitted | HistoryRead | MissingExpired | SeekIgnored | SagaRewound
-        | LateSuccess => finding,
+        | LateSuccess | HandlerMoved | MissingId => finding,
         // without a period: a loss precedes its incident by an unknown time
         _ => finding.global_command(&["verify"]),
     };

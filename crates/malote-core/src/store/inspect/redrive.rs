@@ -3,13 +3,15 @@
 use super::{Acted, Redrive, Refused, of_key};
 use crate::{
     delivery::{DeadLetter, FailureRecord, History, inbox::Admission},
-    event::{Envelope, wire},
+    event::{Envelope, format::HANDLER_TOPIC, wire},
     port::AuditInfo,
 };
 use chrono::{DateTime, Utc};
 use std::time::Duration;
 
 const ERASED: &str = "its record was erased; discard it";
+const ON_OTHER_TOPIC: &str = "it is not on its handler's topic, which may have had a copy of it or newer events of its key; force the \
+                              redrive if its effect is missing, and otherwise discard it";
 
 /// A dead letter loaded for a redrive or discard.
 #[derive(Clone, Debug)]
@@ -117,11 +119,16 @@ impl Letter {
         self.is_empty().then(|| self.refuse(ERASED))
     }
 
-    /// Refuses the redrive if a newer message was handled and the operator has not confirmed.
+    /// Refuses the redrive if a newer message was handled, or may have been on another topic, and the operator has not confirmed.
     pub fn overtaken(&self, lane: &LaneProgress, how: Redrive) -> Option<Redriven> {
+        if how.although_newer {
+            return None;
+        }
+        if self.dead.record.headers.iter().any(|(name, _)| name == HANDLER_TOPIC) {
+            return Some(Redriven::Refused(Refused { id: self.id, why: ON_OTHER_TOPIC.into(), stale: true }));
+        }
         let newer = if self.dead.key.is_some() { lane.passed - self.passed_before } else { 0 };
-        let stale = Refused::stale(self.id, newer, lane.under_way).filter(|_| !how.although_newer);
-        stale.map(Redriven::Refused)
+        Refused::stale(self.id, newer, lane.under_way).map(Redriven::Refused)
     }
 
     /// Refuses the redrive because the message is already parked.

@@ -5,7 +5,6 @@ use super::{
     admission::{self, Admission},
     report::Report,
     reused_ids,
-    settlement::stale_lanes,
     transaction::{Emitted, Member, Plan},
 };
 use malote_core::{
@@ -48,7 +47,6 @@ impl<S: ServiceStore> Consumer<S> {
             self.read_lanes(tx, &mut members).await?;
         }
         let outcomes = self.run_targets(tx, &members, plan, None, report).await?;
-        let stale = stale_lanes(&members, &outcomes);
         let (mut writes, mut dead_lanes) = (Writes::default(), HashSet::new());
         let mut emitted = Emitted { events, ..Emitted::default() };
         for (member, outcome) in members.iter().zip(outcomes) {
@@ -78,7 +76,6 @@ impl<S: ServiceStore> Consumer<S> {
             }
         }
         self.write(tx, &writes).await?;
-        self.make_stale(tx, stale).await?;
         self.publish(tx, emitted).await?;
         self.record_run_ends(tx, messages).await
     }

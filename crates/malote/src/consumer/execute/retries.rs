@@ -12,7 +12,6 @@
 use super::{
     Consumer, ExecutionError, RoutedMessage,
     report::Report,
-    settlement::stale_lanes,
     transaction::{Emitted, Member, Plan},
 };
 use crate::consumer::{message::Suspicion, schedule::Class, source::Claim};
@@ -100,7 +99,6 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let until = plan.timeout.map(|_| begun + TX_TIME_LIMIT);
         let outcomes = self.run_targets(tx, &members, plan, until, report).await?;
-        let stale = stale_lanes(&members, &outcomes);
         // for each claim, the outcomes of its first messages, and whether another may follow them
         let (mut lanes, mut emitted) = (Vec::<(&Arc<Claim>, Vec<AttemptOutcome>, bool)>::new(), Emitted::default());
         for (member, outcome) in members.iter().zip(outcomes) {
@@ -126,7 +124,6 @@ impl<S: ServiceStore> Consumer<S> {
         let attempted = Vec::from_iter(attempted);
         let next = self.service.store.settle(tx, &self.service.name, &attempted).await;
         let next = next.map_err(ExecutionError::after_handler)?.ok_or(ExecutionError::Fenced)?;
-        self.make_stale(tx, stale).await?;
         Ok(lanes.into_iter().map(|(claim, ..)| claim.clone()).zip(next).collect())
     }
 }

@@ -1,7 +1,7 @@
 //! Gathers the facts for [`settle`], and turns its verdict into what the store writes.
 
 use super::{
-    Consumer, ExecutionError, HandlerError, RoutedMessage,
+    Consumer, HandlerError, RoutedMessage,
     report::Report,
     transaction::{Emitted, Member},
 };
@@ -10,11 +10,14 @@ use crate::{
     handler::erased::cause_of,
 };
 use malote_core::{
-    AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, Lane, RetryState, ServiceStore, Transaction,
-    internal::delivery::{Attempt, Facts, Inbox, Origin, State, Verdict, settle},
+    AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,
+    internal::{
+        delivery::{Attempt, Facts, Inbox, Origin, State, Verdict, settle},
+        formats::HANDLER_TOPIC,
+    },
     saga::DEFINITION,
 };
-use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed, time::Duration};
+use std::{sync::atomic::Ordering::Relaxed, time::Duration};
 
 /// A suspended or limited lane is due after one to two times this, in case no process is left that claims it by type.
 const SUSPENSION: Duration = Duration::from_secs(1800);
@@ -39,16 +42,6 @@ impl Outcome {
     pub(super) fn handled(events: Vec<Envelope>) -> Self {
         Self { verdict: Verdict::Handled, error: None, is_unproven: false, events }
     }
-
-    fn is_stale_dead_letter(&self) -> bool {
-        matches!(self.verdict, Verdict::DeadLetter { .. }) && self.error.as_ref().is_some_and(|error| error.is_stale)
-    }
-}
-
-/// The lanes in which these outcomes leave a dead letter that is stale from the start.
-pub(super) fn stale_lanes<S: ServiceStore>(members: &[Member<'_, '_, S>], outcomes: &[Outcome]) -> BTreeSet<Lane> {
-    let stale = members.iter().zip(outcomes).filter(|(_, outcome)| outcome.is_stale_dead_letter());
-    stale.map(|(member, _)| member.message.lane.clone()).collect()
 }
 
 impl<S: ServiceStore> Consumer<S> {
@@ -137,7 +130,12 @@ impl<S: ServiceStore> Consumer<S> {
             Verdict::DeadLetter { attempts, hold } => {
                 // crashed runs count here, though not for the policy
                 let failure = failure(attempts.max(message.runs.saturating_sub(1)).max(1), Duration::ZERO);
-                let dead = message.dead_letter(&self.service.name, member.admitted, failure);
+                let mut dead = message.dead_letter(&self.service.name, member.admitted, failure);
+                // after a forced redrive, another failure leaves an ordinary dead letter
+                dead.record.headers.retain(|(name, _)| name != HANDLER_TOPIC);
+                if let Some(topic) = error.as_ref().and_then(|error| error.handler_topic.as_deref()) {
+                    dead.record.headers.push((HANDLER_TOPIC.to_owned(), topic.to_owned().into()));
+                }
                 // a notice could overtake the other service's reply, and make the saga send the command again
                 if !is_unproven && !error.as_ref().is_some_and(HandlerError::is_moved) {
                     emitted.events.extend(self.saga_notice(tx, message, &dead));
@@ -145,15 +143,6 @@ impl<S: ServiceStore> Consumer<S> {
                 Some(AttemptOutcome::Dead { dead: Box::new(dead), hold })
             }
         }
-    }
-
-    /// Makes the dead letters of these lanes stale. Call it after they are written.
-    pub(super) async fn make_stale(&self, tx: &mut S::Tx, lanes: BTreeSet<Lane>) -> Result<(), ExecutionError> {
-        if lanes.is_empty() {
-            return Ok(());
-        }
-        let passed = self.service.store.pass(tx, &self.service.name, &Vec::from_iter(lanes)).await;
-        passed.map_err(ExecutionError::after_handler)
     }
 
     /// Without an `error`, the message was withheld.

@@ -11,8 +11,8 @@ use malote_core::{
     internal::{
         Incident, IncidentKind, InternalStore,
         formats::{
-            Formats, Mapped, MappedRecord, cloud_event_type, forwarded_from, has_copied_headers, is_foreign, map_as_on,
-            stored_formats,
+            Formats, Mapped, MappedRecord, cloud_event_type, forwarded_from, has_copied_headers, is_foreign,
+            stored_formats, with_identity_of_original,
         },
         operator::Operator,
         routing::Activity,
@@ -34,7 +34,7 @@ const CONVERTED_STALE: &str = "its topic's format can now read it; it counts as 
 
 #[derive(Default)]
 pub(in crate::consumer) struct TopicFormats {
-    /// Those of the consumed topics.
+    /// Also those of topics that it no longer consumes, because their events may still arrive as copies.
     pub(super) stored: Mutex<Arc<Formats>>,
     history: Mutex<Arc<History>>,
     /// When they were last read. It stays locked until they are in force, so that no record is mapped by the previous ones.
@@ -45,6 +45,8 @@ pub(in crate::consumer) struct TopicFormats {
     with_copies: Mutex<BTreeSet<String>>,
     /// The topics on which a record has lacked its ID.
     warned: Mutex<BTreeSet<String>>,
+    /// Those among them that have no incident yet.
+    unreported: Mutex<Vec<String>>,
 }
 
 /// A received record after its topic's format.
@@ -62,7 +64,7 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn load_formats(&self) -> ControlFlow<()> {
         let mut read_at = self.formats.read_at.lock().await;
         let (began, formats) = (Instant::now(), self.read_formats().await?);
-        *lock(&self.formats.history) = Arc::new(Box::pin(self.read_history()).await?);
+        *lock(&self.formats.history) = Arc::new(Box::pin(self.read_history(&formats)).await?);
         self.adopt_formats(formats).await?;
         *read_at = Some(began);
         ControlFlow::Continue(())
@@ -87,13 +89,9 @@ impl<S: ServiceStore> Consumer<S> {
         ControlFlow::Continue(())
     }
 
-    async fn read_formats(&self) -> ControlFlow<(), Formats> {
+    pub(super) async fn read_formats(&self) -> ControlFlow<(), Formats> {
         let service = &self.service;
-        let mut formats =
-            self.retry_statement(|| Box::pin(stored_formats(&service.store, Some(&service.name)))).await?;
-        let topics = service.topology().topics();
-        formats.retain(|topic, _| topics.contains(topic));
-        ControlFlow::Continue(formats)
+        self.retry_statement(|| Box::pin(stored_formats(&service.store, Some(&service.name)))).await
     }
 
     async fn adopt_formats(&self, formats: Formats) -> ControlFlow<()> {
@@ -135,31 +133,39 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let mut mapped = self.map_by_format(formats, place, record);
         let Some(kind) = delivered_type(&mapped, record) else { return mapped };
-        if let Some(home) = self.other_topic_of_handler(formats, &place.topic, &kind) {
-            // by this process's settings, because a stored mapping cannot be removed
-            if self.service.formats.get(&place.topic).is_some_and(|format| format.maps_to_itself(&kind)) {
-                return Mapped::Skipped;
-            }
-            // both relays' records must meet in the inbox, and the plain one has an identity only on this topic
-            if matches!(&mapped, Mapped::Record(mapped) if mapped.may_have_plain_copy) {
-                return mapped;
-            }
-            // Its dead letter and a copy on the handler's topic then meet in the inbox, whichever arrives first.
-            return match map_as_on(home, formats.get(home), place, record, &kind) {
-                Some(record) => Mapped::Record(Box::new(MappedRecord { record, ..MappedRecord::default() })),
-                None => mapped,
-            };
+        // by this process's settings, because a stored mapping cannot be removed
+        let is_set_to_skip = self.service.formats.get(&place.topic).is_some_and(|format| format.maps_to_itself(&kind));
+        if is_set_to_skip && self.other_topic_of_handler(formats, &place.topic, &kind).is_some() {
+            return Mapped::Skipped;
         }
-        if let Mapped::Record(mapped) = &mut mapped
-            && self.is_known_as_other_type(formats, place, record, &kind)
-        {
-            mapped.cloud_event = None;
+        let Some(origin) = forwarded_from(record) else { return mapped };
+        if self.is_known_as_other_type(formats, place, record, &kind) {
+            if let Mapped::Record(mapped) = &mut mapped {
+                mapped.cloud_event = None;
+            }
+            return mapped;
+        }
+        // The original and all its copies then meet in one inbox row, wherever the handler is.
+        let as_original =
+            |delivered: &RawRecord| with_identity_of_original(formats.get(origin), place, record, delivered);
+        if let Mapped::Record(mapped) = &mut mapped {
+            if let Some(copy) = as_original(&mapped.record) {
+                mapped.record = copy;
+            }
+        } else if let Some(copy) = as_original(record) {
+            return Mapped::Record(Box::new(MappedRecord { record: copy, ..MappedRecord::default() }));
         }
         mapped
     }
 
     /// Whether this is a forwarded event whose original the inbox may know as a message of another type than `kind`.
-    fn is_known_as_other_type(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord, kind: &str) -> bool {
+    pub(super) fn is_known_as_other_type(
+        &self,
+        formats: &Formats,
+        place: &RecordOffset,
+        record: &RawRecord,
+        kind: &str,
+    ) -> bool {
         let Some(origin) = forwarded_from(record) else { return false };
         if cloud_event_type(record).is_some_and(|own| own != kind && self.belongs_elsewhere(&place.topic, own)) {
             return true;
@@ -201,14 +207,15 @@ impl<S: ServiceStore> Consumer<S> {
         let formats = lock(&self.formats.stored).clone();
         let history = lock(&self.formats.history).clone();
         Box::pin(self.report_copied_headers(&deliveries, &formats)).await?;
-        let received = deliveries.into_iter().map(|delivery| self.apply_format(&formats, &history, delivery));
-        ControlFlow::Continue(received.collect())
+        let received = deliveries.into_iter().map(|delivery| self.apply_format(&formats, &history, delivery)).collect();
+        Box::pin(self.report_missing_ids()).await?;
+        ControlFlow::Continue(received)
     }
 
     fn apply_format(&self, formats: &Formats, history: &History, mut delivery: Delivery) -> Received {
         let mapped = self.map(formats, &delivery.place, &delivery.record);
         let mut aliases = Vec::new();
-        if (history.has_formats() || !formats.is_empty())
+        if !formats.is_empty()
             && let Some(kind) = delivered_type(&mapped, &delivery.record)
         {
             aliases = self.on_other_topics(history, formats, &delivery, &kind);
@@ -248,16 +255,29 @@ impl<S: ServiceStore> Consumer<S> {
 
     fn warn_of_missing_id(&self, RecordOffset { topic, partition, offset, .. }: &RecordOffset) {
         if lock(&self.formats.warned).insert(topic.clone()) {
+            lock(&self.formats.unreported).push(topic.clone());
             tracing::warn!(service = %self.service.name, topic, partition, offset,
                 "a record lacks the ID that its topic's format names; a producer's duplicates of such records are not detected");
         }
+    }
+
+    async fn report_missing_ids(&self) -> ControlFlow<()> {
+        let topics = std::mem::take(&mut *lock(&self.formats.unreported));
+        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
+        for topic in topics {
+            let detail = "a record lacks the ID that its topic's format names".to_owned();
+            let incident = Incident::new(IncidentKind::MissingId, &self.service.name, detail).on(&topic);
+            self.retry_statement(|| store.record_incident(&incident)).await?;
+        }
+        ControlFlow::Continue(())
     }
 
     /// A dead letter that was no event has neither an inbox row nor a lane, so its redrive could repeat an event or overtake one
     /// unnoticed. It is therefore replaced by the dead letter of its mapped record.
     async fn convert_dead_letters(&self, store: &dyn InternalStore, formats: &Formats) -> ControlFlow<()> {
         let (operator, name) = (Operator::new(store), &*self.service.name);
-        let topics = Vec::from_iter(formats.keys().cloned());
+        let mut topics = self.service.topology().topics();
+        topics.retain(|topic| formats.contains_key(topic));
         let mut ids = self.retry_statement(|| Box::pin(operator.list_unreadable(name, &topics))).await?;
         ids.retain(|id| !lock(&self.formats.unconvertible).contains(id));
         if ids.is_empty() {

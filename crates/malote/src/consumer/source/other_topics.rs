@@ -1,20 +1,22 @@
 //! Events of one type on several topics, of which some have a format. That happens when a type moves, and behind a mirror or a filter.
 //!
-//! An event that is not on its handler's topic becomes a dead letter, and none is skipped without the user's setting. The letter is
-//! stale, because the handler's topic may have had newer events of its key, or a copy that cannot be recognised.
+//! Only one case is exact: an event of malote's outbox and its unchanged copies share one identity. Other CloudEvents have their
+//! identities on the other topics as [aliases](super::aliases), which miss a copy that is being handled at the same time. So the two
+//! situations in which an event could be repeated or lost go to an operator:
 //!
-//! Unchanged copies are recognised in two ways. An event of malote's outbox takes the identity that it would have on the handler's
-//! topic, so all its copies meet in one inbox row. And each CloudEvent has its identities on the other topics as [aliases](super::aliases).
+//! - An event that is not on its handler's topic becomes a dead letter, whose redrive must be forced.
+//! - A handler that has moved to another topic opens an incident.
 
 use crate::{
     consumer::{Consumer, execute::HandlerError, message::RoutedMessage},
     lock::lock,
 };
 use malote_core::{
-    Class, Delivery, Envelope, RecordFormat, ServiceStore,
+    Class, Delivery, Envelope, EventType, RecordFormat, ServiceStore,
     internal::{
-        formats::{Formats, cloud_event_type, forwarded_from, map_as_on, stored_formats},
-        routing::Activity,
+        Incident, IncidentKind,
+        formats::{Formats, cloud_event_type, forwarded_from, map_as_on},
+        routing::{Activity, Routing},
     },
     saga::Address,
     wire,
@@ -24,35 +26,50 @@ use std::{
     ops::ControlFlow,
 };
 
-/// Where a consumer has received its types. It is empty if the consumer has never had a format.
+/// The topics on which a consumer may have received each type. It is empty if the consumer has never had a format.
 #[derive(Default)]
-pub(super) struct History {
-    /// Also those of topics that it no longer consumes.
-    formats: Formats,
-    topics_by_type: HashMap<String, Vec<String>>,
-}
-
-impl History {
-    pub(super) fn has_formats(&self) -> bool {
-        !self.formats.is_empty()
-    }
-}
+pub(super) struct History(HashMap<String, BTreeSet<String>>);
 
 impl<S: ServiceStore> Consumer<S> {
-    pub(super) async fn read_history(&self) -> ControlFlow<(), History> {
-        let service = &self.service;
-        let formats = self.retry_statement(|| Box::pin(stored_formats(&service.store, Some(&service.name)))).await?;
-        let mut history = History { formats, ..History::default() };
-        if history.has_formats()
-            && let Some(store) = service.store.internal()
-        {
-            for row in self.retry_statement(|| store.routing()).await?.traffic {
-                if row.activity == Activity::Received && row.service == *service.name {
-                    history.topics_by_type.entry(row.event.name).or_default().push(row.event.topic);
-                }
-            }
+    pub(super) async fn read_history(&self, formats: &Formats) -> ControlFlow<(), History> {
+        let routing = self.read_routing(formats).await?;
+        let traffic = routing.traffic.iter().filter(|row| row.service == *self.service.name);
+        let received = traffic.filter(|row| row.activity == Activity::Received).map(|row| &row.event);
+        let mut history = History::default();
+        // a process that was killed may not have stored its traffic, but it has stored its declaration
+        for event in received.chain(self.recent_subscriptions(&routing)) {
+            history.0.entry(event.name.clone()).or_default().insert(event.topic.clone());
         }
         ControlFlow::Continue(history)
+    }
+
+    /// Opens an incident for each handler that a recent release had on another topic, if either topic has a format.
+    pub(super) async fn report_moved_handlers(&self) -> ControlFlow<()> {
+        let Some(store) = self.service.store.internal() else { return ControlFlow::Continue(()) };
+        let formats = self.read_formats().await?;
+        let routing = self.read_routing(&formats).await?;
+        for EventType { name, topic: before, .. } in self.recent_subscriptions(&routing) {
+            if let Some(now) = self.other_topic_of_handler(&formats, before, name) {
+                let detail = format!("the handler of {name} has moved from the topic {before} to {now}");
+                let incident = Incident::new(IncidentKind::HandlerMoved, &self.service.name, detail);
+                self.retry_statement(|| store.record_incident(&incident)).await?;
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    /// Reads nothing if the consumer has no formats.
+    async fn read_routing(&self, formats: &Formats) -> ControlFlow<(), Routing> {
+        match self.service.store.internal() {
+            Some(store) if !formats.is_empty() => self.retry_statement(|| store.routing()).await,
+            _ => ControlFlow::Continue(Routing::default()),
+        }
+    }
+
+    /// Those of the releases that still run, or that ran until the current one was deployed.
+    fn recent_subscriptions<'r>(&self, routing: &'r Routing) -> Vec<&'r EventType> {
+        let declarations = routing.declared().filter(|declaration| declaration.service() == &*self.service.name);
+        declarations.flat_map(|declaration| declaration.subscriptions()).collect()
     }
 
     /// The events as which the consumer may have received this record, whose type is `kind`, on other topics or before a format.
@@ -64,20 +81,18 @@ impl<S: ServiceStore> Consumer<S> {
         kind: &str,
     ) -> Vec<Envelope> {
         let home = self.other_topic_of_handler(formats, &place.topic, kind);
-        let mut topics =
-            BTreeSet::from_iter(history.topics_by_type.get(kind).into_iter().flatten().map(String::as_str));
-        // the history lacks a topic on which the type has first appeared since this partition started
-        topics.extend(
-            forwarded_from(record).filter(|origin| self.other_topic_of_handler(formats, origin, kind).is_some()),
-        );
-        match home {
-            Some(home) => topics.extend([home, &place.topic]),
+        let mut topics = BTreeSet::from_iter(history.0.get(kind).into_iter().flatten().map(String::as_str));
+        topics.extend(home);
+        match forwarded_from(record) {
+            Some(origin) if !self.is_known_as_other_type(formats, place, record, kind) => {
+                // it may have the identity of its original now, and another relay's record has the one of this topic
+                topics.extend([origin, &place.topic]);
+            }
+            Some(origin) => topics.retain(|topic| *topic != origin && *topic != place.topic),
             None => topics.retain(|topic| *topic != place.topic),
         }
-        let format_of = |topic: &str| formats.get(topic).or(history.formats.get(topic));
-        let mut records = Vec::from_iter(
-            topics.into_iter().filter_map(|topic| map_as_on(topic, format_of(topic), place, record, kind)),
-        );
+        let map_on = |topic| map_as_on(topic, formats.get(topic), place, record, kind);
+        let mut records = Vec::from_iter(topics.into_iter().filter_map(map_on));
         if home.is_some() && cloud_event_type(record) == Some(kind) {
             // as before there were formats
             records.extend(map_as_on(&place.topic, None, place, record, kind));
@@ -104,12 +119,14 @@ impl<S: ServiceStore> Consumer<S> {
         }
         let event @ Envelope { topic, kind, .. } = message.envelope()?;
         let home = self.other_topic_of_handler(&formats, topic, kind)?;
+        if !matches!(Address::of(event), Ok(None)) {
+            return None;
+        }
         let why = format!(
-            "{kind} is subscribed on the topic {home}, but this event is on {topic}. It counts as stale, because {home} may have had \
-             newer events of its key, or a copy of it. If its effect is missing, redrive it with --force-stale. To skip further such \
-             events, map {kind} to itself in `types` of the topic {topic}"
+            "{kind} is subscribed on the topic {home}, but this event is on {topic}. If its effect is missing, redrive it with \
+             --force-stale, and otherwise discard it. If {home} gets all such events that you need, skip further ones by mapping {kind} \
+             to itself in `types` of the topic {topic}"
         );
-        matches!(Address::of(event), Ok(None))
-            .then(|| HandlerError { is_stale: true, ..HandlerError::new(Class::Final, &why) })
+        Some(HandlerError { handler_topic: Some(home.into()), ..HandlerError::new(Class::Final, &why) })
     }
 }

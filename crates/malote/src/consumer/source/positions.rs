@@ -118,11 +118,12 @@ impl<S: ServiceStore> Consumer<S> {
         };
         Box::pin(self.check_skip_markers(store, messages, &mut decisions)).await?;
         let (mut skipped, mut rebuilt, mut excluded) = (Vec::new(), Vec::new(), Vec::new());
+        let mut rebuilt_messages = Vec::new();
         for (message, decision) in messages.iter().zip(&decisions) {
             let Some((place, event)) = message.offset().zip(message.envelope()) else { continue };
             if *decision == Decision::Rebuild {
-                rebuilt.push((place, event));
-                rebuilt.extend(message.aliases.iter().map(|alias| (place, alias)));
+                rebuilt_messages.push(message);
+                rebuilt.extend(message.identities().map(|identity| (place, identity)));
             }
             skipped.extend((*decision == Decision::Skip).then_some(event));
             if matches!(decision, Decision::Skip | Decision::BeforeStart) {
@@ -134,6 +135,8 @@ impl<S: ServiceStore> Consumer<S> {
             self.retry_statement(|| Box::pin(operator.insert_skip_markers(name, &skipped))).await?;
         }
         if !rebuilt.is_empty() {
+            // first, because it needs the rows of the handled events
+            Box::pin(self.reopen_discarded_copies(operator, &rebuilt_messages)).await?;
             self.retry_statement(|| Box::pin(operator.reopen_events(name, &rebuilt))).await?;
         }
         self.service.traffic.count(excluded.into_iter());

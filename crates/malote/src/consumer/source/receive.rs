@@ -43,6 +43,9 @@ impl<S: ServiceStore> Consumer<S> {
             return Ok(());
         };
         stored?;
+        if Box::pin(self.report_moved_handlers()).await.is_break() {
+            return Ok(());
+        }
         // a transport without stored offsets never starts a partition
         if !self.service.start_positions().is_empty() && self.load_starts().await.is_break() {
             return Ok(());

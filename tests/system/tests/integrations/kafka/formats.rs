@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 20] = [
+const TOPICS: [&str; 26] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -51,6 +51,12 @@ const TOPICS: [&str; 20] = [
     "two-relays-handler",
     "rebuilt",
     "rebuilt-mirror",
+    "rolled",
+    "rolled-mirror",
+    "discarded",
+    "filter-input",
+    "filter-output",
+    "without-id",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -425,5 +431,15 @@ async fn a_cloud_event_that_contradicts_the_format_can_be_redriven_only_once_its
     mail.store.until_count("select count(*) from malote.dead where type = 'order.placed.v1'", 1).await;
     assert_eq!(mail.redrive(true).await, (1, 0));
     mail.calls_until(1).await;
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_record_without_the_id_that_its_format_names_is_handled_and_reported() {
+    let Some(mail) = Mail::<Sqlite, 25>::open().await else { return };
+    let running = mail.start(Some(RecordFormat::plain().fixed_type("order.placed.v1").id_header("eventId")));
+    mail.send(&[("event-id", "1")], Some(r#"{"n":1}"#)).await;
+    mail.calls_until(1).await;
+    assert_eq!(mail.store.count("select count(*) from malote.incident where kind = 'missing-id'").await, 1);
     running.stop().await;
 }

@@ -52,6 +52,7 @@ async fn a_handler_that_moves_to_a_mirror_does_not_repeat_the_events_of_its_form
     publish(&mirror.store, [malote::Message::of(&Placed::<15> { n: Some(2) }).unwrap()]).await;
     let running = mirror.start(None);
     assert_eq!(mirror.calls_until(2).await, [1, 2]);
+    assert_eq!(mirror.store.count("select count(*) from malote.incident where kind = 'handler-moved'").await, 1);
     running.stop().await;
 }
 
@@ -88,7 +89,7 @@ impl<S: TestStore, const TEST: usize> Mail<S, TEST> {
     }
 
     /// Stores a rebuild of the first record of each of these topics.
-    async fn rebuild_first_records(&self, topics: [&str; 2]) {
+    async fn rebuild_first_records(&self, topics: &[&str]) {
         let types = vec!["order.placed.v1".to_owned()];
         let projection = Some("orders".to_owned());
         let seek = |topic: &str| Seek {
@@ -100,7 +101,7 @@ impl<S: TestStore, const TEST: usize> Mail<S, TEST> {
             target: 0,
             until: 1,
         };
-        let partitions = topics.map(|topic| (Partition::default(), seek(topic))).into();
+        let partitions = topics.iter().map(|topic| (Partition::default(), seek(topic))).collect();
         let request = Request { to: StartPosition::Earliest, types, projection, force: false };
         let plan = Plan { request, partitions, forced: None };
         Operator::new(self.store.internal().unwrap()).seek(&audit(), &self.name, &plan, &[]).await.unwrap();
@@ -126,10 +127,9 @@ async fn a_row_that_two_relays_have_sent_to_another_topic_is_one_stale_dead_lett
     running.stop().await;
 }
 
-/// The event was handled under its identity on the first topic. If one of its two records kept that identity in the rebuild, the
-/// other could miss the inbox row while that is deleted.
+/// Both records must have one identity, or one could miss the inbox row of the other while the rebuild has deleted it.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_rebuild_gives_an_event_and_its_mirrored_copy_their_identity_on_the_handlers_topic() {
+async fn a_rebuild_repeats_an_event_and_its_mirrored_copy_once() {
     let Some(mail) = Mail::<Sqlite, 18>::open().await else { return };
     let running = mail.start(Some(RecordFormat::debezium().type_header("eventType")));
     publish(&mail.store, [malote::Message::of(&Placed::<18> { n: Some(1) }).unwrap()]).await;
@@ -139,7 +139,7 @@ async fn a_rebuild_gives_an_event_and_its_mirrored_copy_their_identity_on_the_ha
     let mirror = mail.moved_to::<19>().await;
     let copy = FutureRecord::to(TOPICS[19]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[18]).await);
     mirror.producer.send(copy, STALL_LIMIT).await.unwrap();
-    mail.rebuild_first_records([TOPICS[18], TOPICS[19]]).await;
+    mail.rebuild_first_records(&[TOPICS[18], TOPICS[19]]).await;
     let service = mirror.service().on(ignore::<18, _>);
     let running = serve(service.topic_format(TOPICS[19], RecordFormat::debezium().type_header("eventType"))).await;
     mail.until_consumed(1).await;
@@ -150,6 +150,62 @@ async fn a_rebuild_gives_an_event_and_its_mirrored_copy_their_identity_on_the_ha
     let repeated = mail.calls.all().len() - 1;
     let (dead_letters, _) = mail.redrive(true).await;
     assert_eq!(repeated as u64 + dead_letters, 1);
-    let on_first_topic = mail.store.count("select count(*) from malote.inbox where source = 'topic:rebuilt'").await;
-    assert_eq!(on_first_topic, 0);
+}
+
+/// As in a rolling deploy, a process of each release handles its own topic at the same time. Only the inbox row can stop the second.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_has_the_identity_of_its_original_wherever_the_handler_is() {
+    let Some(mail) = Mail::<Sqlite, 20>::open().await else { return };
+    let format = RecordFormat::debezium().type_header("eventType");
+    let running = mail.start(Some(format.clone()));
+    mail.store.until_count("select count(*) from malote.consumer_offset", 1).await;
+    running.stop().await;
+
+    let mirror = mail.moved_to::<21>().await;
+    let running = mirror.start(Some(format));
+    publish(&mail.store, [malote::Message::of(&Placed::<20> { n: Some(1) }).unwrap()]).await;
+    let copy = FutureRecord::to(TOPICS[21]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[20]).await);
+    mirror.producer.send(copy, STALL_LIMIT).await.unwrap();
+    mirror.until_consumed(1).await;
+    running.stop().await;
+    assert_eq!(mail.calls.all(), [1]);
+    assert_eq!(mail.store.count("select count(*) from malote.inbox where source = 'topic:rolled'").await, 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rebuild_repeats_a_handled_event_although_its_other_record_was_discarded() {
+    let Some(mail) = Mail::<Sqlite, 22>::open().await else { return };
+    let running = mail.start(None);
+    mail.send_as_malote(1).await;
+    mail.send_as_debezium(1).await;
+    mail.until_consumed(2).await;
+    running.stop().await;
+
+    let format = RecordFormat::debezium().type_header("eventType").map_type("OrderPlaced", "order.placed.v1");
+    let running = mail.start(Some(format));
+    mail.store.until_count("select count(*) from malote.dead where type = 'order.placed.v1'", 1).await;
+    running.stop().await;
+    assert_eq!(mail.store.discard(&audit(), &Filter::default(), false).await.unwrap().done, 1);
+
+    mail.rebuild_first_records(&[TOPICS[22]]).await;
+    let running = mail.start(None);
+    mail.until_consumed(2).await;
+    running.stop().await;
+    assert_eq!(mail.calls.all(), [1, 1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_filters_output_is_delivered_if_its_input_was_handled_as_another_type() {
+    let Some(input) = Mail::<Sqlite, 23>::open().await else { return };
+    let output = input.moved_to::<24>().await;
+    let renaming = RecordFormat::plain().fixed_type("marker.v1").map_type("order.placed.v1", "marker.v1");
+    let service = output.service().on(ignore::<23, _>).topic_format(TOPICS[23], renaming);
+    let running = serve(service.topic_format(TOPICS[24], RecordFormat::plain().type_header("eventType"))).await;
+    publish(&input.store, [malote::Message::of(&Placed::<23> { n: Some(1) }).unwrap()]).await;
+    input.until_consumed(1).await;
+    let copy = FutureRecord::to(TOPICS[24]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[23]).await);
+    output.producer.send(copy, STALL_LIMIT).await.unwrap();
+    output.until_consumed(1).await;
+    running.stop().await;
+    assert_eq!(output.calls.all(), [1]);
 }
