@@ -5,18 +5,16 @@ A function is written as `VERSION NAME`, such as `3 c.undo`. The last step `z` c
 
 import json
 import re
-from collections.abc import Iterator
 from contextlib import ExitStack
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
-from uuid import uuid4
 
 import pytest
 
 from harness.process import wait_for
-from harness.web import Request
-from sequential.versions import Calls, Step, Version
+from sequential.sagas import Sagas
+from sequential.versions import Step, Version
 from sequential.world import World
 
 Z = Step("z")
@@ -49,56 +47,6 @@ VERSIONS = [
     *history("elements", *(replace(step, each=True, when=False) for step in TWO_RENAMES)),
     *history("edit", Step("a", edits=True)),
 ]
-
-
-@dataclass
-class Sagas:
-    world: World
-    calls: Calls
-
-    def start(self, saga: str, version: int, declining: str = "", **answer: object) -> str:
-        """Returns the new instance's key."""
-        key = str(uuid4())
-        self.calls.declining[key] = declining
-        self.calls.answers[key] = answer
-        self._request("POST", saga, version, key)
-        return key
-
-    def run(self, saga: str, version: int, declining: str = "", **answer: object) -> str:
-        """Like `start`, but waits for the end."""
-        id = self.start(saga, version, declining, **answer)
-
-        def has_ended() -> bool:
-            instance = self.world.read(saga, id)
-            assert instance["status"] != "stuck", instance
-            return instance["status"] in ("completed", "compensated")
-
-        wait_for("the saga to end", has_ended)
-        return id
-
-    def called(self, id: str) -> list[str]:
-        return [call["function"] for call in self.calls.by_id[id] if "status" not in call]
-
-    def ending(self, id: str) -> dict[str, Any]:
-        return wait_for("the end function", lambda: [call for call in self.calls.by_id[id] if "status" in call])[0]
-
-    def passed(self, saga: str, version: int, id: str) -> list[str]:
-        """As the definition with that version reads it."""
-        return list(json.loads(self._request("GET", saga, version, id)))
-
-    def _request(self, method: str, saga: str, version: int, id: str) -> bytes:
-        response = Request(method, f"/versions/{saga}/{version}/{id}").send(self.world.application.port())
-        assert response.status in (200, 204), self.world.application.log()
-        return response.body
-
-
-@pytest.fixture(scope="module")
-def sagas(start_and_server: tuple[list[str], str], tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sagas]:
-    with ExitStack() as stack:
-        calls = Calls()
-        world = World(stack, [], *start_and_server, tmp_path_factory.mktemp("versions"), VERSIONS, calls.respond)
-        wait_for("the sidecar to store the sagas", lambda: world.has_stored(len(VERSIONS)))
-        yield Sagas(world, calls)
 
 
 @pytest.mark.parametrize("version", [1, 2])
@@ -212,7 +160,9 @@ def test_passed_has_a_step_that_was_left_out_and_is_empty_after_turning_back(sag
 
 def test_the_declaration_maps_every_old_name_to_the_current_one(sagas: Sagas) -> None:
     to_c = {"a": "c", "a.when": "c.when", "b": "c", "b.when": "c.when"}
-    assert sagas.world.declaration["saga_options"] == {
+    names = {version.saga for version in VERSIONS}
+    options = {saga: entry for saga, entry in sagas.world.declaration["saga_options"].items() if saga in names}
+    assert options == {
         "twice": {"renamed": to_c},
         "backwards": {"renamed": to_c},
         "pruned": {"renamed": to_c},
