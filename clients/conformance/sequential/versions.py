@@ -20,6 +20,8 @@ class Step:
     """Whether it runs for each element of the state's `stops`."""
     edits: bool = False
     """Whether it returns the whole state, with the answer's `id` and `note`."""
+    waits: bool = False
+    """Whether it is no function, but waits an hour for `trip.confirmed`. `trip.withdrawn` refuses it."""
 
 
 @dataclass(frozen=True)
@@ -29,6 +31,10 @@ class Version:
     steps: list[Step]
     own_functions: bool = False
     on_end: bool = False
+    lacks_seats: bool = False
+    """Whether its state lacks `seats`. Its steps then have only `name` and `when`, and its functions do nothing."""
+    may_be_refused: bool = False
+    """Whether the application continues without it if the library refuses it."""
 
 
 @dataclass

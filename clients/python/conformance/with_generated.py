@@ -1,15 +1,17 @@
 """The generated sagas, with blocking functions."""
 
 import asyncio
+from typing import Any
 
 from fastapi import FastAPI
 from generated import BOOK, RELEASE, RELEASE_LEG, Booked, Functions, Order, Priced, Release, State, call, sagas, serve
+from handles import ReadMany, Signal, Wait, describe, refuse
 from jobs import DATABASE_URL
 from psycopg import Connection
 from psycopg_pool import ConnectionPool
-from versioned import new_trip, versions
+from versioned import Versions
 
-from malote import Service
+from malote import Service, UsageError
 from malote.fastapi import mount
 from malote.psycopg import Database
 
@@ -56,8 +58,9 @@ built = sagas(
     effect=Functions(book, book_priced, refund),
 )
 instances = {saga.name: service.saga(saga, batch=batch) for saga, batch in built}
-versioned = {(saga.name, saga.version): service.saga(saga, own_functions=own) for saga, own in versions()}
+versions = Versions(service.saga)
 app = FastAPI()
+app.add_exception_handler(UsageError, refuse)
 mount(app, service)
 
 
@@ -68,14 +71,37 @@ def start(saga: str, state: State) -> None:
 
 @app.post("/versions/{saga}/{version}/{id}", status_code=204)
 def start_version(saga: str, version: int, id: str) -> None:
-    service.transaction(lambda tx: versioned[saga, version].start(tx, new_trip(id)))
+    trip = versions.new_trip(saga, version, id)
+    service.transaction(lambda tx: versions.handles[saga, version].start(tx, trip))
 
 
 @app.get("/versions/{saga}/{version}/{id}")
 def passed(saga: str, version: int, id: str) -> list[str]:
-    instance = service.transaction(lambda tx: versioned[saga, version].read(tx, id))
+    instance = service.transaction(lambda tx: versions.handles[saga, version].read(tx, id))
     assert instance
     return list(instance.passed)
+
+
+@app.get("/refusals")
+def refusals() -> dict[str, str]:
+    return versions.refusals
+
+
+@app.post("/handles/{saga}/{version}/wait")
+def wait(saga: str, version: int, body: Wait) -> dict[str, Any]:
+    instance = versions.handles[saga, version].wait(body.key, body.within, step=body.step)
+    return {"instance": describe(instance) if instance else None}
+
+
+@app.post("/handles/{saga}/{version}/read-many")
+def read_many(saga: str, version: int, body: ReadMany) -> dict[str, Any]:
+    found = service.transaction(lambda tx: versions.handles[saga, version].read_many(tx, body.keys))
+    return {key: describe(instance) for key, instance in found.items()}
+
+
+@app.post("/handles/{saga}/{version}/signal")
+def signal(saga: str, version: int, body: Signal) -> bool:
+    return service.transaction(lambda tx: versions.handles[saga, version].signal(tx, body.key, body.message))
 
 
 asyncio.run(serve(app))

@@ -2,15 +2,17 @@
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
 from fastapi import FastAPI
 from generated import BOOK, RELEASE, RELEASE_LEG, Booked, Functions, Order, Priced, Release, State, call, sagas, serve
+from handles import ReadMany, Signal, Wait, describe, refuse
 from jobs import DATABASE_URL
 from psycopg import AsyncConnection
 from psycopg_pool import AsyncConnectionPool
-from versioned import in_thread, new_trip, versions
+from versioned import Versions, in_thread
 
-from malote import AsyncService
+from malote import AsyncService, UsageError
 from malote.fastapi import mount
 from malote.psycopg import AsyncDatabase
 
@@ -59,8 +61,9 @@ built = sagas(
     effect=Functions(book, book_priced, refund),
 )
 instances = {saga.name: service.saga(saga, batch=batch) for saga, batch in built}
-versioned = {(saga.name, saga.version): service.saga(saga, own_functions=own) for saga, own in versions(in_thread)}
+versions = Versions(service.saga, in_thread)
 app = FastAPI()
+app.add_exception_handler(UsageError, refuse)
 mount(app, service)
 
 
@@ -71,14 +74,37 @@ async def start(saga: str, state: State) -> None:
 
 @app.post("/versions/{saga}/{version}/{id}", status_code=204)
 async def start_version(saga: str, version: int, id: str) -> None:
-    await service.transaction(lambda tx: versioned[saga, version].start(tx, new_trip(id)))
+    trip = versions.new_trip(saga, version, id)
+    await service.transaction(lambda tx: versions.handles[saga, version].start(tx, trip))
 
 
 @app.get("/versions/{saga}/{version}/{id}")
 async def passed(saga: str, version: int, id: str) -> list[str]:
-    instance = await service.transaction(lambda tx: versioned[saga, version].read(tx, id))
+    instance = await service.transaction(lambda tx: versions.handles[saga, version].read(tx, id))
     assert instance
     return list(instance.passed)
+
+
+@app.get("/refusals")
+def refusals() -> dict[str, str]:
+    return versions.refusals
+
+
+@app.post("/handles/{saga}/{version}/wait")
+async def wait(saga: str, version: int, body: Wait) -> dict[str, Any]:
+    instance = await versions.handles[saga, version].wait(body.key, body.within, step=body.step)
+    return {"instance": describe(instance) if instance else None}
+
+
+@app.post("/handles/{saga}/{version}/read-many")
+async def read_many(saga: str, version: int, body: ReadMany) -> dict[str, Any]:
+    found = await service.transaction(lambda tx: versions.handles[saga, version].read_many(tx, body.keys))
+    return {key: describe(instance) for key, instance in found.items()}
+
+
+@app.post("/handles/{saga}/{version}/signal")
+async def signal(saga: str, version: int, body: Signal) -> bool:
+    return await service.transaction(lambda tx: versions.handles[saga, version].signal(tx, body.key, body.message))
 
 
 async def main() -> None:

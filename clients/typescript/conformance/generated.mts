@@ -137,7 +137,7 @@ const sagas = new Map(
 );
 
 const app = new Hono().mount("/events", events(service));
-app.route("/versions", versionRoutes(service, call));
+app.route("/", versionRoutes(service, call));
 app.post("/start/:saga", async (c) => {
   const state = State.parse(await c.req.json());
   await service.transaction((tx) => sagas.get(c.req.param("saga"))!.start(tx, state));

@@ -23,7 +23,7 @@ public class Main {
     properties.put("spring.datasource.password", credentials.length > 1 ? credentials[1] : "");
     if (arguments[0].equals("boot3")) properties.put("spring.datasource.hikari.auto-commit", false);
     var entries = arguments[0].equals("jdbc") ? Entries.WithJdbc.class : Entries.WithJpa.class;
-    var application = isGenerated ? new SpringApplication(Main.class, Generated.class, Versioned.class)
+    var application = isGenerated ? new SpringApplication(Main.class, Generated.class, Versioned.class, Handles.class)
         : new SpringApplication(Main.class, Handlers.class, Steps.class, Steps.Tracing.class, PlainRoute.class,
             entries);
     application.setDefaultProperties(properties);
