@@ -9,6 +9,7 @@ from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import pytest
 
@@ -46,6 +47,8 @@ VERSIONS = [
     Version("removed", 3, [Z]),
     *history("elements", *(replace(step, each=True, when=False) for step in TWO_RENAMES)),
     *history("edit", Step("a", edits=True)),
+    Version("widened", 1, [Step("a", when=True), Z], on_end=True, lacks_seats=True),
+    Version("widened", 2, [full("a"), Z], on_end=True),
 ]
 
 
@@ -105,6 +108,34 @@ def test_an_added_undo_runs_for_an_older_saga(sagas: Sagas) -> None:
 def test_a_removed_undo_runs_only_for_the_version_that_keeps_it(sagas: Sagas) -> None:
     assert sagas.called(sagas.run("own-undo", 1, "1 z")) == ["1 a", "1 z", "1 a.undo"]
     assert sagas.called(sagas.run("own-undo", 2, "2 z")) == ["2 a", "2 z"]
+
+
+@pytest.mark.parametrize(("version", "seats"), [(1, 2), (2, 5)], ids=["the default", "its own value"])
+def test_a_function_gets_the_default_only_of_a_field_that_its_saga_lacks(
+    sagas: Sagas, version: int, seats: int
+) -> None:
+    id = sagas.run("widened", version, "2 z")
+    sagas.ending(id)
+    calls = [(call["function"], call["seats"]) for call in sagas.calls.by_id[id]]
+    assert calls == [(f"2 {function}", seats) for function in ("a.when", "a", "z", "a.undo", "on-end")]
+
+
+@pytest.mark.parametrize(
+    ("type", "function"),
+    [
+        ("widened.a", "2 a"),
+        ("widened.a.when", "2 a.when"),
+        ("widened.a.undo", "2 a.undo"),
+        ("twice.a", "3 c"),
+        ("effects.c", "3 c"),
+    ],
+)
+def test_the_library_adds_a_default_that_a_command_lacks(sagas: Sagas, type: str, function: str) -> None:
+    """The sidecar adds defaults too, so this command does not pass through it."""
+    id = str(uuid4())
+    response = sagas.world.send_command(type, id, {"id": id, "stops": ["x"], "note": "first"})
+    assert response.status == 204, response
+    assert [(call["function"], call["seats"]) for call in sagas.calls.by_id[id]] == [(function, 2)]
 
 
 def test_a_condition_that_does_not_hold_leaves_out_its_step(sagas: Sagas) -> None:

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
-from uuid import UUID
+from uuid import UUID, uuid4
 
 import psycopg
 
@@ -167,6 +167,27 @@ class World:
     def start_together(self, programs: list[Program]) -> None:
         start = "SELECT count(malote.start_saga('generated', %s, state)) FROM unnest(%s::text[]) AS state"
         self._value(start, programs[0].saga, [initial_state(program) for program in programs])
+
+    def start_unchecked(self, saga: str, state: dict[str, object]) -> None:
+        """No library validates the state."""
+        self._value("SELECT malote.start_saga('generated', %s, %s)", saga, json.dumps(state))
+
+    def send_command(self, type: str, key: str, payload: dict[str, object]) -> Response:
+        """Directly to the application. No saga awaits its reply."""
+        id = str(uuid4())
+        token = self._value("SELECT malote.test_token('generated', %s, %s, %s, true)", id, type, key)
+        event = {
+            "specversion": "1.0",
+            "id": id,
+            "source": "suite",
+            "type": type,
+            "time": "2026-01-01T00:00:00Z",
+            "datacontenttype": "application/json",
+            "partitionkey": key,
+            "data": payload,
+        }
+        headers = {"content-type": "application/cloudevents+json", "malote-attempt": token, "idempotency-key": id}
+        return signed(Request("POST", "/events", headers, json.dumps(event).encode())).send(self.application.port())
 
     def messages(self, program: Program) -> list[str]:
         """The types of its commands and replies, without the saga's name."""
