@@ -34,6 +34,7 @@ start_malote() {
   store_options=$(variable_of "$1" STORE_OPTIONS)
   kafka_options=$(variable_of "$1" KAFKA_OPTIONS)
   [[ $kafka_options = *partitions=* ]] || kafka_options="partitions=6${kafka_options:+&$kafka_options}"
+  [[ $kafka_options = *compression.* ]] || kafka_options+="&compression.type=lz4"
   transport="kafka://$KAFKA?session.timeout.ms=10000&$kafka_options"
   ! uses_log "$1" || transport=${STORE/'{service}'/log}
   for n in 0 1 2 3; do

@@ -165,7 +165,7 @@ pub struct Topic {
 
 impl Topic {
     pub async fn on(bootstrap: &str) -> Fallible<Self> {
-        let kafka = Kafka::builder(bootstrap).partitions(PARTITIONS).connect()?;
+        let kafka = Kafka::builder(bootstrap).partitions(PARTITIONS).set("compression.type", "lz4").connect()?;
         kafka.ensure(&[Ping::TYPE.to_owned()]).await?;
         Ok(Self { bootstrap: bootstrap.to_owned(), kafka })
     }

@@ -111,7 +111,7 @@ async fn against_dbos(
 
 pub async fn measure(server: &servers::Postgres) -> Fallible<Vec<Row>> {
     let node = servers::Kafka::start()?;
-    let kafka = Arc::new(Kafka::builder(node.bootstrap()).partitions(8).connect()?);
+    let kafka = Arc::new(Kafka::builder(node.bootstrap()).partitions(8).set("compression.type", "lz4").connect()?);
     let remote = against_dbos(server, kafka, Steps::Remote).await?;
     drop(node);
     let folder = tempfile::tempdir()?;

@@ -67,7 +67,7 @@ impl<'a> Scene<'a> {
     async fn new(server: &'a servers::Postgres, peer: &str) -> Fallible<Self> {
         let folder = peers::installed(peer).await?;
         let node = tokio::task::spawn_blocking(servers::Kafka::start).await??;
-        let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).connect()?;
+        let kafka = Kafka::builder(node.bootstrap()).partitions(PARTITIONS).set("compression.type", "lz4").connect()?;
         kafka.ensure(&[Pong::TYPE.to_owned()]).await?;
         Ok(Self { server, node, kafka, folder, settings: tempfile::tempdir()? })
     }
@@ -82,7 +82,7 @@ impl<'a> Scene<'a> {
         sidecar.args(["sidecar", "--service", name, "--store", url, "--http", "none"]);
         // as many transactions at once as the hand-written consumer
         sidecar.args(["--concurrency", &PARTITIONS.to_string()]);
-        sidecar.args(["--transport", &format!("kafka://{}", self.node.bootstrap())]);
+        sidecar.args(["--transport", &format!("kafka://{}?compression.type=lz4", self.node.bootstrap())]);
         sidecar.args(["--to", &format!("http://{address}/events")]);
         peers::start(&sidecar, &self.folder)
     }

@@ -37,7 +37,7 @@ async fn settled() -> usize {
 #[tokio::test(flavor = "multi_thread")]
 async fn batches_that_unpack_to_far_more_are_read_ahead_within_a_bound() {
     let Some(bootstrap) = servers::kafka() else { return };
-    let kafka = builder(&bootstrap).connect().unwrap();
+    let kafka = builder(&bootstrap).set("compression.type", "lz4").connect().unwrap();
     let topic = new_topic(&kafka).await;
     let payload: bytes::Bytes = "{\"n\": 1}, ".repeat(SIZE / 10).into();
     let mut publisher = kafka.publisher().await.unwrap();

@@ -87,7 +87,8 @@ impl Builder {
             .set("retry.backoff.ms", "50")
             // records gather by themselves while requests are under way; see docs/design/transports.md
             .set("linger.ms", "0")
-            .set("compression.type", "lz4")
+            // several clients cannot read the other codecs without a further library
+            .set("compression.type", "none")
             .set("message.max.bytes", "1048576")
             .set("batch.size", "1000000")
             .set("queue.buffering.max.messages", "50000")
@@ -216,6 +217,16 @@ mod tests {
             let builder = Builder::from_url(&format!("kafka://h:1{query}")).unwrap();
             assert_eq!(builder.session_timeout(), Duration::from_secs(seconds), "{query}");
             assert_eq!(builder.consumer("g", 1024).get("heartbeat.interval.ms"), heartbeat, "{query}");
+        }
+    }
+
+    #[test]
+    fn records_are_compressed_only_on_request() {
+        for singly in [false, true] {
+            for (query, codec) in [("", "none"), ("?compression.type=lz4", "lz4")] {
+                let config = Builder::from_url(&format!("kafka://h:1{query}")).unwrap().producer(singly);
+                assert_eq!(config.create_native_config().unwrap().get("compression.codec").unwrap(), codec);
+            }
         }
     }
 
