@@ -181,7 +181,7 @@ impl Builder {
     }
 
     /// Sets the partitioner of all topics that are published to. If a topic had another one, its keys move to other partitions, so let
-    /// its consumers catch up first.
+    /// its consumers catch up first. A topic whose keys contradict it waits before the relay's first record, and is reported later.
     ///
     /// By default, the relay samples a topic's keys before its first record, and stores the partitioner that fits them. It uses
     /// [`Partitioner::Java`] if they are too few, or if a release before 0.7.0 has published from its database.
@@ -190,7 +190,7 @@ impl Builder {
         self
     }
 
-    /// Like [`partitioner`](Self::partitioner), for one topic. It takes precedence.
+    /// Like [`partitioner`](Self::partitioner), for one topic. It takes precedence, and applies whatever the topic's keys are.
     pub fn topic_partitioner(mut self, topic: impl Into<String>, partitioner: Partitioner) -> Self {
         self.topic_partitioners.insert(topic.into(), partitioner);
         self
@@ -198,6 +198,11 @@ impl Builder {
 
     pub(crate) fn configured_partitioner(&self, topic: &str) -> Option<Partitioner> {
         self.topic_partitioners.get(topic).copied().or(self.partitioner)
+    }
+
+    /// Whether the partitioner was set for this very topic. That accepts the topic's keys as they are.
+    pub(crate) fn has_topic_partitioner(&self, topic: &str) -> bool {
+        self.topic_partitioners.contains_key(topic)
     }
 
     /// The partition count of a new topic without a setting of its own.

@@ -2,7 +2,7 @@
 
 use super::{
     COMPACTED, Layout, Topics, UNREPLICATED,
-    placement::{Decision, decide, how_to_choose, outgrown, undecided},
+    placement::{Decision, decide, how_to_choose, outgrown},
     retention::Settings,
 };
 use malote_core::{
@@ -87,10 +87,9 @@ impl Topics {
             Decision::Use { placement, contradiction, is_count_uncertain } => {
                 (placement, contradiction, is_count_uncertain)
             }
-            Decision::Wait => return vec![(Fault, undecided(topic))],
+            Decision::Wait(wait) => return vec![(Fault, wait.why)],
         };
-        let is_set = self.config.configured_partitioner(topic).is_some();
-        let advice = match is_set {
+        let advice = match self.config.has_topic_partitioner(topic) {
             true => "Check the setting, unless those are another producer's keys or precede it".to_owned(),
             false => how_to_choose(topic),
         };
@@ -103,7 +102,7 @@ impl Topics {
                 format!("unknown whether partitions were added; grant Read, or set partitions.{topic}"),
             ));
         }
-        if sample.is_denied && !is_set {
+        if sample.is_denied && count > 1 && self.config.configured_partitioner(topic).is_none() {
             verdicts.push((
                 Warning,
                 format!("unknown which partitioner its records have; grant Read, or set partitioner.{topic}"),

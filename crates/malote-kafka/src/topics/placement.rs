@@ -2,6 +2,9 @@
 //!
 //! A key that changes its partition can overtake its own earlier records. So a setting applies as it is, then what the publisher's
 //! database has stored, and only then what a [`Sample`] of the topic suggests. The result is stored before the first record is sent.
+//!
+//! The partitioner that is set for all topics is compared with the sample too. Only one that is set for the topic by name says that
+//! the operator knows about this topic's keys, so only that overrides a contradiction.
 
 use super::{
     Known, Risk, Topics,
@@ -42,6 +45,10 @@ pub(super) struct Given {
     pub(super) partitions: Option<u32>,
     /// Whether the publisher is known to have placed no key yet. Otherwise, it may have used Java's hash, and must keep that.
     may_adopt: bool,
+    /// Whether the sample can stop the topic. It cannot once the publisher has used the topic, or the operator has named it.
+    may_wait: bool,
+    /// Whether the publisher's database has no partitioner for the topic, or another one.
+    is_new: bool,
 }
 
 impl Given {
@@ -57,8 +64,14 @@ pub(super) enum Decision {
         contradiction: Option<String>,
         is_count_uncertain: bool,
     },
-    /// Nothing may be sent to the topic until its partitioner is set.
-    Wait,
+    Wait(Wait),
+}
+
+/// Nothing may be sent to the topic until a setting changes.
+pub(super) struct Wait {
+    pub(super) why: String,
+    /// Whether only the topic's own setting ends it. Otherwise, the setting for all topics is wrong, and can be corrected.
+    is_lasting: bool,
 }
 
 /// Completes a placement from a sample.
@@ -66,32 +79,83 @@ pub(super) fn decide(topic: &str, given: &Given, sample: &Sample) -> Decision {
     let evidence = sample.evidence();
     let partitioner = match (given.partitioner, &evidence) {
         (Some(given), _) => given,
-        (None, _) if given.may_adopt && sample.is_mostly_encoded() => return Decision::Wait,
         (None, Evidence::Fits(found)) if given.may_adopt => *found,
-        (None, Evidence::FitsNoSingleOne) if given.may_adopt => return Decision::Wait,
         (None, _) => Partitioner::Java,
     };
     let inferred = sample.count_in_use(partitioner, given.may_adopt);
     let placement = Placement { partitioner, partitions: given.partitions.unwrap_or(inferred.count) };
-    let contradicting = sample.contradicting(partitioner, placement.partitions);
-    let contradiction = (contradicting > 0).then(|| {
-        let better = match evidence {
-            Evidence::Fits(other) if other != partitioner => format!(". They fit {}", other.name()),
-            _ => String::new(),
+    let (encoded, misplaced) = (encoded(topic, sample), misplaced(topic, placement, sample, &evidence));
+    if given.may_wait {
+        let wait = |says: &str, advice: String, is_lasting| {
+            let why = format!("{says}. Nothing is published to the topic. {advice}");
+            Decision::Wait(Wait { why, is_lasting })
         };
-        format!(
-            "malote uses the partitioner {} and {} partitions of the topic {topic}, but {contradicting} of {} sampled keys are in \
-             other partitions{better}",
-            partitioner.name(),
-            placement.partitions,
-            sample.keys()
-        )
-    });
-    let encoded = sample.encoded_keys();
-    let contradiction = contradiction.or((encoded > 0).then(|| {
-        format!("malote writes keys as plain text, but {encoded} of {} sampled keys of the topic {topic} are binary or JSON", sample.keys())
-    }));
+        match (&encoded, &misplaced, &evidence) {
+            (Some(says), ..) if sample.is_mostly_encoded() => return wait(says, how_to_choose(topic), true),
+            (_, Some(says), Evidence::FitsNoSingleOne) if sample.rules_out(partitioner) => {
+                return wait(says, how_to_resolve(topic, sample), true);
+            }
+            (_, Some(says), _) if given.partitioner.is_some() && sample.rules_out(partitioner) => {
+                return wait(says, how_to_correct(topic), false);
+            }
+            _ => {}
+        }
+    }
+    let contradiction = match (encoded, misplaced) {
+        (Some(encoded), Some(misplaced)) => Some(format!("{misplaced}. Also, {encoded}")),
+        (encoded, misplaced) => encoded.or(misplaced),
+    };
     Decision::Use { placement, contradiction, is_count_uncertain: inferred.is_uncertain && given.partitions.is_none() }
+}
+
+/// Describes the sampled keys that a placement would move, if there are any.
+fn misplaced(topic: &str, placement: Placement, sample: &Sample, evidence: &Evidence) -> Option<String> {
+    let Placement { partitioner, partitions } = placement;
+    let contradicting = sample.contradicting(partitioner, partitions);
+    if contradicting == 0 {
+        return None;
+    }
+    let better = match evidence {
+        _ if sample.is_all_in_first_partition() => ". All sampled keys are in partition 0".to_owned(),
+        Evidence::Fits(other) if *other != partitioner => format!(". They fit {}", other.name()),
+        Evidence::FitsNoSingleOne => ". They fit no single known partitioner".to_owned(),
+        _ => String::new(),
+    };
+    Some(format!(
+        "malote uses the partitioner {} and {partitions} partitions of the topic {topic}, but {contradicting} of {} sampled keys \
+         are in other partitions{better}",
+        partitioner.name(),
+        sample.keys()
+    ))
+}
+
+/// Describes the sampled keys that are not plain text, if there are any.
+fn encoded(topic: &str, sample: &Sample) -> Option<String> {
+    let encoded = sample.encoded_keys();
+    if encoded == 0 {
+        return None;
+    }
+    Some(format!(
+        "{encoded} of {} sampled keys of the topic {topic} are binary or JSON, but `publish` sends only text keys. Those hash \
+         differently, and consumers' key deserializers for binary or JSON keys cannot read them, so change those consumers first",
+        sample.keys()
+    ))
+}
+
+/// The advice if the keys fit no partitioner.
+fn how_to_resolve(topic: &str, sample: &Sample) -> String {
+    if !sample.is_all_in_first_partition() {
+        return how_to_choose(topic);
+    }
+    format!("{}. To keep all keys in partition 0, add partitions.{topic}=1 too, with any NAME", how_to_choose(topic))
+}
+
+/// The advice if the keys rule out the partitioner that is set for all topics.
+fn how_to_correct(topic: &str) -> String {
+    format!(
+        "Correct or remove the parameter partitioner of the transport's URL, and restart. To move the keys deliberately, let the \
+         topic's consumers catch up, and add partitioner.{topic}=NAME"
+    )
 }
 
 pub(super) fn how_to_choose(topic: &str) -> String {
@@ -101,7 +165,7 @@ pub(super) fn how_to_choose(topic: &str) -> String {
     )
 }
 
-pub(super) fn undecided(topic: &str) -> String {
+fn undecided(topic: &str) -> String {
     format!(
         "the keys in the topic {topic} fit no single known partitioner, or are binary or JSON instead of plain text, so nothing \
          is published to it. {}",
@@ -113,9 +177,10 @@ impl Topics {
     /// What the settings and the publisher's database say about a topic that has `count` partitions.
     pub(super) fn given(&self, topic: &str, count: u32, stored: Option<&StoredPlacements>) -> Result<Given, String> {
         let configured_partitioner = self.config.configured_partitioner(topic);
+        let is_named = self.config.has_topic_partitioner(topic);
         let row = match stored.and_then(|stored| stored.topics.get(topic)) {
             Some(row) if row.partitioner != UNDECIDED => Some(row),
-            Some(_) if configured_partitioner.is_none() => return Err(undecided(topic)),
+            Some(_) if !is_named => return Err(undecided(topic)),
             _ => None,
         };
         let partitioner = match (configured_partitioner, row) {
@@ -130,7 +195,10 @@ impl Topics {
         }
         // only a recreated topic has fewer partitions than before
         let partitions = configured.or(row.map(|row| row.partitions).filter(|partitions| *partitions <= count));
-        Ok(Given { partitioner, partitions, may_adopt: stored.is_some_and(|stored| !stored.is_inherited) })
+        let may_adopt = stored.is_some_and(|stored| !stored.is_inherited);
+        let may_wait = may_adopt && row.is_none() && !is_named;
+        let is_new = row.zip(partitioner).is_none_or(|(row, partitioner)| row.partitioner != partitioner.name());
+        Ok(Given { partitioner, partitions, may_adopt, may_wait, is_new })
     }
 
     pub(super) async fn sample(&self, topic: &str, count: u32) -> Result<Sample, String> {
@@ -171,21 +239,24 @@ impl Topics {
         stored: &StoredPlacements,
     ) -> Result<Placement, String> {
         let (given, before) = (self.given(topic, count, Some(stored))?, stored.topics.get(topic));
-        if self.config.configured_partitioner(topic).is_some() {
+        let is_named = self.config.has_topic_partitioner(topic);
+        if is_named {
             report(store, topic, None).await;
         }
         let placement = match given.whole() {
-            Some(placement) => {
+            Some(placement) if is_named || !given.is_new => {
                 self.compare_in_background(topic, count, given, store.placements());
                 placement
             }
-            None => match self.infer(topic, count, &given, Some(store)).await? {
-                Some(placement) => placement,
-                None => {
-                    // a later sample may fit only because a busier producer has hidden the other's records
-                    let row = StoredPlacement { partitioner: UNDECIDED.into(), partitions: count };
-                    store.save_placement(topic, &row, before).await.map_err(|error| chain(&error))?;
-                    return Err(undecided(topic));
+            _ => match self.infer(topic, count, &given, Some(store)).await? {
+                Ok(placement) => placement,
+                Err(Wait { why, is_lasting }) => {
+                    if is_lasting {
+                        // a later sample may fit only because a busier producer has hidden the other's records
+                        let row = StoredPlacement { partitioner: UNDECIDED.into(), partitions: count };
+                        store.save_placement(topic, &row, before).await.map_err(|error| chain(&error))?;
+                    }
+                    return Err(why);
                 }
             },
         };
@@ -203,7 +274,7 @@ impl Topics {
         let pinned = lock(&self.known).get(topic).and_then(|known| known.pinned);
         let partitions = match given.partitions.or(pinned) {
             Some(partitions) => partitions,
-            None => self.infer(topic, count, &given, None).await?.ok_or_else(|| undecided(topic))?.partitions,
+            None => self.infer(topic, count, &given, None).await?.map_err(|wait| wait.why)?.partitions,
         };
         Ok(Placement { partitioner, partitions: self.pin(topic, partitions) })
     }
@@ -212,7 +283,7 @@ impl Topics {
     /// for a finding.
     fn compare_in_background(&self, topic: &str, count: u32, given: Given, store: Arc<dyn Placements>) {
         let is_count_settled = given.partitions == Some(count) || self.config.configured_partitions(topic).is_some();
-        let is_settled = is_count_settled && self.config.configured_partitioner(topic).is_some();
+        let is_settled = is_count_settled && self.config.has_topic_partitioner(topic);
         if is_settled || !self.is_first(topic, Risk::OtherPartitioner) {
             return;
         }
@@ -225,14 +296,14 @@ impl Topics {
         });
     }
 
-    /// Samples the topic, and reports what contradicts the result. `None` if the topic has to wait.
+    /// Samples the topic, and reports what contradicts the result. The outer error is that of a failed sample.
     async fn infer(
         &self,
         topic: &str,
         count: u32,
         given: &Given,
         store: Option<&dyn Placements>,
-    ) -> Result<Option<Placement>, String> {
+    ) -> Result<Result<Placement, Wait>, String> {
         let sample = self.sample(topic, count).await.map_err(|error| {
             format!(
                 "cannot read how the keys of the topic {topic:?} are placed: {error}; partitions.{topic}=N together with \
@@ -241,7 +312,10 @@ impl Topics {
         })?;
         self.is_first(topic, Risk::OtherPartitioner);
         let (placement, finding) = match decide(topic, given, &sample) {
-            Decision::Wait => (None, Some((Kind::PartitionerUnknown, undecided(topic)))),
+            Decision::Wait(wait) => {
+                let finding = (Kind::PartitionerUnknown, wait.why.clone());
+                (Err(wait), Some(finding))
+            }
             Decision::Use { placement, contradiction, is_count_uncertain } => {
                 if is_count_uncertain {
                     tracing::warn!(target: "malote::kafka", topic, count = placement.partitions,
@@ -250,10 +324,13 @@ impl Topics {
                 }
                 let is_unchecked = given.may_adopt && given.partitioner.is_none() && sample.has_hidden_keys();
                 let contradiction = contradiction.or(is_unchecked.then(|| unchecked(topic)));
-                // with a setting, the operator has chosen
-                let summary = if self.config.configured_partitioner(topic).is_none() {
+                let summary = if !self.config.has_topic_partitioner(topic) {
                     contradiction.map(|says| format!("{says}. {}", how_to_choose(topic)))
                 } else {
+                    // the operator has chosen, so this is no finding
+                    if let Some(says) = contradiction {
+                        tracing::warn!(target: "malote::kafka", topic, "{says}. partitioner.{topic} accepts that");
+                    }
                     let is_open = self.config.configured_partitions(topic).is_none();
                     let differs = is_open && sample.keys_beyond(placement.partitioner, placement.partitions) > 0;
                     differs.then(|| count_differs(topic, count, placement.partitions))
@@ -261,12 +338,14 @@ impl Topics {
                 if let Some(summary) = &summary {
                     tracing::warn!(target: "malote::kafka", topic, "{summary}");
                 }
-                (Some(placement), summary.map(|summary| (Kind::PartitionerDiffers, summary)))
+                (Ok(placement), summary.map(|summary| (Kind::PartitionerDiffers, summary)))
             }
         };
-        // only the setting ends a finding: a sample without a contradiction may just be too short
-        if let Some((store, (kind, summary))) = store.zip(finding) {
-            report(store, topic, Some((kind, &summary))).await;
+        // Only a new choice ends a finding: a later sample without a contradiction may just be too short.
+        if let Some(store) = store
+            && (finding.is_some() || given.is_new)
+        {
+            report(store, topic, finding.as_ref().map(|(kind, summary)| (*kind, summary.as_str()))).await;
         }
         Ok(placement)
     }

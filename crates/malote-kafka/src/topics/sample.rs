@@ -78,7 +78,8 @@ impl Sample {
     pub(super) fn take(probe: &Probe, topic: &str, count: u32) -> KafkaResult<Self> {
         let bounds = probe.bounds(topic, count)?;
         let mut sample = Self { written: bounds.iter().map(|offsets| offsets.end > 0).collect(), ..Self::default() };
-        if count == 1 || bounds.iter().all(Range::is_empty) {
+        // even with one partition, the keys may be encoded
+        if bounds.iter().all(Range::is_empty) {
             return Ok(sample);
         }
         let bytes = sample.add_last_records(probe, topic, &bounds, FIRST_RECORDS)?;
@@ -143,11 +144,35 @@ impl Sample {
     }
 
     fn contradicts_every_partitioner(&self) -> bool {
-        let fits = Partitioner::ALL.into_iter().flat_map(|partitioner| self.fits(partitioner));
-        let unexplained = self.keys() - fits.map(|fit| fit.explained).max().unwrap_or(0);
+        Partitioner::ALL.into_iter().all(|partitioner| self.leaves_many_unexplained(partitioner))
+    }
+
+    /// Whether more than a few stray keys speak against a partitioner.
+    pub(super) fn rules_out(&self, partitioner: Partitioner) -> bool {
+        if self.convincing_fit(partitioner).is_some() {
+            return false;
+        }
+        self.evidence() != Evidence::TooFewKeys || self.leaves_many_unexplained(partitioner)
+    }
+
+    fn leaves_many_unexplained(&self, partitioner: Partitioner) -> bool {
         // a key that is in several partitions is found in each
         let distinct = BTreeSet::from_iter(self.keys.keys().map(|(hashes, _)| hashes));
-        unexplained.min(distinct.len()) >= CONTRADICTING_KEYS
+        if distinct.len() < CONTRADICTING_KEYS {
+            return false;
+        }
+        // These keys would move, whether their producer ignores the other partitions or those were added later.
+        if self.is_all_in_first_partition() {
+            return self.fit(partitioner, self.count()).explained < self.keys();
+        }
+        // an earlier count of 1 would explain any key in the first partition, by any partitioner
+        let explained = (2..=self.count()).map(|earlier| self.fit(partitioner, earlier).explained).max();
+        explained.is_some_and(|explained| self.keys() - explained >= CONTRADICTING_KEYS)
+    }
+
+    /// Whether there are several keys, and none is beyond the first partition.
+    pub(super) fn is_all_in_first_partition(&self) -> bool {
+        self.keys() >= CONTRADICTING_KEYS && self.keys.keys().all(|(_, partition)| *partition == 0)
     }
 
     /// How many keys are in another partition than this partitioner's, if it uses `used` of them. If it uses all, keys from before
@@ -203,6 +228,10 @@ impl Sample {
         if let Some(count) = self.convincing_count(&own) {
             return certain(count);
         }
+        // malote has joined the others in the first partition, and its few records may fit a larger count by chance
+        if is_new && !own.is_empty() && self.is_all_in_first_partition() {
+            return infer_count(&self.written, &all);
+        }
         // A few records of malote's tell a count only if their hash is known, and that is Java's unless a sample has shown another.
         if partitioner == Partitioner::Java && !own.is_empty() {
             return infer_count(&self.written, &own);
@@ -221,9 +250,9 @@ impl Sample {
         self.placed_by(partitioner).filter(|(key, is_own)| !is_own && is_beyond(*key)).count()
     }
 
-    /// Whether the topic has records whose keys could not be read.
+    /// Whether the topic has several partitions, and records whose keys could not be read.
     pub(super) fn has_hidden_keys(&self) -> bool {
-        self.is_denied && self.written.contains(&true)
+        self.is_denied && self.count() > 1 && self.written.contains(&true)
     }
 
     /// The count that has placed nearly all these keys, if they are too many for a coincidence.
@@ -384,10 +413,29 @@ mod tests {
     }
 
     #[test]
-    fn keys_that_are_all_in_the_first_partition_prove_no_partitioner_and_contradict_javas() {
-        let sample = sample(&mut fastrand::Rng::with_seed(103), 6, 100, |_, _| 0);
-        assert_eq!(sample.evidence(), Evidence::TooFewKeys);
-        assert!(sample.contradicting(Partitioner::Java, 6) > 50);
+    fn keys_that_are_all_or_nearly_all_in_the_first_partition_fit_no_partitioner() {
+        let mut random = fastrand::Rng::with_seed(103);
+        for count in [2, 3, 6, 50] {
+            for (keys, strays) in [(15, 0), (100, 0), (100, 2)] {
+                let sample = sample(&mut random, count, keys, |number, _| u32::from(number < strays));
+                assert_eq!(sample.evidence(), Evidence::FitsNoSingleOne, "{keys} keys in {count} partitions");
+            }
+        }
+        assert_eq!(sample(&mut random, 1, 100, |_, _| 0).evidence(), Evidence::TooFewKeys);
+    }
+
+    #[test]
+    fn the_right_partitioner_is_never_ruled_out_and_many_keys_rule_out_the_others() {
+        let mut random = fastrand::Rng::with_seed(108);
+        for _ in 0..600 {
+            let (count, keys) = (random.u32(1..30), random.usize(..80));
+            let right = random.choice(Partitioner::ALL).unwrap();
+            let sample = sample(&mut random, count, keys, |_, key| right.hash(key) % count);
+            assert!(!sample.rules_out(right), "{keys} keys in {count} partitions");
+            if count > 2 && keys >= 60 {
+                assert!(Partitioner::ALL.into_iter().all(|other| other == right || sample.rules_out(other)));
+            }
+        }
     }
 
     #[test]

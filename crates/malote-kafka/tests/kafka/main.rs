@@ -12,6 +12,7 @@ mod offsets;
 mod own_broker;
 mod owners;
 mod partition_counts;
+mod partitioners;
 mod quick;
 mod receiving;
 mod relay;

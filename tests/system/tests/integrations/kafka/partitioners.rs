@@ -217,7 +217,7 @@ async fn a_database_of_an_earlier_release_keeps_javas_hash_and_reports_the_contr
     );
     running.stop().await;
 
-    let running = shop.spawn("partitioner=java");
+    let running = shop.spawn(&format!("partitioner.{topic}=java"));
     shop.publish(&topic).await;
     wait_until("the setting has ended the finding", async || shop.findings().await, Vec::is_empty).await;
     running.stop().await;
