@@ -32,7 +32,7 @@ impl RecordFormat {
         for (name, value) in id.into_iter().chain(kind) {
             if !verbatim::headers(event).any(|(own, _)| own.eq_ignore_ascii_case(name)) {
                 headers.retain(|given, _| !given.eq_ignore_ascii_case(name));
-                headers.insert(name.clone(), value);
+                headers.insert(name.clone(), record_headers::to_text(value.as_bytes()));
             }
         }
         record_headers::set(&mut event.headers, &headers);

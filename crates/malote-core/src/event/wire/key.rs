@@ -21,7 +21,7 @@ pub(in crate::event) fn text(key: &[u8]) -> Option<String> {
     }
 }
 
-pub(super) fn hex(key: &[u8]) -> String {
+fn hex(key: &[u8]) -> String {
     key.iter().fold("0x".to_owned(), |mut text, byte| {
         let _ = write!(text, "{byte:02x}");
         text

@@ -33,7 +33,7 @@ pub(super) use key::text as key_text;
 #[doc(hidden)]
 pub use record_headers::RECORD_HEADERS;
 pub use time::read as time;
-pub use write::{OWN, encode, headers, record_key};
+pub use write::{OWN, encode, header_bytes, headers, record_key};
 
 use super::{Envelope, RawRecord};
 use attributes::RecordAttributes;

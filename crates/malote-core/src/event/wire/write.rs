@@ -10,7 +10,7 @@ use uuid::{Uuid, fmt::Hyphenated};
 /// Writes an envelope as a record, in binary mode.
 pub fn encode(envelope: &Envelope) -> RawRecord {
     let mut all = Vec::with_capacity(OWN + envelope.headers.len());
-    headers(envelope, |name, value| all.push((name.to_owned(), Bytes::copy_from_slice(value.as_bytes()))));
+    header_bytes(envelope, |name, value| all.push((name.to_owned(), Bytes::copy_from_slice(value))));
     RawRecord {
         key: verbatim::key(envelope).map(|key| key.into_owned().into()),
         headers: all,
@@ -26,13 +26,21 @@ pub fn record_key(envelope: &Envelope) -> Option<&str> {
 /// The most headers that an envelope has without further attributes.
 pub const OWN: usize = 13;
 
-/// Calls `put` with the name and value of each header of an envelope's record, in order.
+/// As [`header_bytes`], but a value that is not UTF-8 is given as a data URL. A transport must send the bytes instead.
 pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
+    header_bytes(envelope, |name, value| match str::from_utf8(value) {
+        Ok(text) => put(name, text),
+        Err(_) => put(name, &record_headers::to_text(value)),
+    });
+}
+
+/// Calls `put` with the name and value of each header of an envelope's record, in order.
+pub fn header_bytes(envelope: &Envelope, mut put: impl FnMut(&str, &[u8])) {
     let (mut names, mut count) = ([""; OWN], 0);
     let mut own = |name, value: &str| {
         names[count] = name;
         count += 1;
-        put(name, value);
+        put(name, value.as_bytes());
     };
     own("ce_specversion", "1.0");
     own("ce_id", hyphenated(&envelope.id, &mut [0; Hyphenated::LENGTH]));
@@ -69,24 +77,24 @@ pub fn headers(envelope: &Envelope, mut put: impl FnMut(&str, &str)) {
     for (name, value) in envelope.headers.iter().filter(|(name, _)| !verbatim::is_reserved(name)) {
         // a foreign row may repeat an attribute such as `id`, and the repeat would override it
         if let Some(header) = header(name).filter(|header| !names.contains(&&**header)) {
-            put(&header, value);
+            put(&header, value.as_bytes());
         }
     }
     for (name, value) in verbatim::headers(envelope) {
         // readers ignore case, and accept `ce-` for `ce_`
         let read_as = name.to_ascii_lowercase().replacen("ce-", "ce_", 1);
         if read_as != "id" && !names.contains(&&*read_as) {
-            put(name, value);
+            put(name, value.as_bytes());
         }
     }
     let given = envelope.record_headers();
     for (name, value) in given.iter().filter(|(name, _)| !record_headers::is_reserved(name)) {
-        put(name, value);
+        put(name, &record_headers::to_bytes(value));
     }
     // an adopted row's own id, under the name that Debezium's readers expect; the event's id is `ce_id`
     match (envelope.headers.iter().find(|(name, _)| name == "id"), given.get("id")) {
-        (Some((_, id)), None) => put("id", id),
-        (Some((_, id)), Some(chosen)) if id == chosen => put(CHOSEN_ID, "true"),
+        (Some((_, id)), None) => put("id", id.as_bytes()),
+        (Some((_, id)), Some(chosen)) if id == chosen => put(CHOSEN_ID, b"true"),
         _ => {}
     }
 }
