@@ -1,6 +1,9 @@
 //! Maps a record by its topic's format. Inboxes store the resulting identities, so their derivation can never change.
 
-use super::{Location, RecordFormat, Tombstones, TypeSource, Values, values::without_envelope};
+use super::{
+    Location, RecordFormat, Tombstones, TypeSource, Values,
+    values::{connect_key, connect_value},
+};
 use crate::event::{
     Envelope, GIVEN_ID, RawRecord, RecordOffset,
     wire::{self, Malformed},
@@ -136,16 +139,19 @@ impl RecordFormat {
             return Mapped::Unchanged;
         }
         let mut mapped = event.clone();
-        let payload = self.unwrap(&event.payload);
-        let read_id = self.id.as_ref().and_then(|id| id.read(record, &payload));
+        // In structured mode, the payload is only the value's `data`, where `id` or `type` may describe an entity.
+        let value = record.payload.as_ref().map(|value| self.unwrap(value)).unwrap_or_default();
+        let read_id = self.id.as_ref().and_then(|id| id.read(record, &value));
         let is_positional = read_id.is_none();
         let id = self.id_of_cloud_event(record, &event, read_id);
         if let Some(id) = &id {
-            mapped.payload = payload;
-            mapped.key = wire::key_text(&self.unwrap(&event.key.clone().into())).unwrap_or(mapped.key);
+            mapped.payload = self.unwrap(&event.payload);
+            mapped.key = self.key_text(event.key.as_bytes()).unwrap_or(mapped.key);
             mapped.source = topic_source(&event.topic);
             mapped.id = wire::event_id(id, &mapped.source);
         }
+        // only an outbox table's row has an ID, but no position in malote's outbox
+        let may_have_plain_copy = id.is_some() && event.sequence.is_none();
         let other_type;
         match (&record.payload, &self.tombstones) {
             (None, Tombstones::Skip) => return Mapped::Skipped,
@@ -154,8 +160,7 @@ impl RecordFormat {
                 mapped.content_type = "application/json".into();
             }
             _ if id.is_none() && self.values == Values::Unreadable => return Mapped::Unchanged,
-            // only an outbox table's row has an ID, but no position in malote's outbox
-            _ => (mapped.kind, other_type) = self.types_of(record, &mapped, id.is_some() && event.sequence.is_none()),
+            _ => (mapped.kind, other_type) = self.types_of(record, &value, &mapped, may_have_plain_copy),
         }
         // a service may consume both topics, and two publishers may use one ID
         if id.is_none() && self.reads_plain_records() && forwarded_from(record).is_some() {
@@ -177,20 +182,26 @@ impl RecordFormat {
     }
 
     /// The type that a CloudEvent gets, and the other one. If it `may_have_plain_copy`, both must get the same.
-    fn types_of(&self, record: &RawRecord, event: &Envelope, may_have_plain_copy: bool) -> (String, Option<OtherType>) {
+    fn types_of(
+        &self,
+        record: &RawRecord,
+        value: &[u8],
+        event: &Envelope,
+        may_have_plain_copy: bool,
+    ) -> (String, Option<OtherType>) {
         let own = event.kind.clone();
         let name = match self.constant_type(&event.topic) {
             Some(constant) if !may_have_plain_copy && !self.types.contains_key(&own) => {
                 return (own, Some(OtherType::Constant(constant.to_owned())));
             }
             Some(_) if !may_have_plain_copy => own.clone(),
-            _ => self.type_name(&event.topic, record, &event.payload).unwrap_or_else(|_| own.clone()),
+            _ => self.type_name(&event.topic, record, value).unwrap_or_else(|_| own.clone()),
         };
         (self.mapped_type(name), Some(OtherType::Own(own)))
     }
 
     fn map_plain(&self, place: &RecordOffset, record: &RawRecord) -> Mapped {
-        let key = record.key.as_ref().and_then(|key| wire::key_text(&self.unwrap(key)));
+        let key = record.key.as_ref().and_then(|key| self.key_text(key));
         let (kind, payload) = match (&record.payload, &self.tombstones) {
             (None, Tombstones::Skip) => return Mapped::Skipped,
             (None, Tombstones::Deliver(kind)) => (kind.clone(), key_payload(key.as_deref())),
@@ -231,7 +242,11 @@ impl RecordFormat {
     }
 
     fn unwrap(&self, bytes: &Bytes) -> Bytes {
-        if self.values == Values::Connect { without_envelope(bytes) } else { bytes.clone() }
+        if self.values == Values::Connect { connect_value(bytes) } else { bytes.clone() }
+    }
+
+    fn key_text(&self, key: &[u8]) -> Option<String> {
+        if self.values == Values::Connect { wire::key_text(&connect_key(key)) } else { wire::key_text(key) }
     }
 
     /// The type as the record has it, or why it has none.

@@ -64,7 +64,7 @@ enum Values {
 #[serde(rename_all = "snake_case")]
 enum Location {
     Header(String),
-    /// Of the payload; dots lead into nested objects.
+    /// Of the record's whole value; dots lead into nested objects.
     Field(String),
 }
 
@@ -125,7 +125,8 @@ impl RecordFormat {
         Self { kind: TypeSource::At(Location::Header(name.into())), ..self }
     }
 
-    /// Takes the type from this field of a JSON payload, such as `type` or `meta.type`.
+    /// Takes the type from this field of the record's JSON value, such as `type` or `meta.type`. The value of a structured
+    /// CloudEvent is the whole event, so the fields of its payload begin with `data.`.
     #[must_use]
     pub fn type_field(self, path: impl Into<String>) -> Self {
         Self { kind: TypeSource::At(Location::Field(path.into())), ..self }
@@ -144,7 +145,7 @@ impl RecordFormat {
         Self { id: Some(Location::Header(name.into())), ..self }
     }
 
-    /// Takes the event's ID from this field of a JSON payload. It must identify the event, and not an entity such as the order: of
+    /// Takes the event's ID from this field of the record's JSON value. It must identify the event, and not an entity such as the order: of
     /// all records with one ID, only the first is handled.
     #[must_use]
     pub fn id_field(self, path: impl Into<String>) -> Self {

@@ -1,6 +1,6 @@
 //! Proposes a format from a record that could not be read.
 
-use super::values::{envelope_payload, field, without_envelope};
+use super::values::{connect_value, field};
 use crate::event::{RawRecord, wire};
 
 /// Usual names, in lower case and without separators.
@@ -19,10 +19,11 @@ pub fn propose(topic: &str, record: &RawRecord) -> Vec<String> {
         let id = find_header(record, &ID_HEADERS).map(|name| setting("id_header", name));
         return [setting("format", "spring")].into_iter().chain(id).collect();
     }
-    let is_debezium = wire::header(record, "id").is_some()
-        && (topic.starts_with("outbox.event.") || envelope_payload(value).is_some() || value.starts_with(b"\""));
+    let unwrapped = connect_value(value);
+    let is_debezium =
+        wire::header(record, "id").is_some() && (topic.starts_with("outbox.event.") || unwrapped != value);
     let mut lines = vec![setting("format", if is_debezium { "debezium" } else { "plain" })];
-    let payload = if is_debezium { without_envelope(value) } else { value.clone() };
+    let payload = if is_debezium { unwrapped } else { value.clone() };
     if let Some(name) = find_header(record, &TYPE_HEADERS) {
         lines.push(setting("type_header", name));
     } else if let Some(name) = TYPE_FIELDS.into_iter().find(|name| field(&payload, name).is_some()) {

@@ -397,3 +397,42 @@ fn bytes_in_the_converters_envelope_are_decoded() {
         &b"\x08\x96\x01"[..]
     );
 }
+
+#[test]
+fn a_field_is_a_member_of_the_records_value_even_if_that_is_a_structured_cloud_event() {
+    let data = r#"{"id":"order-1","type":"express"}"#;
+    let plain = format!(r#"{{"id":"evt-1","type":"OrderPlaced","source":"shop","data":{data}}}"#);
+    let structured = plain.replacen('{', r#"{"specversion":"1.0","#, 1);
+    for (id, kind) in [("id", "type"), ("data.id", "data.type")] {
+        let format = RecordFormat::plain().id_field(id).type_field(kind).map_type("OrderPlaced", "placed.v1");
+        let expected = event(&format, &record("o1", &[], Some(&plain)));
+        for headers in [&[][..], &[("content-type", "application/cloudevents+json")]] {
+            let read = event(&format, &record("o1", headers, Some(&structured)));
+            assert_eq!((read.id, &read.kind), (expected.id, &expected.kind), "{id}");
+            assert_eq!(read.payload, data);
+        }
+    }
+    let without_id = RecordFormat::plain().type_field("type");
+    assert_eq!(event(&without_id, &record("o1", &[], Some(&structured))).kind, "OrderPlaced");
+}
+
+#[test]
+fn a_json_string_behind_a_schema_registrys_header_is_unquoted() {
+    let framed = |body: &str| format!("\0\0\0\0\x07{body}");
+    let read = |format, value: &str| event(&format, &record(&framed(r#""o1""#), &[("id", ID)], Some(value)));
+    let string = framed(r#""{\"n\":1}""#);
+    let event = read(RecordFormat::debezium(), &string);
+    assert_eq!((&*event.key, &event.payload[..]), ("o1", &br#"{"n":1}"#[..]));
+    assert_eq!(read(RecordFormat::plain(), &string).payload, string);
+    assert_eq!(propose("orders", &record("o1", &[("id", ID)], Some(&string))), [r#"format = "debezium""#]);
+    // Avro writes the length or number 17 as a quotation mark
+    for value in [framed(r#""order-12345678901""#), framed(r#"{"n":1}"#), framed("\x04o1")] {
+        assert_eq!(read(RecordFormat::debezium(), &value).payload, value);
+    }
+}
+
+#[test]
+fn binary_ids_that_look_like_a_string_behind_a_schema_registrys_header_stay_distinct() {
+    let id = |long| event(&RecordFormat::debezium(), &record("o1", &[("id", long)], Some("{}"))).id;
+    assert_ne!(id("\0\0\0\0\x01\"A\""), id("\0\0\0\0\x02\"A\""));
+}

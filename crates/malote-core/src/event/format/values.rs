@@ -4,6 +4,7 @@ use super::Location;
 use crate::event::{RawRecord, parse_json, wire};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
+use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
@@ -35,9 +36,33 @@ pub(super) fn field(payload: &[u8], path: &str) -> Option<String> {
     wire::key_text(text.as_bytes())
 }
 
+/// A key without its converter's encoding.
+pub(super) fn connect_key(key: &[u8]) -> Bytes {
+    framed_string(key).map_or_else(|| without_envelope(key), Bytes::from)
+}
+
+/// A value without its converter's encoding.
+pub(super) fn connect_value(value: &[u8]) -> Bytes {
+    match framed_string(value) {
+        // Avro writes 17 as a quotation mark, so only a string that holds JSON is taken for one
+        Some(text) if is_json_document(&text) => text.into(),
+        _ => without_envelope(value),
+    }
+}
+
+/// The JSON string behind a schema registry's header. Not for record headers, where a Java `Long` can look the same.
+fn framed_string(bytes: &[u8]) -> Option<String> {
+    let ([0, _, _, _, _], body) = bytes.split_first_chunk()? else { return None };
+    serde_json::from_slice(body).ok()
+}
+
+fn is_json_document(text: &str) -> bool {
+    text.trim_start().starts_with(['{', '[']) && serde_json::from_str::<IgnoredAny>(text).is_ok()
+}
+
 /// Undoes Kafka Connect's JSON converter. That wraps a value as `{"schema": …, "payload": …}` unless its schemas are turned off, and
 /// writes the JSON of an outbox row as a string, and bytes in Base64. Any other bytes stay as they are.
-pub(super) fn without_envelope(bytes: &[u8]) -> Bytes {
+fn without_envelope(bytes: &[u8]) -> Bytes {
     let json = match envelope_payload(bytes) {
         Some("null") => return Bytes::new(),
         Some(payload) => payload.as_bytes(),
@@ -55,7 +80,7 @@ pub fn is_encoded_key(key: &[u8]) -> bool {
     wire::key_text(key).is_some_and(|text| text.as_bytes() != key) || without_envelope(key) != key
 }
 
-pub(super) fn envelope_payload(bytes: &[u8]) -> Option<&str> {
+fn envelope_payload(bytes: &[u8]) -> Option<&str> {
     let mut members: Members<'_> = serde_json::from_slice(bytes).ok()?;
     let (schema, payload) = (members.remove("schema")?, members.remove("payload")?);
     // an application's own field of that name is more likely to hold a name or a version
