@@ -5,7 +5,7 @@ use crate::{
     session::{FINISH_HANDLER, Session, begin_batch, begin_batch_of, begin_handler, token},
 };
 use chrono::{DateTime, Utc};
-use malote_core::{Admission, Causation, Envelope, Lane, Message};
+use malote_core::{Admission, Causation, Envelope, Lane, Message, inbox::Arrival};
 use malote_postgres::tokens::{self, Attempt, TokenKey};
 
 const INBOX: &str = "SELECT count(*) FROM malote.inbox WHERE state = 'done'";
@@ -144,5 +144,22 @@ async fn a_misuse_of_a_batch_is_an_error() {
     ] {
         db.run(&format!("BEGIN; {}; SELECT malote.publish_for(1, 'b.v1', '1')", begin_batch([1, 2]))).await;
         db.fails(&format!("SELECT malote.{call}"), error).await;
+    }
+}
+
+/// A hash can look like a UUIDv7 of any year up to 10889.
+#[tokio::test]
+async fn a_token_names_the_inbox_row_whatever_the_day_of_the_id() {
+    let Some(store) = open().await else { return };
+    let key = tokens::key(&store).await.unwrap();
+    for start in ["00000000-0000", "e677d21f-dbff", "e677d21f-dc00", "f5a3795a-f32c", "ffffffff-ffff"] {
+        let event = Envelope { id: format!("{start}-739c-76a8-7a27d7a21956").parse().unwrap(), ..event("k") };
+        let token = signed(&key, &event, None);
+        let mut tx = store.pool().begin().await.unwrap();
+        let admit = format!("SELECT malote.admit({token})");
+        assert!(sqlx::query_scalar::<_, bool>(sqlx::AssertSqlSafe(admit)).fetch_one(&mut *tx).await.unwrap());
+        tx.commit().await.unwrap();
+        let day = scalar(&store, &format!("SELECT day FROM malote.inbox WHERE event_id = '{}'", event.id)).await;
+        assert_eq!(Admission { event_id: event.id, day }, Arrival::of(&event).places()[0]);
     }
 }
