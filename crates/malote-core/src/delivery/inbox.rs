@@ -55,7 +55,8 @@ impl Identity {
         Self { source, id: envelope.id }
     }
 
-    /// The day encoded in the id, or a fixed day for ids without a timestamp.
+    /// The day encoded in the id, or a fixed day for ids without a timestamp. A hash that looks like a UUIDv7 gives any
+    /// year up to 10889.
     fn day(&self) -> NaiveDate {
         let time = self.id.get_timestamp().filter(|_| is_v7(self.id)).map(|time| time.to_unix().0.cast_signed());
         time.and_then(|seconds| DateTime::from_timestamp(seconds, 0)).unwrap_or_default().date_naive()
