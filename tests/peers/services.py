@@ -123,7 +123,8 @@ class Malote:
         run([MALOTE, "migrate", "--store", store])
         settings = 'relay = { table = "outbox", layout = "debezium" }'
         # Connect's converter has written the keys as JSON, so the relay waits for this setting
-        return self._running(["relay", "run"], unique("relay"), store, settings, topic, format, "?partitioner=java")
+        parameters = f"?partitioner.{topic.name}=java"
+        return self._running(["relay", "run"], unique("relay"), store, settings, topic, format, parameters)
 
     def table_relay(self, store: str, topic: Topic, format: str) -> AbstractContextManager[None]:
         """Only the service's declaration names the topic."""

@@ -17,14 +17,14 @@ pub struct Topic {
     r#type: Option<String>,
     /// The header that holds a record's type.
     type_header: Option<String>,
-    /// The field of the JSON payload that holds a record's type, such as `type` or `meta.type`.
+    /// The field of a record's JSON value that holds its type, such as `type` or `meta.type`.
     type_field: Option<String>,
     /// Types that replace the names in the records, as in `{ "com.shop.OrderPlaced" = "order.placed.v1" }`.
     #[serde(default)]
     types: BTreeMap<String, String>,
     /// The header that holds a record's ID. Without an ID, a producer's duplicates are not detected.
     id_header: Option<String>,
-    /// The field of the JSON payload that holds a record's ID. It must identify the event, and not an entity such as the order.
+    /// The field of a record's JSON value that holds its ID. It must identify the event, and not an entity such as the order.
     id_field: Option<String>,
     /// Skip records without a value. Otherwise they become dead letters, unless `tombstone_type` is set.
     #[serde(default)]

@@ -104,10 +104,13 @@ catalogue! {
     /// Two services answer the same command of a saga, so each command is executed twice.
     DuplicateParticipant = "duplicate_participant", Critical,
         advice: "Pause the new participant, and follow \"Move a command to another service\" in the manual. Then verify.";
-    /// The keys in a Kafka topic fit no partitioner that malote knows, so the relay publishes nothing to that topic.
+    /// The keys in a Kafka topic fit no partitioner that malote knows, contradict the one that is set for all topics, or are not
+    /// text. So the relay publishes nothing to that topic.
     PartitionerUnknown = "partitioner_unknown", Critical,
-        advice: "Its events wait in the outbox, because they could overtake the earlier records of their keys.",
-        remedy: "[Set the topic's partitioner](../operating/deployment.md#kafka-partitioners), and restart the relay.";
+        advice: "Its events wait in the outbox, because they could overtake the earlier records of their keys, or have keys \
+                 that other consumers cannot read.",
+        remedy: "Correct `partitioner`, or [set `partitioner.TOPIC`](../operating/deployment.md#kafka-partitioners), as the \
+                 finding says. Then restart the relay.";
     /// An event has been unpublished for over a minute.
     OutboxLag = "outbox_lag", Critical,
         remedy: "Check that a relay runs and reaches the transport. Its log names any error.";
@@ -175,11 +178,11 @@ catalogue! {
     /// The relay of an existing table cannot see some rows.
     RelayWarning = "relay_warning", Warning,
         remedy: "Fix what the finding names, such as rows without an ID, or rows that are deleted as they are written.";
-    /// A Kafka topic had keys in other partitions than those to which the relay sends them.
+    /// A Kafka topic had keys in other partitions than those to which the relay sends them, or keys that are not text.
     PartitionerDiffers = "partitioner_differs", Warning,
         advice: "Events can overtake another producer's records of the same key. If no other producer writes the \
                  service's keys, choose the partitioner that is in use.",
-        remedy: "[Set the topic's partitioner](../operating/deployment.md#kafka-partitioners). The finding ends when the \
+        remedy: "[Set `partitioner.TOPIC`](../operating/deployment.md#kafka-partitioners). The finding ends when the \
                  relay next publishes to the topic.";
     /// The last contract check rejected stored messages.
     ContractViolation = "contract_violation", Warning,

@@ -6,6 +6,7 @@ use crate::{
     port::{Columns, Field, FromRow, InspectFuture, Unreadable},
     relay::{Window, exchange::Read},
 };
+use chrono::NaiveDate;
 
 /// Runs named statements. `doing` is the context of errors.
 pub trait Executor: Send + Sync {
@@ -17,6 +18,8 @@ pub trait Executor: Send + Sync {
     fn read_events<'a>(&'a self, window: &'a Window) -> InspectFuture<'a, Read>;
     /// Returns an ordering key as the store's tables hold it.
     fn stored_key(&self, key: &str) -> String;
+    /// Returns an inbox row's day as the store's statements read it from JSON.
+    fn stored_day(&self, day: NaiveDate) -> String;
 }
 
 /// A write transaction. Dropping it rolls it back.

@@ -17,7 +17,7 @@ fn a_records_own_headers_are_read_as_text_and_the_last_of_a_name_counts() {
     foreign.headers.extend(record(&own, None, None).headers);
     let headers = wire::decode("t", &foreign).unwrap().record_headers();
     let headers = Vec::from_iter(headers.iter().map(|(name, value)| (name.as_str(), value.as_str())));
-    assert_eq!(headers, [("Tenant-Id", "ação"), ("count", "0x0007"), ("none", "")]);
+    assert_eq!(headers, [("Tenant-Id", "ação"), ("count", "data:application/octet-stream;base64,AAc="), ("none", "")]);
 }
 
 #[test]

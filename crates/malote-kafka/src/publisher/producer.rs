@@ -176,8 +176,8 @@ impl ProducerState {
 
 fn headers(envelope: &Envelope, checksum: &str) -> Option<OwnedHeaders> {
     let mut headers = Some(OwnedHeaders::new_with_capacity(wire::OWN + envelope.headers.len() + 1));
-    wire::headers(envelope, |key, value| {
-        headers = headers.take().map(|headers| headers.insert(Header { key, value: Some(value.as_bytes()) }));
+    wire::header_bytes(envelope, |key, value| {
+        headers = headers.take().map(|headers| headers.insert(Header { key, value: Some(value) }));
     });
     headers.map(|headers| headers.insert(Header { key: checksum::HEADER, value: Some(checksum) }))
 }

@@ -7,6 +7,7 @@ use crate::{
     sql::{self, record},
     store::{Inner, micros},
 };
+use chrono::NaiveDate;
 use malote_core::{
     Envelope, Read,
     inspect::InspectFuture,
@@ -49,6 +50,10 @@ impl Executor for Postgres {
 
     fn stored_key(&self, key: &str) -> String {
         self.inner.defaults.encoding.key(key)
+    }
+
+    fn stored_day(&self, day: NaiveDate) -> String {
+        record::day(day)
     }
 }
 

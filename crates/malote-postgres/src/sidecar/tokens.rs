@@ -6,7 +6,7 @@ use crate::{
     sql::record::{self, text},
 };
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use chrono::{DateTime, Datelike as _, NaiveDate, Utc};
+use chrono::{DateTime, Utc};
 use malote_core::{
     Admission, Causation, Envelope, Identity, Lane, StoreError,
     inbox::Arrival,
@@ -197,7 +197,7 @@ impl Attempt<'_> {
             consumer,
             request: self.request,
             id: row.event_id,
-            day: day_text(row.day),
+            day: record::day(row.day),
             source: Identity::of(event).source,
             topic: text(&self.lane.topic),
             lane: record::key(&self.lane.key),
@@ -210,13 +210,6 @@ impl Attempt<'_> {
             command: self.is_command.then(command),
         }
     }
-}
-
-/// A day as PostgreSQL reads it. That rejects the sign which chrono gives the years after 9999, and has no year 0.
-pub(crate) fn day_text(day: NaiveDate) -> String {
-    let (is_common_era, year) = day.year_ce();
-    let era = if is_common_era { "" } else { " BC" };
-    format!("{year:04}-{:02}-{:02}{era}", day.month(), day.day())
 }
 
 /// Returns the database's key, which the first call creates.

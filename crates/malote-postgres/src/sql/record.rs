@@ -2,7 +2,7 @@
 
 use super::encoding::Encoding;
 use bytes::Bytes;
-use chrono::{DateTime, NaiveDate, Utc};
+use chrono::{DateTime, Datelike as _, NaiveDate, Utc};
 use malote_core::{
     RawRecord,
     rows::{self, Column, FromRow, Unreadable},
@@ -27,6 +27,13 @@ pub(crate) fn key(key: &str) -> Cow<'_, str> {
     }
     let hash = Uuid::new_v5(&Uuid::NAMESPACE_OID, key.as_bytes());
     Cow::Owned(format!("{}… {hash}", &key[..key.floor_char_boundary(LONGEST / 2)]))
+}
+
+/// A day as PostgreSQL reads it. That rejects the sign which chrono gives the years after 9999, and has no year 0.
+pub(crate) fn day(day: NaiveDate) -> String {
+    let (is_common_era, year) = day.year_ce();
+    let era = if is_common_era { "" } else { " BC" };
+    format!("{year:04}-{:02}-{:02}{era}", day.month(), day.day())
 }
 
 /// Several texts as an array that PostgreSQL can store.

@@ -1,11 +1,13 @@
 //! `begin_batch` and `publish_for`.
 
 use crate::{
-    common::{LEASE, changed, open, scalar, sealer},
+    common::{LEASE, changed, execute, open, scalar, sealer},
     session::{FINISH_HANDLER, Session, begin_batch, begin_batch_of, begin_handler, token},
 };
 use chrono::{DateTime, Utc};
-use malote_core::{Admission, Causation, Envelope, Lane, Message, inbox::Arrival};
+use malote_core::{
+    Admission, Causation, Envelope, Lane, Message, RecordOffset, inbox::Arrival, internal::operator::Operator,
+};
 use malote_postgres::tokens::{self, Attempt, TokenKey};
 
 const INBOX: &str = "SELECT count(*) FROM malote.inbox WHERE state = 'done'";
@@ -150,6 +152,8 @@ async fn a_misuse_of_a_batch_is_an_error() {
 /// A hash can look like a UUIDv7 of any year up to 10889.
 #[tokio::test]
 async fn a_token_names_the_inbox_row_whatever_the_day_of_the_id() {
+    const REBUILD: &str = "INSERT INTO malote.consumer_seek VALUES ('shop', 't', 0, '[]', 'p', 1, 0, 1, 'infinity')
+        ON CONFLICT DO NOTHING";
     let Some(store) = open().await else { return };
     let key = tokens::key(&store).await.unwrap();
     for start in ["00000000-0000", "e677d21f-dbff", "e677d21f-dc00", "f5a3795a-f32c", "ffffffff-ffff"] {
@@ -161,5 +165,10 @@ async fn a_token_names_the_inbox_row_whatever_the_day_of_the_id() {
         tx.commit().await.unwrap();
         let day = scalar(&store, &format!("SELECT day FROM malote.inbox WHERE event_id = '{}'", event.id)).await;
         assert_eq!(Admission { event_id: event.id, day }, Arrival::of(&event).places()[0]);
+
+        execute(&store, REBUILD).await;
+        let place = RecordOffset { topic: "t".into(), partition: 0, offset: 0, assignment: 1 };
+        Operator::new(&store).reopen_events("shop", &[(&place, &event)]).await.unwrap();
+        assert_eq!(scalar::<i64>(&store, INBOX).await, 0);
     }
 }

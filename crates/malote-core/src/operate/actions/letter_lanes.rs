@@ -95,7 +95,7 @@ impl Batch<'_> {
                 topic: &letter.dead.topic,
                 key: self.operator.0.stored_key(&letter.key()),
                 event_id: admission.map(|row| row.event_id.to_string()),
-                day: admission.map(|row| row.day.to_string()),
+                day: admission.map(|row| self.operator.0.stored_day(row.day)),
                 is_head: false,
             })
         };

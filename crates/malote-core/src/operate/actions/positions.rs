@@ -75,7 +75,8 @@ impl Operator<'_> {
     /// Writes the [`skip_marker`] of each event.
     pub async fn insert_skip_markers(self, consumer: &str, events: &[&Envelope]) -> Result<(), StoreError> {
         let markers = events.iter().map(|event| (skip_marker(event), Identity::of(event).source));
-        let rows: Value = markers.map(|(row, source)| json!([row.event_id, row.day, source])).collect();
+        let rows: Value =
+            markers.map(|(row, source)| json!([row.event_id, self.0.stored_day(row.day), source])).collect();
         self.write_unaudited("recording skipped events", Query::new("insert_skip_markers").bind(consumer).bind(rows))
             .await
     }
@@ -86,7 +87,7 @@ impl Operator<'_> {
         for (place, event) in events {
             let source = Identity::of(event).source;
             for row in Arrival::of(event).places() {
-                rows.push(json!([row.event_id, row.day, source, place.topic, place.partition]));
+                rows.push(json!([row.event_id, self.0.stored_day(row.day), source, place.topic, place.partition]));
             }
         }
         let reopen = Query::new("reopen_inbox").bind(consumer).bind(Value::from(rows));

@@ -4,6 +4,7 @@ use crate::{
     sql,
     store::{Sqlite, WriterKind, failed, lock::Locked, outbox, record, relay::millis},
 };
+use chrono::NaiveDate;
 use futures::{TryStreamExt as _, stream::BoxStream};
 use malote_core::{
     Envelope, Read,
@@ -44,6 +45,10 @@ impl Executor for Sqlite {
 
     fn stored_key(&self, key: &str) -> String {
         record::text(key)
+    }
+
+    fn stored_day(&self, day: NaiveDate) -> String {
+        day.to_string()
     }
 }
 

@@ -9,10 +9,12 @@ use crate::conformance::{
     store::{WallClock, commit, sealer},
     support::{committed, cursor, outbox_after, relay_at},
 };
+use chrono::{TimeZone as _, Utc};
 use malote_core::{
     Admission, AttemptOutcome, Class, Clock, DeadLetter, Envelope, GivenUpBy, History, LaneState, RawRecord,
     ServiceStore, Transaction,
     inspect::{AuditFilter, AuditInfo, Filter, ONLY_FOR, Redrive, Replay},
+    internal::operator::Operator,
     wire,
 };
 use std::time::Duration;
@@ -169,6 +171,25 @@ pub async fn a_discarded_letter_lets_its_key_go<S: ServiceStore>(store: S) {
     assert_settled(&store, &first).await;
     let acts = store.audit(10).await.unwrap();
     assert_eq!((acts.len(), acts[0].act.as_str(), acts[0].actor.as_str()), (1, "discard", "ana"));
+}
+
+/// An ID or a time may give an inbox row a day whose year has a sign or five digits.
+pub async fn actions_find_the_inbox_rows_of_any_day<S: ServiceStore>(store: S) {
+    for (year, key) in [(10886, "k"), (0, "l"), (-1, "m")] {
+        let time = Utc.with_ymd_and_hms(year, 8, 13, 0, 0, 0).unwrap();
+        let event = Envelope { time, ..envelope(key) };
+        dies(&store, &event, "first").await;
+        assert_eq!(store.redrive(&act(), &all(), AT_ONCE).await.unwrap().done, 1);
+        let again = head(&store).await;
+        assert_eq!(again.admission, Some(Admission::of(&event)));
+        gives_up(&store, &again, "second", false).await;
+        assert_eq!(store.discard(&act(), &all(), false).await.unwrap().done, 1);
+        assert_settled(&store, &event).await;
+
+        let Some(operator) = Operator::of(&store) else { continue };
+        let event = Envelope { id: "f5a3795a-f32c-739c-76a8-7a27d7a21956".parse().unwrap(), ..event };
+        operator.insert_skip_markers(CONSUMER, &[&event]).await.unwrap();
+    }
 }
 
 /// An operator's retry makes a parked message due at once.

@@ -1,5 +1,6 @@
 //! An executor that counts the statements of another, and can fail at one of them.
 
+use chrono::NaiveDate;
 use malote_core::{
     Class, Envelope, Read, ServiceStore, StoreError,
     inspect::InspectFuture,
@@ -58,6 +59,10 @@ impl Executor for Counting<'_> {
     }
     fn stored_key(&self, key: &str) -> String {
         self.store.stored_key(key)
+    }
+
+    fn stored_day(&self, day: NaiveDate) -> String {
+        self.store.stored_day(day)
     }
 }
 

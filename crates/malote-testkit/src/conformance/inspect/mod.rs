@@ -60,6 +60,7 @@ macro_rules! inspect_conformance {
             a_held_key_is_let_go_beside_another
             a_held_key_is_let_go_with_its_letter_in_front
             a_redrive_is_spread_over_time
+            actions_find_the_inbox_rows_of_any_day
             letters_of_a_relay_are_sent_again
             a_discarded_letter_lets_its_key_go
             an_act_is_found_by_the_key_of_the_event_and_of_its_lane
