@@ -61,7 +61,7 @@ pub mod document {
 
 pub mod formats {
     pub use crate::event::format::{
-        COPIED_HEADERS, FORWARDED, Formats, HANDLER_TOPIC, Mapped, MappedRecord, RECORD_TIME, cloud_event_type,
+        COPIED_HEADERS, FORWARDED, Formats, Mapped, MappedRecord, OTHER_TOPIC, RECORD_TIME, cloud_event_type,
         forwarded_from, has_copied_headers, is_encoded_key, is_foreign, map_as_on, topic_source,
         with_identity_of_original,
     };

@@ -9,8 +9,8 @@ use crate::{
     event::{RawRecord, RecordOffset, wire},
 };
 
-/// Marks the record of a dead letter whose event was not on its handler's topic. It holds that topic.
-pub const HANDLER_TOPIC: &str = "malote-handler-topic";
+/// Marks the record of a dead letter whose event was not on its handler's topic.
+pub const OTHER_TOPIC: &str = "malote-other-topic";
 
 /// Gives `mapped`, which is the record at `place` after its topic's format, the identity of the original that it is a copy of.
 /// `origin_format` is that of the original's topic.

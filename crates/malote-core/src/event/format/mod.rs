@@ -11,7 +11,7 @@ mod proposal;
 mod tests;
 mod values;
 
-pub use copies::{HANDLER_TOPIC, map_as_on, with_identity_of_original};
+pub use copies::{OTHER_TOPIC, map_as_on, with_identity_of_original};
 pub use mapping::{
     COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, RECORD_TIME, cloud_event_type, forwarded_from, has_copied_headers,
     is_foreign, topic_source,

@@ -3,7 +3,7 @@
 use super::{Acted, Redrive, Refused, of_key};
 use crate::{
     delivery::{DeadLetter, FailureRecord, History, inbox::Admission},
-    event::{Envelope, format::HANDLER_TOPIC, wire},
+    event::{Envelope, format::OTHER_TOPIC, wire},
     port::AuditInfo,
 };
 use chrono::{DateTime, Utc};
@@ -124,7 +124,7 @@ impl Letter {
         if how.although_newer {
             return None;
         }
-        if self.dead.record.headers.iter().any(|(name, _)| name == HANDLER_TOPIC) {
+        if self.dead.record.headers.iter().any(|(name, _)| name == OTHER_TOPIC) {
             return Some(Redriven::Refused(Refused { id: self.id, why: ON_OTHER_TOPIC.into(), stale: true }));
         }
         let newer = if self.dead.key.is_some() { lane.passed - self.passed_before } else { 0 };

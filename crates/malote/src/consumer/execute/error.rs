@@ -49,8 +49,8 @@ pub(in crate::consumer) struct HandlerError {
     pub failed_request: Option<i64>,
     /// Whether the response suggests a misconfigured endpoint.
     pub is_refusal: bool,
-    /// The topic of its type's handler, if it has failed for being on another one.
-    pub handler_topic: Option<Box<str>>,
+    /// Whether it has failed because its event is not on its handler's topic.
+    pub is_on_other_topic: bool,
     pub symptom: Symptom,
     /// How long its handler or call has run.
     pub duration: Duration,
@@ -120,7 +120,7 @@ impl HandlerError {
             exception: None,
             failed_request: None,
             is_refusal: false,
-            handler_topic: None,
+            is_on_other_topic: false,
             symptom: Symptom::Error,
             duration: Duration::ZERO,
             crashes: 0,

@@ -13,7 +13,7 @@ use malote_core::{
     AttemptOutcome, Class, DeadLetter, Envelope, FailureRecord, RetryState, ServiceStore, Transaction,
     internal::{
         delivery::{Attempt, Facts, Inbox, Origin, State, Verdict, settle},
-        formats::HANDLER_TOPIC,
+        formats::OTHER_TOPIC,
     },
     saga::DEFINITION,
 };
@@ -132,9 +132,9 @@ impl<S: ServiceStore> Consumer<S> {
                 let failure = failure(attempts.max(message.runs.saturating_sub(1)).max(1), Duration::ZERO);
                 let mut dead = message.dead_letter(&self.service.name, member.admitted, failure);
                 // after a forced redrive, another failure leaves an ordinary dead letter
-                dead.record.headers.retain(|(name, _)| name != HANDLER_TOPIC);
-                if let Some(topic) = error.as_ref().and_then(|error| error.handler_topic.as_deref()) {
-                    dead.record.headers.push((HANDLER_TOPIC.to_owned(), topic.to_owned().into()));
+                dead.record.headers.retain(|(name, _)| name != OTHER_TOPIC);
+                if error.as_ref().is_some_and(|error| error.is_on_other_topic) {
+                    dead.record.headers.push((OTHER_TOPIC.to_owned(), "".into()));
                 }
                 // a notice could overtake the other service's reply, and make the saga send the command again
                 if !is_unproven && !error.as_ref().is_some_and(HandlerError::is_moved) {

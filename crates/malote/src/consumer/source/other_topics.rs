@@ -127,6 +127,6 @@ impl<S: ServiceStore> Consumer<S> {
              --force-stale, and otherwise discard it. If {home} gets all such events that you need, skip further ones by mapping {kind} \
              to itself in `types` of the topic {topic}"
         );
-        Some(HandlerError { handler_topic: Some(home.into()), ..HandlerError::new(Class::Final, &why) })
+        Some(HandlerError { is_on_other_topic: true, ..HandlerError::new(Class::Final, &why) })
     }
 }
