@@ -28,7 +28,7 @@ use malote_console::{
 };
 use malote_core::{
     DeadLetter,
-    internal::operator::BATCH,
+    internal::{formats::OTHER_TOPIC, operator::BATCH},
     saga::{DEFINITION, INSTANCE, OPERATION, OperationId},
     wire,
 };
@@ -233,9 +233,10 @@ async fn show(id: i64, payload: bool, database: &DatabaseArgs, as_json: bool) ->
     let details = details.map_err(|error| chain(&error));
     let saga = SagaRef::of(&dead);
     if !as_json {
+        let is_on_other_topic = dead.record.headers.iter().any(|(name, _)| name == OTHER_TOPIC);
         let text = text(&name, &row, saga.as_ref(), record.as_ref())
             + &exceptions(&details)
-            + &suggested_commands(database, &name, id, saga.as_ref());
+            + &suggested_commands(database, &name, id, saga.as_ref(), is_on_other_topic);
         // a record is copied as it is
         if payload { output::print(&text) } else { output::tell(&text) }?;
         return Ok(Exit::Fine);
@@ -328,13 +329,24 @@ fn text(service: &str, row: &DeadRow, saga: Option<&SagaRef>, record: Option<&Re
 }
 
 /// What comes next, as it is typed.
-fn suggested_commands(database: &DatabaseArgs, service: &str, id: i64, saga: Option<&SagaRef>) -> String {
+fn suggested_commands(
+    database: &DatabaseArgs,
+    service: &str,
+    id: i64,
+    saga: Option<&SagaRef>,
+    is_on_other_topic: bool,
+) -> String {
     let command = |command: &str| plain(&database.command(command, Some(service)));
     let look =
         |of: &SagaRef| format!("\nSaga:\n  {}\n", plain(&database.command(&format!("saga show {}", of.id), None)));
-    let (redrive, discard) = (command(&format!("dead redrive {id}")), command(&format!("dead discard {id}")));
+    let (when, force) = match is_on_other_topic {
+        true => ("deliver it if its effect is missing", " --force-stale"),
+        false => ("retry it once the cause is fixed", ""),
+    };
+    let redrive = command(&format!("dead redrive {id}{force}"));
+    let discard = command(&format!("dead discard {id}"));
     format!(
-        "{}\nAvailable actions:\n  # retry it once the cause is fixed\n  {redrive} --reason TEXT\n  # discard it permanently\n  \
+        "{}\nAvailable actions:\n  # {when}\n  {redrive} --reason TEXT\n  # discard it permanently\n  \
          {discard} --reason TEXT\n",
         saga.map(look).unwrap_or_default()
     )

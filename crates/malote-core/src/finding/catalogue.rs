@@ -299,9 +299,10 @@ catalogue! {
         remedy: "See [copied headers](../foreign-records.md#copied-headers).";
     /// A release has moved a handler to another topic, and one of the two topics has a format. The same event on both topics may
     /// then not be recognised.
-    HandlerMoved = "handler-moved", Warning,
-        advice: "If one of the topics has copies of the other's events, as behind a mirror, an event from around the deploy may have \
-                 taken effect twice or not at all. Check those events, then resolve the incident.",
+    HandlerMoved = "handler-moved", Critical,
+        advice: "If one of the topics has copies of the other's events, as behind a mirror, events may have taken effect twice or \
+                 not at all. A topic that was not consumed before is read from its oldest record. Check the effects, then resolve \
+                 the incident.",
         remedy: "See [move a handler](../foreign-records.md#move-a-handler).";
     /// A topic's format names a header or a field as the ID, and a record lacks it. Each process reports that once for a topic.
     MissingId = "missing-id", Warning,

@@ -4,10 +4,7 @@
 //! event has on the other topic.
 
 use super::{FORWARDED, Mapped, RecordFormat, cloud_event_type, forwarded_from, has_copied_headers};
-use crate::{
-    delivery::inbox::is_sealed,
-    event::{RawRecord, RecordOffset, wire},
-};
+use crate::event::{GIVEN_ID, RawRecord, RecordOffset, wire};
 
 /// Marks the record of a dead letter whose event was not on its handler's topic.
 pub const OTHER_TOPIC: &str = "malote-other-topic";
@@ -27,7 +24,10 @@ pub fn with_identity_of_original(
     let original = map_as_on(origin, origin_format, place, record, cloud_event_type(mapped)?)?;
     let id = wire::header(record, "ce_id");
     let keeps_its_id = wire::header(&original, "ce_id") == id && wire::header(mapped, "ce_id") == id;
-    if !keeps_its_id || !is_sealed(&wire::decode(&place.topic, record).ok()?) {
+    let event = wire::decode(&place.topic, record).ok()?;
+    let is_from_outbox = event.sequence.is_some();
+    let is_id_given = event.headers.iter().any(|(name, _)| name == GIVEN_ID);
+    if !keeps_its_id || !is_from_outbox || is_id_given {
         return None;
     }
     let source = wire::header(&original, "ce_source")?.to_vec();

@@ -190,11 +190,14 @@ impl RecordFormat {
         may_have_plain_copy: bool,
     ) -> (String, Option<OtherType>) {
         let own = event.kind.clone();
+        let is_in_field = matches!(self.kind, TypeSource::At(Location::Field(_)));
         let name = match self.constant_type(&event.topic) {
             Some(constant) if !may_have_plain_copy && !self.types.contains_key(&own) => {
                 return (own, Some(OtherType::Constant(constant.to_owned())));
             }
             Some(_) if !may_have_plain_copy => own.clone(),
+            // In binary mode, the value is only the event's data, where the field may describe an entity.
+            None if is_in_field && !may_have_plain_copy && self.types.contains_key(&own) => own.clone(),
             _ => self.type_name(&event.topic, record, value).unwrap_or_else(|_| own.clone()),
         };
         (self.mapped_type(name), Some(OtherType::Own(own)))

@@ -436,3 +436,26 @@ fn binary_ids_that_look_like_a_string_behind_a_schema_registrys_header_stay_dist
     let id = |long| event(&RecordFormat::debezium(), &record("o1", &[("id", long)], Some("{}"))).id;
     assert_ne!(id("\0\0\0\0\x01\"A\""), id("\0\0\0\0\x02\"A\""));
 }
+
+#[test]
+fn a_mapped_type_of_a_cloud_event_wins_over_a_field_of_its_data() {
+    let format = RecordFormat::plain().type_field("type").map_type("OrderPlaced", "order.placed.v1");
+    let record = RawRecord { payload: Some(r#"{"type":"express"}"#.into()), ..cloud_event(&[]) };
+    assert_eq!(event(&format, &record).kind, "order.placed.v1");
+}
+
+#[test]
+fn a_copy_takes_the_source_of_its_original_only_if_malote_has_generated_its_id() {
+    let format = RecordFormat::plain();
+    let source = |more: &[(&str, &str)]| {
+        // SQL's `publish` generates random UUIDs
+        let common = [(FORWARDED, "all-orders"), ("ce_id", "0b0e4b52-6b3c-4a53-9d0e-3f1f6f0c7a11")];
+        let record = cloud_event(&[&common[..], more].concat());
+        let copy = with_identity_of_original(None, &at(7), &record, &mapped(&format, 7, &record).record)?;
+        Some(wire::decode("orders", &copy).unwrap().source)
+    };
+    let sequence = ("ce_sequence", "00000000000000000001");
+    assert_eq!(source(&[sequence]).as_deref(), Some("shop"));
+    assert_eq!(source(&[sequence, ("ce_malotegivenid", "o1")]), None);
+    assert_eq!(source(&[]), None);
+}

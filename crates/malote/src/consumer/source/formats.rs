@@ -127,7 +127,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// Maps a record with regard to this consumer's handlers.
-    fn map(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
+    fn map(&self, history: &History, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
         if formats.is_empty() {
             return Mapped::Unchanged;
         }
@@ -139,10 +139,14 @@ impl<S: ServiceStore> Consumer<S> {
             return Mapped::Skipped;
         }
         let Some(origin) = forwarded_from(record) else { return mapped };
-        if self.is_known_as_other_type(formats, place, record, &kind) {
+        if self.is_known_as_other_type(history, formats, place, record, &kind) {
             if let Mapped::Record(mapped) = &mut mapped {
                 mapped.cloud_event = None;
             }
+            return mapped;
+        }
+        // a later release may consume the original's topic, and handle the original as another type
+        if !self.has_consumed(history, origin) {
             return mapped;
         }
         // The original and all its copies then meet in one inbox row, wherever the handler is.
@@ -161,19 +165,28 @@ impl<S: ServiceStore> Consumer<S> {
     /// Whether this is a forwarded event whose original the inbox may know as a message of another type than `kind`.
     pub(super) fn is_known_as_other_type(
         &self,
+        history: &History,
         formats: &Formats,
         place: &RecordOffset,
         record: &RawRecord,
         kind: &str,
     ) -> bool {
         let Some(origin) = forwarded_from(record) else { return false };
-        if cloud_event_type(record).is_some_and(|own| own != kind && self.belongs_elsewhere(&place.topic, own)) {
+        if let Some(own) = cloud_event_type(record)
+            && own != kind
+            && (self.belongs_elsewhere(&place.topic, own) || history.has_on_other_topic(own, &place.topic))
+        {
             return true;
         }
-        let is_consumed = self.service.topology().routes.iter().any(|route| route.consumes.topic == origin);
-        is_consumed
-            && delivered_type(&self.map_by_format(formats, &on_topic(origin, place), record), record).as_deref()
-                != Some(kind)
+        if !self.has_consumed(history, origin) {
+            return false;
+        }
+        let original = self.map_by_format(formats, &on_topic(origin, place), record);
+        delivered_type(&original, record).as_deref() != Some(kind)
+    }
+
+    fn has_consumed(&self, history: &History, topic: &str) -> bool {
+        history.has_topic(topic) || self.service.topology().routes.iter().any(|route| route.consumes.topic == topic)
     }
 
     fn map_by_format(&self, formats: &Formats, place: &RecordOffset, record: &RawRecord) -> Mapped {
@@ -213,7 +226,7 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     fn apply_format(&self, formats: &Formats, history: &History, mut delivery: Delivery) -> Received {
-        let mapped = self.map(formats, &delivery.place, &delivery.record);
+        let mapped = self.map(history, formats, &delivery.place, &delivery.record);
         let mut aliases = Vec::new();
         if !formats.is_empty()
             && let Some(kind) = delivered_type(&mapped, &delivery.record)

@@ -1,6 +1,7 @@
 //! Events of one type on several topics, of which some have a format. That happens when a type moves, and behind a mirror or a filter.
 //!
-//! Only one case is exact: an event of malote's outbox and its unchanged copies share one identity. Other CloudEvents have their
+//! Only one case is exact: an event of malote's outbox and its unchanged copies share one identity, if the original's topic is
+//! or was consumed. Other CloudEvents have their
 //! identities on the other topics as [aliases](super::aliases), which miss a copy that is being handled at the same time. So the two
 //! situations in which an event could be repeated or lost go to an operator:
 //!
@@ -29,6 +30,16 @@ use std::{
 /// The topics on which a consumer may have received each type. It is empty if the consumer has never had a format.
 #[derive(Default)]
 pub(super) struct History(HashMap<String, BTreeSet<String>>);
+
+impl History {
+    pub(super) fn has_topic(&self, topic: &str) -> bool {
+        self.0.values().any(|topics| topics.contains(topic))
+    }
+
+    pub(super) fn has_on_other_topic(&self, kind: &str, topic: &str) -> bool {
+        self.0.get(kind).is_some_and(|topics| topics.iter().any(|other| other != topic))
+    }
+}
 
 impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn read_history(&self, formats: &Formats) -> ControlFlow<(), History> {
@@ -84,7 +95,7 @@ impl<S: ServiceStore> Consumer<S> {
         let mut topics = BTreeSet::from_iter(history.0.get(kind).into_iter().flatten().map(String::as_str));
         topics.extend(home);
         match forwarded_from(record) {
-            Some(origin) if !self.is_known_as_other_type(formats, place, record, kind) => {
+            Some(origin) if !self.is_known_as_other_type(history, formats, place, record, kind) => {
                 // it may have the identity of its original now, and another relay's record has the one of this topic
                 topics.extend([origin, &place.topic]);
             }

@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 26] = [
+const TOPICS: [&str; 28] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -57,6 +57,8 @@ const TOPICS: [&str; 26] = [
     "filter-input",
     "filter-output",
     "without-id",
+    "dropped-input",
+    "dropped-output",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

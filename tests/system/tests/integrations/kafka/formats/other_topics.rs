@@ -209,3 +209,27 @@ async fn a_filters_output_is_delivered_if_its_input_was_handled_as_another_type(
     running.stop().await;
     assert_eq!(output.calls.all(), [1]);
 }
+
+/// The filter's topic gives its records another type, so the inbox row of the removed handler does not concern them.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_filters_output_is_delivered_after_the_handler_of_its_input_was_removed() {
+    async fn note<T: Send>(_: Marker<27>, _: &mut T, calls: &Log<i64>) -> Outcome {
+        calls.add(2);
+        Ok(())
+    }
+    let Some(input) = Mail::<Sqlite, 26>::open().await else { return };
+    let running = input.start(None);
+    publish(&input.store, [malote::Message::of(&Placed::<26> { n: Some(1) }).unwrap()]).await;
+    input.until_consumed(1).await;
+    running.stop().await;
+
+    let output = input.moved_to::<27>().await;
+    let copy = FutureRecord::to(TOPICS[27]).key("o1").payload(r#"{"n":1}"#).headers(first_headers(TOPICS[26]).await);
+    output.producer.send(copy, STALL_LIMIT).await.unwrap();
+    let renaming = RecordFormat::plain().fixed_type("marker.v1").map_type("order.placed.v1", "marker.v1");
+    let service = Service::new(&output.name, output.store.clone(), output.kafka.clone());
+    let running = serve(service.on(with(output.calls.clone(), note)).topic_format(TOPICS[27], renaming)).await;
+    output.until_consumed(1).await;
+    running.stop().await;
+    assert_eq!(output.calls.all(), [1, 2]);
+}
