@@ -180,8 +180,13 @@ impl Builder {
         self.topic_partitions.get(topic).copied().or(self.partitions)
     }
 
+    /// Whether the count was set for this very topic.
+    pub(crate) fn has_topic_partitions(&self, topic: &str) -> bool {
+        self.topic_partitions.contains_key(topic)
+    }
+
     /// Sets the partitioner of all topics that are published to. If a topic had another one, its keys move to other partitions, so let
-    /// its consumers catch up first. A topic whose keys contradict it waits before the relay's first record, and is reported later.
+    /// its consumers catch up first. A topic whose keys rule it out waits before the relay first uses it there.
     ///
     /// By default, the relay samples a topic's keys before its first record, and stores the partitioner that fits them. It uses
     /// [`Partitioner::Java`] if they are too few, or if a release before 0.7.0 has published from its database.

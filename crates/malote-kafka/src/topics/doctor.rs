@@ -83,9 +83,9 @@ impl Topics {
             Ok(sample) => sample,
             Err(error) => return vec![(Warning, format!("unknown how its keys are placed: {error}"))],
         };
-        let (placement, contradiction, is_count_uncertain) = match decide(topic, &given, &sample) {
-            Decision::Use { placement, contradiction, is_count_uncertain } => {
-                (placement, contradiction, is_count_uncertain)
+        let (placement, contradiction, low_count, is_count_uncertain) = match decide(topic, &given, &sample) {
+            Decision::Use { placement, contradiction, low_count, is_count_uncertain } => {
+                (placement, contradiction, low_count, is_count_uncertain)
             }
             Decision::Wait(wait) => return vec![(Fault, wait.why)],
         };
@@ -94,7 +94,9 @@ impl Topics {
             false => how_to_choose(topic),
         };
         let mut verdicts = Vec::from_iter(contradiction.map(|says| (Warning, format!("{says}. {advice}"))));
-        if placement.partitions < count {
+        if let Some(says) = low_count {
+            verdicts.push((Warning, says));
+        } else if placement.partitions < count {
             verdicts.push((Warning, outgrown(topic, count, placement.partitions)));
         } else if is_count_uncertain {
             verdicts.push((

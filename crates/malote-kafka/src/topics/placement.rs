@@ -4,7 +4,7 @@
 //! database has stored, and only then what a [`Sample`] of the topic suggests. The result is stored before the first record is sent.
 //!
 //! The partitioner that is set for all topics is compared with the sample too. Only one that is set for the topic by name says that
-//! the operator knows about this topic's keys, so only that overrides a contradiction.
+//! the operator knows about this topic's keys, so only that overrides a contradiction. The same holds for the partition count.
 
 use super::{
     Known, Risk, Topics,
@@ -20,6 +20,9 @@ use std::sync::Arc;
 
 /// Stored in place of a partitioner's name while a topic waits for the setting.
 const UNDECIDED: &str = "undecided";
+/// Appended to the stored name while a topic waits because the setting for all topics differs from it. If that setting is reverted,
+/// only this tells the next process to end the finding.
+const CONTESTED: &str = " (contested)";
 
 /// Where a topic's keys go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +50,13 @@ pub(super) struct Given {
     may_adopt: bool,
     /// Whether the sample can stop the topic. It cannot once the publisher has used the topic, or the operator has named it.
     may_wait: bool,
-    /// Whether the publisher's database has no partitioner for the topic, or another one.
+    /// Whether the partitioner for all topics would replace a stored one. The sample can stop that too.
+    replaces_stored: bool,
+    /// Whether the count for all topics would leave partitions unused in a topic that is new to the publisher. The sample can stop that.
+    may_wait_for_count: bool,
+    /// Whether both parts are set for this very topic.
+    is_all_named: bool,
+    /// Whether the publisher's database has no placement for the topic, or another one.
     is_new: bool,
 }
 
@@ -60,8 +69,10 @@ impl Given {
 pub(super) enum Decision {
     Use {
         placement: Placement,
-        /// Describes the sampled keys that are in other partitions.
+        /// Describes the sampled records that malote's may overtake, unless the count alone explains that.
         contradiction: Option<String>,
+        /// Says that another producer uses more partitions, and what to set.
+        low_count: Option<String>,
         is_count_uncertain: bool,
     },
     Wait(Wait),
@@ -70,7 +81,7 @@ pub(super) enum Decision {
 /// Nothing may be sent to the topic until a setting changes.
 pub(super) struct Wait {
     pub(super) why: String,
-    /// Whether only the topic's own setting ends it. Otherwise, the setting for all topics is wrong, and can be corrected.
+    /// Whether only the topic's own setting ends it. Otherwise, a setting for all topics can end it too.
     is_lasting: bool,
 }
 
@@ -84,28 +95,47 @@ pub(super) fn decide(topic: &str, given: &Given, sample: &Sample) -> Decision {
     };
     let inferred = sample.count_in_use(partitioner, given.may_adopt);
     let placement = Placement { partitioner, partitions: given.partitions.unwrap_or(inferred.count) };
-    let (encoded, misplaced) = (encoded(topic, sample), misplaced(topic, placement, sample, &evidence));
-    if given.may_wait {
-        let wait = |says: &str, advice: String, is_lasting| {
-            let why = format!("{says}. Nothing is published to the topic. {advice}");
-            Decision::Wait(Wait { why, is_lasting })
-        };
-        match (&encoded, &misplaced, &evidence) {
-            (Some(says), ..) if sample.is_mostly_encoded() => return wait(says, how_to_choose(topic), true),
-            (_, Some(says), Evidence::FitsNoSingleOne) if sample.rules_out(partitioner) => {
-                return wait(says, how_to_resolve(topic, sample), true);
-            }
-            (_, Some(says), _) if given.partitioner.is_some() && sample.rules_out(partitioner) => {
-                return wait(says, how_to_correct(topic), false);
-            }
-            _ => {}
-        }
-    }
-    let contradiction = match (encoded, misplaced) {
-        (Some(encoded), Some(misplaced)) => Some(format!("{misplaced}. Also, {encoded}")),
-        (encoded, misplaced) => encoded.or(misplaced),
+    let has_keys_beyond = !given.is_all_named && sample.keys_beyond(partitioner, placement.partitions) > 0;
+    let low_count = has_keys_beyond.then(|| count_differs(topic, sample.count(), placement.partitions));
+    let is_only_count_wrong = has_keys_beyond && sample.contradicting(partitioner, sample.count()) == 0;
+    let misplaced = if is_only_count_wrong { None } else { misplaced(topic, placement, sample, &evidence) };
+    let encoded = encoded(topic, sample);
+
+    let wait = |says: &str, advice: String, is_lasting| {
+        let mut why = format!("{says}. Nothing is published to the topic. {advice}");
+        why.extend(low_count.iter().map(|says| format!(". Also, {says}")));
+        Decision::Wait(Wait { why, is_lasting })
     };
-    Decision::Use { placement, contradiction, is_count_uncertain: inferred.is_uncertain && given.partitions.is_none() }
+    if let Some(says) = &encoded
+        && given.may_wait
+        && sample.is_mostly_encoded()
+    {
+        return wait(says, how_to_choose(topic), true);
+    }
+    if let Some(says) = &misplaced
+        && (given.may_wait || given.replaces_stored)
+        && sample.rules_out(partitioner)
+    {
+        if given.may_wait && evidence == Evidence::FitsNoSingleOne {
+            return wait(says, how_to_resolve(topic, sample), true);
+        }
+        return wait(says, how_to_correct(topic, given, sample), false);
+    }
+    if let Some(says) = &low_count
+        && given.may_wait_for_count
+        && sample.rules_out_count(partitioner, placement.partitions)
+    {
+        let why = format!("{says}. Until then, nothing is published to the topic");
+        return Decision::Wait(Wait { why, is_lasting: false });
+    }
+
+    let contradiction = joined([misplaced, encoded, structured(topic, sample), keyless(topic, sample)]);
+    let is_count_uncertain = inferred.is_uncertain && given.partitions.is_none();
+    Decision::Use { placement, contradiction, low_count, is_count_uncertain }
+}
+
+fn joined<const N: usize>(statements: [Option<String>; N]) -> Option<String> {
+    statements.into_iter().flatten().reduce(|all, next| format!("{all}. Also, {next}"))
 }
 
 /// Describes the sampled keys that a placement would move, if there are any.
@@ -115,10 +145,10 @@ fn misplaced(topic: &str, placement: Placement, sample: &Sample, evidence: &Evid
     if contradicting == 0 {
         return None;
     }
-    let better = match evidence {
+    let better = match sample.likeliest_partitioner() {
         _ if sample.is_all_in_first_partition() => ". All sampled keys are in partition 0".to_owned(),
-        Evidence::Fits(other) if *other != partitioner => format!(". They fit {}", other.name()),
-        Evidence::FitsNoSingleOne => ". They fit no single known partitioner".to_owned(),
+        Some(other) if other != partitioner => format!(". They fit {}", other.name()),
+        _ if *evidence == Evidence::FitsNoSingleOne => ". They fit no single known partitioner".to_owned(),
         _ => String::new(),
     };
     Some(format!(
@@ -142,6 +172,29 @@ fn encoded(topic: &str, sample: &Sample) -> Option<String> {
     ))
 }
 
+/// Describes the sampled keys that are JSON objects or arrays, if there are any. `publish` can send the same text, so they stop nothing.
+fn structured(topic: &str, sample: &Sample) -> Option<String> {
+    let structured = sample.structured_keys();
+    if structured == 0 {
+        return None;
+    }
+    Some(format!(
+        "{structured} of {} sampled keys of the topic {topic} are JSON objects or arrays. A key stays in its partition only if you \
+         publish exactly that text, with the same spaces and order of fields",
+        sample.keys()
+    ))
+}
+
+/// Describes the sampled records without a key, if they are the majority. Their order may not matter, so they stop nothing.
+fn keyless(topic: &str, sample: &Sample) -> Option<String> {
+    let keyless = sample.mostly_keyless()?;
+    Some(format!(
+        "{keyless} of {} sampled records of the topic {topic} have no key, so malote cannot tell how they were placed. If their \
+         producer chooses the partition by an entity, malote's events can overtake that entity's earlier records",
+        sample.records
+    ))
+}
+
 /// The advice if the keys fit no partitioner.
 fn how_to_resolve(topic: &str, sample: &Sample) -> String {
     if !sample.is_all_in_first_partition() {
@@ -150,12 +203,20 @@ fn how_to_resolve(topic: &str, sample: &Sample) -> String {
     format!("{}. To keep all keys in partition 0, add partitions.{topic}=1 too, with any NAME", how_to_choose(topic))
 }
 
-/// The advice if the keys rule out the partitioner that is set for all topics.
-fn how_to_correct(topic: &str) -> String {
-    format!(
-        "Correct or remove the parameter partitioner of the transport's URL, and restart. To move the keys deliberately, let the \
-         topic's consumers catch up, and add partitioner.{topic}=NAME"
-    )
+/// The advice if the keys rule out the default partitioner, or the one that is set for all topics.
+fn how_to_correct(topic: &str, given: &Given, sample: &Sample) -> String {
+    // a change of the setting for all topics comes last, because other topics may need it
+    let advice = match sample.likeliest_partitioner() {
+        Some(likeliest) => format!(
+            "To keep the keys in their partitions, add partitioner.{topic}={} to the transport's URL, and restart",
+            likeliest.name()
+        ),
+        None => how_to_choose(topic),
+    };
+    if given.partitioner.is_none() {
+        return advice;
+    }
+    format!("{advice}. If the parameter partitioner is wrong for all topics, correct or remove it instead")
 }
 
 pub(super) fn how_to_choose(topic: &str) -> String {
@@ -183,9 +244,12 @@ impl Topics {
             Some(_) if !is_named => return Err(undecided(topic)),
             _ => None,
         };
-        let partitioner = match (configured_partitioner, row) {
-            (None, Some(StoredPlacement { partitioner: name, .. })) => Some(Partitioner::parse(name).ok_or_else(|| {
-                format!("the topic {topic:?} has the partitioner {name:?} of a later release of malote; deploy that release")
+        let stored_name = row.map(partitioner_name);
+        let partitioner = match (configured_partitioner, stored_name) {
+            (None, Some(name)) => Some(Partitioner::parse(name).ok_or_else(|| {
+                format!(
+                    "the topic {topic:?} has the partitioner {name:?} of a later release of malote; deploy that release"
+                )
             })?),
             (configured, _) => configured,
         };
@@ -196,9 +260,21 @@ impl Topics {
         // only a recreated topic has fewer partitions than before
         let partitions = configured.or(row.map(|row| row.partitions).filter(|partitions| *partitions <= count));
         let may_adopt = stored.is_some_and(|stored| !stored.is_inherited);
-        let may_wait = may_adopt && row.is_none() && !is_named;
-        let is_new = row.zip(partitioner).is_none_or(|(row, partitioner)| row.partitioner != partitioner.name());
-        Ok(Given { partitioner, partitions, may_adopt, may_wait, is_new })
+        let is_first_use = may_adopt && row.is_none();
+        let is_count_named = self.config.has_topic_partitions(topic);
+        let is_writable = stored.is_some_and(|stored| !stored.is_read_only);
+        let differs = stored_name.zip(partitioner).is_some_and(|(name, partitioner)| name != partitioner.name());
+        let whole = partitioner.zip(partitions).map(|(partitioner, partitions)| Placement { partitioner, partitions });
+        Ok(Given {
+            partitioner,
+            partitions,
+            may_adopt,
+            may_wait: is_first_use && !is_named,
+            replaces_stored: differs && is_writable && !is_named,
+            may_wait_for_count: is_first_use && !is_count_named && configured.is_some_and(|used| used < count),
+            is_all_named: is_named && is_count_named,
+            is_new: whole.is_none_or(|whole| row != Some(&whole.to_stored())),
+        })
     }
 
     pub(super) async fn sample(&self, topic: &str, count: u32) -> Result<Sample, String> {
@@ -240,20 +316,24 @@ impl Topics {
     ) -> Result<Placement, String> {
         let (given, before) = (self.given(topic, count, Some(stored))?, stored.topics.get(topic));
         let is_named = self.config.has_topic_partitioner(topic);
-        if is_named {
-            report(store, topic, None).await;
-        }
         let placement = match given.whole() {
-            Some(placement) if is_named || !given.is_new => {
+            Some(placement) if (is_named && !given.may_wait_for_count) || !given.is_new => {
+                if is_named {
+                    report(store, topic, None).await;
+                }
                 self.compare_in_background(topic, count, given, store.placements());
                 placement
             }
             _ => match self.infer(topic, count, &given, Some(store)).await? {
                 Ok(placement) => placement,
                 Err(Wait { why, is_lasting }) => {
-                    if is_lasting {
+                    let row = match before {
                         // a later sample may fit only because a busier producer has hidden the other's records
-                        let row = StoredPlacement { partitioner: UNDECIDED.into(), partitions: count };
+                        _ if is_lasting => Some(StoredPlacement { partitioner: UNDECIDED.into(), partitions: count }),
+                        Some(before) if given.replaces_stored => Some(contested(before)),
+                        _ => None,
+                    };
+                    if let Some(row) = row {
                         store.save_placement(topic, &row, before).await.map_err(|error| chain(&error))?;
                     }
                     return Err(why);
@@ -282,7 +362,7 @@ impl Topics {
     /// Another producer may have begun to write since the placement was stored. So each process samples the topic once, but only
     /// for a finding.
     fn compare_in_background(&self, topic: &str, count: u32, given: Given, store: Arc<dyn Placements>) {
-        let is_count_settled = given.partitions == Some(count) || self.config.configured_partitions(topic).is_some();
+        let is_count_settled = given.partitions == Some(count) || self.config.has_topic_partitions(topic);
         let is_settled = is_count_settled && self.config.has_topic_partitioner(topic);
         if is_settled || !self.is_first(topic, Risk::OtherPartitioner) {
             return;
@@ -316,7 +396,7 @@ impl Topics {
                 let finding = (Kind::PartitionerUnknown, wait.why.clone());
                 (Err(wait), Some(finding))
             }
-            Decision::Use { placement, contradiction, is_count_uncertain } => {
+            Decision::Use { placement, contradiction, low_count, is_count_uncertain } => {
                 if is_count_uncertain {
                     tracing::warn!(target: "malote::kafka", topic, count = placement.partitions,
                         "cannot tell which partition count placed the topic's earlier records. If it was another, keys move; \
@@ -324,17 +404,16 @@ impl Topics {
                 }
                 let is_unchecked = given.may_adopt && given.partitioner.is_none() && sample.has_hidden_keys();
                 let contradiction = contradiction.or(is_unchecked.then(|| unchecked(topic)));
-                let summary = if !self.config.has_topic_partitioner(topic) {
+                let contradiction = if !self.config.has_topic_partitioner(topic) {
                     contradiction.map(|says| format!("{says}. {}", how_to_choose(topic)))
                 } else {
                     // the operator has chosen, so this is no finding
                     if let Some(says) = contradiction {
                         tracing::warn!(target: "malote::kafka", topic, "{says}. partitioner.{topic} accepts that");
                     }
-                    let is_open = self.config.configured_partitions(topic).is_none();
-                    let differs = is_open && sample.keys_beyond(placement.partitioner, placement.partitions) > 0;
-                    differs.then(|| count_differs(topic, count, placement.partitions))
+                    None
                 };
+                let summary = joined([low_count, contradiction]);
                 if let Some(summary) = &summary {
                     tracing::warn!(target: "malote::kafka", topic, "{summary}");
                 }
@@ -375,6 +454,14 @@ impl Topics {
     }
 }
 
+fn partitioner_name(row: &StoredPlacement) -> &str {
+    row.partitioner.trim_end_matches(CONTESTED)
+}
+
+fn contested(row: &StoredPlacement) -> StoredPlacement {
+    StoredPlacement { partitioner: format!("{}{CONTESTED}", partitioner_name(row)), partitions: row.partitions }
+}
+
 fn unchecked(topic: &str) -> String {
     format!(
         "malote uses the partitioner java for the topic {topic}, but lacks the right Read to compare it with the earlier records"
@@ -413,7 +500,8 @@ async fn save(
     if !store.save_placement(topic, &placement.to_stored(), before).await.map_err(|error| chain(&error))? {
         return Err(format!("another relay has just stored the partitioner of the topic {topic:?}"));
     }
-    if before.is_some_and(|before| before.partitioner != UNDECIDED) {
+    let differs = |before: &StoredPlacement| (partitioner_name(before), before.partitions) != (partitioner, partitions);
+    if before.is_some_and(|before| before.partitioner != UNDECIDED && differs(before)) {
         tracing::warn!(target: "malote::kafka", topic, partitioner, partitions,
             "the topic's partitioner or partition count has changed, so keys move to other partitions");
     } else {

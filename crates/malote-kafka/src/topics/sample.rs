@@ -35,6 +35,7 @@ struct SampledKey {
     /// Whether malote has written the record.
     is_own: bool,
     is_encoded: bool,
+    is_structured: bool,
 }
 
 #[derive(Default)]
@@ -45,6 +46,11 @@ pub(super) struct Sample {
     keys: BTreeMap<FoundKey, bool>,
     /// Those that another program has written, and not as plain text.
     encoded: BTreeSet<FoundKey>,
+    /// Those that are JSON objects or arrays, and not in a converter's envelope.
+    structured: BTreeSet<FoundKey>,
+    pub(super) records: usize,
+    /// How many of the records have no key.
+    keyless: usize,
     /// Whether it lacks the keys for want of the right `Read`.
     pub(super) is_denied: bool,
 }
@@ -99,9 +105,13 @@ impl Sample {
         let found = probe.tail(topic, bounds, most, select)?;
         self.is_denied = found.is_none();
         let (sizes, keys): (Vec<_>, Vec<_>) = found.into_iter().flatten().unzip();
-        for SampledKey { key, is_own, is_encoded } in keys.into_iter().flatten() {
+        // a second sample includes the first
+        self.records = keys.len();
+        self.keyless = keys.iter().filter(|key| key.is_none()).count();
+        for SampledKey { key, is_own, is_encoded, is_structured } in keys.into_iter().flatten() {
             *self.keys.entry(key).or_default() |= is_own;
             self.encoded.extend((is_encoded && !is_own).then_some(key));
+            self.structured.extend((is_structured && !is_encoded).then_some(key));
         }
         Ok(sizes.into_iter().sum())
     }
@@ -121,7 +131,19 @@ impl Sample {
         self.encoded_keys() >= CONTRADICTING_KEYS.max(self.keys().div_ceil(2))
     }
 
-    fn count(&self) -> u32 {
+    /// How many keys are JSON objects or arrays. None count once malote writes such keys too.
+    pub(super) fn structured_keys(&self) -> usize {
+        let is_written = self.structured.iter().any(|key| self.keys.get(key) == Some(&true));
+        if is_written { 0 } else { self.structured.len() }
+    }
+
+    /// How many records have no key, if most have none and there are several partitions.
+    pub(super) fn mostly_keyless(&self) -> Option<usize> {
+        let is_most = self.keyless >= CONTRADICTING_KEYS && self.keyless > self.records / 2;
+        (is_most && self.count() > 1).then_some(self.keyless)
+    }
+
+    pub(super) fn count(&self) -> u32 {
         u32::try_from(self.written.len()).unwrap_or(u32::MAX)
     }
 
@@ -129,10 +151,26 @@ impl Sample {
         self.keys.iter().map(move |((hashes, partition), is_own)| ((hashes[partitioner as usize], *partition), *is_own))
     }
 
-    pub(super) fn evidence(&self) -> Evidence {
+    fn distinct_partitioners(&self) -> impl Iterator<Item = Partitioner> {
         // Sarama's two are the same on two partitions
         let is_distinct = |partitioner: &Partitioner| self.count() > 2 || *partitioner != Partitioner::SaramaReference;
-        let distinct = Partitioner::ALL.into_iter().filter(is_distinct);
+        Partitioner::ALL.into_iter().filter(is_distinct)
+    }
+
+    /// The partitioner that fits the keys, or else the only one that explains them all. That is enough for advice, but not to adopt it.
+    pub(super) fn likeliest_partitioner(&self) -> Option<Partitioner> {
+        if let Evidence::Fits(found) = self.evidence() {
+            return Some(found);
+        }
+        let explains_all = |each: &Partitioner| self.fit(*each, self.count()).explained == self.keys();
+        match Vec::from_iter(self.distinct_partitioners().filter(explains_all))[..] {
+            [only] if self.keys() >= CONTRADICTING_KEYS => Some(only),
+            _ => None,
+        }
+    }
+
+    pub(super) fn evidence(&self) -> Evidence {
+        let distinct = self.distinct_partitioners();
         let mut convincing = Vec::from_iter(distinct.filter_map(|each| Some((each, self.convincing_fit(each)?))));
         convincing.sort_by(|(_, a), (_, b)| b.explained.cmp(&a.explained).then(b.bits.total_cmp(&a.bits)));
         match convincing[..] {
@@ -250,6 +288,11 @@ impl Sample {
         self.placed_by(partitioner).filter(|(key, is_own)| !is_own && is_beyond(*key)).count()
     }
 
+    /// Whether the keys fit this partitioner, and more than a few are beyond the first `used` partitions.
+    pub(super) fn rules_out_count(&self, partitioner: Partitioner, used: u32) -> bool {
+        self.keys_beyond(partitioner, used) >= CONTRADICTING_KEYS && self.convincing_fit(partitioner).is_some()
+    }
+
     /// Whether the topic has several partitions, and records whose keys could not be read.
     pub(super) fn has_hidden_keys(&self) -> bool {
         self.is_denied && self.count() > 1 && self.written.contains(&true)
@@ -264,14 +307,26 @@ impl Sample {
     }
 }
 
-/// `None` for a record without a key, which clients place at random.
+/// `None` for a record without a key.
 fn found_key(Delivery { place, record }: Delivery) -> Option<SampledKey> {
     let names = record.headers.iter().map(|(name, _)| name.as_str()).take(6);
     let is_own = names.eq(["ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "ce_partitionkey"])
         && !record.headers.iter().any(|(name, _)| name == COPIED_HEADERS || name == FORWARDED);
     let key = record.key.filter(|key| !key.is_empty())?;
     let hashes = Partitioner::ALL.map(|partitioner| partitioner.hash(&key));
-    Some(SampledKey { key: (hashes, place.partition.cast_unsigned()), is_own, is_encoded: is_encoded_key(&key) })
+    // a short Protobuf message is valid UTF-8, but its tag and length are control characters
+    let is_encoded = is_encoded_key(&key) || key.iter().any(u8::is_ascii_control);
+    let is_structured = is_object_or_array(&key);
+    Some(SampledKey { key: (hashes, place.partition.cast_unsigned()), is_own, is_encoded, is_structured })
+}
+
+/// Whether a key looks like a JSON object or array. A GUID in braces does not.
+fn is_object_or_array(key: &[u8]) -> bool {
+    match key.trim_ascii() {
+        [b'{', members @ .., b'}'] => members.trim_ascii_start().starts_with(b"\""),
+        [b'[', .., b']'] => true,
+        _ => false,
+    }
 }
 
 fn infer_count(written: &[bool], own: &[PlacedKey]) -> InferredCount {

@@ -61,13 +61,14 @@ struct Takeover {
 }
 
 impl Takeover {
-    /// Writes a topic of `count` partitions with librdkafka's hash, unless a `partition` is given.
+    /// Writes a topic of `count` partitions with librdkafka's hash, unless a `partition` is given. An empty key is omitted.
     async fn of(count: u32, partition: Option<i32>, key: fn(i64) -> Vec<u8>) -> Option<Self> {
         let bootstrap = servers::kafka()?;
         let topic = new_topic(&builder(&bootstrap).partitions(count).connect().unwrap()).await;
         let producer: FutureProducer = ClientConfig::new().set("bootstrap.servers", &bootstrap).create().unwrap();
         for key in (0..KEYS).map(key) {
-            let record = FutureRecord { partition, ..FutureRecord::to(&topic).key(&key).payload("{}") };
+            let key = (!key.is_empty()).then_some(&key);
+            let record = FutureRecord { partition, key, ..FutureRecord::to(&topic).payload("{}") };
             producer.send(record, STALL_LIMIT).await.unwrap();
         }
         Some(Self { bootstrap, topic, database: Database::default() })
@@ -88,7 +89,16 @@ impl Takeover {
         let waits = matches!(finding, Some((Kind::PartitionerUnknown, _)));
         assert_eq!(!matches!(reports[..], [Report::Stored]), waits, "{parameters}: {reports:?}, {finding:?}");
         assert_eq!(predicted.iter().any(|finding| finding.grade == Severity::Fault), waits, "{predicted:?}");
+        if let Some((Kind::PartitionerDiffers, summary)) = &finding {
+            assert!(predicted.iter().any(|predicted| predicted.says.contains(summary)), "{summary}, {predicted:?}");
+        }
         finding
+    }
+
+    fn stored(&self) -> (String, u32) {
+        let StoredPlacement { partitioner, partitions } =
+            self.database.stored.lock().unwrap().topics[&self.topic].clone();
+        (partitioner, partitions)
     }
 
     async fn assert_reports(&self, parameters: &str, kind: Kind, text: &str) {
@@ -115,26 +125,103 @@ async fn a_wrong_partitioner_for_all_topics_waits_until_it_is_corrected_removed_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_wrong_partitioner_for_all_topics_is_reported_by_a_relay_that_has_published_before() {
-    for is_inherited in [false, true] {
+async fn a_wrong_partitioner_for_all_topics_is_reported_by_a_relay_of_an_earlier_release() {
+    let Some(takeover) = Takeover::of(6, None, text_key).await else { return };
+    takeover.database.stored.lock().unwrap().is_inherited = true;
+    takeover.assert_reports("partitioner=sarama&partitions=6", Kind::PartitionerDiffers, "They fit librdkafka").await;
+    assert_eq!(takeover.start("partitioner.TOPIC=sarama").await, None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_wrong_partitioner_for_all_topics_does_not_replace_a_stored_one() {
+    for (way_out, stored) in [
+        ("", "librdkafka"),
+        ("partitioner=librdkafka", "librdkafka"),
+        ("partitioner=sarama&partitioner.TOPIC=librdkafka", "librdkafka"),
+        ("partitioner.TOPIC=sarama", "sarama"),
+    ] {
         let Some(takeover) = Takeover::of(6, None, text_key).await else { return };
-        if is_inherited {
-            takeover.database.stored.lock().unwrap().is_inherited = true;
-        } else {
-            assert_eq!(takeover.start("").await, None);
+        assert_eq!(takeover.start("").await, None);
+        for wrong in ["partitioner=sarama", "partitioner=java"] {
+            takeover.assert_reports(wrong, Kind::PartitionerUnknown, "partitioner.TOPIC=librdkafka").await;
         }
-        takeover
-            .assert_reports("partitioner=sarama&partitions=6", Kind::PartitionerDiffers, "They fit librdkafka")
-            .await;
-        assert_eq!(takeover.start("partitioner.TOPIC=sarama").await, None);
+        assert_eq!(takeover.start(way_out).await, None, "{way_out}");
+        assert_eq!(takeover.stored(), (stored.into(), 6));
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_that_rule_out_javas_hash_wait_even_if_they_are_too_few_to_adopt_another() {
+    for way_out in ["partitioner.TOPIC=librdkafka", "partitioner=librdkafka"] {
+        let Some(takeover) = Takeover::of(3, None, |number| text_key(number % 15)).await else { return };
+        takeover.assert_reports("", Kind::PartitionerUnknown, "partitioner.TOPIC=librdkafka").await;
+        assert_eq!(takeover.start(way_out).await, None, "{way_out}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn too_low_a_count_for_all_topics_waits_until_it_is_removed_or_set_for_the_topic() {
+    for way_out in ["", "partitions=6&partitions.TOPIC=12", "partitioner.TOPIC=librdkafka&partitions.TOPIC=6"] {
+        let Some(takeover) = Takeover::of(12, None, text_key).await else { return };
+        for partitioner in ["", "partitioner=librdkafka", "partitioner.TOPIC=librdkafka"] {
+            let parameters = format!("partitions=6&{partitioner}");
+            takeover.assert_reports(&parameters, Kind::PartitionerUnknown, "partitions.TOPIC=12").await;
+        }
+        assert_eq!(takeover.start(way_out).await, None, "{way_out}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn too_low_a_stored_count_is_reported_until_the_topics_count_is_set() {
+    for parameters in ["", "partitioner=librdkafka", "partitions=6&partitioner.TOPIC=librdkafka"] {
+        let Some(takeover) = Takeover::of(12, None, text_key).await else { return };
+        let row = StoredPlacement { partitioner: "librdkafka".into(), partitions: 6 };
+        takeover.database.save_placement(&takeover.topic, &row, None).await.unwrap();
+        takeover.start(parameters).await;
+        let finding = async || takeover.database.finding.lock().unwrap().clone();
+        let (kind, says) = malote_testkit::wait::wait_until("a finding", finding, Option::is_some).await.unwrap();
+        assert_eq!(kind, Kind::PartitionerDiffers);
+        assert!(says.contains(&format!("partitions.{}=12", takeover.topic)) && !says.contains("=NAME"), "{says}");
+        assert_eq!(takeover.start(&format!("{parameters}&partitions.TOPIC=12")).await, None, "{parameters}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn records_that_mostly_lack_a_key_are_reported_if_there_are_several_partitions() {
+    let none: fn(i64) -> Vec<u8> = |_| Vec::new();
+    for parameters in ["", "partitioner=librdkafka"] {
+        let Some(takeover) = Takeover::of(6, None, none).await else { return };
+        takeover.assert_reports(parameters, Kind::PartitionerDiffers, "have no key").await;
+        assert_eq!(takeover.start("partitioner.TOPIC=java").await, None);
+    }
+    let most: fn(i64) -> Vec<u8> = |number| if number < 6 { Vec::new() } else { text_key(number) };
+    for (count, key) in [(1, none), (6, most)] {
+        let Some(takeover) = Takeover::of(count, None, key).await else { return };
+        assert_eq!(takeover.start("").await, None);
+    }
+}
+
+/// `publish` can send the same text, so the topic does not wait.
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_that_are_json_objects_or_arrays_are_reported() {
+    let object: fn(i64) -> Vec<u8> = |number| format!(r#"{{ "id": "order-{number}" }}"#).into();
+    let array: fn(i64) -> Vec<u8> = |number| format!("[7,{number}]").into();
+    for key in [object, array] {
+        let Some(takeover) = Takeover::of(6, None, key).await else { return };
+        takeover.assert_reports("", Kind::PartitionerDiffers, "exactly that text").await;
+        assert_eq!(takeover.start("partitioner.TOPIC=librdkafka").await, None);
+    }
+    let Some(takeover) = Takeover::of(6, None, |number| format!("{{{number}-ação}}").into()).await else { return };
+    assert_eq!(takeover.start("").await, None);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn encoded_keys_wait_for_the_topics_own_setting_however_many_partitions_there_are() {
     let long: fn(i64) -> Vec<u8> = |number| number.to_be_bytes().into();
     let enveloped: fn(i64) -> Vec<u8> = |number| format!(r#"{{"schema":null,"payload":"order-{number}"}}"#).into();
-    for (count, key, parameters) in [(1, long, ""), (1, enveloped, ""), (6, enveloped, "partitioner=librdkafka")] {
+    let protobuf: fn(i64) -> Vec<u8> = |number| format!("\x0a\x09order-{number:03}").into();
+    let cases = [(1, long, ""), (1, enveloped, ""), (6, enveloped, "partitioner=librdkafka"), (6, protobuf, "")];
+    for (count, key, parameters) in cases {
         let Some(takeover) = Takeover::of(count, None, key).await else { return };
         takeover.assert_reports(parameters, Kind::PartitionerUnknown, "key deserializers").await;
         takeover.assert_reports("partitioner=java", Kind::PartitionerUnknown, "partitioner.TOPIC=").await;
@@ -152,7 +239,7 @@ async fn keys_that_are_all_in_the_first_partition_wait_unless_they_stay_there() 
         // malote's own record shows a new database that one partition is in use
         let takeover = Takeover { database: Database::default(), ..takeover };
         assert_eq!(takeover.start(parameters).await, None);
-        assert_eq!(takeover.database.stored.lock().unwrap().topics[&takeover.topic].partitions, 1);
+        assert_eq!(takeover.stored().1, 1);
     }
     for (count, parameters) in [(1, ""), (1, "partitioner=sarama"), (6, "partitions=1")] {
         let Some(takeover) = Takeover::of(count, Some(0), text_key).await else { return };
