@@ -178,12 +178,13 @@ catalogue! {
     /// The relay of an existing table cannot see some rows.
     RelayWarning = "relay_warning", Warning,
         remedy: "Fix what the finding names, such as rows without an ID, or rows that are deleted as they are written.";
-    /// A Kafka topic had keys in other partitions than those to which the relay sends them, or keys that are not text.
+    /// A Kafka topic had keys in other partitions than those to which the relay sends them, keys that are not text, or mostly
+    /// records without a key.
     PartitionerDiffers = "partitioner_differs", Warning,
         advice: "Events can overtake another producer's records of the same key. If no other producer writes the \
                  service's keys, choose the partitioner that is in use.",
-        remedy: "[Set `partitioner.TOPIC`](../operating/deployment.md#kafka-partitioners). The finding ends when the \
-                 relay next publishes to the topic.";
+        remedy: "[Set `partitioner.TOPIC` or `partitions.TOPIC`](../operating/deployment.md#kafka-partitioners), as the finding \
+                 says. It ends when the relay next publishes to the topic.";
     /// The last contract check rejected stored messages.
     ContractViolation = "contract_violation", Warning,
         advice: "Do not deploy the checked release until `malote check --store` passes.";
