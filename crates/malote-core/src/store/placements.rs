@@ -24,8 +24,11 @@ impl RowSink for StoredPlacements {
         } else if topic == READ_ONLY {
             self.is_read_only = true;
         } else {
-            let placement =
-                StoredPlacement { partitioner: row.get("partitioner")?, partitions: row.get("partitions")? };
+            let placement = StoredPlacement {
+                partitioner: row.get("partitioner")?,
+                partitions: row.get("partitions")?,
+                is_waiting: row.get("is_waiting")?,
+            };
             self.topics.insert(topic, placement);
         }
         Ok(())
@@ -59,10 +62,12 @@ impl<S: Executor + Evidence + Inspect + Clone + 'static> Placements for S {
     ) -> InspectFuture<'a, bool> {
         let save = Query::new("save_placement")
             .bind(topic)
-            .bind(&placement.partitioner)
+            .bind(placement.partitioner.as_ref())
             .bind(placement.partitions)
-            .bind(before.map(|before| &before.partitioner))
-            .bind(before.map(|before| before.partitions));
+            .bind(placement.is_waiting)
+            .bind(before.and_then(|before| before.partitioner.as_ref()))
+            .bind(before.map(|before| before.partitions))
+            .bind(before.is_some_and(|before| before.is_waiting));
         Box::pin(async move {
             let mut tx = self.begin_action("storing a topic's partitioner").await?;
             let is_saved = tx.execute(save).await? > 0;

@@ -6,10 +6,13 @@ use std::{collections::BTreeMap, sync::Arc};
 /// How the keys of a topic are distributed over its partitions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredPlacement {
-    /// The transport's name of the hash.
-    pub partitioner: String,
+    /// The transport's name of the hash; `None` while the topic's keys fit none.
+    pub partitioner: Option<String>,
     /// How many of the topic's partitions are used.
     pub partitions: u32,
+    /// Whether nothing is published to the topic until a setting changes. If a setting has caused the wait and is reverted, only this
+    /// tells the next process to end the finding.
+    pub is_waiting: bool,
 }
 
 /// All placements of a database.

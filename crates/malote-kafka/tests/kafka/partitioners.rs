@@ -96,9 +96,9 @@ impl Takeover {
     }
 
     fn stored(&self) -> (String, u32) {
-        let StoredPlacement { partitioner, partitions } =
+        let StoredPlacement { partitioner, partitions, .. } =
             self.database.stored.lock().unwrap().topics[&self.topic].clone();
-        (partitioner, partitions)
+        (partitioner.unwrap(), partitions)
     }
 
     async fn assert_reports(&self, parameters: &str, kind: Kind, text: &str) {
@@ -175,7 +175,7 @@ async fn too_low_a_count_for_all_topics_waits_until_it_is_removed_or_set_for_the
 async fn too_low_a_stored_count_is_reported_until_the_topics_count_is_set() {
     for parameters in ["", "partitioner=librdkafka", "partitions=6&partitioner.TOPIC=librdkafka"] {
         let Some(takeover) = Takeover::of(12, None, text_key).await else { return };
-        let row = StoredPlacement { partitioner: "librdkafka".into(), partitions: 6 };
+        let row = StoredPlacement { partitioner: Some("librdkafka".into()), partitions: 6, is_waiting: false };
         takeover.database.save_placement(&takeover.topic, &row, None).await.unwrap();
         takeover.start(parameters).await;
         let finding = async || takeover.database.finding.lock().unwrap().clone();

@@ -11,9 +11,12 @@ SELECT set_config('malote_migration.relations', ARRAY(SELECT oid FROM pg_class W
 -- Changes to tables and indexes, and dropped functions.
 CREATE TABLE malote.placement (
     topic       text PRIMARY KEY,
-    partitioner text NOT NULL,
+    -- NULL while the topic's keys fit none
+    partitioner text,
     -- how many partitions are used; NULL for `*`
-    partitions  bigint
+    partitions  bigint,
+    -- whether nothing is published to the topic until a setting changes
+    is_waiting  boolean NOT NULL DEFAULT false
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 -- the relays of adopted tables have no lease, and record themselves as settings
 INSERT INTO malote.placement (topic, partitioner)

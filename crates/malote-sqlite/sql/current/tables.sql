@@ -501,9 +501,12 @@ CREATE TABLE malote_incident (
 -- published, with Java's hash on every topic.
 CREATE TABLE malote_placement (
     topic       TEXT PRIMARY KEY,
-    partitioner TEXT NOT NULL,
+    -- NULL while the topic's keys fit none
+    partitioner TEXT,
     -- how many partitions are used; NULL for `*`
-    partitions  INTEGER
+    partitions  INTEGER,
+    -- whether nothing is published to the topic until a setting changes
+    is_waiting  INTEGER NOT NULL DEFAULT 0
 ) WITHOUT ROWID;
 
 -- How the records of a topic are read, if they are not CloudEvents.

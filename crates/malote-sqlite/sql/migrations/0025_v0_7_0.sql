@@ -4,9 +4,12 @@
 -- published, with Java's hash on every topic.
 CREATE TABLE malote_placement (
     topic       TEXT PRIMARY KEY,
-    partitioner TEXT NOT NULL,
+    -- NULL while the topic's keys fit none
+    partitioner TEXT,
     -- how many partitions are used; NULL for `*`
-    partitions  INTEGER
+    partitions  INTEGER,
+    -- whether nothing is published to the topic until a setting changes
+    is_waiting  INTEGER NOT NULL DEFAULT 0
 ) WITHOUT ROWID;
 
 INSERT INTO malote_placement (topic, partitioner)

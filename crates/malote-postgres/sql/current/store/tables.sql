@@ -634,9 +634,12 @@ CREATE TABLE malote.incident (
 -- published, with Java's hash on every topic.
 CREATE TABLE malote.placement (
     topic       text PRIMARY KEY,
-    partitioner text NOT NULL,
+    -- NULL while the topic's keys fit none
+    partitioner text,
     -- how many partitions are used; NULL for `*`
-    partitions  bigint
+    partitions  bigint,
+    -- whether nothing is published to the topic until a setting changes
+    is_waiting  boolean NOT NULL DEFAULT false
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
 -- How the records of a topic are read, if they are not CloudEvents.

@@ -134,7 +134,8 @@ async fn a_new_database_adopts_the_partitioner_of_each_topic() {
         shop.produce(&topic, theirs, keys()).await;
         shop.publish(&topic).await;
         assert_eq!(shop.moved_keys(&topic, 2 * KEYS).await, 0, "{theirs}");
-        assert_eq!(shop.internal().stored_placements().await.unwrap().unwrap().topics[&topic].partitioner, ours);
+        let stored = shop.internal().stored_placements().await.unwrap().unwrap();
+        assert_eq!(stored.topics[&topic].partitioner.as_deref(), Some(ours));
         assert_eq!(shop.doctor(&topic).await.0, Severity::Fine);
     };
     let partitioners = [("consistent_random", "librdkafka"), ("fnv1a_random", "sarama"), ("murmur2_random", "java")];

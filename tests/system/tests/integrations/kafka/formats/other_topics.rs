@@ -84,7 +84,8 @@ impl<S: TestStore, const TEST: usize> Mail<S, TEST> {
     }
 
     async fn until_consumed(&self, records: i64) {
-        let (from, topic) = ("select count(*) from malote.consumer_offset", TOPICS[TEST]);
+        let from = "select count(*) from malote.consumer_offset";
+        let topic = TOPICS[TEST];
         self.store.until_count(&format!("{from} where topic = '{topic}' and next_offset = {records}"), 1).await;
     }
 
