@@ -7,7 +7,10 @@ use malote_core::{
     RecordOffset, RetryState, ServiceStore, Store, ToPark, cut_reason,
     inbox::is_sealed,
     inspect::ONLY_FOR,
-    internal::delivery::{Call, Origin, State, Symptom, Withheld},
+    internal::{
+        delivery::{Call, Origin, State, Symptom, Withheld},
+        formats::is_ordered_by_partition,
+    },
     saga::Address,
     wire,
 };
@@ -97,8 +100,15 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         // an unreadable record has a lane to itself
         let key = event.map_or_else(|| place.name(), |event| engine.service.lane_key(event));
         let lane = Lane { topic: place.topic.clone(), key };
-        // a saga's lane is narrower than its key
-        let key = engine.hasher.hash_one((&lane.topic, event.map_or(&lane.key, |event| &event.key)));
+        let key = match event {
+            // Each still has its own lane, so that one failure does not hold up a whole partition.
+            Some(event) if is_ordered_by_partition(event, &record) => {
+                engine.hasher.hash_one((&lane.topic, place.partition))
+            }
+            // a saga's lane is narrower than its key
+            Some(event) => engine.hasher.hash_one((&lane.topic, &event.key)),
+            None => engine.hasher.hash_one((&lane.topic, &lane.key)),
+        };
         Ok(Self::new(engine, content, Source::Transport(place), lane, key, record))
     }
 
@@ -249,6 +259,11 @@ impl<S: Store> RoutedMessage<'_, S> {
 
     pub(super) fn kind(&self) -> Option<&str> {
         self.envelope().map(|envelope| &*envelope.kind)
+    }
+
+    /// Whether its lane is that of all messages in its queue. Those of a saga, and mapped records without a key, have their own.
+    pub(super) fn has_lane_of_queue(&self) -> bool {
+        self.envelope().is_some_and(|event| event.key == self.lane.key && !is_ordered_by_partition(event, &self.record))
     }
 
     /// Its name if it has no event id.

@@ -103,6 +103,13 @@ pub fn forwarded_from(record: &RawRecord) -> Option<&str> {
     str::from_utf8(wire::header(record, FORWARDED)?).ok()
 }
 
+/// Whether a format has mapped `event` from a record without a key, so that only its partition tells its order.
+pub fn is_ordered_by_partition(event: &Envelope, record: &RawRecord) -> bool {
+    record.key.as_ref().is_none_or(Bytes::is_empty)
+        && event.source == topic_source(&event.topic)
+        && event.key == event.id.to_string()
+}
+
 /// Whether a record has anything that malote does not write itself, so that a format may apply to it.
 pub fn is_foreign(record: &RawRecord) -> bool {
     let is_own = |name: &str| name.starts_with("ce_") || matches!(name, "content-type" | "traceparent" | "tracestate");
@@ -171,9 +178,18 @@ impl RecordFormat {
         Mapped::Record(Box::new(MappedRecord { record, cloud_event, other_type, is_positional, lacks_id: false }))
     }
 
-    /// An event of malote's outbox gets the ID that a relay with this format writes, so that it does not matter which relay has sent it.
-    /// Another relay writes none, or the one that `publish` was given, which events of several types may share.
     fn id_of_cloud_event(&self, record: &RawRecord, event: &Envelope, read: Option<String>) -> Option<String> {
+        // The field `id` is the event's ID in structured mode. In binary mode it would be the payload's, which is often an entity's.
+        // Only a row of an outbox table keeps that, because another relay's copy of it has no attributes.
+        let is_row = event.sequence.is_none() && wire::header(record, "id").is_some();
+        if matches!(&self.id, Some(Location::Field(path)) if path == "id")
+            && !is_row
+            && let Some(own) = wire::header(record, "ce_id")
+        {
+            return wire::key_text(own);
+        }
+        // An event of malote's outbox gets the ID that a relay with this format writes, so that it does not matter which relay has
+        // sent it. Another relay writes none, or the one that `publish` was given, which events of several types may share.
         let given = event.headers.iter().find(|(name, _)| name == GIVEN_ID).map(|(_, id)| id);
         let is_named_id = matches!(&self.id, Some(Location::Header(name)) if name.eq_ignore_ascii_case("id"));
         let given = given.filter(|_| is_named_id && wire::header(record, wire::CHOSEN_ID).is_none());

@@ -14,7 +14,7 @@ mod values;
 pub use copies::{OTHER_TOPIC, map_as_on, with_identity_of_original};
 pub use mapping::{
     COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, RECORD_TIME, cloud_event_type, forwarded_from, has_copied_headers,
-    is_foreign, topic_source,
+    is_foreign, is_ordered_by_partition, topic_source,
 };
 pub use proposal::propose;
 pub use values::is_encoded_key;
@@ -146,7 +146,7 @@ impl RecordFormat {
     }
 
     /// Takes the event's ID from this field of the record's JSON value. It must identify the event, and not an entity such as the order: of
-    /// all records with one ID, only the first is handled.
+    /// all records with one ID, only the first is handled. The field `id` of a CloudEvent is the event's own ID, also in binary mode.
     #[must_use]
     pub fn id_field(self, path: impl Into<String>) -> Self {
         Self { id: Some(Location::Field(path.into())), ..self }

@@ -417,6 +417,20 @@ fn a_field_is_a_member_of_the_records_value_even_if_that_is_a_structured_cloud_e
 }
 
 #[test]
+fn the_field_id_is_a_cloud_events_own_id_in_either_mode() {
+    let format = RecordFormat::plain().id_field("id");
+    let with_entity = |more: &[(&str, &str)]| {
+        event(&format, &RawRecord { payload: Some(r#"{"id":"order-1"}"#.into()), ..cloud_event(more) }).id
+    };
+    let structured = r#"{"specversion":"1.0","id":"17","source":"shop","type":"OrderPlaced","data":{"id":"order-1"}}"#;
+    assert_eq!(with_entity(&[]), event(&format, &record("o1", &[], Some(structured))).id);
+    assert_eq!(with_entity(&[("ce_sequence", "1"), ("ce_id", ID), ("id", "request-1")]).to_string(), ID);
+
+    let of_old_relay = event(&format, &record("o1", &[], Some(r#"{"id":"order-1"}"#))).id;
+    assert_eq!(with_entity(&[("id", "17")]), of_old_relay, "a row of an outbox table is identified as its other copy");
+}
+
+#[test]
 fn a_json_string_behind_a_schema_registrys_header_is_unquoted() {
     let framed = |body: &str| format!("\0\0\0\0\x07{body}");
     let read = |format, value: &str| event(&format, &record(&framed(r#""o1""#), &[("id", ID)], Some(value)));

@@ -195,8 +195,8 @@ fn has_window(class: Class) -> bool {
     matches!(class, Class::Retry(_, symptom) if Call::Retry(symptom).has_window())
 }
 
-/// Whether later messages of its key will queue behind it once it is parked. Those of a saga have a lane of their own.
+/// Whether later messages of its key will queue behind it once it is parked.
 fn has_whole_key<S: ServiceStore>(message: &RoutedMessage<'_, S>) -> bool {
     let is_beside_sagas = message.route.is_some_and(|route| route.is_beside_sagas);
-    !is_beside_sagas && message.envelope().is_some_and(|event| event.key == message.lane.key)
+    !is_beside_sagas && message.has_lane_of_queue()
 }

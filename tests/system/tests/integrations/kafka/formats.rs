@@ -1,5 +1,6 @@
 //! A service consumes or writes a topic whose other records are not CloudEvents.
 
+mod keyless;
 mod other_topics;
 
 use crate::common::*;
@@ -30,7 +31,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 28] = [
+const TOPICS: [&str; 29] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -59,6 +60,7 @@ const TOPICS: [&str; 28] = [
     "without-id",
     "dropped-input",
     "dropped-output",
+    "without-key",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -1,0 +1,40 @@
+//! Records without a key have only the order of their partition.
+
+use super::*;
+use malote::IdempotencyKey;
+
+const TEST: usize = 28;
+
+/// Logs `n` when it begins and `-n` when it ends, and lets other calls run in between.
+async fn call(placed: Placed<TEST>, _: IdempotencyKey, calls: &Log<i64>) -> Outcome<()> {
+    let n = placed.n.unwrap();
+    if n == DEFERRED {
+        return Err(Failure::defer(HOUR, "not yet"));
+    }
+    calls.add(n);
+    for _ in 0..100 {
+        tokio::task::yield_now().await;
+    }
+    calls.add(-n);
+    Ok(())
+}
+
+async fn record_result<T: Send>((): (), _: &mut T) -> Outcome {
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn records_without_a_key_run_in_the_order_of_their_partition_and_pass_a_parked_one() {
+    let Some(mail) = Mail::<Sqlite, TEST>::open().await else { return };
+    for n in 1..=20 {
+        let value = format!(r#"{{"n":{n}}}"#);
+        mail.producer.send(FutureRecord::<(), _>::to(TOPICS[TEST]).payload(&value), STALL_LIMIT).await.unwrap();
+    }
+    let service = Service::new(&mail.name, mail.store.clone(), mail.kafka.clone())
+        .effect(with(mail.calls.clone(), call), record_result)
+        .topic_format(TOPICS[TEST], RecordFormat::plain().fixed_type("order.placed.v1"));
+    let running = Running::spawn(Runtime::new().with(service));
+    let expected = Vec::from_iter((1..=20).filter(|n| *n != DEFERRED).flat_map(|n| [n, -n]));
+    assert_eq!(mail.calls.until(|all| all.len() == expected.len()).await, expected);
+    running.stop().await;
+}
