@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -33,7 +34,8 @@ func runNew(ctx context.Context, name string, pool *pgxpool.Pool) {
 
 func (r replacement) handle(ctx context.Context, tx pgx.Tx, p Payment) error {
 	event := malote.Received(ctx)
-	if isNew, err := admit(ctx, tx, event.RecordHeaders()["id"], r.name, "new"); err != nil || !isNew {
+	eventID := cmp.Or(event.RecordHeaders()["id"], event.ID)
+	if isNew, err := admit(ctx, tx, eventID, r.name, "new"); err != nil || !isNew {
 		return err
 	}
 	return services[r.name].handle(ctx, tx, event.Type, p, r.publish)

@@ -70,7 +70,10 @@ impl Args {
         };
         let consumers = subscriptions(&topology).filter(|(_, own)| covers(own, &event)).map(|(service, _)| service);
         let consumers = Vec::from_iter(BTreeSet::from_iter(consumers));
-        let envelope = self.envelope(event)?;
+        let mut envelope = self.envelope(event)?;
+        if let Some(section) = file.topics.get(&envelope.topic) {
+            section.record_format().add_headers(&mut envelope);
+        }
         let transport = transport::open_existing(option).await?.ok_or_else(missing)?;
         send(&*transport, envelope.clone()).await.map_err(|why| CommandError::new("publishing", why))?;
         let Envelope { id, kind, topic, key, .. } = envelope;

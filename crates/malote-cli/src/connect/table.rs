@@ -12,6 +12,9 @@ use std::sync::Arc;
 
 /// Rows that are published together.
 const BATCH: u32 = 500;
+/// Columns that the table's previous relay has probably used in these roles, and that have none by default.
+const LIKELY_COLUMNS: [(ColumnRole, &str); 3] =
+    [(ColumnRole::Id, "event_id"), (ColumnRole::Topic, "topic"), (ColumnRole::Headers, "headers")];
 
 /// Checks the table, and builds its relay.
 pub async fn relay(
@@ -89,6 +92,7 @@ pub fn adoption(table: &Table, settings: &Settings) -> Result<(Adoption, Vec<Str
     adoption = settings.time_zone.iter().fold(adoption, Adoption::time_zone);
     adoption = settings.filter.iter().fold(adoption, Adoption::filter);
     adoption = settings.epoch_unit.iter().map(|unit| unit.duration()).fold(adoption, Adoption::epoch_unit);
+    adoption = if settings.requires_route { adoption.require_route() } else { adoption };
     adoption = if settings.force_row_security { adoption.force_row_security() } else { adoption };
     adoption = if settings.force_default { adoption.force_default() } else { adoption };
     Ok((if settings.parallel { adoption } else { adoption.one_at_a_time() }, warnings))
@@ -110,6 +114,15 @@ fn fitted(mut layout: Layout, table: &Table, settings: &Settings) -> (Layout, Ve
         warnings.push(format!(
             "{name} has no order column, so events are published in any order. Set --column order=COLUMN"
         ));
+    }
+    for (role, column) in LIKELY_COLUMNS {
+        let is_sent = layout.kind == column || settings.headers.iter().any(|(_, sent)| sent == column);
+        let is_replaced = role == ColumnRole::Topic && settings.names_topics();
+        if settings.column(role).is_none() && table.column(column).is_some() && !is_sent && !is_replaced {
+            warnings.push(format!(
+                "the relay ignores the column {column} of {name}. To use it, set --column {role}={column}"
+            ));
+        }
     }
     if !table.namesakes.is_empty() && settings.table.as_deref().is_some_and(|name| split(name).0.is_none()) {
         let others = table.namesakes.join(" or ");

@@ -91,13 +91,18 @@ pub struct Settings {
     pub topic: Option<String>,
     /// Topic for one type; * matches any text, such as 'Shop.Order*=orders'. May be repeated
     ///
-    /// If no option names its topic, a type that the service emits to a topic with a format in malote.toml goes to that topic.
+    /// If the service emits to a topic with a format in malote.toml, and no option names topics, each type goes to the topic that
+    /// `emits` declares. So does a name that the format's `types` maps to it. A row of any other type becomes a dead letter.
     ///
     /// An exact type takes precedence, then the longest pattern.
     #[arg(long = "route", value_name = "TYPE=TOPIC", value_parser = route, help_heading = TABLE)]
     #[serde(deserialize_with = "pairs")]
     #[cfg_attr(test, schemars(with = "BTreeMap<String, String>"))]
     pub routes: Vec<(String, String)>,
+    /// Whether a row that matches no route is a dead letter.
+    #[arg(skip)]
+    #[serde(skip)]
+    pub requires_route: bool,
     /// Prefix for topics that come from a column
     #[arg(long, value_name = "PREFIX", help_heading = TABLE)]
     pub topic_prefix: Option<String>,
@@ -251,6 +256,7 @@ impl Settings {
             event_type: self.event_type.or(file.event_type),
             topic: self.topic.or(file.topic),
             routes: [file.routes, self.routes].concat(),
+            requires_route: self.requires_route,
             headers,
             time_zone: self.time_zone.or(file.time_zone),
             epoch_unit: self.epoch_unit.or(file.epoch_unit),

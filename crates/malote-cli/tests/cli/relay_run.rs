@@ -56,6 +56,32 @@ on_each_store!(
 );
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_rows_of_a_service_with_a_format_go_only_to_its_declared_topics() {
+    let Some(url) = servers::fresh_database("shop") else { return };
+    let settings = format!(
+        "[services.shop]\nstore = '{url}'\nemits = [{{ type = 'placed.v1', topic = 'orders' }}, {{ type = 'paid.v1', topic = 'money' }}]\n\
+         [topics.orders]\ntype_header = 'eventType'\ntypes = {{ OrderPlaced = 'placed.v1' }}"
+    );
+    let cli = Cli::new(&[("malote.toml", &settings)]);
+    let db = connect(&url, TABLE).await;
+    sqlx::query("ALTER TABLE outbox ADD headers jsonb").execute(&db).await.expect("added");
+    for (n, kind) in (1..).zip(["OrderShipped", "OrderPlaced", "placed.v1", "paid.v1"]) {
+        insert(&db, kind, n, n).await;
+    }
+    cli.ends(0, "migrate");
+    let relay = Relay::start(&cli, "--table outbox --transport embedded:log.db");
+    relay.logs("set --column headers=headers");
+    relay.logs("does not declare the type OrderShipped");
+    let reader = Embedded::open(cli.path("log.db")).await.expect("opened");
+    for (topic, count) in [("orders", 2), ("money", 1)] {
+        assert_eq!(events(&reader, &[topic.to_owned()], count).await.len(), count);
+    }
+    relay.stop();
+    let unsent = sqlx::query_scalar::<_, String>("SELECT event_type FROM outbox WHERE published_at IS NULL");
+    assert_eq!(unsent.fetch_all(&db).await.expect("read"), ["OrderShipped"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_database_that_is_not_there_yet_is_waited_for() {
     let Some(mut server) = servers::Postgres::start_or_skip() else { return };
     let cli = Cli::new(&[]);

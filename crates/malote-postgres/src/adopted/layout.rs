@@ -104,6 +104,7 @@ pub struct Adoption {
     pub(super) topic: Option<String>,
     /// Type patterns with their topics.
     pub(super) routes: Vec<(String, String)>,
+    pub(super) requires_route: bool,
     pub(super) headers: Option<String>,
     /// Header names with their columns.
     pub(super) header_columns: Vec<(String, String)>,
@@ -129,6 +130,7 @@ impl Adoption {
             event_type: None,
             topic: None,
             routes: Vec::new(),
+            requires_route: false,
             headers: None,
             header_columns: Vec::new(),
             trace: None,
@@ -202,6 +204,14 @@ impl Adoption {
     #[must_use]
     pub fn route(mut self, pattern: impl Into<String>, topic: impl Into<String>) -> Self {
         self.routes.push((pattern.into(), topic.into()));
+        self
+    }
+
+    /// Makes a dead letter of each row that matches no route.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn require_route(mut self) -> Self {
+        self.requires_route = true;
         self
     }
 

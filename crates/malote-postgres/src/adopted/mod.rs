@@ -155,6 +155,7 @@ impl Adopted {
                 source: adoption.source.clone().unwrap_or(source),
                 kind: roles.kind.map_or("type".into(), |column| column.name.clone()),
                 topic: roles.topic.map_or("topic".into(), |column| column.name.clone()),
+                requires_route: adoption.requires_route,
                 payload: roles.payload.kind,
                 media_type: adoption.media_type.clone(),
                 header_names: adoption.header_columns.iter().map(|(name, _)| name.clone()).collect(),

@@ -28,6 +28,7 @@ pub(super) struct RowDefaults {
     /// The names of the required columns, for error messages.
     pub(super) kind: String,
     pub(super) topic: String,
+    pub(super) requires_route: bool,
     pub(super) payload: Kind,
     pub(super) media_type: Option<String>,
     /// The names of the headers that have a column each.
@@ -47,7 +48,14 @@ impl RowDefaults {
             let value = text(get(row, name)?, column)?.filter(|value| !value.trim().is_empty());
             value.map(str::to_owned).ok_or_else(|| format!("its {column} is NULL or blank"))
         };
-        let (kind, topic) = (required("kind", &self.kind)?, required("topic", &self.topic)?);
+        let kind = required("kind", &self.kind)?;
+        if self.requires_route && topic_of(row).is_none() {
+            return Err(format!(
+                "the service does not declare the type {kind}, so its topic is unknown. Add it to `emits`, or set --route TYPE=TOPIC \
+                 or --column topic=COLUMN"
+            ));
+        }
+        let topic = required("topic", &self.topic)?;
         let payload: Option<&[u8]> = get(row, "payload")?;
         if payload.is_none() && !get::<bool>(row, "bare")? {
             let is_missing = self.payload == Kind::LargeObject;

@@ -134,6 +134,7 @@ impl Roles<'_> {
     fn topic(&self) -> String {
         let prefix = if let Topic::Prefixed(prefix, _) = &self.adoption.layout.topic { &**prefix } else { "" };
         let default = match self.topic {
+            _ if self.adoption.requires_route => "NULL::text".to_owned(),
             Some(column) => format!("{} || nullif({}, '')", literal(prefix), text(column)),
             None => format!("{}::text", literal(&self.adoption.fixed_topic().unwrap_or_default())),
         };

@@ -3,7 +3,7 @@
 use super::ServiceContext;
 use crate::health::supervise::Ended;
 use malote_core::{
-    ServiceStore,
+    EventType, ServiceStore,
     inspect::ConsumerProcess,
     internal::{
         formats::{RELAY, processes_ignoring_formats, stored_formats},
@@ -22,7 +22,18 @@ impl<S: ServiceStore> ServiceContext<S> {
     pub(crate) fn format_warnings(&self) -> BTreeSet<String> {
         let topology = self.topology();
         let emitted = topology.emits.iter().chain(topology.routes.iter().flat_map(|route| &route.emits));
-        emitted.filter_map(|event| self.formats.get(&event.topic)?.type_warning(&event.topic, &event.name)).collect()
+        let mut warnings = BTreeSet::new();
+        for event in emitted.clone() {
+            warnings.extend(self.formats.get(&event.topic).and_then(|it| it.type_warning(&event.topic, &event.name)));
+        }
+        for EventType { name, topic } in emitted.chain(topology.routes.iter().map(|route| &route.consumes)) {
+            if self.formats.contains_key(name) && !self.formats.contains_key(topic) {
+                warnings.insert(format!(
+                    "{name} is on the topic {topic}, which has no format. Name the format after that topic"
+                ));
+            }
+        }
+        warnings
     }
 
     /// Stores the formats for the relay, which may run in another process.

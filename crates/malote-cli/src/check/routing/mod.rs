@@ -30,8 +30,11 @@ impl Review {
         let contradictions = if documents.settings.is_some() { contradictions(settings::get()?) } else { Vec::new() };
         let mut errors = Vec::new();
         let mut warnings = remarks(contradictions, settings::is_strict_mode());
+        if documents.settings.is_some() {
+            warnings.extend(remarks(unused_formats(settings::get()?, map), false));
+        }
         for error in map.check() {
-            match documents.settings.as_ref().and_then(|_| foreign_publisher(map, &error)) {
+            match documents.settings.as_ref().and_then(|_| foreign_program(map, &error)) {
                 Some(text) => warnings.push(Remark { text, is_refused: false }),
                 None => errors.push(wording::error(&error)),
             }
@@ -72,16 +75,36 @@ impl Review {
     }
 }
 
-/// A topic has a format because another program writes it, so a type without a declared publisher is no error there.
-fn foreign_publisher(map: &Map, error: &TopologyError) -> Option<String> {
-    let TopologyError::Unemitted { service, event } = error else { return None };
-    let routes = &map.flow.services.iter().find(|it| it.name == *service)?.routes;
-    let topic = &routes.iter().find(|route| route.consumes.name == *event)?.consumes.topic;
-    settings::get().ok()?.topics.contains_key(topic).then(|| {
-        format!(
-            "{service} consumes {event} on {topic} from an undeclared program, so its name and contract are not checked"
-        )
-    })
+/// A topic has a format because another program writes or reads it, so a type without a declared publisher or consumer is no error
+/// there.
+fn foreign_program(map: &Map, error: &TopologyError) -> Option<String> {
+    let declared = |service: &str| map.flow.services.iter().find(|it| it.name == service);
+    let (topic, text) = match error {
+        TopologyError::Unemitted { service, event } => {
+            let topic = &declared(service)?.routes.iter().find(|route| route.consumes.name == *event)?.consumes.topic;
+            (topic, format!("{service} consumes {event} on {topic} from an undeclared program"))
+        }
+        TopologyError::Unconsumed { service, event } => {
+            let topic = &declared(service)?.all_emitted().find(|emitted| emitted.name == *event)?.topic;
+            (topic, format!("{service} emits {event} on {topic} for an undeclared program"))
+        }
+        _ => return None,
+    };
+    settings::get()
+        .ok()?
+        .topics
+        .contains_key(topic)
+        .then(|| format!("{text}, so its name and contract are not checked"))
+}
+
+fn unused_formats(settings: &settings::Settings, map: &Map) -> Vec<String> {
+    let used = Vec::from_iter(map.flow.services.iter().flat_map(|of| [of.topics(), of.emitted_topics()].concat()));
+    let unused = settings.topics.keys().filter(|topic| !used.contains(topic));
+    unused
+        .map(|topic| {
+            format!("{}: no service declares the topic {topic}, so its format may have no effect", settings::FILE)
+        })
+        .collect()
 }
 
 fn unsent_commands<'m>(map: &Map, service: &'m ServiceTopology) -> Result<Vec<&'m Route>, CommandError> {

@@ -19,7 +19,7 @@ use crate::{
     shared::process::{serve, stop_on_signals},
 };
 use futures::future::join_all;
-use malote::{Health, Runtime, State, telemetry};
+use malote::{EventType, Health, Runtime, State, telemetry};
 use malote_core::internal::pattern;
 use tokio_util::sync::CancellationToken;
 
@@ -102,6 +102,7 @@ impl Args {
             let mut settings = settings::get()?.relay_of(&name, &self.settings)?;
             if settings.table.is_some() && !settings.names_topics() {
                 let mut declared = declared_routes(&name)?;
+                settings.requires_route = !declared.is_empty();
                 declared.retain(|(kind, _)| !settings.routes.iter().any(|(given, _)| pattern::matches(given, kind)));
                 settings.routes.extend(declared);
             }
@@ -111,17 +112,26 @@ impl Args {
     }
 }
 
-/// The topics that a service declares for its types, as far as they have a format. A table's rows would otherwise go to a topic of
-/// their type's name, which the format's other programs do not read.
+/// The topic that a service declares for each of its types and their names in a format; none unless one of these topics has a format.
+/// A table's rows would otherwise go to a topic of their type's name, which the format's other programs do not read.
 fn declared_routes(service: &str) -> Result<Vec<(String, String)>, CommandError> {
     let formats = &settings::get()?.topics;
     if formats.is_empty() {
         return Ok(Vec::new());
     }
     let services = sources::topology()?.services.into_iter().filter(|declared| declared.name == service);
-    let emitted =
-        services.flat_map(|of| of.emits.into_iter().chain(of.routes.into_iter().flat_map(|route| route.emits)));
-    Ok(emitted.filter(|event| formats.contains_key(&event.topic)).map(|event| (event.name, event.topic)).collect())
+    let emitted = Vec::from_iter(services.flat_map(|of| Vec::from_iter(of.all_emitted().cloned())));
+    if !emitted.iter().any(|event| formats.contains_key(&event.topic)) {
+        return Ok(Vec::new());
+    }
+    let mut routes = Vec::new();
+    for EventType { name, topic } in emitted {
+        if let Some(section) = formats.get(&topic) {
+            routes.extend(section.record_format().foreign_names(&name).map(|other| (other.to_owned(), topic.clone())));
+        }
+        routes.push((name, topic));
+    }
+    Ok(routes)
 }
 
 impl ServiceRelay {

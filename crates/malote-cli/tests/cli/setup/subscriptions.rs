@@ -77,10 +77,12 @@ fn the_map_expands_patterns_and_reports_contradictions() {
 }
 
 #[test]
-fn a_topic_with_a_format_needs_no_declared_publisher() {
+fn a_topic_with_a_format_needs_no_declared_publisher_or_consumer() {
     let service = "[services.mail]\nconsumes = [{ type = 'OrderPlaced', topic = 'orders', schema = {} }]\n";
     let cli = Cli::new(&[("malote.toml", &format!("{service}[topics.ordrs]\n"))]);
-    cli.complains(1, "map", &["OrderPlaced, which has no publisher"]);
+    cli.complains(1, "map", &["OrderPlaced, which has no publisher", "no service declares the topic ordrs"]);
+    cli.write("malote.toml", format!("{}[topics.orders]\n", service.replace("consumes", "emits")));
+    cli.complains(0, "map", &["OrderPlaced on orders for an undeclared program"]);
     cli.write("malote.toml", format!("{service}[topics.orders]\n"));
     cli.complains(0, "map", &["OrderPlaced on orders from an undeclared program"]);
     let report = cli.text("check");

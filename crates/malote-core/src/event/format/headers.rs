@@ -60,7 +60,8 @@ impl RecordFormat {
     }
 
     /// A type that is mapped to itself gets no name by that, because a consumer may have done so to skip it.
-    fn foreign_names<'n>(&'n self, kind: &'n str) -> impl Iterator<Item = &'n str> {
+    #[doc(hidden)]
+    pub fn foreign_names<'n>(&'n self, kind: &'n str) -> impl Iterator<Item = &'n str> {
         self.types.iter().filter(move |(name, mapped)| *mapped == kind && *name != kind).map(|(name, _)| name.as_str())
     }
 }

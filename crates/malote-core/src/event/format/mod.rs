@@ -207,10 +207,15 @@ impl RecordFormat {
         Some(self.types.get(name).map_or(name, String::as_str))
     }
 
-    /// Whether it gives some records this type by name, so that the type is no mistake even if it has not occurred.
+    /// Whether `types` or `tombstone_type` gives some records this type, so that it is no surprise.
     #[doc(hidden)]
     pub fn names_type(&self, kind: &str) -> bool {
         self.types.values().any(|name| name == kind) || self.type_of_tombstones() == Some(kind)
+    }
+
+    #[doc(hidden)]
+    pub fn maps_types(&self) -> bool {
+        !self.types.is_empty()
     }
 
     /// That is how a format says that a CloudEvent of this type is to be skipped.

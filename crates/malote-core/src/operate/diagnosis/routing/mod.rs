@@ -4,6 +4,7 @@ mod commands;
 mod order;
 #[cfg(test)]
 mod tests;
+mod unmapped;
 
 use super::Snapshot;
 use crate::{
@@ -72,20 +73,15 @@ fn of_consumer<'a>(system: &System<'a>, consumer: &Subscriber<'a>, formats: &For
     });
     let warnings = consumer.latest.warnings.iter().chain(&consumer.latest.drift.warning);
     let warnings = warnings.map(|warning| Finding::new(Kind::SettingsWarning, warning));
-    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(consumer, *mismatch, rows, formats));
-    missed.chain(undelivered).chain(warnings).collect()
+    let missed = missed.iter().filter_map(|(mismatch, rows)| missed_events(consumer, *mismatch, rows));
+    missed.chain(unmapped::findings(system, consumer, formats)).chain(undelivered).chain(warnings).collect()
 }
 
 fn delivery_advice(consumer: &Subscriber<'_>, subscription: &EventType) -> &'static str {
     if consumer.latest.undelivered.contains(subscription) { DELIVER_ALL } else { UPDATE_DECLARATION }
 }
 
-fn missed_events(
-    subscriber: &Subscriber<'_>,
-    mismatch: Mismatch<'_>,
-    rows: &[&Traffic],
-    formats: &Formats,
-) -> Option<Finding> {
+fn missed_events(subscriber: &Subscriber<'_>, mismatch: Mismatch<'_>, rows: &[&Traffic]) -> Option<Finding> {
     let consumer = subscriber.name();
     let EventType { name: subscribed, topic: read } = mismatch.subscription;
     let nearest = rows.iter().min_by_key(|row| distance(subscribed, &row.event.name))?;
@@ -117,17 +113,6 @@ fn missed_events(
             Kind::UnmatchedSubscription,
             format!("No known service emits {subscribed}. Subscribe to the intended type; the nearest is {name}."),
         ),
-        Cause::Unknown
-            if formats.get(topic).is_some_and(|format| !format.names_type(subscribed))
-                && subscriber.traffic(Activity::Received).all(|row| row.event.topic != *topic) =>
-        {
-            let summary = format!("{consumer} skips all records of {topic}, such as {name} ({})", volume(nearest));
-            let advice = format!(
-                "If {name} is meant as {subscribed}, add that to `types` in the topic's format, and move the consumer's position \
-                 back. If {subscribed} is only rare, name it in `types` too."
-            );
-            return Some(Finding::new(Kind::UnmatchedSubscription, summary).advice(advice));
-        }
         Cause::Unknown => {
             let summary =
                 format!("{subscribed} has not occurred on topic {topic}, where {consumer} skips other events");

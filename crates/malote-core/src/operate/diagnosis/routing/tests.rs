@@ -477,7 +477,7 @@ fn drift_is_stored_unless_a_later_sidecar_covers_it() {
 }
 
 #[test]
-fn skipping_all_records_of_a_topic_with_a_format_is_a_warning_unless_the_format_names_the_type() {
+fn a_skipped_type_that_its_topics_format_does_not_map_is_a_warning() {
     let kinds = |facts: &str, format: RecordFormat| {
         let mut service =
             ServiceSnapshot { name: "c".into(), formats: [("t".into(), format)].into(), ..Default::default() };
@@ -486,7 +486,12 @@ fn skipping_all_records_of_a_topic_with_a_format_is_a_warning_unless_the_format_
         Vec::from_iter(findings.iter().map(|finding| finding.kind))
     };
     let facts = "c on:order.placed.v1=t skipped:com.shop.NewPurchase=t";
-    assert_eq!(kinds(facts, RecordFormat::spring()), [Kind::UnmatchedSubscription]);
-    assert_eq!(kinds(facts, RecordFormat::spring().map_type("com.shop.Rare", "order.placed.v1")), [Kind::NotChecked]);
-    assert_eq!(kinds(&format!("{facts} on:a=t received:a=t"), RecordFormat::spring()), []);
+    let mistyped = RecordFormat::spring().map_type("com.shop.old.NewPurchase", "order.placed.v1");
+    for format in [RecordFormat::spring(), mistyped.clone()] {
+        assert_eq!(kinds(facts, format), [Kind::NotChecked, Kind::UnmatchedSubscription]);
+    }
+    let facts = &format!("{facts} on:a=t received:a=t");
+    assert_eq!(kinds(facts, mistyped.clone()), [Kind::UnmatchedSubscription]);
+    assert_eq!(kinds(facts, mistyped.map_type("com.shop.NewPurchase", "com.shop.NewPurchase")), []);
+    assert_eq!(kinds(facts, RecordFormat::spring()), []);
 }
