@@ -104,7 +104,12 @@ impl KafkaPublisher {
                 (Some(count), Some(Ok(used))) if count < used.partitions => {
                     Err(format!("the topic {topic:?} was recreated with fewer partitions"))
                 }
-                (Some(_), Some(_)) => continue,
+                (Some(count), Some(placed)) => {
+                    if let (Ok(used), Some(store)) = (placed, &self.placements) {
+                        self.shared.topics.watch_unused(topic, count, used.partitions, store);
+                    }
+                    continue;
+                }
             };
             self.topics.insert(topic.to_owned(), placed);
         }

@@ -59,6 +59,7 @@ impl KafkaSubscription {
         let events = Events::new(config.get("debug").is_some());
         if tracked {
             crate::config::track(&mut config);
+            shared.topics.note_consumed(topics);
         }
         let unowned = UnassignedWatch::new(shared.topics.admin().await?, topics.to_vec());
         let member = MemberThread::start(

@@ -5,6 +5,8 @@
 //!
 //! So every member checks, after each assignment and periodically, that all partitions of its topics have an owner. If
 //! one stays without, the member leaves and rejoins to force a rebalance. The query blocks, so it has its own thread.
+//!
+//! The same query shows a deleted topic, for which the client would wait silently. That ends a tracked subscription.
 
 use super::context::{GroupContext, HANDOVER};
 use crate::{
@@ -31,6 +33,8 @@ const SHORTEST: Duration = Duration::from_secs(1);
 const LONGEST: Duration = Duration::from_secs(30);
 /// A live member triggers the second rebalance within [`HANDOVER`], so after that time and this many checks none will.
 const CHECKS: u32 = 3;
+/// A broker may not know a new topic yet, so a topic counts as deleted only after this many consecutive checks.
+const MISSING_CHECKS: u32 = 5;
 
 type Owners = KafkaResult<Option<Ownership>>;
 
@@ -45,13 +49,15 @@ pub(super) struct UnassignedWatch {
     assignments: u32,
     /// Consecutive checks that found a partition without an owner.
     seen: u32,
+    /// Consecutive checks that did not find one of the topics.
+    missed: u32,
     /// It doubles after each rejoin and each error, so that a fault that lasts causes no storm of rebalances.
     interval: Duration,
 }
 
 impl UnassignedWatch {
     pub(super) fn new(admin: Arc<AdminClient<LoggingContext>>, topics: Vec<String>) -> Self {
-        Self { admin, topics, asked: None, next: None, assignments: 0, seen: 0, interval: SHORTEST }
+        Self { admin, topics, asked: None, next: None, assignments: 0, seen: 0, missed: 0, interval: SHORTEST }
     }
 
     /// Checks if due, without blocking.
@@ -61,11 +67,17 @@ impl UnassignedWatch {
             (self.seen, self.asked, self.next) = (0, None, Some(Instant::now() + self.interval));
         }
         let Some(found) = self.answer(&context.group) else { return };
+        if let Ok(Some(found)) = &found
+            && context.shared_state.tracked
+        {
+            self.check_topics(context, found);
+        }
         let mut wait = self.interval;
         // a broker that does not show this member's group says nothing about it
         let unowned =
             |found: Ownership| found.partitions.iter().filter(|at| found.is_active && at.member.is_none()).count();
         match found.map(|found| found.map(unowned)) {
+            Ok(Some(0)) if self.missed > 0 => self.seen = 0,
             Ok(Some(0)) => (self.seen, self.interval, wait) = (0, SHORTEST, LONGEST),
             Ok(Some(unowned)) => {
                 self.seen += 1;
@@ -80,6 +92,19 @@ impl UnassignedWatch {
             }
         }
         self.next = Some(Instant::now() + wait);
+    }
+
+    /// Fails the subscription if a topic stays missing. The consumer then finds the cause, and goes on without that topic.
+    fn check_topics(&mut self, context: &GroupContext, found: &Ownership) {
+        let is_missing = |topic: &&String| found.partitions.iter().all(|at| at.topic != **topic);
+        let Some(topic) = self.topics.iter().find(is_missing) else {
+            self.missed = 0;
+            return;
+        };
+        self.missed += 1;
+        if self.missed >= MISSING_CHECKS {
+            context.shared_state.fail(format!("the topic {topic} was deleted, or access to it was revoked"));
+        }
     }
 
     /// Returns the result of a finished query, and starts the next one when it is due.

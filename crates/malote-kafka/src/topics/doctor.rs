@@ -2,7 +2,7 @@
 
 use super::{
     COMPACTED, Layout, Topics, UNREPLICATED,
-    placement::{Decision, decide, how_to_choose, outgrown},
+    placement::{Decision, decide, how_to_choose, outgrown, unchecked},
     retention::Settings,
 };
 use malote_core::{
@@ -94,6 +94,14 @@ impl Topics {
             false => how_to_choose(topic),
         };
         let mut verdicts = Vec::from_iter(contradiction.map(|says| (Warning, format!("{says}. {advice}"))));
+        if verdicts.is_empty() && sample.has_hidden_keys() && !self.config.has_topic_partitioner(topic) {
+            let says = unchecked(topic, placement.partitioner);
+            verdicts.push(match stored {
+                // the records may be the publisher's own; if they were not, the relay has stored a finding
+                Some(_) => (Fine, says),
+                None => (Warning, format!("{says}. {advice}")),
+            });
+        }
         if let Some(says) = low_count {
             verdicts.push((Warning, says));
         } else if placement.partitions < count {
@@ -102,12 +110,6 @@ impl Topics {
             verdicts.push((
                 Warning,
                 format!("unknown whether partitions were added; grant Read, or set partitions.{topic}"),
-            ));
-        }
-        if sample.is_denied && count > 1 && self.config.configured_partitioner(topic).is_none() {
-            verdicts.push((
-                Warning,
-                format!("unknown which partitioner its records have; grant Read, or set partitioner.{topic}"),
             ));
         }
         verdicts

@@ -17,6 +17,7 @@ use crate::{
     log::LoggingContext,
 };
 use malote_core::{TransportError, chain};
+use placement::UnusedPartitions;
 use rdkafka::{
     admin::{AdminClient, AdminOptions, NewTopic, TopicReplication},
     error::{KafkaError, RDKafkaErrorCode as Code},
@@ -40,6 +41,10 @@ const COMPACTED: &str = "the topic is compacted: a consumer that falls behind mi
 const UNREPLICATED: &str = "the topic has one replica on a cluster of several brokers: the loss of one disk loses \
                             published events; raise its replication factor";
 
+const HIDDEN: &str = "access denied to the existing topic; grant Read to consume it, or Write to publish to it";
+const UNREADABLE: &str = "access denied; grant Read";
+const DELETED: &str = "it was deleted while the service ran; create it again";
+
 type Admin = Arc<AdminClient<LoggingContext>>;
 
 #[derive(Clone)]
@@ -48,6 +53,10 @@ pub(crate) struct Topics {
     admin: Arc<Mutex<Option<Admin>>>,
     known: Arc<Mutex<BTreeMap<String, Known>>>,
     watched_at: Arc<Mutex<Instant>>,
+    /// The topics that a service's consumer has subscribed to. Each has existed.
+    consumed: Arc<Mutex<BTreeSet<String>>>,
+    /// For each topic that has more partitions than are used.
+    unused: Arc<Mutex<BTreeMap<String, UnusedPartitions>>>,
     /// Warnings that are not repeated.
     warned: Arc<Mutex<BTreeSet<(String, Risk)>>>,
     /// Held during a sample in the background. Each takes a thread, a client and megabytes of records. The lock guards no
@@ -86,12 +95,14 @@ struct Layout {
 
 impl Topics {
     pub(crate) fn new(config: &Builder) -> Result<Self, ConfigError> {
-        let (admin, known, warned, comparing) = Default::default();
+        let (admin, known, consumed, unused, warned, comparing) = Default::default();
         let topics = Self {
             config: Arc::new(config.clone()),
             admin,
             known,
             watched_at: Arc::new(Instant::now().into()),
+            consumed,
+            unused,
             warned,
             comparing,
         };
@@ -138,19 +149,31 @@ impl Topics {
         self.ensure_each(topics).await?.into_values().next().map_or(Ok(()), Err)
     }
 
+    pub(crate) fn note_consumed(&self, topics: &[String]) {
+        lock(&self.consumed).extend(topics.iter().cloned());
+    }
+
     /// See [`Transport::unreadable`](malote_core::Transport::unreadable).
     pub(crate) async fn unreadable(&self, topics: &[String]) -> Result<BTreeMap<String, String>, TransportError> {
-        let failed = self.ensure_each(topics).await?;
+        let layouts = self.layouts().await?;
+        // a deleted topic is not created, because its owner may be about to do that with other settings
+        let has_vanished = |topic: &String| !layouts.contains_key(topic) && lock(&self.consumed).contains(topic);
+        let (vanished, others): (Vec<_>, Vec<_>) = topics.iter().cloned().partition(has_vanished);
+        let failed = self.ensure_each(&others).await?;
         let mut unreadable = BTreeMap::from_iter(failed.into_iter().map(|(topic, error)| (topic, chain(&error))));
+        for topic in vanished {
+            let why = if self.is_hidden(&topic).await? { UNREADABLE } else { DELETED };
+            unreadable.insert(topic, why.into());
+        }
         for topic in topics {
             if !unreadable.contains_key(topic) && self.may_read(topic).await?.is_ok_and(|may| !may) {
-                unreadable.insert(topic.clone(), "access denied; grant Read".into());
+                unreadable.insert(topic.clone(), UNREADABLE.into());
             }
         }
         Ok(unreadable)
     }
 
-    /// Returns the topics that could not be created.
+    /// Returns the topics that could not be created, or are hidden.
     async fn ensure_each(&self, topics: &[String]) -> Result<BTreeMap<String, TransportError>, TransportError> {
         let (deadline, mut failed) = (Instant::now() + CREATION_TIMEOUT, BTreeMap::new());
         loop {
@@ -265,7 +288,7 @@ impl Topics {
         }
     }
 
-    /// Returns the topics that could not be created.
+    /// Returns the topics that could not be created, or are hidden.
     async fn create(
         &self,
         topics: &[String],
@@ -278,12 +301,17 @@ impl Topics {
         let (again, mut refused): (Vec<_>, Vec<_>) = refused.into_iter().partition(|(_, code)| is_about_setting(*code));
         let again: Vec<String> = again.into_iter().map(|(topic, _)| topic).collect();
         refused.extend(self.try_create(&again, false).await?);
-        let errors = refused.into_iter().map(|(topic, code)| {
+        let mut errors = Vec::new();
+        for (topic, code) in refused {
+            // another process may be creating the same topic
+            if code == Code::TopicAlreadyExists && !self.is_hidden(&topic).await? {
+                continue;
+            }
             let collides = |other: &&String| **other != topic && other.replace('.', "_") == topic.replace('.', "_");
             let error = self.creation_error(&topic, code, existing.keys().chain(topics).find(collides));
-            (topic, error)
-        });
-        Ok(errors.collect())
+            errors.push((topic, error));
+        }
+        Ok(errors)
     }
 
     async fn try_create(&self, topics: &[String], set_segment: bool) -> Result<Vec<(String, Code)>, TransportError> {
@@ -299,8 +327,7 @@ impl Topics {
             AdminOptions::new().request_timeout(Some(2 * REQUEST_TIMEOUT)).operation_timeout(Some(REQUEST_TIMEOUT));
         let results = self.admin().await?.create_topics(&new, &options).await;
         let results = results.map_err(|e| TransportError::transient(format!("creating the topics {topics:?}"), e))?;
-        // another process may be creating the same topic
-        Ok(results.into_iter().filter_map(Result::err).filter(|(_, code)| *code != Code::TopicAlreadyExists).collect())
+        Ok(results.into_iter().filter_map(Result::err).collect())
     }
 
     fn new_count(&self, topic: &str) -> i32 {
@@ -309,6 +336,9 @@ impl Topics {
     }
 
     fn creation_error(&self, topic: &str, code: Code, collision: Option<&String>) -> TransportError {
+        if code == Code::TopicAlreadyExists {
+            return TransportError::permanent(format!("checking the topic {topic:?}"), HIDDEN);
+        }
         let replication = match self.config.replication {
             ..=0 => "the default replication factor".to_owned(),
             factor => format!("replication factor {factor}"),

@@ -1,7 +1,7 @@
 //! What needs a broker of its own: one that is frozen, or checks ACLs.
 
-use crate::{common::*, partition_counts::grow, relay::Relay};
-use malote_core::{TopicRetention, Transport, inspect::Severity};
+use crate::{common::*, partition_counts::grow, partitioners::Database, relay::Relay};
+use malote_core::{Report, TopicRetention, Transport, inspect::Severity, internal::Placements};
 use malote_kafka::Kafka;
 use malote_testkit::servers::{self, acls::*};
 use std::time::Duration;
@@ -105,4 +105,73 @@ async fn read_and_write_are_enough_and_what_is_missing_is_named() {
         "stranger: access denied; grant Read on the group",
     ];
     assert_eq!(faults("stranger", &["both", "hidden", "out"]).await, expected);
+}
+
+/// The right `Create` does not include `Describe`, so the topic is not listed, but cannot be created either.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_hidden_topic_stops_no_other_although_topics_may_be_created() {
+    let Some(_installed) = servers::kafka() else { return };
+    let broker = servers::Kafka::start_with(AUTHORIZER).unwrap();
+    let (bootstrap, topics) = (broker.bootstrap(), ["hidden", "only-creatable", "open"].map(str::to_owned));
+    ensure(&Kafka::connect(bootstrap).unwrap(), &topics[..1]).await.unwrap();
+    add_acl(bootstrap, ALLOW, ALL, CLUSTER, "kafka-cluster");
+    add_acl(bootstrap, ALLOW, CREATE, TOPIC, "only-creatable");
+    add_acl(bootstrap, DENY, ALL, TOPIC, "hidden");
+    let admin = admin(bootstrap);
+    let listed = async || admin.inner().fetch_metadata(None, STALL_LIMIT).unwrap().topics().len();
+    wait_until("the ACLs are in force", listed, |count| *count == 0).await;
+
+    let kafka = Kafka::connect(bootstrap).unwrap();
+    let error = kafka.ensure(&topics).await.unwrap_err();
+    assert!(!error.transient && error.to_string().contains("access denied"), "{error}");
+    let unreadable = kafka.unreadable(&topics).await.unwrap();
+    assert_eq!(Vec::from_iter(unreadable.keys()), ["hidden", "only-creatable"]);
+    let batch = Vec::from_iter(topics.iter().map(|topic| envelope(topic, "k", 0)));
+    let reports = send(&mut kafka.publisher().await.unwrap(), batch).await;
+    assert!(matches!(reports[..], [Report::Unknown(_), Report::Unknown(_), Report::Stored]), "{reports:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_that_cannot_be_read_are_reported_unless_the_partitioner_is_set_for_the_topic() {
+    let Some(_installed) = servers::kafka() else { return };
+    let broker = servers::Kafka::start_with(AUTHORIZER).unwrap();
+    let (bootstrap, topics) = (broker.bootstrap(), ["empty", "used"].map(str::to_owned));
+    let kafka = Kafka::connect(bootstrap).unwrap();
+    ensure(&kafka, &topics).await.unwrap();
+    store(&mut kafka.publisher().await.unwrap(), envelopes("used", 0..40, 40)).await;
+    topics.iter().for_each(|topic| add_acl(bootstrap, ALLOW, WRITE, TOPIC, topic));
+    wait_until("the ACLs are in force", async || kafka.unreadable(&topics).await.unwrap().len(), |n| *n == 2).await;
+
+    // starts a relay, and checks that it and `doctor` warn only about the `unchecked` partitioner
+    let start = async |database: &Database, topic: &str, parameters: &str, unchecked: Option<&str>| {
+        let kafka = Kafka::connect(&format!("{bootstrap}?{parameters}")).unwrap();
+        let stored = database.stored_placements().await.unwrap();
+        let predicted = kafka.doctor("shop", &[], &[topic.to_owned()], stored.as_ref()).await.unwrap();
+        let mut warnings = predicted.into_iter().filter(|finding| finding.grade != Severity::Fine);
+        let predicted = warnings.find(|finding| finding.says.contains("partitioner")).map(|finding| finding.says);
+        let mut publisher = kafka.placing_publisher(Some(database.placements())).await.unwrap();
+        store(&mut publisher, envelopes(topic, 0..40, 40)).await;
+        let reported = database.finding.lock().unwrap().clone().map(|(_, says)| says);
+        let expected = unchecked.map(|name| format!("partitioner {name} for the topic {topic}, but cannot check"));
+        for says in [predicted, reported] {
+            assert_eq!(says.is_some(), expected.is_some(), "{topic}, {parameters}: {says:?}");
+            assert!(says.iter().zip(&expected).all(|(says, expected)| says.contains(expected)), "{says:?}");
+        }
+    };
+    for (parameters, name) in
+        [("partitioner=sarama", "sarama"), ("partitioner=java&partitions=6", "java"), ("", "java")]
+    {
+        let database = Database::default();
+        start(&database, "used", parameters, Some(name)).await;
+        start(&database, "used", "partitioner.used=java", None).await;
+
+        let earlier_release = Database::default();
+        earlier_release.stored.lock().unwrap().is_inherited = true;
+        start(&earlier_release, "used", parameters, None).await;
+    }
+    let database = Database::default();
+    for parameters in ["partitioner=sarama", "partitioner=sarama", ""] {
+        start(&database, "empty", parameters, None).await;
+    }
+    start(&database, "empty", "partitioner=java", Some("java")).await;
 }

@@ -1,26 +1,29 @@
 //! What a relay does, and what `doctor` predicts, on a topic that another program has written.
 
-use crate::common::*;
+use crate::{common::*, partition_counts::grow};
 use malote_core::{
     BoxFuture, Report, StoreError, Transport,
     inspect::Severity,
     internal::{Placements, StoredPlacement, StoredPlacements, diagnosis::Kind, formats::Formats},
 };
-use malote_kafka::Kafka;
+use malote_kafka::{Builder, Kafka};
 use malote_testkit::servers;
 use rdkafka::{
     ClientConfig,
     producer::{FutureProducer, FutureRecord},
 };
-use std::sync::{Arc, Mutex};
+use std::{
+    sync::{Arc, Mutex},
+    time::Duration,
+};
 
 const KEYS: i64 = 30;
 
 /// A relay's database, in memory.
 #[derive(Clone, Default)]
-struct Database {
-    stored: Arc<Mutex<StoredPlacements>>,
-    finding: Arc<Mutex<Option<(Kind, String)>>>,
+pub struct Database {
+    pub stored: Arc<Mutex<StoredPlacements>>,
+    pub finding: Arc<Mutex<Option<(Kind, String)>>>,
 }
 
 type Answer<'a, T> = BoxFuture<'a, Result<T, StoreError>>;
@@ -65,13 +68,18 @@ impl Takeover {
     async fn of(count: u32, partition: Option<i32>, key: fn(i64) -> Vec<u8>) -> Option<Self> {
         let bootstrap = servers::kafka()?;
         let topic = new_topic(&builder(&bootstrap).partitions(count).connect().unwrap()).await;
-        let producer: FutureProducer = ClientConfig::new().set("bootstrap.servers", &bootstrap).create().unwrap();
+        let takeover = Self { bootstrap, topic, database: Database::default() };
+        takeover.write(partition, key).await;
+        Some(takeover)
+    }
+
+    async fn write(&self, partition: Option<i32>, key: fn(i64) -> Vec<u8>) {
+        let producer: FutureProducer = ClientConfig::new().set("bootstrap.servers", &self.bootstrap).create().unwrap();
         for key in (0..KEYS).map(key) {
             let key = (!key.is_empty()).then_some(&key);
-            let record = FutureRecord { partition, key, ..FutureRecord::to(&topic).payload("{}") };
+            let record = FutureRecord { partition, key, ..FutureRecord::to(&self.topic).payload("{}") };
             producer.send(record, STALL_LIMIT).await.unwrap();
         }
-        Some(Self { bootstrap, topic, database: Database::default() })
     }
 
     /// Starts a relay with these parameters, and returns its finding. Checks that the topic waits only with
@@ -183,6 +191,35 @@ async fn too_low_a_stored_count_is_reported_until_the_topics_count_is_set() {
         assert_eq!(kind, Kind::PartitionerDiffers);
         assert!(says.contains(&format!("partitions.{}=12", takeover.topic)) && !says.contains("=NAME"), "{says}");
         assert_eq!(takeover.start(&format!("{parameters}&partitions.TOPIC=12")).await, None, "{parameters}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_running_relay_reports_another_producer_that_begins_to_use_added_partitions() {
+    for parameters in ["", "partitioner=librdkafka", "partitioner.TOPIC=librdkafka"] {
+        let Some(takeover) = Takeover::of(3, None, text_key).await else { return };
+        let Takeover { bootstrap, topic, database } = &takeover;
+        let url = format!("{bootstrap}?{}", parameters.replace("TOPIC", topic));
+        let kafka = Builder::from_url(&url).unwrap().watch_partitions(Duration::from_millis(100)).connect().unwrap();
+        let start = async || kafka.placing_publisher(Some(database.placements())).await.unwrap();
+        let publisher = tokio::sync::Mutex::new(start().await);
+        let publish = async || {
+            store(&mut *publisher.lock().await, vec![envelope(topic, "order-1", 0)]).await;
+            (kafka.outgrown(), database.finding.lock().unwrap().clone())
+        };
+        publish().await;
+        grow(bootstrap, topic, 6).await;
+        wait_until("the relay sees the added partitions", &publish, |(outgrown, _)| !outgrown.is_empty()).await;
+        assert_eq!(publish().await.1, None, "nobody uses them yet");
+
+        takeover.write(None, text_key).await;
+        // a relay replaces its publisher after each failure
+        for _ in 0..2 {
+            publish().await;
+            let (kind, says) = wait_until("a finding", &publish, |(_, finding)| finding.is_some()).await.1.unwrap();
+            assert!(kind == Kind::PartitionerDiffers && says.contains(&format!("partitions.{topic}=6")), "{says}");
+            *publisher.lock().await = start().await;
+        }
     }
 }
 

@@ -257,3 +257,24 @@ async fn what_is_unread_is_told_beside_brokers_that_are_away() {
     let none = kafka.unread(&unique("nobody"), &[unique("missing")]).await;
     assert_eq!(none.map_err(|e| malote_core::chain(&e)), Ok(Some(vec![])), "there is no such topic yet");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_deleted_topic_ends_a_tracked_subscription_and_is_unreadable_until_its_owner_creates_it() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let kafka = builder(&bootstrap).set("topic.metadata.refresh.interval.ms", "500").connect().unwrap();
+    let topics = [new_topic(&kafka).await, new_topic(&kafka).await];
+    let (deleted, group) = (&topics[0], unique("group"));
+    let (mut member, _control) = kafka.subscribe_tracked(&group, &topics).await.unwrap();
+    let owners = async || kafka.owners(&group, &topics).await.ok().flatten();
+    wait_until("the member has joined", owners, |all| all.iter().flatten().any(|at| at.member.is_some())).await;
+
+    admin(&bootstrap).delete_topics(&[deleted], &AdminOptions::new()).await.unwrap();
+    let error = soon("the end of the subscription", member.next(1)).await.unwrap_err();
+    assert!(malote_core::chain(&error).contains(deleted), "{error}");
+    member.close().await;
+    let unreadable = Vec::from_iter(kafka.unreadable(&topics).await.unwrap());
+    assert!(matches!(&unreadable[..], [(topic, why)] if topic == deleted && why.contains("deleted")), "{unreadable:?}");
+
+    create(&bootstrap, deleted, &[]).await;
+    assert_eq!(kafka.unreadable(&topics).await.unwrap().len(), 0);
+}

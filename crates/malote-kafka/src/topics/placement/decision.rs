@@ -4,6 +4,7 @@ use super::{
     Placement,
     messages::{
         count_differs, encoded, how_to_choose, how_to_correct, how_to_resolve, joined, keyless, misplaced, structured,
+        unchecked,
     },
 };
 use crate::{
@@ -98,7 +99,10 @@ pub(in crate::topics) fn decide(topic: &str, given: &Given, sample: &Sample) -> 
         return Decision::Wait(Wait { why, is_lasting: false });
     }
 
-    let contradiction = joined([misplaced, encoded, structured(topic, sample), keyless(topic, sample)]);
+    // only a new choice can move keys: later, the hidden records may be the publisher's own
+    let is_new_choice = given.may_wait || (given.replaces_stored && given.may_adopt);
+    let unchecked = (is_new_choice && sample.has_hidden_keys()).then(|| unchecked(topic, partitioner));
+    let contradiction = joined([misplaced, encoded, structured(topic, sample), keyless(topic, sample), unchecked]);
     let is_count_uncertain = inferred.is_uncertain && given.partitions.is_none();
     Decision::Use { placement, contradiction, low_count, is_count_uncertain }
 }

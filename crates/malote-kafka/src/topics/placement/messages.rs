@@ -106,9 +106,11 @@ pub(super) fn undecided(topic: &str) -> String {
     )
 }
 
-pub(super) fn unchecked(topic: &str) -> String {
+pub(in crate::topics) fn unchecked(topic: &str, partitioner: Partitioner) -> String {
     format!(
-        "malote uses the partitioner java for the topic {topic}, but lacks the right Read to compare it with the earlier records"
+        "malote uses the partitioner {} for the topic {topic}, but cannot check the keys of its earlier records without the right \
+         Read",
+        partitioner.name()
     )
 }
 

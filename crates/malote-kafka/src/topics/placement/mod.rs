@@ -8,9 +8,11 @@
 
 mod decision;
 mod messages;
+mod unused;
 
 pub(super) use decision::{Decision, decide};
-pub(super) use messages::{how_to_choose, outgrown};
+pub(super) use messages::{how_to_choose, outgrown, unchecked};
+pub(super) use unused::UnusedPartitions;
 
 use super::{
     Known, Risk, Topics,
@@ -23,7 +25,7 @@ use malote_core::{
     chain,
     internal::{Placements, StoredPlacement, StoredPlacements, diagnosis::Kind},
 };
-use messages::{joined, too_few, unchecked, undecided};
+use messages::{joined, too_few, undecided};
 use std::sync::Arc;
 
 /// Where a topic's keys go.
@@ -134,6 +136,8 @@ impl Topics {
             Some(placement) if (is_named && !given.may_wait_for_count) || !given.is_new => {
                 if is_named {
                     report(store, topic, None).await;
+                    // the finding may have been about the count, which this setting does not settle
+                    lock(&self.unused).remove(topic);
                 }
                 self.compare_in_background(topic, count, given, store.placements());
                 placement
@@ -220,8 +224,6 @@ impl Topics {
                         "cannot tell which partition count placed the topic's earlier records. If it was another, keys move; \
                          set partitions.{topic} to that count");
                 }
-                let is_unchecked = given.may_adopt && given.partitioner.is_none() && sample.has_hidden_keys();
-                let contradiction = contradiction.or(is_unchecked.then(|| unchecked(topic)));
                 let contradiction = if !self.config.has_topic_partitioner(topic) {
                     contradiction.map(|says| format!("{says}. {}", how_to_choose(topic)))
                 } else {

@@ -55,7 +55,7 @@ pub(super) struct Sample {
     /// How many of the records have no key.
     keyless: usize,
     /// Whether it lacks the keys for want of the right `Read`.
-    pub(super) is_denied: bool,
+    is_denied: bool,
 }
 
 /// What a sample says about a topic's partitioner.
