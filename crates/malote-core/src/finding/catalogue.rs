@@ -144,7 +144,7 @@ catalogue! {
     /// A reconciliation rule has had no complete run within its `max_age`.
     RuleOverdue = "rule_overdue", Critical,
         advice: "Differences may go unnoticed. Check the console or job that runs it.";
-    /// A consumer may not read one of its topics, or the topic is missing and it may not create it.
+    /// A consumer may not read one of its topics, the topic was deleted, or it is missing and the consumer may not create it.
     TopicUnreadable = "topic_unreadable", Critical,
         advice: "Grant the right, or create the topic. The consumer then continues without a restart.";
     /// A service's database could not be read.

@@ -32,7 +32,7 @@ pub trait Transport: Send + Sync + 'static {
     fn ensure<'a>(&'a self, topics: &'a [String]) -> BoxFuture<'a, Result<(), TransportError>>;
 
     /// Like [`ensure`](Self::ensure), for a consumer that has failed to create or to read its topics. Returns each topic that is
-    /// certainly missing or forbidden, with the reason.
+    /// certainly missing or forbidden, with the reason. A topic that was deleted under a subscription is not created.
     #[doc(hidden)]
     fn unreadable<'a>(
         &'a self,

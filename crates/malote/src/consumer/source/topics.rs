@@ -1,4 +1,4 @@
-//! Leaves a missing or forbidden topic out of the subscription, so that it stops no other, and takes it in when it is repaired.
+//! Leaves a missing, deleted or forbidden topic out of the subscription, so that it stops no other, and takes it in when it is repaired.
 
 use crate::{consumer::Consumer, context::ServiceContext, lock::lock};
 use malote_core::{ServiceStore, TransportError};
@@ -9,19 +9,22 @@ impl<S: ServiceStore> Consumer<S> {
     pub(super) async fn check_topics(&self) -> crate::health::supervise::Ended {
         let ServiceContext { transport, unreadable_topics, .. } = &*self.service;
         let topics = self.service.topology().topics();
-        let refusal = match transport.ensure(&topics).await {
-            Err(error) if error.transient => return Err(error.into()),
-            ensured => ensured.err(),
-        };
-        let is_suspected = unreadable_topics.is_suspected.swap(false, Relaxed) || unreadable_topics.failure().is_some();
-        if refusal.is_none() && !is_suspected {
-            return Ok(());
+        let is_suspected = unreadable_topics.is_suspected.load(Relaxed) || unreadable_topics.failure().is_some();
+        // after a failure, this would recreate a deleted topic behind its owner's back
+        if !is_suspected {
+            match transport.ensure(&topics).await {
+                Ok(()) => return Ok(()),
+                Err(error) if error.transient => return Err(error.into()),
+                Err(_) => {}
+            }
         }
         let reasons = transport.unreadable(&topics).await?;
         let count = reasons.len();
         *lock(&unreadable_topics.reasons) = reasons;
+        unreadable_topics.is_suspected.store(false, Relaxed);
         match unreadable_topics.failure() {
-            None => refusal.map_or(Ok(()), |error| Err(error.into())),
+            // not every transport gives reasons
+            None => Ok(transport.ensure(&topics).await?),
             Some(why) if count == topics.len() => Err(why.into()),
             Some(_) => Ok(()),
         }

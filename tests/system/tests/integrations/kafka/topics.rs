@@ -35,6 +35,39 @@ async fn a_declared_topic_that_is_deleted_is_made_again() {
 }
 
 #[derive(Serialize, Deserialize)]
+struct Withdrawn(i64);
+malote::event!(Withdrawn = "withdrawn-topic.v1"; key = |_| "k");
+
+#[derive(Serialize, Deserialize)]
+struct Remaining(i64);
+malote::event!(Remaining = "remaining-topic.v1"; key = |_| "k");
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_consumed_topic_that_is_deleted_is_reported_until_its_owner_creates_it() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let store = Sqlite::fresh("bereft").await.unwrap();
+    let kafka = Kafka::builder(&bootstrap).set("topic.metadata.refresh.interval.ms", "500").connect().unwrap();
+    let service = Service::new("bereft", store.clone(), Arc::new(kafka)).emits::<Remaining>();
+    let running = serve(service.on(ignore::<Withdrawn, _>).on(ignore::<Remaining, _>)).await;
+    let admin: AdminClient<DefaultClientContext> =
+        ClientConfig::new().set("bootstrap.servers", &bootstrap).create().unwrap();
+    let findings = "select count(*) from malote.finding where kind = 'topic_unreadable'";
+
+    admin.delete_topics(&[Withdrawn::TYPE], &AdminOptions::new()).await.unwrap();
+    running.until_failing("bereft consumer", "withdrawn-topic.v1 is not consumed: it was deleted").await;
+    store.until_count(findings, 1).await;
+    publish(&store, [Message::of(&Remaining(1)).unwrap()]).await;
+    store.until_count("select count(*) from malote.inbox", 1).await;
+
+    let topic = NewTopic::new(Withdrawn::TYPE, 2, TopicReplication::Fixed(1));
+    let created = admin.create_topics([&topic], &AdminOptions::new()).await.unwrap();
+    assert_eq!(created, [Ok(Withdrawn::TYPE.to_owned())], "the consumer has left that to the owner");
+    store.until_count(findings, 0).await;
+    running.until_ready().await;
+    running.stop().await;
+}
+
+#[derive(Serialize, Deserialize)]
 struct Uncreatable(i64);
 // Kafka rejects a name that differs from another only in `.` and `_`
 malote::event!(Uncreatable = "colliding_topic.v1"; key = |_| "k");
