@@ -433,6 +433,7 @@ async fn a_cloud_event_that_contradicts_the_format_can_be_redriven_only_once_its
 
     let running = mail.start(Some(format.map_type("placed.v2", "order.placed.v1")));
     mail.store.until_count("select count(*) from malote.dead where type = 'order.placed.v1'", 1).await;
+    mail.store.until_count("select count(*) from malote.dead where type is null", 0).await;
     assert_eq!(mail.redrive(true).await, (1, 0));
     mail.calls_until(1).await;
     running.stop().await;

@@ -185,6 +185,7 @@ async fn a_rebuild_repeats_a_handled_event_although_its_other_record_was_discard
     let format = RecordFormat::debezium().type_header("eventType").map_type("OrderPlaced", "order.placed.v1");
     let running = mail.start(Some(format));
     mail.store.until_count("select count(*) from malote.dead where type = 'order.placed.v1'", 1).await;
+    mail.store.until_count("select count(*) from malote.dead where type is null", 0).await;
     running.stop().await;
     assert_eq!(mail.store.discard(&audit(), &Filter::default(), false).await.unwrap().done, 1);
 
