@@ -31,7 +31,7 @@ impl GroupAdmin for KafkaShared {
                 partitions.extend((0..count.cast_signed()).map(numbered));
             }
             let (config, credentials) = (self.config.inspector(group), self.config.credentials.clone());
-            let states = subscription::inspect_partitions(config, credentials, partitions.clone(), time).await?;
+            let states = subscription::inspect_partitions(config, credentials, partitions.clone(), time, false).await?;
             if states.len() < partitions.len() {
                 return Err(TransportError::transient("reading the offsets of topics", "a partition is unavailable"));
             }

@@ -15,7 +15,14 @@ pub use token::OAuthToken;
 
 use crate::{Kafka, Partitioner};
 use credentials::{Secret, Source};
-use std::{collections::BTreeMap, error::Error, fmt, path::PathBuf, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    error::Error,
+    fmt,
+    path::PathBuf,
+    sync::Arc,
+    time::Duration,
+};
 
 /// The partition count of new topics, unless one is configured.
 pub(crate) const DEFAULT_PARTITIONS: u32 = 6;
@@ -29,6 +36,7 @@ pub struct Builder {
     topic_partitions: BTreeMap<String, u32>,
     partitioner: Option<Partitioner>,
     topic_partitioners: BTreeMap<String, Partitioner>,
+    keyless_topics: BTreeSet<String>,
     pub(crate) assumed_retention: Option<Duration>,
     pub(crate) replication: i32,
     pub(crate) delivery_limit: Duration,
@@ -89,6 +97,7 @@ impl Builder {
             topic_partitions: BTreeMap::new(),
             partitioner: None,
             topic_partitioners: BTreeMap::new(),
+            keyless_topics: BTreeSet::new(),
             assumed_retention: None,
             replication: BROKERS_DEFAULT,
             delivery_limit: Duration::from_secs(30),
@@ -102,9 +111,9 @@ impl Builder {
 
     /// Reads `kafka://host:port,host:port?setting=value&…` or a plain `host:port,host:port`.
     ///
-    /// `partitions`, `partitions.TOPIC`, `partitioner`, `partitioner.TOPIC`, `replication`, `delivery_limit` (seconds),
-    /// `assumed_retention_days`, `token_file` and `password_file` are malote's; every other parameter is passed to librdkafka as
-    /// [`Builder::set`] does. Values may be percent-encoded.
+    /// `partitions`, `partitions.TOPIC`, `partitioner`, `partitioner.TOPIC`, `record_key.TOPIC`, `replication`,
+    /// `delivery_limit` (seconds), `assumed_retention_days`, `token_file` and `password_file` are malote's; every other parameter is
+    /// passed to librdkafka as [`Builder::set`] does. Values may be percent-encoded.
     ///
     /// # Errors
     /// When it is neither, or a value does not fit. The error shows no values.
@@ -137,6 +146,9 @@ impl Builder {
         let partitioner = || Partitioner::parse(&value).ok_or(wrong("partitioner", Partitioner::NAMES));
         if let Some(topic) = key.strip_prefix("partitioner.") {
             return Ok(self.topic_partitioner(topic, partitioner()?));
+        }
+        if let Some(topic) = key.strip_prefix("record_key.") {
+            return if value == "none" { Ok(self.without_record_key(topic)) } else { Err(wrong("record_key", "none")) };
         }
         Ok(match key {
             "partitioner" => self.partitioner(partitioner()?),
@@ -199,6 +211,17 @@ impl Builder {
     pub fn topic_partitioner(mut self, topic: impl Into<String>, partitioner: Partitioner) -> Self {
         self.topic_partitioners.insert(topic.into(), partitioner);
         self
+    }
+
+    /// Writes a topic's records without a key, for consumers that expect none. An event's key still chooses its partition, and is in
+    /// the header `ce_partitionkey`.
+    pub fn without_record_key(mut self, topic: impl Into<String>) -> Self {
+        self.keyless_topics.insert(topic.into());
+        self
+    }
+
+    pub(crate) fn is_keyless(&self, topic: &str) -> bool {
+        self.keyless_topics.contains(topic)
     }
 
     pub(crate) fn configured_partitioner(&self, topic: &str) -> Option<Partitioner> {
@@ -369,6 +392,7 @@ impl fmt::Debug for Builder {
             .field("topic_partitions", &self.topic_partitions)
             .field("partitioner", &self.partitioner)
             .field("topic_partitioners", &self.topic_partitioners)
+            .field("keyless_topics", &self.keyless_topics)
             .field("replication", &self.replication)
             .field("delivery_limit", &self.delivery_limit)
             .field("set", &self.settings.keys().collect::<Vec<_>>())

@@ -28,6 +28,7 @@ pub(super) struct TopicPartition {
 pub(super) struct PendingRecord {
     pub(super) partition: i32,
     pub(super) envelope: Envelope,
+    pub(super) is_keyless: bool,
     pub(super) entry: Box<RecordTag>,
 }
 

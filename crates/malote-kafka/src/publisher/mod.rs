@@ -140,7 +140,8 @@ impl KafkaPublisher {
 
     /// Enqueues one record, waiting for room. False once the publisher has ended.
     async fn enqueue(&self, envelope: Envelope, partition: i32, at: usize, open_batch: &OpenBatch) -> bool {
-        let mut pending = PendingRecord { partition, envelope, entry: Box::new(open_batch.entry(at)) };
+        let is_keyless = self.shared.config.is_keyless(&envelope.topic);
+        let mut pending = PendingRecord { partition, envelope, is_keyless, entry: Box::new(open_batch.entry(at)) };
         let reports = &self.producer.state.reports;
         loop {
             let reported = reports.reported();

@@ -133,9 +133,9 @@ impl ProducerState {
 
     fn produce(&self, pending: PendingRecord) -> Enqueued {
         let Some(producer) = self.producer() else { return Enqueued::Ended };
-        let PendingRecord { partition, envelope, entry } = pending;
+        let PendingRecord { partition, envelope, is_keyless, entry } = pending;
         let mut out = BaseRecord::with_opaque_to(&envelope.topic, entry).partition(partition);
-        let key = wire::verbatim::key(&envelope);
+        let key = if is_keyless { None } else { wire::verbatim::key(&envelope) };
         out.key = key.as_deref();
         out.payload = wire::verbatim::value(&envelope).map(|value| &value[..]);
         out.headers = headers(&envelope, &checksum::of(&envelope.topic, out.key, out.payload));
@@ -148,7 +148,7 @@ impl ProducerState {
         drop(open);
         let entry = back.delivery_opaque;
         if let KafkaError::MessageProduction(RDKafkaErrorCode::QueueFull) = error {
-            return Enqueued::Full(Box::new(PendingRecord { partition, envelope, entry }));
+            return Enqueued::Full(Box::new(PendingRecord { partition, envelope, is_keyless, entry }));
         }
         // the client looked at this very record, so a refusal is certain
         let failure = SendFailure::of(&error, true);

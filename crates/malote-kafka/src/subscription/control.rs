@@ -36,7 +36,7 @@ impl PartitionControl for Control {
         recent: Duration,
     ) -> BoxFuture<'a, Result<Vec<PartitionState>, TransportError>> {
         let since = SystemTime::now().checked_sub(recent).unwrap_or(SystemTime::UNIX_EPOCH);
-        Box::pin(inspect_partitions(self.inspector.clone(), self.credentials.clone(), partitions.to_vec(), since))
+        Box::pin(inspect_partitions(self.inspector.clone(), self.credentials.clone(), partitions.to_vec(), since, true))
     }
 
     fn start<'a>(&'a self, starts: &'a [(PartitionState, i64)]) -> BoxFuture<'a, Result<(), TransportError>> {

@@ -7,7 +7,7 @@ use super::{events::Events, topic_id};
 use crate::{config::Credentials, lock, log::LogLimiter};
 use malote_core::{
     TransportError,
-    internal::{AssignedPartition, PartitionState},
+    internal::{AssignedPartition, GroupOffset, PartitionState},
 };
 use rdkafka::{
     ClientConfig, ClientContext, Offset, TopicPartitionList,
@@ -27,20 +27,33 @@ use tokio::sync::oneshot;
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Reads the state of partitions. Records count as recent from `since` on.
+///
+/// For a member that `is_starting` them, it fails while another program's commit is pending in a transaction.
 pub(crate) async fn inspect_partitions(
     config: ClientConfig,
     credentials: Arc<Credentials>,
     partitions: Vec<AssignedPartition>,
     since: SystemTime,
+    is_starting: bool,
 ) -> Result<Vec<PartitionState>, TransportError> {
     let (doing, (reply, answer)) = ("reading the offsets of partitions", oneshot::channel());
     // not a blocking task, for which a runtime that shuts down would wait
     let inspecting = thread::Builder::new().name("malote-kafka-at".into()).spawn(move || {
-        // the caller may be gone
-        let _ = match Inspector::new(&config, &credentials) {
-            Ok(inspector) => reply.send(inspector.inspect(&partitions, since)),
-            Err(error) => reply.send(Err(error)),
+        let inspect = || {
+            let inspector = Inspector::new(&config, &credentials)?;
+            let states = inspector.inspect(&partitions, since)?;
+            let is_own =
+                |state: &PartitionState| matches!(state.group, Some(GroupOffset::Tracked(_))) || state.end == 0;
+            if !is_starting || states.iter().all(is_own) {
+                return Ok(states);
+            }
+            // only a client with this level waits for such a commit, but it cannot see a partition's end
+            let stable = Inspector::new(config.clone().set("isolation.level", "read_committed"), &credentials)?;
+            stable.await_commits(&states)?;
+            inspector.inspect(&partitions, since)
         };
+        // the caller may be gone
+        let _ = reply.send(inspect());
     });
     inspecting.map_err(|e| TransportError::transient(doing, e))?;
     answer.await.map_err(|e| TransportError::transient(doing, e))?.map_err(|e| TransportError::transient(doing, e))
@@ -117,6 +130,14 @@ impl Inspector {
             })
         };
         Ok(partitions.iter().filter_map(state).collect())
+    }
+
+    fn await_commits(&self, states: &[PartitionState]) -> KafkaResult<()> {
+        let mut list = TopicPartitionList::with_capacity(states.len());
+        for PartitionState { assigned, .. } in states {
+            list.add_partition(&assigned.topic, assigned.partition);
+        }
+        self.0.committed_offsets(list, QUERY_TIMEOUT).map(drop)
     }
 
     fn with_leader<'p>(&self, partitions: &'p [AssignedPartition]) -> KafkaResult<Vec<&'p AssignedPartition>> {

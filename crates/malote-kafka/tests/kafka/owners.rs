@@ -4,10 +4,13 @@ use crate::common::*;
 use malote_core::{RecordOffset, Transport};
 use malote_testkit::servers;
 use rdkafka::{
-    Offset, TopicPartitionList,
+    ClientConfig, Offset, TopicPartitionList,
     admin::{AdminOptions, NewPartitions},
+    consumer::{BaseConsumer, Consumer as _},
+    producer::{BaseProducer, Producer as _},
 };
 use std::time::Duration;
+use tokio::task::block_in_place;
 
 /// The group's leader has assigned by metadata that lacks a partition, as when its broker learns of a new topic late.
 #[tokio::test(flavor = "multi_thread")]
@@ -33,6 +36,35 @@ async fn owners_are_an_error_while_the_broker_is_away() {
     let away = Away::new();
     let kafka = builder(&away.address).connect().unwrap();
     assert!(soon("an answer", kafka.owners("group", &["topic".into()])).await.is_err());
+}
+
+/// The group's previous program has left with exactly-once processing under way.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_does_not_start_before_a_commit_that_is_pending_in_a_transaction() {
+    let Some(bootstrap) = servers::kafka() else { return };
+    let kafka = builder(&bootstrap).partitions(1).connect().unwrap();
+    let topics = [filled(&kafka, 3).await];
+    let group = unique("exact");
+    let config = ClientConfig::new().set("bootstrap.servers", &bootstrap).clone();
+    let previous: BaseConsumer = config.clone().set("group.id", &group).create().unwrap();
+    let producer: BaseProducer = config.clone().set("transactional.id", &group).create().unwrap();
+    let mut offsets = TopicPartitionList::new();
+    offsets.add_partition_offset(&topics[0], 0, Offset::Offset(2)).unwrap();
+    block_in_place(|| {
+        producer.init_transactions(STALL_LIMIT)?;
+        producer.begin_transaction()?;
+        producer.send_offsets_to_transaction(&offsets, &previous.group_metadata().unwrap(), STALL_LIMIT)
+    })
+    .unwrap();
+
+    let (member, control) = kafka.subscribe_tracked(&group, &topics).await.unwrap();
+    let control = control.unwrap();
+    let assigned = wait_until("it is assigned", async || control.status().waiting, |all| !all.is_empty()).await;
+    assert!(control.inspect(&assigned, Duration::MAX).await.is_err());
+    block_in_place(|| producer.commit_transaction(STALL_LIMIT)).unwrap();
+    let states = control.inspect(&assigned, Duration::MAX).await.unwrap();
+    assert_eq!(states[0].group.map(|group| group.offset()), Some(2));
+    member.close().await;
 }
 
 /// Records are removed under a member that has the partition.

@@ -224,7 +224,7 @@ async fn a_running_relay_reports_another_producer_that_begins_to_use_added_parti
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn records_that_mostly_lack_a_key_are_reported_if_there_are_several_partitions() {
+async fn records_that_mostly_lack_a_key_are_reported_until_the_relay_sends_none_either() {
     let none: fn(i64) -> Vec<u8> = |_| Vec::new();
     for parameters in ["", "partitioner=librdkafka"] {
         let Some(takeover) = Takeover::of(6, None, none).await else { return };
@@ -232,10 +232,18 @@ async fn records_that_mostly_lack_a_key_are_reported_if_there_are_several_partit
         assert_eq!(takeover.start("partitioner.TOPIC=java").await, None);
     }
     let most: fn(i64) -> Vec<u8> = |number| if number < 6 { Vec::new() } else { text_key(number) };
-    for (count, key) in [(1, none), (6, most)] {
-        let Some(takeover) = Takeover::of(count, None, key).await else { return };
-        assert_eq!(takeover.start("").await, None);
-    }
+    let Some(takeover) = Takeover::of(6, None, most).await else { return };
+    assert_eq!(takeover.start("").await, None);
+
+    let Some(takeover) = Takeover::of(1, None, none).await else { return };
+    takeover.assert_reports("", Kind::PartitionerDiffers, "record_key.").await;
+    assert_eq!(takeover.start("record_key.TOPIC=none").await, None);
+    let kafka = builder(&takeover.bootstrap).partitions(1).connect().unwrap();
+    let mut member = subscribe(&kafka, &unique("look"), &takeover.topic).await;
+    let records = read(&mut member, KEYS as usize + 2).await;
+    member.close().await;
+    let keys = Vec::from_iter(records.iter().rev().take(2).map(|found| found.record.key.as_deref()));
+    assert_eq!(keys, [None, Some(&b"order-1"[..])]);
 }
 
 /// `publish` can send the same text, so the topic does not wait.

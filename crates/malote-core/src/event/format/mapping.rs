@@ -103,11 +103,14 @@ pub fn forwarded_from(record: &RawRecord) -> Option<&str> {
     str::from_utf8(wire::header(record, FORWARDED)?).ok()
 }
 
-/// Whether a format has mapped `event` from a record without a key, so that only its partition tells its order.
+/// Whether `event` is from a record without a key, of a topic that other programs share. They know only its partition's order.
 pub fn is_ordered_by_partition(event: &Envelope, record: &RawRecord) -> bool {
-    record.key.as_ref().is_none_or(Bytes::is_empty)
-        && event.source == topic_source(&event.topic)
-        && event.key == event.id.to_string()
+    if record.key.as_ref().is_some_and(|key| !key.is_empty()) {
+        return false;
+    }
+    // malote's outbox sends such a record only to those topics
+    let is_from_outbox = event.sequence.is_some() && wire::header(record, "ce_partitionkey").is_some();
+    is_from_outbox || event.source == topic_source(&event.topic)
 }
 
 /// Whether a record has anything that malote does not write itself, so that a format may apply to it.

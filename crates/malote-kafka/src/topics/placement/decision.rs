@@ -24,6 +24,8 @@ pub(in crate::topics) struct Given {
     pub(super) replaces_stored: bool,
     /// Whether the count for all topics would leave partitions unused in a topic that is new to the publisher. The sample can stop that.
     pub(super) may_wait_for_count: bool,
+    /// Whether the topic's records are sent without a key.
+    pub(super) is_keyless: bool,
     /// Whether both parts are set for this very topic.
     pub(super) is_all_named: bool,
     /// Whether the publisher's database has no placement for the topic, or another one.
@@ -102,7 +104,8 @@ pub(in crate::topics) fn decide(topic: &str, given: &Given, sample: &Sample) -> 
     // only a new choice can move keys: later, the hidden records may be the publisher's own
     let is_new_choice = given.may_wait || (given.replaces_stored && given.may_adopt);
     let unchecked = (is_new_choice && sample.has_hidden_keys()).then(|| unchecked(topic, partitioner));
-    let contradiction = joined([misplaced, encoded, structured(topic, sample), keyless(topic, sample), unchecked]);
+    let keyless = if given.is_keyless { None } else { keyless(topic, sample) };
+    let contradiction = joined([misplaced, encoded, structured(topic, sample), keyless, unchecked]);
     let is_count_uncertain = inferred.is_uncertain && given.partitions.is_none();
     Decision::Use { placement, contradiction, low_count, is_count_uncertain }
 }

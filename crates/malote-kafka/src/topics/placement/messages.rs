@@ -61,8 +61,9 @@ pub(super) fn structured(topic: &str, sample: &Sample) -> Option<String> {
 pub(super) fn keyless(topic: &str, sample: &Sample) -> Option<String> {
     let keyless = sample.mostly_keyless()?;
     Some(format!(
-        "{keyless} of {} sampled records of the topic {topic} have no key, so malote cannot tell how they were placed. If their \
-         producer chooses the partition by an entity, malote's events can overtake that entity's earlier records",
+        "{keyless} of {} sampled records of the topic {topic} have no key, but malote sends one. A consumer that expects none may fail, \
+         and malote's events can overtake the earlier records. To send no key, add record_key.{topic}=none to the transport's URL. \
+         If the earlier producer chose the partition by an entity, let the consumers catch up too",
         sample.records
     ))
 }

@@ -88,6 +88,7 @@ impl Topics {
             may_wait: is_first_use && !is_named,
             replaces_stored: differs && is_writable && !is_named,
             may_wait_for_count: is_first_use && !is_count_named && configured.is_some_and(|used| used < count),
+            is_keyless: self.config.is_keyless(topic),
             is_all_named: is_named && is_count_named,
             is_new: whole.is_none_or(|whole| row != Some(&whole.to_stored())),
         })
@@ -134,7 +135,7 @@ impl Topics {
         let is_named = self.config.has_topic_partitioner(topic);
         let placement = match given.whole() {
             Some(placement) if (is_named && !given.may_wait_for_count) || !given.is_new => {
-                if is_named {
+                if is_named || given.is_keyless {
                     report(store, topic, None).await;
                     // the finding may have been about the count, which this setting does not settle
                     lock(&self.unused).remove(topic);

@@ -140,10 +140,10 @@ impl Sample {
         if is_written { 0 } else { self.structured.len() }
     }
 
-    /// How many records have no key, if most have none and there are several partitions.
+    /// How many records have no key, if most have none.
     pub(super) fn mostly_keyless(&self) -> Option<usize> {
         let is_most = self.keyless >= CONTRADICTING_KEYS && self.keyless > self.records / 2;
-        (is_most && self.count() > 1).then_some(self.keyless)
+        is_most.then_some(self.keyless)
     }
 
     pub(super) fn count(&self) -> u32 {
