@@ -68,7 +68,8 @@ def _enter(program: Program, stage: int, total: int, made: tuple[Booking, ...]) 
             yield _turn_back(program, made)
         elif not legs:
             yield from _enter(program, stage + 1, total, made)
-        for step, leg in legs:
+        # the parts of a step run in their order
+        for step, leg in dict(reversed(legs)).items():
             others = [other for other in legs if other[1] != leg]
             if step.is_refused(leg) and not step.is_optional:
                 yield stuck(made, stage) if stage > program.pivot else _turn_back(program, made)

@@ -155,7 +155,7 @@ def test_a_function_and_its_undo_get_each_element_even_a_repeated_one(sagas: Sag
     id = sagas.run("elements", 1, "3 z")
     for function in ("3 c", "3 c.undo"):
         elements = [call["element"] for call in sagas.calls.by_id[id] if call["function"] == function]
-        assert sorted(elements) == ["x", "x", "y"]
+        assert elements == ["x", "y", "x"]
 
 
 @pytest.mark.parametrize("note", ["second", "", None])

@@ -66,7 +66,7 @@ pub mod formats {
         topic_source, with_identity_of_original,
     };
     pub use crate::{
-        delivery::{applies_formats, processes_ignoring_formats},
+        delivery::{applies_formats, processes_before_0_7},
         store::formats::{RELAY, stored_formats},
     };
 }

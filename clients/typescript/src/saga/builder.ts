@@ -65,8 +65,8 @@ export class Group<State, Tx = never> {
    * function becomes a dead letter. The saga continues when a retry succeeds.
    *
    * The history names each call of a step with `each` by its element's position, such as `reserve#0`. With `by: "sku"`,
-   * it names the calls by each element's `sku`, which must be unique in the list. If a step with `each` has an undo, no
-   * later step may change the list.
+   * it names the calls by each element's `sku`, which must be unique in the list. The calls run as a loop: each sees
+   * the previous one's result, a refusal ends them, and their undos run from last to first.
    */
   step<
     const Reads extends Selection<State> = undefined,

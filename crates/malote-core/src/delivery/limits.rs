@@ -134,8 +134,8 @@ pub fn processes_ignoring_limits(settings: &[(String, i64)], now: DateTime<Utc>)
     running(settings, now).filter(|process| !settings.contains(&applies_limits(process))).collect()
 }
 
-/// The same for the formats of topics.
-pub fn processes_ignoring_formats(settings: &[(String, i64)], now: DateTime<Utc>) -> Vec<ConsumerProcess> {
+/// The same for releases before 0.7.0, which know neither the formats of topics nor loops.
+pub fn processes_before_0_7(settings: &[(String, i64)], now: DateTime<Utc>) -> Vec<ConsumerProcess> {
     running(settings, now).filter(|process| !settings.contains(&applies_formats(process))).collect()
 }
 

@@ -50,8 +50,7 @@ pub use call_limit::Load;
 pub use concurrency::Concurrency;
 pub use dead_letters::{DeadLetter, FailureRecord, GivenUpBy, History};
 pub use limits::{
-    Limits, RateLimit, TypeLimit, applies_formats, applies_limits, processes_ignoring_formats,
-    processes_ignoring_limits,
+    Limits, RateLimit, TypeLimit, applies_formats, applies_limits, processes_before_0_7, processes_ignoring_limits,
 };
 pub use parking::{
     AttemptOutcome, Attempted, Attempts, Budget, ClaimDue, Due, Lane, LaneState, Parked, RetryState, ToPark,

@@ -36,11 +36,12 @@ pub struct Step {
     pub is_plain: bool,
     pub has_undo: bool,
     pub is_optional: bool,
-    /// Whether its function, that of its last part, or its signal refuses it.
-    pub refuses: bool,
+    /// The number of the part that its function refuses. Without parts, any number stands for a refusal by its function or signal.
+    pub refused_part: Option<usize>,
 }
 
-pub const PARTS: [&str; 2] = ["a", "b"];
+/// They are not in the order of their text.
+pub const PARTS: [&str; 3] = ["b", "c", "a"];
 
 impl Program {
     pub fn generate(random: &mut Rng) -> Self {
@@ -88,20 +89,21 @@ impl Step {
             name,
             kind,
             when: (may_vary && one_in(5)).then_some(5),
-            has_parts: may_vary && is_function && one_in(5),
+            has_parts: may_vary && is_function && one_in(3),
             price,
             is_plain: false,
             has_undo: is_function && to_pivot.is_lt() && (price.is_some() || !one_in(4)),
             is_optional: may_vary && one_in(6),
-            refuses: one_in(8),
+            refused_part: one_in(8).then(|| random.usize(..PARTS.len())),
         }
     }
 
     /// The names of its calls, each with whether it is refused.
     pub fn legs(&self) -> Vec<(String, bool)> {
-        match self.has_parts {
-            true => Vec::from(PARTS.map(|part| (format!("{}#{part}", self.name), self.refuses && part == PARTS[1]))),
-            false => vec![(self.name.clone(), self.refuses)],
+        if !self.has_parts {
+            return vec![(self.name.clone(), self.refused_part.is_some())];
         }
+        let leg = |(number, part)| (format!("{}#{part}", self.name), self.refused_part == Some(number));
+        PARTS.iter().enumerate().map(leg).collect()
     }
 }

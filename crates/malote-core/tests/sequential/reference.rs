@@ -18,12 +18,20 @@ pub struct Outcome {
     pub bookings: BTreeMap<String, i64>,
     /// The stages of the released bookings, in the order of their release.
     pub released: Vec<usize>,
+    /// The released bookings of each step that has parts, in the order of their release.
+    pub released_parts: BTreeMap<String, Vec<String>>,
     /// That of the state, which the last compensation reads.
     pub total: Option<i64>,
 }
 
 impl Outcome {
-    pub const STUCK: Self = Self { end: End::Stuck, bookings: BTreeMap::new(), released: Vec::new(), total: None };
+    pub const STUCK: Self = Self {
+        end: End::Stuck,
+        bookings: BTreeMap::new(),
+        released: Vec::new(),
+        released_parts: BTreeMap::new(),
+        total: None,
+    };
 }
 
 /// What has happened to a saga from outside.
@@ -67,9 +75,8 @@ impl<'p> Interpreter<'p> {
             steps.flat_map(|step| step.legs().into_iter().map(move |(leg, refuses)| (stage, step, leg, refuses)));
         let calls = Vec::from_iter(calls);
         // functions that run side by side cannot see one another's prices
-        if calls.iter().filter(|(_, step, _, refuses)| !refuses && step.price.is_some_and(|price| price > 0)).count()
-            > 1
-        {
+        let priced = calls.iter().filter(|(_, step, _, refuses)| !refuses && step.price.is_some_and(|price| price > 0));
+        if BTreeSet::from_iter(priced.map(|(_, step, ..)| &step.name)).len() > 1 {
             self.outcomes.insert(Outcome::STUCK);
         }
         self.call_next(stage, &calls, process);
@@ -82,7 +89,10 @@ impl<'p> Interpreter<'p> {
         if calls.is_empty() {
             return self.enter(stage + 1, process);
         }
-        for index in 0..calls.len() {
+        // the parts of a step run in their order
+        for index in
+            (0..calls.len()).filter(|index| calls[..*index].iter().all(|call| call.1.name != calls[*index].1.name))
+        {
             let (mut others, mut next) = (calls.to_vec(), process.clone());
             let call = others.remove(index);
             let (step, refuses) = (call.1, call.3);
@@ -106,6 +116,9 @@ impl<'p> Interpreter<'p> {
         for ((stage, step, leg, _), seen) in process.done.iter().rev().filter(|_| end != End::Stuck) {
             if end == End::Compensated && step.has_undo {
                 outcome.released.push(*stage);
+                if step.has_parts {
+                    outcome.released_parts.entry(step.name.clone()).or_default().push(leg.clone());
+                }
             } else {
                 outcome.bookings.insert(leg.clone(), *seen);
             }

@@ -1,7 +1,7 @@
 //! One saga in a random history: the product's state machine, and a model of the sidecar and the functions around it.
 
 use crate::{
-    program::{Kind, Program, Step},
+    program::{Kind, PARTS, Program, Step},
     reference::{End, Faults, Outcome},
     runs::Request,
 };
@@ -13,7 +13,10 @@ use malote_core::{
     saga::{Direction, ErasedSaga, Input, OperationId, Reply, Saga, SagaAction, Send, Status, Stored, Timer},
 };
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet, VecDeque},
+};
 use uuid::Uuid;
 
 /// The moves that may be faults. After them, everything works.
@@ -45,6 +48,7 @@ pub struct World<'w> {
     /// By ID, which is the leg's name.
     bookings: BTreeMap<String, i64>,
     released: Vec<usize>,
+    released_parts: BTreeMap<String, Vec<String>>,
     has_incident: bool,
     /// Whether a function has run after the compensation of an earlier stage, or after the end.
     has_late_call: bool,
@@ -78,6 +82,7 @@ pub fn run(program: &Program, document: &Document, saga: &Saga<State>, random: &
         signals: program.steps().map(|(_, step)| step).filter(|step| step.kind == Kind::Wait).collect(),
         bookings: BTreeMap::new(),
         released: Vec::new(),
+        released_parts: BTreeMap::new(),
         has_incident: false,
         has_late_call: false,
         has_dead_compensation: false,
@@ -112,7 +117,7 @@ impl<'w> World<'w> {
             }
             Some(2) => {
                 let step = self.signals.swap_remove(random.usize(..self.signals.len()));
-                let kind = format!("{}.{}", step.name, if step.refuses { "refused" } else { "done" });
+                let kind = format!("{}.{}", step.name, if step.refused_part.is_some() { "refused" } else { "done" });
                 self.advance(Input::signal(Uuid::nil(), &kind, "{}".into(), None));
             }
             Some(3) => self.overdue.pop().iter().for_each(|effect| self.finish_late(effect)),
@@ -277,6 +282,9 @@ impl<'w> World<'w> {
         let own = self.step(&undone.leg.step).1.is_plain.then(|| undone.leg.to_string());
         if own.as_deref().or(input["booking"].as_str()).and_then(|id| self.bookings.remove(id)).is_some() {
             self.released.push(self.step(&undone.leg.step).0);
+            if undone.leg.part.is_some() {
+                self.released_parts.entry(undone.leg.step.clone()).or_default().push(undone.leg.to_string());
+            }
         }
         reply(message, "done", &json!({}))
     }
@@ -300,11 +308,15 @@ impl<'w> World<'w> {
         assert!(!self.has_late_call, "a function has run too late: {:#?}", self.trace);
         let total = serde_json::from_str::<Value>(&self.instance.state).unwrap()["total"].as_i64();
         let (bookings, mut released) = (self.bookings.clone(), self.released.clone());
+        let mut released_parts = self.released_parts.clone();
         // its dead letter is visible, and the earlier stages do not wait for it
         if self.has_dead_compensation {
             released.sort_by(|one, other| other.cmp(one));
+            for legs in released_parts.values_mut() {
+                legs.sort_by_key(|leg| Reverse(PARTS.iter().position(|part| leg.ends_with(part))));
+            }
         }
-        Outcome { end, bookings, released, total: total.or(Some(0)) }
+        Outcome { end, bookings, released, released_parts, total: total.or(Some(0)) }
     }
 }
 

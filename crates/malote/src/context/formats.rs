@@ -6,7 +6,7 @@ use malote_core::{
     EventType, ServiceStore,
     inspect::ConsumerProcess,
     internal::{
-        formats::{RELAY, processes_ignoring_formats, stored_formats},
+        formats::{RELAY, processes_before_0_7, stored_formats},
         operator::Operator,
     },
 };
@@ -86,7 +86,7 @@ impl<S: ServiceStore> ServiceContext<S> {
     /// Such a process would make dead letters of the topic's records, and handle its CloudEvents under their other identity.
     async fn require_no_earlier_release(&self, topic: &str) -> Ended {
         let settings = self.store.settings(ConsumerProcess::PREFIX).await?;
-        match processes_ignoring_formats(&settings, self.outbox().clock().now()).first() {
+        match processes_before_0_7(&settings, self.outbox().clock().now()).first() {
             None => Ok(()),
             Some(ConsumerProcess { host, pid, .. }) => Err(format!(
                 "the topic {topic} cannot get its format yet: a process of a release before 0.7.0 (pid {pid} on {host}) has \

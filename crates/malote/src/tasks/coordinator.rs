@@ -11,8 +11,9 @@ use crate::{
     tasks,
 };
 use malote_core::{
-    ServiceStore, chain,
-    internal::{document::Document, routing::coordinator_name},
+    ServiceStore, StoreError, chain,
+    inspect::ConsumerProcess,
+    internal::{document::Document, formats::processes_before_0_7, routing::coordinator_name},
     retry::Policy,
 };
 use std::sync::Arc;
@@ -44,26 +45,56 @@ pub(crate) async fn run<S: ServiceStore>(
     Ok(())
 }
 
-/// Waits until the documents differ from those with the hash `known`. After an error, the running ones continue.
+/// What the running coordinator was built from.
+#[derive(Clone, Copy)]
+struct Loaded {
+    /// That of the documents.
+    hash: i64,
+    /// Whether it begins no loops, because a process of an earlier release may still run. That would not continue them.
+    awaits_earlier_release: bool,
+}
+
+async fn load_if_changed<S: ServiceStore>(
+    sidecar: &ServiceContext<S>,
+    load: LoadDocuments<S>,
+    known: Option<Loaded>,
+) -> Result<Option<(Loaded, Vec<Document>)>, StoreError> {
+    // the hash first, so that a later change is noticed
+    let hash = sidecar.query_work().await?.1.map_or(0, |work| work.documents);
+    if let Some(known) = known
+        && known.hash == hash
+        && (!known.awaits_earlier_release || has_earlier_release(sidecar).await?)
+    {
+        return Ok(None);
+    }
+    let mut documents = load(&sidecar.store, &sidecar.name).await?;
+    let awaits_earlier_release = documents.iter().any(Document::has_loop) && has_earlier_release(sidecar).await?;
+    if awaits_earlier_release {
+        tracing::warn!(service = %sidecar.name,
+            "a process of a release before 0.7.0 may still run, so steps with `each` send all their elements at once until it has stopped");
+        documents = documents.into_iter().map(Document::beside_earlier_coordinator).collect();
+    }
+    Ok(Some((Loaded { hash, awaits_earlier_release }, documents)))
+}
+
+async fn has_earlier_release<S: ServiceStore>(sidecar: &ServiceContext<S>) -> Result<bool, StoreError> {
+    let settings = sidecar.store.settings(ConsumerProcess::PREFIX).await?;
+    Ok(!processes_before_0_7(&settings, sidecar.outbox().clock().now()).is_empty())
+}
+
+/// Waits until the coordinator must be built anew. After an error, the running ones continue.
 async fn next_documents<S: ServiceStore>(
     sidecar: &ServiceContext<S>,
     load: LoadDocuments<S>,
-    known: &mut Option<i64>,
+    known: &mut Option<Loaded>,
     heartbeat: &Heartbeat,
 ) -> Vec<Document> {
-    let (interval, last) = (sidecar.settings.timing.saga_poll, *known);
+    let interval = sidecar.settings.timing.saga_poll;
+    let last = known.map(|known| known.hash);
     loop {
-        let changed = async {
-            // the hash first, so that a later change is noticed
-            let hash = sidecar.query_work().await?.1.map_or(0, |work| work.documents);
-            if Some(hash) == last {
-                return Ok(None);
-            }
-            load(&sidecar.store, &sidecar.name).await.map(|documents| Some((hash, documents)))
-        };
-        match changed.await {
-            Ok(Some((hash, documents))) => {
-                *known = Some(hash);
+        match load_if_changed(sidecar, load, *known).await {
+            Ok(Some((loaded, documents))) => {
+                *known = Some(loaded);
                 return documents;
             }
             Ok(None) => {

@@ -12,6 +12,7 @@ mod failure_details;
 mod functions;
 mod headers;
 mod isolation;
+mod loops;
 mod outcomes;
 mod purchase;
 mod redrives;

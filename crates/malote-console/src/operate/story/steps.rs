@@ -13,6 +13,7 @@ pub fn state_of(leg: &Leg, step: Option<&StepOutline>) -> &'static str {
     match (&leg.state, step) {
         (StepState::Asked, Some(step)) if step.is_wait() => "waiting",
         (StepState::Asked, Some(step)) if step.is_sleep() => "sleeping",
+        _ if leg.is_queued() => "to come",
         (StepState::LeftOut, _) if leg.is_refused_optional() => "refused (optional)",
         (StepState::LeftOut, _) if leg.doing.asks > 0 => "cancelled",
         (StepState::Refused { .. }, _) if leg.has_fault() && leg.doing.asks == 0 => "not sent",

@@ -12,7 +12,7 @@ use uuid::Uuid;
 
 pub(in crate::saga) type MakeFn<S, C> = Box<dyn Fn(&S, &str) -> C + Send + Sync>;
 pub(in crate::saga) type FoldFn<S, R> = Box<dyn Fn(&mut S, &str, R) + Send + Sync>;
-type EncodeFn<S> = Box<dyn Fn(&S, &str) -> Result<Message, String> + Send + Sync>;
+type EncodeFn<S> = Box<dyn Fn(&S, Asked<'_>) -> Result<Message, String> + Send + Sync>;
 type ValidateFn = Box<dyn Fn(Answered, &[u8]) -> Result<(), String> + Send + Sync>;
 type DecodeFn<S> = Box<dyn Fn(&mut S, Asked<'_>, &str, &[u8]) -> DecodedReply + Send + Sync>;
 
@@ -20,6 +20,8 @@ type DecodeFn<S> = Box<dyn Fn(&mut S, Asked<'_>, &str, &[u8]) -> DecodedReply + 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Asked<'a> {
     pub part: &'a str,
+    /// The part's element as JSON, if the state's list may no longer have it.
+    pub element: Option<&'a str>,
     /// The payload of the command, unless the reply is a signal or an operator's.
     pub payload: Option<&'a str>,
 }
@@ -99,7 +101,9 @@ impl<S: 'static, C: Command> TypedExchange<S, C> {
                 DecodedReply::Other
             }
         };
-        let write = move |state: &S, part: &str| Message::of(&make(state, part)).map_err(|invalid| invalid.to_string());
+        let write = move |state: &S, Asked { part, .. }: Asked<'_>| {
+            Message::of(&make(state, part)).map_err(|invalid| invalid.to_string())
+        };
         let validate = |answer: Answered, payload: &[u8]| match answer {
             Answered::Done => decode::<C::Done>("signal", payload).map(drop),
             Answered::Refused => decode::<C::Refused>("signal", payload).map(drop),
@@ -128,7 +132,7 @@ impl<S: Clone + 'static> Exchange<S> {
     /// changes are discarded.
     pub fn request(
         types: CommandType,
-        write: impl Fn(&S, &str) -> Result<Message, String> + Send + Sync + 'static,
+        write: impl Fn(&S, Asked<'_>) -> Result<Message, String> + Send + Sync + 'static,
         fold: impl Fn(&mut S, Asked<'_>, Answered, &[u8]) -> Result<String, String> + Send + Sync + 'static,
     ) -> Self {
         let answers = types.clone();
@@ -184,8 +188,8 @@ impl<S> Exchange<S> {
     }
 
     /// Builds the command from the state. Fails if it could never be sent.
-    pub fn command(&self, state: &S, part: &str) -> Result<Sent, String> {
-        (self.write)(state, part).and_then(check_deliverable).map(|message| Sent {
+    pub fn command(&self, state: &S, asked: Asked<'_>) -> Result<Sent, String> {
+        (self.write)(state, asked).and_then(check_deliverable).map(|message| Sent {
             kind: message.kind,
             topic: message.topic,
             key: message.key,

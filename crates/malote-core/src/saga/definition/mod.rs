@@ -55,6 +55,8 @@ pub struct Saga<S> {
     pub(super) ends: Vec<EndEvent<S>>,
     pub(super) end_call: Option<EndCall<S>>,
     pub(super) validator: Option<Validator<S>>,
+    /// Otherwise it sends all parts of a function step at once. It still continues a loop that has begun.
+    pub(super) begins_loops: bool,
 }
 
 type Validator<S> = Box<dyn Fn(&mut S) -> Result<(), String> + Send + Sync>;
@@ -76,7 +78,15 @@ impl<S: 'static> Saga<S> {
     /// An instance finishes under the version it started with. Give a changed definition a new version, and keep the
     /// old one until its last instance has ended. See [`Outline::differences`](super::Outline::differences).
     pub fn named(name: &str, version: u32) -> Self {
-        Self { name: name.into(), version, stages: Vec::new(), ends: Vec::new(), end_call: None, validator: None }
+        Self {
+            name: name.into(),
+            version,
+            stages: Vec::new(),
+            ends: Vec::new(),
+            end_call: None,
+            validator: None,
+            begins_loops: true,
+        }
     }
 
     /// Appends a step.

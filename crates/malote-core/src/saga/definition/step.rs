@@ -42,11 +42,15 @@ pub struct Compensation<S, C: Command, K = Whole> {
     kind: PhantomData<K>,
 }
 
+pub(crate) type ElementFn<S> = Box<dyn Fn(&S, &str) -> Option<String> + Send + Sync>;
+
 /// A step with its types erased.
 pub(crate) struct StepDef<S> {
     pub name: String,
     pub forward: Exchange<S>,
     pub parts: Option<PartsFn<S>>,
+    /// Reads a part's element. It is set only if a later step may change the list.
+    pub element: Option<ElementFn<S>>,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,
     pub nothing_to_undo: bool,
@@ -165,7 +169,7 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
 
     pub(in crate::saga) fn erase(self) -> StepDef<S> {
         let Self { name, typed, parts, when, undos, nothing_to_undo, pivot, optional, .. } = self;
-        StepDef { name, forward: typed.erase(), parts, when, undos, nothing_to_undo, pivot, optional }
+        StepDef { name, forward: typed.erase(), parts, element: None, when, undos, nothing_to_undo, pivot, optional }
     }
 
     pub(in crate::saga) fn map_exchange<D: Command>(

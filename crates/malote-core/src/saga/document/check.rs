@@ -151,10 +151,13 @@ impl<'a> Checker<'a> {
         }
         let field = source.field().unwrap_or_default();
         // Parts find their element in the list again for each reply and compensation, so no reply from this stage on
-        // may replace it. Parts by position without a compensation need it only during their own stage.
-        let is_needed_only_in_stage = each.by_position && step.undo.is_empty();
+        // may replace it. A loop keeps its elements when its stage ends, and parts by position without a compensation need
+        // them no longer.
+        let is_needed_only_in_stage = step.is_loop() || (each.by_position && step.undo.is_empty());
+        let own_stage = self.model.stages[stage].0.iter();
         let updates = match is_needed_only_in_stage {
-            true => Vec::from_iter(self.model.stages[stage].0.iter().flat_map(|step| step.request.updates())),
+            true if step.undo.is_empty() => Vec::from_iter(own_stage.flat_map(|step| step.request.updates())),
+            true => Vec::from_iter(own_stage.flat_map(Step::requests).flat_map(Request::updates)),
             false => self.model.updates_from(stage).collect(),
         };
         let is_list_replaced = updates.iter().any(|update| update.0.contains_key(field));

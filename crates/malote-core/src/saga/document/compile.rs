@@ -10,18 +10,23 @@
 
 use super::{
     Document, State, Type,
+    calls::Placed,
     functions::CALLED_OFF,
     json::{self, Json},
-    lost_updates::keep_concurrent_updates,
+    lost_updates::{Inputs, keep_concurrent_updates},
     model::{Action, End, Model, Request, Step},
     parts::Each,
     path::{Root, Scope},
-    value::{Mapping, Value},
+    stale_reads::Conflicts,
+    value::{Mapping, Value, split_target},
 };
 use crate::{
     event::{EventType, Message, from_json},
     failure::retry::Policy,
-    saga::{Answered, Exchange, Saga, StepDef, Undo, definition::exchange::Asked},
+    saga::{
+        Answered, Exchange, Saga, StepDef, Undo,
+        definition::{exchange::Asked, step::ElementFn},
+    },
 };
 use std::sync::Arc;
 
@@ -38,8 +43,9 @@ pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     let mut saga = Saga::named(document.name(), document.version()).validated_by(move |state: &mut State| {
         state.prepare(&model).map_err(|why| format!("invalid initial state: {why}"))
     });
-    for stage in &document.model.stages {
-        saga = saga.stage(stage.0.iter().map(|step| step_definition(document, step, policy)).collect());
+    saga.begins_loops = !document.has_earlier_coordinator;
+    for (number, stage) in document.model.stages.iter().enumerate() {
+        saga = saga.stage(stage.0.iter().map(|step| step_definition(document, (number, step), policy)).collect());
     }
     for (at, end) in &document.model.on_end {
         let model = Arc::clone(&document.model);
@@ -61,7 +67,7 @@ pub(super) fn saga(document: &Document, policy: Option<Policy>) -> Saga<State> {
     saga
 }
 
-fn step_definition(document: &Document, step: &Step, policy: Option<Policy>) -> StepDef<State> {
+fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Option<Policy>) -> StepDef<State> {
     let undo = |undo: &Request| Undo {
         exchange: exchange(document, step, undo, policy),
         when: condition(undo),
@@ -77,12 +83,24 @@ fn step_definition(document: &Document, step: &Step, policy: Option<Policy>) -> 
         name: step.name.clone(),
         forward,
         parts: step.each.clone().map(|each| Box::new(move |state: &State| each.names(state)) as StateFn<Vec<String>>),
+        element: element_reader(&document.model, (stage, step)),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
         nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),
         pivot: step.pivot,
         optional: step.optional,
     }
+}
+
+/// `None` unless a loop's compensation could find the list changed.
+fn element_reader(model: &Model, (stage, step): Placed<'_>) -> Option<ElementFn<State>> {
+    let each = step.each.clone()?;
+    let field = each.source.field()?;
+    let is_replaced = model.updates_from(stage + 1).any(|update| update.0.contains_key(field));
+    if !step.is_loop() || step.undo.is_empty() || !is_replaced {
+        return None;
+    }
+    Some(Box::new(move |state, name| Some(each.element(state, name).ok()??.get().to_owned())))
 }
 
 fn condition(request: &Request) -> Option<StateFn<bool>> {
@@ -94,7 +112,9 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
     let model = Arc::clone(&document.model);
     let each = step.each.clone();
     let may_overwrite_updates = step.is_function() && model.is_concurrent(step);
-    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, may_overwrite_updates });
+    let conflicts =
+        if std::ptr::eq(request, &step.request) { Conflicts::of(&model, step) } else { Conflicts::default() };
+    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, may_overwrite_updates, conflicts });
     let shared = Arc::clone(&evaluator);
     let apply_reply = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
         shared.apply(state, asked, answer, payload)
@@ -102,7 +122,7 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
     match &request.action {
         Action::Send { send, within, retry } => {
             let event = document.event_type(send);
-            let build_command = move |state: &State, part: &str| evaluator.command(&event, state, part);
+            let build_command = move |state: &State, asked: Asked<'_>| evaluator.command(&event, state, asked);
             let mut exchange = Exchange::request(document.command_type(send), build_command, apply_reply);
             exchange.deadline = Some(within.0);
             exchange.policy = policy.or(retry.map(|retry| retry.0));
@@ -123,14 +143,19 @@ struct Evaluator {
     each: Option<Each>,
     /// Whether it is a function that runs beside others, whose updates it could overwrite.
     may_overwrite_updates: bool,
+    conflicts: Conflicts,
 }
 
 impl Evaluator {
     /// The list's element for a part. Finding it parses the list, so only a mapping that reads `part` gets it.
-    fn part(&self, mapping: &Mapping, state: &State, name: &str) -> Result<Option<Json>, String> {
+    fn part(&self, mapping: &Mapping, state: &State, asked: Asked<'_>) -> Result<Option<Json>, String> {
         let Some(each) = &self.each else { return Ok(None) };
         let reads_part = mapping.paths().iter().any(|path| path.root == Root::Part);
-        if reads_part { each.element(state, name) } else { Ok(None) }
+        match asked.element {
+            _ if !reads_part => Ok(None),
+            Some(kept) => decode(kept.as_bytes()).map(Some),
+            None => each.element(state, asked.part),
+        }
     }
 
     /// The mapping that writes this answer to the state.
@@ -141,10 +166,10 @@ impl Evaluator {
         }
     }
 
-    fn command(&self, event: &EventType, state: &State, part_name: &str) -> Result<Message, String> {
+    fn command(&self, event: &EventType, state: &State, asked: Asked<'_>) -> Result<Message, String> {
         let fields = &self.request.fields;
-        let part = self.part(fields, state, part_name)?;
-        message(&self.model, event, fields, Scope { state, reply: None, part: part.as_deref(), part_name })
+        let part = self.part(fields, state, asked)?;
+        message(&self.model, event, fields, Scope { state, reply: None, part: part.as_deref(), part_name: asked.part })
     }
 
     /// Applies a reply to the state. Returns the reason of a refusal.
@@ -156,7 +181,7 @@ impl Evaluator {
         let is_called_off = payload == CALLED_OFF.as_bytes();
         let no_update = Mapping::default();
         let update = if is_called_off { &no_update } else { self.update(answer) };
-        let part = self.part(update, state, part_name)?;
+        let part = self.part(update, state, asked)?;
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
         // A function computes its result from the input that it was `sent`. If another one has changed those fields
         // since, storing the result could lose that change.
@@ -164,11 +189,20 @@ impl Evaluator {
             && !values.is_empty()
             && let Some(sent) = asked.payload
         {
-            let part = self.part(&self.request.fields, state, part_name)?;
+            let part = self.part(&self.request.fields, state, asked)?;
             let scope = Scope { state, reply: None, part: part.as_deref(), part_name };
-            keep_concurrent_updates(&self.request.fields, sent, scope, &mut values)?;
+            let inputs = Inputs::new(&self.request.fields, sent, scope);
+            keep_concurrent_updates(&inputs, &mut values)?;
+            self.conflicts.check(&inputs, &values)?;
         }
+        let entry_fields =
+            Vec::from_iter(values.keys().map(|target| split_target(target)).filter(|(_, is_entry)| *is_entry));
         state.update(&self.model, part_name, values)?;
+        if let Some(each) = &self.each {
+            for (field, _) in entry_fields {
+                state.sort_entries(field, &each.names(state).unwrap_or_default())?;
+            }
+        }
         Ok(match answer {
             Answered::Done => String::new(),
             Answered::Refused => self.reason(&reply),

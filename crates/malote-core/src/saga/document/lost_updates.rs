@@ -6,6 +6,7 @@
 //!
 //! Writing a field is safe unless the function has read that field, and another has changed it since. Even then, two
 //! cases lose nothing: the function has returned its input unchanged, or both have set the same flag or status.
+//! Functions that declare what they read also get the stricter check of `stale_reads.rs`.
 
 use super::{
     Type,
@@ -16,19 +17,46 @@ use super::{
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
+/// The input that a function got, beside the current state.
+pub(super) struct Inputs<'a> {
+    /// It built `sent` from the state at that time.
+    mapping: &'a Mapping,
+    sent: BTreeMap<String, &'a RawValue>,
+    scope: Scope<'a>,
+}
+
+impl<'a> Inputs<'a> {
+    pub fn new(mapping: &'a Mapping, sent: &'a str, scope: Scope<'a>) -> Self {
+        Self { mapping, sent: serde_json::from_str(sent).unwrap_or_default(), scope }
+    }
+
+    /// Whether the function has read a field, and would get another value now.
+    pub fn is_stale(&self, field: &str) -> bool {
+        let inputs = self.mapping.select(|_, input| input.reads(field));
+        let Ok(current) = inputs.evaluate(self.scope) else { return true };
+        let is_same =
+            |name: &String| are_equal(current.get(name.as_str()).map(|value| &**value), self.sent.get(name).copied());
+        !inputs.0.keys().all(is_same)
+    }
+
+    /// Whether a result differs from the value that the field had for the function, or else has now.
+    pub fn is_change(&self, field: &str, result: &RawValue) -> bool {
+        !are_equal(Some(result), self.earlier(field).or_else(|| self.scope.state.get(field)))
+    }
+
+    /// A field's earlier value, which is known only if the function got all of it.
+    fn earlier(&self, field: &str) -> Option<&RawValue> {
+        let (name, _) = self.mapping.0.iter().find(|(_, input)| input.reads(field) && is_whole_field(input))?;
+        Some(self.sent.get(name).copied().unwrap_or(RawValue::NULL))
+    }
+}
+
 /// Fails if one of `values` would lose an update, and removes those that only pass an outdated input through.
 ///
-/// `values` are the function's results, by the field of the state that each would set. `sent` is the input that the
-/// function got, which `input_mapping` built from the state at that time. `scope` has the current state.
-pub(super) fn keep_concurrent_updates(
-    input_mapping: &Mapping,
-    sent: &str,
-    scope: Scope<'_>,
-    values: &mut BTreeMap<&str, Json>,
-) -> Result<(), String> {
-    let sent: BTreeMap<String, &RawValue> = serde_json::from_str(sent).unwrap_or_default();
+/// `values` are the function's results, by the field of the state that each would set.
+pub(super) fn keep_concurrent_updates(inputs: &Inputs<'_>, values: &mut BTreeMap<&str, Json>) -> Result<(), String> {
     for field in Vec::from_iter(values.keys().copied()) {
-        match judge(field, &values[field], input_mapping, &sent, scope) {
+        match judge(field, &values[field], inputs) {
             Write::Safe => {}
             Write::OutdatedCopy => {
                 values.remove(field);
@@ -52,34 +80,18 @@ enum Write {
     LosesUpdate,
 }
 
-fn judge(
-    field: &str,
-    result: &RawValue,
-    input_mapping: &Mapping,
-    sent: &BTreeMap<String, &RawValue>,
-    scope: Scope<'_>,
-) -> Write {
-    let inputs = input_mapping.select(|_, input| input.reads(field));
-    if are_current(&inputs, sent, scope) {
+fn judge(field: &str, result: &RawValue, inputs: &Inputs<'_>) -> Write {
+    if !inputs.is_stale(field) {
         return Write::Safe;
     }
-    // the field's earlier value is known only if the function got all of it
-    let whole_input = inputs.0.iter().find(|(_, input)| is_whole_field(input));
-    let earlier = whole_input.and_then(|(name, _)| sent.get(name).copied());
-    if whole_input.is_some() && are_equal(Some(result), earlier) {
+    let earlier = inputs.earlier(field);
+    if earlier.is_some() && are_equal(Some(result), earlier) {
         return Write::OutdatedCopy;
     }
-    let current = scope.state.get(field);
-    if is_label(result, earlier) && are_equal(Some(result), current) {
+    if is_label(result, earlier) && are_equal(Some(result), inputs.scope.state.get(field)) {
         return Write::Safe;
     }
     Write::LosesUpdate
-}
-
-/// Whether these inputs, built from the current state, would be what the function got.
-fn are_current(inputs: &Mapping, sent: &BTreeMap<String, &RawValue>, scope: Scope<'_>) -> bool {
-    let Ok(current) = inputs.evaluate(scope) else { return false };
-    inputs.0.keys().all(|name| are_equal(current.get(name.as_str()).map(|value| &**value), sent.get(name).copied()))
 }
 
 fn is_whole_field(input: &Value) -> bool {

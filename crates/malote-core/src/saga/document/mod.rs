@@ -43,6 +43,7 @@ mod runs;
 mod samples;
 mod scenario;
 mod schema;
+mod stale_reads;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -67,7 +68,7 @@ pub use upgrade::Upgrade;
 use super::Saga;
 use crate::failure::retry::Policy;
 use condition::Condition;
-use model::Model;
+use model::{Model, Step};
 use node::Node;
 use std::{
     collections::{BTreeMap, HashSet},
@@ -89,6 +90,8 @@ pub struct Document {
     /// Whether it was stored before release 0.6.0. Such releases did not check that a later version's functions are
     /// safe for this version's sagas.
     is_unguarded: bool,
+    /// Whether a coordinator of a release before 0.7.0 may run beside this one. It would not continue a loop.
+    has_earlier_coordinator: bool,
 }
 
 impl Document {
@@ -134,6 +137,7 @@ impl Document {
             state_schema: Arc::default(),
             members: Arc::default(),
             is_unguarded: false,
+            has_earlier_coordinator: false,
         })
     }
 
@@ -182,6 +186,16 @@ impl Document {
 
     pub fn saga(&self) -> Saga<State> {
         compile::saga(self, None)
+    }
+
+    /// Whether a function runs for each element of a list.
+    pub fn has_loop(&self) -> bool {
+        self.model.steps().any(Step::is_loop)
+    }
+
+    /// Makes its [`saga`](Self::saga) begin no loop, but send all parts at once, as releases before 0.7.0 do.
+    pub fn beside_earlier_coordinator(self) -> Self {
+        Self { has_earlier_coordinator: true, ..self }
     }
 
     /// The saga for the laws, the rules that `malote saga check` tests under simulated failures. They expect a

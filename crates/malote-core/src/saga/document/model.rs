@@ -148,7 +148,7 @@ impl Model {
         self.stages.iter().flat_map(|stage| &stage.0)
     }
 
-    /// Whether the step has parts, or shares its stage.
+    /// Whether the step shares its stage, or has parts. Even those of a loop overlap if they defer their replies.
     pub fn is_concurrent(&self, step: &Step) -> bool {
         let mut groups = self.stages.iter().filter(|stage| stage.0.len() > 1);
         step.each.is_some() || groups.any(|stage| stage.0.iter().any(|other| other.name == step.name))
@@ -215,6 +215,11 @@ impl Step {
     /// failure is a bug, so the saga becomes stuck instead of compensating.
     pub fn is_function(&self) -> bool {
         self.stuck_on_failure
+    }
+
+    /// Whether its parts run one after another.
+    pub fn is_loop(&self) -> bool {
+        self.is_function() && self.each.is_some()
     }
 
     /// Its own request, then its compensations.

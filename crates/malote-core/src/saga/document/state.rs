@@ -61,12 +61,30 @@ impl State {
         Ok(())
     }
 
+    /// Puts the entries of an object in the order of the parts, after those that belong to none.
+    pub(super) fn sort_entries(&mut self, field: &str, parts: &[String]) -> Result<(), String> {
+        let mut entries = self.get(field).and_then(json::members).unwrap_or_default();
+        let of_parts = Vec::from_iter(parts.iter().filter_map(|part| entries.remove_entry(part)));
+        let object = json::encode(&Entries(entries.into_iter().chain(of_parts).collect()))?;
+        self.fields.insert(field.to_owned(), object);
+        Ok(())
+    }
+
     fn with_entry(&self, field: &str, part: &str, value: &RawValue) -> Result<Json, String> {
         let entries = self.get(field).map_or(Some(BTreeMap::new()), json::members);
         let mut entries = entries.ok_or_else(|| format!("`state.{field}` is not an object"))?;
         entries.insert(part.to_owned(), value);
         let object = json::encode(&entries)?;
         json::check_size(object.get().len()).map(|()| object)
+    }
+}
+
+/// An object whose members keep their order.
+struct Entries<'j>(Vec<(String, &'j RawValue)>);
+
+impl Serialize for Entries<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(name, value)| (name, value)))
     }
 }
 

@@ -2,14 +2,15 @@
 //!
 //! Suppose that an order's compensation "release" sends the ID from the reply to "reserve". That works until a
 //! reservation times out, and is compensated without a reply. Two other risks are reported: functions that run side by
-//! side and change one field, and a refusing signal after the pivot, the step from which a saga can no longer
-//! compensate.
+//! side and change what the others use, and a refusing signal after the pivot, the step from which a saga can no
+//! longer compensate.
 //!
-//! A function is a step that calls the saga's own service. A step with `each` has a part for each element of a list.
+//! A function is a step that calls the saga's own service.
 
 use super::{
     Document,
     model::{Action, Model, Step},
+    stale_reads::{Conflict, Conflicts},
     value::split_target,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,6 +22,7 @@ impl Document {
         let model = &*self.model;
         let mut warnings = Vec::new();
         warnings.extend(model.stages.iter().flat_map(|stage| shared_fields(&stage.0)));
+        warnings.extend(model.stages.iter().filter_map(|stage| mutual_reads(model, &stage.0)));
         warnings.extend(model.steps().flat_map(unreliable_reads));
         warnings.extend(late_refusals(model));
         warnings
@@ -29,28 +31,33 @@ impl Document {
 
 /// Warns of fields that several functions change at once. `steps` run side by side.
 fn shared_fields(steps: &[Step]) -> Vec<String> {
-    // for each field: the steps that set it, and whether each sets only its part's entry, as in `bins[part]`
-    let mut writers = BTreeMap::<&str, Vec<(&Step, bool)>>::new();
+    let mut writers = BTreeMap::<&str, Vec<String>>::new();
     for step in steps.iter().filter(|step| step.is_function()) {
-        for (field, is_entry) in step.request.done.0.keys().map(|target| split_target(target)) {
-            writers.entry(field).or_default().push((step, is_entry));
+        for target in step.request.done.0.keys() {
+            writers.entry(split_target(target).0).or_default().push(format!("{:?}", step.name));
         }
     }
-    let describe = |(field, writers): (&str, Vec<(&Step, bool)>)| match writers[..] {
-        // a single step conflicts with itself if each of its parts sets the whole field
-        [(step, false)] if step.each.is_some() => Some(format!(
-            "step {:?}: each part changes `state.{field}`, so one can overwrite another or make the saga stuck; \
-             store each result under `{field}[part]`, and combine them in a later step",
-            step.name
-        )),
-        [_] => None,
-        _ => Some(format!(
+    writers.retain(|_, names| names.len() > 1);
+    let describe = |(field, names): (&str, Vec<String>)| {
+        format!(
             "the parallel steps {} all change `state.{field}`, so one can overwrite another or make the saga stuck; \
              give each its own field, or run them in order",
-            Vec::from_iter(writers.iter().map(|(step, _)| format!("{:?}", step.name))).join(", ")
-        )),
+            names.join(", ")
+        )
     };
-    writers.into_iter().filter_map(describe).collect()
+    writers.into_iter().map(describe).collect()
+}
+
+/// Warns once for a stage of functions that read what the others change. A field that both change has its own warning.
+fn mutual_reads(model: &Model, steps: &[Step]) -> Option<String> {
+    steps.iter().find_map(|step| {
+        let Conflict { read, changed, other } = Conflicts::of(model, step).0.into_iter().find(|it| it.read != it.changed)?;
+        Some(format!(
+            "step {:?} reads `state.{read}`, which the parallel step {other:?} changes, and changes `state.{changed}`, which a \
+             parallel step reads. The saga becomes stuck if both fields change; run the steps in order",
+            step.name
+        ))
+    })
 }
 
 /// Warns of unconditional compensations that read a field from their step's reply, which may never have come. Functions

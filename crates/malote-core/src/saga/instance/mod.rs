@@ -111,7 +111,7 @@ pub struct Leg {
 pub enum StepState {
     /// The command was sent; no answer yet.
     Asked,
-    /// Backing off; the command is resent when its timer fires.
+    /// Backing off; the command is resent when its timer fires. Also a part of a loop that has yet to be sent.
     Resting,
     /// Done.
     Done,
@@ -271,6 +271,11 @@ impl Leg {
         if self.state.is_undo() { Direction::Undo } else { Direction::Do }
     }
 
+    /// Whether an answer or a timer is awaited for it.
+    pub(super) fn is_pending(&self) -> bool {
+        self.state.is_pending() && !self.is_queued()
+    }
+
     /// Whether it blocks an instance that is heading in this direction.
     pub(super) fn is_open(&self, heading: Direction) -> bool {
         match heading {
@@ -294,7 +299,7 @@ impl<S> Instance<S> {
 
     /// Returns the legs that wait for an answer or a timer.
     pub fn pending(&self) -> impl Iterator<Item = &Leg> {
-        self.legs.iter().filter(|leg| leg.state.is_pending())
+        self.legs.iter().filter(|leg| leg.is_pending())
     }
 
     /// Returns the legs that block a stuck instance: refused or unknown ones going forward, uncompensated ones going
@@ -305,7 +310,7 @@ impl<S> Instance<S> {
 
     /// Returns the pending and blocking legs. Empty for an instance that has ended.
     pub fn waiting(&self) -> Vec<LegId> {
-        let waits = |leg: &&Leg| leg.state.is_pending() || leg.is_open(self.heading);
+        let waits = |leg: &&Leg| leg.is_pending() || leg.is_open(self.heading);
         let ended = self.status.is_final();
         self.legs.iter().filter(|_| !ended).filter(waits).map(|leg| leg.id.clone()).collect()
     }

@@ -4,7 +4,7 @@ use super::working_state::{LegIndex, Transition};
 use crate::{
     port::AuditInfo,
     saga::{
-        Answered, Direction, EntryKind, Instance, SagaAction, Status, StepState,
+        Answered, Direction, EntryKind, Instance, Leg, SagaAction, Status, StepState,
         definition::exchange::{Asked, DecodedReply},
         restore::Hold,
     },
@@ -36,7 +36,7 @@ impl<S> Transition<'_, S> {
     /// The pending and blocking legs, or the one called `name`. Denies the action if there is none.
     fn choose(&mut self, name: Option<&str>) -> Vec<LegIndex> {
         let Instance { legs, heading, .. } = &*self.instance;
-        let waiting = legs.iter().enumerate().filter(|(_, leg)| leg.state.is_pending() || leg.is_open(*heading));
+        let waiting = legs.iter().enumerate().filter(|(_, leg)| leg.is_pending() || leg.is_open(*heading));
         let waiting: Vec<(LegIndex, String)> = waiting.map(|(at, leg)| (at, leg.id.to_string())).collect();
         let chosen: Vec<_> =
             waiting.iter().filter(|(_, id)| name.is_none_or(|name| name == id)).map(|(at, _)| *at).collect();
@@ -55,6 +55,11 @@ impl<S> Transition<'_, S> {
     }
 
     fn retry(&mut self, name: Option<&str>) {
+        // release 0.6.0 has applied the reply of a loop's part, and has not sent the next one
+        if self.instance.waiting().is_empty() && self.instance.legs.iter().any(Leg::is_queued) {
+            self.log_saga(EntryKind::Retried, self.reason());
+            return self.proceed();
+        }
         let mut chosen = self.choose(name);
         if chosen.is_empty() {
             return;
@@ -134,7 +139,7 @@ impl<S> Transition<'_, S> {
                 }
             };
         };
-        let asked = Asked { part: self.instance.legs[at].id.part(), payload: None };
+        let asked = Asked { payload: None, ..self.instance.legs[at].asked(direction) };
         match exchange.apply_reply(&mut self.instance.state, asked, &exchange.types.done.name, answer) {
             DecodedReply::Done => Ok(()),
             DecodedReply::Unreadable(why) => Err(format!("invalid reply: {why}{}", exchange.fields())),

@@ -5,6 +5,7 @@
 //! this code.
 
 use super::{
+    loops::deferred_operation,
     timers::Purpose,
     working_state::{LegIndex, Transition},
 };
@@ -17,7 +18,7 @@ use crate::{
         Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
         StepState,
         coordinator::history::ignored_prefix,
-        definition::exchange::{Asked, DecodedReply, Exchange},
+        definition::exchange::{DecodedReply, Exchange},
         instance::reason::StepReason,
         protocol::functions::LONGEST_ATTEMPT,
         restore::Refusal,
@@ -39,7 +40,10 @@ impl<S> Saga<S> {
         match input {
             Input::Started => transition.on_started(),
             Input::Reply(reply) => transition.on_reply(reply),
-            Input::Deadline(name) => transition.on_deadline(&name),
+            Input::Deadline(name) => match deferred_operation(&name) {
+                Some(operation) => transition.on_deferred(&operation),
+                None => transition.on_deadline(&name),
+            },
             Input::GivenUp { operation, reason } => transition.on_given_up(&operation, reason),
             Input::Act(act, action) => transition.act(act, action),
         }
@@ -100,9 +104,7 @@ impl<'a, S> Transition<'a, S> {
         let Some(exchange) = self.exchange(at, direction) else {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
-        let leg = &self.instance.legs[at];
-        let sent = leg.asking(direction).and_then(|request| request.sent.as_ref());
-        let asked = Asked { part: leg.id.part(), payload: sent.map(|sent| sent.payload.as_str()) };
+        let asked = self.instance.legs[at].asked(direction);
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if exchange.fallible && self.needs_reply(at, direction) => {
@@ -134,9 +136,15 @@ impl<'a, S> Transition<'a, S> {
             Answered::Refused => EntryKind::Refused,
         };
         self.cancel_timer(at, direction);
+        let is_undone_part = self.is_loop(at) && answer == Answered::Done;
         let request = self.request_mut(at, direction);
         request.answer = Some(answer);
-        request.sent = if direction == Direction::Undo { request.sent.take() } else { None };
+        match (direction, &mut request.sent) {
+            (Direction::Do, sent) => *sent = None,
+            // its type tells which compensation it was, but its payload would be a copy of the state for each part
+            (Direction::Undo, Some(sent)) if is_undone_part => sent.payload.clear(),
+            (Direction::Undo, _) => {}
+        }
         self.log_leg(what, at, direction, reason);
     }
 

@@ -131,6 +131,7 @@ mod tests {
             name: name.into(),
             forward: exchange(name),
             parts: None,
+            element: None,
             when: None,
             undos: vec![Undo { exchange: exchange("otherwise"), when: None, on_request: false }],
             nothing_to_undo: false,

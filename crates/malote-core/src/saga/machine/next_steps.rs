@@ -7,7 +7,7 @@
 //!     before the pivot, or the pivot refused       the last stage with something to undo ──▶ undo it
 //!         ──▶ compensate                           nothing left
 //!     otherwise ──▶ stuck                            all undone ──▶ compensated
-//!   a step pending ──▶ wait                          some failed ──▶ stuck
+//!   a step pending or queued ──▶ wait                some failed ──▶ stuck
 //!   all done ──▶ next stage, or completed
 //! ```
 
@@ -35,6 +35,9 @@ impl<S> Transition<'_, S> {
             }
             self.resolve_kept_signals();
             let legs = self.legs_of(stage);
+            if !legs.iter().any(|at| self.instance.legs[*at].is_open(Direction::Do)) {
+                self.continue_loops(&legs);
+            }
             let fault = legs.iter().copied().find(|at| self.instance.legs[*at].has_fault());
             let failed = legs.iter().copied().filter(|at| self.instance.legs[*at].is_open(Direction::Do));
             // a parallel step's refusal ends the wait for a fix
@@ -50,6 +53,7 @@ impl<S> Transition<'_, S> {
             if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
                 return self.set_status(Status::Running);
             }
+            self.keep_elements(&legs);
         }
         self.end(Status::Completed, EntryKind::Completed);
     }
@@ -88,9 +92,12 @@ impl<S> Transition<'_, S> {
         let Some(first) = called.next() else { return self.leave_out(at, None) };
         self.instance.legs[at].id = first;
         self.ask(at, Direction::Do);
+        let is_loop = self.is_loop(at) && self.saga.begins_loops;
         for part in called {
-            let at = self.add_leg(part, StepState::Asked);
-            self.ask(at, Direction::Do);
+            let at = self.add_leg(part, StepState::Resting);
+            if !is_loop {
+                self.ask(at, Direction::Do);
+            }
         }
     }
 
@@ -119,6 +126,7 @@ impl<S> Transition<'_, S> {
         self.instance.reason = Some(reason.clone());
         self.log_saga(EntryKind::TurnedBack, Some(reason));
         self.remove_end_leg();
+        self.instance.legs.retain(|leg| !leg.is_queued());
         self.resolve_kept_signals();
         for at in 0..self.instance.legs.len() {
             if self.instance.legs[at].state == StepState::Asked && self.is_function(at) && !self.has_undo(at) {
@@ -156,12 +164,11 @@ impl<S> Transition<'_, S> {
                 if !self.is_function(*at) {
                     self.forgo_reply(*at);
                 }
-                if self.is_to_be_undone(*at) {
-                    let request = self.request_mut(*at, Direction::Undo);
-                    request.attempt = request.attempt.max(1);
-                    self.ask_again(*at, Direction::Undo);
+                if self.is_to_be_undone(*at) && !self.is_loop(*at) {
+                    self.undo(*at);
                 }
             }
+            self.unwind_loops(&legs);
             if legs.iter().any(|at| self.instance.legs[*at].state.is_pending()) {
                 return self.set_status(Status::Compensating);
             }
@@ -177,8 +184,14 @@ impl<S> Transition<'_, S> {
         }
     }
 
+    pub fn undo(&mut self, at: LegIndex) {
+        let request = self.request_mut(at, Direction::Undo);
+        request.attempt = request.attempt.max(1);
+        self.ask_again(at, Direction::Undo);
+    }
+
     /// Only a step that was sent, and not definitely refused, is compensated.
-    fn is_to_be_undone(&self, at: usize) -> bool {
+    pub fn is_to_be_undone(&self, at: usize) -> bool {
         let leg = &self.instance.legs[at];
         let asked = matches!(leg.state, StepState::Done | StepState::Skipped | StepState::Unknown { .. });
         asked && !leg.has_reply_fault() && self.has_undo(at)

@@ -109,7 +109,7 @@ impl<'a, S> Transition<'a, S> {
             }
         };
         let sent = exchange
-            .command(&self.instance.state, self.instance.legs[at].id.part())
+            .command(&self.instance.state, self.instance.legs[at].asked(direction))
             .map_err(|invalid| format!("the command could not be built: {invalid}"))?;
         self.request_mut(at, direction).sent = Some(sent);
         Ok(())

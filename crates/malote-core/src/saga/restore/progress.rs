@@ -31,7 +31,8 @@ fn lacks_reply(code: &dyn ErasedSaga, instance: &Stored, operation: &OperationId
     let Some(legs) = legs_of(code, instance, operation) else { return false };
     // `doing` is the leg's command, and `asks` counts its sendings. A leg at a later attempt has had this reply.
     let awaits_it = |leg: &Leg| {
-        let is_open = leg.doing.asks > 0 && leg.doing.answer.is_none() && leg.state != StepState::Skipped;
+        let is_open =
+            (leg.doing.asks > 0 || leg.is_queued()) && leg.doing.answer.is_none() && leg.state != StepState::Skipped;
         is_open && leg.id == operation.leg && leg.doing.attempt <= operation.attempt
     };
     legs.is_empty() || legs.into_iter().any(awaits_it)
@@ -44,7 +45,10 @@ pub(super) fn had_timed_out(code: &dyn ErasedSaga, instance: &Stored, known: &Pr
         return false;
     }
     // The step's reply may still have won the race with the timer. A reply to a later step shows that.
-    let is_of_later_step = |operation| legs_of(code, instance, operation).is_some_and(|legs| legs.is_empty());
+    let is_of_later_step = |operation: &OperationId| {
+        let is_queued = instance.leg(&operation.leg).is_some_and(Leg::is_queued);
+        is_queued || legs_of(code, instance, operation).is_some_and(|legs| legs.is_empty())
+    };
     !known.lost_replies().any(is_of_later_step)
 }
 
@@ -66,7 +70,8 @@ pub(super) fn has_yet_to_send(code: &dyn ErasedSaga, before: &Stored, after: &St
         let Some(legs_after) = legs_of(code, after, operation) else { return false };
         // A step whose condition is false gets a leg, but is never sent.
         let is_left_out = !legs_after.is_empty() && !is_sent(&legs_after);
-        !is_sent(&legs_before) && !is_left_out
+        let is_queued = legs_before.iter().any(|leg| leg.id == operation.leg && leg.is_queued());
+        is_queued || (!is_sent(&legs_before) && !is_left_out)
     })
 }
 

@@ -115,8 +115,8 @@ async fn fill_waits(hotel: &Hotel) {
     let store = &hotel.store;
     store.until_count("SELECT count(reference) FROM malote.operation", 2).await;
     store.until_count("SELECT count(*) FROM malote.saga WHERE key = 'approved-early' AND legs LIKE '%ana%'", 1).await;
-    // the cancelled effect's compensation, and the last guest's seat
-    store.until_count("SELECT count(*) FROM malote.parked WHERE attempts = 0", 2).await;
+    // the cancelled effect's compensation
+    store.until_count("SELECT count(*) FROM malote.parked WHERE attempts = 0", 1).await;
     store.until_count("SELECT count(failure_detail) FROM malote.parked", RETRIED.len() as i64).await;
     store.until_count("SELECT count(failure_detail) FROM malote.dead", 1).await;
 }

@@ -178,7 +178,7 @@ async fn assert_bookings_have_ended(hotel: &Hotel, last_call: i64) {
     }
 }
 
-/// One guest had a seat, the next one's was retried beside the insurance, and the last one's was parked behind it.
+/// One guest had a seat, the next one's was retried beside the insurance, and the last one's was parked or queued behind it.
 async fn assert_tour_has_ended(hotel: &Hotel, last_call: i64) {
     let mut calls = calls(hotel, "group", last_call).await;
     // the two steps run in parallel

@@ -1,3 +1,5 @@
+mod loops;
+mod parallel;
 mod parsing;
 mod problems;
 mod running;

@@ -155,13 +155,15 @@ fn risks_are_warnings_and_their_safe_forms_are_not() {
     let function = |name: &str, rest: &str| format!("{{SEND,'name':'{name}','stuck_on_failure':true,{rest}}}");
     let parallel =
         |second: &str| format!("{{'parallel':[{},{}]}}", function("a", "'done':['n']"), function("b", second));
-    let parts = |done: &str| function("a", &format!("'each':{{'in':'state.list'}},'done':{done}"));
+    let reading = |second: &str| {
+        format!("{{'parallel':[{},{}]}}", function("a", "'fields':['flag'],'done':['n']"), function("b", second))
+    };
     let undone = |rest: &str| format!("{{'send':'do','done':['x'],'undo':[{{'send':'undo','fields':['x?']}}]{rest}}}");
     let wait =
         |rest: &str| format!("{{'send':'do','pivot':true}},{{'wait':'yes','refused_by':'nay','within':'1d'{rest}}}");
     for (risky, safe, expected) in [
         (parallel("'done':['n']"), parallel("'done':['x']"), "all change `state.n`"),
-        (parts("['n']"), parts("{'map[part]':'reply.n'}"), "each part changes `state.n`"),
+        (reading("'fields':['n'],'done':['flag']"), reading("'done':['flag']"), "reads `state.flag`"),
         (undone(""), undone(",'stuck_on_failure':true"), "`state.x` comes from the step's reply"),
         (wait(""), wait(",'optional':true"), "nay makes the saga stuck"),
     ] {

@@ -9,15 +9,15 @@ use crate::{
 use fastrand::Rng;
 use uuid::Uuid;
 
-struct Run {
-    saga: Saga<State>,
-    instance: Stored,
+pub(super) struct Run {
+    pub saga: Saga<State>,
+    pub instance: Stored,
     /// The commands without a reply.
-    sent: Vec<Send>,
+    pub sent: Vec<Send>,
 }
 
 impl Run {
-    fn start(document: &Document, state: &str) -> Self {
+    pub fn start(document: &Document, state: &str) -> Self {
         let saga = document.saga();
         let instance = saga.begin_stored(Uuid::nil(), json(state)).unwrap();
         let mut run = Self { saga, instance, sent: Vec::new() };
@@ -25,21 +25,21 @@ impl Run {
         run
     }
 
-    fn feed(&mut self, input: Input) {
+    pub fn feed(&mut self, input: Input) {
         self.sent.extend(self.saga.advance_stored(&mut self.instance, input).unwrap().sends);
     }
 
-    fn reply(&mut self, kind: &str, payload: &str) {
+    pub fn reply(&mut self, kind: &str, payload: &str) {
         let operation = self.sent.remove(0).address.operation;
         self.feed(Input::Reply(Reply { operation, kind: kind.into(), payload: json(payload).into(), envelope: None }));
     }
 
-    fn payloads(&self) -> Vec<String> {
+    pub fn payloads(&self) -> Vec<String> {
         self.sent.iter().map(|send| String::from_utf8_lossy(&send.message.payload).replace('"', "'")).collect()
     }
 
     #[track_caller]
-    fn assert_stuck(&self, why: &str) {
+    pub fn assert_stuck(&self, why: &str) {
         let reason = self.instance.reason.clone().unwrap_or_default();
         assert_eq!((self.instance.status, self.sent.len()), (Status::Stuck, 0), "{why}: {reason}");
         assert!(reason.contains(why) && !reason.contains("canary"), "{why}: {reason}");
@@ -362,18 +362,19 @@ fn a_cancellation_or_a_parallel_refusal_compensates_a_failing_function() {
 
 #[test]
 fn a_parallel_function_is_stuck_only_if_it_would_lose_an_update() {
+    const WHOLE: &str = "['id','n','flag','list','x?','y?','map?']";
     for (field, reads, [first, second], expected) in [
         ("n", "['n']", ["5", "7"], None),
         ("n", "['n']", ["5", "5"], None),
         ("x", "['x?']", ["'9.99'", "'9.99'"], None),
         ("x", "['x?']", ["'2027-02-01'", "'2027-02-01'"], None),
-        ("x", "['x?']", ["'held'", "'held'"], Some("'held'")),
+        ("x", WHOLE, ["'held'", "'held'"], Some("'held'")),
         ("list", "{'all':{'fields':['list']}}", ["[1]", "[2]"], None),
         ("n", "['n']", ["5", "0"], Some("5")),
         ("n", "['n']", ["0", "7"], Some("7")),
         ("list", "['list']", ["[1]", "[ ]"], Some("[1]")),
         ("n", "['flag']", ["5", "7"], Some("7")),
-        ("flag", "['flag']", ["true", "true"], Some("true")),
+        ("flag", WHOLE, ["true", "true"], Some("true")),
     ] {
         let step =
             |name| format!("{{SEND,'name':'{name}','stuck_on_failure':true,'fields':{reads},'done':['{field}']}}");

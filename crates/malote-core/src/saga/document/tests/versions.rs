@@ -429,12 +429,15 @@ fn every_element_is_a_part_by_its_position() {
     document["steps"][0]["each"] = json!({"in": "state.lines", "by_position": true});
     document["steps"][0]["fields"] = json!({"sku": "part.sku"});
     assert_eq!(parse(&document).problems(), [""; 0]);
-    let (saga, state) = (parse(&document).saga(), r#"{"id":"1","cents":5,"lines":[{"sku":"a"},{"sku":"a"}]}"#);
+    let (saga, state) = (
+        parse(&document).beside_earlier_coordinator().saga(),
+        r#"{"id":"1","cents":5,"lines":[{"sku":"a"},{"sku":"a"}]}"#,
+    );
     let mut instance = saga.begin_stored(uuid::Uuid::nil(), state.into()).unwrap();
     let sends = saga.advance_stored(&mut instance, Input::Started).unwrap().sends;
     assert_eq!(Vec::from_iter(sends.iter().map(|send| send.address.operation.leg.to_string())), ["hold#0", "hold#1"]);
 
-    // its undo would get another element
-    document["steps"][1]["done"] = json!(["lines"]);
+    // the later parts would get other elements
+    document["steps"][0]["done"] = json!(["lines"]);
     assert!(parse(&document).problems()[0].contains("holds its parts"));
 }

@@ -31,6 +31,13 @@ BEGIN
         RAISE unique_violation USING MESSAGE = 'reply_later(): another unanswered operation has this reference',
             HINT = 'Use a reference for one operation at a time. A compensation needs its own.';
     END IF;
+    -- A step with parts may be a loop of this service's own saga, which then goes on with the next part. The operation's ID is
+    -- SAGA:do:ATTEMPT:STEP#PART. The role of a mere participant may lack the right to read sagas.
+    IF operation_id ~ '^[0-9a-f-]{36}:do:.*#' AND has_table_privilege('malote.saga_document', 'SELECT') THEN
+        PERFORM malote.send_to_saga(d.service, s, json_build_object('timer', 'deferred ' || operation_id))
+           FROM malote.saga s JOIN malote.saga_document d USING (definition, version)
+          WHERE s.id = left(operation_id, 36)::uuid AND d.service = admission ->> 'consumer';
+    END IF;
     IF admission ? 'follows' THEN
         PERFORM malote.end_run(admission, false);
     END IF;

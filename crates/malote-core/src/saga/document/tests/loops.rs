@@ -1,0 +1,117 @@
+//! A function step with `each` is a loop. `tests/sequential` compares its outcomes with a sequential program's.
+
+use super::{running::Run, *};
+use crate::{
+    port::AuditInfo,
+    saga::{Input, Leg, SagaAction, Status, StepState},
+};
+
+const STATE: &str = "{'id':'k','list':['c','a','b']}";
+const LOOP: &str = "'name':'a','send':'do','stuck_on_failure':true,'each':{'in':'state.list'},'fields':{'p':'part'}";
+const UNDO: &str = "'undo':[{'send':'undo','fields':{'p':'part'}}]";
+
+fn start(steps: &str) -> Run {
+    let document = document(&steps.replace("LOOP", LOOP).replace("UNDO", UNDO));
+    assert_eq!(document.problems(), [""; 0]);
+    Run::start(&document, STATE)
+}
+
+impl Run {
+    fn act(&mut self, action: SagaAction) {
+        self.feed(Input::Act(AuditInfo { actor: "ana".into(), reason: "a test".into() }, action));
+    }
+
+    /// The last command defers its reply.
+    fn defer(&mut self) {
+        let operation = &self.sent.last().unwrap().address.operation;
+        self.feed(Input::Deadline(format!("deferred {operation}")));
+    }
+
+    #[track_caller]
+    fn assert_sent(&self, parts: &[&str]) {
+        assert_eq!(self.payloads(), Vec::from_iter(parts.iter().map(|part| format!("{{'p':'{part}'}}"))));
+    }
+}
+
+#[test]
+fn deferred_parts_wait_together_and_their_results_keep_the_order_of_the_list() {
+    let mut run = start("{LOOP,UNDO,'done':{'map[part]':'reply.n'}}");
+    let first = Input::Deadline(format!("deferred {}", run.sent[0].address.operation));
+    run.defer();
+    run.feed(first);
+    run.assert_sent(&["c", "a"]);
+    run.reply("did", "{'n':1}");
+    run.assert_sent(&["a"]);
+    run.defer();
+    run.sent.reverse();
+    run.reply("did", "{'n':3}");
+    run.reply("did", "{'n':2}");
+    assert_eq!(run.instance.status, Status::Completed);
+    assert!(run.instance.state.contains(&json("'map':{'c':1,'a':2,'b':3}")), "{}", run.instance.state);
+}
+
+#[test]
+fn a_retry_and_a_skip_resume_a_stuck_loop() {
+    let mut run = start("{'send':'do','pivot':true},{LOOP}");
+    run.reply("did", "{}");
+    run.reply("no", "{}");
+    run.assert_stuck("a#c");
+    run.act(SagaAction::Retry { step: None });
+    run.assert_sent(&["c"]);
+    run.reply("no", "{}");
+    run.act(SagaAction::Skip { step: "a#b".into(), answer: None });
+    run.assert_stuck("a#c");
+    run.act(SagaAction::Skip { step: "a#c".into(), answer: None });
+    run.assert_sent(&["a"]);
+    assert_eq!(Vec::from_iter(run.instance.waiting().iter().map(ToString::to_string)), ["a#a"]);
+}
+
+#[test]
+fn an_undo_gets_its_element_although_a_later_step_has_changed_the_list() {
+    let each = LOOP.replace("'state.list'", "'state.list','by_position':true");
+    let mut run = start(&format!("{{{each},UNDO}},{{SEND,'name':'b','done':['list']}},{{'send':'do','pivot':true}}"));
+    for _ in 0..3 {
+        run.reply("did", "{}");
+    }
+    run.reply("did", "{'list':['z']}");
+    run.reply("no", "{}");
+    for part in ["b", "a", "c"] {
+        run.assert_sent(&[part]);
+        run.reply("undone", "{}");
+    }
+    assert_eq!(run.instance.status, Status::Compensated);
+}
+
+#[test]
+fn only_the_running_part_has_a_copy_of_the_state() {
+    let whole = |text: &str| text.replace("'p':'part'", "'l':'state.list'");
+    let mut run = start(&format!("{{{},{}}},{{'send':'do','pivot':true}}", whole(LOOP), whole(UNDO)));
+    for kind in ["did", "did", "did", "no", "undone", "undone", "undone"] {
+        run.reply(kind, "{}");
+        let requests = run.instance.legs.iter().flat_map(|leg| leg.undoing.iter().chain([&leg.doing]));
+        assert!(requests.flat_map(|request| &request.sent).filter(|sent| !sent.payload.is_empty()).count() <= 1);
+    }
+    assert_eq!(run.instance.status, Status::Compensated);
+}
+
+#[test]
+fn beside_an_earlier_coordinator_no_loop_begins_but_one_continues() {
+    let document = document(&format!("{{{LOOP},{UNDO}}}"));
+    let careful = document.clone().beside_earlier_coordinator();
+    Run::start(&careful, STATE).assert_sent(&["c", "a", "b"]);
+
+    let mut run = Run { saga: careful.saga(), ..Run::start(&document, STATE) };
+    // release 0.6.0 waits for each leg in such a state
+    assert!(run.instance.legs.iter().all(|leg| leg.state.is_pending()));
+    run.reply("did", "{}");
+    run.assert_sent(&["a"]);
+}
+
+#[test]
+fn a_retry_resumes_a_loop_whose_reply_an_earlier_release_has_applied() {
+    let mut run = start("{LOOP,UNDO}");
+    run.sent.clear();
+    run.instance.legs[0] = Leg { state: StepState::Done, ..run.instance.legs[0].clone() };
+    run.act(SagaAction::Retry { step: None });
+    run.assert_sent(&["a"]);
+}

@@ -1,0 +1,44 @@
+//! Parallel functions that declare what they read.
+
+use super::{running::Run, *};
+use crate::saga::Status;
+
+/// What a function reads, what it may change, and its reply.
+type Function = (&'static str, &'static str, &'static str);
+
+fn status(functions: &[Function]) -> Status {
+    let steps = functions.iter().enumerate().map(|(number, (reads, changes, _))| {
+        format!("{{SEND,'name':'f{number}','stuck_on_failure':true,'fields':[{reads}],'done':[{changes}]}}")
+    });
+    let document = document(&format!("{{'parallel':[{}]}}", Vec::from_iter(steps).join(",")));
+    let mut run = Run::start(&document, "{'id':'k'}");
+    for (.., reply) in functions {
+        run.reply("did", reply);
+    }
+    run.instance.status
+}
+
+#[test]
+fn a_saga_is_stuck_exactly_if_no_order_of_calls_gives_the_inputs() {
+    const WHOLE: &str = "'id','n','flag','list','x?','y?','map?'";
+    let cases: [(&str, &[Function], Status); 7] = [
+        ("each reads the other's", &[("'flag'", "'n'", "{'n':1}"), ("'n'", "'flag'", "{'flag':true}")], Status::Stuck),
+        ("equal flags", &[("'flag'", "'flag'", "{'flag':true}"); 2], Status::Stuck),
+        (
+            "a circle of three",
+            &[("'flag'", "'n'", "{'n':1}"), ("'x?'", "'flag'", "{'flag':true}"), ("'n'", "'x'", "{'x':'a'}")],
+            Status::Stuck,
+        ),
+        ("the reader may be first", &[("", "'n'", "{'n':1}"), ("'n'", "'flag'", "{'flag':true}")], Status::Completed),
+        ("one changes nothing", &[("'flag'", "'n'", "{'n':0}"), ("'n'", "'flag'", "{'flag':true}")], Status::Completed),
+        ("equal flags, unread", &[("", "'flag'", "{'flag':true}"); 2], Status::Completed),
+        ("the whole state", &[(WHOLE, "'n'", "{'n':1}"), (WHOLE, "'flag'", "{'flag':true}")], Status::Completed),
+    ];
+    for (name, functions, expected) in cases {
+        let mut functions = functions.to_vec();
+        for _ in 0..2 {
+            assert_eq!(status(&functions), expected, "{name}: {functions:?}");
+            functions.reverse();
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! Runs the parts of a function step as a loop: in their order, and their compensations in reverse.
+//!
+//! Suppose that an order mails a ticket to each of three guests. All three legs are added on entry, but only the first is sent. The
+//! others are *queued*. Each is sent when the previous one has passed, or has deferred its reply, and is built from the state at that
+//! time. If the saga begins to compensate, the queued legs are removed.
+//!
+//! A queued leg is stored as one that rests, and has never been sent. Release 0.6.0 therefore waits for it, and never passes it.
+
+use super::working_state::{LegIndex, Transition};
+use crate::saga::{Direction, IgnoredReason, Leg, OperationId, Sent, StepState, definition::exchange::Asked};
+
+/// Begins the name of the message that reports a deferred reply. The operation follows. The SQL function `reply_later` sends it like a
+/// timer, which earlier releases ignore.
+const DEFERRED: &str = "deferred ";
+
+/// The operation whose reply is deferred, if this is the name of such a message.
+pub(in crate::saga) fn deferred_operation(name: &str) -> Option<OperationId> {
+    name.strip_prefix(DEFERRED)?.parse().ok()
+}
+
+impl Leg {
+    /// Whether it is a part of a loop that has yet to be sent.
+    #[doc(hidden)]
+    pub fn is_queued(&self) -> bool {
+        self.state == StepState::Resting && self.doing.asks == 0
+    }
+
+    /// What its request in this direction is built from.
+    pub(super) fn asked(&self, direction: Direction) -> Asked<'_> {
+        // an element takes the place of the answered command, and has no key
+        let element = self.doing.sent.as_ref().filter(|sent| sent.key.is_empty() && self.doing.answer.is_some());
+        let command = self.asking(direction).and_then(|request| request.sent.as_ref());
+        Asked {
+            part: self.id.part(),
+            element: element.map(|sent| sent.payload.as_str()),
+            payload: command.map(|sent| sent.payload.as_str()),
+        }
+    }
+}
+
+impl<S> Transition<'_, S> {
+    pub fn is_loop(&self, at: LegIndex) -> bool {
+        self.step(at).is_some_and(|(_, step)| step.forward.is_function && step.parts.is_some())
+    }
+
+    /// Sends each of these legs that is queued behind one that has passed.
+    pub fn continue_loops(&mut self, legs: &[LegIndex]) {
+        for &at in legs {
+            if self.instance.legs[at].is_queued() && self.previous_part(at).is_some_and(|leg| leg.state.is_passed()) {
+                self.ask(at, Direction::Do);
+            }
+        }
+    }
+
+    /// After a retry has entered a step of a parallel group, its parts are not adjacent.
+    fn previous_part(&self, at: LegIndex) -> Option<&Leg> {
+        let legs = &self.instance.legs;
+        legs[..at].iter().rfind(|leg| leg.id.step == legs[at].id.step)
+    }
+
+    /// Compensates the last part of each loop among these legs that has yet to be undone, unless a later part has yet to end.
+    pub fn unwind_loops(&mut self, legs: &[LegIndex]) {
+        let mut waiting_steps = Vec::new();
+        for &at in legs.iter().rev() {
+            if !self.is_loop(at) || waiting_steps.contains(&self.instance.legs[at].id.step) {
+                continue;
+            }
+            if self.is_to_be_undone(at) {
+                self.undo(at);
+            }
+            let leg = &self.instance.legs[at];
+            if leg.state.is_pending() || leg.has_reply_fault() {
+                waiting_steps.push(leg.id.step.clone());
+            }
+        }
+    }
+
+    /// A part that has deferred its reply does not hold back the next one, so that several can wait together.
+    pub fn on_deferred(&mut self, operation: &OperationId) {
+        let Some(next) = self.queued_behind(operation) else { return self.ignore(IgnoredReason::NotAwaited) };
+        self.ask(next, Direction::Do);
+        self.proceed();
+    }
+
+    fn queued_behind(&self, operation: &OperationId) -> Option<LegIndex> {
+        if self.instance.status.is_final() || self.instance.open().next().is_some() {
+            return None;
+        }
+        let next = self.instance.legs.iter().position(|leg| leg.is_queued() && leg.id.step == operation.leg.step)?;
+        let previous = self.previous_part(next)?;
+        (self.instance.operation(previous, Direction::Do) == *operation).then_some(next)
+    }
+
+    /// Stores each part's element, if a later step may change the list. A compensation then still gets that element.
+    pub fn keep_elements(&mut self, legs: &[LegIndex]) {
+        for &at in legs {
+            let Some((_, step)) = self.step(at) else { continue };
+            let leg = &mut self.instance.legs[at];
+            let element = step.element.as_ref().and_then(|read| read(&self.instance.state, leg.id.part()));
+            if let Some(payload) = element
+                && leg.doing.answer.is_some()
+            {
+                let command = &step.forward.types.command;
+                leg.doing.sent = Some(Sent {
+                    kind: command.name.clone(),
+                    topic: command.topic.clone(),
+                    key: String::new(),
+                    payload,
+                });
+            }
+        }
+    }
+}
