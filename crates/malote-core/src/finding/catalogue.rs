@@ -222,7 +222,7 @@ catalogue! {
     Parked = "parked", Warning,
         remedy: "Fix the cause, then wait or [retry them](../operating/repairs.md#retry-parked-messages).";
     /// Messages wait for a process with a handler for their type. Critical for a saga's command after 15 seconds, or if
-    /// another service answers it now.
+    /// another service answers it now. Also critical if sagas need an end function that no running release has.
     NoHandler = "no_handler", Warning,
         remedy: "Start a release that has the handler, or [give the type up](../operating/releases.md#missing-handlers).";
     /// Most recent sagas of a definition are compensated, because a command fails or gets no reply.

@@ -1,6 +1,6 @@
 //! Decides what becomes of a message that a process has no handler for, from the releases of its service.
 
-use super::{Release, ReleaseEntry};
+use super::{Release, ReleaseEntry, saga_mark};
 use crate::{
     event::pattern,
     port::{Columns, FromRow, Unreadable},
@@ -91,11 +91,16 @@ impl StoredRelease {
     }
 
     /// Whether it has the functions of this version of a saga, or of a higher one.
-    fn has_version(&self, saga: &str, version: u32) -> bool {
+    pub(crate) fn has_version(&self, saga: &str, version: u32) -> bool {
         self.release.types.iter().any(|entry| match ReleaseEntry::parse(entry) {
             ReleaseEntry::SagaVersion { saga: name, version: highest } => name == saga && highest >= version,
             ReleaseEntry::Subscription(_) | ReleaseEntry::Flow(_) => false,
         })
+    }
+
+    /// Whether this is its highest version of a saga, which is the one that it starts.
+    pub(crate) fn starts(&self, saga: &str, version: u32) -> bool {
+        self.release.types.contains(&saga_mark(saga, version))
     }
 
     /// Whether it answers this type, which is known to be a command.
@@ -169,6 +174,16 @@ impl<'a> Releases<'a> {
         }
     }
 
+    /// Whether this version of a saga is started by a release that runs, or that ran when the consumer stopped.
+    pub fn starts(self, saga: &str, version: u32) -> bool {
+        self.last(|of| of.starts(saga, version)).is_some_and(|last| self.outlived(last) < Release::AT_WORK)
+    }
+
+    /// Whether a running release has this version of a saga as its highest, and so has that version's own functions.
+    pub fn runs_version(self, saga: &str, version: u32) -> bool {
+        self.iter().any(|of| of.starts(saga, version) && of.release.silent < Release::AT_WORK)
+    }
+
     /// Decides about a message. A release is awaited while it runs, if it is the newest, or if it answered this command.
     pub fn fate(self, UnhandledMessage { topic, kind, role }: UnhandledMessage<'_>) -> Fate {
         let handles = |of: &StoredRelease| covers(&of.release.types, Some(topic), kind);
@@ -213,7 +228,6 @@ impl FromRow for StoredRelease {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::routing::saga_mark;
 
     const DAY: u64 = 24 * 60;
 

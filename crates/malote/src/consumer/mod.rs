@@ -22,6 +22,7 @@ mod encoding;
 mod engine;
 mod execute;
 mod message;
+mod presence;
 mod releases;
 #[cfg(all(test, feature = "sqlite"))]
 mod restarts;

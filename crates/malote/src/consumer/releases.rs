@@ -24,7 +24,7 @@ use malote_core::{
     internal::{
         applies_limits,
         operator::Operator,
-        routing::{self, Fate, Role, StoredRelease, UnhandledMessage},
+        routing::{self, Fate, Presence, Role, StoredRelease, UnhandledMessage},
     },
     saga::Address,
     wire,
@@ -55,7 +55,7 @@ struct ReleaseCache {
     claimed: Option<Instant>,
     /// When the handlers of skipped commands returned, in Unix milliseconds.
     skip_ends: BTreeMap<String, i64>,
-    /// The functions that this process has left to a higher saga version. It would claim their messages in vain.
+    /// The functions that this process has left to another saga version. It would claim their messages in vain.
     outdated: BTreeSet<String>,
 }
 
@@ -115,6 +115,7 @@ impl<S: ServiceStore> Consumer<S> {
         if let Err(error) = Box::pin(self.record_process()).await {
             tracing::debug!(service = %self.service.name, "could not record this process's host and pid: {}", chain(&error));
         }
+        Box::pin(self.record_presence(Presence::Running)).await;
         Ok(())
     }
 
@@ -253,7 +254,7 @@ impl<S: ServiceStore> Consumer<S> {
         })
     }
 
-    /// The failure of a message that calls a function of a higher saga version than this process has.
+    /// The failure of a message that calls a function of a saga version that this process cannot run.
     pub(super) fn lacks_version(&self, kind: &str, version: u32, wait: Duration) -> HandlerError {
         self.releases.known().outdated.insert(kind.to_owned());
         HandlerError::unhandled(&format!("{kind} in version {version} of its saga"), wait)

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::time::clock::SystemClock;
 use malote_core::{
-    Clock as _, StoreError, chain,
+    Clock as _, Release, StoreError, chain,
     inspect::{ConsumerProcess, Inspect, Status},
     internal::{
         Overview, ParkedWait,
@@ -15,7 +15,7 @@ use malote_core::{
         formats::stored_formats,
         operator::Operator,
         processes_ignoring_limits,
-        routing::Activity,
+        routing::{Activity, Presence},
     },
 };
 use std::collections::BTreeMap;
@@ -67,6 +67,12 @@ async fn add_handlers(inspect: &dyn Inspect, service: &mut ServiceSnapshot) -> R
     service.releases = store.stored_releases(None).await?;
     if !service.status.saga_versions.is_empty() {
         service.outlines = inspect.saga_definitions().await?;
+        // if a role cannot read these, a release counts as running until its heartbeat is old
+        let settings = inspect.settings(Presence::PREFIX).await.unwrap_or_default();
+        let mut releases = service.releases.clone();
+        Presence::apply(&mut releases, &settings, SystemClock.now());
+        releases.retain(|of| of.release.silent < Release::AT_WORK);
+        service.running_releases = releases;
     }
     Ok(())
 }

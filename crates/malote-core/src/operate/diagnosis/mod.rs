@@ -10,6 +10,7 @@
 //! `malote doctor` are another type, [`inspect::Finding`](crate::inspect::Finding).
 
 mod bounds;
+mod end_functions;
 mod failing_sagas;
 mod identity;
 mod log;

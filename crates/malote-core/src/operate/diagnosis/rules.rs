@@ -1,8 +1,8 @@
 //! One function for each kind of finding. A symptom with a known cause points to that cause, or is left out.
 
 use super::{
-    Broker, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Unknown, at_least, bounds::is_within, failing_sagas,
-    sagas, stored, waits,
+    Broker, Limits, SAGA_CODE_SECONDS, ServiceSnapshot, Snapshot, Unknown, at_least, bounds::is_within, end_functions,
+    failing_sagas, sagas, stored, waits,
 };
 use crate::{
     delivery::TypeLimit,
@@ -55,6 +55,7 @@ pub(super) fn service(service: &ServiceSnapshot, snapshot: &Snapshot) -> Vec<Fin
         dead_letters(service, limits),
         stuck_sagas(service, limits),
         sagas::unknown_sagas(service),
+        end_functions::missing(service),
         stuck_flows(service, limits),
         unowned_partitions(service),
         pending_actions(service),

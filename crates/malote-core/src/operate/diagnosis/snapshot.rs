@@ -116,6 +116,8 @@ pub struct ServiceSnapshot {
     pub routing: Routing,
     /// The releases of its consumers; empty unless they were read.
     pub releases: Vec<StoredRelease>,
+    /// Those of them that have a recent heartbeat, and have not stopped since; read only if it has sagas.
+    pub running_releases: Vec<StoredRelease>,
     /// The saga versions that have run on its database; empty unless they were read.
     pub outlines: Vec<saga::Outline>,
     /// Its recent sagas by definition, the latest first; empty unless they were read.

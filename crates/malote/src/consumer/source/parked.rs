@@ -78,6 +78,7 @@ impl<S: ServiceStore> Consumer<S> {
         if self.release(claims).await.is_break() {
             tracing::warn!(service = %self.service.name, "could not release {count} keys; they stay claimed until the claims expire");
         }
+        Box::pin(self.record_stop()).await;
     }
 
     async fn claim_until_stopped<'c>(&'c self, scheduler: &mut Scheduler<'c, S>) -> ControlFlow<()> {
