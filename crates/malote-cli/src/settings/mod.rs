@@ -27,7 +27,7 @@ pub use model::{Settings, TopologySettings};
 pub use strict::{GlobalOptions, is_strict_mode, warn_or_refuse};
 
 use crate::{input::files, output::CommandError};
-use malote_core::internal::routing::OrderWaiver;
+use malote_core::internal::{document, routing::OrderWaiver};
 use std::{
     env,
     path::Path,
@@ -88,10 +88,12 @@ pub fn init(options: &GlobalOptions, subcommand: &clap::Command) -> Result<(), C
 /// The problem of a waiver which states that a field's default is right for a saga's older instances.
 pub const DEFAULT_WAIVER: &str = "default";
 
-/// The sagas and fields of those waivers.
-pub fn default_waivers() -> Vec<(String, String)> {
+/// The waivers with that problem.
+pub fn default_waivers() -> Vec<document::Waiver> {
     let waivers = get().into_iter().flat_map(|settings| &settings.waivers).filter(|of| of.problem == DEFAULT_WAIVER);
-    waivers.map(|of| (of.event.clone(), of.field.clone())).collect()
+    waivers
+        .map(|of| document::Waiver { saga: of.event.clone(), field: of.field.clone(), versions: of.versions.clone() })
+        .collect()
 }
 
 /// The waivers of the advice about order; none if the settings are unreadable, which the caller reports.

@@ -149,6 +149,11 @@ pub struct Waiver {
     pub earlier: bool,
     /// Why the finding is acceptable.
     pub reason: String,
+    /// The versions of the sagas that it excuses, for the problems `default` and `unfinished`.
+    ///
+    /// Without it, the waiver excuses every version, and the check warns whenever it does.
+    #[serde(default)]
+    pub versions: Vec<u32>,
 }
 
 /// What a `malote.toml` says about the topology.

@@ -4,6 +4,7 @@
 //! product's state machine, in random histories, and `runs.rs` adds the runs. `versions.rs` does the same for deployments and upgrades.
 #![allow(missing_docs)]
 
+mod changed_keys;
 mod document;
 mod program;
 mod reference;

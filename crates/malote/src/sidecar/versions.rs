@@ -9,7 +9,7 @@
 //! | the order's version is | its function |
 //! |---|---|
 //! | the same, or older and safe | runs, with defaults for the fields that its state lacks |
-//! | older and unsafe | is not called, and the saga becomes stuck |
+//! | older and unsafe | is left to a running release of the order's version. If there is none, it is not called, and the saga becomes stuck |
 //! | newer, as in a rolling deployment | is left to the newer release. If that is gone, as after a rollback, a compatible function runs here |
 
 use crate::{context::ServiceContext, outbox::Outbox};
@@ -20,7 +20,7 @@ use malote_core::{
         document::{Deployed, Document, Fit},
         functions::attribute,
         restore::FIRST,
-        routing::{HANDLER_PATIENCE, Releases, StoredRelease},
+        routing::{HANDLER_PATIENCE, Presence, Releases, StoredRelease},
     },
     saga::{Address, Status, Stored, VERSION},
 };
@@ -31,7 +31,7 @@ use tokio::{sync::Mutex, time::Instant};
 /// How long the list of the service's releases is cached. A message waits far longer than this for a new release to appear in it.
 const RELEASE_CACHE: Duration = Duration::from_secs(1);
 
-/// The bounds of the delay for a message that waits for a newer release. It grows with the message's age: an upgrade or a rollback should
+/// The bounds of the delay for a message that waits for another release. It grows with the message's age: an upgrade or a rollback should
 /// soon take effect, but an old backlog must not be retried all the time.
 const MIN_RECHECK: Duration = Duration::from_secs(2);
 const MAX_RECHECK: Duration = Duration::from_secs(120);
@@ -45,7 +45,7 @@ pub(super) struct Versions {
     documents: Mutex<Arc<[Document]>>,
     /// Cached comparisons, by version and message type. A type belongs to one saga definition, so the key needs no name.
     fits: Mutex<HashMap<(u32, String), Fit>>,
-    releases: Mutex<Option<(Instant, Vec<StoredRelease>)>>,
+    releases: Mutex<Option<(Instant, Arc<[StoredRelease]>)>>,
 }
 
 /// What becomes of a message that calls a function.
@@ -54,7 +54,7 @@ pub(super) enum Verdict {
     Run(Option<Box<Envelope>>),
     /// It must not run, for this reason.
     Unsafe(String),
-    /// The application lacks this newer version. The message waits for a release that has it, and is judged again after this time.
+    /// The application lacks the functions of this version. The message waits for a release that has it, and is judged again after this time.
     Lacking(u32, Duration),
 }
 
@@ -89,24 +89,34 @@ impl Versions {
         // without a stored document, there is nothing to compare
         let Some(document) = self.document(saga, version).await? else { return Ok(Verdict::Run(None)) };
         let stored = self.documents.lock().await.clone();
+        if let Some(instance) = &instance
+            && let Some(hazard) = self.deployed.missed_signal_field(&document, &event.kind, instance)
+        {
+            return Ok(Verdict::Unsafe(format!("{hazard}. {}", hazard.remedies(&document, false))));
+        }
+        let age = (self.outbox.clock().now() - event.time).to_std().unwrap_or_default();
+        let left_to_other_release = Verdict::Lacking(version, (age / 4).clamp(MIN_RECHECK, MAX_RECHECK));
         match self.fit(&document, &event.kind, &stored).await {
             Fit::Safe => {}
+            // a rolling deployment is not over
+            Fit::Unsafe(_) if Releases::of(&self.releases().await?, &self.service).runs_version(saga, version) => {
+                return Ok(left_to_other_release);
+            }
             Fit::Unsafe(hazard) => {
                 let is_end_event = address.is_none();
                 return Ok(Verdict::Unsafe(format!("{hazard}. {}", hazard.remedies(&document, is_end_event))));
             }
             // the saga's version is newer than any that this release has
             Fit::Ahead { is_compatible } => {
-                let age = (self.outbox.clock().now() - event.time).to_std().unwrap_or_default();
                 let is_stuck = instance.is_some_and(|instance| instance.status == Status::Stuck);
-                match self.absence(saga, version, age).await? {
+                match Releases::of(&self.releases().await?, &self.service).absence_of_version(saga, version, age) {
                     // The newer release is gone, and this release's function can stand in.
                     Some(_) if is_compatible => {}
                     // The newer release is gone, and the saga is stuck or has waited long enough. The saga is told that the function is not
                     // called, so that an operator can move it to another version.
                     Some(absence) if is_stuck || absence >= HANDLER_PATIENCE => return Ok(self.missing(saga, version)),
                     // the newer release runs, or may return
-                    _ => return Ok(Verdict::Lacking(version, (age / 4).clamp(MIN_RECHECK, MAX_RECHECK))),
+                    _ => return Ok(left_to_other_release),
                 }
             }
         }
@@ -145,9 +155,18 @@ impl Versions {
 
     async fn fit(&self, document: &Document, kind: &str, stored: &[Document]) -> Fit {
         let mut fits = self.fits.lock().await;
-        fits.entry((document.version(), kind.to_owned()))
-            .or_insert_with(|| self.deployed.fit(document, kind, stored))
-            .clone()
+        let version = document.version();
+        let fit = fits.entry((version, kind.to_owned())).or_insert_with(|| {
+            if let Some(field) = self.deployed.waived_for_any_version(document, kind, stored) {
+                tracing::warn!(
+                    service = %self.service,
+                    "a waiver without `versions` excuses `{field}` for {kind} in version {version} of {}",
+                    document.name()
+                );
+            }
+            self.deployed.fit(document, kind, stored)
+        });
+        fit.clone()
     }
 
     /// The message with its saga's present version, and with defaults for the fields that this version's state lacks.
@@ -173,17 +192,18 @@ impl Versions {
         ))
     }
 
-    /// How long the service has run without a release that has this version. `None` while one runs, or if the message's `age` is so low
-    /// that its release may not have announced itself yet.
-    async fn absence(&self, saga: &str, version: u32, age: Duration) -> Result<Option<Duration>, StoreError> {
+    /// The service's releases. One that has stopped cleanly counts as not running, however recent its last heartbeat is.
+    async fn releases(&self) -> Result<Arc<[StoredRelease]>, StoreError> {
         let mut cache = self.releases.lock().await;
         cache.take_if(|(read, _)| read.elapsed() > RELEASE_CACHE);
         if cache.is_none()
             && let Some(store) = self.outbox.store().internal()
         {
-            *cache = Some((Instant::now(), store.stored_releases(Some(&self.service)).await?));
+            let mut releases = store.stored_releases(Some(&self.service)).await?;
+            let settings = self.outbox.store().settings(Presence::PREFIX).await?;
+            Presence::apply(&mut releases, &settings, self.outbox.clock().now());
+            *cache = Some((Instant::now(), releases.into()));
         }
-        let releases = cache.as_ref().map_or(&[][..], |(_, releases)| releases);
-        Ok(Releases::of(releases, &self.service).absence_of_version(saga, version, age))
+        Ok(cache.as_ref().map(|(_, releases)| releases.clone()).unwrap_or_default())
     }
 }

@@ -3,6 +3,8 @@
 use crate::scene::Scene;
 use serde_json::{Value, json};
 
+const WAIVER: &str = "[[waivers]]\nproblem = 'default'\nevent = 'job'\nfield = 'tax'\nreason = 'flat'";
+
 /// A wait, then `charge`. In version 2, `tax` precedes it, and it reads that result.
 fn order(version: u32) -> Value {
     let mut document = json!({
@@ -30,12 +32,22 @@ impl Scene {
     /// Replaces the sidecar by one whose application declares these sagas.
     async fn release(&mut self, sagas: &[Value], own_functions: &[u32], settings: &str) {
         self.terminate().await;
+        self.declare_release(sagas, own_functions, settings);
+        self.fleet.restart(0);
+        self.fleet.ready(0).await;
+    }
+
+    fn declare_release(&mut self, sagas: &[Value], own_functions: &[u32], settings: &str) {
         let answers = ["charge", "tax"].map(|kind| json!({"type": kind, "done": format!("{kind}.done")}));
         let options = json!({"job": {"own_functions": own_functions}});
         let declaration = json!({"service": "app", "answers": answers, "sagas": sagas, "saga_options": options});
         self.declare(&format!("declaration = 'job.json'\n{settings}"), &declaration);
-        self.fleet.restart(0);
-        self.fleet.ready(0).await;
+    }
+
+    /// Changes what the processes have recorded about themselves.
+    async fn replace_presence(&self, recorded: &str, other: &str) {
+        let change = format!("UPDATE malote.setting SET name = replace(name, ';{recorded}', ';{other}')");
+        self.execute(&format!("{change} WHERE name LIKE 'presence:%'")).await;
     }
 
     async fn approve(&self, n: i64) {
@@ -65,14 +77,26 @@ impl Scene {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unsafe_instance_is_stuck_until_one_of_the_remedies() {
     let Some(mut scene) = Scene::of_versions(&[order(1)]).await else { return };
+    scene.declare_release(&[order(2)], &[], "");
+    let (code, text) = scene.operate(&format!("check --store {}", scene.url));
+    assert!(code == 0 && text.contains("job version 1 is still started") && text.contains("`tax`"), "{text}");
     for n in 1..=3 {
         scene.start_job(n).await;
+    }
+    for (versions, expected, warns) in [("", 0, true), ("versions = [1]", 0, false), ("versions = [3]", 1, false)] {
+        scene.declare_release(&[order(2)], &[], &format!("{WAIVER}\n{versions}"));
+        let (code, text) = scene.operate(&format!("check --store {}", scene.url));
+        assert_eq!((code, text.contains("a waiver without `versions`")), (expected, warns), "{text}");
     }
     scene.release(&[order(2)], &[], "").await;
     let (code, text) = scene.operate(&format!("check --store {}", scene.url));
     assert!(code == 1 && text.contains("reads `tax` from the step \"tax\"") && text.contains("saga upgrade"), "{text}");
 
+    // as in a rolling deployment, the function is left to the earlier release until that stops
+    scene.replace_presence("stopped", "running").await;
     scene.approve(1).await;
+    scene.until_rows("SELECT key FROM malote.parked WHERE error LIKE '%charge in version 1%'", 1).await;
+    scene.replace_presence("running", "stopped").await;
     scene.until_saga("status = 'stuck' AND reason LIKE '%`tax`%own functions%saga upgrade%'").await;
     assert!(scene.upgrade("--to 2 --stuck --dry-run").1.contains("commands to be sent: tax, charge"));
     assert_eq!(scene.upgrade("--to 2 --stuck").0, 0);
@@ -86,9 +110,7 @@ async fn an_unsafe_instance_is_stuck_until_one_of_the_remedies() {
     scene.approve(2).await;
     assert_eq!(scene.run_function("charge", "{}").await, json!(["1", {"n": 2}]));
 
-    scene
-        .release(&[order(2)], &[], "[[waivers]]\nproblem = 'default'\nevent = 'job'\nfield = 'tax'\nreason = 'flat'")
-        .await;
+    scene.release(&[order(2)], &[], WAIVER).await;
     scene.approve(3).await;
     let call = scene.next().await;
     assert_eq!(call.event()["data"], json!({"n": 3, "tax": 3}));
@@ -104,11 +126,12 @@ async fn a_function_of_a_higher_version_waits_for_its_release_unless_it_is_the_s
     scene.execute(r#"SELECT malote.start_saga('app', 'job', '{"n": 2}', 2)"#).await;
     scene.start_job(3).await;
     scene.release(&[order(1)], &[], "").await;
+    scene.replace_presence("stopped", "running").await;
     scene.approve(2).await;
     scene.approve(3).await;
     scene.until_rows("SELECT key FROM malote.parked WHERE class = 'unhandled' AND attempts = 0", 2).await;
 
-    // the other release has stopped for good
+    // the other release has crashed, and does not return
     scene.execute("UPDATE malote.release SET seen_at = seen_at - interval '6 minutes' WHERE 'malote.saga-version.3.job' = ANY (types)").await;
     assert_eq!(scene.run_function("charge", "{}").await, json!(["3", {"n": 3}]));
     scene.until_rows("SELECT key FROM malote.parked WHERE error LIKE '%tax in version 2%'", 1).await;

@@ -31,6 +31,9 @@ pub struct Finding {
     /// The reason of its waiver.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
+    /// The version of the sagas that it is about.
+    #[serde(skip)]
+    pub saga_version: Option<u32>,
 }
 
 /// Who reads what from whom. Parts that do not apply are empty.
@@ -64,6 +67,7 @@ impl Finding {
             example: None,
             advice,
             reason: None,
+            saga_version: None,
         }
     }
 

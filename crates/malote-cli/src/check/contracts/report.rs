@@ -46,13 +46,12 @@ impl Report {
     /// Returns a note for each waiver that is not needed.
     pub fn waive(&mut self, waivers: &[Waiver]) -> Vec<String> {
         let mut unused = Vec::new();
-        for waiver in waivers {
-            let key = (&*waiver.problem, &*waiver.event, &*waiver.consumer, &*waiver.field);
+        // those that name versions come last, so that their reasons stand
+        let (unnamed, named): (Vec<_>, Vec<_>) = waivers.iter().partition(|waiver| waiver.versions.is_empty());
+        for waiver in unnamed.into_iter().chain(named) {
             let mut is_used = false;
-            for finding in self.findings.iter_mut().filter(|finding| finding.severity != Severity::Note) {
-                if finding.key() == key && waiver.earlier != finding.subject.revision.is_empty() {
-                    (finding.severity, finding.reason, is_used) = (Severity::Waived, Some(waiver.reason.clone()), true);
-                }
+            for finding in self.findings.iter_mut().filter(|finding| excuses(waiver, finding)) {
+                (finding.severity, finding.reason, is_used) = (Severity::Waived, Some(waiver.reason.clone()), true);
             }
             let was_checked = match (waiver.earlier, &*waiver.problem) {
                 (_, OrderWaiver::PROBLEM) => false,
@@ -64,6 +63,8 @@ impl Report {
                 unused.push(format!("the waiver `{}` for {} matches no finding", waiver.problem, waiver.event));
             }
         }
+        let warnings = Vec::from_iter(self.findings.iter().filter_map(|finding| unnamed_version(finding, waivers)));
+        self.findings.extend(warnings);
         // an earlier version that fails like the current one adds nothing, unless only the current one is waived
         let is_failing =
             |finding: &&Finding| finding.severity == Severity::Error && finding.subject.revision.is_empty();
@@ -127,6 +128,34 @@ impl Report {
     }
 }
 
+fn excuses(waiver: &Waiver, finding: &Finding) -> bool {
+    let key = (&*waiver.problem, &*waiver.event, &*waiver.consumer, &*waiver.field);
+    let has_version =
+        waiver.versions.is_empty() || finding.saga_version.is_some_and(|version| waiver.versions.contains(&version));
+    // the sidecar applies such a waiver even if the finding is only a warning so far
+    let can_be_waived = finding.severity != Severity::Note || finding.problem == settings::DEFAULT_WAIVER;
+    can_be_waived && has_version && finding.key() == key && waiver.earlier != finding.subject.revision.is_empty()
+}
+
+/// The warning for a saga's finding that only waivers without versions excuse. They may be meant for an earlier change.
+fn unnamed_version(finding: &Finding, waivers: &[Waiver]) -> Option<Finding> {
+    let version = finding.saga_version?;
+    let is_named = waivers.iter().any(|waiver| !waiver.versions.is_empty() && excuses(waiver, finding));
+    if finding.severity != Severity::Waived || is_named {
+        return None;
+    }
+    let what = if finding.field.is_empty() { "a finding".to_owned() } else { format!("`{}`", finding.field) };
+    Some(Finding {
+        severity: Severity::Note,
+        message: format!("a waiver without `versions` excuses {what} for the sagas of version {version}"),
+        advice: format!(
+            "If it is meant for them, add `versions = [{version}]` to it. Otherwise name the versions that it is meant for."
+        ),
+        reason: None,
+        ..finding.clone()
+    })
+}
+
 pub fn heading(Subject { event, consumer, producer, revision }: &Subject) -> String {
     let part = |word: &str, name: &str| if name.is_empty() { String::new() } else { format!(" {word} {name}") };
     format!("{event}{}{}{}", part("from", producer), part("at", revision), part("to", consumer))
@@ -163,6 +192,9 @@ fn waiver(finding: &Finding) -> String {
     for (name, value) in [("problem", problem), ("event", event), ("consumer", consumer), ("field", field)] {
         // a JSON string is a TOML string
         text += &if value.is_empty() { String::new() } else { format!("  {name} = {}\n", json!(value)) };
+    }
+    if let Some(version) = finding.saga_version {
+        text += &format!("  versions = [{version}]\n");
     }
     text + if finding.subject.revision.is_empty() { "" } else { "  earlier = true\n" } + "  reason = \"\"\n\n"
 }

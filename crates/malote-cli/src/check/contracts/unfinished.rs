@@ -1,4 +1,4 @@
-//! Checks each saga version that has unfinished instances against the services that are about to run.
+//! Checks each saga version that has unfinished instances, or may soon have, against the services that are about to run.
 
 use super::{
     finding::{Finding, Severity, Subject},
@@ -8,8 +8,11 @@ use super::{
 };
 use crate::{check::sagas::Report, connect::store::Store, output::count, settings};
 use malote::{StoreError, chain, saga::Outline, topology::Map};
-use malote_core::internal::document::{Deployed, Document};
-use std::collections::BTreeSet;
+use malote_core::internal::{
+    document::{Deployed, Document},
+    routing::Releases,
+};
+use std::collections::{BTreeMap, BTreeSet};
 
 const KEEP_PARTICIPANT: &str = "Let the participant serve this version too, or deploy after these sagas have ended.";
 const KEEP_FUNCTIONS: &str = "Keep this version with its own functions, give a renamed step its former name as `renamed_from`, or \
@@ -28,6 +31,19 @@ pub struct Sagas {
     pub unfinished: Vec<(String, u32, u64)>,
     /// The services that run on the database.
     services: Vec<String>,
+    /// The name and the version of each saga that a running release starts.
+    started: BTreeSet<(String, u32)>,
+}
+
+/// Why a version is still needed.
+#[derive(Clone, Copy)]
+enum Need {
+    /// It has this many unfinished sagas.
+    Unfinished(u64),
+    /// The running release starts its sagas until the deployment is over.
+    Running,
+    /// `start_saga` without a version starts it.
+    Latest,
 }
 
 /// One version that is still needed.
@@ -37,7 +53,7 @@ struct Version<'v> {
     services: &'v [String],
     saga: &'v str,
     number: u32,
-    instances: u64,
+    need: Need,
     scanned: &'v mut Scanned,
 }
 
@@ -50,11 +66,18 @@ impl Sagas {
             }
             let (unfinished, documents) = (store.unfinished_sagas().await?, store.saga_documents().await?);
             let mut services = Vec::new();
+            let mut started = BTreeSet::new();
             if let Some(internal) = store.inspect().internal() {
                 // a read-only role may lack the privilege; the database's name then stands for its service
                 services.extend(internal.registrations().await.unwrap_or_default().into_iter().map(|it| it.name));
+                let releases = internal.stored_releases(None).await.unwrap_or_default();
+                for (coordinator, document) in &documents {
+                    if Releases::of(&releases, coordinator).starts(document.name(), document.version()) {
+                        started.insert((document.name().to_owned(), document.version()));
+                    }
+                }
             }
-            Ok::<_, StoreError>(Self { outlines, documents, unfinished, services })
+            Ok::<_, StoreError>(Self { outlines, documents, unfinished, services, started })
         };
         read.await.map_err(|error| match chain(&error) {
             why if why.contains("permission denied") => why + "; grant SELECT on that table",
@@ -65,16 +88,17 @@ impl Sagas {
     pub(super) fn check(&self, map: &Map, declared: &[Document], database: &str, scanned: &mut Scanned) {
         let deployed = Deployed::new(declared, []);
         let stored = Vec::from_iter(self.documents.iter().map(|(_, document)| document.clone()));
+        let mut needs = BTreeMap::new();
+        for (saga, number) in &self.started {
+            if deployed.highest(saga).is_some_and(|highest| highest != *number) {
+                needs.insert((saga, number), Need::Running);
+            }
+        }
         for (saga, number, instances) in &self.unfinished {
-            let mut version = Version {
-                map,
-                database,
-                services: &self.services,
-                saga,
-                number: *number,
-                instances: *instances,
-                scanned,
-            };
+            needs.insert((saga, number), Need::Unfinished(*instances));
+        }
+        for ((saga, number), need) in needs {
+            let mut version = Version { map, database, services: &self.services, saga, number: *number, need, scanned };
             match self.documents.iter().find(|(_, it)| (it.name(), it.version()) == (saga, *number)) {
                 Some((coordinator, document)) => {
                     version.check_coordinator(coordinator);
@@ -107,7 +131,7 @@ impl Sagas {
                     services: &self.services,
                     saga,
                     number,
-                    instances: 0,
+                    need: Need::Latest,
                     scanned: &mut scanned,
                 };
                 version.check_document(coordinator, document, declared);
@@ -207,14 +231,22 @@ impl Version<'_> {
     }
 
     /// Prefixes a finding's message with the version.
-    fn add(&mut self, finding: Finding) {
+    fn add(&mut self, mut finding: Finding) {
         let Self { saga, number, database, .. } = self;
-        let (need, advice) = match self.instances {
-            0 => ("is what `start_saga` without a version starts".to_owned(), REPLACE_LATEST.to_owned()),
-            instances => (format!("has {}", count(instances, "unfinished saga")), finding.advice),
+        let need = match self.need {
+            Need::Unfinished(instances) => format!("has {}", count(instances, "unfinished saga")),
+            Need::Running => {
+                // its sagas may all end before the running release does
+                finding.severity = Severity::Note;
+                "is still started by the release that runs".to_owned()
+            }
+            Need::Latest => {
+                REPLACE_LATEST.clone_into(&mut finding.advice);
+                "is what `start_saga` without a version starts".to_owned()
+            }
         };
         let message = format!("{saga} version {number} {need} in {database}: {}", finding.message);
-        self.scanned.findings.push(Finding { message, advice, ..finding });
+        self.scanned.findings.push(Finding { message, saga_version: Some(*number), ..finding });
     }
 
     fn skip(&mut self, what: &str) {

@@ -69,6 +69,33 @@ impl Model {
         self.calls().find(|call| call.kind == kind)
     }
 
+    /// Whether it sends, awaits or publishes this type.
+    pub fn uses(&self, kind: &str) -> bool {
+        let mut requests = self.steps().flat_map(Step::requests);
+        self.on_end.values().any(|event| event.publish == kind)
+            || requests.any(|request| {
+                request.subject() == Some(kind) || self.replies(request).iter().any(|(reply, _)| *reply == kind)
+            })
+    }
+
+    /// Whether a step of this stage or a later one reads a field, or an event at the saga's end does.
+    pub fn is_read_from(&self, first_stage: usize, field: &str) -> bool {
+        let mut at_end = self.on_end.values().flat_map(|event| event.fields.paths());
+        self.placed_steps().any(|(stage, step)| stage >= first_stage && step.reads(field))
+            || at_end.any(|path| path.field() == Some(field))
+    }
+
+    /// Whether nothing is undone once this stage has succeeded: it is or follows a pivot that not even an operator can undo.
+    pub fn is_final(&self, stage: usize) -> bool {
+        let is_irreversible = |step: &Step| step.pivot && step.undo.is_empty() && !step.nothing_to_undo;
+        self.placed_steps().any(|(pivot_stage, step)| pivot_stage <= stage && is_irreversible(step))
+    }
+
+    /// Whether the undo of an earlier step may get a field from this step.
+    pub fn undos_may_get(&self, (stage, step): Placed<'_>, field: &str) -> bool {
+        if self.is_final(stage) { step.pivot && step.request.refused.writes(field) } else { step.writes(field) }
+    }
+
     /// The call whose function answers `old`, a call of another version: the one with the same message type, else that
     /// of the renamed step.
     pub fn successor(&self, old: Call<'_>, renames: &Renames) -> Option<Call<'_>> {

@@ -19,8 +19,10 @@ use super::{
     json::{self, Json},
     members::field_of,
     node::Node,
-    path::Scope,
+    path::{Path, Scope},
+    signal_fields,
 };
+use crate::saga::Stored;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,8 +52,16 @@ impl Options {
 pub struct Deployed {
     /// The highest version first.
     documents: Vec<Document>,
-    /// The sagas and fields whose defaults are right for older instances.
-    waivers: BTreeSet<(String, String)>,
+    waivers: Vec<Waiver>,
+}
+
+/// An author's statement that a field's default is right for older sagas.
+#[derive(Clone, Debug)]
+pub struct Waiver {
+    pub saga: String,
+    pub field: String,
+    /// The versions of those sagas. If it names none, it applies to all.
+    pub versions: Vec<u32>,
 }
 
 /// Whether a release may run its function for a message.
@@ -68,7 +78,7 @@ pub enum Fit {
 
 impl Deployed {
     /// Only a declaration tells which functions the application has, so documents from other files are left out.
-    pub fn new(documents: &[Document], waivers: impl IntoIterator<Item = (String, String)>) -> Self {
+    pub fn new(documents: &[Document], waivers: impl IntoIterator<Item = Waiver>) -> Self {
         let has_functions =
             |document: &&Document| document.options.is_some() && document.model.calls().next().is_some();
         let mut documents = Vec::from_iter(documents.iter().filter(has_functions).cloned());
@@ -116,14 +126,47 @@ impl Deployed {
         Fit::Safe
     }
 
-    fn is_waived(&self, document: &Document, hazard: &Hazard) -> bool {
-        self.waivers.contains(&(document.name().to_owned(), hazard.field.clone()))
+    /// The hazard of a call for this one saga, which has got a signal without the field that its version reads.
+    pub fn missed_signal_field(&self, document: &Document, kind: &str, instance: &Stored) -> Option<Hazard> {
+        let today = self.versions_of(document.name()).next()?;
+        let call = document.model.call(kind)?;
+        let missed =
+            signal_fields::renamed(document, today).into_iter().filter(|it| it.stops(document, call, instance));
+        let mut hazards = missed.map(|renamed| Hazard::of_signal(renamed, call, today.version()));
+        hazards.find(|hazard| !self.is_waived(document, hazard))
     }
 
-    /// Whether this release's function takes and returns exactly what a higher version's call does.
+    /// A field for which only a waiver without versions lets this call run. It may have been written for another change.
+    pub fn waived_for_any_version(&self, document: &Document, kind: &str, stored: &[Document]) -> Option<String> {
+        let call = document.model.call(kind)?;
+        let mut hazards = self.hazards(document, stored).into_iter();
+        let waived = hazards.find(|hazard| {
+            let is_unnamed = self.waivers_of(document, hazard).all(|waiver| waiver.versions.is_empty());
+            hazard.forbids(call) && !hazard.is_tolerated && self.is_waived(document, hazard) && is_unnamed
+        })?;
+        Some(waived.field)
+    }
+
+    fn is_waived(&self, document: &Document, hazard: &Hazard) -> bool {
+        self.waivers_of(document, hazard).next().is_some()
+    }
+
+    fn waivers_of(&self, document: &Document, hazard: &Hazard) -> impl Iterator<Item = &Waiver> {
+        self.waivers.iter().filter(move |waiver| {
+            let has_version = waiver.versions.is_empty() || waiver.versions.contains(&document.version());
+            waiver.saga == document.name() && waiver.field == hazard.field && has_version
+        })
+    }
+
+    /// Whether this release's function returns exactly what a higher version's call does, and gets all that it takes.
+    /// The call may pass further fields if this release's state lacks them, as for a function that takes the whole state.
     fn can_stand_in(&self, document: &Document, call: Call<'_>) -> bool {
         let Some((today, today_call)) = self.substitute(document, call) else { return false };
-        if !are_same(today_call.inputs, call.inputs) || !are_same(&today_call.results, &call.results) {
+        let is_added = |path: &&Path| path.field().is_some_and(|field| !today.model.state.contains_key(field));
+        let known_inputs = call.inputs.select(|name, value| {
+            today_call.inputs.0.contains_key(name) || !value.is_copy() || !value.paths().iter().all(is_added)
+        });
+        if !are_same(today_call.inputs, &known_inputs) || !are_same(&today_call.results, &call.results) {
             return false;
         }
         let pair = Pair {
@@ -132,6 +175,13 @@ impl Deployed {
             renames: today.renames(),
             between: &[],
         };
+        // If a step sets an added field, the work may be divided differently: this function would do part of it again.
+        let mut ignored = call.reads().into_iter().filter(|field| !today.model.state.contains_key(*field));
+        if ignored
+            .any(|field| document.model.placed_steps().any(|(stage, step)| call.follows(stage) && step.writes(field)))
+        {
+            return false;
+        }
         // the step must run for the same list, and the saga must have tested the condition that the function expects
         if pair.has_other_entry() {
             return false;

@@ -1,19 +1,31 @@
-//! Warns an author of the ways in which older sagas will differ from those of today's version.
+//! Warns an author of every way in which older sagas will differ from those of today's version.
 //!
-//! Suppose that version 2 of an order saga adds a step that sends a receipt. Orders that began under version 1 keep
-//! their own steps, and will send none. That may be intended, so it is a warning and stops nothing. The differences
-//! that would give a function a wrong value are hazards, and are found in `hazards.rs`.
+//! Suppose that version 2 of an order saga makes an optional age check required. Orders that began under version 1 keep
+//! their own steps, and go on after a refusal. That may be intended, so it is a warning and stops nothing. The
+//! differences that would give a function a wrong value are hazards, and are found in `hazards.rs`.
 //!
-//! `document` is the older version, and `today` the highest one that the release has. "They" in a warning are the
-//! older version's sagas. A member is a field within a field of the state, like `lines[].price`.
+//! The canonical forms are compared key by key, so a key that is added to the format is reported too. Only these
+//! differences are safe:
+//!
+//! - a step's name, and the type that calls its function
+//! - an added or removed field of the state, with its default
+//! - an added or removed input of a function
+//! - a function's result in an added field, or an optional one in a removed field
+//! - `unique_keys`, because a running saga must keep its idempotency keys
+//!
+//! `document` is the sagas' version, and `today` the highest one that the release has. After a rollback, that is the
+//! lower of the two. "They" in a warning are the sagas of `document`.
 
 use super::{
     Deployed, Document,
-    calls::{CONDITION_FIELD, Call, are_same},
-    members::field_of,
-    model::Step,
+    calls::{CONDITION_FIELD, Placed, are_same},
+    json::Json,
+    model::{End, Request, Step},
+    signal_fields,
+    value::{Mapping, split_target},
 };
-use std::collections::BTreeSet;
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
 
 impl Deployed {
     /// The differences that may be harmless, and the fields that could not be compared. The fields in `reported`
@@ -21,19 +33,23 @@ impl Deployed {
     pub fn warnings(&self, document: &Document, reported: &BTreeSet<String>) -> Vec<String> {
         let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
         let mut warnings = Vec::new();
-        // an older saga calls today's functions, unless the release has kept those of its version
-        let calls_todays_functions = today.version() > document.version() && !self.runs_own_functions(document);
-        if calls_todays_functions {
-            warnings.extend(added_steps(document, today, reported));
-            warnings.extend(removed_steps(document, today));
-            warnings.extend(changed_conditions(document, today, reported));
+        // with its own functions, a saga behaves as its version always has
+        if !self.runs_own_functions(document) {
+            let comparison = Comparison { document, today, reported };
+            warnings.extend(comparison.top_level());
+            warnings.extend(comparison.added_and_removed_steps());
+            warnings.extend(comparison.order());
+            for ((_, old), (_, new)) in comparison.common_steps() {
+                warnings.extend(comparison.step(old, new));
+            }
         }
-        warnings.extend(waits(document).filter_map(|wait| outdated_wait(document, today, wait)));
+        let renamed = signal_fields::renamed(document, today);
+        warnings.extend(renamed.iter().map(|field| field.warning(today.version())));
         warnings.extend(self.uncompared_fields(document));
         warnings
     }
 
-    /// The fields whose members another version describes, and `document` does not.
+    /// The fields whose members, such as `lines[].price`, another version describes, and `document` does not.
     fn uncompared_fields(&self, document: &Document) -> Vec<String> {
         let mut fields = BTreeSet::new();
         for declared in self.versions_of(document.name()) {
@@ -46,87 +62,215 @@ impl Deployed {
     }
 }
 
-/// The older version's name for one of today's steps.
-fn former_name<'d>(document: &'d Document, today: &Document, step: &Step) -> Option<&'d str> {
-    let (_, former) = document.model.predecessor(&today.model, step, today.renames())?;
-    Some(&former.name)
+#[derive(Clone, Copy)]
+struct Comparison<'d> {
+    document: &'d Document,
+    today: &'d Document,
+    reported: &'d BTreeSet<String>,
 }
 
-fn added_steps(document: &Document, today: &Document, reported: &BTreeSet<String>) -> Vec<String> {
-    let mut added = Vec::new();
-    for step in today.model.steps() {
-        // a hazard about a field that the new step sets has already told of this step
-        let is_reported = reported.iter().any(|field| step.writes(field));
-        if former_name(document, today, step).is_none() && !is_reported {
-            added.push(format!("the new step {:?}", step.name));
+impl<'d> Comparison<'d> {
+    fn top_level(self) -> Vec<String> {
+        let old = &*self.document.model;
+        let new = &*self.today.model;
+        let mut warnings = Vec::new();
+        for key in changed_keys(old, new) {
+            match key.as_str() {
+                // the steps are compared one by one
+                "version" | "unique_keys" | "steps" => {}
+                "state" => {
+                    for field in self.kept_fields(changed_keys(&old.state, &new.state)) {
+                        warnings.push(format!("they keep their own type of `{field}`"));
+                    }
+                }
+                "defaults" => {
+                    for field in self.kept_fields(changed_keys(&old.defaults, &new.defaults)) {
+                        warnings.push(format!("they keep their own default of `{field}`"));
+                    }
+                }
+                "messages" => warnings.extend(self.messages()),
+                "on_end" => warnings.extend(End::all().filter_map(|end| self.end(end))),
+                key => warnings.push(format!("they keep their own `{key}`")),
+            }
+        }
+        warnings
+    }
+
+    /// Those of these fields that both versions have.
+    fn kept_fields(self, mut fields: Vec<String>) -> Vec<String> {
+        fields.retain(|field| self.document.model.state.contains_key(field));
+        fields.retain(|field| self.today.model.state.contains_key(field));
+        fields
+    }
+
+    /// A type that only one version uses is reported with its step.
+    fn messages(self) -> Vec<String> {
+        let old = &self.document.model;
+        let new = &self.today.model;
+        let mut kinds = changed_keys(&old.messages, &new.messages);
+        kinds.retain(|kind| old.uses(kind) && new.uses(kind));
+        kinds.iter().map(|kind| format!("they keep their own topic, key and replies for {kind}")).collect()
+    }
+
+    fn end(self, end: End) -> Option<String> {
+        let is_function = end == End::Function;
+        match (self.document.model.on_end.get(&end), self.today.model.on_end.get(&end)) {
+            (None, None) => None,
+            (None, Some(_)) if is_function => {
+                Some("they will not run the end function, unless you upgrade them".into())
+            }
+            (None, Some(new)) => Some(format!("they will not publish {}, unless you upgrade them", new.publish)),
+            (Some(_), None) if is_function => Some("they still call their end function".into()),
+            (Some(old), None) => Some(format!("they still publish {}", old.publish)),
+            (Some(old), Some(new)) => {
+                let is_safe = |key: &String| key == "fields" && is_function && agree(&old.fields, &new.fields);
+                let key = changed_keys(old, new).into_iter().find(|key| !is_safe(key))?;
+                Some(format!("they keep their own `{key}` in `{}`, unless you upgrade them", end.place()))
+            }
         }
     }
-    if today.end_function().is_some() && document.end_function().is_none() {
-        added.push("the new end function".to_owned());
-    }
-    added.iter().map(|what| format!("they will not run {what}, unless you upgrade them")).collect()
-}
 
-/// A removed step matters only if it sets a field that today's functions read.
-fn removed_steps(document: &Document, today: &Document) -> Vec<String> {
-    let kept = BTreeSet::from_iter(today.model.steps().filter_map(|step| former_name(document, today, step)));
-    let mut warnings = Vec::new();
-    for step in document.model.steps().filter(|step| !kept.contains(step.name.as_str())) {
-        if let Some(field) = today.model.calls().flat_map(Call::reads).find(|field| step.writes(field)) {
-            let name = &step.name;
-            warnings.push(format!(
-                "they still run the removed step {name:?}, which changes `{field}` for today's functions"
-            ));
+    /// The older version's step that corresponds to one of today's.
+    fn former(self, step: &Step) -> Option<Placed<'d>> {
+        self.document.model.predecessor(&self.today.model, step, self.today.renames())
+    }
+
+    /// The steps that both versions have, each with today's second.
+    fn common_steps(self) -> Vec<(Placed<'d>, Placed<'d>)> {
+        self.today.model.placed_steps().filter_map(|new| Some((self.former(new.1)?, new))).collect()
+    }
+
+    fn added_and_removed_steps(self) -> Vec<String> {
+        let version = self.today.version();
+        let mut warnings = Vec::new();
+        let mut kept = BTreeSet::new();
+        for step in self.today.model.steps() {
+            // two of today's steps may send the command of one former step, which runs only once
+            let is_added = self.former(step).is_none_or(|(_, former)| !kept.insert(&former.name));
+            // a hazard about a field that the new step sets has already told of this step
+            let is_reported = self.reported.iter().any(|field| step.writes(field));
+            if is_added && !is_reported {
+                let name = &step.name;
+                warnings
+                    .push(format!("they will not run the step {name:?} of version {version}, unless you upgrade them"));
+            }
+        }
+        for step in self.document.model.steps().filter(|step| !kept.contains(&step.name)) {
+            warnings.push(format!("they still run the step {:?}, which version {version} lacks", step.name));
+        }
+        warnings
+    }
+
+    /// Names each step at most once, because one moved step changes its order with many others.
+    fn order(self) -> Vec<String> {
+        let steps = self.common_steps();
+        let mut named = BTreeSet::new();
+        let mut warnings = Vec::new();
+        for (at, ((first_old_stage, first), (first_new_stage, _))) in steps.iter().enumerate() {
+            for ((old_stage, second), (new_stage, _)) in &steps[at + 1..] {
+                let order = first_old_stage.cmp(old_stage);
+                if order == first_new_stage.cmp(new_stage)
+                    || named.contains(&first.name)
+                    || named.contains(&second.name)
+                {
+                    continue;
+                }
+                named.extend([&first.name, &second.name]);
+                let relation = match order {
+                    std::cmp::Ordering::Less => "before",
+                    std::cmp::Ordering::Equal => "in parallel with",
+                    std::cmp::Ordering::Greater => "after",
+                };
+                warnings.push(format!("they still run {:?} {relation} {:?}", first.name, second.name));
+            }
+        }
+        warnings
+    }
+
+    fn step(self, old: &Step, new: &Step) -> Vec<String> {
+        let name = &old.name;
+        let mut warnings = Vec::new();
+        for key in changed_keys(old, new) {
+            let behaviour = match key.as_str() {
+                "name" => continue,
+                // a hazard about a step's condition is reported under the name `when:STEP`
+                "when" if self.reported.contains(&format!("{CONDITION_FIELD}{}", new.name)) => continue,
+                "when" if has_renamed_condition(old, new) => continue,
+                "when" => format!("run {name:?} under their own condition"),
+                "optional" if old.optional => format!("go on if {name:?} is refused"),
+                "optional" => format!("do not go on if {name:?} is refused"),
+                "pivot" if old.pivot => format!("keep {name:?} as their pivot"),
+                "pivot" => format!("do not have {name:?} as their pivot"),
+                // the same change as the one of `undo`
+                "nothing_to_undo" if old.undo.is_empty() != new.undo.is_empty() => continue,
+                "undo" if old.undo.is_empty() => format!("do not undo {name:?}"),
+                "undo" if new.undo.is_empty() => format!("still undo {name:?}"),
+                "undo" if old.undo.len() == new.undo.len() => {
+                    let Some(key) = self.changed_undo_key(old, new) else { continue };
+                    format!("keep their own `{key}` in the undo of {name:?}")
+                }
+                key if self.is_safe(key, (old, &old.request), (new, &new.request)) => continue,
+                "within" => format!("keep their own deadline for {name:?}"),
+                key => format!("keep their own `{key}` in {name:?}"),
+            };
+            warnings.push(format!("they {behaviour}, unless you upgrade them"));
+        }
+        warnings
+    }
+
+    /// The first key that differs between two equally long lists of compensations, and is not safe.
+    fn changed_undo_key(self, old: &Step, new: &Step) -> Option<String> {
+        old.undo.iter().zip(&new.undo).find_map(|(old_undo, new_undo)| {
+            let mut keys = changed_keys(old_undo, new_undo).into_iter();
+            keys.find(|key| !self.is_safe(key, (old, old_undo), (new, new_undo)))
+        })
+    }
+
+    /// Whether a key's difference is safe in a step or a compensation, or is left to the hazards.
+    fn is_safe(self, key: &str, (old_step, old): (&Step, &Request), (new_step, new): (&Step, &Request)) -> bool {
+        if !old_step.is_function() || !new_step.is_function() {
+            return false;
+        }
+        match key {
+            "send" => self.today.renames().get(&old_step.name) == Some(&new_step.name),
+            "fields" => agree(&old.fields, &new.fields),
+            // a condition that is a function stores its result under the name of its step, which may be renamed
+            "done" if old_step.decides().is_some() && new_step.decides().is_some() => true,
+            "done" => changed_keys(&old.done, &new.done).iter().all(|target| self.is_safe_result(&old.done, target)),
+            _ => false,
         }
     }
-    warnings
-}
 
-fn changed_conditions(document: &Document, today: &Document, reported: &BTreeSet<String>) -> Vec<String> {
-    let mut warnings = Vec::new();
-    for step in today.model.steps().filter(|step| step.is_function()) {
-        let name = &step.name;
-        let Some((_, former)) = document.model.find(name) else { continue };
-        // a hazard about a step's condition is reported under the name `when:STEP`
-        let is_reported = reported.contains(&format!("{CONDITION_FIELD}{name}"));
-        if !are_same(&former.request.when, &step.request.when) && !is_reported {
-            warnings.push(format!(
-                "they run today's function of {name:?} under their own condition, unless you upgrade them"
-            ));
+    /// Whether older sagas may ignore a function's result, or go without one, where the versions differ in this target.
+    fn is_safe_result(self, old: &Mapping, target: &str) -> bool {
+        let (field, _) = split_target(target);
+        match old.values_of(field).next() {
+            None => !self.document.model.state.contains_key(field) || self.reported.contains(field),
+            Some(value) => !self.today.model.state.contains_key(field) && (value.is_optional() || value.is_nullable()),
         }
     }
-    warnings
 }
 
-/// The steps that send no command.
-fn waits(document: &Document) -> impl Iterator<Item = &Step> {
-    document.model.steps().filter(|step| step.request.command().is_none())
+/// Whether the conditions differ only in the step's name, under which a condition that is a function stores its result.
+fn has_renamed_condition(old: &Step, new: &Step) -> bool {
+    let [old, new] = [old, new].map(|step| {
+        let text = serde_json::to_string(&step.request.when).unwrap_or_default();
+        text.replace(&format!("state.{CONDITION_FIELD}{}", step.name), CONDITION_FIELD)
+    });
+    old == new
 }
 
-/// Today's code sends the signals of every version, and may have renamed a field that an older wait reads. One name
-/// that has gone and one that has come are taken for a renaming.
-fn outdated_wait(document: &Document, today: &Document, wait: &Step) -> Option<String> {
-    let signal = wait.request.subject()?;
-    let version = today.version();
-    let describe = |removed: &str, added: &str| {
-        format!(
-            "they read `{removed}` from the signal {signal}, and version {version} reads `{added}`; keep sending both"
-        )
-    };
+/// Whether the inputs that both have come from the same sources.
+fn agree(old: &Mapping, new: &Mapping) -> bool {
+    old.0.iter().all(|(name, value)| new.0.get(name).is_none_or(|other| are_same(value, other)))
+}
 
-    // the mapping itself reads another field of the signal
-    let old_paths = wait.request.reply_paths();
-    let new_waits = waits(today).filter(|step| step.request.subject() == Some(signal));
-    let new_paths = BTreeSet::from_iter(new_waits.flat_map(|step| step.request.reply_paths()));
-    if let Some(removed) = old_paths.difference(&new_paths).next()
-        && let Some(added) = new_paths.difference(&old_paths).next()
-    {
-        return Some(describe(removed, added));
-    }
-
-    // or a member has been renamed within a field of the state that the signal sets
-    let is_from_signal = |member: &&str| wait.writes(field_of(member));
-    let removed = document.members.missing_in(&today.members).find(is_from_signal)?;
-    let added = today.members.missing_in(&document.members).find(is_from_signal)?;
-    Some(describe(removed, added))
+/// The keys whose values differ in the canonical forms of two objects, or that only one has.
+fn changed_keys<T: Serialize>(old: &T, new: &T) -> Vec<String> {
+    let [old, new] = [old, new].map(|object| {
+        let text = serde_json::to_string(object).unwrap_or_default();
+        serde_json::from_str::<BTreeMap<String, Json>>(&text).unwrap_or_default()
+    });
+    let keys = BTreeSet::from_iter(old.keys().chain(new.keys()));
+    keys.into_iter().filter(|key| !are_same(&old.get(*key), &new.get(*key))).cloned().collect()
 }

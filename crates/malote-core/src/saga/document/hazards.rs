@@ -15,61 +15,11 @@
 use super::{
     Document,
     calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same, is_decision},
+    hazard::{Cause, Hazard},
     members::{Members, field_of},
     model::{Model, Step},
     path::Path,
 };
-use std::fmt;
-
-/// A field whose value a function would get, or leave, unlike in any instance of its own version.
-#[derive(Clone, Debug)]
-pub struct Hazard {
-    pub field: String,
-    /// The version whose function would run.
-    pub version: u32,
-    /// Whether it is only reported, and stops nothing. That is so if both versions were stored before release 0.6.0,
-    /// which had no such check, so that they have run together already.
-    pub is_tolerated: bool,
-    /// Names that function.
-    function: String,
-    cause: Cause,
-    /// The type of the message that calls the function. `None` if only `stopped_stages` are stopped.
-    stopped_type: Option<String>,
-    /// The functions in this many stages from the start are stopped too. Each of them that runs could make it
-    /// impossible to upgrade the instance, which is the usual remedy.
-    stopped_stages: usize,
-}
-
-/// Why the function is unsafe for an instance of the old version.
-#[derive(Clone, Debug)]
-enum Cause {
-    /// The function reads the result of this step, which the instance lacks or runs later.
-    ReadsAddedResult(String),
-    /// The function sets a field that this step, which the instance lacks, sets too.
-    SharesAddedResult(String),
-    /// The instance runs this step, but its version does not store the field from the step's result.
-    ReadsDiscardedResult(String),
-    /// The instance's version does not store the function's result, which this later command or wait needs.
-    ReturnsDiscardedResult(String),
-    /// The instance may leave out this step, which always runs in the later version.
-    ReadsUncertainResult(String),
-    /// The function would be called for the elements of another list, or only one version has a list. The field is
-    /// that list.
-    OtherParts,
-    /// The function may rely on its step's condition, which tests something that the instance's condition does not:
-    /// this path, or, if `None`, the result of another function.
-    UntestedCondition(Option<String>),
-    /// The function reads a new member of a field that this step sets. The step's old result lacks that member.
-    ReadsNewMember(String),
-    /// The instance has the field, but its command does not carry it.
-    NotPassed,
-    /// The field is new and required, and has no default that is the same for every call.
-    NoConstantDefault,
-    /// The field is new, and has another default in this version, which lies between the old and the new one.
-    ChangedDefault(u32),
-    /// The field is new, and may be this removed one under another name. Its default would replace the stored value.
-    Replaces(String),
-}
 
 /// A call, with the version that it belongs to.
 #[derive(Clone, Copy)]
@@ -140,9 +90,11 @@ impl Pair<'_> {
             return Some(Cause::Replaces(former.to_owned()));
         }
         let call = self.new.call;
-        // an undo may run after any stage
-        let may_precede = |stage| call.follows(stage) || matches!(call.role, Role::Undo(_));
-        let writer = self.new.model.placed_steps().find(|(stage, step)| may_precede(*stage) && step.writes(field));
+        let writer = self.new.model.placed_steps().find(|(stage, step)| match call.role {
+            _ if call.follows(*stage) => step.writes(field),
+            Role::Undo(_) => self.undo_may_get((*stage, step), field),
+            Role::Step(_) | Role::End => false,
+        });
         if let Some((_, writer)) = writer {
             return Some(Cause::ReadsNewMember(writer.name.clone()));
         }
@@ -153,6 +105,13 @@ impl Pair<'_> {
         let differing =
             self.between.iter().find(|version| version.members.get(member).is_some_and(|other| other != declared))?;
         Some(Cause::ChangedDefault(differing.version()))
+    }
+
+    /// Whether an undo may get a field from this later step of the new version. The saga's own version decides how long
+    /// it may compensate, so the field counts unless the step is final in both.
+    fn undo_may_get(&self, (stage, writer): Placed<'_>, field: &str) -> bool {
+        let is_final_in_old = self.predecessor(writer).is_none_or(|(old_stage, _)| self.old.model.is_final(old_stage));
+        self.new.model.undos_may_get((stage, writer), field) || (writer.writes(field) && !is_final_in_old)
     }
 
     fn removed_members(&self) -> impl Iterator<Item = &str> {
@@ -227,12 +186,12 @@ impl Pair<'_> {
             Role::Undo((stage, _)) => stage + 1,
             Role::End => 0,
         };
-        for (_, writer) in self.new.model.placed_steps().filter(|(stage, _)| *stage >= first_stage) {
+        for (stage, writer) in self.new.model.placed_steps().filter(|(stage, _)| *stage >= first_stage) {
             let Some((old_stage, old_step)) = self.predecessor(writer) else { continue };
             if writer.undo_writes(field) && !old_step.undo_writes(field) {
                 return Some(self.hazard(field, Cause::ReadsDiscardedResult(old_step.name.clone())));
             }
-            if writer.writes(field) && !old_step.writes(field) {
+            if self.undo_may_get((stage, writer), field) && !old_step.writes(field) {
                 // only that step is stopped: the undo may run, since it must also work if that step never ran
                 return Some(Hazard { stopped_type: None, ..self.discarded(field, (old_stage, old_step)) });
             }
@@ -278,8 +237,13 @@ impl Pair<'_> {
     /// it.
     fn misused_result(&self, field: &str) -> Option<Hazard> {
         let Role::Step((stage, _)) = self.new.call.role else { return None };
+        let Role::Step((old_stage, _)) = self.old.call.role else { return None };
         let is_added = |step: &Step| self.predecessor(step).is_none();
-        if let Some(added) = self.new.model.steps().find(|step| step.writes(field) && is_added(step)) {
+        let mut undos = self.new.model.calls().filter(|call| matches!(call.role, Role::Undo(_)));
+        let is_read_by_undo = !self.old.model.is_final(old_stage) && undos.any(|undo| undo.reads().contains(field));
+        if (is_read_by_undo || self.new.model.is_read_from(stage + 1, field))
+            && let Some(added) = self.new.model.steps().find(|step| step.writes(field) && is_added(step))
+        {
             return Some(self.hazard(field, Cause::SharesAddedResult(added.name.clone())));
         }
         let is_stored_by_old = self.old.call.changes().any(|kept| kept == field);
@@ -308,87 +272,6 @@ impl Pair<'_> {
             cause,
             stopped_type: Some(call.kind.to_owned()),
             stopped_stages,
-        }
-    }
-}
-
-impl Hazard {
-    /// Whether it forbids a call of the earlier version.
-    pub(super) fn forbids(&self, call: Call<'_>) -> bool {
-        let is_in_stopped_stage = matches!(call.role, Role::Step((stage, _)) if stage < self.stopped_stages);
-        is_in_stopped_stage || self.stopped_type.as_deref() == Some(call.kind)
-    }
-
-    /// What to do about it. An upgrade helps neither an instance that `has_ended`, nor one that lacks a value. A waiver
-    /// is the author's statement that the hazard is harmless.
-    pub fn remedies(&self, document: &Document, has_ended: bool) -> String {
-        let saga = document.name();
-        let from = document.version();
-        let to = self.version;
-        // the version has kept its own functions, but shares a type that has changed since
-        if from == to {
-            return format!(
-                "Give version {from} its own copy of the earlier types. If the default is right for it, \
-                 add a waiver for `{}`",
-                self.field
-            );
-        }
-        let upgrade = match self.cause {
-            _ if has_ended => String::new(),
-            Cause::NoConstantDefault | Cause::Replaces(_) => String::new(),
-            _ => format!(
-                ", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}` for the sagas \
-                 that it accepts"
-            ),
-        };
-        let waived = match self.cause {
-            Cause::UntestedCondition(_) => "the function is right without that test",
-            _ => "the default is right for it",
-        };
-        format!("Keep version {from} with its own functions{upgrade}. If {waived}, add a waiver for `{}`", self.field)
-    }
-}
-
-impl fmt::Display for Hazard {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { field, version, function, .. } = self;
-        write!(f, "in version {version}, {function} ")?;
-        match &self.cause {
-            Cause::ReadsAddedResult(step) => {
-                write!(f, "reads `{field}` from the step {step:?}, which this version does not run before it")
-            }
-            Cause::SharesAddedResult(step) => {
-                write!(f, "changes `{field}` together with the step {step:?}, which this version lacks")
-            }
-            Cause::ReadsDiscardedResult(step) => {
-                write!(f, "reads `{field}` from the step {step:?}, whose result this version discards")
-            }
-            Cause::ReturnsDiscardedResult(step) => {
-                write!(f, "returns `{field}` for the step {step:?}, but this version discards it")
-            }
-            Cause::ReadsUncertainResult(step) => {
-                write!(f, "reads `{field}` from the step {step:?}, which this version may leave out")
-            }
-            Cause::OtherParts => {
-                write!(f, "has another `each` than in this version, so it would get other parts of `{field}`")
-            }
-            Cause::UntestedCondition(None) => {
-                write!(f, "runs only if a function as its condition holds, which this version does not call")
-            }
-            Cause::UntestedCondition(Some(path)) => {
-                write!(f, "runs only if a condition on `{path}` holds, which this version does not test")
-            }
-            Cause::ReadsNewMember(step) => {
-                write!(f, "reads the new field `{field}`, which the step {step:?} may set, but has not for older sagas")
-            }
-            Cause::NotPassed => {
-                write!(f, "reads `{field}`, but would get its default, since this version does not pass it")
-            }
-            Cause::NoConstantDefault => write!(f, "reads the new field `{field}`, which has no constant default"),
-            Cause::ChangedDefault(other) => {
-                write!(f, "reads the new field `{field}`, which has another default in version {other}")
-            }
-            Cause::Replaces(former) => write!(f, "reads `{field}` instead of `{former}`, and would get its default"),
         }
     }
 }

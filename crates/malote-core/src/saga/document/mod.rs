@@ -29,6 +29,7 @@ mod duration;
 mod flow;
 mod forecast;
 mod functions;
+mod hazard;
 mod hazards;
 mod interface;
 mod json;
@@ -43,6 +44,7 @@ mod runs;
 mod samples;
 mod scenario;
 mod schema;
+mod signal_fields;
 mod stale_reads;
 mod state;
 #[cfg(test)]
@@ -52,10 +54,10 @@ mod upgrade;
 mod value;
 mod warnings;
 
-pub use deployed::{Deployed, Fit, Options};
+pub use deployed::{Deployed, Fit, Options, Waiver};
 pub use forecast::Upcoming;
 pub use functions::Function;
-pub use hazards::Hazard;
+pub use hazard::Hazard;
 pub use interface::{Field, Payload};
 pub use json::Type;
 pub use members::Members;

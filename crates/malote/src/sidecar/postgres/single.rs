@@ -110,7 +110,7 @@ impl PostgresApplication {
                 }
                 Ok(Checked::Ended(Ok(notify_saga(event, why)?)))
             }
-            // The saga's version is newer than the application's, so the message waits for the newer release.
+            // Another release has the functions of the saga's version, so the message waits for that one.
             FunctionCall::Lacking(version, wait) => {
                 report.lacking = Some((version, wait));
                 Err(Failure::retry("this release lacks the function"))

@@ -1,3 +1,4 @@
+mod exemptions;
 mod loops;
 mod parallel;
 mod parsing;

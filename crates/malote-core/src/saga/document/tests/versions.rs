@@ -4,14 +4,14 @@ use crate::{
     port::AuditInfo,
     saga::{
         Direction, ErasedSaga, Input, OperationId, Reply, SagaAction, Status, Stored,
-        document::{Deployed, Document, Fit, Hazard, Upgrade},
+        document::{Deployed, Document, Fit, Hazard, Upgrade, Waiver},
         instance::reason::NOT_CALLED,
     },
 };
 use serde_json::{Value, json};
 
 /// `hold` with its undo, a wait, and the pivot `charge`.
-fn first() -> Value {
+pub(super) fn first() -> Value {
     json!({
         "saga": "order", "version": 1, "key": "id",
         "state": {"id": "string", "cents": "integer", "coupon": "string?"},
@@ -24,9 +24,9 @@ fn first() -> Value {
     })
 }
 
-type Change = fn(&mut Value);
+pub(super) type Change = fn(&mut Value);
 
-fn second(change: Change) -> Value {
+pub(super) fn second(change: Change) -> Value {
     let mut document = first();
     (document["version"], document["state"]["new"], document["defaults"]) =
         (2.into(), "integer".into(), json!({"new": 7}));
@@ -34,20 +34,21 @@ fn second(change: Change) -> Value {
     document
 }
 
-fn parse(document: &Value) -> Document {
+pub(super) fn parse(document: &Value) -> Document {
     Document::parse(&document.to_string()).unwrap()
 }
 
-fn deploy(document: &Value, options: &Value, waived: &[&str]) -> Deployed {
+pub(super) fn deploy(document: &Value, options: &Value, waived: &[&str]) -> Deployed {
     let declared = Document::parse_all(&json!({"sagas": [document], "saga_options": {"order": options}}).to_string());
-    Deployed::new(&declared.unwrap(), waived.iter().map(|field| ("order".into(), (*field).into())))
+    let waiver = |field: &&str| Waiver { saga: "order".into(), field: (*field).into(), versions: Vec::new() };
+    Deployed::new(&declared.unwrap(), waived.iter().map(waiver))
 }
 
 fn charge_reads_new(document: &mut Value) {
     document["steps"][2]["fields"] = json!(["cents", "new"]);
 }
 
-fn add_tax(document: &mut Value) {
+pub(super) fn add_tax(document: &mut Value) {
     charge_reads_new(document);
     document["messages"]["tax"] = json!({"done": "taxed"});
     let tax = json!({"send": "tax", "stuck_on_failure": true, "done": ["new"], "nothing_to_undo": true});
@@ -55,7 +56,7 @@ fn add_tax(document: &mut Value) {
 }
 
 /// The functions of the first version that must not run.
-fn forbidden(deployed: &Deployed, stored: &[Document]) -> Vec<&'static str> {
+pub(super) fn forbidden(deployed: &Deployed, stored: &[Document]) -> Vec<&'static str> {
     let is_unsafe = |kind: &&str| matches!(deployed.fit(&stored[0], kind, stored), Fit::Unsafe(_));
     ["hold", "undo", "charge"].into_iter().filter(is_unsafe).collect()
 }
@@ -164,10 +165,18 @@ fn an_older_command_gets_the_default_of_a_new_field() {
 }
 
 #[test]
-fn a_lower_release_stands_in_only_for_a_function_with_the_same_fields() {
-    let (deployed, higher) = (deploy(&first(), &json!({}), &[]), parse(&second(charge_reads_new)));
-    let stands_in = |kind| matches!(deployed.fit(&higher, kind, &[]), Fit::Ahead { is_compatible: true });
-    assert_eq!([stands_in("hold"), stands_in("charge")], [true, false]);
+fn a_lower_release_stands_in_only_if_it_ignores_no_field_that_it_knows_and_no_result() {
+    let cases: [(Change, bool); 4] = [
+        (charge_reads_new, true),
+        (add_tax, false),
+        (|it| it["steps"][2]["fields"] = json!(["cents", "coupon?"]), false),
+        (|it| it["steps"][2]["fields"] = json!(["new"]), false),
+    ];
+    for (change, expected) in cases {
+        let (deployed, higher) = (deploy(&first(), &json!({}), &[]), parse(&second(change)));
+        let stands_in = |kind| matches!(deployed.fit(&higher, kind, &[]), Fit::Ahead { is_compatible: true });
+        assert_eq!([stands_in("hold"), stands_in("charge")], [true, expected]);
+    }
 }
 
 fn add_condition_function(document: &mut Value) {
@@ -357,7 +366,7 @@ fn after(inputs: &[&str]) -> Stored {
     run(&parse(&first()), inputs)
 }
 
-fn run(document: &Document, inputs: &[&str]) -> Stored {
+pub(super) fn run(document: &Document, inputs: &[&str]) -> Stored {
     let saga = document.saga();
     let mut instance = saga.begin_stored(uuid::Uuid::nil(), r#"{"id":"1","cents":5,"coupon":"x"}"#.into()).unwrap();
     let inputs = inputs.iter().map(|input| match *input {

@@ -1,0 +1,100 @@
+//! The changes between two versions that stop only some sagas, or none.
+
+use super::versions::{Change, add_tax, deploy, first, forbidden, parse, run, second};
+use crate::saga::{
+    Stored,
+    document::{Deployed, Document, Waiver},
+};
+use serde_json::json;
+
+#[test]
+fn a_result_is_a_hazard_only_if_a_function_can_use_it() {
+    let cases: [(Change, &[&str]); 5] = [
+        (|it| it["steps"][2]["done"] = json!(["new"]), &[]),
+        (|it| it["steps"][2]["refused"] = json!(["new"]), &["hold", "charge"]),
+        (|it| it["steps"][1]["done"] = json!(["new"]), &["hold"]),
+        // an operator may compensate such a pivot
+        (
+            |it| {
+                it["steps"][2]["done"] = json!(["new"]);
+                it["steps"][2]["undo"] = json!([{"send": "undo", "on_request": true}]);
+            },
+            &["hold", "charge"],
+        ),
+        // an added step sets it too, and nothing reads it afterwards
+        (
+            |it| {
+                it["steps"][2]["done"] = json!(["new"]);
+                let again = json!({"name": "again", "send": "hold", "stuck_on_failure": true, "done": ["new"]});
+                it["steps"].as_array_mut().unwrap().push(again);
+            },
+            &[],
+        ),
+    ];
+    for (change, functions) in cases {
+        let mut new = second(change);
+        new["steps"][0]["undo"][0]["fields"] = json!(["id", "new"]);
+        assert_eq!(forbidden(&deploy(&new, &json!({}), &[]), &[parse(&first())]), functions, "{new}");
+    }
+}
+
+#[test]
+fn a_renamed_step_and_an_added_or_removed_result_need_no_warning() {
+    let version = |number: u32, step: &str, result: &str| {
+        let mut document = first();
+        let decision = format!("when:{step}");
+        document["version"] = number.into();
+        document["state"][result] = "string?".into();
+        document["state"][&decision] = "boolean?".into();
+        document["messages"][step] = json!({"done": format!("{step}.done")});
+        document["messages"][format!("{step}.when")] = json!({"done": format!("{step}.decided")});
+        let when = json!({"path": format!("state.{decision}"), "eq": true});
+        document["steps"].as_array_mut().unwrap().extend([
+            json!({"send": format!("{step}.when"), "stuck_on_failure": true, "done": {decision: "reply.holds"}}),
+            json!({"send": step, "stuck_on_failure": true, "when": when, "done": [format!("{result}?")]}),
+        ]);
+        document
+    };
+    let options = json!({"renamed": {"mail": "notify", "mail.when": "notify.when"}});
+    let deployed = deploy(&version(2, "notify", "ticket"), &options, &[]);
+    assert_eq!(deployed.warnings(&parse(&version(1, "mail", "letter")), &[].into()), [""; 0]);
+}
+
+#[test]
+fn a_waiver_excuses_the_versions_that_it_names_or_else_all() {
+    let declared = Document::parse_all(&json!({"sagas": [second(add_tax)]}).to_string()).unwrap();
+    let stored = [parse(&first())];
+    for (versions, is_excused) in [(vec![1], true), (vec![3], false), (vec![], true)] {
+        let is_unnamed = versions.is_empty();
+        let deployed = Deployed::new(&declared, [Waiver { saga: "order".into(), field: "new".into(), versions }]);
+        assert_eq!(forbidden(&deployed, &stored).is_empty(), is_excused);
+        assert_eq!(deployed.waived_for_any_version(&stored[0], "charge", &stored).is_some(), is_unnamed);
+    }
+}
+
+#[test]
+fn a_renamed_field_of_a_signal_stops_only_a_saga_that_has_kept_the_default() {
+    let version = |number: u32, name: &str| {
+        let mut document = first();
+        document["version"] = number.into();
+        document["defaults"] = json!({"cents": 0});
+        document["steps"][1]["done"] = json!({"cents": format!("reply.{name}?")});
+        document
+    };
+    let old = parse(&version(1, "cents"));
+    // the present name, the saga's inputs, its value, the waived fields, and whether it is stopped
+    let cases: [(&str, &[&str], &str, &[&str], bool); 6] = [
+        ("amount", &["held", "yes"], "0", &[], true),
+        ("amount", &["held", "yes"], "0.0", &[], true),
+        ("amount", &["held", "yes"], "700", &[], false),
+        ("amount", &["held", "yes"], "0", &["cents"], false),
+        ("amount", &["held"], "0", &[], false),
+        ("cents", &["held", "yes"], "0", &[], false),
+    ];
+    for (name, inputs, cents, waived, is_stopped) in cases {
+        let instance = Stored { state: format!(r#"{{"id":"1","cents":{cents}}}"#), ..run(&old, inputs) };
+        let deployed = deploy(&version(2, name), &json!({}), waived);
+        assert_eq!(deployed.missed_signal_field(&old, "charge", &instance).is_some(), is_stopped, "{name} {cents}");
+        assert!(deployed.missed_signal_field(&old, "undo", &instance).is_none());
+    }
+}
