@@ -108,7 +108,7 @@ func (s *Sagas[Tx, S]) Start(ctx context.Context, tx Tx, state S) (bool, error) 
 	return result == "true", err
 }
 
-// Signal returns false if the saga has ended or can no longer use the signal, as during compensation. The repeat of an
+// Signal returns false if the saga has ended or can no longer use the signal, as after a different one. The repeat of an
 // accepted signal returns true. An unknown key is [ErrNotFound].
 func (s *Sagas[Tx, S]) Signal(ctx context.Context, tx Tx, key string, signal Message) (bool, error) {
 	data, err := marshal(signal)

@@ -166,10 +166,12 @@ def test_a_signal_must_spell_a_key_exactly_if_that_is_text(trips: Handle, key: s
 
 @pytest.mark.parametrize("form", ["{upper}", "{hex}", "{{{key}}}", "urn:uuid:{key}"])
 def test_a_signal_may_spell_a_uuid_in_another_way(sagas: Sagas, trips: Handle, form: str) -> None:
-    key = sagas.start("trip", 2)
-    spelling = form.format(key=key, upper=key.upper(), hex=key.replace("-", ""))
-    assert trips.signal(key, id=spelling)
-    assert trips.signal(spelling, id=key)
+    def spell(key: str) -> str:
+        return form.format(key=key, upper=key.upper(), hex=key.replace("-", ""))
+
+    first, second = sagas.start("trip", 2), sagas.start("trip", 2)
+    assert trips.signal(first, id=spell(first))
+    assert trips.signal(spell(second), id=second)
 
 
 def test_a_signal_needs_no_field_for_the_key(sagas: Sagas, trips: Handle) -> None:

@@ -123,7 +123,7 @@ pub mod saga_timers {
 }
 
 pub mod signals {
-    pub use crate::saga::coordinator::messages::*;
+    pub use crate::saga::coordinator::{messages::*, signal_claim::*};
 }
 
 pub mod text {

@@ -24,8 +24,13 @@ SELECT id FROM malote.saga WHERE NOT removed AND id BETWEEN $1 AND $2 ORDER BY i
 -- name: find_signal_target
 -- Saga $1 and the *outline* of its version, which describes its steps. It takes no lock: the signal's sender may hold rows that a step of
 -- the saga waits for, which would be a deadlock.
-SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, d.outline, s.origin
+SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, d.outline, s.origin, s.heading, s.legs
   FROM malote.saga s LEFT JOIN malote.saga_definition d USING (definition, version) WHERE s.id = $1
+
+-- name: claim_signal
+-- Whether a signal is the first for attempt $3 of step $2 of saga $1, or repeats that one. The arguments are those of `SignalClaim`.
+-- A signal from Rust does not overtake a deadline that has fired, as on SQLite.
+SELECT malote.claim_signal($1, $2, $3, $4, $5, $6, $7, false)
 
 -- name: insert_saga
 -- Writes a new instance. Returns no row if an instance or a tombstone has this ID, and waits for a concurrent insert of it.

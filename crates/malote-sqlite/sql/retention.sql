@@ -96,6 +96,10 @@ DELETE FROM malote_saga_act WHERE done_at IS NOT NULL AND saga IN (SELECT value 
 -- The history of these instances goes. $1 [id, …].
 DELETE FROM malote_saga_log WHERE saga IN (SELECT value FROM json_each($1))
 
+-- name: remove_saga_signals
+-- The claims of these instances' signals. $1 [id, …].
+DELETE FROM malote_saga_signal WHERE saga IN (SELECT value FROM json_each($1))
+
 -- name: save_inbox_pruned
 -- Records that inbox rows older than $1 milliseconds were deleted, so that `malote verify` does not report their events.
 INSERT INTO malote_setting AS s (name, value) VALUES ('inbox-pruned', (SELECT now FROM malote_clock) - $1)

@@ -29,8 +29,20 @@ SELECT id FROM malote_saga WHERE NOT removed AND id BETWEEN $1 AND $2 ORDER BY i
 
 -- name: find_signal_target
 -- The saga ?1 and its *outline*: the stored description of its version's steps, which says what signals it takes.
-SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, d.outline, s.origin
+SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, d.outline, s.origin, s.heading, s.legs
   FROM malote_saga s LEFT JOIN malote_saga_definition d USING (definition, version) WHERE s.id = +?1
+
+-- name: find_signal_claim
+-- The hash of the signal that has decided attempt $3 of step $2 of saga $1, or still may. The history shows if the coordinator has
+-- ignored it instead, as it does an invalid one. The redrive of a signal that was applied is ignored too, but changes nothing.
+SELECT digest FROM malote_saga_signal AS s
+ WHERE saga = +$1 AND step = +$2 AND attempt = +$3
+   AND (SELECT max(l.what IN ('done', 'refused')) OR NOT max(l.what IN ('ignored', 'unreadable')) FROM malote_saga_log AS l
+         WHERE l.saga = s.saga AND l.envelope = s.envelope) IS NOT 0
+
+-- name: save_signal_claim
+-- $1 to $3: as in `find_signal_claim`; $4: the signal's hash; $5: the ID of its message.
+INSERT OR REPLACE INTO malote_saga_signal (saga, step, attempt, digest, envelope) VALUES ($1, $2, $3, $4, $5)
 
 -- name: insert_saga
 -- Writes a new instance. Returns no row if an instance or a tombstone has this ID.

@@ -90,7 +90,7 @@ export class Sagas<Tx extends object, Input, State> {
   }
 
   /**
-   * Returns false if the saga can no longer use the signal, as after its end or during compensation; a repeat stays true.
+   * Returns false if the saga can no longer use the signal, as after its end or a different signal; a repeat stays true.
    * Throws `NotFound` for an unknown key, or `UnknownSignal`.
    */
   signal(tx: Tx, key: Key, signal: Message): Promise<boolean> {

@@ -5,7 +5,10 @@ use crate::{
     port::InspectFuture,
     saga::{
         OperationId,
-        coordinator::proofs::SagaKey,
+        coordinator::{
+            proofs::SagaKey,
+            signal_claim::{Progress, SignalClaim},
+        },
         document::Document,
         restore::{Fingerprint, Origin, Provenance},
     },
@@ -27,6 +30,8 @@ pub struct SignalTarget {
     pub outline: Option<String>,
     /// `None` if an earlier release has started it.
     pub origin: Option<Origin>,
+    /// Its direction and its legs.
+    pub progress: Progress,
 }
 
 /// The columns of a transaction's sagas and operations for which the public types have no field. They travel with the
@@ -66,6 +71,9 @@ pub struct AcceptedCancellation {
 pub trait SagaLookups {
     /// Reads a saga without locking it. Returns `None` if `tx` is not this store's [`Store::Tx`](crate::Store::Tx).
     fn signal_target<'a>(&'a self, tx: &'a mut dyn Any, saga: Uuid) -> Option<InspectFuture<'a, Option<SignalTarget>>>;
+
+    /// Whether a signal is the first for its wait, or repeats that one. Returns `None` if `tx` is not this store's.
+    fn claim_signal<'a>(&'a self, tx: &'a mut dyn Any, claim: &'a SignalClaim) -> Option<InspectFuture<'a, bool>>;
 
     /// Returns `None` if `tx` is not this store's.
     fn saga_notes<'a>(&self, tx: &'a mut dyn Any) -> Option<&'a mut SagaNotes>;

@@ -39,6 +39,8 @@ CREATE TABLE malote.missed_type (
     first_at timestamptz NOT NULL,
     PRIMARY KEY (consumer, topic, type)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+ALTER TABLE malote.saga_signal ADD COLUMN digest text, ADD COLUMN envelope uuid;
+DROP FUNCTION malote.claim_wait(malote.saga, text), malote.send_to_saga(text, malote.saga, json);
 
 -- BEGIN GENERATED functions
 -- A function may call one that is created after it.
@@ -981,16 +983,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
 BEGIN
-    -- Through jsonb, spacing and the order of members do not change the hash. It is skipped for a number with an exponent of three or more
-    -- digits, such as 1e999, which jsonb would write out in full.
-    IF state !~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
-        BEGIN
-            state := malote.readable_json(state)::jsonb::text;
-        EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
-            NULL;
-        END;
-    END IF;
-    RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || state, 'UTF8')), 'hex'), 16),
+    RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || malote.normal_json(state), 'UTF8')), 'hex'), 16),
                      left(encode(sha256(convert_to(definition || 'cause' || cause, 'UTF8')), 'hex'), 16));
 END
 $$;
@@ -1007,11 +1000,11 @@ END
 $$;
 
 -- From current/store/internal/saga_signals.sql.
--- Makes the result of signal_saga() agree with what the coordinator will do with the signal.
+-- Makes the result of signal_saga(), and of Rust's `signal`, agree with what the coordinator will do with the signal.
 --
 -- Suppose that an order waits two days for a manager's approval. signal_saga() only writes the approval to the outbox, and yet tells its
 -- caller whether it counts. So the first signal for a wait claims a row of `saga_signal`, and so does the wait's deadline. Whichever has
--- that row wins: a refusal after an approval returns false, and a deadline lets an accepted signal go first.
+-- that row wins: another signal after an approval returns false, and a deadline lets an accepted signal go first.
 --
 -- A *wait* is a step that waits for a signal. The *outline* is the stored description of a saga's steps, which saga_steps() returns. In it,
 -- a wait is a command of a reserved type, and `asks.done` and `asks.refused` name the signals that approve and refuse. That type's name is
@@ -1039,46 +1032,78 @@ LANGUAGE sql STABLE AS $$
          ORDER BY leg ->> 'id' = step ->> 'name' LIMIT 1), instance.heading = 'do')
 $$;
 
+-- Whether a row is that of a signal which has decided its wait, or still may. The history shows if the coordinator has ignored it
+-- instead, as it does an invalid one.
+CREATE OR REPLACE FUNCTION malote.holds_wait(claim malote.saga_signal) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF claim.envelope IS NULL OR NOT has_table_privilege('malote.saga_log', 'SELECT') THEN
+        RETURN claim.type IS NOT NULL;
+    END IF;
+    -- the redrive of a signal that was applied is ignored too
+    RETURN (SELECT bool_or(l.what IN ('done', 'refused')) OR NOT bool_or(l.what IN ('ignored', 'unreadable')) FROM malote.saga_log l
+             WHERE l.saga = claim.saga AND l.envelope = claim.envelope) IS NOT FALSE;
+END
+$$;
+
 -- Whether a signal is the first for its wait, or repeats that one. It waits for a transaction that has accepted another.
--- It finds the wait (`awaiting`) that takes this type, and then reads or inserts that wait's row. The row is for one attempt, so a wait
--- that is retried takes a signal again. A saga's column `steps` names the steps at which it waits or is stuck.
-CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+-- The row is for one attempt, so a wait that is retried takes a signal again. `envelope` is the ID of the signal's message. `is_open` is
+-- false if the saga has had a signal for this wait. That one has no row if an operator has sent it.
+-- Without `holds_deadline`, a deadline that has fired does not wait for the signal.
+CREATE OR REPLACE FUNCTION malote.claim_signal(saga uuid, step text, attempt bigint, type text, digest text, envelope uuid, is_open boolean,
+                                               holds_deadline boolean) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    awaiting text;
-    wait_attempt bigint;
     first malote.saga_signal;
 BEGIN
     -- a role that was granted its tables one by one, before `saga_signal` existed, cannot claim, so its signal is accepted
     IF NOT has_table_privilege('malote.saga_signal', 'INSERT') THEN
         RETURN true;
     END IF;
-    SELECT step ->> 'name', coalesce((
-               SELECT (leg #>> '{doing,attempt}')::bigint FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
-                WHERE leg ->> 'id' = step ->> 'name'), 1)
-      INTO awaiting, wait_attempt FROM malote.saga_steps(instance) AS step
+    -- a later signal writes nothing, so it makes no other transaction wait or fail
+    SELECT * INTO first FROM malote.saga_signal s WHERE (s.saga, s.step, s.attempt) = ($1, $2, $3);
+    IF is_open AND NOT malote.holds_wait(first) THEN
+        INSERT INTO malote.saga_signal AS s VALUES ($1, $2, $3, $4, NOT holds_deadline, $5, $6)
+        -- the update changes nothing, but locks and returns the row that came first
+        ON CONFLICT ON CONSTRAINT saga_signal_pkey DO UPDATE SET type = s.type
+        RETURNING s.* INTO first;
+    END IF;
+    IF malote.holds_wait(first) THEN
+        RETURN first.type = $4 AND coalesce(first.digest = $5, true);
+    ELSIF NOT is_open THEN
+        RETURN false;
+    END IF;
+    -- The row is an ignored signal's or the deadline's, which may have fired after the caller read the saga. So the saga is read again.
+    -- The signal counts if the saga waits or is stuck at this step, which its column `steps` says, or has not reached it.
+    UPDATE malote.saga_signal g SET type = $4, is_overdue = NOT holds_deadline, digest = $5, envelope = $6 FROM malote.saga s
+     WHERE (g.saga, g.step, g.attempt) = ($1, $2, $3) AND s.id = g.saga AND s.ended_at IS NULL AND malote.accepts_signal(s, $4)
+       AND (malote.readable_json(s.steps)::jsonb ? $2
+            OR NOT EXISTS (SELECT FROM json_array_elements(malote.readable_json(s.legs)) AS leg WHERE leg ->> 'id' = $2));
+    RETURN FOUND;
+END
+$$;
+
+-- Finds the wait (`awaiting`) that takes this type, and claims it. `SignalClaim` in malote-core does the same for Rust's `signal`.
+CREATE OR REPLACE FUNCTION malote.claim_wait(instance malote.saga, type text, payload text, envelope uuid) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    awaiting text;
+    wait_attempt bigint;
+    has_signal boolean;
+BEGIN
+    SELECT step ->> 'name' INTO awaiting FROM malote.saga_steps(instance) AS step
      WHERE $2 IN (step #>> '{asks,done,type}', step #>> '{asks,refused,type}') AND step #>> '{asks,command,type}' = 'malote' || '.saga.wait.v1';
     -- a saga of test_saga() has no outline, so its wait is not found
     IF NOT FOUND THEN
         RETURN true;
     END IF;
-    -- a later signal writes nothing, so it makes no other transaction wait or fail
-    SELECT * INTO first FROM malote.saga_signal s WHERE (s.saga, s.step, s.attempt) = (instance.id, awaiting, wait_attempt);
-    IF first.type IS NULL THEN
-        INSERT INTO malote.saga_signal AS s VALUES (instance.id, awaiting, wait_attempt, $2)
-        -- the update changes nothing, but returns the row of a concurrent transaction that came first
-        ON CONFLICT (saga, step, attempt) DO UPDATE SET type = s.type
-        RETURNING s.* INTO first;
-    END IF;
-    IF first.type IS NOT NULL THEN
-        RETURN first.type = $2;
-    END IF;
-    -- A row without a type is the deadline's, which came first, perhaps after `instance` was read. So the saga is read again: the signal
-    -- still counts if the missed deadline has left the saga stuck at this wait.
-    UPDATE malote.saga_signal g SET type = $2 FROM malote.saga s
-     WHERE (g.saga, g.step, g.attempt) = (instance.id, awaiting, wait_attempt) AND s.id = g.saga
-       AND s.ended_at IS NULL AND malote.accepts_signal(s, $2) AND malote.readable_json(s.steps)::jsonb ? awaiting;
-    RETURN FOUND;
+    SELECT max((leg #>> '{doing,attempt}')::bigint) FILTER (WHERE leg ->> 'id' = awaiting),
+           bool_or(leg ->> 'id' <> awaiting
+                   OR leg #>> '{doing,answer}' IS NOT NULL AND starts_with(leg #>> '{state,reason}', 'no signal within ') IS NOT TRUE)
+      INTO wait_attempt, has_signal FROM json_array_elements(malote.readable_json(instance.legs)) AS leg
+     WHERE leg ->> 'id' IN (awaiting, '@signal#' || awaiting);
+    RETURN malote.claim_signal(instance.id, awaiting, coalesce(wait_attempt, 1), type,
+                               encode(sha256(convert_to(malote.normal_json(payload), 'UTF8')), 'hex'), envelope, has_signal IS NOT TRUE, true);
 END
 $$;
 
@@ -1257,6 +1282,20 @@ BEGIN
 END
 $$;
 
+-- JSON in a form in which spacing and the order of members do not count, for a hash. A text that jsonb refuses stays as it is.
+CREATE OR REPLACE FUNCTION malote.normal_json(value text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    -- jsonb would write out a number such as 1e999 in full
+    IF value ~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
+        RETURN value;
+    END IF;
+    RETURN malote.readable_json(value)::jsonb::text;
+EXCEPTION WHEN data_exception OR program_limit_exceeded OR feature_not_supported THEN
+    RETURN value;
+END
+$$;
+
 -- Parses JSON. Unlike a cast, it quotes none of the text in its error, because that may be private.
 CREATE OR REPLACE FUNCTION malote.require_json(what text, value text) RETURNS json
 LANGUAGE plpgsql IMMUTABLE AS $$
@@ -1344,7 +1383,8 @@ $$;
 -- In a handler, `malote_admission.current` has the headers that the message inherits from the event being handled, such as the correlation
 -- ID. Otherwise that ID is the business key, if it is printable ASCII without spaces, or else the saga's ID.
 -- The *origin* tells this saga from one with the same ID that a restore has lost.
-CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
+CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json, envelope uuid DEFAULT gen_random_uuid())
+RETURNS uuid
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     inherited constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb -> 'headers';
@@ -1360,7 +1400,7 @@ BEGIN
         RAISE program_limit_exceeded USING MESSAGE = format('the message takes %s bytes; the limit is 900000', octet_length(bytes)),
             HINT = 'Store the data elsewhere and send a reference.';
     END IF;
-    RETURN malote.append_event(gen_random_uuid(), service || '.saga-timer.v1', NULL, instance.id::text, headers::json, bytes);
+    RETURN malote.append_event(envelope, service || '.saga-timer.v1', NULL, instance.id::text, headers::json, bytes);
 END
 $$;
 
@@ -2114,12 +2154,13 @@ END
 $$;
 
 -- Sends a signal, such as an approval, to a step that waits for it. Returns whether the signal counts. It does not if the step's
--- deadline or a different signal came first. A type for which the saga never waits is an error.
+-- deadline came first, or a signal with another type or payload. A type for which the saga never waits is an error.
 CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     instance constant malote.saga := malote.require_saga(service, saga, key);
     signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
+    envelope constant uuid := gen_random_uuid();
     awaited text[];
     is_accepted boolean := false;
 BEGIN
@@ -2142,11 +2183,11 @@ BEGIN
     END IF;
     -- before the message is written, so that the first signal also comes first in the outbox
     IF instance.ended_at IS NULL AND malote.accepts_signal(instance, type) THEN
-        is_accepted := malote.claim_wait(instance, type);
+        is_accepted := malote.claim_wait(instance, type, payload, envelope);
     END IF;
     IF NOT instance.removed THEN
         PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
-        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
+        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal), envelope);
     END IF;
     RETURN is_accepted;
 END

@@ -10,6 +10,7 @@ use malote_core::{
         document::Document,
         operator::{Query, RowSink},
         restore::Origin,
+        signals::{Progress, SignalClaim},
     },
 };
 use sqlx::{PgConnection, Row, postgres::PgRow};
@@ -20,6 +21,11 @@ impl SagaLookups for Postgres {
     fn signal_target<'a>(&'a self, tx: &'a mut dyn Any, saga: Uuid) -> Option<InspectFuture<'a, Option<SignalTarget>>> {
         let tx = tx.downcast_mut::<Tx>()?;
         Some(Box::pin(self.signal_target_in(tx, saga)))
+    }
+
+    fn claim_signal<'a>(&'a self, tx: &'a mut dyn Any, claim: &'a SignalClaim) -> Option<InspectFuture<'a, bool>> {
+        let tx = tx.downcast_mut::<Tx>()?;
+        Some(Box::pin(self.claim_signal_in(tx, claim)))
     }
 
     fn saga_notes<'a>(&self, tx: &'a mut dyn Any) -> Option<&'a mut SagaNotes> {
@@ -80,6 +86,15 @@ impl Postgres {
         let found = query.fetch_optional(tx).await.and_then(|row| row.as_ref().map(target).transpose());
         found.map_err(|error| Problem::from(error).while_doing(format!("reading saga {saga}")))
     }
+
+    pub async fn claim_signal_in(&self, tx: &mut PgConnection, claim: &SignalClaim) -> Result<bool, StoreError> {
+        let SignalClaim { saga, step, attempt, kind, digest, envelope, is_open } = claim;
+        let wait = self.inner.sql.claim_signal.query().bind(*saga).bind(step.as_str()).bind(i64::from(*attempt));
+        let query = wait.bind(kind.as_str()).bind(digest.as_str()).bind(*envelope).bind(*is_open);
+        let row = query.persistent(!self.inner.behind_pooler).fetch_one(tx).await;
+        let counts = row.and_then(|row| row.try_get(0));
+        counts.map_err(|error| Problem::from(error).while_doing(format!("sending {kind} to saga {saga}")))
+    }
 }
 
 fn definition(row: &PgRow) -> Result<(String, u32), sqlx::Error> {
@@ -92,5 +107,6 @@ fn target(row: &PgRow) -> Result<SignalTarget, sqlx::Error> {
     let (definition, version) = definition(row)?;
     let (has_ended, is_removed) = (row.try_get("has_ended")?, row.try_get("removed")?);
     let origin = row.try_get::<Option<&str>, _>("origin")?.and_then(Origin::parse);
-    Ok(SignalTarget { definition, version, has_ended, is_removed, outline: row.try_get("outline")?, origin })
+    let progress = Progress::parse(row.try_get("heading")?, row.try_get("legs")?);
+    Ok(SignalTarget { definition, version, has_ended, is_removed, outline: row.try_get("outline")?, origin, progress })
 }

@@ -220,6 +220,7 @@ statements!(Statements in STORE:
     claim_next_messages,
     claim_offsets,
     claim_request,
+    claim_signal,
     claim_suspended_lanes,
     claim_unhandled_lanes,
     clear_uncalled,

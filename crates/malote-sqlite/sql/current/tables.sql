@@ -405,6 +405,18 @@ CREATE TABLE malote_saga_log (
     PRIMARY KEY (saga, n)
 ) WITHOUT ROWID;
 
+-- The first signal that was accepted for a wait. Later signals find it here before it is applied.
+CREATE TABLE malote_saga_signal (
+    saga     TEXT NOT NULL,
+    step     TEXT NOT NULL,
+    attempt  INTEGER NOT NULL,
+    -- a hash of its type and payload
+    digest   TEXT NOT NULL,
+    -- the ID of its message
+    envelope TEXT NOT NULL,
+    PRIMARY KEY (saga, step, attempt)
+) WITHOUT ROWID;
+
 -- The definitions that the service's processes have registered.
 CREATE TABLE malote_saga_definition (
     definition TEXT NOT NULL,

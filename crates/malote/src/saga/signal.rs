@@ -1,13 +1,16 @@
 //! Sends a signal, such as "the manager has approved", to a saga that waits for it.
 //!
-//! The sender only reads the saga, to check that its version takes this type, and writes the signal to the outbox. So it never waits for a
-//! coordinator's lock. A saga that has ended long ago is only a *tombstone*: its ID is remembered, but nothing can be sent to it.
+//! The sender reads the saga, to check that its version takes this type, claims the wait, and writes the signal to the outbox. It never
+//! locks the saga. A saga that has ended long ago is only a *tombstone*: its ID is remembered, but nothing can be sent to it.
 
 use super::Sagas;
 use crate::handler::erased::rejected;
 use malote_core::{
     Envelope, Event, Failure, Outcome, Sealer, ServiceStore, StoreError, Transaction,
-    internal::{SignalTarget, signals::Signal},
+    internal::{
+        SignalTarget,
+        signals::{Progress, Signal, SignalClaim},
+    },
     saga::{Loaded, Outline},
 };
 use uuid::Uuid;
@@ -16,14 +19,18 @@ use uuid::Uuid;
 pub(crate) struct SealedSignal {
     /// `None` for a tombstone, which has no history to record it in.
     pub envelope: Option<Envelope>,
-    pub has_ended: bool,
+    /// `None` if the saga cannot use the signal.
+    pub claim: Option<SignalClaim>,
 }
 
 impl<S: ServiceStore> Sagas<S> {
     /// Sends a signal to a saga when the transaction commits. It is kept until the saga reaches the step that
     /// [waits for](super::wait_for) it. One that commits before that step's deadline is in time, however late it is handled.
     ///
-    /// Returns `false` if the saga has ended; its history still records the signal.
+    /// Returns `false` if the saga cannot use the signal: it has ended or compensates, the step is over, or a signal with another
+    /// type or payload came first. The history still records the signal. A repetition of the first signal returns `true` until
+    /// the saga ends. Of two transactions that signal the same step, the second waits for the first. A signal that
+    /// follows its deadline can return `true` until the coordinator has handled that deadline, but is too late.
     ///
     /// If no signal arrives before the deadline, the step counts as refused. The function that you gave to the step's
     /// `refused` is not called in that case, because there is no message to pass to it.
@@ -33,19 +40,32 @@ impl<S: ServiceStore> Sagas<S> {
     /// [transient](malote_core::Class::Transient) error, since its start may not have committed yet.
     pub async fn signal<E: Event>(&self, tx: &mut S::Tx, id: Uuid, signal: &E) -> Result<bool, StoreError> {
         let target = self.signal_target(tx, id).await?;
-        let SealedSignal { envelope, has_ended } = self.seal_signal(tx.sealer(), id, target, signal)?;
+        let SealedSignal { envelope, claim } = self.seal_signal(tx.sealer(), id, target, signal)?;
+        // before the message is written, so that the first signal also comes first in the outbox
+        let counts = match &claim {
+            Some(claim) => self.claim_signal(tx, claim).await?,
+            None => false,
+        };
         if let Some(envelope) = envelope {
             tx.append(vec![envelope]).await?;
         }
-        Ok(!has_ended)
+        Ok(counts)
     }
 
     /// Like [`signal`](Self::signal), in a transaction of its own.
     pub async fn signal_now<E: Event>(&self, id: Uuid, signal: &E) -> Result<bool, StoreError> {
         let mut tx = self.0.outbox.begin().await?;
-        let is_open = self.signal(&mut tx, id, signal).await?;
+        let counts = self.signal(&mut tx, id, signal).await?;
         tx.commit().await?;
-        Ok(is_open)
+        Ok(counts)
+    }
+
+    async fn claim_signal(&self, tx: &mut S::Tx, claim: &SignalClaim) -> Result<bool, StoreError> {
+        match self.0.outbox.store().internal().and_then(|store| store.claim_signal(tx, claim)) {
+            Some(counts) => counts.await,
+            // A store that a user has written keeps no claims, so a second signal cannot be told from a repetition.
+            None => Ok(true),
+        }
     }
 
     async fn signal_target(&self, tx: &mut S::Tx, id: Uuid) -> Result<Option<SignalTarget>, StoreError> {
@@ -63,11 +83,13 @@ impl<S: ServiceStore> Sagas<S> {
             is_removed: true,
             outline: None,
             origin: None,
+            progress: Progress::default(),
         };
         Ok(match store.load_saga(tx, id).await? {
             Loaded::Absent => None,
             Loaded::Tombstone(_) => Some(tombstone),
             Loaded::Present(saga) => Some(SignalTarget {
+                progress: Progress::of(&saga),
                 has_ended: saga.status.is_final(),
                 is_removed: false,
                 definition: saga.definition,
@@ -90,14 +112,19 @@ impl<S: ServiceStore> Sagas<S> {
             let target =
                 target.ok_or_else(|| Failure::retry("no saga has this ID, or its start has not committed yet"))?;
             if target.is_removed {
-                return Ok(SealedSignal { envelope: None, has_ended: true });
+                return Ok(SealedSignal { envelope: None, claim: None });
             }
             let outline = self.outline_of(&target)?;
             let payload = malote_core::Message::of(signal).map_err(rejected)?.payload;
             let signal = Signal::new(&outline, E::TYPE, &payload, None).map_err(Failure::reject)?;
             let envelope =
                 signal.seal(sealer, &self.0.service, &outline, id, target.origin.as_ref()).map_err(Failure::reject)?;
-            Ok(SealedSignal { envelope: Some(envelope), has_ended: target.has_ended })
+            let claim = if target.has_ended {
+                None
+            } else {
+                SignalClaim::new(&outline, id, &target.progress, &signal, envelope.id)
+            };
+            Ok(SealedSignal { envelope: Some(envelope), claim })
         };
         seal().map_err(|failure| self.0.error(format!("sending {} to saga {id}", E::TYPE), failure))
     }

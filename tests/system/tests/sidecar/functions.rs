@@ -262,3 +262,32 @@ async fn a_late_signal_is_accepted_only_by_a_wait_that_is_stuck_at_its_deadline(
     assert!(scene.signal(1, "yes").await);
     scene.until_saga("status = 'completed'").await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_signal_counts_if_it_repeats_the_first_or_corrects_an_invalid_one() {
+    let mut document = booking(1);
+    document["steps"].as_array_mut().unwrap().push(json!({"wait": "never", "within": "1h"}));
+    let Some(mut scene) = Scene::with_saga(&document).await else { return };
+    scene.start_job(1).await;
+    let call = scene.next().await;
+    let send = async |payload: &str| scene.ask(&format!("signal_saga('app', 'job', '1', 'yes', '{payload}')")).await;
+    assert!(send(r#"{"note": 7}"#).await);
+    scene.until_rows("SELECT what FROM malote.saga_log WHERE what = 'ignored'", 1).await;
+
+    let only_the_first_counts = async |stage: &str| {
+        let first = send(r#"{"note": "ana", "n": 1}"#).await;
+        let other = send(r#"{"note": "bob", "n": 1}"#).await;
+        let repeat = send(r#"{"n":1,"note":"ana"}"#).await;
+        assert_eq!([first, other, repeat, scene.signal(1, "no").await], [true, false, true, false], "{stage}");
+    };
+    only_the_first_counts("in the outbox").await;
+    scene.until_saga("legs LIKE '%@signal%'").await;
+    only_the_first_counts("kept").await;
+    scene.reply_with(call, "book.done", r#"{"hold": 7}"#).await;
+    scene.until_saga("state LIKE '%ana%'").await;
+    only_the_first_counts("applied").await;
+
+    // as if an operator had sent the first
+    scene.execute("DELETE FROM malote.saga_signal").await;
+    assert!(!send(r#"{"note": "bob"}"#).await);
+}

@@ -244,7 +244,7 @@ class Sagas(_Sagas[Tx, S]):
         return run(self._start(tx, state))
 
     def signal(self, tx: Tx, key: Key, signal: Message) -> bool:
-        """Returns False if the signal can no longer be used, as during compensation. A repeat returns True.
+        """Returns False if the signal can no longer be used, as after a different one. A repeat returns True.
 
         Raises NotFound for an unknown key.
         """

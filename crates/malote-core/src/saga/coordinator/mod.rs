@@ -4,4 +4,5 @@ pub(crate) mod history;
 pub(crate) mod incoming;
 pub(crate) mod messages;
 pub(crate) mod proofs;
+pub(crate) mod signal_claim;
 pub(crate) mod turn;

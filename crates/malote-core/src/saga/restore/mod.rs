@@ -40,6 +40,7 @@ pub use decisions::Decided;
 pub use hold::{Hold, ORIGIN_STEP};
 pub use losses::Losses;
 pub use lost_ends::{EndedSaga, LostEnd};
+pub(in crate::saga) use origins::hash;
 pub use origins::{ORIGIN, Origin, Relation};
 pub use provenance::{LostInput, Provenance};
 pub use recover::recover;

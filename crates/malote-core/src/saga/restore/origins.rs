@@ -157,7 +157,7 @@ fn parse_time(text: &str) -> Option<u64> {
 }
 
 /// Hashes content that belongs to a saga. The spacing of JSON and the order of its members do not count.
-pub(super) fn hash(saga: Uuid, kind: &str, content: &[u8]) -> String {
+pub(in crate::saga) fn hash(saga: Uuid, kind: &str, content: &[u8]) -> String {
     let mut hasher = Sha256::new().chain_update(saga).chain_update(kind).chain_update("\0");
     match serde_json::from_slice(content) {
         Ok(json) => hash_json(&mut hasher, json, MAX_DEPTH),

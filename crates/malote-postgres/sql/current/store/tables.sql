@@ -536,15 +536,18 @@ CREATE TABLE malote.saga_cancellation (
     PRIMARY KEY (saga, envelope)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 
--- The first signal that signal_saga() has accepted for a wait. Later signals and the deadline find it here before it is applied.
+-- The first signal that was accepted for a wait. Later signals and the deadline find it here before it is applied.
 CREATE TABLE malote.saga_signal (
     saga       uuid    NOT NULL,
     step       text    NOT NULL,
     attempt    bigint  NOT NULL,
     -- NULL if the deadline came first
     type       text,
-    -- whether a coordinator has met the deadline
+    -- whether a coordinator has met the deadline, or the deadline does not wait for this signal
     is_overdue boolean NOT NULL DEFAULT false,
+    -- a hash of its payload, and the ID of its message; NULL if it was accepted before release 0.7.0
+    digest     text,
+    envelope   uuid,
     PRIMARY KEY (saga, step, attempt)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

@@ -132,9 +132,12 @@ pub(in super::super) async fn leave_tombstones(
         .await
         .map_err(failed(doing))?;
     let these = json!(ids).to_string();
-    for statement in
-        [sql::statement("remove_saga_log"), sql::statement("remove_saga_acts"), sql::statement("leave_tombstones")]
-    {
+    for statement in [
+        sql::statement("remove_saga_log"),
+        sql::statement("remove_saga_acts"),
+        sql::statement("remove_saga_signals"),
+        sql::statement("leave_tombstones"),
+    ] {
         query(statement).bind(&these).execute(&mut *tx).await.map_err(failed(doing))?;
     }
     Ok(ids.len() as u64)

@@ -50,10 +50,14 @@ impl Sagas<Postgres> {
         let outbox = self.outbox();
         let target = outbox.store().signal_target_in(tx, id).await?;
         let sealed = self.seal_signal(&outbox.current_sealer(), id, target, signal)?;
+        let counts = match &sealed.claim {
+            Some(claim) => outbox.store().claim_signal_in(tx, claim).await?,
+            None => false,
+        };
         // A saga that has ended long ago has no history left in which to record the signal, and gets no envelope.
         if let Some(envelope) = &sealed.envelope {
             outbox.execute(tx, &format!("sending {} to saga {id}", E::TYPE), &outbox.sql().append(envelope)).await?;
         }
-        Ok(!sealed.has_ended)
+        Ok(counts)
     }
 }

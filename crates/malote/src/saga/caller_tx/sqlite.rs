@@ -41,7 +41,7 @@ impl Sagas<Sqlite> {
         outbox.store().append_in(tx, &start).await.map(|()| true)
     }
 
-    /// Like [`signal`](Self::signal), in your own transaction. Returns `false` if the saga has ended.
+    /// Like [`signal`](Self::signal), in your own transaction.
     pub async fn signal_in<E: Event>(
         &self,
         tx: &mut SqliteTransaction<'_>,
@@ -51,10 +51,14 @@ impl Sagas<Sqlite> {
         let outbox = self.outbox();
         let target = outbox.store().signal_target_in(tx, id).await?;
         let sealed = self.seal_signal(&outbox.current_sealer(), id, target, signal)?;
+        let counts = match &sealed.claim {
+            Some(claim) => outbox.store().claim_signal_in(tx, claim).await?,
+            None => false,
+        };
         // An ended saga still records the signal in its history. Only a removed one gets no message.
         if let Some(envelope) = &sealed.envelope {
             outbox.store().append_in(tx, envelope).await?;
         }
-        Ok(!sealed.has_ended)
+        Ok(counts)
     }
 }

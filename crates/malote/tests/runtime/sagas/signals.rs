@@ -19,6 +19,8 @@ on_each_store!(
     a_signal_committed_before_the_deadline_wins_after_an_outage,
     a_process_without_the_version_parks_a_signal_before_its_deadline,
     a_dead_lettered_signal_still_decides_its_step,
+    only_the_first_signal_and_its_repetitions_count,
+    the_correction_of_an_invalid_signal_counts,
 );
 
 /// Waits for a ping, then runs a local step. The end event's number tells the status.
@@ -96,6 +98,49 @@ async fn a_signal_committed_before_the_deadline_wins_after_an_outage<S: TestStor
     running.stop().await;
 }
 
+/// Three waits, of which the last is never signalled, so that the saga does not end.
+fn three_waits() -> Saga<Order> {
+    Saga::named("purchase", 1)
+        .step(wait_for::<Order, Opened>("opening", HOUR))
+        .step(wait_for::<Order, Ping>("approval", HOUR).done(|order, ping| order.charged = ping.n == 1))
+        .step(wait_for::<Order, Weighed>("weighing", HOUR))
+}
+
+async fn only_the_first_signal_and_its_repetitions_count<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([three_waits()]);
+    let id = shop.buy(&sagas).await;
+    let send = async |n| sagas.signal_now(id, &ping("k", n)).await.unwrap();
+    assert_eq!([send(1).await, send(2).await, send(1).await], [true, false, true], "in the outbox");
+    let running = serve(shop.coordinator(&sagas)).await;
+    entry(&shop.order, id, EntryKind::Kept).await;
+    assert_eq!([send(2).await, send(1).await], [false, true], "kept");
+    assert!(sagas.signal_now(id, &Opened::from(id)).await.unwrap());
+    assert!(until(&sagas, id, |saga| saga.legs.iter().any(|leg| leg.id.step == "weighing")).await.state.charged);
+    assert_eq!([send(2).await, send(1).await], [false, true], "applied");
+    running.stop().await;
+
+    shop.order.execute("update malote.saga set status = 'compensating', heading = 'undo'").await;
+    assert!(!sagas.signal_now(id, &Weighed::from(id)).await.unwrap());
+}
+
+/// Has the type of `Ping`, but not its fields.
+#[derive(serde::Serialize, serde::Deserialize)]
+struct InvalidPing {
+    key: String,
+}
+malote::event!(InvalidPing = "ping.v1"; key = |ping| ping.key);
+
+async fn the_correction_of_an_invalid_signal_counts<S: TestStore>(shop: Shop<S>) {
+    let sagas = shop.sagas([approval()]);
+    let (running, id) = (serve(shop.coordinator(&sagas)).await, shop.buy(&sagas).await);
+    assert!(sagas.signal_now(id, &InvalidPing { key: "k".into() }).await.unwrap());
+    entry(&shop.order, id, EntryKind::Ignored).await;
+    assert!(sagas.signal_now(id, &ping("k", 1)).await.unwrap());
+    assert!(!sagas.signal_now(id, &ping("k", 2)).await.unwrap());
+    assert!(ended(&sagas, id, Status::Completed).await.state.charged);
+    running.stop().await;
+}
+
 /// How 0.3.0 decodes a message of the timers' type. It parks one that it can decode if it lacks the saga's version, and makes
 /// a dead letter of any other.
 #[derive(serde::Deserialize)]
@@ -157,6 +202,7 @@ macro_rules! in_own_transaction {
             let mut tx = pool.begin().await.unwrap();
             assert!(sagas.start_in(&mut tx, "purchase", id, &Order { id, charged: false }).await.unwrap());
             assert!(sagas.signal_in(&mut tx, id, &ping("k", 1)).await.unwrap());
+            assert!(!sagas.signal_in(&mut tx, id, &ping("k", 2)).await.unwrap());
             tx.commit().await.unwrap();
             let running = serve(Service::new("order", store, log().await).sagas(sagas.clone())).await;
             ended(&sagas, id, Status::Completed).await;

@@ -12,16 +12,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
 BEGIN
-    -- Through jsonb, spacing and the order of members do not change the hash. It is skipped for a number with an exponent of three or more
-    -- digits, such as 1e999, which jsonb would write out in full.
-    IF state !~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
-        BEGIN
-            state := malote.readable_json(state)::jsonb::text;
-        EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
-            NULL;
-        END;
-    END IF;
-    RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || state, 'UTF8')), 'hex'), 16),
+    RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || malote.normal_json(state), 'UTF8')), 'hex'), 16),
                      left(encode(sha256(convert_to(definition || 'cause' || cause, 'UTF8')), 'hex'), 16));
 END
 $$;

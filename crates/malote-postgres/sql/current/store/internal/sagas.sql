@@ -17,6 +17,20 @@ BEGIN
 END
 $$;
 
+-- JSON in a form in which spacing and the order of members do not count, for a hash. A text that jsonb refuses stays as it is.
+CREATE OR REPLACE FUNCTION malote.normal_json(value text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    -- jsonb would write out a number such as 1e999 in full
+    IF value ~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
+        RETURN value;
+    END IF;
+    RETURN malote.readable_json(value)::jsonb::text;
+EXCEPTION WHEN data_exception OR program_limit_exceeded OR feature_not_supported THEN
+    RETURN value;
+END
+$$;
+
 -- Parses JSON. Unlike a cast, it quotes none of the text in its error, because that may be private.
 CREATE OR REPLACE FUNCTION malote.require_json(what text, value text) RETURNS json
 LANGUAGE plpgsql IMMUTABLE AS $$
@@ -104,7 +118,8 @@ $$;
 -- In a handler, `malote_admission.current` has the headers that the message inherits from the event being handled, such as the correlation
 -- ID. Otherwise that ID is the business key, if it is printable ASCII without spaces, or else the saga's ID.
 -- The *origin* tells this saga from one with the same ID that a restore has lost.
-CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json) RETURNS uuid
+CREATE OR REPLACE FUNCTION malote.send_to_saga(service text, instance malote.saga, payload json, envelope uuid DEFAULT gen_random_uuid())
+RETURNS uuid
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     inherited constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb -> 'headers';
@@ -120,6 +135,6 @@ BEGIN
         RAISE program_limit_exceeded USING MESSAGE = format('the message takes %s bytes; the limit is 900000', octet_length(bytes)),
             HINT = 'Store the data elsewhere and send a reference.';
     END IF;
-    RETURN malote.append_event(gen_random_uuid(), service || '.saga-timer.v1', NULL, instance.id::text, headers::json, bytes);
+    RETURN malote.append_event(envelope, service || '.saga-timer.v1', NULL, instance.id::text, headers::json, bytes);
 END
 $$;

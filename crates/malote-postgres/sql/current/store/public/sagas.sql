@@ -26,12 +26,13 @@ END
 $$;
 
 -- Sends a signal, such as an approval, to a step that waits for it. Returns whether the signal counts. It does not if the step's
--- deadline or a different signal came first. A type for which the saga never waits is an error.
+-- deadline came first, or a signal with another type or payload. A type for which the saga never waits is an error.
 CREATE OR REPLACE FUNCTION malote.signal_saga(service text, saga text, key text, type text, payload text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     instance constant malote.saga := malote.require_saga(service, saga, key);
     signal constant json := json_build_object('type', type, 'payload', malote.require_json('the payload', payload));
+    envelope constant uuid := gen_random_uuid();
     awaited text[];
     is_accepted boolean := false;
 BEGIN
@@ -54,11 +55,11 @@ BEGIN
     END IF;
     -- before the message is written, so that the first signal also comes first in the outbox
     IF instance.ended_at IS NULL AND malote.accepts_signal(instance, type) THEN
-        is_accepted := malote.claim_wait(instance, type);
+        is_accepted := malote.claim_wait(instance, type, payload, envelope);
     END IF;
     IF NOT instance.removed THEN
         PERFORM malote.check_payload(type, convert_to(payload, 'UTF8'), 'application/json');
-        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal));
+        PERFORM malote.send_to_saga(service, instance, json_build_object('timer', 'signal ' || type, 'signal', signal), envelope);
     END IF;
     RETURN is_accepted;
 END
